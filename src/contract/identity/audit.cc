@@ -76,7 +76,9 @@ Record describe(Of<AuditFilter> of) {
                                      R"("prod/order-service")"),
                 in_query<&T::outcome>("outcome", "done, or an error code", R"("permission_denied")"),
                 in_query<&T::from>("from", "From this time on", R"("2026-01-02T03:04:05.678Z")"),
-                in_query<&T::to>("to", "Before this time", R"("2026-01-02T03:04:05.678Z")"));
+                in_query<&T::to>("to", "Before this time", R"("2026-01-02T03:04:05.678Z")"),
+ in_query<&T::emergency>("emergency", "true: only emergencies", "false"),
+ in_query<&T::config_changes>("config_changes", "true: only changes of configs and gray releases", "false"));
 }
 
 Record describe(Of<AuditQuery> of) {

@@ -75,6 +75,7 @@ Task<Result<log::PublishConfigs::One>> one_of(Context& context, const Call& call
   CO_TRY(CheckedContent sums, co_await check_and_seal(context, call, content_policy(context, key, secret), name,
                                                       config.format, *content, in_clear(true)));
   if (!secret) warnings[name] = sums.warnings;
+  one.set_rolled_back_from(config.rolled_back_from);
   one.set_format(std::string(to_string(config.format)));
   if (config.secret) one.set_secret(*config.secret);
   if (is_secret(context, key)) mark_same_as_published(context.view.find(name), sums, one);

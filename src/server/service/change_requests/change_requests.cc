@@ -109,11 +109,12 @@ Task<Result<log::ChangeItem>> item_of(Context& context, const Call& call, Wanted
   if (secret) CO_TRYV(check_not_masked(content, key.name));
   const Format format = wanted.format ? *wanted.format : format_of(context, key);
   const auto checked = co_await check_and_seal(context, call, content_policy(context, key, secret), name, format,
-                                               content, in_clear(false));
+                                               content, in_clear(wanted.rolled_back_from != 0));
   if (!checked && hidden) {
     co_return fail(checked.error().code, errors::HiddenDraftInvalid{.name = name, .author = author});
   }
   CO_TRYV(checked);
+  item.set_rolled_back_from(wanted.rolled_back_from);
   item.set_format(std::string(to_string(format)));
   if (wanted.secret) item.set_secret(*wanted.secret);
   if (context.keyring) content = context.keyring->seal(name, content);

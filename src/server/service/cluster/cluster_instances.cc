@@ -11,6 +11,7 @@
 #include "server/service/context.h"
 #include "server/service/on_worker.h"
 #include "store/consensus/messages.h"
+#include "server/service/configs/readable_configs.h"
 
 namespace cc::service {
 namespace {
@@ -37,23 +38,6 @@ auto& newest_record(Records&& records) {
 }
 
 // --- lists ---
-
-// Where the caller may read, in a form that another node can evaluate without knowing users and departments.
-InstanceRange::Scopes readable_scopes(const identity::Caller& caller) {
-  if (caller.may(Permission::read)) return {{"", ""}};
-  InstanceRange::Scopes scopes;
-  const auto consider = [&](const std::string& environment, const std::string& application) {
-    if (caller.may(Permission::read, environment, application)) scopes.emplace(environment, application);
-  };
-  for (const Grant& grant : caller.grants) {
-    consider(grant.scope.environment, grant.scope.application);
-    if (grant.scope.department.empty() || !caller.departments) continue;
-    for (const auto& [application, department] : *caller.departments) {
-      if (department == grant.scope.department) consider(grant.scope.environment, application);
-    }
-  }
-  return scopes;
-}
 
 std::string instances_question(const InstanceRange& range, std::size_t limit, std::size_t most_bytes) {
   BinaryWriter out = question_about(Topic::instances);

@@ -22,8 +22,6 @@ namespace {
 using contract::Difference;
 using contract::Moment;
 
-constexpr std::size_t kPageOfHistory = 100;
-
 // A config at one of the two places: its published release, or its tombstone.
 struct Standing {
   ReleasePtr release;
@@ -34,12 +32,6 @@ using Configs = std::map<std::string, Standing>;  // by name relative to the pla
 
 bool is_config(std::string_view place) {
   return std::ranges::count(place, '/') >= 3;
-}
-
-bool was_there(const Moment& at, Revision revision, Wall time) {
-  if (const auto* const until = std::get_if<Revision>(&at)) return revision <= *until;
-  if (const auto* const until = std::get_if<Wall>(&at)) return time <= *until;
-  return true;
 }
 
 // With tombstones.
@@ -72,19 +64,11 @@ Configs configs_in(const std::vector<view::PackedPtr>& releases, const Call& cal
 
 // The release at that time; null when there was none.
 Result<ReleasePtr> at_moment(const HistorySource& source, const ReleasePtr& now, const Moment& at) {
-  if (was_there(at, now->revision, now->time)) return now->deleted ? nullptr : now;
-  PageRequest page{.limit = kPageOfHistory};
-  for (;;) {
-    TRY(const auto found, source.history(now->key, page));
-    for (const ReleaseInfo& info : found.value.items) {
-      if (!was_there(at, info.revision, info.time)) continue;
-      if (info.deleted) return nullptr;
-      TRY(auto release, source.release(now->key, info.version));
-      return std::move(release.value);
-    }
-    if (found.value.next.empty()) return nullptr;
-    page.cursor = found.value.next;
-  }
+  if (was_published_at(*now, at)) return now->deleted ? nullptr : now;
+  TRY(const Version version, source.version_at(now->key, at));
+  if (version == 0) return nullptr;
+  TRY(auto release, source.release(now->key, version));
+  return std::move(release.value);
 }
 
 // The config as it was at that time. A release from when it was secret stays secret.
@@ -169,21 +153,6 @@ Result<Comparison> compare_all(const HistorySource& source, const Configs& left,
   return comparison;
 }
 
-Result<> check_place(const ComparedPlace& place, const Limits& limits) {
-  if (is_config(place.place)) {
-    TRYV(ConfigKey::parse(place.place));
-    return {};
-  }
-  std::string_view rest = place.place;
-  for (const std::string_view what : {"environment", "application", "cluster"}) {
-    const std::size_t slash = rest.find('/');
-    TRYV(check_name(rest.substr(0, slash), what, limits.name));
-    if (slash == std::string_view::npos) return {};
-    rest.remove_prefix(slash + 1);
-  }
-  return {};
-}
-
 // not_found for a mistyped name, because a place without configs would have no differences. A cluster or a config can
 // be missing in one of the places, which the comparison shows.
 Result<> check_place_exists(const state::Queries& queries, const std::string& place, bool has_configs,
@@ -206,6 +175,21 @@ Result<> check_place_exists(const state::Queries& queries, const std::string& pl
 
 }  // namespace
 
+Result<> check_place(const std::string& place, const Limits& limits) {
+  if (is_config(place)) {
+    TRYV(ConfigKey::parse(place));
+    return {};
+  }
+  std::string_view rest = place;
+  for (const std::string_view what : {"environment", "application", "cluster"}) {
+    const std::size_t slash = rest.find('/');
+    TRYV(check_name(rest.substr(0, slash), what, limits.name));
+    if (slash == std::string_view::npos) return {};
+    rest.remove_prefix(slash + 1);
+  }
+  return {};
+}
+
 std::optional<std::vector<ComparedKey>> compare_keys(Format left_format, std::string_view left, Format right_format,
                                                      std::string_view right, bool is_secret) {
   const auto changed = changed_keys(left_format, left, right_format, right);
@@ -222,7 +206,7 @@ std::optional<std::vector<ComparedKey>> compare_keys(Format left_format, std::st
 Task<Result<Comparison>> compare(Context& context, const Call& call, contract::ComparedPlaces places) {
   const ComparedPlace &left = places.left, &right = places.right;
   for (const ComparedPlace* place : {&left, &right}) {
-    CO_TRYV(check_place(*place, context.limits));
+    CO_TRYV(check_place(place->place, context.limits));
     const std::string text = place->place + (is_config(place->place) ? "" : "/");
     const KeyParts parts = parts_of(text);
     if (!call.caller->may_somewhere(Permission::read, parts.environment, parts.application))

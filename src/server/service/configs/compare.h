@@ -18,6 +18,9 @@ using contract::ComparedKey;
 using contract::ComparedPlace;
 using contract::Comparison;
 
+// invalid_argument unless it is environment[/application[/cluster[/name]]].
+Result<> check_place(const std::string& place, const Limits& limits);
+
 // The keys with different values, sorted; nullopt for contents without keys. Secret values are kMask.
 std::optional<std::vector<ComparedKey>> compare_keys(Format left_format, std::string_view left, Format right_format,
                                                      std::string_view right, bool is_secret);

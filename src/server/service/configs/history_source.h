@@ -9,10 +9,14 @@
 
 #include "server/archive/archive.h"
 #include "server/service/on_worker.h"
+#include "contract/configs/compare.h"
 
 namespace cc::service {
 
 using archive::Answer;
+
+// Whether the release or tombstone was made by then.
+bool was_published_at(const ReleaseInfo& release, const contract::Moment& at);
 
 class HistorySource {
  public:
@@ -25,6 +29,11 @@ class HistorySource {
   Result<Answer<Page<ReleaseInfo>>> history(const ConfigKey& key, const PageRequest& page) const;
   Result<Answer<ReleasePtr>> release(const ConfigKey& key, Version version) const;
   Result<Answer<Page<AuditRecord>>> audit(const AuditFilter& filter, const PageRequest& page) const;
+
+  // The version that the config had then; 0: it did not exist. not_found if the history does not reach back so far.
+  // `refuse`: also if a later restore has dropped versions, of which one may have been published then.
+  enum class Restores : unsigned char { ignore, refuse };
+  Result<Version> version_at(const ConfigKey& key, const contract::Moment& at, Restores restores = Restores::ignore) const;
 
   Result<Draft> draft(const ConfigKey& key) const;
 

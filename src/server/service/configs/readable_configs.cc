@@ -50,6 +50,22 @@ std::vector<std::string> readable_prefixes(const view::View& view, const identit
   }
 }
 
+std::set<std::pair<std::string, std::string>> readable_scopes(const identity::Caller& caller) {
+  if (caller.may(Permission::read)) return {{"", ""}};
+  std::set<std::pair<std::string, std::string>> scopes;
+  const auto consider = [&](const std::string& environment, const std::string& application) {
+    if (caller.may(Permission::read, environment, application)) scopes.emplace(environment, application);
+  };
+  for (const Grant& grant : caller.grants) {
+    consider(grant.scope.environment, grant.scope.application);
+    if (grant.scope.department.empty() || !caller.departments) continue;
+    for (const auto& [application, department] : *caller.departments) {
+      if (department == grant.scope.department) consider(grant.scope.environment, application);
+    }
+  }
+  return scopes;
+}
+
 bool may_read_all_below(const identity::Caller& caller, std::string_view prefix) {
   const KeyParts place = parts_of(prefix);
   return caller.may(Permission::read, place.environment, place.application);

@@ -2,7 +2,9 @@
 #pragma once
 
 #include <cstddef>
+#include <set>
 #include <string>
+#include <utility>
 #include <string_view>
 #include <vector>
 
@@ -10,6 +12,10 @@
 #include "store/view/config_view.h"
 
 namespace cc::service {
+
+// The environments and applications in which the caller may read; "": any. Can be evaluated without knowing users and
+// departments.
+std::set<std::pair<std::string, std::string>> readable_scopes(const identity::Caller& caller);
 
 // Whether the caller may read every key that begins with `prefix`. "dev/shop" also matches the application "shops".
 bool may_read_all_below(const identity::Caller& caller, std::string_view prefix);

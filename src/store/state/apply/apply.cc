@@ -9,6 +9,7 @@
 #include "store/state/apply/apply_context.h"
 #include "store/state/apply/errors.h"
 #include "store/state/refusal.h"
+#include "store/state/apply/change_log.h"
 
 namespace cc::state {
 namespace {
@@ -147,6 +148,7 @@ Result<std::string> apply_command(Database& database, ApplyCursor& cursor, const
     if (!context.outdated) context.audit_refusal(done.error());
     context.outcome = refused_outcome(done.error());
   }
+  write_change_log(context);
   context.outcome.set_revision(cursor.position.revision);
   std::string outcome = context.outcome.SerializeAsString();
   if (!id_used_before && !context.outdated) cursor.idempotency_keys.remember(database, options, command, outcome);

@@ -7,6 +7,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "base/result.h"
 #include "model/types.h"
@@ -25,6 +26,16 @@ struct ReviewedChange {
   std::map<std::string, std::string> authors;  // authors of the contents, by key
 };
 
+// A row of the table change_log, without the values of its command.
+struct ChangedPart {
+  std::string environment, application;
+  std::string_view action;  // a literal
+  std::string comment;
+  std::uint64_t change_request = 0, first_id = 0, configs = 1;
+  std::string gray_key{}, gray_name{};
+  std::uint32_t gray_share = 0;
+};
+
 class ApplyContext {
  public:
   ApplyContext(Database& database, ApplyCursor& cursor, const Options& options, const log::Command& what);
@@ -40,6 +51,7 @@ class ApplyContext {
   // Sets `outdated`, and returns the conflict that service::ProposalRetry recognises.
   [[nodiscard]] std::unexpected<Error> refuse_outdated(const Phrase& change);
   std::optional<ReviewedChange> reviewed;
+  std::vector<ChangedPart> changed_parts;  // change_log.h
 
   Wall now() const { return wall(command.time_ms()); }
   // Whether the group has raised the version of its commands to this one (command_version.h). Until then, commands
@@ -51,6 +63,7 @@ class ApplyContext {
 
   // The action and the target of the command, for its audit records, including that of a refusal.
   void set_action(std::string_view action, std::string target);
+  const std::string& action() const { return action_; }
   const std::string& target() const { return target_; }
 
   // Write audit records. `before` and `after` are JSON objects without secrets and contents, or "". `after` also shows

@@ -4,6 +4,7 @@
 #include "store/state/apply/apply_context.h"
 #include "store/state/apply/release_rows.h"
 #include "store/state/cluster_clock.h"
+#include "store/state/apply/change_log.h"
 
 namespace cc::state {
 
@@ -23,6 +24,8 @@ Result<> apply(ApplyContext& context, const log::ForgetHistory& what) {
     read_attempt_rows(context.db, context.cursor);
   context.cursor.anonymous_audited.first += static_cast<std::uint64_t>(context.db.run(
       "DELETE FROM stranger_attempt WHERE id <= ? AND id < (SELECT max(id) FROM stranger_attempt)", audits_until));
+
+  forget_gray_changes(context.db);
 
   for (const std::string& token : what.tokens())
     context.db.run("DELETE FROM revoked_token WHERE id = ?", token);

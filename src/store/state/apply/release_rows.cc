@@ -10,6 +10,7 @@
 #include "base/crypto/crypto.h"
 #include "store/state/apply/json_text.h"
 #include "store/state/gray/gray_rows.h"
+#include "store/state/apply/change_log.h"
 
 namespace cc::state {
 namespace {
@@ -110,11 +111,13 @@ void read_all_releases(Database& db, const std::function<bool(const Release&)>& 
 }
 
 void delete_old_release(Database& db, std::uint64_t id) {
-  if (!db.query("SELECT 1 FROM release r JOIN config c ON c.number = r.config WHERE r.id = ? AND c.release <> r.id", id)
-           .next())
-    return;
+  Revision revision = 0;
+  if (Rows rows = db.query("SELECT r.revision FROM release r JOIN config c ON c.number = r.config WHERE r.id = ? AND c.release <> r.id", id); rows.next())
+    revision = rows.number(0);
+  if (revision == 0) return;
   delete_compressed_content(db, id);
   db.run("DELETE FROM release WHERE id = ?", id);
+  forget_change_of_release(db, id, revision);
 }
 
 Release release_of(const log::Key& key) {
@@ -147,6 +150,7 @@ void add_release(ApplyContext& context, const std::optional<LatestRelease>& befo
   kReleaseTable.with_values(release, [&](const auto&... values) {
     context.db.insert_later("release", {id, config, values..., compressed ? Blob{} : Blob{release.content}});
   });
+  log_release(context, release, id);
   if (compressed) {
     const bool follows_compressed = before && is_stored_compressed(before->size, before->secret);
     add_compressed_content(context.db, id, release.content,

@@ -9,6 +9,7 @@
 #include "store/state/gray/errors.h"
 #include "store/state/gray/gray_commands.h"
 #include "store/state/gray/gray_rows.h"
+#include "store/state/apply/change_log.h"
 
 namespace cc::state {
 namespace {
@@ -189,6 +190,7 @@ void store_gray_release(ApplyContext& context, PlannedGrayRelease& planned) {
     write_without_content(context, gray);
   }
   context.outcome.set_created(starts);
+  log_gray_change(context, starts ? "gray.start" : "gray.change", gray, gray.comment);
   tell_of_gray_releases(context, gray.key, planned.content != nullptr);
   context.audit_change(starts ? "gray.start" : "gray.change", gray.key, starts ? "" : describe(*planned.before),
                        describe(gray));

@@ -13,6 +13,7 @@
 #include "store/state/gray/gray_change_request.h"
 #include "store/state/gray/gray_commands.h"
 #include "store/state/gray/gray_rows.h"
+#include "store/state/apply/change_log.h"
 
 namespace cc::state {
 namespace {
@@ -73,6 +74,7 @@ void promote(ApplyContext& context, const log::EndGrayRelease& what, PlannedProm
   delete_gray_release(context, gray);
   planned.release.draft_author = gray.author == context.command.actor() ? "" : gray.author;
   add_release(context, planned.current, std::move(planned.release), {}, gray.content_id);
+  context.changed_parts.back().gray_name = gray.name;
   const Release& made = *context.cursor.changes.events.back().release;
   boost::json::object after = describe_end(what);
   after["version"] = made.version;
@@ -85,6 +87,7 @@ void abandon(ApplyContext& context, const log::EndGrayRelease& what, const GrayR
   if (!what.comment().empty()) after["comment"] = what.comment();
   delete_gray_release(context, gray);
   tell_of_gray_releases(context, gray.key);
+  log_gray_change(context, "gray.abandon", gray, what.comment().empty() ? what.reason() : what.comment());
   context.audit_change("gray.abandon", gray.key, state::describe(gray), json_text(after));
 }
 
@@ -187,6 +190,7 @@ Result<> apply(ApplyContext& context, const log::StepGrayRelease& what) {
     changed.revision = context.revision();
     write_without_content(context, changed);
     tell_of_gray_releases(context, member.key);
+    log_gray_change(context, "gray.change", changed, changed.comment);
     context.audit_change("gray.change", member.key, describe(member), describe(changed));
   }
   if (what.hold()) note_stopped(context, group.members, "gray_hold", what.problem(), true);

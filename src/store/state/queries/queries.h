@@ -31,6 +31,8 @@ struct ChangeRequestFilter;
 namespace cc::state {
 
 class Database;
+struct ChangeFilter;
+struct ChangeOfRevision;
 
 struct ConfigFilter {
   std::string environment, application, cluster;  // "" is any
@@ -97,6 +99,12 @@ class Queries {
   Result<ReleasePtr> release(const ConfigKey& key, Version version) const;
   // All changes of configs in one commit.
   Result<std::vector<ConfigChange>> changes_in(Revision revision) const;
+  // Their number, also of those that were deleted since; only in the environment and application of `prefix`.
+  Result<std::uint64_t> releases_made_in(Revision revision, const std::string& prefix) const;
+  // Whether this node has the whole history of the config.
+  Result<bool> has_first_release(const ConfigKey& key) const;
+  // See recent_changes.h.
+  Result<Page<ChangeOfRevision>> recent_changes(const ChangeFilter& filter, const PageRequest& page) const;
   // Of the configs whose keys begin with `prefix`, in order of key.
   Result<std::vector<ImportedRelease>> imported_releases(const std::string& prefix) const;
   Result<Sealing> sealing() const;

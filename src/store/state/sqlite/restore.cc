@@ -16,6 +16,7 @@
 #include "store/state/sqlite/errors.h"
 #include "store/state/sqlite/migrations.h"
 #include "store/state/sqlite/reader_pool.h"
+#include "store/state/apply/change_log.h"
 
 namespace cc::state {
 namespace {
@@ -188,6 +189,7 @@ Result<> restore(Database& database, ApplyCursor& cursor, const RestoreOptions& 
   pause_gray_steps(context);
   audit_restored_configs(context, since, how.what);
   context.audit_change("", json_text({{"from_revision", since.from}, {"configs", since.configs.size()}}));
+  write_change_log(context);
   delete_oldest_audited_changes(database, cursor, options);
   return {};
 }

@@ -10,6 +10,7 @@
 #include "server/api/native/responses.h"
 #include "server/api/native/routes.h"
 #include "store/state/errors.h"
+#include "server/service/configs/rollback.h"
 
 namespace cc::api::native {
 namespace {
@@ -42,6 +43,10 @@ Task<Result<ChangedRequest>> open_request(Context& context, const Call& call, co
   if (!wanted.reviewers.empty()) change.reviewers = std::move(wanted.reviewers);
   co_return co_await request_after(context, call,
                                    co_await service::put_change_request(context, call, std::move(change)));
+}
+
+Task<Result<ChangedRequest>> open_for_rollback(Context& context, const Call& call, contract::RollbackRequest wanted) {
+  co_return co_await request_after(context, call, co_await service::open_rollback_request(context, call, std::move(wanted)));
 }
 
 Task<Result<contract::ChangeRequestWithContent>> get_request(Context& context, const Call& call,
@@ -122,6 +127,7 @@ void add_change_request_routes(Routes& routes) {
   const JsonLimits limits{.bytes = routes.context().limits.transfer, .values = 10'000};  // for 1,000 configs
   routes.serve(contract::kListChangeRequests, service::list_change_requests);
   routes.serve(contract::kOpenChangeRequest, open_request, {.limits = limits});
+  routes.serve(contract::kOpenRollbackRequest, open_for_rollback);
   routes.serve(contract::kReadChangeRequest, get_request);
   routes.serve(contract::kUpdateChangeRequest, update_request, {.limits = limits});
   routes.serve(contract::kReviewChangeRequest, review_request);

@@ -9,6 +9,8 @@
 #include "server/api/native/responses.h"
 #include "server/api/native/routes.h"
 #include "server/service/access/login.h"
+#include "server/service/configs/rollback.h"
+#include "server/service/configs/recent_changes.h"
 
 namespace cc::api::native {
 namespace {
@@ -25,6 +27,11 @@ Task<Result<contract::RevisionChanges>> get_revision(service::Context& context, 
 Task<Result<Reply<contract::Committed>>> roll_back(service::Context& context, const service::Call& call,
                                                    contract::RevisionToRollBack wanted) {
   CO_TRY(const service::Change change, co_await service::roll_back_revision(context, call, std::move(wanted)));
+  co_return committed_reply(change);
+}
+
+Task<Result<Reply<contract::Committed>>> roll_back_target(service::Context& context, const service::Call& call, contract::Rollback wanted) {
+  CO_TRY(const service::Change change, co_await service::roll_back_configs(context, call, std::move(wanted)));
   co_return committed_reply(change);
 }
 
@@ -94,6 +101,9 @@ void add_revision_routes(Routes& routes) {
   routes.serve_by_hand(contract::kWatchRevisions, std::bind_front(watch_revisions, std::ref(routes.context())));
   routes.serve(contract::kReadRevision, get_revision);
   routes.serve(contract::kRollBackRevision, roll_back);
+  routes.serve(contract::kListRecentChanges, service::list_recent_changes);
+  routes.serve(contract::kPreviewRollback, service::preview_rollback);
+  routes.serve(contract::kRollBack, roll_back_target);
 }
 
 }  // namespace cc::api::native

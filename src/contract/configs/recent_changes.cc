@@ -1,0 +1,55 @@
+#include "contract/configs/recent_changes.h"
+
+namespace cc::contract {
+
+Record describe(Of<ConfigSummary> of) {
+  using T = ConfigSummary;
+  return record(of,
+                {.name = "ConfigSummary",
+                 .description = "The change of a config: left is before it, right after it, and name is the whole key. "
+                                "Long values are cut; secret and encrypted ones are masked."},
+                base<ComparedConfig>(of),
+                member<&T::more_keys>("more_keys", "The number of changed keys that are not listed").if_set(),
+                member<&T::changed_since>("changed_since", "The config has changed again after the revision").if_set(),
+                member<&T::gray_releases>("gray_releases", "In a preview: those whose instances would not get it")
+                    .if_set());
+}
+
+Record describe(Of<InstancesWithChange> of) {
+  using T = InstancesWithChange;
+  return record(of, {}, member<&T::have>("have", "Those with exactly this version, or with this gray release"),
+                member<&T::total>("total"), member<&T::incomplete>("incomplete", "A node has not answered").if_set());
+}
+
+Record describe(Of<RecentChange> of) {
+  using T = RecentChange;
+  return record(
+      of, {.name = "RecentChange", .example = R"({"revision": 42, "time": "2026-01-02T03:04:05.678Z",
+         "author": "zhang", "comment": "smaller pool", "action": "config.publish", "places": ["prod/order-service"],
+         "place_count": 1, "config_count": 1, "configs": [{"name": "prod/order-service/default/application.yaml",
+         "difference": "keys", "left_version": 2, "right_version": 3,
+         "keys": [{"key": "pool.size", "left": "10", "right": "3"}]}], "instances": {"have": 11, "total": 12}})"},
+      member<&T::revision>("revision"), member<&T::time>("time"), member<&T::author>("author"),
+      member<&T::comment>("comment"),
+      member<&T::action>("action",
+                         "config.publish, config.delete, config.rollback, config.import, config.restore, gray.start, "
+                         "gray.change, gray.promote or gray.abandon"),
+      member<&T::emergency>("emergency", "The reason, if it was an emergency").if_set(),
+      member<&T::change_request>("change_request").if_set(),
+      member<&T::gray>("gray", "The name of the gray release").if_set(),
+      member<&T::gray_percent>("gray_percent", "Its percentage after gray.start or gray.change").if_set(),
+      member<&T::places>("places", "The first 10 of: environment/application"), member<&T::place_count>("place_count"),
+      member<&T::config_count>("config_count"), member<&T::configs>("configs", "The first 5, with 5 keys each"),
+      member<&T::instances>("instances", "Of the listed config with most instances; absent if none is known"));
+}
+
+Record describe(Of<RecentChangesQuery> of) {
+  using T = RecentChangesQuery;
+  return record(of, {}, environment_filter<&T::environment>(), application_filter<&T::application>(),
+                in_query<&T::author>("author", "Only changes of this user or access key", R"("zhang")"),
+                in_query<&T::since>("since", "From this time on", R"("2026-01-02T03:04:05.678Z")"),
+                in_query<&T::until>("until", "Before this time", R"("2026-01-02T03:04:05.678Z")"),
+                in_query<&T::emergency>("emergency", "true: only emergencies", "false"), flat<&T::page>());
+}
+
+}  // namespace cc::contract

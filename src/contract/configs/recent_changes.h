@@ -1,0 +1,59 @@
+// Recent changes: one item for each revision.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "contract/common.h"
+#include "contract/configs/compare.h"
+
+namespace cc::contract {
+
+// Left is before the change, right after it. The name is the whole key.
+struct ConfigSummary : ComparedConfig {
+  std::uint64_t more_keys = 0;
+  bool changed_since = false;
+  std::vector<std::string> gray_releases{};
+};
+Record describe(Of<ConfigSummary>);
+
+struct InstancesWithChange {
+  std::uint64_t have = 0, total = 0;
+  bool incomplete = false;
+};
+Record describe(Of<InstancesWithChange>);
+
+struct RecentChange {
+  Revision revision = 0;
+  Wall time{};
+  std::string author{}, comment{}, action{}, emergency{};
+  std::uint64_t change_request = 0;
+  std::string gray{}, gray_percent{};
+  std::vector<std::string> places{};
+  std::uint64_t place_count = 0, config_count = 0;
+  std::vector<ConfigSummary> configs{};
+  std::optional<InstancesWithChange> instances{};
+};
+Record describe(Of<RecentChange>);
+
+struct RecentChangesQuery {
+  std::string environment{}, application{}, author{};
+  std::optional<Wall> since{}, until{};
+  bool emergency = false;
+  PageRequest page{};
+};
+Record describe(Of<RecentChangesQuery>);
+
+inline constexpr Operation<RecentChangesQuery, Page<RecentChange>> kListRecentChanges{
+    {.path = "/v1/changes",
+     .id = "listRecentChanges",
+     .tag = "Releases",
+     .summary = "List the revisions that changed configs or gray releases, latest first",
+     .description = "Items and their counts are made only of the configs that the caller may read. A page has at most "
+                    "100 items. History that only the archive has is not listed.",
+     .accepts = kConsistency,
+     .successes = {{{200, "One item for each revision"}}}}};
+
+}  // namespace cc::contract

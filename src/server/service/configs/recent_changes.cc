@@ -1,0 +1,147 @@
+#include "server/service/configs/recent_changes.h"
+
+#include <algorithm>
+#include <map>
+#include <ranges>
+#include <utility>
+
+#include "base/text/text.h"
+#include "server/service/authorization.h"
+#include "server/service/cluster/cluster_instances.h"
+#include "server/service/configs/compare.h"
+#include "server/service/configs/readable_configs.h"
+#include "server/service/on_worker.h"
+#include "server/service/secrets/secret_visibility.h"
+#include "store/sealing/sealed_values_in_text.h"
+#include "store/state/queries/recent_changes.h"
+
+namespace cc::service {
+namespace {
+
+constexpr std::size_t kMostRecentChanges = 100, kListedPlaces = 10, kKeysOfRecentChange = 5;
+constexpr std::size_t kLongestSummaryText = 200;  // bytes
+
+state::ChangeFilter change_filter(const identity::Caller& caller, const contract::RecentChangesQuery& query) {
+  state::ChangeFilter filter{
+      .scopes = {}, .since = query.since, .until = query.until, .author = query.author, .emergency = query.emergency};
+  const auto narrowed = [](const std::string& readable, const std::string& wanted) -> std::optional<std::string> {
+    if (readable.empty()) return wanted;
+    return wanted.empty() || wanted == readable ? std::optional(readable) : std::nullopt;
+  };
+  for (const auto& scope : readable_scopes(caller)) {
+    const auto environment = narrowed(scope.first, query.environment);
+    const auto application = narrowed(scope.second, query.application);
+    if (environment && application) filter.scopes.emplace(*environment, *application);
+  }
+  return filter;
+}
+
+contract::ConfigSummary summary_of_change(const identity::Caller& caller, const sealing::Keyring* keyring,
+                                          const state::ChangedConfig& config) {
+  const bool is_hidden = config.secret && !may_reveal(caller, ConfigKey::of(parts_of(config.key)));
+  auto summary = summary_of_versions(config.key, config.version_before, config.version_after, is_hidden);
+  summary.changed_since = config.changed_since;
+  if (is_hidden || !config.before || !config.after) return summary;
+  const auto before = sealing::open_release(keyring, config.before);
+  const auto after = sealing::open_release(keyring, config.after);
+  if (before && after) summarize_keys(**before, **after, config.secret, kKeysOfRecentChange, summary);
+  return summary;
+}
+
+contract::RecentChange shown_change(const identity::Caller& caller, const sealing::Keyring* keyring,
+                                    const state::ChangeOfRevision& change) {
+  contract::RecentChange shown{.revision = change.revision,
+                               .time = change.time,
+                               .author = change.author,
+                               .comment = change.comment,
+                               .action = change.action,
+                               .emergency = change.emergency,
+                               .change_request = change.change_request,
+                               .gray = change.gray_name,
+                               .place_count = change.places.size(),
+                               .config_count = change.config_count};
+  if (!change.has_releases && change.action != "gray.abandon") shown.gray_percent = percent_text(change.gray_share);
+  for (const std::string& place : change.places | std::views::take(kListedPlaces))
+    shown.places.push_back(place);
+  for (const state::ChangedConfig& config : change.configs)
+    shown.configs.push_back(summary_of_change(caller, keyring, config));
+  return shown;
+}
+
+// The numbers of several configs cannot be added: one instance reads several.
+void add_instances_with_change(const InstanceCounts& counts, contract::RecentChange& change) {
+  const bool is_gray = !change.gray_percent.empty();
+  for (const contract::ConfigSummary& config : change.configs) {
+    if (!is_gray && !config.right) continue;
+    contract::InstancesWithChange found{.incomplete = !counts.missing_nodes.empty()};
+    for (const InstanceCount& count : std::ranges::equal_range(counts.items, config.name, {}, &InstanceCount::key)) {
+      found.total += count.instances;
+      if (is_gray ? count.gray == change.gray : count.gray.empty() && count.version == config.right)
+        found.have += count.instances;
+    }
+    if (found.total > (change.instances ? change.instances->total : 0)) change.instances = found;
+  }
+}
+
+}  // namespace
+
+contract::ConfigSummary summary_of_versions(std::string key, Version before, Version after, bool is_hidden) {
+  using contract::Difference;
+  contract::ConfigSummary summary{};
+  summary.name = std::move(key);
+  if (before != 0) summary.left = before;
+  if (after != 0) summary.right = after;
+  if (summary.left.has_value() != summary.right.has_value()) {
+    summary.difference = summary.left ? Difference::left_only : Difference::right_only;
+  } else if (is_hidden) {
+    summary.difference = Difference::hidden;
+  }
+  return summary;
+}
+
+void summarize_keys(const Release& before, const Release& after, bool is_secret, std::size_t most_keys,
+                    contract::ConfigSummary& into) {
+  auto keys = compare_keys(before.format, before.content, after.format, after.content, is_secret);
+  if (!keys) return;
+  into.difference = keys->empty() ? contract::Difference::text : contract::Difference::keys;
+  into.more_keys = keys->size() - std::min(keys->size(), most_keys);
+  for (ComparedKey& key : *keys | std::views::take(most_keys)) {
+    const bool is_encrypted =
+        sealing::has_sealed_values(key.left.value_or("")) || sealing::has_sealed_values(key.right.value_or(""));
+    key.key = printable(key.key, kLongestSummaryText);
+    for (std::optional<std::string>* value : {&key.left, &key.right}) {
+      if (*value) *value = is_encrypted ? std::string(kMask) : printable(**value, kLongestSummaryText);
+    }
+    into.keys.push_back(std::move(key));
+  }
+}
+
+Task<Result<Page<contract::RecentChange>>> list_recent_changes(Context& context, const Call& call,
+                                                               contract::RecentChangesQuery query) {
+  using Shown = Page<contract::RecentChange>;
+  CO_TRYV(authorise_somewhere(context, call, Permission::read, "revision.list", query.environment, query.application));
+  if (query.page.limit <= PageRequest::kMostItems) query.page.limit = std::min(query.page.limit, kMostRecentChanges);
+  const Work work = query.author.empty() && !query.until ? Work::query : Work::scan;  // these two have no index
+  const auto read = [&, keyring = context.keyring](const state::Queries& queries) -> Result<Shown> {
+    TRY(const auto found, queries.recent_changes(change_filter(*call.caller, query), query.page));
+    Shown shown{.items = {}, .next = found.next};
+    for (const state::ChangeOfRevision& change : found.items)
+      shown.items.push_back(shown_change(*call.caller, keyring.get(), change));
+    return shown;
+  };
+  CO_TRY(Shown page, co_await query_state(context, call, work, read));
+  std::vector<std::string> keys;
+  for (const contract::RecentChange& change : page.items) {
+    for (const contract::ConfigSummary& config : change.configs)
+      keys.push_back(config.name);
+  }
+  // The list is needed most when nodes are in trouble, so it neither waits long for them nor fails.
+  const Call brief = with_short_deadline(context, call);
+  if (const auto counts = co_await count_instances(context, brief, std::move(keys))) {
+    for (contract::RecentChange& change : page.items)
+      add_instances_with_change(*counts, change);
+  }
+  co_return page;
+}
+
+}  // namespace cc::service

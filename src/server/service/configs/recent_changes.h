@@ -1,0 +1,22 @@
+// Recent changes: what each revision has changed, as far as the caller may read it.
+#pragma once
+
+#include <cstddef>
+
+#include "base/async/task.h"
+#include "contract/configs/recent_changes.h"
+#include "server/service/context.h"
+
+namespace cc::service {
+
+Task<Result<Page<contract::RecentChange>>> list_recent_changes(Context& context, const Call& call,
+                                                               contract::RecentChangesQuery query);
+
+// Sets the difference and the first keys for two decrypted contents of a config. Masks all values if it is secret, and
+// both values of a key if one is encrypted. Blocks. requires: the caller may see both contents
+void summarize_keys(const Release& before, const Release& after, bool is_secret, std::size_t most_keys,
+                    contract::ConfigSummary& into);
+// A summary without keys. Version 0: the config does not exist.
+contract::ConfigSummary summary_of_versions(std::string key, Version before, Version after, bool is_hidden);
+
+}  // namespace cc::service

@@ -1,0 +1,24 @@
+// Writes the table change_log, from which the recent changes are read (store/state/queries/recent_changes.h). A row
+// stays as long as a release of its revision; that of a gray release as long as its audit record.
+#pragma once
+
+#include <cstdint>
+#include <string_view>
+
+#include "model/gray.h"
+#include "store/state/apply/apply_context.h"
+
+namespace cc::state {
+
+// These two add to ApplyContext::changed_parts. `id`: release.id.
+void log_release(ApplyContext& context, const Release& release, std::uint64_t id);
+void log_gray_change(ApplyContext& context, std::string_view action, const GrayRelease& gray, std::string_view comment);
+// At the end of a command.
+void write_change_log(ApplyContext& context);
+
+// After the release with this id and revision was deleted.
+void forget_change_of_release(Database& db, std::uint64_t id, Revision revision);
+// After audit records were deleted.
+void forget_gray_changes(Database& db);
+
+}  // namespace cc::state

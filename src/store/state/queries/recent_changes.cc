@@ -1,0 +1,256 @@
+#include "store/state/queries/recent_changes.h"
+
+#include <algorithm>
+#include <limits>
+#include <map>
+
+#include "store/state/apply/release_rows.h"
+#include "store/state/queries/page.h"
+#include "store/state/queries/queries_impl.h"
+
+namespace cc::state {
+namespace {
+
+using LoggedPlace = std::pair<std::string, std::string>;  // environment and application
+
+constexpr char kByChange = 'c';
+constexpr std::int64_t kLargestNumber = std::numeric_limits<std::int64_t>::max();
+// Bytes of contents that are read for summaries.
+constexpr std::uint64_t kLargestSummarized = 256u << 10, kSummarizedInPage = 4u << 20;
+
+// The applications in the scopes. Each costs one seek.
+std::set<LoggedPlace> logged_places(Database& db, const std::set<LoggedPlace>& scopes) {
+  const auto text_of = [](Rows rows) { return rows.next() ? rows.text(0) : std::string(); };
+  const auto environment_after = [&](const std::string& name) {
+    return text_of(db.query("SELECT min(environment) FROM change_log WHERE environment > ?", name));
+  };
+  const auto application_after = [&](const std::string& environment, const std::string& name) {
+    return text_of(db.query("SELECT min(application) FROM change_log WHERE environment = ? AND application > ?",
+                            environment, name));
+  };
+  std::set<LoggedPlace> places;
+  const auto add = [&](const std::string& environment, const std::string& application) {
+    if (!application.empty()) {
+      places.emplace(environment, application);
+      return;
+    }
+    for (std::string name = application_after(environment, ""); !name.empty();
+         name = application_after(environment, name))
+      places.emplace(environment, name);
+  };
+  for (const auto& [environment, application] : scopes) {
+    if (!environment.empty()) {
+      add(environment, application);
+      continue;
+    }
+    for (std::string name = environment_after(""); !name.empty(); name = environment_after(name))
+      add(name, application);
+  }
+  return places;
+}
+
+class ChangeLogReader {
+ public:
+  ChangeLogReader(Database& db, const ChangeFilter& filter) : db_(db), filter_(filter) {}
+
+  // The newest selected revision before this one, in one application or (null) anywhere; 0: none.
+  Revision previous(Revision before, const LoggedPlace* place) {
+    const std::int64_t since = filter_.since ? milliseconds(*filter_.since) : -kLargestNumber;
+    const std::int64_t until = filter_.until ? milliseconds(*filter_.until) : kLargestNumber;
+    // A row that is too old ends the search.
+    static constexpr SqlPart kSelected =
+        " revision < ?1 AND (time < ?2 OR (time < ?3 AND (?4 = '' OR author = ?4))) ORDER BY revision DESC LIMIT 1";
+    const std::string& author = filter_.author;
+    Rows rows =
+        place != nullptr
+            ? select<"INDEXED BY change_log_of_application WHERE environment = ?5 AND application = ?6 AND", kSelected>(
+                  before, since, until, author, place->first, place->second)
+        : filter_.emergency
+            ? select<"INDEXED BY change_log_emergencies WHERE emergency <> '' AND", kSelected>(before, since, until,
+                                                                                               author)
+            : select<"WHERE", kSelected>(before, since, until, author);
+    return rows.next() && rows.integer(1) >= since ? rows.number(0) : 0;
+  }
+
+  // Adds the rows of `change.revision`: those of one application, or (null) all within the scopes.
+  void read(const LoggedPlace* place, ChangeOfRevision& change) {
+#define CC_CHANGE_COLUMNS                                                                                          \
+  "SELECT environment, application, time, author, action, comment, emergency, change_request, first_id, configs, " \
+  "gray_key, gray_name, gray_share FROM change_log "
+    Rows rows = place == nullptr
+                    ? db_.query(CC_CHANGE_COLUMNS "WHERE revision = ? ORDER BY part", change.revision)
+                    : db_.query(CC_CHANGE_COLUMNS
+                                "INDEXED BY change_log_of_application WHERE environment = ? AND application = ? "
+                                "AND revision = ? ORDER BY part",
+                                place->first, place->second, change.revision);
+#undef CC_CHANGE_COLUMNS
+    while (rows.next()) {
+      const std::string environment = rows.text(0), application = rows.text(1);
+      if (!is_in_scopes(environment, application)) continue;
+      if (change.places.empty()) {
+        change.time = rows.time(2);
+        change.author = rows.text(3);
+        change.comment = rows.text(5);
+        change.emergency = rows.text(6);
+        change.change_request = rows.number(7);
+        change.gray_name = rows.text(11);
+        change.gray_share = static_cast<std::uint32_t>(rows.number(12));
+      }
+      if (change.places.empty() || change.action == "config.delete") change.action = rows.text(4);
+      change.places.insert(fmt::format("{}/{}", environment, application));
+      change.config_count += rows.number(9);
+      change.has_releases = rows.number(8) != 0;
+      if (change.configs.size() == ChangeOfRevision::kListedConfigs) continue;
+      if (change.has_releases) {
+        add_releases(rows.number(8), rows.number(9), change);
+      } else {
+        change.configs.push_back(gray_config(rows.text(10), change));
+      }
+    }
+  }
+
+ private:
+  template <SqlPart... Rest>
+  Rows select(const auto&... values) {
+    static constexpr detail::SqlText kSql = [] {
+      detail::SqlText sql;
+      sql.add("SELECT revision, time FROM change_log ", Rest.text...);
+      return sql;
+    }();
+    return db_.query(kSql.text, values...);
+  }
+
+  bool is_in_scopes(const std::string& environment, const std::string& application) const {
+    const auto& scopes = filter_.scopes;
+    return scopes.contains({"", ""}) || scopes.contains({environment, ""}) || scopes.contains({"", application}) ||
+           scopes.contains({environment, application});
+  }
+
+  bool take_room(std::uint64_t bytes) {
+    if (bytes > std::min(kLargestSummarized, room_)) return false;
+    room_ -= bytes;
+    return true;
+  }
+
+  ReleasePtr release_with_id(std::uint64_t id, const std::string& key) {
+    Rows rows = select_releases<" FROM release WHERE release.id = ?">(db_, id);
+    return rows.next() ? read_release(db_, rows, key) : nullptr;
+  }
+
+  void add_releases(std::uint64_t first, std::uint64_t count, ChangeOfRevision& change) {
+    Rows rows = db_.query(
+        "SELECT r.id, r.config, r.version, r.deleted, r.size, c.key, c.release <> r.id, r.secret OR newest.secret "
+        "FROM release r CROSS JOIN config c ON c.number = r.config CROSS JOIN release newest ON newest.id = c.release "
+        "WHERE r.id >= ? AND r.id < ? ORDER BY r.id",
+        first, first + count);
+    while (change.configs.size() < ChangeOfRevision::kListedConfigs && rows.next()) {
+      const std::uint64_t id = rows.number(0), number = rows.number(1);
+      const Version version = rows.number(2);
+      const bool deleted = rows.flag(3);
+      ChangedConfig& config = change.configs.emplace_back(ChangedConfig{.key = rows.text(5),
+                                                                        .version_after = deleted ? 0 : version,
+                                                                        .secret = rows.flag(7),
+                                                                        .changed_since = rows.flag(6)});
+      if (id == number) continue;  // the number of a config is the id of its first release
+      Rows previous = db_.query(
+          "SELECT id, version, deleted, size, secret FROM release WHERE config = ? AND version <= ? AND id < ? "
+          "ORDER BY version DESC, id DESC LIMIT 1",
+          number, version, id);
+      if (!previous.next()) {
+        config.version_before = deleted ? version : version - 1;
+      } else if (!previous.flag(2)) {
+        config.version_before = previous.number(1);
+        config.secret = config.secret || previous.flag(4);
+        // What a restore has replaced is not in this history.
+        if (deleted || change.action == "config.restore" || !take_room(rows.number(4) + previous.number(3))) continue;
+        config.before = release_with_id(previous.number(0), config.key);
+        config.after = release_with_id(id, config.key);
+      }
+    }
+  }
+
+  // Its content is known only while the gray release has it.
+  ChangedConfig gray_config(std::string key, const ChangeOfRevision& change) {
+    ChangedConfig config{.key = std::move(key)};
+    Rows rows = db_.query(
+        "SELECT base.id, base.version, base.size + g.size, g.secret OR base.secret OR newest.secret, g.format, "
+        "g.content FROM gray_release g CROSS JOIN config c ON c.key = g.key CROSS JOIN release newest "
+        "ON newest.id = c.release CROSS JOIN release base ON base.config = c.number AND base.version = g.base_version "
+        "AND base.deleted = 0 WHERE g.key = ? AND g.name = ? AND g.content_revision = ?",
+        config.key, change.gray_name, change.revision);
+    if (!rows.next() || !take_room(rows.number(2))) return config;
+    config.version_before = config.version_after = rows.number(1);
+    config.secret = rows.flag(3);
+    config.before = release_with_id(rows.number(0), config.key);
+    auto after = std::make_shared<Release>(*config.before);
+    after->format = parse_format(rows.view(4)).value_or(Format::text);
+    after->content = rows.text(5);
+    config.after = std::move(after);
+    return config;
+  }
+
+  Database& db_;
+  const ChangeFilter& filter_;
+  std::uint64_t room_ = kSummarizedInPage;
+};
+
+}  // namespace
+
+std::vector<ChangeOfRevision> read_recent_changes(Database& db, const ChangeFilter& filter, Revision before,
+                                                  std::size_t limit) {
+  ChangeLogReader reader(db, filter);
+  // The lists of the applications are merged. Emergencies are few, and have a list of their own.
+  const bool has_one_list = filter.emergency || filter.scopes.contains({"", ""});
+  const std::set<LoggedPlace> places = has_one_list ? std::set<LoggedPlace>() : logged_places(db, filter.scopes);
+  std::map<Revision, std::set<const LoggedPlace*>> heads;
+  const auto advance = [&](const LoggedPlace* place, Revision from) {
+    if (const Revision revision = reader.previous(from, place); revision != 0) heads[revision].insert(place);
+  };
+  if (has_one_list) advance(nullptr, before);
+  for (const LoggedPlace& place : places)
+    advance(&place, before);
+
+  std::vector<ChangeOfRevision> found;
+  while (found.size() < limit && !heads.empty()) {
+    const auto newest = heads.extract(std::prev(heads.end()));
+    std::vector<const LoggedPlace*> changed(newest.mapped().begin(), newest.mapped().end());
+    std::ranges::sort(changed, [](const LoggedPlace* a, const LoggedPlace* b) { return a != b && *a < *b; });
+    ChangeOfRevision change{.revision = newest.key()};
+    for (const LoggedPlace* place : changed) {
+      reader.read(place, change);
+      advance(place, change.revision);
+    }
+    if (!change.places.empty()) found.push_back(std::move(change));
+  }
+  return found;
+}
+
+Result<Page<ChangeOfRevision>> Queries::recent_changes(const ChangeFilter& filter, const PageRequest& page) const {
+  TRY(const Revision before, decode_numbered_cursor(page, kByChange, kLargestNumber));
+  return query([&](Database& db) -> Result<Page<ChangeOfRevision>> {
+    Page<ChangeOfRevision> found;
+    const auto name = [](const ChangeOfRevision& change) { return std::to_string(change.revision); };
+    for (ChangeOfRevision& change : read_recent_changes(db, filter, before, page.limit + 1))
+      add_to_page(found, page.limit, kByChange, std::move(change), name);
+    return found;
+  });
+}
+
+Result<std::uint64_t> Queries::releases_made_in(Revision revision, const std::string& prefix) const {
+  const ConfigKey place = ConfigKey::of(parts_of(prefix));
+  return query([&](Database& db) -> Result<std::uint64_t> {
+    Rows rows = db.query(
+        "SELECT sum(configs) FROM change_log WHERE revision = ?1 AND first_id <> 0 AND ?2 IN ('', environment) "
+        "AND ?3 IN ('', application)",
+        revision, place.environment, place.application);
+    return rows.next() ? rows.number(0) : 0;
+  });
+}
+
+Result<bool> Queries::has_first_release(const ConfigKey& key) const {
+  return query([&](Database& db) -> Result<bool> {
+    return db.query("SELECT 1 FROM config c JOIN release r ON r.id = c.number WHERE c.key = ?", key.to_string()).next();
+  });
+}
+
+}  // namespace cc::state

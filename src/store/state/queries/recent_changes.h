@@ -1,0 +1,55 @@
+// The revisions that have changed what instances read, newest first. The work for a page depends on its revisions and
+// on the number of applications in the scopes: not on the number of releases, nor on the changes of other applications.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "model/page.h"
+#include "model/types.h"
+
+namespace cc::state {
+
+class Database;
+
+struct ChangeFilter {
+  std::set<std::pair<std::string, std::string>> scopes{{"", ""}};  // environment and application; "": any
+  std::optional<Wall> since{}, until{};                            // since <= time < until
+  std::string author{};                                            // "": any
+  bool emergency = false;                                          // only emergencies
+};
+
+struct ChangedConfig {
+  std::string key{};
+  Version version_before = 0, version_after = 0;  // 0: it does not exist. For a gray release both are 0, or its base
+  // As stored. Null if there is none, if it is no longer kept, or if the page has too many bytes of contents.
+  ReleasePtr before{}, after{};
+  bool secret = false;  // before, after or now
+  bool changed_since = false;
+};
+
+// One revision, as far as it is within the scopes.
+struct ChangeOfRevision {
+  static constexpr std::size_t kListedConfigs = 5;
+
+  Revision revision = 0;
+  Wall time{};
+  std::string author{}, action{}, comment{}, emergency{}, gray_name{};
+  std::uint64_t change_request = 0;
+  std::uint32_t gray_share = 0;
+  bool has_releases = false;       // false: it has only changed gray releases
+  std::set<std::string> places{};  // "prod/shop"
+  std::uint64_t config_count = 0;
+  std::vector<ChangedConfig> configs{};  // the first ones
+};
+
+// At most `limit` revisions that are older than `before`.
+std::vector<ChangeOfRevision> read_recent_changes(Database& db, const ChangeFilter& filter, Revision before,
+                                                  std::size_t limit);
+
+}  // namespace cc::state
