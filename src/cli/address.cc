@@ -1,12 +1,12 @@
 #include "cli/address.h"
 
 #include <array>
-#include <ctime>
 #include <optional>
 
 #include <fmt/format.h>
 
 #include "base/text/text.h"
+#include "cli/configs/time_option.h"
 #include "cli/translated.h"
 
 namespace cc::cli {
@@ -14,21 +14,6 @@ namespace {
 
 bool is_version(std::string_view text) {
   return text == "draft" || text == "published" || parse_uint(text, "").value_or(0) > 0;
-}
-
-// "2026-01-02 03:04:05".
-std::optional<Wall> local_time(std::string_view text) {
-  constexpr std::size_t kBlank = 10;
-  if (text.size() != 19 || text[kBlank] != ' ') return std::nullopt;
-  std::string utc = std::string(text) + "Z";
-  utc[kBlank] = 'T';
-  const auto read = parse_time(utc);
-  if (!read) return std::nullopt;
-  const std::time_t seconds = std::chrono::system_clock::to_time_t(*read);
-  std::tm parts{};
-  if (::gmtime_r(&seconds, &parts) == nullptr) return std::nullopt;
-  parts.tm_isdst = -1;
-  return std::chrono::sys_seconds(std::chrono::seconds(std::mktime(&parts)));
 }
 
 }  // namespace
@@ -73,7 +58,7 @@ Result<VersionRange> parse_range(std::string_view text) {
 
 Result<Wall> parse_time_or_ago(std::string_view text, Wall now) {
   if (const auto ago = parse_duration(text)) return now - *ago;
-  if (const auto local = local_time(text)) return *local;
+  if (const auto local = parse_moment(text)) return *local;
   auto time = parse_time(text);
   if (!time) {
     return wrong_usage(
@@ -82,6 +67,12 @@ Result<Wall> parse_time_or_ago(std::string_view text, Wall now) {
                    text));
   }
   return time;
+}
+
+Result<std::string> parse_revision_or_time(std::string_view text, Wall now) {
+  if (parse_uint(text, "revision")) return std::string(text);
+  TRY(const Wall time, parse_time_or_ago(text, now));
+  return format_time(time);
 }
 
 std::string etag_of(std::uint64_t revision) {

@@ -30,8 +30,10 @@ struct VersionRange {
 Result<VersionRange> parse_range(std::string_view text);
 
 // Parses "2026-01-02" and "2026-01-02T03:04:05Z" (UTC), "2026-01-02 03:04:05" (local time, as in tables on a terminal),
-// or a duration before `now`.
+// all that parse_moment() accepts, or a duration before `now`.
 Result<Wall> parse_time_or_ago(std::string_view text, Wall now);
+// The same, or a revision. Returns it in the form for the API.
+Result<std::string> parse_revision_or_time(std::string_view text, Wall now);
 
 // A revision as an ETag for If-Match: `"17"`.
 std::string etag_of(std::uint64_t revision);

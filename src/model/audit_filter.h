@@ -11,8 +11,8 @@ namespace cc {
 struct AuditFilter {
   std::string actor, action, target, outcome;  // "" is any; a target includes everything below it
   std::optional<Wall> from, to;                // from <= time < to
-  bool emergency = false;       // only emergencies
-  bool config_changes = false;  // only changes of configs and gray releases
+  bool emergency = false;                      // only emergencies
+  bool config_changes = false;                 // only changes of configs and gray releases
 
   // The prefix of all targets below this one. "dev/shop" selects its configs, but not those of dev/shop2. A part of a
   // config's name also works: "dev/shop/default/app".

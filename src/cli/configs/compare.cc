@@ -87,7 +87,8 @@ Result<std::string> add_diffs(Session& session, const CompareOptions& options,
 
 Result<contract::ComparedPlace> place_at(const std::string& place, const std::string& moment) {
   if (moment.empty()) return contract::ComparedPlace{place};
-  TRY(const contract::Moment at, contract::parse_moment(moment));
+  TRY(const std::string absolute, parse_revision_or_time(moment, SystemClock().wall()));
+  TRY(const contract::Moment at, contract::parse_moment(absolute));
   return contract::ComparedPlace{place, at};
 }
 
@@ -150,6 +151,7 @@ void add_compare(CLI::App& root, Session& session) {
       "config-center compare staging/shop prod/shop",
       "config-center compare staging/shop/default/application.yaml prod/shop/default/application.yaml --diff",
       "config-center compare prod/shop --left-at 2026-12-01         what has changed since",
+      "config-center compare prod --left-at 1h",
       "config-center compare prod --left-at 120 --right-at 135",
   }));
   on_run(*command, session, std::function<Result<int>()>([options, &session] { return compare(session, *options); }));

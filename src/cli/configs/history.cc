@@ -6,16 +6,20 @@
 #include "base/text/text.h"
 #include "cli/address.h"
 #include "cli/commands.h"
+#include "cli/configs/recent_changes.h"
 #include "cli/session.h"
 #include "cli/table_output.h"
 #include "cli/translated.h"
 #include "contract/configs/releases.h"
+#include "contract/places/applications.h"
+#include "contract/places/environments.h"
 
 namespace cc::cli {
 namespace {
 
 struct HistoryOptions {
-  std::string key;
+  std::string where, since, until, author;
+  bool emergency = false;
   ListOptions page;
   ReadConsistency read_consistency;
 };
@@ -38,8 +42,8 @@ std::string release_comment(const ReleaseInfo& release) {
   return comment;
 }
 
-Result<> history(Session& session, const HistoryOptions& options) {
-  TRY(const ConfigKey key, parse_key(options.key));
+Result<> history_of_config(Session& session, const HistoryOptions& options) {
+  TRY(const ConfigKey key, parse_key(options.where));
   TRY(const auto releases, session.list(contract::kReadHistory, {.key = key}, options.page, options.read_consistency));
   return session.print(releases.json, [&] {
     const bool any_warnings =
@@ -58,15 +62,52 @@ Result<> history(Session& session, const HistoryOptions& options) {
   });
 }
 
+Result<> history(Session& session, const HistoryOptions& options) {
+  constexpr std::size_t kRevisionsByDefault = 20;
+  contract::RecentChangesQuery query{.author = options.author, .emergency = options.emergency};
+  const Wall now = SystemClock().wall();
+  if (!options.since.empty()) {
+    TRY(query.since, parse_time_or_ago(options.since, now));
+  }
+  if (!options.until.empty()) {
+    TRY(query.until, parse_time_or_ago(options.until, now));
+  }
+  const bool is_filtered = query.since || query.until || query.emergency || !query.author.empty();
+  const std::string folder = options.where.ends_with('/') ? options.where : options.where + '/';
+  const KeyParts place = parts_of(folder);
+  if (!place.cluster.empty()) {
+    if (!is_filtered) return history_of_config(session, options);
+    return wrong_usage(
+        translated("--since, --until, --author and --emergency are for an environment or an application"));
+  }
+  query.environment = place.environment;
+  query.application = place.application;
+  // A mistyped name would look like a place without changes.
+  if (!query.environment.empty()) TRYV(session.call(contract::kReadEnvironment, {query.environment}));
+  if (!query.application.empty()) TRYV(session.call(contract::kReadApplication, {query.application}));
+  ListOptions page = options.page;
+  if (page.limit == 0 && !query.since) page.limit = kRevisionsByDefault;
+  return print_recent_changes(session, query, page, options.read_consistency);
+}
+
 }  // namespace
 
 void add_history(CLI::App& root, Session& session) {
   auto options = std::make_shared<HistoryOptions>();
-  CLI::App* command = add_command(root, "history", "List the releases of a config, newest first");
-  command->add_option("key", options->key, "environment/application/cluster/name")->required()->type_name("KEY");
+  CLI::App* command =
+      add_command(root, "history", "List the recent changes, or the releases of a config, newest first");
+  command->add_option("where", options->where, "An environment, an application in it, or a config; default: everywhere")
+      ->type_name("WHERE");
+  command->add_option("--since", options->since, "Start time, or a duration before now: 2026-01-02, 24h")
+      ->type_name("TIME");
+  command->add_option("--until", options->until, "End time, or a duration before now")->type_name("TIME");
+  command->add_option("--author", options->author, "By this user or access key")->type_name("NAME");
+  command->add_flag("--emergency", options->emergency, "Only emergencies");
   add_page_options(*command, options->page);
   add_consistency_options(*command, options->read_consistency);
   command->footer(examples({
+      "config-center history --since 1h",
+      "config-center history prod/shop --emergency",
       "config-center history dev/shop/default/application.yaml",
       "config-center history dev/shop/default/application.yaml --limit 5 -o json",
   }));

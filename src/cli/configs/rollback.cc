@@ -1,3 +1,5 @@
+#include "contract/configs/rollback.h"
+
 #include <CLI/CLI.hpp>
 #include <boost/json.hpp>
 #include <fmt/format.h>
@@ -5,8 +7,11 @@
 
 #include "base/text/text.h"
 #include "cli/address.h"
+#include "cli/change_requests/change_request_option.h"
+#include "cli/change_requests/open_change_request.h"
 #include "cli/commands.h"
 #include "cli/configs/conflict_checks.h"
+#include "cli/configs/recent_changes.h"
 #include "cli/configs/release_output.h"
 #include "cli/configs/warnings_output.h"
 #include "cli/option_checks.h"
@@ -20,7 +25,8 @@ namespace cc::cli {
 namespace {
 
 struct RollbackOptions {
-  std::string key, message;
+  std::string key, message, to;
+  ChangeRequestOption change_request;
   std::uint64_t version = 0, revision = 0;
   std::optional<std::uint64_t> if_match;
   bool force = false, abandon_gray = false;
@@ -97,6 +103,24 @@ Result<> check_unchanged_since(Session& session, const contract::RevisionChanges
                         changed.size(), commit.revision, fmt::join(changed, "\n")));
 }
 
+Result<> print_rollback(Session& session, const RollbackOptions& options, client::Received<contract::Committed>& commit,
+                        const std::string& done) {
+  Result<> abandoned;
+  for (std::size_t i = 0; abandoned && i < commit.published.size(); ++i)
+    abandoned = abandon_gray_releases(session, options, commit.published[i], commit.json.at("published").at(i));
+  print_warnings(session, commit.published);
+  const auto as_text = [&] {
+    std::string text;
+    for (const contract::Published& each : commit.published) {
+      text += each.deleted.value_or(false) ? translated("deleted {}\n", each.key)
+                                           : translated("rolled back {}: version {}\n", each.key, each.version);
+    }
+    return text + done;
+  };
+  TRYV(session.print(commit.json, as_text));
+  return abandoned;
+}
+
 Result<> roll_back_revision(Session& session, const RollbackOptions& options) {
   TRY(const auto changed, session.call(contract::kReadRevision, {options.revision}));
   if (!options.force) TRYV(check_unchanged_since(session, changed));
@@ -115,30 +139,78 @@ Result<> roll_back_revision(Session& session, const RollbackOptions& options) {
                          [&] { return translated("would {}; nothing was changed\n", what) + table.to_text(); });
   }
   TRY(auto commit, session.call(contract::kRollBackRevision, wanted));
-  Result<> abandoned;
-  for (std::size_t i = 0; abandoned && i < commit.published.size(); ++i)
-    abandoned = abandon_gray_releases(session, options, commit.published[i], commit.json.at("published").at(i));
-  print_warnings(session, commit.published);
-  const auto as_text = [&] {
-    std::string text;
-    for (const contract::Published& each : commit.published) {
-      text += each.deleted.value_or(false) ? translated("deleted {}\n", each.key)
-                                           : translated("rolled back {}: version {}\n", each.key, each.version);
-    }
-    return text + translated("reverted revision {} with revision {}\n", options.revision, commit.revision);
-  };
-  TRYV(session.print(commit.json, as_text));
-  return abandoned;
+  return print_rollback(session, options, commit,
+                        translated("reverted revision {} with revision {}\n", options.revision, commit.revision));
+}
+
+std::string preview_text(const contract::RollbackPreview& preview) {
+  std::string text;
+  for (const contract::ConfigSummary& config : preview.configs)
+    text += config_summary_text(config);
+  if (const std::uint64_t more = preview.config_count - preview.configs.size(); more != 0)
+    text += "  " + translated_plural(more, "and {} other config", "and {} other configs", more) + '\n';
+  return text;
+}
+
+Result<> request_rollback(Session& session, const RollbackOptions& options, const contract::RollbackTarget& target,
+                          const client::Received<contract::RollbackPreview>& preview) {
+  const contract::RollbackRequest wanted{.target = target,
+                                         .previewed = preview.revision,
+                                         .title = options.change_request.title,
+                                         .description = options.message,
+                                         .reviewers = options.change_request.reviewers};
+  if (session.dry_run) {
+    TRYV(session.check_change(client::request_of(contract::kOpenRollbackRequest, wanted)));
+    const std::string what = translated_plural(preview.config_count, "open a change request for {} config",
+                                               "open a change request for {} configs", preview.config_count);
+    return session.print({{"dry_run", true}, {"would", what}, {"configs", preview.json.at("configs")}},
+                         [&] { return preview_text(preview) + translated("would {}; nothing was changed\n", what); });
+  }
+  TRY(const auto request, session.call(contract::kOpenRollbackRequest, wanted));
+  return session.print(request.json,
+                       [&] { return preview_text(preview) + translated("opened {}\n", summary_of(request)); });
+}
+
+// Rolls back exactly what the preview shows.
+Result<> roll_back_with_preview(Session& session, const RollbackOptions& options) {
+  contract::RollbackTarget target{
+      .place = options.key, .revision = options.revision, .version = options.version, .force = options.force};
+  if (target.place.ends_with('/')) target.place.pop_back();
+  if (!options.to.empty()) {
+    TRY(target.to, parse_revision_or_time(options.to, SystemClock().wall()));
+  }
+  TRY(const auto preview, session.call(contract::kPreviewRollback, target));
+  if (preview.config_count == 0) {
+    return session.print({{"revision", preview.revision}, {"published", boost::json::array()}},
+                         [] { return translated("nothing to roll back: the configs are already as they were\n"); });
+  }
+  if (options.change_request.is_given()) return request_rollback(session, options, target, preview);
+  const contract::Rollback wanted{.target = target, .previewed = preview.revision, .comment = options.message};
+  const std::string what = translated_plural(preview.config_count, "roll back {} config in {}",
+                                             "roll back {} configs in {}", preview.config_count, target.place);
+  if (session.output == Output::table) TRYV(write_output(preview_text(preview)));
+  if (session.dry_run || !session.yes) TRYV(session.check_change(client::request_of(contract::kRollBack, wanted)));
+  if (session.dry_run) {
+    return session.print({{"dry_run", true}, {"would", what}, {"configs", preview.json.at("configs")}},
+                         [&] { return translated("would {}; nothing was changed\n", what); });
+  }
+  TRYV(session.confirm(what));
+  session.notice.clear();  // of the check; the rollback warns again
+  TRY(auto commit, session.call(contract::kRollBack, wanted));
+  return print_rollback(session, options, commit,
+                        translated("rolled back {} with revision {}\n", target.place, commit.revision));
 }
 
 Result<> roll_back(Session& session, const RollbackOptions& options) {
-  const bool one = !options.key.empty() && options.version != 0;
-  const bool all = options.revision != 0 && options.key.empty();
-  if (one == all || (one && options.revision != 0))
-    return wrong_usage(translated("give a config and a version, or --revision N to revert all changes of revision N"));
-  if (all && options.if_match)
+  const bool one = options.version != 0, all = options.revision != 0;
+  if (int{one} + int{all} + int{!options.to.empty()} != 1 || (!all && options.key.empty()))
+    return wrong_usage(translated(
+        "give a config and a version, or --revision N to revert all changes of revision N, or a place and --to"));
+  if (!one && options.if_match)
     return wrong_usage(translated("--if-match requires a single config; --revision checks all of its configs"));
-  return all ? roll_back_revision(session, options) : roll_back_config(session, options);
+  if (options.change_request.is_given()) return roll_back_with_preview(session, options);
+  if (one) return roll_back_config(session, options);
+  return options.key.empty() ? roll_back_revision(session, options) : roll_back_with_preview(session, options);
 }
 
 }  // namespace
@@ -146,25 +218,35 @@ Result<> roll_back(Session& session, const RollbackOptions& options) {
 void add_rollback(CLI::App& root, Session& session) {
   auto options = std::make_shared<RollbackOptions>();
   CLI::App* command =
-      add_command(root, "rollback", "Publish an earlier version again, or revert all changes of one revision");
-  command->add_option("key", options->key, "environment/application/cluster/name")->type_name("KEY");
+      add_command(root, "rollback", "Publish an earlier version again, revert one revision, or go back to a time");
+  command->add_option("key", options->key, "environment[/application[/cluster[/name]]]")->type_name("PLACE");
   command->add_option("version", options->version, "Version to publish again")->check(positive())->type_name("VERSION");
   command
       ->add_option("--revision", options->revision,
                    "Revert all changes of this revision, such as an import, in one revision")
       ->check(positive())
       ->type_name("REVISION");
+  command
+      ->add_option("--to", options->to,
+                   "Make the place as it was at this revision or time, such as 1h, after a preview")
+      ->type_name("REVISION|TIME");
   command->add_flag("--force", options->force, "With --revision: also configs that have changed since");
   command->add_flag("--abandon-gray", options->abandon_gray,
                     "Also end the gray releases of these configs, so that all instances get the rollback");
   command->add_option("-m,--message", options->message, "Reason, for the history")->type_name("TEXT");
   add_if_match(*command, options->if_match, "Only if the config still has this revision");
   add_emergency(*command, session);
+  add_change_request(*command, options->change_request)
+      ->excludes("--if-match")
+      ->excludes("--abandon-gray")
+      ->description("Open a change request with this title instead of publishing");
   add_dry_run(*command, session);
+  add_yes(*command, session);
   command->footer(examples({
       "config-center rollback dev/shop/default/application.yaml 1 -m \"the new pool size was too large\"",
       "config-center rollback dev/shop/default/application.yaml 1 --dry-run",
       "config-center rollback --revision 42 --dry-run",
+      "config-center rollback prod/shop --to 1h --dry-run",
   }));
   on_run(*command, session, [&session, options] { return roll_back(session, *options); });
 }

@@ -122,6 +122,8 @@ void add_audit(CLI::App& root, Session& session) {
   command->add_option("--target", options->filter.target, "Prefix of the object's name")->type_name("PREFIX");
   command->add_option("--outcome", options->filter.outcome, "done, or the error: permission_denied, ...")
       ->type_name("OUTCOME");
+  command->add_flag("--emergency", options->filter.emergency, "Only emergencies");
+  command->add_flag("--config-changes", options->filter.config_changes, "Only changes of configs and gray releases");
   command->add_option("--from", options->from, "Start time, or a duration before now: 2026-01-02, 24h")
       ->type_name("TIME");
   command->add_option("--to", options->to, "End time, or a duration before now")->type_name("TIME");
@@ -131,7 +133,7 @@ void add_audit(CLI::App& root, Session& session) {
   add_page_options(*command, options->page);
   command->footer(examples({
       "config-center audit --from 24h",
-      "config-center audit --target prod/shop --action config.publish",
+      "config-center audit --target prod/shop --config-changes",
       "config-center audit --outcome permission_denied -o json",
       "config-center audit --from 2026-01-01 --export audit.ndjson",
   }));

@@ -237,7 +237,8 @@ Record describe(Of<WantedConfig> of) {
       member<&T::expected>("if_match", "The expected revision of the config; 0: it must not exist"),
       member<&T::may_be_empty>("empty", "Blank content can replace other content").if_set(),
       member<&T::secret>("secret"),
-      member<&T::keep>("keep", "Keep the config as it is in the change request, also if it is outdated").if_set(), hidden<&T::rolled_back_from>()));
+      member<&T::keep>("keep", "Keep the config as it is in the change request, also if it is outdated").if_set(),
+      hidden<&T::rolled_back_from>()));
 }
 
 Record describe(Of<NewChangeRequest> of) {

@@ -73,7 +73,7 @@ struct WantedConfig {
   std::optional<Revision> draft{};     // the revision of the draft with the content
   std::optional<Revision> expected{};  // of the config; 0: it must not exist
   bool may_be_empty = false;           // accepts blank content for a config that has content
-  Version rolled_back_from = 0;  // set by the server for a rollback
+  Version rolled_back_from = 0;        // set by the server for a rollback
 };
 Record describe(Of<WantedConfig>);
 

@@ -4,15 +4,15 @@ namespace cc::contract {
 
 Record describe(Of<ConfigSummary> of) {
   using T = ConfigSummary;
-  return record(of,
-                {.name = "ConfigSummary",
-                 .description = "The change of a config: left is before it, right after it, and name is the whole key. "
-                                "Long values are cut; secret and encrypted ones are masked."},
-                base<ComparedConfig>(of),
-                member<&T::more_keys>("more_keys", "The number of changed keys that are not listed").if_set(),
-                member<&T::changed_since>("changed_since", "The config has changed again after the revision").if_set(),
-                member<&T::gray_releases>("gray_releases", "In a preview: those whose instances would not get it")
-                    .if_set());
+  return record(
+      of,
+      {.name = "ConfigSummary",
+       .description = "The change of a config: left is before it, right after it, and name is the whole key. "
+                      "Long values are cut; secret and encrypted ones are masked."},
+      base<ComparedConfig>(of),
+      member<&T::more_keys>("more_keys", "The number of changed keys that are not listed").if_set(),
+      member<&T::changed_since>("changed_since", "The config has changed again after the revision").if_set(),
+      member<&T::gray_releases>("gray_releases", "In a preview: those whose instances would not get it").if_set());
 }
 
 Record describe(Of<InstancesWithChange> of) {

@@ -68,17 +68,18 @@ Record describe(Of<Page<AuditRecord>> of) {
 
 Record describe(Of<AuditFilter> of) {
   using T = AuditFilter;
-  return record(of, {}, in_query<&T::actor>("actor", "Only records of this actor", R"("zhang")"),
-                in_query<&T::action>("action", "Only this action", R"("config.publish")"),
-                in_query<&T::target>("target",
-                                     "Only records of this target and everything within it: prod/order-service "
-                                     "includes its configs. For a config name, its beginning is sufficient.",
-                                     R"("prod/order-service")"),
-                in_query<&T::outcome>("outcome", "done, or an error code", R"("permission_denied")"),
-                in_query<&T::from>("from", "From this time on", R"("2026-01-02T03:04:05.678Z")"),
-                in_query<&T::to>("to", "Before this time", R"("2026-01-02T03:04:05.678Z")"),
- in_query<&T::emergency>("emergency", "true: only emergencies", "false"),
- in_query<&T::config_changes>("config_changes", "true: only changes of configs and gray releases", "false"));
+  return record(
+      of, {}, in_query<&T::actor>("actor", "Only records of this actor", R"("zhang")"),
+      in_query<&T::action>("action", "Only this action", R"("config.publish")"),
+      in_query<&T::target>("target",
+                           "Only records of this target and everything within it: prod/order-service "
+                           "includes its configs. For a config name, its beginning is sufficient.",
+                           R"("prod/order-service")"),
+      in_query<&T::outcome>("outcome", "done, or an error code", R"("permission_denied")"),
+      in_query<&T::from>("from", "From this time on", R"("2026-01-02T03:04:05.678Z")"),
+      in_query<&T::to>("to", "Before this time", R"("2026-01-02T03:04:05.678Z")"),
+      in_query<&T::emergency>("emergency", "true: only emergencies", "false"),
+      in_query<&T::config_changes>("config_changes", "true: only changes of configs and gray releases", "false"));
 }
 
 Record describe(Of<AuditQuery> of) {

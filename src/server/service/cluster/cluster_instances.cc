@@ -8,10 +8,10 @@
 #include <utility>
 
 #include "base/crypto/crypto.h"
+#include "server/service/configs/readable_configs.h"
 #include "server/service/context.h"
 #include "server/service/on_worker.h"
 #include "store/consensus/messages.h"
-#include "server/service/configs/readable_configs.h"
 
 namespace cc::service {
 namespace {

@@ -7,9 +7,9 @@
 
 #include <utility>
 
+#include "contract/configs/compare.h"
 #include "server/archive/archive.h"
 #include "server/service/on_worker.h"
-#include "contract/configs/compare.h"
 
 namespace cc::service {
 
@@ -33,7 +33,8 @@ class HistorySource {
   // The version that the config had then; 0: it did not exist. not_found if the history does not reach back so far.
   // `refuse`: also if a later restore has dropped versions, of which one may have been published then.
   enum class Restores : unsigned char { ignore, refuse };
-  Result<Version> version_at(const ConfigKey& key, const contract::Moment& at, Restores restores = Restores::ignore) const;
+  Result<Version> version_at(const ConfigKey& key, const contract::Moment& at,
+                             Restores restores = Restores::ignore) const;
 
   Result<Draft> draft(const ConfigKey& key) const;
 

@@ -4,8 +4,8 @@
 #include <cstddef>
 #include <set>
 #include <string>
-#include <utility>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "server/identity/caller.h"

@@ -41,7 +41,9 @@ Task<Result<std::vector<state::ConfigChange>>> read_revision(Context& context, c
 
 Task<Result<Change>> roll_back_revision(Context& context, const Call& call, contract::RevisionToRollBack wanted) {
   if (wanted.revision == 0) co_return fail(errors::RevisionWithoutVisibleChange{.revision = wanted.revision});
-  co_return co_await roll_back_configs(context, call, {.target = {.revision = wanted.revision, .force = wanted.force}, .comment = std::move(wanted.comment)});
+  co_return co_await roll_back_configs(
+      context, call,
+      {.target = {.revision = wanted.revision, .force = wanted.force}, .comment = std::move(wanted.comment)});
 }
 
 }  // namespace cc::service

@@ -197,10 +197,11 @@ Task<Result<RollbackPlan>> plan_rollback(Context& context, const Call& call, con
     CO_TRYV(check_place(target.place, context.limits));
     const std::string prefix = rollback_prefix(target);
     const KeyParts place = parts_of(prefix);
-    CO_TRYV(
-        authorise(context, call, Permission::read, kRollbackAction, target.place, place.environment, place.application));
+    CO_TRYV(authorise(context, call, Permission::read, kRollbackAction, target.place, place.environment,
+                      place.application));
   }
-  if (previewed) CO_TRYV(co_await await_consistency(context, call.session, call.deadline, {.min_revision = *previewed}));
+  if (previewed)
+    CO_TRYV(co_await await_consistency(context, call.session, call.deadline, {.min_revision = *previewed}));
   if (target.revision != 0) co_return co_await plan_for_revision(context, call, target);
   co_return co_await plan_for_place(context, call, target);
 }
@@ -323,7 +324,7 @@ Task<Result<ChangeRequestDone>> open_rollback_request(Context& context, const Ca
   CO_TRYV(authorise_somewhere(context, call, Permission::edit_draft, kAction));
   CO_TRY(const RollbackPlan plan, co_await plan_rollback(context, call, wanted.target, wanted.previewed));
   ChangeRequestChange change{.title = std::move(wanted.title), .description = std::move(wanted.description)};
-  change.reviewers = std::move(wanted.reviewers);
+  if (!wanted.reviewers.empty()) change.reviewers = std::move(wanted.reviewers);
   for (const Reversal& reversal : plan.configs) {
     if (!reversal.changes_for(*call.caller)) continue;
     const ReleasePtr& then = reversal.then;

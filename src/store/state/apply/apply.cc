@@ -7,9 +7,9 @@
 #include <sqlite3.h>
 
 #include "store/state/apply/apply_context.h"
+#include "store/state/apply/change_log.h"
 #include "store/state/apply/errors.h"
 #include "store/state/refusal.h"
-#include "store/state/apply/change_log.h"
 
 namespace cc::state {
 namespace {

@@ -2,9 +2,9 @@
 #include <algorithm>
 
 #include "store/state/apply/apply_context.h"
+#include "store/state/apply/change_log.h"
 #include "store/state/apply/release_rows.h"
 #include "store/state/cluster_clock.h"
-#include "store/state/apply/change_log.h"
 
 namespace cc::state {
 

@@ -8,9 +8,9 @@
 #include <sqlite3.h>
 
 #include "base/crypto/crypto.h"
+#include "store/state/apply/change_log.h"
 #include "store/state/apply/json_text.h"
 #include "store/state/gray/gray_rows.h"
-#include "store/state/apply/change_log.h"
 
 namespace cc::state {
 namespace {
@@ -112,7 +112,10 @@ void read_all_releases(Database& db, const std::function<bool(const Release&)>& 
 
 void delete_old_release(Database& db, std::uint64_t id) {
   Revision revision = 0;
-  if (Rows rows = db.query("SELECT r.revision FROM release r JOIN config c ON c.number = r.config WHERE r.id = ? AND c.release <> r.id", id); rows.next())
+  if (Rows rows = db.query(
+          "SELECT r.revision FROM release r JOIN config c ON c.number = r.config WHERE r.id = ? AND c.release <> r.id",
+          id);
+      rows.next())
     revision = rows.number(0);
   if (revision == 0) return;
   delete_compressed_content(db, id);

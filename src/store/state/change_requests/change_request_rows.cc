@@ -28,9 +28,9 @@ ProposedConfig config_of(const log::ChangeItem& item) {
                         .base_version = item.base_version(),
                         .base_revision = item.base_revision(),
                         .version = item.version(),
-.hidden = item.hidden(),
-.draft = item.draft(),
-.rolled_back_from = item.rolled_back_from()};
+                        .hidden = item.hidden(),
+                        .draft = item.draft(),
+                        .rolled_back_from = item.rolled_back_from()};
   if (item.has_secret()) config.secret = item.secret();
   return config;
 }

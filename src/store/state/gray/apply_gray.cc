@@ -4,12 +4,12 @@
 #include <vector>
 
 #include "store/state/apply/apply_context.h"
+#include "store/state/apply/change_log.h"
 #include "store/state/apply/change_rules.h"
 #include "store/state/apply/conflicts.h"
 #include "store/state/gray/errors.h"
 #include "store/state/gray/gray_commands.h"
 #include "store/state/gray/gray_rows.h"
-#include "store/state/apply/change_log.h"
 
 namespace cc::state {
 namespace {

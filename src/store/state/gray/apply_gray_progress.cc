@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "store/state/apply/apply_context.h"
+#include "store/state/apply/change_log.h"
 #include "store/state/apply/json_text.h"
 #include "store/state/apply/release_rows.h"
 #include "store/state/change_requests/change_request_rows.h"
@@ -13,7 +14,6 @@
 #include "store/state/gray/gray_change_request.h"
 #include "store/state/gray/gray_commands.h"
 #include "store/state/gray/gray_rows.h"
-#include "store/state/apply/change_log.h"
 
 namespace cc::state {
 namespace {

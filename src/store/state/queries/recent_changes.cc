@@ -65,10 +65,9 @@ class ChangeLogReader {
         place != nullptr
             ? select<"INDEXED BY change_log_of_application WHERE environment = ?5 AND application = ?6 AND", kSelected>(
                   before, since, until, author, place->first, place->second)
-        : filter_.emergency
-            ? select<"INDEXED BY change_log_emergencies WHERE emergency <> '' AND", kSelected>(before, since, until,
-                                                                                               author)
-            : select<"WHERE", kSelected>(before, since, until, author);
+        : filter_.emergency ? select<"INDEXED BY change_log_emergencies WHERE emergency <> '' AND", kSelected>(
+                                  before, since, until, author)
+                            : select<"WHERE", kSelected>(before, since, until, author);
     return rows.next() && rows.integer(1) >= since ? rows.number(0) : 0;
   }
 

@@ -9,6 +9,7 @@
 #include "base/text/text.h"
 #include "store/state/apply/apply_context.h"
 #include "store/state/apply/apply_cursor.h"
+#include "store/state/apply/change_log.h"
 #include "store/state/apply/json_text.h"
 #include "store/state/apply/release_rows.h"
 #include "store/state/change_requests/change_request_rows.h"
@@ -16,7 +17,6 @@
 #include "store/state/sqlite/errors.h"
 #include "store/state/sqlite/migrations.h"
 #include "store/state/sqlite/reader_pool.h"
-#include "store/state/apply/change_log.h"
 
 namespace cc::state {
 namespace {

@@ -9,8 +9,8 @@
 #include "server/api/native/gray/rollout.h"
 #include "server/api/native/responses.h"
 #include "server/api/native/routes.h"
-#include "store/state/errors.h"
 #include "server/service/configs/rollback.h"
+#include "store/state/errors.h"
 
 namespace cc::api::native {
 namespace {
@@ -46,7 +46,8 @@ Task<Result<ChangedRequest>> open_request(Context& context, const Call& call, co
 }
 
 Task<Result<ChangedRequest>> open_for_rollback(Context& context, const Call& call, contract::RollbackRequest wanted) {
-  co_return co_await request_after(context, call, co_await service::open_rollback_request(context, call, std::move(wanted)));
+  co_return co_await request_after(context, call,
+                                   co_await service::open_rollback_request(context, call, std::move(wanted)));
 }
 
 Task<Result<contract::ChangeRequestWithContent>> get_request(Context& context, const Call& call,

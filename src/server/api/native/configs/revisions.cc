@@ -9,8 +9,8 @@
 #include "server/api/native/responses.h"
 #include "server/api/native/routes.h"
 #include "server/service/access/login.h"
-#include "server/service/configs/rollback.h"
 #include "server/service/configs/recent_changes.h"
+#include "server/service/configs/rollback.h"
 
 namespace cc::api::native {
 namespace {
@@ -30,7 +30,8 @@ Task<Result<Reply<contract::Committed>>> roll_back(service::Context& context, co
   co_return committed_reply(change);
 }
 
-Task<Result<Reply<contract::Committed>>> roll_back_target(service::Context& context, const service::Call& call, contract::Rollback wanted) {
+Task<Result<Reply<contract::Committed>>> roll_back_target(service::Context& context, const service::Call& call,
+                                                          contract::Rollback wanted) {
   CO_TRY(const service::Change change, co_await service::roll_back_configs(context, call, std::move(wanted)));
   co_return committed_reply(change);
 }

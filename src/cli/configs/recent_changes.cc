@@ -1,0 +1,146 @@
+#include "cli/configs/recent_changes.h"
+
+#include <vector>
+
+#include <boost/json.hpp>
+
+#include "base/text/text.h"
+#include "cli/change_requests/open_change_request.h"
+#include "cli/configs/key_summary_text.h"
+#include "cli/translated.h"
+#include "contract/gray/gray.h"
+#include "contract/places/environments.h"
+
+namespace cc::cli {
+namespace {
+
+using contract::RecentChangesQuery;
+
+// What is printed above the changes.
+struct PendingItems {
+  std::string text;
+  boost::json::array reviews, gray_releases, freezes;
+};
+
+bool is_asked_for(const RecentChangesQuery& query, const KeyParts& place) {
+  return (query.environment.empty() || query.environment == place.environment) &&
+         (query.application.empty() || query.application == place.application);
+}
+
+Result<> add_waiting_reviews(Session& session, const RecentChangesQuery& query, PendingItems& pending) {
+  ChangeRequestFilter filter;
+  filter.environment = query.environment;
+  filter.application = query.application;
+  filter.waiting = true;
+  const auto requests = session.list(contract::kListChangeRequests, {.filter = filter});
+  if (!requests && requests.error().code == Code::permission_denied) return {};  // a viewer reviews nothing
+  TRYV(requests);
+  pending.reviews = requests->json.as_array();
+  for (const contract::ShownChangeRequest& request : *requests) {
+    pending.text += translated("waits for you: {}, by {}: {}\n", summary_of(request), printable(request.author),
+                               printable(request.title));
+  }
+  return {};
+}
+
+Result<> add_running_gray_releases(Session& session, const RecentChangesQuery& query, PendingItems& pending) {
+  TRY(const auto running, session.call(contract::kListGrayReleases));
+  for (std::size_t i = 0; i < running.items.size(); ++i) {
+    const contract::ShownGrayRelease& gray = running.items[i];
+    if (!is_asked_for(query, parts_of(gray.key))) continue;
+    pending.gray_releases.push_back(running.json.at("items").at(i));
+    pending.text += translated("gray release {} of {} is running: {} %, instances: {}\n", gray.name, gray.key,
+                               percent_text(gray.rule.share()), gray.instances);
+  }
+  return {};
+}
+
+Result<> add_active_freezes(Session& session, const RecentChangesQuery& query, PendingItems& pending) {
+  TRY(const auto environments, session.list(contract::kListEnvironments));
+  for (std::size_t i = 0; i < environments.size(); ++i) {
+    const contract::EnvironmentNow& each = environments[i];
+    if (!each.frozen_until || (!query.environment.empty() && each.name != query.environment)) continue;
+    pending.freezes.push_back(environments.json.at(i));
+    const std::string reason = each.frozen_reason.empty() ? "" : " (" + printable(each.frozen_reason) + ")";
+    pending.text += translated("{} is frozen until {}{}\n", each.name, time_text(*each.frozen_until), reason);
+  }
+  return {};
+}
+
+std::vector<std::string> marks_of_change(const contract::RecentChange& change) {
+  const std::string& action = change.action;
+  std::vector<std::string> marks;
+  if (!change.emergency.empty()) marks.push_back(translated("EMERGENCY: {}", printable(change.emergency)));
+  if (action == "config.rollback") marks.push_back(translated("rollback"));
+  if (action == "config.import") marks.push_back(translated("import"));
+  if (action == "config.restore") marks.push_back(translated("restore from a backup"));
+  if (action == "gray.promote") marks.push_back(translated("gray release {} promoted", change.gray));
+  if (action == "gray.abandon") marks.push_back(translated("gray release {} abandoned", change.gray));
+  if (!change.gray_percent.empty())
+    marks.push_back(translated("gray release {} for {} %", change.gray, change.gray_percent));
+  if (change.change_request != 0) marks.push_back(translated("change request {}", change.change_request));
+  if (const auto& instances = change.instances) {
+    marks.push_back(translated("{} of {} instances", instances->have, instances->total));
+    if (instances->incomplete) marks.push_back(translated("a node has not answered"));
+  }
+  return marks;
+}
+
+std::string recent_change_text(const contract::RecentChange& change) {
+  std::string text = translated("revision {}  {}  {}  {}", change.revision, time_text(change.time),
+                                printable(change.author), list_text(change.places));
+  if (change.place_count > change.places.size()) text += " …";
+  for (const std::string& mark : marks_of_change(change))
+    text += "  [" + mark + "]";
+  if (!change.comment.empty()) text += "  " + printable(change.comment);
+  text += '\n';
+  for (const contract::ConfigSummary& config : change.configs)
+    text += config_summary_text(config);
+  if (const std::uint64_t more = change.config_count - change.configs.size(); more != 0)
+    text += "  " + translated_plural(more, "and {} other config", "and {} other configs", more) + '\n';
+  return text;
+}
+
+}  // namespace
+
+std::string config_summary_text(const contract::ConfigSummary& config) {
+  using contract::Difference;
+  std::vector<std::string> lines;
+  for (const contract::ComparedKey& key : config.keys)
+    lines.push_back(key_change_text({.key = key.key, .before = key.left, .after = key.right, .configs = 1}));
+  if (const std::uint64_t more = config.more_keys; more != 0)
+    lines.push_back(translated_plural(more, "and {} other key", "and {} other keys", more));
+  if (config.difference == Difference::right_only) lines.push_back(translated("created"));
+  if (config.difference == Difference::left_only) lines.push_back(translated("deleted"));
+  if (config.difference == Difference::hidden) lines.push_back(translated("(secret, not compared)"));
+  if (config.difference == Difference::text) lines.push_back(translated("(same keys, other text)"));
+  if (lines.empty() && config.left != config.right)
+    lines.push_back(translated("version {} → {}", config.left.value_or(0), config.right.value_or(0)));
+  std::string text = lines.empty() ? "  " + config.name + '\n' : "";
+  for (const std::string& line : lines)
+    text += "  " + config.name + "  " + line + '\n';
+  return text;
+}
+
+Result<> print_recent_changes(Session& session, const RecentChangesQuery& query, const ListOptions& page,
+                              const ReadConsistency& consistency) {
+  TRY(const auto changes, session.list(contract::kListRecentChanges, query, page, consistency));
+  PendingItems pending;
+  if (page.cursor.empty()) {
+    TRYV(add_waiting_reviews(session, query, pending));
+    TRYV(add_running_gray_releases(session, query, pending));
+    TRYV(add_active_freezes(session, query, pending));
+  }
+  const boost::json::object all{{"reviews", pending.reviews},
+                                {"gray_releases", pending.gray_releases},
+                                {"freezes", pending.freezes},
+                                {"changes", changes.json}};
+  return session.print(all, [&] {
+    std::string text = pending.text.empty() ? "" : pending.text + '\n';
+    for (const contract::RecentChange& change : changes)
+      text += recent_change_text(change);
+    return changes.empty() ? text + translated("no changes match\n") : text;
+  });
+}
+
+}  // namespace cc::cli
