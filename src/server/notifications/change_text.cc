@@ -39,8 +39,6 @@ constexpr auto kWordings = std::to_array<Wording>({
     {"change_request.open", "opened the change request {}", "提交了变更申请 {}"},
     {"change_request.update", "updated the change request {}", "更新了变更申请 {}"},
     {"change_request.comment", "commented on the change request {}", "评论了变更申请 {}"},
-    {"change_request.resolve", "resolved a comment in the change request {}", "将变更申请 {} 的一条评论标记为已解决"},
-    {"change_request.unresolve", "reopened a comment in the change request {}", "重新打开了变更申请 {} 的一条评论"},
     {"change_request.approve", "approved the change request {}", "批准了变更申请 {}"},
     {"change_request.send_back", "sent back the change request {}", "退回了变更申请 {}"},
     {"change_request.resolve", "resolved a thread of the change request {}", "解决了变更申请 {} 的一个讨论"},

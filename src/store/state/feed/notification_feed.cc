@@ -108,7 +108,7 @@ Result<std::optional<ChangeRequest>> NotificationFeed::change_request(std::uint6
   return impl_->query(until, [&](Database& db) -> Result<std::optional<ChangeRequest>> {
     Rows rows = db.query("SELECT " CC_CHANGE_REQUEST_COLUMNS " FROM change_request WHERE number = ?", number);
     if (!rows.next()) return std::nullopt;
-    return read_change_request(rows);
+    return read_change_request(rows, read_change_request_body(rows));
   });
 }
 
