@@ -145,7 +145,7 @@ def test_grants_take_effect_immediately(admin, make_user, key, app):
 
 def test_lists_roles(admin):
     roles = {role["name"]: role for role in admin.get("/v1/roles", expect=200).json()["items"]}
-    assert set(roles) == {"admin", "developer", "publisher", "operator", "viewer", "emergency"}
+    assert set(roles) == {"admin", "developer", "publisher", "operator", "viewer", "emergency", "secrets", "keys"}
     assert "publish" in roles["publisher"]["permissions"] and "publish" not in roles["developer"]["permissions"]
 
 

@@ -55,6 +55,13 @@ TEST(WorkloadRules, NeedOneValueOfEachClaim) {
   EXPECT_EQ(key_for(keys, {{"sub", "c"}}).error().message, key_for({}, {{"sub", "c"}}).error().message);
 }
 
+TEST(WorkloadRules, ChooseADelegatedKeyLast) {
+  std::vector keys{key_with_rule({{"repository", {"acme/*"}}}, 1), key_with_rule({{"repository", {"acme/shop"}}}, 2)};
+  keys[0].delegated = true;
+  EXPECT_EQ(key_for(keys, {{"repository", "acme/shop"}}).value(), 1u);
+  EXPECT_EQ(key_for(keys, {{"repository", "acme/cart"}}).value(), 0u);
+}
+
 TEST(WorkloadRules, ChooseTheOldestUsableKey) {
   std::vector keys{key_with_rule({{"repository", {"acme/shop"}}}, 2), key_with_rule({{"repository", {"acme/*"}}}, 1)};
   const WorkloadClaims claims{{"repository", "acme/shop"}};
