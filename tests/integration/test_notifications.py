@@ -15,6 +15,7 @@ from change_requests import REQUESTS, open_request, review
 from client import config, log_in
 from node import wait_until
 from receivers import Hook, MailServer, SecureMailServer
+from terminal import Terminal
 
 SUBSCRIPTIONS = "/v1/notifications/subscriptions"
 
@@ -252,6 +253,17 @@ def test_retry_or_successful_test_ends_the_pause_of_a_failing_message(admin, app
     told = hook.wait_for_count(1 if action == "retry" else 2)
     assert told[-1].json()["data"]["target"] == f"dev/{app}/default/a.txt"
     wait_until(lambda: [each["state"] for each in deliveries(admin, app)] == ["delivered"], "it is recorded")
+
+
+def test_weakened_rules_are_asked_about_and_sent_by_default(admin, cli, app, hook):
+    cli("env", "add", app, "--approvals", "1")
+    subscribe(admin, app, hook.at("/"), environment=app)
+    cli("env", "set", app, "--approvals", "2")
+    terminal = Terminal(cli, "env", "set", app, "--approvals", "0")
+    terminal.read_until(lambda shown: f"Really weaken the rules of {app} (approvals)?" in shown)
+    terminal.type("y\n")
+    assert terminal.end() == 0
+    assert hook.wait_for_count(1)[0].json()["data"]["details"]["weakened"] == ["approvals"]
 
 
 def test_reviews_are_sent_only_to_the_applications_of_the_change_request(admin, app, hook):

@@ -27,9 +27,9 @@ class WorkloadRules {
  public:
   explicit WorkloadRules(std::span<const AccessKey> keys);
 
-  // The index of the oldest key whose rule matches and that `is_usable`. So a new key cannot take over the workloads
-  // of another one. The error is unauthenticated. It names a claim that does not match only if the rule names the
-  // owner of this workload, and never the values of a rule.
+  // The index of the oldest key whose rule matches and that `is_usable`; delegated keys come last. So a new key cannot
+  // take over the workloads of one of its kind. The error is unauthenticated. It names a claim that does not match only
+  // if the rule names the owner of this workload, and never the values of a rule.
   Result<std::size_t> find_key(const Workload& workload, const std::function<bool(std::size_t)>& is_usable) const;
 
  private:
@@ -39,7 +39,7 @@ class WorkloadRules {
   };
   std::vector<std::size_t> entries_of_owner(const Workload& workload) const;
 
-  std::vector<Entry> entries_;                        // oldest first
+  std::vector<Entry> entries_;                        // in order of priority
   std::multimap<std::string, std::size_t> by_owner_;  // issuer, claim and value → index in entries_
 };
 
