@@ -80,6 +80,12 @@ def test_commands_with_the_same_title_build_one_request(admin, author, key):
     assert [each["key"] for each in run("set", key, "a=1", "b=1")["configs"]] == [other], "it is as published again"
 
 
+def test_promote_names_reviewers(admin, author, key, app):
+    admin.publish(f"dev/{app}/default/a.yaml", b"a: 2\nb: 1\n")
+    request = author.json("promote", f"dev/{app}", ENVIRONMENT, "--change-request", "Release", "--reviewer", "admin")
+    assert request["reviewers"] == ["admin"]
+
+
 def test_an_empty_title_or_a_second_way_publishes_nothing(admin, author, key):
     for more in (["--change-request", ""], ["--change-request", "T", "--emergency", "now"], ["--reviewer", "admin"]):
         author("set", key, "a=2", *more, expect=2)

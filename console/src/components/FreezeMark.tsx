@@ -1,4 +1,4 @@
-import { Tooltip } from "@mantine/core";
+import { Group, Tooltip } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { IconSnowflake } from "@tabler/icons-react";
 
@@ -20,7 +20,10 @@ export function FreezeMark({ environment }: { environment: string }) {
   const label = t(found.frozen_reason ? "frozen_because" : "frozen", values);
   return (
     <Tooltip label={label} events={{ hover: true, focus: false, touch: true }} multiline maw={300}>
-      <IconSnowflake size={16} role="img" aria-label={label} style={{ flex: "none" }} />
+      <Group component="span" role="img" aria-label={label} gap={2} wrap="nowrap" flex="none" fz="xs">
+        <IconSnowflake size={14} />
+        {t("frozen_mark")}
+      </Group>
     </Tooltip>
   );
 }

@@ -17,12 +17,9 @@ namespace {
 using contract::WantedConfig;
 
 http::ClientRequest proposing_request(const ProposedRequest& planned) {
-  const contract::NewChangeRequest& wanted = planned.wanted;
-  if (planned.number == 0) return client::request_of(contract::kOpenChangeRequest, wanted);
-  return client::request_of(
-      contract::kUpdateChangeRequest,
-      {.request = contract::seen_at(planned.number, planned.revision),
-       .edit = {.title = wanted.title, .description = wanted.description, .configs = wanted.configs}});
+  if (planned.number == 0) return client::request_of(contract::kOpenChangeRequest, planned.wanted);
+  return client::request_of(contract::kUpdateChangeRequest,
+                            {.request = contract::seen_at(planned.number, planned.revision), .edit = planned.edit()});
 }
 
 Result<> withdraw_request(Session& session, const ProposedRequest& planned) {
@@ -89,6 +86,13 @@ Result<std::vector<WantedConfig>> updated_configs(const contract::ChangeRequestW
       translated("change request {0} would be empty; to close it: config-center change withdraw {0}", number));
 }
 
+contract::ChangeRequestEdit ProposedRequest::edit() const {
+  contract::ChangeRequestEdit edit{.title = wanted.title, .description = wanted.description};
+  if (!is_empty()) edit.configs = wanted.configs;
+  if (!wanted.reviewers.empty()) edit.reviewers = wanted.reviewers;
+  return edit;
+}
+
 Result<std::optional<ChangeRequest>> find_own_request(Session& session, const std::string& environment,
                                                       const std::string& title) {
   TRY(const auto caller, session.call(contract::kWhoAmI));
@@ -106,6 +110,8 @@ Result<ProposedRequest> plan_request(Session& session, Proposal proposal) {
   planned.changes = !proposal.configs.empty();
   if (request) {
     if (proposal.description.empty()) proposal.description = request->description;
+    if (!proposal.reviewers.empty())
+      proposal.reviewers.insert(proposal.reviewers.begin(), request->reviewers.begin(), request->reviewers.end());
     planned.number = request->number;
     planned.revision = request->revision;
     for (const ProposedConfig& config : request->configs) {
@@ -118,8 +124,10 @@ Result<ProposedRequest> plan_request(Session& session, Proposal proposal) {
   }
   // Always in the same order, because approvals of the same contents remain valid.
   std::ranges::sort(proposal.configs, {}, [](const WantedConfig& config) { return config.key.to_string(); });
-  planned.wanted = {
-      .title = proposal.title, .description = proposal.description, .configs = std::move(proposal.configs)};
+  planned.wanted = {.title = proposal.title,
+                    .description = proposal.description,
+                    .configs = std::move(proposal.configs),
+                    .reviewers = std::move(proposal.reviewers)};
   return planned;
 }
 

@@ -34,8 +34,8 @@ Result<std::optional<ChangeRequest>> find_own_request(Session& session, const st
 // The result of one run.
 struct Proposal {
   std::string environment, title;
-  std::string description;  // empty: that of the open change request stays
-  std::vector<std::string> reviewers;
+  std::string description;                               // empty: that of the open change request stays
+  std::vector<std::string> reviewers;                    // in addition to those of the open change request
   std::function<bool(const std::string& key)> compares;  // whether the run has compared this config
   std::vector<contract::WantedConfig> configs{};         // the differences
 };
@@ -48,6 +48,7 @@ struct ProposedRequest {
   bool changes = false;                    // whether the run has found or removed a difference
 
   bool is_empty() const { return wanted.configs.empty(); }
+  contract::ChangeRequestEdit edit() const;  // leaves out empty lists, which then stay as they are
 };
 Result<ProposedRequest> plan_request(Session& session, Proposal proposal);
 

@@ -259,10 +259,8 @@ Result<> promote_for_review(Session& session, const PromoteOptions& options, con
     return put_request(session, request, up_to_date);
   }
 
-  contract::ChangeRequestOfPromotion change{.number = request.number,
-                                            .edit = {request.wanted.title, request.wanted.description}};
+  contract::ChangeRequestOfPromotion change{.number = request.number, .edit = request.edit()};
   if (request.number != 0) change.if_match = request.revision;
-  if (!request.is_empty()) change.edit.configs = request.wanted.configs;
   body.change_request = std::move(change);
   TRY(const auto done, session.call(contract::kPromote, body));
   if (session.dry_run) return {};

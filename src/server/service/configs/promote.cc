@@ -111,6 +111,7 @@ Task<Result<>> save_drafts(Context& context, const Call& call, const PromotionRe
 // sorted, so that the next promotion of the same contents does not change it.
 ChangeRequestChange with_promoted(const contract::ChangeRequestOfPromotion& given, const Promotion& promotion) {
   ChangeRequestChange change{.number = given.number, .title = given.edit.title, .description = given.edit.description};
+  change.reviewers = given.edit.reviewers;
   if (given.edit.configs) change.configs = *given.edit.configs;
   if (given.if_match) change.expected = Expected(*given.if_match);
   for (const PlannedContent& each : promotion.contents) {

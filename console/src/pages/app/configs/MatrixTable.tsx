@@ -22,7 +22,7 @@ interface Props {
 }
 
 const Heading = ({ environment, size }: { environment: string; size?: "sm" }) => (
-  <Group gap={4} wrap="nowrap">
+  <Group gap={4} style={{ alignContent: "start" }}>
     <EnvironmentBadge name={environment} size={size} />
     <FreezeMark environment={environment} />
   </Group>

@@ -100,7 +100,7 @@ export const texts = defineTexts("settings.environments", {
     freeze_question: "删除后，{{name}} 在这段时间内可以发布变更。订阅者会收到通知。",
     freeze_action: "删除封网时间",
     none_question: "{{name}} 的变更将无需审批即可发布。订阅者会收到通知。",
-    none_action: "取消审批要求",
+    none_action: "不再要求审批",
     fewer_question: "{{name}} 的变更需要的审批人数将从 {{before}} 人减少到 {{after}} 人。订阅者会收到通知。",
     fewer_action: "减少审批人数",
     warnings_question: "带警告的内容将可以发布到 {{name}}。订阅者会收到通知。",
