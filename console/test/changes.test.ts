@@ -72,10 +72,10 @@ test("an approved request is published for some instances first, then for all", 
   const dialog = page.getByRole("dialog");
   await page.getByRole("button", { name: "Publish" }).click();
   await dialog.getByText("Some instances", { exact: true }).click();
-  await dialog.getByRole("textbox", { name: "Percentage of instances" }).fill("50");
+  await dialog.getByRole("textbox", { name: "Share in percent" }).fill("50");
   assert.deepEqual(await violations(page), []);
   await dialog.getByRole("button", { name: "Publish" }).click();
-  await page.getByText("gray release canary").waitFor();
+  await page.getByRole("region", { name: "Gray release canary" }).getByText("50 % of the instances").waitFor();
   assert.match(await live(), /size: 50\n/);
 
   await page.getByRole("button", { name: "Publish" }).click();

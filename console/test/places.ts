@@ -6,6 +6,7 @@ export const emptyPages = [
   "/changes",
   "/compare",
   "/search",
+  "/gray",
   "/instances",
   "/audit",
   "/access",

@@ -80,7 +80,7 @@ class _Posted(http.server.BaseHTTPRequestHandler):
 
 
 class MailServer(_Serving):
-    """`received`: messages as email has them."""
+    """`received`: messages as email has them. It refuses recipients that begin with "unknown"."""
 
     def __init__(self):
         super().__init__(socketserver.ThreadingTCPServer, _Mail)
@@ -97,6 +97,8 @@ class _Mail(socketserver.StreamRequestHandler):
                 self._say("250 taken")
             elif word == b"QUIT":
                 return self._say("221 bye")
+            elif line.startswith(b"RCPT TO:<unknown"):
+                self._say("550 no such user")
             else:
                 self._say("250 ok")
 

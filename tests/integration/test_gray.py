@@ -488,6 +488,17 @@ def test_content_is_checked_again_before_more_instances_get_it(admin, instance, 
     admin.put(gray(key), {"percent": 50}, **canary, expect=200)
 
 
+@pytest.mark.parametrize("method, held", [("post", (2, "")), ("delete", (1, "canary"))])
+def test_an_instance_has_the_new_version_of_a_promoted_gray_release_without_asking(admin, instance, key, method, held):
+    """After it is abandoned, the instance has its content until it asks."""
+    assert start(admin, key)["started_by"] == "admin"
+    instance.get(config(key))
+    getattr(admin, method)(gray(key), query={"gray": "canary"}, expect=200)
+    for path in ("/v1/instances", "/v1/instances/counts"):
+        [item] = admin.get(path, query={"key": key}, expect=200).json()["items"]
+        assert (item["version"], item["gray"]) == held
+
+
 def test_automatic_steps_stop_on_errors(admin, instance, key, guard):
     guard.status = 409
     start(admin, key, percent=10, steps={"percents": [100], "every": "1s", "webhook": guard.url, "on_failure": "hold"})

@@ -403,6 +403,92 @@ def test_sends_one_chat_message_per_commit(admin, app, hook, form):
         assert told[0].json()["sign"] and told[0].json()["timestamp"]
 
 
+def chat_of(hook, last):
+    """The text of each commit in the messages to Slack, after one contains `last`."""
+
+    def texts():
+        return [block["text"]["text"] for posted in hook.received for block in posted.json()["blocks"]]
+
+    wait_until(lambda: any(last in text for text in texts()), f"a message contains {last}")
+    return texts()
+
+
+def test_a_large_commit_with_several_actions_is_one_chat_message(admin, app, hook):
+    admin.put(f"/v1/applications/{app}", {}, expect=201)
+    subscribe(admin, app, hook.at("/"), application=app, form="slack", events=["publish", "application"])
+    configs = [{"key": f"dev/{app}/c{number}/a.txt", "content": "x"} for number in range(600)]
+    admin.post("/v1/configs", {"configs": configs}, expect=(200, 201))  # 1,200 audit records
+    admin.publish(f"dev/{app}/c0/last.txt", "x")
+    large, _ = chat_of(hook, "last.txt")
+    assert f"admin published 600 configs in dev/{app}: c0/a.txt, " in large and "created the cluster" in large
+
+
+def test_a_chat_says_what_is_to_be_reviewed(admin, make_user, app, hook):
+    admin.put(f"/v1/environments/{app}", {}, expect=201)
+    key, secret = f"{app}/{app}/default/a.yaml", f"{app}/{app}/default/secret.yaml"
+    admin.publish(key, "pool.size: 10\npassword: sesame\n")
+    admin.publish(secret, "hidden.size: 1\n", secret="true")
+    admin.put(f"/v1/environments/{app}", {"approvals": 2}, expect=200)
+    subscribe(admin, app, hook.at("/"), environment=app, form="slack")
+    configs = [
+        {"key": key, "content": "pool.size: 3\npassword: swordfish\n"},
+        {"key": secret, "content": "hidden.size: 2\n"},
+    ]
+    request = admin.post(REQUESTS, {"title": "Smaller pool", "description": "Too many", "configs": configs}).json()
+    review(admin, request, "comment", text="why three?", key=key, line=1)
+    review(make_user("admin"), request)
+    opened, commented, approved = chat_of(hook, "approved")
+    for part in ("Smaller pool", "Too many", "pool.size: 10 → 3", "password: ***", f"{secret} (secret)", "/changes/"):
+        assert part in opened
+    assert not any(word in opened for word in ("sesame", "swordfish", "hidden.size"))
+    assert "why three?" in commented and f"{key}:1" in commented and f"applications: {app}" in commented
+    assert "approvals: 1 of 2" in approved
+
+
+@pytest.mark.parametrize(
+    "status, on_failure, sentence, detail",
+    [
+        (409, "hold", "system paused the gray release", "the webhook reports a problem"),
+        (409, "abandon", "system abandoned the gray release", "the webhook reports a problem"),
+        (500, "hold", "system cannot continue the gray release", "a valid response from its guard"),
+    ],
+)
+def test_a_chat_and_the_change_request_say_why_a_gray_release_stops(
+    admin, app, hook, status, on_failure, sentence, detail
+):
+    key = f"dev/{app}/default/a.yaml"
+    admin.publish(key, "a: 1\n")
+    subscribe(admin, app, hook.at("/"), application=app, form="slack", events=["gray-release"])
+    path = f"{REQUESTS}/{open_request(admin, key)['number']}"
+    admin.post(f"{path}/publish", {"at": "2099-01-01T00:00:00Z"}, expect=202)
+    with contextlib.closing(Hook()) as guard:
+        guard.status = status
+        steps = {"percents": [100], "every": "1h", "webhook": guard.at("/"), "on_failure": on_failure}
+        admin.post(f"{path}/publish", {"gray": {"name": "canary", "percent": 10, "steps": steps}}, expect=202)
+        started, stopped = chat_of(hook, sentence)
+    assert "percent: 10" in started and "canary" in stopped and detail in stopped
+    request = admin.get(path, expect=200).json()
+    events = [(each["what"], each.get("text")) for each in request["events"]]
+    assert ((f"gray_{on_failure}", f"canary: {detail}") in events) == (status == 409)
+    assert ("publish_at" in request) == (status != 409), "a content that has failed is not published for all"
+    admin.delete(f"/v1/gray/{key}", query={"gray": "canary"}, expect=(200, 404))
+
+
+def test_each_new_version_is_one_publish_event(admin, app, hook):
+    key, canary = f"dev/{app}/default/a.yaml", {"gray": "canary"}
+    admin.publish(key, "a: 1\n")
+    subscribe(admin, app, hook.at("/"), application=app, events=["publish"])
+    admin.put(f"/v1/gray/{key}", {"content": "a: 2\n"}, query=canary, expect=201)
+    admin.post(f"/v1/gray/{key}", query=canary, expect=200)
+    path = f"{REQUESTS}/{open_request(admin, key, 'a: 3')['number']}/publish"
+    admin.post(path, {"gray": {"name": "canary", "percent": 10}}, expect=202)
+    admin.post(path, {}, expect=200)
+    admin.publish(key, "a: 4\n")
+    told = [posted.json()["data"] for posted in hook.wait_for_count(3)]
+    assert [data["version"] for data in told] == [2, 3, 4]
+    assert told[0]["application"] == app and told[0]["changed_keys"] == [{"key": "a", "before": "1", "after": "2"}]
+
+
 def test_detects_an_error_of_a_robot_in_a_response_with_status_200(admin, app, hook):
     hook.answer = b'{"errcode":310000,"errmsg":"sign not match"}'
     subscribe(admin, app, hook.at("/"), form="dingtalk")
@@ -441,7 +527,7 @@ def test_sends_nothing_to_a_server_with_an_untrusted_certificate(make_node, tmp_
         assert not tested["accepted"] and "certificate" in tested["answer"] and "cannot be read" not in tested["answer"]
 
 
-def test_uses_a_mail_server_without_tls_only_if_allowed(make_node):
+def test_uses_a_mail_server_without_tls_if_allowed_and_names_refused_recipients(make_node):
     with contextlib.closing(MailServer()) as server:
         admin = log_in(
             make_node(notifications_mail_server=f"smtp://{server.address}", notifications_mail_starttls="never")
@@ -449,6 +535,14 @@ def test_uses_a_mail_server_without_tls_only_if_allowed(make_node):
         subscribe(admin, "ops", "ops@example.com", form="email")
         assert admin.post(f"{SUBSCRIPTIONS}/ops/test", expect=200).json()["accepted"]
         assert "ops" in server.received[0]["Subject"]
+
+        subscribe(admin, "some", "unknown@example.com, ops@example.com", form="email")
+        subscribe(admin, "none", "unknown@example.com", form="email")
+        some, none = (admin.post(f"{SUBSCRIPTIONS}/{name}/test", expect=200).json() for name in ("some", "none"))
+        assert (
+            some["accepted"] and some["answer"] == "1 of 2 recipients refused: unknown@example.com (550 no such user)"
+        )
+        assert not none["accepted"] and "unknown@example.com (550" in none["answer"]
 
 
 @pytest.mark.parametrize(

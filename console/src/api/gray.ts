@@ -8,12 +8,39 @@ export type GrayChange = Schemas["GrayChange"];
 
 const path = "/v1/gray/{env}/{app}/{cluster}/{name}";
 
+// Their instances change without a commit.
+const refetchInterval = ({ state }: { state: { data?: Gray[] | undefined } }) => (state.data?.length ? 10_000 : false);
+
+// Of all configs that the user may read.
+export const allGrayQuery = {
+  queryKey: ["gray"],
+  queryFn: async () => (await ask(api.GET("/v1/gray"))).items,
+  refetchInterval,
+};
+
+// Gray releases that change together, as one. They select the same instances, which can read several of the configs.
+export interface GrayGroup extends Gray {
+  keys: string[];
+}
+
+// The newest first.
+export function groupsOf(grays: readonly Gray[]): GrayGroup[] {
+  const groups = new Map<string, GrayGroup>();
+  for (const gray of grays) {
+    const id = `${gray.group ?? gray.key} ${gray.name}`;
+    const group = groups.get(id) ?? { ...gray, keys: [] };
+    group.keys.push(gray.key);
+    group.instances = Math.max(group.instances, gray.instances);
+    groups.set(id, group);
+  }
+  return [...groups.values()].sort((a, b) => b.started.localeCompare(a.started));
+}
+
 // In the order in which their rules are tried.
 export const grayQuery = (key: ConfigKey) => ({
   queryKey: ["gray", formatKey(key)],
   queryFn: async () => (await ask(api.GET("/v1/gray", { params: { query: { key: formatKey(key) } } }))).items,
-  // Their instances change without a commit.
-  refetchInterval: ({ state }: { state: { data?: Gray[] | undefined } }) => (state.data?.length ? 10_000 : false),
+  refetchInterval,
 });
 
 // Its text; what is encrypted in it stays so.

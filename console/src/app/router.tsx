@@ -72,6 +72,12 @@ const searchRoute = createRoute({
   component: lazyRouteComponent(() => import("../pages/search/Page")),
 });
 
+const grayRoute = createRoute({
+  getParentRoute: () => rootRoute,
+  path: "/gray",
+  component: lazyRouteComponent(() => import("../pages/gray/Page")),
+});
+
 const instancesRoute = createRoute({
   getParentRoute: () => rootRoute,
   path: "/instances",
@@ -117,6 +123,7 @@ export const router = createRouter({
     changeRoute,
     compareRoute,
     searchRoute,
+    grayRoute,
     instancesRoute,
     auditRoute,
     accessRoute,

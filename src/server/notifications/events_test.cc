@@ -42,6 +42,16 @@ TEST(Events, AreSelectedByGroup) {
   EXPECT_FALSE(is_for(subscription_to(usual_events()), record_of("draft.save", "prod/shop/default/a.yaml")));
 }
 
+TEST(Events, OfEachNewVersionBelongToPublish) {
+  const auto is_publish = [](const std::string& action, const std::string& after) {
+    return is_for(subscription_to({"publish"}), record_of(action, "prod/shop/default/a.yaml", after));
+  };
+  EXPECT_TRUE(is_publish("config.rollback", R"({"version":3})"));
+  EXPECT_TRUE(is_publish("gray.promote", R"({"version":3})"));
+  EXPECT_FALSE(is_publish("gray.promote", R"({"reason":"the change request was published"})"));
+  EXPECT_FALSE(is_publish("config.delete", R"({"version":3})"));
+}
+
 TEST(Events, AreSelectedByPlace) {
   EXPECT_TRUE(is_for(subscription_to({"all"}, "prod", "shop"), kPublished));
   EXPECT_FALSE(is_for(subscription_to({"all"}, "dev"), kPublished));

@@ -1,10 +1,15 @@
 import { useState, type FormEvent } from "react";
-import { Alert, Button, Group, Modal, NumberInput, SegmentedControl, Stack, Text, TextInput } from "@mantine/core";
+import { Alert, Button, Group, Modal, SegmentedControl, Stack, Text, TextInput } from "@mantine/core";
 import { useMutation, useQueryClient } from "@tanstack/react-query";
 
 import { publishRequest, type OpenedRequest } from "../../api/changeRequests";
 import { Failure } from "../../components/Failure";
 import { useTexts } from "../../i18n";
+import { ruleOf, toRule } from "../config/gray/rule";
+import { RuleFields } from "../config/gray/RuleFields";
+import { StepFields } from "../config/gray/StepFields";
+import { stepsOf, toSteps } from "../config/gray/steps";
+import { texts as grayTexts } from "../config/gray/texts";
 import { useObstacles } from "./obstacles";
 import { texts } from "./texts";
 
@@ -19,14 +24,16 @@ type When = "now" | "later" | "gray";
 // Now, at a time, or for some instances first; or in an emergency: then what is missing is skipped.
 export function Publish({ request, mayEmergency, close }: Props) {
   const t = useTexts(texts);
+  const ofGray = useTexts(grayTexts);
   const client = useQueryClient();
   const obstacles = useObstacles(request);
   const isOutdated = request.configs.some((config) => config.outdated);
   const [when, setWhen] = useState<When>("now");
   const isLater = when === "later";
   const [at, setAt] = useState("");
-  const [gray, setGray] = useState("canary");
-  const [percent, setPercent] = useState<string | number>(10);
+  const [rule, setRule] = useState(ruleOf({}));
+  const [steps, setSteps] = useState(stepsOf({}));
+  const lacksApprovals = request.approvals.length < request.approvals_needed; // automatic steps need them
   // The other instances keep what is published.
   const mayBeGray = request.configs.every((config) => !config.delete && config.published_version > 0);
   const [reason, setReason] = useState("");
@@ -38,7 +45,9 @@ export function Publish({ request, mayEmergency, close }: Props) {
       const how = {
         now: () => ({}),
         later: () => ({ at: new Date(at).toISOString() }),
-        gray: () => ({ gray: { name: gray.trim(), percent: Number(percent) } }),
+        gray: () => ({
+          gray: { name: rule.name.trim(), ...toRule(rule), steps: lacksApprovals ? null : toSteps(steps) },
+        }),
       }[when]();
       return publishRequest(request, how, isEmergency ? reason : undefined);
     },
@@ -50,7 +59,7 @@ export function Publish({ request, mayEmergency, close }: Props) {
     publish.mutate();
   };
   return (
-    <Modal opened onClose={close} title={t("publish")}>
+    <Modal opened onClose={close} title={t("publish")} size={when === "gray" ? "lg" : "md"}>
       <form onSubmit={submit}>
         <Stack gap="md">
           <SegmentedControl
@@ -74,27 +83,10 @@ export function Publish({ request, mayEmergency, close }: Props) {
           )}
           {when === "gray" && (
             <>
-              <Group grow align="start">
-                <TextInput
-                  label={t("gray_name")}
-                  value={gray}
-                  onChange={(event) => setGray(event.currentTarget.value)}
-                  maxLength={64}
-                  spellCheck={false}
-                  required
-                />
-                <NumberInput
-                  label={t("gray_percent")}
-                  value={percent}
-                  onChange={setPercent}
-                  min={0.01}
-                  max={100}
-                  decimalScale={2}
-                  required
-                />
-              </Group>
+              <RuleFields rule={rule} change={setRule} />
+              {!lacksApprovals && <StepFields steps={steps} change={setSteps} />}
               <Text size="sm" c="dimmed">
-                {t("gray_advice")}
+                {ofGray("request_advice")}
               </Text>
             </>
           )}

@@ -16,6 +16,7 @@ import { ConfigChange } from "./ConfigChange";
 import { Edit } from "./Edit";
 import { History } from "./History";
 import { useObstacles } from "./obstacles";
+import { RequestGray } from "./RequestGray";
 import { ReviewForm } from "./ReviewForm";
 import { Approvals, Status } from "./Status";
 import { texts } from "./texts";
@@ -67,11 +68,7 @@ function Opened({ request }: { request: OpenedRequest }) {
               </Group>
             </Alert>
           )}
-          {request.gray && (
-            <Alert color="blue" py="xs" role="status">
-              {t("in_gray", { names: request.gray.join(", ") })}
-            </Alert>
-          )}
+          <RequestGray request={request} />
           {request.ignored_approvals && (
             <Text size="sm">{t("ignored", { names: request.ignored_approvals.join(", ") })}</Text>
           )}

@@ -1,10 +1,13 @@
 import type { ReactNode } from "react";
 import { Alert, Button, Group, Text } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
+import { useSearch } from "@tanstack/react-router";
 
 import { changes, openRequestsQuery } from "../../api/changeRequests";
-import type { ConfigKey } from "../../api/keys";
+import { grayQuery } from "../../api/gray";
+import { linkTo, type ConfigKey } from "../../api/keys";
 import { useMay } from "../../api/rights";
+import { useGrayWords } from "../../components/gray/words";
 import { ButtonLink } from "../../components/links";
 import { notifyFailed } from "../../components/notify";
 import { Time } from "../../components/Time";
@@ -115,6 +118,33 @@ function Requests({ configKey }: { configKey: ConfigKey }) {
     ));
 }
 
+// Some instances do not have the text that the editor shows.
+function Grays({ configKey }: { configKey: ConfigKey }) {
+  const t = useTexts(texts);
+  const { nameOf } = useGrayWords();
+  const { tab } = useSearch({ strict: false });
+  const grays = useQuery(grayQuery(configKey)).data ?? [];
+  if (grays.length === 0 || tab === "gray") return null;
+  return (
+    <Notice
+      color="violet"
+      actions={
+        <ButtonLink
+          size="compact-sm"
+          variant="default"
+          to="/apps/$app/$env/$cluster/$"
+          params={linkTo(configKey)}
+          search={{ tab: "gray" }}
+        >
+          {t("show_gray")}
+        </ButtonLink>
+      }
+    >
+      {t("in_gray", { name: grays.map(nameOf).join(", ") })}
+    </Notice>
+  );
+}
+
 interface Props {
   configKey: ConfigKey;
   newest: Release | null;
@@ -157,6 +187,7 @@ export function Notices({
   return (
     <>
       {published && <Published configKey={configKey} now={published} panels={panels} close={hidePublished} />}
+      {newest && <Grays configKey={configKey} />}
       <Requests configKey={configKey} />
       {release && (
         <Notice color="orange" at={release.time} actions={mayEdit && choices({ release })}>

@@ -1,9 +1,11 @@
 import { useEffect } from "react";
 import { Text } from "@mantine/core";
-import { useQueryClient } from "@tanstack/react-query";
+import { useQuery, useQueryClient } from "@tanstack/react-query";
 
+import { grayQuery } from "../../api/gray";
 import { sumActive, useInstanceCounts } from "../../api/instances";
 import type { ConfigKey } from "../../api/keys";
+import { useGrayWords } from "../../components/gray/words";
 import { ConfigLink } from "../../components/links";
 import { useMissingNodes } from "../../components/MissingNodes";
 import { useTexts } from "../../i18n";
@@ -19,7 +21,8 @@ function useReaders(configKey: ConfigKey, version: number) {
     isKnown: counts !== undefined,
     incomplete: useMissingNodes(counts?.missing_nodes),
     all: sumActive(items),
-    current: sumActive(items.filter((one) => one.version >= version)),
+    current: sumActive(items.filter((one) => !one.gray && one.version >= version)),
+    ofGray: (name: string) => sumActive(items.filter((one) => one.gray === name)),
   };
 }
 
@@ -31,16 +34,27 @@ export function useReadBy(configKey: ConfigKey): string {
   return isKnown ? incomplete || t("no_readers") : "";
 }
 
-// "3 of 3 instances have it"
+// "3 of 3 instances have it", or "18 have version 1 · 2 have canary (10 %)"
 export function Readers({ configKey, version }: { configKey: ConfigKey; version: number }) {
   const t = useTexts(texts);
-  const { isKnown, incomplete, all, current } = useReaders(configKey, version);
+  const { nameOf } = useGrayWords();
+  const { isKnown, incomplete, all, current, ofGray } = useReaders(configKey, version);
+  const grays = useQuery(grayQuery(configKey)).data ?? [];
   if (!isKnown) return null;
   if (all === 0 && !incomplete) return <span>{t("no_readers")}</span>;
+  const behind = grays.reduce((rest, { name }) => rest - ofGray(name), all - current);
+  const parts =
+    grays.length === 0
+      ? [t("readers", { current, count: all })]
+      : [
+          t("have_version", { count: current, version }),
+          ...grays.map((gray) => t("have_gray", { count: ofGray(gray.name), name: nameOf(gray) })),
+          behind > 0 && t("have_older", { count: behind }),
+        ];
   return (
     <ConfigLink to={configKey} tab="instances">
-      <Text span size="sm" c={current < all || incomplete ? "orange" : "teal"}>
-        {[all > 0 && t("readers", { current, count: all }), incomplete].filter(Boolean).join(" · ")}
+      <Text span size="sm" c={behind > 0 || incomplete ? "orange" : grays.length > 0 ? "violet" : "teal"}>
+        {[...(all > 0 ? parts : []), incomplete].filter(Boolean).join(" · ")}
       </Text>
     </ConfigLink>
   );

@@ -133,6 +133,16 @@ TEST_F(GrayStepperTest, PromotesAfterTheLastStepIfAnInstanceHasReadTheContent) {
   EXPECT_EQ(queries_.history(state::key(state::kKey), {}).value().items.front().version, 2u);
 }
 
+TEST_F(GrayStepperTest, ReportsASilentGuardOnceForEachStep) {
+  start({.shares = {5000}, .webhook = "http://guard/"});
+  for (const std::string cause : {"refused", "reset", "refused"}) {
+    verdict_ = fail(Code::unavailable, cause);
+    run(seconds(10));
+    EXPECT_THAT(canary()->problem, HasSubstr(cause));
+  }
+  EXPECT_EQ(queries_.audit({.action = "gray.wait"}, {}).value().items.size(), 1u);
+}
+
 TEST_F(GrayStepperTest, WaitsDuringAFreezeWithoutFillingTheLog) {
   start({.promote = true});
   read_by_instance();

@@ -1,4 +1,4 @@
-import { IconEqualNot, IconPencil } from "@tabler/icons-react";
+import { IconEqualNot, IconGitPullRequest, IconPencil, IconPercentage } from "@tabler/icons-react";
 
 import { ago, exactTime } from "../../../components/Time";
 import type { TranslateOf } from "../../../i18n";
@@ -6,17 +6,33 @@ import type { Row } from "./matrix";
 import classes from "./Matrix.module.css";
 import { compareHref, configHref } from "./plainLinks";
 import type { texts } from "./texts";
+import type { Marks } from "./useMarks";
 
 interface Props {
   app: string;
   row: Row;
   environment: string;
   before: string | undefined; // the environment of the column at the left
+  marks: Marks | undefined;
   t: TranslateOf<typeof texts>; // of the table: asking for it in each cell takes its time
 }
 
+function Mark({ icon: Icon, color, label }: { icon: typeof IconPencil; color: string; label: string }) {
+  return (
+    <span
+      className={classes.mark}
+      style={{ background: `var(--mantine-color-${color}-7)` }}
+      role="img"
+      aria-label={label}
+      title={label}
+    >
+      <Icon size={12} stroke={2.5} />
+    </span>
+  );
+}
+
 // Version and age, or whose draft there is. ≠ leads to the comparison with the next environment.
-export function MatrixCell({ app, row, environment, before, t }: Props) {
+export function MatrixCell({ app, row, environment, before, marks, t }: Props) {
   const cell = row.cells[environment];
   if (!cell) {
     return (
@@ -41,7 +57,23 @@ export function MatrixCell({ app, row, environment, before, t }: Props) {
         title={config && time && t("published", { author: config.author, time: exactTime(time) })}
       >
         <span className={classes.heard}>{t("open", { name: row.name, environment })}, </span>
-        <span>{config ? t("v", { version: config.version }) : t("new_draft")}</span>
+        <span className={classes.version}>
+          {config ? t("v", { version: config.version }) : t("new_draft")}
+          {marks?.grays.length ? (
+            <Mark
+              icon={IconPercentage}
+              color="violet"
+              label={t("in_gray", { names: marks.grays.map(({ name }) => name).join(", ") })}
+            />
+          ) : null}
+          {marks?.requests.length ? (
+            <Mark
+              icon={IconGitPullRequest}
+              color="blue"
+              label={t("in_request", { numbers: marks.requests.join(", ") })}
+            />
+          ) : null}
+        </span>
         {draft ? (
           <span className={classes.draft}>
             <IconPencil size={12} style={{ flex: "none" }} />

@@ -12,6 +12,7 @@ import classes from "./Matrix.module.css";
 import { MatrixCell } from "./MatrixCell";
 import { useFollow } from "./plainLinks";
 import { texts } from "./texts";
+import { useMarks } from "./useMarks";
 
 interface Props {
   app: string;
@@ -32,6 +33,7 @@ export function MatrixTable({ app, environments, rows, selected, select }: Props
   const t = useTexts(texts);
   const isPhone = useMediaQuery("(max-width: 48em)", false, { getInitialValueInEffect: false });
   const follow = useFollow();
+  const marks = useMarks(app, environments);
   const columns = useMemo(() => {
     const toggle = (id: string) =>
       select((before) => {
@@ -70,7 +72,15 @@ export function MatrixTable({ app, environments, rows, selected, select }: Props
       </div>
     );
     const cellOf = (row: Row, environment: string, at: number) => (
-      <MatrixCell key={environment} app={app} row={row} environment={environment} before={environments[at - 1]} t={t} />
+      <MatrixCell
+        key={environment}
+        app={app}
+        row={row}
+        environment={environment}
+        before={environments[at - 1]}
+        marks={marks.get(`${environment}/${app}/${rowId(row)}`)}
+        t={t}
+      />
     );
     const name: Column<Row> = { id: "name", title: t("name"), sort: (row) => row.name, cell: nameOf };
     const cells = environments.map((environment, at): Column<Row> => ({
@@ -96,7 +106,7 @@ export function MatrixTable({ app, environments, rows, selected, select }: Props
       ),
     };
     return [...(selected ? [ticks] : []), ...(isPhone ? [together] : [name, ...cells])];
-  }, [app, environments, rows, selected, select, t, isPhone]);
+  }, [app, environments, rows, selected, select, t, isPhone, marks]);
 
   return (
     // The links in it are reached by keyboard; this only catches their clicks.

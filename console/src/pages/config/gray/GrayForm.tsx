@@ -1,7 +1,9 @@
 import { useEffectEvent, useLayoutEffect, useRef, useState, type FormEvent } from "react";
-import { Alert, Box, Button, Group, NumberInput, SimpleGrid, Stack, TagsInput, Text, TextInput } from "@mantine/core";
+import { Alert, Box, Button, Group, SimpleGrid, Stack, Text, TextInput } from "@mantine/core";
 import { useMutation, useQueryClient } from "@tanstack/react-query";
+import { useNavigate } from "@tanstack/react-router";
 
+import { openRequest } from "../../../api/changeRequests";
 import { putGray, type Gray } from "../../../api/gray";
 import { formatKey, type ConfigKey } from "../../../api/keys";
 import { useMay } from "../../../api/rights";
@@ -10,7 +12,9 @@ import { Failure } from "../../../components/Failure";
 import { Editor } from "../../../editor/Editor";
 import type { Format } from "../../../editor/types";
 import { useTexts } from "../../../i18n";
-import { fieldOrder, StepFields } from "./StepFields";
+import { ruleOf, toRule } from "./rule";
+import { RuleFields } from "./RuleFields";
+import { StepFields } from "./StepFields";
 import { stepsOf, toSteps } from "./steps";
 import { texts } from "./texts";
 
@@ -25,6 +29,7 @@ interface Props {
 export default function GrayForm({ configKey, gray, text: given, format, close }: Props) {
   const t = useTexts(texts);
   const client = useQueryClient();
+  const navigate = useNavigate();
   const may = useMay();
   const { env, app } = configKey;
   const { approvals, frozenUntil } = useRules()(env);
@@ -32,10 +37,8 @@ export default function GrayForm({ configKey, gray, text: given, format, close }
   const needsApprovals = approvals > 0 && gray?.change_request === undefined;
   const isBlocked = needsApprovals || frozenUntil !== undefined;
   const isEmergency = isBlocked && may("emergency", { environment: env, application: app });
-  const [name, setName] = useState(gray?.name ?? "canary");
-  const [percent, setPercent] = useState<string | number>(gray?.percent ?? 10);
-  const [labels, setLabels] = useState(gray?.labels ?? []);
-  const [addresses, setAddresses] = useState(gray?.addresses ?? []);
+  const mayStart = !isBlocked || isEmergency;
+  const [rule, setRule] = useState(ruleOf(gray ?? {}));
   const [comment, setComment] = useState(gray?.comment ?? "");
   const [steps, setSteps] = useState(stepsOf(gray ?? {}));
   const [reason, setReason] = useState("");
@@ -61,12 +64,10 @@ export default function GrayForm({ configKey, gray, text: given, format, close }
       const hasNewSteps = JSON.stringify(next) !== JSON.stringify(before ?? null);
       return putGray(
         configKey,
-        name.trim(),
+        rule.name.trim(),
         gray,
         {
-          percent: Number(percent),
-          labels,
-          addresses,
+          ...toRule(rule),
           comment,
           ...(hasNewSteps && { steps: next }),
           ...(isNewText && { content, format, empty: content.trim() === "" || undefined }),
@@ -79,6 +80,14 @@ export default function GrayForm({ configKey, gray, text: given, format, close }
       close();
     },
   });
+  const propose = useMutation({
+    mutationFn: () => {
+      const content = typed.current();
+      const title = comment.trim().slice(0, 200) || t("request_title", { name: configKey.name });
+      return openRequest(title, "", [{ key: formatKey(configKey), content, format, empty: content.trim() === "" }]);
+    },
+    onSuccess: ({ number }) => navigate({ to: "/changes/$number", params: { number: String(number) } }),
+  });
   const submit = (event: FormEvent) => {
     event.preventDefault();
     save.mutate();
@@ -90,52 +99,15 @@ export default function GrayForm({ configKey, gray, text: given, format, close }
         <Stack gap="sm">
           {isBlocked && (
             <Alert color="yellow" py="xs">
-              {t("blocked", { env })}
+              {t(needsApprovals ? "needs_approvals" : "frozen", { env })}
+              {needsApprovals && !isHidden && (
+                <Button display="block" mt="xs" size="xs" onClick={() => propose.mutate()} loading={propose.isPending}>
+                  {t("open_request")}
+                </Button>
+              )}
             </Alert>
           )}
-          <Group grow align="start">
-            <TextInput
-              label={t("name")}
-              value={name}
-              onChange={(event) => setName(event.currentTarget.value)}
-              disabled={gray !== undefined}
-              maxLength={64}
-              spellCheck={false}
-              required
-            />
-            <NumberInput
-              label={t("percent")}
-              description={t("percent_advice")}
-              inputWrapperOrder={fieldOrder}
-              value={percent}
-              onChange={setPercent}
-              min={0.01}
-              max={100}
-              decimalScale={2}
-              required
-              data-autofocus
-            />
-          </Group>
-          <Group grow align="start">
-            <TagsInput
-              label={t("labels")}
-              description={t("labels_advice")}
-              inputWrapperOrder={fieldOrder}
-              value={labels}
-              onChange={setLabels}
-              splitChars={[",", " "]}
-              acceptValueOnBlur
-            />
-            <TagsInput
-              label={t("addresses")}
-              description={t("addresses_advice")}
-              inputWrapperOrder={fieldOrder}
-              value={addresses}
-              onChange={setAddresses}
-              splitChars={[",", " "]}
-              acceptValueOnBlur
-            />
-          </Group>
+          {mayStart && <RuleFields rule={rule} change={setRule} isNamed={gray !== undefined} />}
           <TextInput
             label={t("comment")}
             value={comment}
@@ -143,7 +115,7 @@ export default function GrayForm({ configKey, gray, text: given, format, close }
             maxLength={1000}
           />
           {/* Automatic steps have no approvals; existing ones can be removed. */}
-          {(!needsApprovals || steps.isOn) && <StepFields steps={steps} change={setSteps} />}
+          {mayStart && (!needsApprovals || steps.isOn) && <StepFields steps={steps} change={setSteps} />}
           {isEmergency && (
             <TextInput
               label={t("emergency_reason")}
@@ -188,16 +160,12 @@ export default function GrayForm({ configKey, gray, text: given, format, close }
         </Box>
       </SimpleGrid>
       {save.error && <Failure error={save.error} />}
+      {propose.error && <Failure error={propose.error} />}
       <Group justify="flex-end" my="md">
         <Button variant="default" onClick={close}>
           {t("cancel")}
         </Button>
-        <Button
-          type="submit"
-          color={isEmergency ? "red" : undefined}
-          loading={save.isPending}
-          disabled={isBlocked && !isEmergency}
-        >
+        <Button type="submit" color={isEmergency ? "red" : undefined} loading={save.isPending} disabled={!mayStart}>
           {t(gray ? "save" : "start")}
         </Button>
       </Group>

@@ -16,7 +16,7 @@ import { ConfirmPopover } from "../../../components/ConfirmPopover";
 import { DataTable, type Column } from "../../../components/DataTable";
 import { EnvironmentBadge } from "../../../components/EnvironmentBadge";
 import { Failure } from "../../../components/Failure";
-import { notifyDone, notifyFailed } from "../../../components/notify";
+import { notifyDone, notifyFailed, notifyWarning } from "../../../components/notify";
 import { ShownOnce, useSecrets } from "../../../components/ShownOnce";
 import { exactTime } from "../../../components/Time";
 import { useTexts } from "../../../i18n";
@@ -25,17 +25,18 @@ import { Deliveries } from "./Deliveries";
 import { SubscriptionForm } from "./SubscriptionForm";
 import { texts } from "./texts";
 
-function Actions({ subscription: { name }, edit }: { subscription: Subscription; edit: () => void }) {
+function Actions({ subscription: { name, form }, edit }: { subscription: Subscription; edit: () => void }) {
   const t = useTexts(texts);
   const client = useQueryClient();
   const [isAsked, setAsked] = useState(false);
   const show = () => client.invalidateQueries({ queryKey: ["subscriptions"] });
   const test = useMutation({
     mutationFn: () => testSubscription(name),
-    onSuccess: ({ accepted, status, answer }) =>
-      accepted
-        ? notifyDone(t("accepted", { name }))
-        : notifyFailed(t("refused", { name, answer: `${status || ""} ${answer}`.trim() })),
+    onSuccess: ({ accepted, status, answer }) => {
+      if (!accepted) notifyFailed(t("refused", { name, answer: `${status || ""} ${answer}`.trim() }));
+      else if (form === "email" && answer) notifyWarning(t("partly_accepted", { name, answer }));
+      else notifyDone(t("accepted", { name }));
+    },
     onError: notifyFailed,
     onSettled: show,
   });

@@ -37,7 +37,7 @@ export const texts = defineTexts("notifications", {
     "spring-refresh": "Spring application: refresh",
     "spring-bus-refresh": "Spring Cloud Bus: refresh",
 
-    publish: "Publish and import",
+    publish: "Every new version",
     delete: "Delete",
     rollback: "Roll back",
     "gray-release": "Gray releases",
@@ -71,6 +71,7 @@ export const texts = defineTexts("notifications", {
     leave: "The new secret is not shown again. Leave anyway?",
 
     test: "Send a test message",
+    partly_accepted: "Not all recipients of {{name}} get the mails: {{answer}}",
     accepted: "{{name}} accepted the test message",
     refused: "{{name}} did not accept the test message: {{answer}}",
     remove: "Delete",
@@ -127,7 +128,7 @@ export const texts = defineTexts("notifications", {
     "spring-refresh": "刷新 Spring 应用",
     "spring-bus-refresh": "通过 Spring Cloud Bus 刷新",
 
-    publish: "发布和导入",
+    publish: "所有新版本",
     delete: "删除",
     rollback: "回滚",
     "gray-release": "灰度发布",
@@ -161,6 +162,7 @@ export const texts = defineTexts("notifications", {
     leave: "新密钥不会再次显示，确定不保存就离开吗？",
 
     test: "发送测试通知",
+    partly_accepted: "{{name}} 的部分收件人收不到邮件：{{answer}}",
     accepted: "{{name}} 已接受测试通知",
     refused: "{{name}} 没有接受测试通知：{{answer}}",
     remove: "删除",

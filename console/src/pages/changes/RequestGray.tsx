@@ -1,0 +1,55 @@
+import { Alert, Group, Paper } from "@mantine/core";
+import { useQuery } from "@tanstack/react-query";
+
+import { isClosed, type OpenedRequest } from "../../api/changeRequests";
+import { allGrayQuery, groupsOf } from "../../api/gray";
+import { linkTo, parseKey } from "../../api/keys";
+import { useMay } from "../../api/rights";
+import { Failure } from "../../components/Failure";
+import { ButtonLink } from "../../components/links";
+import { useTexts } from "../../i18n";
+import { GrayActions } from "../config/gray/GrayActions";
+import { GraySummary } from "../config/gray/GraySummary";
+import { texts } from "../config/gray/texts";
+
+// The gray releases with the contents of a request, or why the latest one was abandoned.
+export function RequestGray({ request }: { request: OpenedRequest }) {
+  const t = useTexts(texts);
+  const may = useMay();
+  // Also after the request was sent back: its gray releases go on.
+  const mayChange = request.configs.every(({ key }) =>
+    may("publish", { environment: request.environment, application: parseKey(key).app }),
+  );
+  const { data = [], error, refetch } = useQuery({ ...allGrayQuery, enabled: request.gray !== undefined });
+  if (!request.gray) {
+    const last = request.events.filter(({ what }) => what.startsWith("gray")).at(-1);
+    if (isClosed(request) || last?.what !== "gray_abandon" || last.revision !== request.revision) return null;
+    return (
+      <Alert color="orange" py="xs" role="status">
+        {t("was_abandoned", { text: last.text ?? "" })}
+      </Alert>
+    );
+  }
+  if (error) return <Failure error={error} retry={() => void refetch()} />;
+  return groupsOf(data.filter((gray) => gray.change_request === request.number)).map((gray) => (
+    <Paper key={gray.name} withBorder p="md" component="section" aria-label={t("of_request", { name: gray.name })}>
+      <Group justify="space-between" align="start">
+        <GraySummary gray={gray} title={t("of_request", { name: gray.name })} />
+        {mayChange && (
+          <Group gap="xs">
+            <ButtonLink
+              size="xs"
+              variant="default"
+              to="/apps/$app/$env/$cluster/$"
+              params={linkTo(parseKey(gray.key))}
+              search={{ tab: "gray" }}
+            >
+              {t("change")}
+            </ButtonLink>
+            <GrayActions gray={gray} />
+          </Group>
+        )}
+      </Group>
+    </Paper>
+  ));
+}

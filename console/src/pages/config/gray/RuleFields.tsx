@@ -1,0 +1,64 @@
+import { NumberInput, SimpleGrid, TagsInput, TextInput } from "@mantine/core";
+
+import { useTexts } from "../../../i18n";
+import type { Rule } from "./rule";
+import { fieldOrder } from "./StepFields";
+import { texts } from "./texts";
+
+interface Props {
+  rule: Rule;
+  change: (rule: Rule) => void;
+  isNamed?: boolean; // it exists, and keeps its name
+}
+
+// The name of a gray release, and which instances get it.
+export function RuleFields({ rule, change, isNamed = false }: Props) {
+  const t = useTexts(texts);
+  return (
+    <>
+      <SimpleGrid cols={{ base: 1, xs: 2 }} verticalSpacing="sm">
+        <TextInput
+          label={t("name")}
+          value={rule.name}
+          onChange={(event) => change({ ...rule, name: event.currentTarget.value })}
+          disabled={isNamed}
+          maxLength={64}
+          spellCheck={false}
+          required
+        />
+        <NumberInput
+          label={t("percent")}
+          description={t("percent_advice")}
+          inputWrapperOrder={fieldOrder}
+          value={rule.percent}
+          onChange={(percent) => change({ ...rule, percent })}
+          min={0.01}
+          max={100}
+          decimalScale={2}
+          required
+          data-autofocus
+        />
+      </SimpleGrid>
+      <SimpleGrid cols={{ base: 1, xs: 2 }} verticalSpacing="sm">
+        <TagsInput
+          label={t("labels")}
+          description={t("labels_advice")}
+          inputWrapperOrder={fieldOrder}
+          value={rule.labels}
+          onChange={(labels) => change({ ...rule, labels })}
+          splitChars={[",", " "]}
+          acceptValueOnBlur
+        />
+        <TagsInput
+          label={t("addresses")}
+          description={t("addresses_advice")}
+          inputWrapperOrder={fieldOrder}
+          value={rule.addresses}
+          onChange={(addresses) => change({ ...rule, addresses })}
+          splitChars={[",", " "]}
+          acceptValueOnBlur
+        />
+      </SimpleGrid>
+    </>
+  );
+}

@@ -1,0 +1,66 @@
+// A running gray release is visible wherever its config is, and has an ordinary way where changes need approvals.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+
+import { violations } from "./axe.ts";
+import { useConsole } from "./console.ts";
+
+const console = useConsole();
+const { node } = console;
+
+test("the config, its application and the list show a gray release, and its instances follow a promotion", async () => {
+  const key = "dev/shop/default/application.yaml";
+  await node.publish(key, "pool: 5\n");
+  await node.ask("PUT", `gray/${key}?gray=canary`, { content: "pool: 9\n", labels: ["blue"] });
+  const { key: access } = await node.ask<{ key: string }>("POST", "keys", { application: "shop" });
+  const read = async (name: string, labels: string) => {
+    const headers = { Authorization: `Bearer ${access}`, "X-Config-Instance": name, "X-Config-Labels": labels };
+    assert.ok((await fetch(`${node.url}/v1/configs/${key}`, { headers })).ok);
+  };
+  await Promise.all([read("a", "red"), read("b", "red"), read("c", "blue")]);
+
+  const page = await console.open("/apps/shop");
+  await page.getByRole("img", { name: "gray release canary" }).click();
+  await page.getByText("2 have version 1 · 1 has canary (100 % of blue)").waitFor();
+  await page.getByRole("link", { name: "Show the gray release" }).waitFor();
+  assert.deepEqual(await violations(page), []);
+
+  const list = await console.open("/gray");
+  await list.getByText("canary (100 % of blue) · 1 instance").waitFor();
+  await list.getByRole("link", { name: "shop / application.yaml" }).click();
+  await list.getByRole("button", { name: "Promote to all" }).click();
+  await list.getByRole("dialog").getByRole("button", { name: "Promote to all" }).click();
+  await list.getByText("1 of 3 instances have it").waitFor(); // none of them has asked again
+});
+
+test("with approvals, a gray release for one host starts from a change request, and is abandoned there", async () => {
+  await node.publish("prod/mail/default/a.yaml", "pool: 5\n");
+  await node.ask("PUT", "environments/prod", { approvals: 1 });
+  await node.addUser("ben", "a password of ben", { role: "admin" });
+
+  const author = await console.open("/apps/mail/prod/default/a.yaml?tab=gray");
+  await author.getByRole("button", { name: "Start a gray release" }).click();
+  const form = author.getByRole("form", { name: "Start a gray release" });
+  await form.locator(".cm-content").click();
+  await author.keyboard.type("wait: 1");
+  await form.getByRole("button", { name: "Open a change request" }).click();
+  await author.getByRole("heading", { name: "Gray release of a.yaml" }).waitFor();
+
+  const page = await console.open("/changes/1", { username: "ben", password: "a password of ben" });
+  await page.getByRole("button", { name: "Approve" }).click();
+  await page.getByText("1 of 1 approved").waitFor();
+  await page.getByRole("button", { name: "Publish" }).click();
+  const dialog = page.getByRole("dialog");
+  await dialog.getByText("Some instances", { exact: true }).click();
+  await dialog.getByRole("combobox", { name: "Addresses" }).fill("10.0.0.7");
+  await dialog.getByText("Increase the share in steps").click();
+  await dialog.getByRole("button", { name: "Publish" }).click();
+
+  const gray = page.getByRole("region", { name: "Gray release canary" });
+  for (const text of ["10.0.0.7", "Next: 25 %", "Started by ben, content by admin"])
+    await gray.getByText(text).waitFor();
+  assert.deepEqual(await violations(page), []);
+  await gray.getByRole("button", { name: "Abandon" }).click();
+  await page.getByRole("dialog").getByRole("button", { name: "Abandon" }).click();
+  await page.getByText("The gray release of these contents was abandoned").waitFor();
+});
