@@ -96,9 +96,10 @@ Lines member_lines(const Change& change, Language language) {
     if (!has_line(change, member)) continue;
     const json::value* const old = before.if_contains(member);
     const bool is_same = old != nullptr && *old == each.value();
-    if (compares && !is_same && member != "change_request") {
+    const bool is_state = member != "change_request" && member != "password";  // these say how it was changed
+    if (compares && !is_same && is_state) {
       add_difference(member, each.value());
-    } else if (!compares || of_gray) {
+    } else if (!compares || of_gray || !is_state) {
       lines.push_back(member_line(after, member, language));
     }
   }
