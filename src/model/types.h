@@ -152,6 +152,7 @@ struct Application {
   Revision revision = 0;
   Wall created{};
   std::vector<std::string> readers{};  // the parsers that read its configs, such as "spring-boot@3.5"; empty if unknown
+  std::optional<Wall> changed{};       // not stored; in lists: the last change of a config that the caller may read
   bool operator==(const Application&) const = default;
 };
 // Patterns for environment-specific keys (documents/keys/property_pattern.h), for one application or for all.
@@ -180,6 +181,7 @@ struct AuditRecord {
   std::string before, after;
   Revision revision = 0;    // 0 if nothing has changed
   std::uint64_t count = 1;  // number of identical attempts that are combined in this record
+  std::string comment{};    // not stored; that of the change of a config, while the history has it
 };
 
 }  // namespace cc

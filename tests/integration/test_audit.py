@@ -277,3 +277,9 @@ def test_never_contains_secrets(make_node):
     for name, kept in kept_files(node):
         for what in secrets.keys() - {"content", "draft"}:  # where these two are stored on purpose
             assert secrets[what].encode() not in kept, f"the {what} stands in {name}"
+
+
+def test_a_record_has_the_comment_of_its_change(admin, key):
+    admin.put(config(key), b"a: 1\n", comment="the first")
+    admin.delete(config(key), comment="no longer needed")
+    assert [record.get("comment") for record in audited(admin, target=key)] == ["no longer needed", "the first"]

@@ -54,3 +54,16 @@ def test_creates_and_deletes_clusters(admin, app):
 def test_rejects_undocumented_json(admin, app, body):
     answer = admin.put(f"/v1/applications/{app}", body, headers={"Content-Type": "application/json"}, expect=400)
     assert answer.error[0] == "invalid_argument"
+
+
+def test_the_list_of_applications_has_the_last_change_that_the_caller_may_read(admin, make_user, app):
+    def changed(client):
+        return next(each for each in client.items("/v1/applications") if each["name"] == app).get("changed")
+
+    admin.put(f"/v1/applications/{app}", {}, expect=201)
+    viewer = make_user("viewer", environment="dev")
+    admin.put(f"/v1/configs/prod/{app}/default/a.txt", b"1")
+    assert changed(admin) == admin.items(f"/v1/releases/prod/{app}/default/a.txt")[0]["time"]
+    assert changed(viewer) is None
+    admin.put(f"/v1/configs/dev/{app}/default/a.txt", b"1")
+    assert changed(viewer) == changed(admin) == admin.items(f"/v1/releases/dev/{app}/default/a.txt")[0]["time"]

@@ -51,6 +51,9 @@ Record describe(Of<AuditRecord> of) {
       member<&T::target>("target", "A config key, a user, an application, and others"),
       member<&T::outcome>("outcome", "done, or the error code"),
       member<&T::message>("message", "The error message, and the workload that has acted as the access key").if_set(),
+      member<&T::comment>("comment",
+                          "For a change of a config that the caller may read: its comment, while the history has it")
+          .if_set(),
       member<&T::before>("before", "The values before the change").if_set().as(audited_values_type()),
       member<&T::after>("after", "The values after the change").if_set().as(audited_values_type()),
       member<&T::count>("count", "The number of equal requests within a short time that this record combines")

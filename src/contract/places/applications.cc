@@ -11,13 +11,15 @@ constexpr std::string_view kAboutReaders =
 
 Record describe(Of<Application> of) {
   using T = Application;
-  return record(of,
-                {.name = "Application", .example = R"({"name": "order-service", "department": "sales", "owner": "zhang",
+  return record(
+      of, {.name = "Application", .example = R"({"name": "order-service", "department": "sales", "owner": "zhang",
                    "description": "takes orders", "created": "2026-01-02T03:04:05.678Z"})"},
-                member<&T::name>("name"),
-                member<&T::department>("department", "Roles can be granted for all applications of a department"),
-                member<&T::owner>("owner"), member<&T::description>("description"), member<&T::created>("created"),
-                member<&T::readers>("readers", kAboutReaders).if_set(), hidden<&T::revision>());
+      member<&T::name>("name"),
+      member<&T::department>("department", "Roles can be granted for all applications of a department"),
+      member<&T::owner>("owner"), member<&T::description>("description"), member<&T::created>("created"),
+      member<&T::readers>("readers", kAboutReaders).if_set(),
+      member<&T::changed>("changed", "Only in lists: the time of the last change of a config that the caller may read"),
+      hidden<&T::revision>());
 }
 
 Record describe(Of<ApplicationName> of) {

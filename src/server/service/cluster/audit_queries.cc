@@ -4,6 +4,7 @@
 
 #include "server/service/authorization.h"
 #include "server/service/cluster/errors.h"
+#include "server/service/on_worker.h"
 #include "server/service/secrets/secret_visibility.h"
 
 namespace cc::service {
@@ -28,6 +29,18 @@ void hide_checksums(const Context& context, AuditRecord& record) {
   remove_sums(record.after);
 }
 
+// A comment belongs to the history of a config, and needs the same permission.
+Result<> add_comments(const state::Queries& queries, const Call& call, std::vector<AuditRecord>& records) {
+  for (AuditRecord& record : records) {
+    if (record.revision == 0 || !(record.action.starts_with("config.") || record.action.starts_with("gray."))) continue;
+    const KeyParts place = parts_of(record.target);
+    if (!call.caller->may(Permission::read, place.environment, place.application)) continue;
+    TRY(record.comment,
+        queries.comment_of(record.revision, std::string(place.environment), std::string(place.application)));
+  }
+  return {};
+}
+
 }  // namespace
 
 Task<Result<Answer<Page<AuditRecord>>>> audit_records(Context& context, const Call& call, AuditFilter filter,
@@ -50,6 +63,9 @@ Task<Result<Answer<Page<AuditRecord>>>> audit_records(Context& context, const Ca
                                             [&](const HistorySource& source) { return source.audit(filter, page); }));
   for (AuditRecord& record : found.value.items)
     hide_checksums(context, record);
+  CO_TRYV(co_await query_state(context, call, Work::scan, [&](const state::Queries& queries) {
+    return add_comments(queries, call, found.value.items);
+  }));
   co_return found;
 }
 

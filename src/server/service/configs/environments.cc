@@ -209,8 +209,19 @@ Task<Result<Page<Application>>> list_applications(Context& context, const Call& 
   CO_TRYV(authorise_list(context, call, "application.list"));
   // Filtered before the page is cut: its cursor contains the last name.
   const auto visible = [&](const std::string& name) { return call.caller->may_somewhere(Permission::read, "", name); };
-  co_return co_await query_state(context, call, Work::scan,
-                                 [&](const state::Queries& queries) { return queries.applications(page, visible); });
+  co_return co_await query_state(
+      context, call, Work::scan, [&](const state::Queries& queries) -> Result<Page<Application>> {
+        TRY(Page<Application> found, queries.applications(page, visible));
+        TRY(const std::vector<Environment> environments, queries.environments());
+        for (Application& application : found.items) {
+          for (const Environment& environment : environments) {
+            if (!call.caller->may(Permission::read, environment.name, application.name)) continue;
+            TRY(const std::optional<Wall> last, queries.last_change(environment.name, application.name));
+            application.changed = std::max(application.changed, last);
+          }
+        }
+        return found;
+      });
 }
 
 Task<Result<Application>> read_application(Context& context, const Call& call, std::string name) {

@@ -131,6 +131,11 @@ class Queries {
   Result<Page<Application>> applications(const PageRequest& page,
                                          const std::function<bool(const std::string& name)>& visible = {}) const;
   Result<Application> application(const std::string& name) const;
+  // When a config of the application was last changed in the environment.
+  Result<std::optional<Wall>> last_change(const std::string& environment, const std::string& application) const;
+  // Empty if the revision has none there, or is no longer kept.
+  Result<std::string> comment_of(Revision revision, const std::string& environment,
+                                 const std::string& application) const;
   // Whether a config of the application was ever published, also if the application was deleted.
   Result<bool> has_releases(const std::string& application) const;
   // The patterns for all applications first, if there are any, then by application.

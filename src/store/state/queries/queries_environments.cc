@@ -44,6 +44,26 @@ Result<Application> Queries::application(const std::string& name) const {
   });
 }
 
+Result<std::optional<Wall>> Queries::last_change(const std::string& environment, const std::string& application) const {
+  return query([&](Database& db) -> Result<std::optional<Wall>> {
+    Rows rows =
+        db.query("SELECT time FROM change_log WHERE environment = ? AND application = ? ORDER BY revision DESC LIMIT 1",
+                 environment, application);
+    if (!rows.next()) return std::nullopt;
+    return rows.time(0);
+  });
+}
+
+Result<std::string> Queries::comment_of(Revision revision, const std::string& environment,
+                                        const std::string& application) const {
+  return query([&](Database& db) -> Result<std::string> {
+    Rows rows =
+        db.query("SELECT comment FROM change_log WHERE environment = ? AND application = ? AND revision = ? LIMIT 1",
+                 environment, application, revision);
+    return rows.next() ? rows.text(0) : std::string();
+  });
+}
+
 Result<bool> Queries::has_releases(const std::string& application) const {
   return query([&](Database& db) -> Result<bool> {
     // Deleted configs keep their row. The environment, which is the first part of a key, may be deleted, too.
