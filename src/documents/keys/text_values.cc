@@ -151,6 +151,9 @@ class XmlValues {
     const std::string_view whole = content_.substr(element.begin, at_ - element.begin);
     if (end_of_text < at_) {
       values_.push_back({open_.back().scope, element.name, text, trim(text), whole});
+      // So does <name> name the element around it.
+      if (open_.size() > 1 && is_word_in(element.name, "name key id") && kind_of_value("", text) == ValueKind::ordinary)
+        open_.back().scope = inner_scope(open_[open_.size() - 2].scope, trim(text));
     } else if (values_.size() == element.first_value + 1 && values_.back().name == "value") {
       values_.back() = {open_.back().scope, element.name, values_.back().written, values_.back().value, whole};
     }

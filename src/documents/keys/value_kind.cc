@@ -223,6 +223,7 @@ KeyEnding ending_of_key(std::string_view key) {
 
 bool names_secret(const KeyEnding& key, std::string_view value) {
   constexpr std::size_t kShortestKey = 12;
+  if (key.last == "pass" && value.contains("://")) return false;  // proxy_pass of nginx
   if (ends_with_one_of(key.last, kSecretEndings) || is_word_in(key.last, kSecretNames)) return true;
   if (is_amount(value) && value.size() < 6) return false;  // "max-tokens: 4096"
   if (ends_with_one_of(key.last, "token tokens") || is_word_in(key.map, kMapsOfCredentials)) return true;

@@ -1,0 +1,79 @@
+#include "documents/keys/value_kind.h"
+
+#include <utility>
+
+#include <gmock/gmock.h>
+
+namespace cc {
+namespace {
+
+void expect_kind_of_all(ValueKind kind, const std::vector<std::pair<std::string, std::string>>& keys) {
+  for (const auto& [key, value] : keys)
+    EXPECT_EQ(kind_of_value(key, value), kind) << key << ": " << value;
+}
+
+TEST(KindOfValue, RecognisesAddressesByNameOrByValue) {
+  expect_kind_of_all(ValueKind::address, {{"DB_HOST", "db"},
+                                          {"redis.port", "6379"},
+                                          {"redis.database", "2"},
+                                          {"nacos.server-addr", ""},
+                                          {"oss.bucketName", "pictures"},
+                                          {"ConnectionStrings.Main", "main"},
+                                          {"a", "r1:6379,r2:6379"},
+                                          {"a", "http://eureka:8761/eureka/"},
+                                          {"a", "10.0.0.7"},
+                                          {"a", "[fd00::7]:5432"},
+                                          {"a", "mq.example.com"},
+                                          {"a", "jdbc:oracle:thin:@db:1521:shop"},
+                                          {"a", "-Xmx1g -Ddb.host=db"},
+                                          {"a", "${DB_HOST:db}"}});
+}
+
+TEST(KindOfValue, RecognisesAccounts) {
+  expect_kind_of_all(ValueKind::account, {{"db.user", "shop"}, {"oss.accessKeyId", "id"}, {"OIDC_CLIENT_ID", "shop"}});
+}
+
+TEST(KindOfValue, RecognisesSecretsByNameOrByValue) {
+  expect_kind_of_all(ValueKind::secret, {{"db.pwd", "1"},
+                                         {"mail.pass", "x"},
+                                         {"encrypt.key", "x"},
+                                         {"SECRET_KEY_BASE", "x"},
+                                         {"a", "redis://:pw@cache"},
+                                         {"a", "shop:pw@tcp(db:3306)/shop"},
+                                         {"a", "Server=db;Password=x;"},
+                                         {"a", "https://chat.example.com/send?access_token=x"},
+                                         {"a", "Bearer x"},
+                                         {"a", "ENC(x)"},
+                                         {"a", "3f9a1c77e2b04d58a6c1e0f2"}});
+}
+
+TEST(KindOfValue, LeavesOtherValuesOrdinary) {
+  expect_kind_of_all(ValueKind::ordinary, {{"server.port", "8080"},
+                                           {"password.min-length", "8"},
+                                           {"max-tokens", "4096"},
+                                           {"require-password", "true"},
+                                           {"login-url", "/login"},
+                                           {"routes[0].uri", "lb://orders"},
+                                           {"nodes", "3"},
+                                           {"scan", "com.example.cloud"},
+                                           {"version", "1.2.3.4"},
+                                           {"base", "node:20"},
+                                           {"at", "12:30"},
+                                           {"logging.level.com.example.user", "debug"}});
+}
+
+TEST(PlainSecret, IsNeitherEncryptedNorAPlaceholder) {
+  EXPECT_TRUE(is_plain_secret("db.password", "hunter2"));
+  for (const char* value : {"", "${DB_PASSWORD}", "SEALED(x)", "{cipher}x"})
+    EXPECT_FALSE(is_plain_secret("db.password", value)) << value;
+}
+
+TEST(CredentialFile, IsRecognisedByNameOrByContent) {
+  EXPECT_TRUE(is_credential_file("certs/tls.key", "x\ny"));
+  EXPECT_TRUE(is_credential_file("db-password.txt", "x\n"));
+  EXPECT_TRUE(is_credential_file("a", "-----BEGIN CERTIFICATE-----\nx"));
+  EXPECT_FALSE(is_credential_file("motd.txt", "Welcome"));
+}
+
+}  // namespace
+}  // namespace cc
