@@ -107,6 +107,9 @@ def test_a_key_reads_the_shared_application_as_its_creator_does(admin, member, g
     _, program = create_key(li)
     for caller in (li, program):
         assert [caller.read(each).body for each in (secret, plain, hidden)] == [SECRET, b"a: 1\n", b"***"]
+    member("keys").get(config(plain), expect=403)
+    grant(li, "keys")
+    li.get(config(plain.replace("dev/", "prod/")), expect=403)
     grant(li, "secrets", environment="dev")
     assert program.read(hidden).body == SECRET
 

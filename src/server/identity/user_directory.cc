@@ -1,6 +1,7 @@
 #include "server/identity/user_directory.h"
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include "base/text/text.h"
@@ -34,6 +35,21 @@ void add_shared_application(std::vector<Grant>& grants, const Policy& policy, co
   Grant shared{.role = Role::viewer,
                .scope = {.environment = environment, .application = policy.shared_application, .department = {}}};
   if (std::ranges::find(grants, shared) == grants.end()) grants.push_back(std::move(shared));
+}
+
+// Where the user has the role keys, and reads something. "": in all.
+std::set<std::string> environments_of_delegated_keys(const User& user) {
+  std::set<std::string> with_keys, with_both;
+  for (const Grant& grant : user.grants) {
+    if (grant.role == Role::keys) with_keys.insert(grant.scope.environment);
+  }
+  for (const Grant& grant : user.grants) {
+    if (!allows(grant.role, Permission::read)) continue;
+    const std::string& environment = grant.scope.environment;
+    if (environment.empty()) return with_keys;
+    if (with_keys.contains("") || with_keys.contains(environment)) with_both.insert(environment);
+  }
+  return with_both;
 }
 
 bool is_bearer(std::string_view scheme) {
@@ -159,9 +175,8 @@ CallerPtr UserDirectory::caller_of_token(const Claims& claims, Wall now, const R
 Caller UserDirectory::caller_of(const User& user) const {
   std::vector<Grant> grants = user.grants;
   // Each key reads the shared application, and a key must not read more than its creator.
-  for (const Grant& grant : user.grants) {
-    if (grant.role == Role::keys) add_shared_application(grants, policy_, grant.scope.environment);
-  }
+  for (const std::string& environment : environments_of_delegated_keys(user))
+    add_shared_application(grants, policy_, environment);
   return {.kind = Caller::Kind::user,
           .name = user.name,
           .grants = std::move(grants),
