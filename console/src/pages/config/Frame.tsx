@@ -25,7 +25,7 @@ function Facts({ configKey, newest }: { configKey: ConfigKey; newest: Release | 
   return (
     <>
       <span>
-        {newest.deleted ? t("deleted") : t("version", { version: newest.version })} · {newest.author},{" "}
+        {newest.deleted ? t("deleted") : t("version", { version: newest.version })} · {newest.author} ·{" "}
         <Time at={newest.time} />
       </span>
       {newest.emergency !== undefined && <Badge color="red">{t("was_emergency")}</Badge>}

@@ -114,7 +114,7 @@ export default function PublishDrafts({ items, close }: { items: Drafted[]; clos
                   {name}
                 </Text>
                 <Text size="xs" c="dimmed" className="ellipsis">
-                  {draft.author}, <Time at={draft.time} />
+                  {draft.author} · <Time at={draft.time} />
                 </Text>
                 {config && draft.base_version < config.version && (
                   <Badge color="orange">{t("old_base", { version: draft.base_version })}</Badge>

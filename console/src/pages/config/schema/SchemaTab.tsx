@@ -36,7 +36,7 @@ function Schema({ configKey, schema, mayChange }: { configKey: ConfigKey; schema
             {pattern}
           </Text>
           <Text size="xs" c="dimmed">
-            {t("by", { author })}, <Time at={time} />
+            {t("by", { author })} · <Time at={time} />
           </Text>
         </div>
         {mayChange && !edited && (
