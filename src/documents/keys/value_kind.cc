@@ -13,39 +13,41 @@ namespace {
 
 // These only qualify the word before them: "password_hash", "hostList", "url.internal".
 constexpr std::string_view kQualifierWords =
-    "value values list string str base hex hash encrypted plain content data pem json default primary secondary backup "
+    "whitelist allowlist set value values list string str base hex hash encrypted plain content data pem json default "
+    "primary secondary backup "
     "internal external public private local remote dev test staging prod production v ro rw read write override";
 
 // The lists of endings also match the end of a word: "dbpassword".
 constexpr std::string_view kSecretEndings =
     "password passwords passwd passphrase pwd secret secrets credential credentials apikey accesskey secretkey "
     "privatekey publickey appkey authkey requirepass masterauth storepass keypass";
-constexpr std::string_view kSecretNames = "pass pw psw pin salt pepper sk ak cert certificate authorization";
-// "s" and "x" are the words of "s3" and "x509".
-constexpr std::string_view kWordsBeforeSecretKey =
-    "api access secret private public app application encrypt encryption encryptor decrypt signing sign signature "
-    "master license licence auth aes rsa des jwt hmac client account subscription security cipher crypto ssh tls ssl "
-    "site server consumer shared mch pay merchant admin service integration instrumentation publishable aws oss cos "
-    "storage s x";
+constexpr std::string_view kSecretNames =
+    "thumbprint fingerprint crt jwk jwks pass pw psw pin salt pepper sk ak cert certificate authorization";
+// Other keys are secrets: services name theirs after themselves, as in MAILER_KEY.
+constexpr std::string_view kWordsBeforeOrdinaryKey =
+    "cache routing partition sort primary foreign unique shard sharding row hash index lock map group message label "
+    "name field param parameter query header attribute property config cookie topology time level trace stacktrace "
+    "id context prefix short hot generated max";
 constexpr std::string_view kMapsOfCredentials = "passwords secrets tokens credentials apikeys";
 
 constexpr std::string_view kAccountEndings =
     "username userid clientid appid tenantid accountid mchid corpid entityid binddn";
 constexpr std::string_view kAccountNames = "user usr account login principal sid tenant realm dn";
 constexpr std::string_view kWordsBeforeAccountId =
-    "user client app application tenant account key secret access merchant mch corp partner project subscription "
+    "profile pair server user client app application tenant account key secret access merchant mch corp partner "
+    "project subscription "
     "team org organization agent realm entity";
 
 constexpr std::string_view kAddressEndings = "url urls hostname hostnames address addresses addr addrs endpoint dbname";
 constexpr std::string_view kAddressNames =
-    "uri uris host hosts dbhost ip ips dsn fqdn vhost bucket keyspace namespace region connectionstring";
+    "email emails uri uris host hosts dbhost ip ips dsn fqdn vhost bucket keyspace namespace region connectionstring";
 // These name an address only if the value is a name: "nodes: 3" is none.
 constexpr std::string_view kPossibleAddressNames =
     "server servers nameserver nodes broker brokers peers seeds sentinels domain domains origin origins proxy "
     "endpoints "
     "issuer quorum proxies";
 constexpr std::string_view kDatabaseWords = "db database";
-constexpr std::string_view kWordsBeforeAddressName = "db database bucket host domain server schema";
+constexpr std::string_view kWordsBeforeAddressName = "region hub db database bucket host domain server schema";
 constexpr std::string_view kMapsOfAddresses = "connectionstrings hosts urls addresses serviceurl";
 // The ports on which the application itself listens are the same in all environments.
 constexpr std::string_view kWordsBeforeOwnPort =
@@ -198,7 +200,9 @@ ValueKind kind_of_part(std::string_view part) {
 // The last words of a key.
 struct KeyEnding {
   std::string last, before;
-  std::string map;  // the name of the map that contains the key, as one word
+  std::string map;                 // the name of the map that contains the key, as one word
+  bool is_member_of_item = false;  // one word after a list index, as in "labels[0].key"
+  bool is_in_databases = false;
 };
 
 KeyEnding ending_of_key(std::string_view key) {
@@ -207,6 +211,8 @@ KeyEnding ending_of_key(std::string_view key) {
   KeyEnding ending;
   if (const std::size_t dot = key.rfind('.'); dot != std::string_view::npos) {
     const std::string_view path = key.substr(0, dot);
+    ending.is_member_of_item = path.ends_with(']') && words_of_key(key.substr(dot)).size() == 1;
+    ending.is_in_databases = equal_ignoring_case(path.substr(0, path.find('.')), "databases");
     for (const std::string& word : words_of_key(path.substr(path.rfind('.') + 1)))
       ending.map += word;
   }
@@ -228,20 +234,26 @@ bool names_secret(const KeyEnding& key, std::string_view value) {
   if (is_amount(value) && value.size() < 6) return false;  // "max-tokens: 4096"
   if (ends_with_one_of(key.last, "token tokens") || is_word_in(key.map, kMapsOfCredentials)) return true;
   if (key.last == "auth") return value.contains(':') || is_word_in(key.before, "redis basic");
-  return ends_with_one_of(key.last, "key keys") &&
-         (is_word_in(key.before, kWordsBeforeSecretKey) || looks_generated(value, kShortestKey));
+  if (!ends_with_one_of(key.last, "key keys")) return false;
+  const bool is_named =
+      !key.before.empty() && !key.is_member_of_item && !is_word_in(key.before, kWordsBeforeOrdinaryKey);
+  return is_named || looks_generated(value, kShortestKey);
 }
 
 bool names_account(const KeyEnding& key, std::string_view value) {
   if (is_word_in(key.before, "per max") || value.starts_with('/')) return false;
   return ends_with_one_of(key.last, kAccountEndings) || is_word_in(key.last, kAccountNames) ||
          (key.last == "name" && is_word_in(key.before, "user account login")) ||
-         (key.last == "id" && is_word_in(key.before, kWordsBeforeAccountId));
+         (is_word_in(key.last, "id ids identifier") && is_word_in(key.before, kWordsBeforeAccountId));
 }
 
 bool names_address(const KeyEnding& key, std::string_view value) {
   // A path is the same in all environments; a URL has been judged by its value.
   if (value.starts_with('/') || value.contains("://") || value.starts_with("classpath:")) return false;
+  if (key.last == "endpoint" && value.contains(':') && (value.contains(":/") || value.contains('*')))
+    return false;  // "get:/a"
+  if ((key.last == "name" && key.is_in_databases) || (key.last == "root" && is_word_in(key.before, "api url")))
+    return true;
   if (key.last == "port") return !key.before.empty() && !is_word_in(key.before, kWordsBeforeOwnPort);
   if (is_word_in(key.last, kDatabaseWords) || (key.last == "index" && is_word_in(key.before, kDatabaseWords)))
     return true;
