@@ -1,0 +1,199 @@
+"""Reviews of change requests: reviewers, the summary by keys, threads of comments, and drafts."""
+
+import json
+
+from change_requests import ENVIRONMENT, REQUESTS, open_request, publish, read, review
+from change_requests import clock, guarded, key, node
+from client import config, draft, log_in
+from command import Command
+
+__all__ = ["clock", "guarded", "key", "node"]  # fixtures: pytest finds them by their names
+
+EMERGENCY = {"X-Config-Emergency": "a%20test"}
+
+
+def update(client, request, expect=200, **body):
+    return client.put(f"{REQUESTS}/{request['number']}", body, expect=expect).json()
+
+
+def correct(client, request, content):
+    return update(client, request, configs=[{"key": request["configs"][0]["key"], "content": content}])
+
+
+def comments(client, request):
+    return [event for event in read(client, request)["events"] if event["what"] == "comment"]
+
+
+def waited_for(app, *users):
+    return [user for user in users if user.items(REQUESTS, application=app, waiting="true")]
+
+
+def test_a_request_waits_for_its_reviewers_then_for_all_and_after_a_send_back_for_its_author(
+    admin, make_user, guarded, app
+):
+    li, zhang, wang = (make_user("publisher", application=app) for _ in range(3))
+    developer, stranger = make_user("developer"), make_user("publisher", application="another")
+    users = li, zhang, wang, developer
+    admin.put(f"/v1/environments/{ENVIRONMENT}", {"approvals": 2}, expect=200)
+    request = open_request(li, guarded)
+    assert read(li, request)["possible_approvers"] == sorted(["admin", zhang.name, wang.name])
+    assert waited_for(app, *users) == [zhang, wang]
+    assert stranger.items(REQUESTS, waiting="true") == []
+
+    for name in (li.name, developer.name, stranger.name, "no-such-user"):
+        assert update(li, request, expect=400, reviewers=[name])["error"]["reason"] == "reviewer_cannot_approve"
+    assert update(li, request, reviewers=[zhang.name, zhang.name])["reviewers"] == [zhang.name]
+    assert waited_for(app, *users) == [zhang]
+    review(zhang, request)
+    assert waited_for(app, *users) == [wang], "one approval is still missing"
+    review(wang, request, "send_back", text="too much")
+    assert waited_for(app, *users) == [li]
+    update(li, request)
+    assert waited_for(app, *users) == [zhang]
+    admin.put(f"/v1/users/{zhang.name}", {"disabled": True}, expect=200)
+    assert waited_for(app, wang) == [wang], "the reviewer cannot approve any more"
+    events = [event["what"] for event in read(li, request)["events"]]
+    assert events == ["open", "reviewers", "approve", "send_back", "update"]
+
+
+def test_summary_groups_the_keys_of_all_configs_also_after_the_publish(admin, make_user, guarded, app):
+    keys = [f"{ENVIRONMENT}/{app}/default/{number}.yaml" for number in range(4)]
+    for each in keys:
+        secret = {"secret": "true"} if each == keys[-1] else {}
+        admin.put(config(each), b"redis:\n  timeout: 200\n", query=secret, headers=EMERGENCY, expect=201)
+    configs = [{"key": each, "content": "redis:\n  timeout: 500\n"} for each in keys] + [
+        {"key": guarded, "delete": True}
+    ]
+    li, zhang = make_user("publisher"), make_user("publisher")
+    request = li.post(REQUESTS, {"title": "Wait longer", "configs": configs}, expect=201).json()
+    summary = {
+        "keys": [
+            {"key": "redis.timeout", "before": "200", "after": "500", "configs": 3},
+            {"key": "a", "before": "1", "configs": 1},
+        ],
+        "more_keys": 0,
+        "other_configs": 1,
+    }
+    assert read(zhang, request)["summary"] == summary
+    review(admin, request)
+    revision = publish(li, request).json()["revision"]
+    closed = read(zhang, request)
+    assert (closed["summary"], closed["published_revision"]) == (summary, revision)
+    assert (
+        "-  timeout: 200\n+  timeout: 500\n" in closed["configs"][0]["diff"] and "-a: 1" in closed["configs"][4]["diff"]
+    )
+    assert closed["configs"][3]["masked"] and "diff" not in closed["configs"][3]
+    assert "+  timeout: 500" in read(admin, request)["configs"][3]["diff"]
+
+
+def test_a_request_keeps_its_difference_and_its_comments_after_its_gray_release(admin, cli, make_user, guarded):
+    request = open_request(make_user("developer"), guarded)
+    review(admin, request, "comment", text="why?", key=guarded, line=1)
+    review(admin, request)
+    cli("change", "publish", request["number"], "--gray", "canary", "--percent", "20")
+    cli("gray", "promote", guarded, "canary")
+    assert read(admin, request)["published_revision"] == admin.read(guarded).revision
+    assert comments(admin, request)[0]["current_line"] == 1
+    assert "-a: 1\n+a: 2\n" in cli("change", "show", request["number"]).stdout
+
+
+def test_comments_move_with_their_lines_or_become_outdated(make_user, guarded):
+    li, zhang = make_user("developer"), make_user("publisher")
+    request = open_request(li, guarded, "a: 2\nb: 2\n")
+    for line in (1, 2):
+        review(zhang, request, "comment", text="why?", key=guarded, line=line)
+
+    def places():
+        return [(each["quote"], each.get("current_line"), "outdated" in each) for each in comments(li, request)]
+
+    correct(li, request, "# new\na: 2\nb: 3\n")
+    assert places() == [("a: 2", 2, False), ("b: 2", None, True)]
+    correct(li, request, "a: 2\nb: 2\n")
+    assert places() == [("a: 2", 1, False), ("b: 2", None, True)]
+    review(zhang, request, "comment", text="on the text that I saw", key=guarded, line=2)
+    assert comments(li, request)[-1]["outdated"]
+
+
+def test_threads_by_command_line(node, cli, make_user, guarded, tmp_path):
+    li = make_user("developer")
+    author = Command(tmp_path / "li", node, CONFIG_CENTER_TOKEN=li.token)
+    request = author.json("change", "open", guarded, "-f", "-", "-t", "Raise a", "--reviewer", "admin", input="a: 2\n")
+    number = request["number"]
+    assert number in [each["number"] for each in cli.json("change", "list", "--waiting")["items"]]
+    cli("change", "comment", number, "why 2?", "--on", f"{guarded}:1")
+    first = comments(li, request)[0]["id"]
+    author("change", "comment", number, "It is slow.", "--reply-to", first)
+    cli("change", "comment", number, "I see.", "--reply-to", first + 1)
+    assert [each.get("thread") for each in comments(li, request)] == [None, first, first]
+    assert "has no comment 1" in cli("change", "resolve", number, 1, expect=1).stderr
+    author("change", "resolve", number, first)
+    shown = cli("change", "show", number).stdout
+    assert "reviewers: admin\n" in shown and "\na 1 → 2\n" in shown
+    assert f"#{first} {guarded}:1 (resolved by {li.name})\n  > a: 2\n" in shown
+    assert shown.index("why 2?") < shown.index("It is slow.") < shown.index("I see.")
+    cli("change", "resolve", number, first, "--undo")
+    assert "resolved_by" not in comments(li, request)[0]
+    assert "reviewers" not in author.json("change", "update", number, "--without-reviewer", "admin")
+
+
+def test_comments_on_a_secret_are_as_secret_as_its_content(node, admin, make_user, guarded):
+    li, zhang = make_user("developer"), make_user("publisher")
+    admin.put(config(guarded), b"password: old\n", query={"secret": "true"}, headers=EMERGENCY, expect=200)
+    request = open_request(li, guarded, "password: correct-horse\n")
+    review(admin, request, "comment", text="correct-horse is weak", key=guarded, line=1)
+    review(li, request, "comment", text="correct-horse is long", thread=comments(li, request)[0]["id"])
+    assert [each["text"] for each in comments(li, request)] == ["correct-horse is weak", "correct-horse is long"]
+    assert [each["text"] for each in comments(zhang, request)] == ["***", "***"]
+
+    # Who replaces the content is its author, and may guess.
+    correct(zhang, request, "password: correct-horse\n")
+    assert "correct-horse" not in json.dumps(comments(zhang, request))
+    assert comments(zhang, request)[0]["outdated"], "a comment that keeps its line would confirm the guess"
+
+    admin.delete(f"/v1/users/{li.name}", expect=200)
+    admin.put(f"/v1/users/{li.name}", {"password": "another good password"}, expect=201)
+    admin.post(f"/v1/users/{li.name}/grants", {"role": "developer"}, expect=200)
+    assert "correct-horse" not in json.dumps(read(log_in(node, li.name, "another good password"), request))
+
+    assert comments(admin, request)[0]["quote"] == "password: correct-horse"
+    assert "correct-horse" not in json.dumps(admin.items("/v1/audit", action="change_request.comment"))
+    for file in node.data.rglob("*"):
+        assert not file.is_file() or b"correct-horse" not in file.read_bytes(), file
+
+
+def open_from_draft(client, key):
+    client.put(draft(key), b"a: 50\n", expect=200)
+    configs = [{"key": key, "draft_revision": client.get(draft(key)).revision}]
+    return client.post(REQUESTS, {"title": "Raise a", "configs": configs}, expect=201).json()
+
+
+def test_a_draft_follows_the_corrections_of_its_request(admin, make_user, guarded):
+    li = make_user("publisher")
+    request = open_from_draft(li, guarded)
+    for content in ("a: 20\n", "a: 10\n"):
+        request = correct(li, request, content)
+        now = li.get(draft(guarded), expect=200)
+        assert (now.text, now.revision) == (content, request["configs"][0]["draft_revision"])
+    review(admin, request)
+    publish(li, request)
+    li.get(draft(guarded), expect=404)
+
+
+def test_a_draft_that_was_saved_again_is_kept(admin, make_user, guarded):
+    li = make_user("publisher")
+    request = open_from_draft(li, guarded)
+    li.put(draft(guarded), b"a: 99\n", expect=200)
+    review(admin, correct(li, request, "a: 10\n"))
+    publish(li, request)
+    assert li.get(draft(guarded), expect=200).text == "a: 99\n"
+
+
+def test_new_contents_cancel_the_schedule_and_say_so(admin, cli, make_user, guarded):
+    request = open_request(make_user("developer"), guarded)
+    review(admin, request)
+    cli("change", "publish", request["number"], "--at", "2096-01-01T00:00")
+    assert "scheduled" not in cli("change", "update", request["number"], "--title", "Better").stdout
+    told = cli("change", "update", request["number"], guarded, "--file", "-", input="a: 3\n").stdout
+    assert "cancelled the publish that was scheduled" in told
+    last = read(admin, request)["events"][-1]
+    assert (last["what"], last["text"]) == ("unschedule", "the contents have changed")
