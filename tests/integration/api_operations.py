@@ -58,6 +58,13 @@ def publish_in_a_revision(admin, n):
     return admin.publish(fill(CONFIG, n), b"a: 1\n")["revision"]
 
 
+BACK_TO_THE_START = {
+    "query": {"place": "dev/app{n}", "to": "1"},
+    "prepare": publish,
+    "absent": {"query": {"place": "dev/absent", "to": "1"}},
+}
+
+
 def save_draft(admin, n):
     admin.put("/v1/drafts/" + fill(CONFIG, n), b"a: 2\n", expect=200)
 
@@ -236,6 +243,12 @@ DOES = {
     ),
     ("POST", "/v1/revisions/{revision}/rollback"): Operation(
         "/v1/revisions/{prepared}/rollback", b"", prepare=publish_in_a_revision, absent="/v1/revisions/1000000/rollback"
+    ),
+    ("GET", "/v1/changes"): Operation("/v1/changes", prepare=publish),
+    ("GET", "/v1/rollback"): Operation("/v1/rollback", **BACK_TO_THE_START),
+    ("POST", "/v1/rollback"): Operation("/v1/rollback", b"", **BACK_TO_THE_START),
+    ("POST", "/v1/rollback/change-request"): Operation(
+        "/v1/rollback/change-request", {"title": "Back"}, **BACK_TO_THE_START
     ),
     ("GET", "/v1/instances"): Operation("/v1/instances"),
     ("GET", "/v1/instances/counts"): Operation("/v1/instances/counts", query={"key": "dev/shop/default/a.yaml"}),

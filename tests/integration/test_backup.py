@@ -140,6 +140,9 @@ def test_restore_reports_lost_changes_and_watchers_get_the_differences(cli, node
 
     assert Client(node, admin.token).get("/v1/configs/" + same).status == 401, "sessions ended"
     admin = log_in(node)
+    assert admin.items("/v1/changes")[0]["action"] == "config.restore"
+    lost = admin.get("/v1/rollback", query={"place": "dev/shop", "to": seen[changed]}, expect=404)
+    assert lost.json()["error"]["reason"] == "history_lost_by_restore"
     waiting = poll(node, admin, same, seen[same])
     assert admin.read(changed).body == b"a: 1\n" and admin.read(changed).version == 3
     assert admin.read(deleted).body == b"a: 1\n"

@@ -83,6 +83,7 @@ def parameters_of(operation):
 
 MORE = {
     "/v1/compare": [request("/v1/compare", left="dev", right="dev", left_at=1)],
+    "/v1/rollback": [request("/v1/rollback", revision=revision) for revision in REVISIONS_OF_OBJECTS],
     "/v1/watch": [
         request("/v1/watch", {"items": [{kind: text, "revision": 0}]}, wait="0s")
         for kind, text in (("key", CONFIG), ("prefix", "dev/"), ("prefix", "dev/app"), ("prefix", FOLDER))

@@ -166,6 +166,8 @@ class Sweep:
         for place, old in exported.items():
             admin.post(f"/v1/import/{place}", old, expect=412)
         admin.post(f"/v1/revisions/{changed}/rollback", expect=412)
+        admin.post("/v1/rollback", query={"revision": changed}, expect=412)
+        admin.post("/v1/rollback/change-request", {"title": "x"}, query={"revision": changed}, expect=412)
         admin.post(f"/v1/releases/{key}", query={"rollback": 1}, headers={"If-Match": '"1"'}, expect=412)
         admin.delete(f"/v1/configs/{key}", expect=200)
         admin.post(f"/v1/releases/{key}", query={"rollback": 1}, expect=200)

@@ -1,0 +1,178 @@
+"""Recent changes, and rollbacks of a revision or back to a time."""
+
+import pathlib
+import sqlite3
+
+from client import config, releases
+from conftest import log_in
+from node import wait_until
+
+
+def changes(client, **query):
+    return client.get("/v1/changes", query=query, expect=200).json()["items"]
+
+
+def publish_together(admin, contents):
+    configs = [{"key": key, "content": content} for key, content in contents.items()]
+    return admin.post("/v1/configs", {"configs": configs}, expect=(200, 201)).json()["revision"]
+
+
+def preview(client, **target):
+    return client.get("/v1/rollback", query=target, expect=200).json()
+
+
+def content(admin, key):
+    answer = admin.get(config(key))
+    return answer.body if answer.status == 200 else None
+
+
+def test_lists_one_item_for_each_revision(admin, cli, app):
+    keys = [f"prod/{app}/default/{n:02}.yaml" for n in range(15)]
+    publish_together(admin, dict.fromkeys(keys, "pool: {size: 10}\n"))
+    revision = publish_together(admin, dict.fromkeys(keys, "pool: {size: 3}\n"))
+    admin.get(config(keys[0]), headers={"X-Config-Instance": "one"}, expect=200)
+    newest, first = changes(admin, application=app)
+    assert (newest["revision"], newest["places"], newest["config_count"]) == (revision, [f"prod/{app}"], 15)
+    assert [each["keys"] for each in newest["configs"]] == [[{"key": "pool.size", "left": "10", "right": "3"}]] * 5
+    assert newest["instances"] == {"have": 1, "total": 1} and first["instances"] == {"have": 0, "total": 1}
+    assert first["configs"][0]["difference"] == "right_only" and first["configs"][0]["changed_since"]
+
+    page = admin.get("/v1/changes", query={"application": app, "limit": 1}, expect=200).json()
+    assert changes(admin, application=app, cursor=page["next"]) == [first]
+    assert changes(admin, application=app, until=first["time"]) == []
+    assert changes(admin, application=app, since="2099-01-01T00:00:00Z") == []
+    assert changes(admin, application=app, author="another") == []
+
+    shown = cli("history", "prod", "--since", "1h").stdout
+    assert "pool.size 10 → 3" in shown and "and 10 other configs" in shown and "1 of 1 instances" in shown
+    assert "prdo" in cli("history", "prdo", expect=1).stderr
+
+
+def test_marks_emergencies_gray_releases_and_rollbacks(admin, cli, app, key):
+    admin.publish(key, b"a: 1\n")
+    admin.publish(key, b"a: 2\n", headers={"X-Config-Emergency": "down"})
+    admin.post(releases(key), query={"rollback": 1}, expect=200)
+    gray = {"query": {"gray": "canary"}, "expect": (200, 201)}
+    admin.put("/v1/gray/" + key, {"content": "a: 5\n", "percent": 10}, **gray)
+    [started] = changes(admin, application=app, limit=1)
+    assert (started["gray"], started["gray_percent"]) == ("canary", "10")
+    assert started["configs"][0]["keys"] == [{"key": "a", "left": "1", "right": "5"}]
+    assert f"gray release canary of {key} is running" in cli("history").stdout
+    admin.post("/v1/gray/" + key, **gray)
+    admin.delete(config(key), expect=200)
+    actions = ["config.delete", "gray.promote", "gray.start", "config.rollback", "config.publish", "config.publish"]
+    assert [each["action"] for each in changes(admin, application=app)] == actions
+    assert [each["emergency"] for each in changes(admin, application=app, emergency="true")] == ["down"]
+
+    admin.put("/v1/drafts/" + key, b"a: 6\n", expect=200)
+    assert [each["action"] for each in cli.json("audit", "--target", key, "--config-changes")] == actions
+    assert [each["after"]["reason"] for each in cli.json("audit", "--target", key, "--emergency")] == ["down"]
+
+
+def test_shows_nothing_that_the_caller_may_not_read(admin, make_user, app):
+    own, secret, other = f"dev/{app}/default/a.yaml", f"dev/{app}/default/s.yaml", f"dev/x{app}/default/a.yaml"
+    sealed = admin.post(f"/v1/seal/dev/{app}", b"hunter2", expect=200).json()["sealed"]
+    admin.publish(secret, b"token: public-once\n")
+    admin.publish(secret, b"token: hidden\n", secret="true")
+    publish_together(admin, {other: "a: 1\n", own: "password: hunter1\n"})
+    revision = publish_together(admin, {other: "a: 2\n", own: f"password: {sealed}\n"})
+    admin.publish(other, b"a: 3\n", headers={"X-Config-Emergency": "elsewhere"})
+    publisher = make_user("publisher", application=app)
+
+    seen = changes(publisher)
+    assert len(seen) == 4 and f"x{app}" not in str(seen) and "token" not in str(seen) and "hunter" not in str(seen)
+    assert (seen[0]["revision"], seen[0]["config_count"], seen[0]["place_count"]) == (revision, 1, 1)
+    assert seen[0]["configs"][0]["keys"] == [{"key": "password", "left": "***", "right": "***"}]
+    assert seen[2]["configs"][0]["difference"] == "hidden"
+    assert changes(publisher, emergency="true") == []
+    assert changes(admin, application=app)[2]["configs"][0]["keys"] == [{"key": "token", "left": "***", "right": "***"}]
+
+    publisher.get("/v1/rollback", query={"place": "dev", "to": revision}, expect=403)
+    publisher.post("/v1/rollback", query={"revision": revision}, expect=403)
+    publisher.post("/v1/rollback", query={"revision": revision, "place": f"dev/{app}"}, expect=200)
+    assert content(admin, own) == b"password: hunter1\n" and content(admin, other) == b"a: 3\n"
+
+    # The author of a change request could read the old content in it.
+    target = {"place": secret, "version": 1}
+    assert preview(publisher, **target)["configs"][0]["difference"] == "hidden"
+    publisher.post("/v1/rollback/change-request", {"title": "Back"}, query=target, expect=403)
+    publisher.post("/v1/rollback", query=target, expect=200)
+    assert content(publisher, secret) == b"***"
+
+
+def test_goes_back_to_a_time_in_one_revision(admin, cli, app):
+    place = f"prod/{app}"
+    changed, deleted, same, new = (f"{place}/default/{name}.yaml" for name in ("changed", "deleted", "same", "new"))
+    then = publish_together(admin, dict.fromkeys((changed, deleted, same), "a: 1\n"))
+    for key, text in ((changed, b"a: 2\n"), (same, b"a: 2\n"), (same, b"a: 1\n"), (new, b"a: 1\n")):
+        admin.publish(key, text)
+    admin.delete(config(deleted), expect=200)
+
+    seen = preview(admin, place=place, to=then)
+    differences = {each["name"]: each["difference"] for each in seen["configs"]}
+    assert differences == {changed: "keys", deleted: "right_only", new: "left_only"} and "refusal" not in seen
+    admin.publish(f"{place}/default/unseen.yaml", b"a: 1\n")
+    admin.post("/v1/rollback", query={"place": place, "to": then, "previewed": seen["revision"]}, expect=412)
+    admin.get("/v1/rollback", query={"place": place, "to": "2099-01-01T00:00:00Z"}, expect=400)
+
+    assert "a 2 → 1" in cli("rollback", place, "--to", str(then), "--dry-run").stdout
+    assert "--yes" in cli("rollback", place, "--to", str(then), expect=2).stderr
+    cli("rollback", place, "--to", str(then), "--yes")
+    assert [content(admin, key) for key in (changed, deleted, same, new)] == [b"a: 1\n"] * 3 + [None]
+    [back] = changes(admin, application=app, limit=1)
+    assert (back["action"], back["config_count"]) == ("config.rollback", 4)
+    assert "nothing to roll back" in cli("rollback", place, "--to", str(then)).stdout
+    assert "roll back 3 configs" in cli("rollback", place, "--to", "1h", "--dry-run").stdout
+    assert "3 configs differ" in cli("compare", place, "--left-at", "1h").stdout
+
+
+def test_follows_the_rules_of_the_environment(admin, cli, make_user, app):
+    environment = "env-" + app
+    admin.put(f"/v1/environments/{environment}", {}, expect=201)
+    key = f"{environment}/{app}/default/a.yaml"
+    admin.publish(key, b"a: text\n")
+    admin.publish(key, b"a: 1\n")
+    revision = admin.publish(key, b"a: 2\n")["revision"]
+    admin.put("/v1/schemas/" + key, {"properties": {"a": {"type": "integer"}}}, expect=201)
+    admin.post("/v1/rollback", query={"place": key, "version": 1}, expect=400)
+    admin.put(f"/v1/environments/{environment}", {"approvals": 1}, expect=200)
+    assert preview(admin, revision=revision)["refusal"]["reason"] == "change_request_required"
+    cli("rollback", environment, "--to", str(revision - 1), "--yes", expect=1)
+
+    request = cli.json("rollback", "--revision", str(revision), "--change-request", "Undo")
+    path, seen = f"/v1/change-requests/{request['number']}", {"If-Match": f'"{request["revision"]}"'}
+    make_user("publisher").post(path + "/reviews", {"verdict": "approve"}, headers=seen, expect=200)
+    admin.post(path + "/publish", {}, expect=200)
+    [back] = changes(admin, environment=environment, limit=1)
+    assert (back["action"], back["change_request"]) == ("config.rollback", request["number"])
+    assert content(admin, key) == b"a: 1\n"
+
+
+def test_refuses_to_guess_history_that_was_deleted(make_node):
+    admin = log_in(make_node(history_releases=2))
+    often, once = "dev/shop/default/often.yaml", "dev/shop/default/once.yaml"
+    both = publish_together(admin, {often: "a: 0\n", once: "a: 0\n"})
+    for n in range(1, 5):
+        admin.publish(often, f"a: {n}\n".encode())
+    wait_until(lambda: len(admin.items(releases(often))) == 2, "old releases are deleted", seconds=120)
+    assert [each["config_count"] for each in changes(admin)] == [1, 1, 2]
+    refused = admin.post("/v1/rollback", query={"place": "dev", "to": both}, expect=404)
+    assert refused.json()["error"]["reason"] == "history_not_kept"
+    refused = admin.post(f"/v1/revisions/{both}/rollback", expect=404)
+    assert refused.json()["error"]["reason"] == "revision_not_kept"
+
+
+def test_lists_releases_from_before_the_table_of_changes():
+    steps = sorted((pathlib.Path(__file__).parents[2] / "sql/state").glob("*.sql"))
+    state = sqlite3.connect(":memory:")
+    state.executescript(steps[0].read_text())
+    for number, application in enumerate(("a", "a", "b", "a"), 1):
+        state.execute(
+            "INSERT INTO config VALUES (?, ?, 1, 0, ?, 0, 0)", (f"dev/{application}/c/{number}", number, number)
+        )
+        values = "?, ?, 1, 7, 0, 'text', 0, '', '', 'li', '', 0, NULL, 0, '', '', 0, '', x''"
+        state.execute(f"INSERT INTO release VALUES ({values})", (number, number))
+    for step in steps[1:]:
+        state.executescript(step.read_text())
+    rows = state.execute("SELECT revision, environment, application, first_id, configs FROM change_log").fetchall()
+    assert rows == [(7, "dev", "a", 1, 2), (7, "dev", "b", 3, 1), (7, "dev", "a", 4, 1)]
