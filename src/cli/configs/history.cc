@@ -75,7 +75,7 @@ Result<> history(Session& session, const HistoryOptions& options) {
   const bool is_filtered = query.since || query.until || query.emergency || !query.author.empty();
   const std::string folder = options.where.ends_with('/') ? options.where : options.where + '/';
   const KeyParts place = parts_of(folder);
-  if (!place.cluster.empty()) {
+  if (std::ranges::count(folder, '/') > 2) {
     if (!is_filtered) return history_of_config(session, options);
     return wrong_usage(
         translated("--since, --until, --author and --emergency are for an environment or an application"));

@@ -219,7 +219,7 @@ void add_rollback(CLI::App& root, Session& session) {
   auto options = std::make_shared<RollbackOptions>();
   CLI::App* command =
       add_command(root, "rollback", "Publish an earlier version again, revert one revision, or go back to a time");
-  command->add_option("key", options->key, "environment[/application[/cluster[/name]]]")->type_name("PLACE");
+  command->add_option("key", options->key, "environment[/application[/cluster[/name]]]")->type_name("WHERE");
   command->add_option("version", options->version, "Version to publish again")->check(positive())->type_name("VERSION");
   command
       ->add_option("--revision", options->revision,
