@@ -65,6 +65,10 @@ BACK_TO_THE_START = {
 }
 
 
+def seal(admin, n):
+    return admin.post(f"/v1/seal/dev/app{n}", b"correct horse", expect=200).json()["sealed"]
+
+
 def save_draft(admin, n):
     admin.put("/v1/drafts/" + fill(CONFIG, n), b"a: 2\n", expect=200)
 
@@ -171,6 +175,10 @@ DOES = {
         "/v1/mappings/nacos-group/GROUP{n}", prepare=put_mapping, absent="/v1/mappings/nacos-group/absent"
     ),
     ("GET", "/v1/merged/{env}/{app}/{cluster}"): Operation("/v1/merged/dev/app{n}/default", prepare=publish),
+    ("GET", "/v1/explain/{env}/{app}/{cluster}"): Operation(
+        "/v1/explain/dev/app{n}/default", query={"key": "a", "configs": "a"}, prepare=publish
+    ),
+    ("GET", f"/v1/blame/{NAME}"): Operation("/v1/blame/" + CONFIG, prepare=publish, absent="/v1/blame/" + ABSENT),
     ("GET", "/v1/schemas"): Operation("/v1/schemas"),
     ("GET", f"/v1/schemas/{NAME}"): Operation(
         "/v1/schemas/" + CONFIG, prepare=put_schema, absent="/v1/schemas/" + ABSENT
@@ -352,6 +360,7 @@ DOES = {
     ("GET", "/v1/encryption"): Operation("/v1/encryption"),
     ("POST", "/v1/encryption/rotate"): Operation("/v1/encryption/rotate", b""),
     ("POST", "/v1/seal/{env}/{app}"): Operation("/v1/seal/dev/app{n}", b"correct horse"),
+    ("POST", "/v1/unseal/{env}/{app}"): Operation("/v1/unseal/dev/app{n}", {"sealed": "{prepared}"}, prepare=seal),
     ("GET", "/v1/edge"): Operation("/v1/edge", absent="/v1/edge"),
     ("POST", "/v1/cluster/members"): Operation("/v1/cluster/members", {"node": 9, "address": "127.0.0.1:1"}),
     ("PUT", "/v1/cluster/members/{node}"): Operation("/v1/cluster/members/9", {"membership": "observer"}),
@@ -376,6 +385,7 @@ ONLY_ANSWERS = (
     "/v1/check",
     "/v1/schemas/propose",
     "/v1/seal/{env}/{app}",
+    "/v1/unseal/{env}/{app}",
     "/v1/login",
     "/v1/login/proof",
     SUBSCRIPTION + "/test",

@@ -52,6 +52,8 @@ MAY = {
     ("PUT", "/v1/mappings/{kind}/{name}"): ADMINS,
     ("DELETE", "/v1/mappings/{kind}/{name}"): ADMINS,
     ("GET", "/v1/merged/{env}/{app}/{cluster}"): READERS,
+    ("GET", "/v1/explain/{env}/{app}/{cluster}"): READERS,
+    ("GET", "/v1/blame/{env}/{app}/{cluster}/{name}"): READERS,
     ("GET", "/v1/schemas"): READERS_SOMEWHERE,
     ("GET", "/v1/schemas/{env}/{app}/{cluster}/{name}"): READERS,
     ("PUT", "/v1/schemas/{env}/{app}/{cluster}/{name}"): ADMINS,
@@ -146,6 +148,7 @@ MAY = {
     ("GET", "/v1/encryption"): OPERATORS,
     ("POST", "/v1/encryption/rotate"): OPERATORS,
     ("POST", "/v1/seal/{env}/{app}"): WRITERS,
+    ("POST", "/v1/unseal/{env}/{app}"): {"key", "admin"},
 }
 
 # With the permission only for another application, the object seems not to exist.

@@ -31,6 +31,17 @@ Result<> seal(Session& session, const SealOptions& options) {
   return session.print(answer.json, [&] { return answer.sealed + "\n"; });
 }
 
+struct UnsealOptions {
+  std::string place, sealed;
+};
+
+Result<> unseal(Session& session, const UnsealOptions& options) {
+  TRY(const Where where, parse_where(options.place));
+  if (where.application.empty()) return wrong_usage(translated("give the application: environment/application"));
+  TRY(const auto answer, session.call(contract::kUnsealValue, {where.environment, where.application, options.sealed}));
+  return session.print(answer.json, [&] { return for_output(answer.value + "\n"); });
+}
+
 }  // namespace
 
 void add_seal(CLI::App& root, Session& session) {
@@ -51,6 +62,20 @@ void add_seal(CLI::App& root, Session& session) {
       "config-center set dev/shop/default/application.yaml \"db.password=$(config-center seal dev/shop)\"",
   }));
   on_run(*command, session, [options, &session] { return seal(session, *options); });
+}
+
+void add_unseal(CLI::App& root, Session& session) {
+  auto options = std::make_shared<UnsealOptions>();
+  CLI::App* command =
+      add_command(root, "unseal", "Decrypt a single value; requires the permission reveal, and is audited");
+  command->add_option("place", options->place, "environment/application, or the key of a config")
+      ->required()
+      ->type_name("PLACE");
+  command->add_option("sealed", options->sealed, "The complete text SEALED(...)")->required()->type_name("TEXT");
+  command->footer(examples({
+      "config-center unseal dev/shop \"$(printf %s example | config-center seal dev/shop)\"",
+  }));
+  on_run(*command, session, [options, &session] { return unseal(session, *options); });
 }
 
 }  // namespace cc::cli

@@ -13,13 +13,22 @@ Record describe(Of<ContentToCheck> of) {
       member<&T::format>("format", "Default: that of the config, otherwise that of its name").as(wanted_format_type()));
 }
 
+Record describe(Of<PlainSecret> of) {
+  return record(of, {.name = "PlainSecret"}, member<&PlainSecret::key>("key"),
+                member<&PlainSecret::line>("line").schema(kFromOne));
+}
+
 Record describe(Of<Checked> of) {
   return record(of, {.name = "Checked", .example = R"json({"format": "yaml", "problems": [
                    {"severity": "error", "line": 3, "column": 5,
                     "message": "application.yaml: line 3, column 5: duplicate key \"port\" (first on line 1)",
                     "reason": "duplicate key \"port\" (first on line 1)", "code": "syntax", "text": "port: 2",
                     "readings": [], "write": "", "fixable": false}]})json"},
-                member<&Checked::format>("format"), member<&Checked::problems>("problems"));
+                member<&Checked::format>("format"), member<&Checked::problems>("problems"),
+                member<&Checked::plain_secrets>("plain_secrets",
+                                                "The first 100 values that look like passwords or keys, and are not "
+                                                "encrypted; absent if there are none, and for a secret config")
+                    .if_set());
 }
 
 }  // namespace cc::contract

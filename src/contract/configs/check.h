@@ -16,9 +16,16 @@ struct ContentToCheck {
 };
 Record describe(Of<ContentToCheck>);
 
+struct PlainSecret {
+  std::string key;
+  std::uint64_t line = 0;
+};
+Record describe(Of<PlainSecret>);
+
 struct Checked {
   Format format = Format::text;  // in which it would be published
   std::vector<Problem> problems;
+  std::vector<PlainSecret> plain_secrets{};
 };
 Record describe(Of<Checked>);
 

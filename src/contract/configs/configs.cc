@@ -80,7 +80,8 @@ Record describe(Of<ConfigSearch> of) {
       in_query<&T::in>(
           "in",
           "Where to search for q. Default: in config keys. content: in the content. keys: in the keys of the document, "
-          "nested ones with their full name (server.port). all: in all of these. keys and all ignore case.",
+          "nested ones with their full name (server.port). all: in all of these, and server.port=80 also as a key with "
+          "its value. keys and all ignore case.",
           R"("content")")
           .schema(R"({"enum": ["content", "keys", "all"]})"),
       flat<&T::page>());
@@ -223,6 +224,16 @@ Record describe(Of<ValueToSeal> of) {
 Record describe(Of<SealedValue> of) {
   return record(of, {.example = R"json({"sealed": "SEALED(AQAAAGm0…)"})json"},
                 member<&SealedValue::sealed>("sealed", "SEALED(…); different each time"));
+}
+
+Record describe(Of<ValueToUnseal> of) {
+  using T = ValueToUnseal;
+  return record(of, {.example = R"json({"sealed": "SEALED(AQAAAGm0…)"})json"}, environment_in_path<&T::environment>(),
+                application_in_path<&T::application>(), member<&T::sealed>("sealed", "The complete text SEALED(…)"));
+}
+
+Record describe(Of<UnsealedValue> of) {
+  return record(of, {.example = R"({"value": "correct horse"})"}, member<&UnsealedValue::value>("value"));
 }
 
 }  // namespace cc::contract

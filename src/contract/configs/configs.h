@@ -259,4 +259,24 @@ inline constexpr Operation<ValueToSeal, SealedValue> kSealValue{
      .successes = {{{200, "The text for the config"}}},
      .never = {504}}};
 
+struct ValueToUnseal {
+  std::string environment, application, sealed;
+};
+Record describe(Of<ValueToUnseal>);
+
+struct UnsealedValue {
+  std::string value;
+};
+Record describe(Of<UnsealedValue>);
+
+inline constexpr Operation<ValueToUnseal, UnsealedValue> kUnsealValue{
+    {.method = Method::post,
+     .path = "/v1/unseal/{env}/{app}",
+     .id = "unsealValue",
+     .tag = "Configs",
+     .summary = "Decrypt a single value of a config",
+     .description = "Requires the permission reveal for this application and environment. It is audited.",
+     .successes = {{{200, "The value"}}},
+     .never = {504}}};
+
 }  // namespace cc::contract

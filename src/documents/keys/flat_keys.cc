@@ -55,13 +55,15 @@ ValueType value_type_of(const TreeNode& node) {
 // Flattens the documents of one config. The limit is for all of them together.
 class Flattener {
  public:
-  Result<FlatKeys> flatten(const TreeNode& root) {
+  // `places`, if not null, receives the TreeNode::place of each value.
+  Result<FlatKeys> flatten(const TreeNode& root, std::vector<std::size_t>* places) {
+    places_ = places;
     path_.clear();
     if (root.kind == TreeKind::map) {
       add_items(root);
     } else {
       path_ = "document";
-      add(root, false);
+      add(root, nullptr, false);
     }
     if (size_ > kLargestFlatKeys) return fail(too_many_flat_keys());
     return std::exchange(keys_, {});
@@ -82,12 +84,12 @@ class Flattener {
         if (!is_top && !text.starts_with('[')) path_ += '.';
         path_ += text;
       }
-      add(*value, node.kind == TreeKind::list);
+      add(*value, key.get(), node.kind == TreeKind::list);
       path_.resize(length);
     }
   }
 
-  void add(const TreeNode& node, bool in_list) {
+  void add(const TreeNode& node, const TreeNode* key, bool in_list) {
     // Also counts nodes without a key, so that repeated aliases reach the limit.
     size_ += path_.size() + node.text.size() + 1;
     const bool is_collection = node.kind == TreeKind::map || node.kind == TreeKind::list;
@@ -95,16 +97,20 @@ class Flattener {
       add_items(node);
     } else if (node.kind != TreeKind::map || in_list) {
       keys_.push_back({path_, node.text, value_type_of(node)});
+      // The parser puts a missing value at the next token.
+      if (places_ != nullptr)
+        places_->push_back(node.kind == TreeKind::null && key != nullptr ? key->place : node.place);
     }
   }
 
   std::string path_;
   std::size_t size_ = 0;
   FlatKeys keys_;
+  std::vector<std::size_t>* places_ = nullptr;
 };
 
-// Of equal keys the last value is kept, at the position of the first.
-void remove_repeated(FlatKeys& keys) {
+// Of equal keys the last value is kept, at the position of the first. `lines`: empty, or one for each key.
+void remove_repeated(FlatKeys& keys, std::vector<std::size_t>& lines) {
   std::vector<std::size_t> order(keys.size());
   std::iota(order.begin(), order.end(), 0);
   std::ranges::sort(order, {}, [&](std::size_t i) { return std::pair(std::string_view(keys[i].key), i); });
@@ -117,6 +123,7 @@ void remove_repeated(FlatKeys& keys) {
     }
     keys[order[first]].value = std::move(keys[order[i]].value);
     keys[order[first]].type = keys[order[i]].type;
+    if (!lines.empty()) lines[order[first]] = lines[order[i]];
     repeated[order[i]] = any = true;
   }
   if (!any) return;
@@ -124,9 +131,11 @@ void remove_repeated(FlatKeys& keys) {
   for (std::size_t i = 0; i < keys.size(); ++i) {
     if (repeated[i]) continue;
     if (kept != i) keys[kept] = std::move(keys[i]);
+    if (!lines.empty()) lines[kept] = lines[i];
     ++kept;
   }
   keys.resize(kept);
+  if (!lines.empty()) lines.resize(kept);
 }
 
 // "onProfile[0]" becomes "onprofile", as Spring binds names.
@@ -144,9 +153,9 @@ bool is_directive(std::string_view key) {
          name.starts_with("spring.profiles.group.");
 }
 
-FlatDocument document_of(FlatKeys keys) {
-  remove_repeated(keys);
-  FlatDocument document{.keys = std::move(keys)};
+FlatDocument document_of(FlatKeys keys, std::vector<std::size_t> lines) {
+  remove_repeated(keys, lines);
+  FlatDocument document{.keys = std::move(keys), .lines = std::move(lines)};
   std::vector<std::string> by_old_key;
   const auto add_expressions = [](std::vector<std::string>& expressions, std::string_view list) {
     if (trim(list).empty()) return;
@@ -227,6 +236,37 @@ class ProfileExpression {
   bool broken_ = false;
 };
 
+// `with_places`: FlatDocument::lines gets the TreeNode::place of each value.
+Result<FlatDocuments> flatten_documents(Format format, std::string_view content, bool with_places) {
+  if (content.starts_with(kByteOrderMark)) content.remove_prefix(kByteOrderMark.size());
+  FlatDocuments documents;
+  std::vector<std::size_t> places;
+  std::vector<std::size_t>* const wanted_places = with_places ? &places : nullptr;
+  if (format == Format::properties) {
+    std::size_t size = 0, first = 0;
+    for (FlatKeys& keys : flat_properties(content, wanted_places)) {
+      for (const FlatKey& one : keys)
+        size += one.key.size() + one.value.size();
+      if (size > kLargestFlatKeys) return fail(too_many_flat_keys());
+      const auto own = std::span(places).subspan(first, with_places ? keys.size() : 0);
+      first += own.size();
+      documents.push_back(document_of(std::move(keys), {own.begin(), own.end()}));
+    }
+    return documents;
+  }
+  std::vector<TreePtr> trees;
+  if (format == Format::yaml) trees = yaml_trees(content);
+  if (format == Format::json) trees.push_back(json_tree(content, with_places));
+  if (format == Format::toml) trees.push_back(toml_tree(content));
+  Flattener flattener;
+  for (const TreePtr& tree : trees) {
+    if (!tree || tree->kind == TreeKind::null) continue;
+    TRY(FlatKeys keys, flattener.flatten(*tree, wanted_places));
+    documents.push_back(document_of(std::move(keys), std::exchange(places, {})));
+  }
+  return documents;
+}
+
 }  // namespace
 
 std::string key_text(const TreeNode& key) {
@@ -235,27 +275,21 @@ std::string key_text(const TreeNode& key) {
 }
 
 Result<FlatDocuments> flatten(Format format, std::string_view content) {
+  return flatten_documents(format, content, false);
+}
+
+Result<FlatDocuments> flatten_with_lines(Format format, std::string_view content) {
+  TRY(FlatDocuments documents, flatten_documents(format, content, true));
   if (content.starts_with(kByteOrderMark)) content.remove_prefix(kByteOrderMark.size());
-  FlatDocuments documents;
-  if (format == Format::properties) {
-    std::size_t size = 0;
-    for (FlatKeys& keys : flat_properties(content)) {
-      for (const FlatKey& one : keys)
-        size += one.key.size() + one.value.size();
-      if (size > kLargestFlatKeys) return fail(too_many_flat_keys());
-      documents.push_back(document_of(std::move(keys)));
+  std::vector<std::size_t> starts{0};
+  for (std::size_t at = content.find('\n'); at != std::string_view::npos; at = content.find('\n', at + 1))
+    starts.push_back(at + 1);
+  for (FlatDocument& document : documents) {
+    for (std::size_t& place : document.lines) {
+      place = format == Format::toml
+                  ? std::max<std::size_t>(place >> 32, 1)
+                  : static_cast<std::size_t>(std::ranges::upper_bound(starts, place) - starts.begin());
     }
-    return documents;
-  }
-  std::vector<TreePtr> trees;
-  if (format == Format::yaml) trees = yaml_trees(content);
-  if (format == Format::json) trees.push_back(json_tree(content));
-  if (format == Format::toml) trees.push_back(toml_tree(content));
-  Flattener flattener;
-  for (const TreePtr& tree : trees) {
-    if (!tree || tree->kind == TreeKind::null) continue;
-    TRY(FlatKeys keys, flattener.flatten(*tree));
-    documents.push_back(document_of(std::move(keys)));
   }
   return documents;
 }
@@ -281,15 +315,20 @@ bool applies(const FlatDocument& document, std::span<const std::string> profiles
          });
 }
 
+bool is_merged(const FlatDocument& document, std::span<const std::string> profiles) {
+  return document.has_old_profile_key || applies(document, profiles);
+}
+
 void merge(FlatKeys& keys, std::span<const FlatDocument> documents, std::span<const std::string> profiles) {
   const bool is_first = keys.empty();
   std::size_t merged = 0;
   for (const FlatDocument& document : documents) {
-    if (!document.has_old_profile_key && !applies(document, profiles)) continue;
+    if (!is_merged(document, profiles)) continue;
     keys.insert(keys.end(), document.keys.begin(), document.keys.end());
     ++merged;
   }
-  if (merged > 1 || !is_first) remove_repeated(keys);
+  std::vector<std::size_t> no_lines;
+  if (merged > 1 || !is_first) remove_repeated(keys, no_lines);
 }
 
 }  // namespace cc

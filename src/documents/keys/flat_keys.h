@@ -46,6 +46,8 @@ struct FlatDocument {
   bool has_old_profile_key = false;  // `spring.profiles`
   // The keys that add other configs: spring.profiles.include, spring.profiles.group.* and spring.config.import.
   FlatKeys directives{};
+  // Only from flatten_with_lines(): for each of `keys` the line of its value, from 1. Only \n ends a line.
+  std::vector<std::size_t> lines{};
 };
 using FlatDocuments = std::vector<FlatDocument>;
 
@@ -57,6 +59,8 @@ constexpr bool has_flat_keys(Format format) noexcept {
 }
 // Returns exhausted if the keys are larger than kLargestFlatKeys. requires: `content` passes check_format()
 Result<FlatDocuments> flatten(Format format, std::string_view content);
+// The same with FlatDocument::lines. A value that an alias of YAML repeats has the line of its anchor.
+Result<FlatDocuments> flatten_with_lines(Format format, std::string_view content);
 
 // Whether this is `spring.profiles`, or an item of that list.
 bool is_old_profile_key(std::string_view key);
@@ -64,8 +68,9 @@ bool is_old_profile_key(std::string_view key);
 Result<> check_profile_expressions(const FlatDocument& document);
 // `profiles`: the active profiles; {"default"} if the application sets none.
 bool applies(const FlatDocument& document, std::span<const std::string> profiles);
-// Adds the keys of the documents that apply. The value added last wins; a key keeps its position. For protocols
-// other than Spring's: `spring.profiles` is a key like any other.
+// applies() for protocols other than Spring's: `spring.profiles` is a key like any other.
+bool is_merged(const FlatDocument& document, std::span<const std::string> profiles);
+// Adds the keys of the documents for which is_merged() is true. The value added last wins; a key keeps its position.
 void merge(FlatKeys& keys, std::span<const FlatDocument> documents, std::span<const std::string> profiles);
 
 }  // namespace cc

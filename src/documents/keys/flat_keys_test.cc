@@ -24,6 +24,27 @@ std::string value_of(std::string_view yaml_value) {
   return keys_of(Format::yaml, "a: " + std::string(yaml_value) + "\n").at(0).value;
 }
 
+std::vector<std::string> keys_with_lines(Format format, std::string_view content) {
+  std::vector<std::string> found;
+  const FlatDocuments documents = flatten_with_lines(format, content).value();
+  for (const FlatDocument& document : documents) {
+    for (std::size_t i = 0; i < document.keys.size(); ++i)
+      found.push_back(document.keys[i].key + ":" + std::to_string(document.lines.at(i)));
+  }
+  return found;
+}
+
+TEST(FlatKeysTest, HaveTheLinesOfTheirValues) {
+  EXPECT_THAT(keys_with_lines(Format::yaml, "a:\n  b: 1\n  c:\n\nl:\n  - x\n---\na: 2\n"),
+              ElementsAre("a.b:2", "a.c:3", "l[0]:6", "a:8"));
+  EXPECT_THAT(keys_with_lines(Format::yaml, "d: &d\n  a: 1\n  b: 1\ne:\n  <<: *d\n  b: 2\n"),
+              ElementsAre("d.a:2", "d.b:3", "e.a:2", "e.b:6"));
+  EXPECT_THAT(keys_with_lines(Format::properties, "a=1\r\nb=1\r\na=2\r\n#---\r\nc=3"),
+              ElementsAre("a:3", "b:2", "c:5"));
+  EXPECT_THAT(keys_with_lines(Format::json, "\xEF\xBB\xBF{\n\"a\": [\n1]}"), ElementsAre("a[0]:3"));
+  EXPECT_THAT(keys_with_lines(Format::toml, "x = 1\n[t]\ny = 2\n"), ElementsAre("x:1", "t.y:3"));
+}
+
 // tests/data/flat-keys.json: documents, and the keys that Spring Boot 3.5.16 reads from them.
 TEST(FlatKeysTest, MatchThoseOfSpringBoot) {
   std::ifstream file(CC_SOURCE_DIR "/tests/data/flat-keys.json");

@@ -5,6 +5,7 @@
 
 #include "base/text/text.h"
 #include "documents/formats/line_counter.h"
+#include "documents/keys/flat_keys.h"
 #include "documents/keys/key_positions.h"
 
 namespace cc {
@@ -115,6 +116,30 @@ std::vector<TextMatch> TextSearch::keys(Format format, std::string_view content)
   });
   for (TextMatch& match : found)
     match.text = shown(line_at(content, match.line), 0);
+  return found;
+}
+
+std::vector<TextMatch> TextSearch::assignments(Format format, std::string_view content) const {
+  std::vector<TextMatch> found;
+  const std::string_view wanted = wanted_;
+  const std::size_t separator = std::min(wanted.find('='), wanted.find(": "));
+  if (separator == std::string_view::npos) return found;
+  const std::string_view key = trim(wanted.substr(0, separator)), value = trim(wanted.substr(separator + 1));
+  // Parsing is slow, so the lines of the keys are looked at first.
+  const auto has_value = [&](const TextMatch& match) {
+    return find(line_at(content, match.line), value) != std::string_view::npos;
+  };
+  const std::vector<TextMatch> candidates = TextSearch(key, exact_).keys(format, content);
+  if (candidates.size() < kMostMatches && std::ranges::none_of(candidates, has_value)) return found;
+  for (const FlatDocument& document : flatten_with_lines(format, content).value_or(FlatDocuments())) {
+    for (std::size_t i = 0; i < document.keys.size() && found.size() < kMostMatches; ++i) {
+      const std::string_view name = document.keys[i].key, has = document.keys[i].value;
+      const std::size_t from = name.size() - std::min(name.size(), key.size());
+      if (find(name.substr(from), key) != 0 || find(has.substr(0, value.size()), value) != 0) continue;
+      const std::size_t line = document.lines[i];
+      found.push_back({.line = line, .text = shown(line_at(content, line), 0), .key = shown(name, from)});
+    }
+  }
   return found;
 }
 

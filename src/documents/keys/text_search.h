@@ -19,7 +19,7 @@ struct TextMatch {
 
 class TextSearch {
  public:
-  static constexpr std::size_t kMostMatches = 3;  // per document
+  static constexpr std::size_t kMostMatches = 20;  // per document
   static constexpr std::size_t kLongestShown = 200;
 
   // `exact`: case-sensitive. Otherwise the case of ASCII letters is ignored.
@@ -31,6 +31,12 @@ class TextSearch {
   // The first keys that contain the text, with the names that flatten() gives them: server.port matches `port` below
   // `server`. `content` passes check_format(). It is only parsed if it contains each part of the wanted text.
   std::vector<TextMatch> keys(Format format, std::string_view content) const;
+  // For a text such as `pool.size=3` or `pool.size: 3`: the first keys that end with its key, and whose values begin
+  // with its value. So it finds in all formats what it finds in the text of properties. `content` passes
+  // check_format().
+  std::vector<TextMatch> assignments(Format format, std::string_view content) const;
+  // Whether keys() can find a line that lines() does not find.
+  bool spans_lines() const { return wanted_.find_first_of(".[") != std::string::npos; }
 
  private:
   // The position of `wanted` in `text`, or npos.

@@ -71,7 +71,11 @@ TEST(KeyPlaces, HaveTheNamesOfFlatKeys) {
 TEST(TextSearch, ReturnsTheFirstMatchingLines) {
   EXPECT_THAT(told(TextSearch("PORT").lines(kYaml)), ElementsAre("2|  port: 8080|", "6|spring.port: 1|"));
   EXPECT_THAT(told(TextSearch("PORT", true).lines(kYaml)), IsEmpty());
-  EXPECT_THAT(TextSearch("a").lines("a\ra a\r\na\na"), SizeIs(TextSearch::kMostMatches));
+  EXPECT_THAT(TextSearch("a").lines("a\ra a\r\na\na"), SizeIs(4));
+  std::string many;
+  for (std::size_t i = 0; i <= TextSearch::kMostMatches; ++i)
+    many += "a\n";
+  EXPECT_THAT(TextSearch("a").lines(many), SizeIs(TextSearch::kMostMatches));
   EXPECT_THAT(told(TextSearch("b\nc").lines("a\nb\nc")), ElementsAre("2|b|"));
 }
 
@@ -93,6 +97,15 @@ TEST(TextSearch, FindsNestedKeysByTheirFullName) {
               ElementsAre("5|    - name: b|server.hosts[1].name"));
   EXPECT_THAT(told(TextSearch("8080").keys(Format::yaml, kYaml)), IsEmpty()) << "that is a value";
   EXPECT_THAT(told(TextSearch("server.nothing").keys(Format::yaml, kYaml)), IsEmpty());
+}
+
+TEST(TextSearch, FindsAKeyWithItsValueInEachFormat) {
+  for (const char* wanted : {"server.port=8080", "Server.Port: 80", "port = 8080"})
+    EXPECT_THAT(told(TextSearch(wanted).assignments(Format::yaml, kYaml)), ElementsAre("2|  port: 8080|server.port"));
+  EXPECT_THAT(told(TextSearch("a.b=x").assignments(Format::json, R"({"a": {"b": "x"}})")),
+              ElementsAre(R"(1|{"a": {"b": "x"}}|a.b)"));
+  for (const char* wanted : {"server.port=1", "server.port=080", "server=8080", "=8080", "server.port"})
+    EXPECT_THAT(TextSearch(wanted).assignments(Format::yaml, kYaml), IsEmpty()) << wanted;
 }
 
 TEST(TextSearch, AddsTheKeyToALineIfItIsUnique) {

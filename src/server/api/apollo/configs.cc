@@ -22,7 +22,6 @@
 #include "server/api/spring_responses.h"
 #include "server/api/untrusted_content.h"
 #include "server/service/cluster/read_consistency.h"
-#include "server/service/configs/property_sources.h"
 #include "server/service/secrets/secret_visibility.h"
 
 namespace cc::api::apollo {
@@ -107,8 +106,8 @@ service::AnswerKey answer_key_of(const BodyParts& parts) {
 Task<Result<std::vector<service::FlatConfigPtr>>> parsed_configs(service::Context& context, const service::Call& call,
                                                                  const BodyParts& parts) {
   std::vector<service::FlatConfigPtr> configs;
-  for (const ReleasePtr& release : {parts.given.shared, parts.given.own}) {
-    if (!release || parts.is_text) continue;
+  if (parts.is_text) co_return configs;
+  for (const ReleasePtr& release : in_merge_order(parts.given)) {
     CO_TRY(service::FlatConfigPtr config, co_await context.flat.get(context, call, release));
     configs.push_back(std::move(config));
   }
@@ -121,10 +120,8 @@ std::string namespace_members(const BodyParts& parts) {
 }
 
 std::string body_of(const BodyParts& parts, const std::vector<service::FlatConfigPtr>& configs) {
-  FlatKeys keys;
+  FlatKeys keys = merged_items(configs);
   if (parts.is_text) keys.push_back({"content", (parts.given.own ? parts.given.own : parts.given.shared)->content});
-  for (const service::FlatConfigPtr& config : configs)
-    merge(keys, config->documents, service::kNoProfile);
   if (parts.form == Form::properties) return properties_text(keys);
   std::string configurations = flat_json(keys);
   if (parts.form == Form::json) return configurations;

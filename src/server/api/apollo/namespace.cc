@@ -8,6 +8,7 @@
 
 #include "base/text/text.h"
 #include "server/service/configs/config_lookup.h"
+#include "server/service/configs/property_sources.h"
 
 namespace cc::api::apollo {
 namespace {
@@ -91,6 +92,19 @@ Found given_of(const Found& published, const InstanceIdentity& who) {
     return release && release->gray ? release->gray->release_for(release, who) : release;
   };
   return {.own = given(published.own), .shared = given(published.shared)};
+}
+
+std::vector<ReleasePtr> in_merge_order(const Found& found) {
+  std::vector<ReleasePtr> releases{found.shared, found.own};
+  std::erase(releases, nullptr);
+  return releases;
+}
+
+FlatKeys merged_items(std::span<const service::FlatConfigPtr> configs) {
+  FlatKeys keys;
+  for (const service::FlatConfigPtr& config : configs)
+    merge(keys, config->documents, service::kNoProfile);
+  return keys;
 }
 
 }  // namespace cc::api::apollo

@@ -1,6 +1,7 @@
 // Maps namespaces of Apollo to configs.
 #pragma once
 
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -32,6 +33,11 @@ Found find_namespace(const service::Context& context, const Place& place, const 
 bool has_gray_releases(const Found& published);
 // The releases of `published` that this instance gets, with gray releases.
 Found given_of(const Found& published, const InstanceIdentity& who);
+
+// The releases that exist, the shared one first.
+std::vector<ReleasePtr> in_merge_order(const Found& found);
+// The keys of a namespace that is not a text. `configs`: of in_merge_order().
+FlatKeys merged_items(std::span<const service::FlatConfigPtr> configs);
 
 // Finds a published config of the namespace whose name differs only in upper and lower case.
 ReleasePtr find_ignoring_case(const view::View& view, const Place& place, std::string_view application,

@@ -24,6 +24,7 @@ void add_all_routes(http::Router& router, service::Context& context) {
   add_promote_routes(routes);
   add_mapping_routes(routes);
   add_merged_routes(routes);
+  add_explain_routes(routes);
   add_gray_routes(routes);
   add_schema_routes(routes);
   add_draft_routes(routes);

@@ -12,6 +12,7 @@ void add_compare_routes(Routes& routes);
 void add_promote_routes(Routes& routes);
 void add_mapping_routes(Routes& routes);
 void add_merged_routes(Routes& routes);
+void add_explain_routes(Routes& routes);
 void add_gray_routes(Routes& routes);
 void add_schema_routes(Routes& routes);
 void add_draft_routes(Routes& routes);

@@ -93,9 +93,17 @@ Result<ReleasePtr> take_source(Context& context, const Call& call, ReleasePtr fo
   return release;
 }
 
+Task<Result<FlatConfigPtr>> load_for_client(Context& context, const Call& call, ReleasePtr found) {
+  CO_TRY(ReleasePtr release, take_source(context, call, std::move(found)));
+  co_return co_await context.flat.get(context, call, std::move(release));
+}
+
+using LoadConfig = Task<Result<FlatConfigPtr>> (*)(Context&, const Call&, ReleasePtr);
+
 // A config can name further ones, and parsing may need a worker. So the selection is repeated until it asks for no
 // config that is not loaded.
-Task<Result<SelectedSources>> select_and_load(Context& context, const Call& call, const SourcesRequest& request) {
+Task<Result<SelectedSources>> select_and_load(Context& context, const Call& call, const SourcesRequest& request,
+                                              LoadConfig load) {
   const SourceQuery query = source_query_of(context, call, request);
   LoadedConfigs loaded;
   std::map<std::string, ReleasePtr> by_caller;
@@ -120,8 +128,7 @@ Task<Result<SelectedSources>> select_and_load(Context& context, const Call& call
       co_return selected;
     }
     for (auto& [key, found] : missing) {
-      CO_TRY(const ReleasePtr release, take_source(context, call, std::move(found)));
-      CO_TRY(FlatConfigPtr config, co_await context.flat.get(context, call, release));
+      CO_TRY(FlatConfigPtr config, co_await load(context, call, std::move(found)));
       loaded.emplace(key, std::move(config));
     }
   }
@@ -215,12 +222,25 @@ Task<Result<SelectedSourcesPtr>> find_sources(Context& context, const Call& call
     for (const auto& [key, used] : selected->by_caller)
       CO_TRYV(take_source(context, call, find_source_release(context, call, key)));
   } else {
-    CO_TRY(SelectedSources made, co_await select_and_load(context, call, request));
+    CO_TRY(SelectedSources made, co_await select_and_load(context, call, request, load_for_client));
     selected = std::make_shared<const SelectedSources>(std::move(made));
     context.selected_sources.put(name.name(), changes, selected, bytes_kept_by(*selected));
   }
   if (!selected->sources.empty()) context.reads->add(request.environment);
   co_return selected;
+}
+
+Task<Result<FlatConfigPtr>> inspect_config(Context& context, const Call& call, ReleasePtr release) {
+  ReleasePtr shown = masked_for(*call.caller, as_secret_as_now(context, release));
+  if (!is_masked(*shown)) co_return co_await context.flat.get(context, call, std::move(release));
+  // Anonymous callers are refused.
+  CO_TRYV(show(context, call, std::move(release)));
+  co_return std::make_shared<const FlatConfig>(FlatConfig{.release = std::move(shown), .documents = FlatDocuments(1)});
+}
+
+Task<Result<PropertySources>> inspect_sources(Context& context, const Call& call, const SourcesRequest& request) {
+  CO_TRY(SelectedSources selected, co_await select_and_load(context, call, request, inspect_config));
+  co_return std::move(selected.sources);
 }
 
 std::uint64_t bytes_to_merge(const SelectedSources& selected, bool resolves) {

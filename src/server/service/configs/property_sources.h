@@ -65,6 +65,13 @@ using SelectedSourcesPtr = std::shared_ptr<const SelectedSources>;
 // requires: authorise_sources()
 Task<Result<SelectedSourcesPtr>> find_sources(Context& context, const Call& call, const SourcesRequest& request);
 
+// A release as keys, for a person who looks at what a client gets. It is not recorded as a read, and encrypted values
+// stay encrypted. A secret config that the caller may not see is masked (is_masked()), and has one empty document.
+// requires: the caller may read the config
+Task<Result<FlatConfigPtr>> inspect_config(Context& context, const Call& call, ReleasePtr release);
+// The sources of find_sources(), as inspect_config() returns them. requires: authorise_sources()
+Task<Result<PropertySources>> inspect_sources(Context& context, const Call& call, const SourcesRequest& request);
+
 // The work of merging the sources, for shared_answer(). `resolves`: placeholders will be replaced.
 std::uint64_t bytes_to_merge(const SelectedSources& selected, bool resolves);
 // See merge_documents().

@@ -6,6 +6,7 @@
 
 #include "base/text/text.h"
 #include "server/service/authorization.h"
+#include "server/service/cluster/audit_writer.h"
 #include "server/service/secrets/errors.h"
 #include "server/service/secrets/key_rotation.h"
 #include "store/sealing/sealed_values_in_text.h"
@@ -35,6 +36,22 @@ Result<std::string> seal_value(Context& context, const Call& call, const std::st
     return fail(errors::SealValueForbiddenCharacters{});
   if (!context.keyring) return fail(no_encryption_yet());
   return sealing::seal_value(*context.keyring, {.environment = environment, .application = application}, value);
+}
+
+Result<std::string> unseal_value(Context& context, const Call& call, const std::string& environment,
+                                 const std::string& application, std::string_view sealed) {
+  const std::string place = environment + "/" + application;
+  TRYV(check_name(environment, "environment", context.limits.name));
+  TRYV(check_name(application, "application", context.limits.name));
+  TRYV(authorise(context, call, Permission::reveal, "config.reveal", place, environment, application));
+  if (!context.keyring) return fail(no_encryption_yet());
+  const ConfigKey scope{.environment = environment, .application = application, .cluster = {}, .name = {}};
+  const bool is_too_long = sealed.size() > 2 * kLongestValue;
+  std::string value = is_too_long ? "" : sealing::open_values(*context.keyring, scope, Format::text, sealed);
+  if (value.empty() || value == sealed || find_invalid_utf8(value) != std::string_view::npos)
+    return fail(errors::UnsealValueForeign{.place = place});
+  record_audit(context, call, call.caller->name, "config.reveal", place);
+  return value;
 }
 
 }  // namespace cc::service

@@ -1,4 +1,4 @@
-// Encrypting single values, which users write into configs.
+// Encrypting and decrypting single values, which users write into configs.
 #pragma once
 
 #include <string>
@@ -13,5 +13,8 @@ namespace cc::service {
 // Requires the permission to edit drafts there.
 Result<std::string> seal_value(Context& context, const Call& call, const std::string& environment,
                                const std::string& application, std::string_view value);
+// Decrypts the result of seal_value(). Requires the permission `reveal` there. Audited.
+Result<std::string> unseal_value(Context& context, const Call& call, const std::string& environment,
+                                 const std::string& application, std::string_view sealed);
 
 }  // namespace cc::service

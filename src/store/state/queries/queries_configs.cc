@@ -1,4 +1,5 @@
 // Queries for configs, their history and drafts.
+#include <algorithm>
 #include <limits>
 
 #include "base/crypto/crypto.h"
@@ -44,15 +45,23 @@ class ContentSearch {
     using In = ConfigFilter::In;
     if (filter_.text.empty()) return true;
     if (filter_.in != In::keys) matches = search_.lines(content);
-    if (!matches.empty()) {
-      add_keys_of_lines(matches, format, content);
-    } else if (filter_.in != In::content) {
-      matches = search_.keys(format, content);
-    }
+    if (!matches.empty()) add_keys_of_lines(matches, format, content);
+    if (filter_.in != In::content && (matches.empty() || search_.spans_lines()))
+      add_matches(matches, search_.keys(format, content));
+    if (filter_.in == In::all) add_matches(matches, search_.assignments(format, content));
     return !matches.empty() || (filter_.in == In::all && search_.is_in(key));
   }
 
  private:
+  // Keeps the order of the lines, and one match for each.
+  static void add_matches(std::vector<TextMatch>& matches, std::vector<TextMatch> more) {
+    for (TextMatch& match : more) {
+      const auto at = std::ranges::lower_bound(matches, match.line, {}, &TextMatch::line);
+      if (at == matches.end() || at->line != match.line) matches.insert(at, std::move(match));
+    }
+    matches.resize(std::min(matches.size(), TextSearch::kMostMatches));
+  }
+
   // Optional information: only for contents that can be parsed quickly.
   void add_keys_of_lines(std::vector<TextMatch>& matches, Format format, std::string_view content) {
     if (content.size() > may_read_) return;

@@ -194,6 +194,12 @@ Result<contract::SealedValue> seal_one_value(service::Context& context, const se
   return contract::SealedValue{std::move(sealed)};
 }
 
+Result<contract::UnsealedValue> unseal_one_value(service::Context& context, const service::Call& call,
+                                                 const contract::ValueToUnseal& wanted) {
+  TRY(std::string value, service::unseal_value(context, call, wanted.environment, wanted.application, wanted.sealed));
+  return contract::UnsealedValue{std::move(value)};
+}
+
 // --- listing ---
 
 contract::Config config_record(state::FoundConfig found) {
@@ -266,6 +272,7 @@ void add_config_routes(Routes& routes) {
   routes.serve(contract::kDeleteConfig, delete_config, {.cost = http::Cost::bounded});
   routes.serve(contract::kListConfigs, list_configs);
   routes.serve(contract::kSealValue, seal_one_value);
+  routes.serve(contract::kUnsealValue, unseal_one_value);
 }
 
 }  // namespace cc::api::native

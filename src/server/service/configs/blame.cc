@@ -1,0 +1,350 @@
+#include "server/service/configs/blame.h"
+
+#include <algorithm>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <ranges>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "base/crypto/crypto.h"
+#include "documents/diff/diff.h"
+#include "server/service/authorization.h"
+#include "server/service/configs/errors.h"
+#include "server/service/configs/history_source.h"
+#include "server/service/secrets/secret_visibility.h"
+
+namespace cc::service {
+namespace {
+
+using contract::LastChange;
+
+LastChange last_change_of(const ReleaseInfo& release) {
+  return {.version = release.version,
+          .revision = release.revision,
+          .time = release.time,
+          .author = release.author,
+          .draft_author = release.draft_author,
+          .comment = release.comment,
+          .change_request = release.change_request,
+          .emergency = release.emergency,
+          .rolled_back_from = release.rolled_back_from};
+}
+
+LastChange unchanged_since(const LastChange& oldest, const char* why) {
+  return {
+      .unknown = why, .version = oldest.version, .revision = oldest.revision, .time = oldest.time, .gray = oldest.gray};
+}
+
+// What a walk needs from the I/O thread.
+struct WalkRules {
+  bool sees_secrets = false, has_archive = false;
+  Revision created = 0;  // see Release::created
+};
+
+WalkRules walk_rules(const Context& context, const Call& call, const ConfigKey& key) {
+  const ReleasePtr published = context.view.find(key.to_string());
+  return {.sees_secrets = may_reveal(*call.caller, key),
+          .has_archive = context.archive != nullptr,
+          .created = published ? published->created : 0};
+}
+
+// Goes back through the releases of a config. All walks of one object share a limit of work. Blocks.
+class HistoryWalker {
+ public:
+  // `change` has replaced `older`. Null: all that is left belongs to `change`. Returns whether to continue.
+  using Visit = std::function<bool(const LastChange& change, const FlatConfig* older)>;
+
+  HistoryWalker(const HistorySource& source, WalkRules rules) : source_(source), rules_(rules) {}
+
+  // `change`: the one that made `from`. Unless `visit` ends the walk, its last call has no older release.
+  Result<> walk(ReleasePtr from, LastChange change, const Visit& visit) {
+    const ConfigKey key = from->key;
+    // A gray release has the version of its base.
+    Version expected = change.gray.empty() ? from->version - 1 : from->version;
+    const auto end = [&](const char* unknown) -> Result<> {
+      visit(unknown == nullptr ? change : unchanged_since(change, unknown), nullptr);
+      return {};
+    };
+    PageRequest page{.limit = 200, .cursor = {}};
+    for (;;) {
+      TRY(auto found, source_.history(key, page));
+      for (const ReleaseInfo& info : found.value.items) {
+        if (!spend(kCostOfEntry)) return end(contract::kHistoryTooLong);
+        // The view has another revision for instances that have left a gray release.
+        if (change.gray.empty() && info.version == change.version && !info.deleted) change = last_change_of(info);
+        if (info.version > expected || (info.deleted && !change.gray.empty())) continue;
+        if (info.deleted)
+          return end(info.version == expected || is_first(change) ? nullptr : contract::kHistoryDeleted);
+        if (info.secret && !rules_.sees_secrets) return end(contract::kHistorySecret);
+        auto older = source_.release(key, info.version);
+        if (!older && older.error().code == Code::not_found) return end(contract::kHistoryDeleted);
+        TRYV(older);
+        // A restore skips versions. Nodes delete the oldest releases first, so only the archive can have lost some.
+        if (info.version != expected && older->source != archive::Source::node) return end(contract::kHistoryDeleted);
+        if (!spend(kCostOfRelease + older->value->content.size())) return end(contract::kHistoryTooLong);
+        if (older->value->content != from->content || older->value->format != from->format) {
+          const std::optional<FlatConfig> parsed = parse(older->value);
+          if (!parsed) return end(contract::kHistoryTooLong);
+          if (!visit(change, &*parsed)) return {};
+        }
+        from = older->value;
+        change = last_change_of(info);
+        expected = info.version - 1;
+      }
+      page.cursor = std::move(found.value.next);
+      if (!page.cursor.empty()) continue;
+      if (is_first(change)) return end(nullptr);
+      const bool lacks_archive = rules_.has_archive && found.source == archive::Source::node;
+      return end(lacks_archive ? contract::kHistoryUnavailable : contract::kHistoryDeleted);
+    }
+  }
+
+ private:
+  // In bytes that are parsed in the same time. The limit allows about 1,000 small releases, or 8 of 1 MiB.
+  static constexpr std::size_t kMostWork = 20u << 20, kCostOfRelease = 16u << 10, kCostOfEntry = 1u << 10;
+
+  bool is_first(const LastChange& change) const {
+    return change.gray.empty() && (change.version == 1 || change.revision == rules_.created);
+  }
+
+  bool spend(std::size_t work) {
+    work_ += work;
+    return work_ <= kMostWork;
+  }
+
+  std::optional<FlatConfig> parse(const ReleasePtr& release) {
+    auto documents = flatten(release->format, release->content);
+    if (!documents) return std::nullopt;
+    for (const FlatDocument& document : *documents) {
+      for (const FlatKey& one : document.keys)
+        work_ += one.key.size() + one.value.size();
+    }
+    return FlatConfig{.release = release, .documents = *std::move(documents)};
+  }
+
+  const HistorySource& source_;
+  const WalkRules rules_;
+  std::size_t work_ = 0;
+};
+
+// The values of a release, under names that stay the same when documents are added or moved.
+class ValuesByName {
+ public:
+  struct Name {
+    std::uint64_t condition = 0;  // hash of the profiles for which the document applies
+    std::string_view key;
+    std::size_t later = 0;  // number of later documents with the same condition and key
+  };
+  struct Value {
+    Name name;
+    std::size_t document = 0, index = 0;
+    std::string_view text;
+  };
+
+  // `documents` must outlive it.
+  explicit ValuesByName(const FlatDocuments& documents) {
+    for (std::size_t number = documents.size(); number-- > 0;) {
+      const FlatDocument& document = documents[number];
+      std::string profiles = document.never ? "never\n" : "\n";
+      for (const std::string& expression : document.on_profile)
+        profiles.append(expression).append(",");
+      const std::uint64_t condition = hash64(profiles);
+      for (std::size_t index = 0; index < document.keys.size(); ++index) {
+        const FlatKey& one = document.keys[index];
+        std::vector<std::string_view>& texts = texts_[{condition, one.key}];
+        all_.push_back(
+            {.name = {condition, one.key, texts.size()}, .document = number, .index = index, .text = one.value});
+        texts.emplace_back(one.value);
+      }
+    }
+  }
+
+  const std::vector<Value>& all() const { return all_; }
+  std::optional<std::string_view> find(const Name& name) const {
+    const auto found = texts_.find({name.condition, name.key});
+    if (found == texts_.end() || name.later >= found->second.size()) return std::nullopt;
+    return found->second[name.later];
+  }
+
+ private:
+  std::vector<Value> all_;
+  std::map<std::pair<std::uint64_t, std::string_view>, std::vector<std::string_view>> texts_;
+};
+
+// --- one key ---
+
+Result<KeyHistory> history_of_value(HistoryWalker& walker, ReleasePtr from, LastChange change,
+                                    const ValuesByName::Value& value) {
+  KeyHistory found;
+  TRYV(walker.walk(std::move(from), std::move(change), [&](const LastChange& made, const FlatConfig* older) {
+    const auto before = older != nullptr ? ValuesByName(older->documents).find(value.name) : std::nullopt;
+    if (before == value.text) return true;
+    found.changed = made;
+    if (before && !older->release->secret) found.previous = std::string(*before);
+    return false;
+  }));
+  return found;
+}
+
+// Follows rollbacks to the change that they have restored.
+Result<LastChange> origin_of_value(HistoryWalker& walker, const HistorySource& source, const ConfigKey& key,
+                                   LastChange change, const ValuesByName::Value& value) {
+  while (change.rolled_back_from) {
+    const auto restored = source.release(key, *change.rolled_back_from);
+    if (!restored && restored.error().code == Code::not_found)
+      return LastChange{.unknown = contract::kHistoryDeleted, .version = *change.rolled_back_from};
+    TRYV(restored);
+    TRY(KeyHistory found, history_of_value(walker, restored->value, last_change_of(*restored->value), value));
+    change = std::move(found.changed);
+  }
+  return change;
+}
+
+Result<LastChange> last_change_of_gray(const state::Queries& queries, const Release& release) {
+  LastChange change = last_change_of(release);
+  change.gray = release.gray_name;
+  TRY(const auto running, queries.gray_releases(release.key_text, false, {}));
+  if (const auto gray = std::ranges::find(running, release.gray_name, &GrayRelease::name); gray != running.end()) {
+    change.revision = gray->content_revision;
+    change.change_request = gray->change_request;
+  }
+  return change;
+}
+
+// --- all lines ---
+
+// Assigns each line of a release to a change, while a HistoryWalker goes back.
+class LineBlamer {
+ public:
+  // `documents`: of the release, with lines. They must outlive it.
+  LineBlamer(ReleasePtr release, const FlatDocuments& documents) : newer_(std::move(release)) {
+    const std::string& content = newer_->content;
+    const auto ends = static_cast<std::size_t>(std::ranges::count(content, '\n'));
+    open_ = ends + (content.empty() || content.ends_with('\n') ? 0 : 1);
+    change_of_line_.assign(open_, kNone);
+    std::vector<std::size_t> values_in_line(open_);
+    const ValuesByName values(documents);
+    for (const ValuesByName::Value& value : values.all()) {
+      const std::size_t line = std::min(documents[value.document].lines[value.index], open_) - 1;
+      ++values_in_line[line];
+      by_value_.emplace_back(line, value);
+    }
+    std::erase_if(by_value_, [&](const auto& each) { return values_in_line[each.first] != 1; });
+    for (std::size_t line = 0; line < open_; ++line)
+      by_text_.push_back(values_in_line[line] == 1 ? kNone : line);
+  }
+
+  // A HistoryWalker::Visit.
+  bool visit(const LastChange& change, const FlatConfig* older) {
+    const std::size_t open_before = open_;
+    if (older != nullptr) {
+      compare_values(*older);
+      compare_text(*older->release);
+      newer_ = older->release;
+    } else {
+      std::ranges::replace(change_of_line_, kNone, changes_.size());
+      open_ = 0;
+    }
+    if (open_ != open_before) changes_.push_back(change);
+    return open_ != 0;
+  }
+
+  contract::Blame result(Version version) && {
+    contract::Blame blame{.version = version, .changes = std::move(changes_)};
+    for (std::size_t line = 0; line < change_of_line_.size(); ++line) {
+      if (blame.lines.empty() || blame.lines.back().change != change_of_line_[line])
+        blame.lines.push_back({.line = line + 1, .change = change_of_line_[line]});
+      ++blame.lines.back().count;
+    }
+    return blame;
+  }
+
+ private:
+  static constexpr std::size_t kNone = SIZE_MAX;
+
+  void assign(std::size_t line) {
+    change_of_line_[line] = changes_.size();
+    --open_;
+  }
+
+  void compare_values(const FlatConfig& older) {
+    const ValuesByName before(older.documents);
+    for (const auto& [line, value] : by_value_) {
+      if (change_of_line_[line] == kNone && before.find(value.name) != value.text) assign(line);
+    }
+  }
+
+  void compare_text(const Release& older) {
+    std::vector<std::size_t> in_older;
+    diff_lines(older.content, newer_->content, [&](const DiffLine& each) {
+      const std::size_t line = each.kind == DiffLine::Kind::removed ? kNone : by_text_.at(each.new_line - 1);
+      if (each.kind != DiffLine::Kind::added) {
+        in_older.push_back(line);
+      } else if (line != kNone) {
+        assign(line);
+      }
+    });
+    by_text_ = std::move(in_older);
+  }
+
+  // Lines are those of the blamed release, from 0.
+  ReleasePtr newer_;                                                   // the oldest content so far
+  std::vector<std::size_t> by_text_;                                   // for each of its lines: the line, or kNone
+  std::vector<std::pair<std::size_t, ValuesByName::Value>> by_value_;  // the lines with exactly one value
+  std::vector<std::size_t> change_of_line_;                            // index in changes_, or kNone
+  std::size_t open_ = 0;                                               // number of lines without a change
+  std::vector<LastChange> changes_;
+};
+
+}  // namespace
+
+Task<Result<contract::Blame>> blame_config(Context& context, const Call& call, contract::ConfigToBlame wanted) {
+  const ConfigKey& key = wanted.key;
+  CO_TRYV(authorise(context, call, Permission::read, "config.history", key));
+  if (is_secret(context, key)) CO_TRYV(authorise(context, call, Permission::reveal, "config.history", key));
+  ReleasePtr release = context.view.find(key.to_string());
+  if (wanted.version) {
+    CO_TRY(auto found, co_await query_history(context, call, Work::query, [&](const HistorySource& source) {
+             return source.release(key, *wanted.version);
+           }));
+    release = std::move(found.value);
+  }
+  if (!release || release->deleted) co_return fail(errors::BlamedConfigNotPublished{.key = key.to_string()});
+  if (release->secret) CO_TRYV(authorise(context, call, Permission::reveal, "config.history", key));
+  const WalkRules rules = walk_rules(context, call, key);
+  co_return co_await query_history(
+      context, call, Work::scan, [&](const HistorySource& source) -> Result<contract::Blame> {
+        TRY(const FlatDocuments documents, flatten_with_lines(release->format, release->content));
+        LineBlamer blamer(release, documents);
+        TRYV(HistoryWalker(source, rules)
+                 .walk(release, last_change_of(*release), std::bind_front(&LineBlamer::visit, &blamer)));
+        return std::move(blamer).result(release->version);
+      });
+}
+
+Task<Result<KeyHistory>> blame_key(Context& context, const Call& call, const FlatConfig& config, std::size_t document,
+                                   const std::string& key) {
+  const Release& release = *config.release;
+  const WalkRules rules = walk_rules(context, call, release.key);
+  co_return co_await query_history(context, call, Work::scan, [&](const HistorySource& source) -> Result<KeyHistory> {
+    const ValuesByName values(config.documents);
+    const auto value = std::ranges::find_if(values.all(), [&](const ValuesByName::Value& each) {
+      return each.document == document && each.name.key == key;
+    });
+    LastChange change = last_change_of(release);
+    if (!release.gray_name.empty()) {
+      TRY(change, last_change_of_gray(context.queries.until(source.until()), release));
+    }
+    HistoryWalker walker(source, rules);
+    TRY(KeyHistory found, history_of_value(walker, config.release, std::move(change), *value));
+    if (found.changed.rolled_back_from) {
+      TRY(found.origin, origin_of_value(walker, source, release.key, found.changed, *value));
+    }
+    return found;
+  });
+}
+
+}  // namespace cc::service

@@ -1,0 +1,252 @@
+#include "server/service/configs/explain.h"
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <tuple>
+#include <utility>
+
+#include "base/system/ip_address.h"
+#include "base/text/text.h"
+#include "server/service/authorization.h"
+#include "server/service/cluster/cluster_instances.h"
+#include "server/service/configs/blame.h"
+#include "server/service/configs/config_lookup.h"
+#include "server/service/configs/errors.h"
+#include "server/service/on_worker.h"
+#include "server/service/secrets/secret_visibility.h"
+#include "store/sealing/sealed_values_in_text.h"
+
+namespace cc::service {
+namespace {
+
+// --- the instance ---
+
+struct IdentifiedInstance {
+  InstanceIdentity who{};
+  std::optional<contract::ExplainedInstance> described{};
+};
+
+// People know the name or the address of an instance, but rarely all that it sends. So its latest request is preferred.
+Task<Result<IdentifiedInstance>> identify_instance(Context& context, const Call& call,
+                                                   const contract::KeyToExplain& wanted) {
+  constexpr std::size_t kMostRecords = 20'000;
+  if (!wanted.address.empty() && !parse_ip(wanted.address))
+    co_return fail(errors::ExplainAddressInvalid{.address = wanted.address});
+  const IdentifiedInstance assumed{
+      .who = identify(wanted.instance, wanted.labels, wanted.address),
+      .described = contract::ExplainedInstance{.name = wanted.instance, .address = wanted.address}};
+  if (!wanted.labels.empty() || !wanted.address.empty()) co_return assumed;
+  if (wanted.instance.empty()) co_return IdentifiedInstance{};
+
+  InstanceRange range{.key = wanted.environment + "/" + wanted.application + "/", .is_prefix = true};
+  CO_TRY(const InstanceListing listing, co_await list_instances(context, call, std::move(range), kMostRecords));
+  const auto address = parse_ip(wanted.instance);
+  const Instance* latest = nullptr;
+  for (const Instance& each : listing.items) {
+    const bool matches = address ? each.who.address == *address : each.name == wanted.instance;
+    if (matches && each.who.sees == InstanceIdentity::Sees::own && (latest == nullptr || each.seen > latest->seen))
+      latest = &each;
+  }
+  if (latest == nullptr) co_return assumed;
+  co_return IdentifiedInstance{
+      .who = latest->who,
+      .described = contract::ExplainedInstance{.name = latest->name, .address = latest->address, .seen = latest->seen}};
+}
+
+// --- the key in the sources ---
+
+// Sources that the instance would get without its gray releases, or in the cluster `default`.
+struct ReplacedSources {
+  const char* by;  // contract::KeySource::overridden_by
+  PropertySources sources;
+};
+
+std::size_t document_number(const PropertySource& source) {
+  return static_cast<std::size_t>(source.document - source.config->documents.data());
+}
+
+// Finds the key in documents, in each only once.
+class KeyLocator {
+ public:
+  explicit KeyLocator(std::string_view key) : key_(key) {}
+
+  Result<std::optional<contract::KeySource>> find(const PropertySource& source) {
+    const Release& release = *source.config->release;
+    const FlatKeys& keys = source.document->keys;
+    const auto found = std::ranges::find(keys, key_, &FlatKey::key);
+    const std::size_t document = document_number(source);
+    if (found == keys.end() || !seen_.emplace(release.key_text, release.gray_name, document).second)
+      return std::nullopt;
+    if (parsed_ != source.config) {  // the documents of a config usually follow each other
+      TRY(with_lines_, flatten_with_lines(release.format, release.content));
+      parsed_ = source.config;
+    }
+    return contract::KeySource{
+        .config = release.key_text,
+        .line = with_lines_.at(document).lines.at(static_cast<std::size_t>(found - keys.begin())),
+        .version = release.version,
+        .gray = release.gray_name,
+        .value = found->value,
+        .secret = release.secret || sealing::has_sealed_values(found->value)};
+  }
+
+ private:
+  std::string_view key_;
+  std::set<std::tuple<std::string, std::string, std::size_t>> seen_;  // config, gray release, document
+  FlatConfigPtr parsed_;
+  FlatDocuments with_lines_;
+};
+
+// As Spring Boot compares names.
+std::string relaxed_key_name(std::string_view key) {
+  std::string name;
+  for (const char c : key) {
+    if (c != '-' && c != '_') name.push_back(lower(c));
+  }
+  return name;
+}
+
+std::vector<std::string> keys_similar_to(std::string_view key, const FlatKeys& merged, bool also_containing) {
+  constexpr std::size_t kMostSimilar = 20;
+  const std::string wanted = relaxed_key_name(key);
+  std::vector<std::string> similar;
+  for (const FlatKey& one : merged) {
+    const std::string name = relaxed_key_name(one.key);
+    if (one.key != key && (also_containing ? name.contains(wanted) : name == wanted)) similar.push_back(one.key);
+    if (similar.size() == kMostSimilar) break;
+  }
+  return similar;
+}
+
+bool has_sealed_directive(const FlatDocument& document) {
+  return std::ranges::any_of(document.directives, sealing::has_sealed_values, &FlatKey::value) ||
+         std::ranges::any_of(document.on_profile, sealing::has_sealed_values);
+}
+
+void list_merged_configs(const PropertySources& sources, contract::Explanation& into) {
+  std::set<const FlatConfig*> listed;
+  for (const PropertySource& source : sources) {
+    if (!listed.insert(source.config.get()).second) continue;
+    const Release& release = *source.config->release;
+    into.configs.push_back(release.key_text);
+    if (is_masked(release)) {
+      into.unread.push_back({.name = release.key_text, .reason = contract::kUnreadSecret});
+    } else if (std::ranges::any_of(source.config->documents, has_sealed_directive)) {
+      into.unread.push_back({.name = release.key_text, .reason = contract::kUnreadDirective});
+    }
+  }
+}
+
+// Fills in all that needs no history. Returns the source of the value; null if the key has none. Blocks.
+Result<const PropertySource*> locate_key(const ClientSources& given, const std::vector<ReplacedSources>& replaced,
+                                         const Deadline& until, contract::Explanation& into) {
+  const FlatKeys merged = given.merge();
+  const auto value = std::ranges::find(merged, into.key, &FlatKey::key);
+  const bool has_value = value != merged.end();
+  into.similar = keys_similar_to(into.key, merged, !has_value);
+  list_merged_configs(given.sources, into);
+
+  KeyLocator locator(into.key);
+  const PropertySource* winner = nullptr;
+  const auto add = [&](const PropertySource& source, const char* overridden_by) -> Result<> {
+    if (until.passed()) return fail(errors::ExplainTimeout{});
+    TRY(std::optional<contract::KeySource> found, locator.find(source));
+    if (!found) return {};
+    if (has_value && winner == nullptr && found->value == value->value) {
+      winner = &source;
+      into.source = std::move(found);
+    } else {
+      found->overridden_by = overridden_by;
+      into.overridden.push_back(*std::move(found));
+    }
+    return {};
+  };
+  for (const PropertySource& source : given.sources)
+    TRYV(add(source, has_value ? contract::kByPriority : contract::kByList));
+  for (const auto& [by, sources] : replaced) {
+    for (const PropertySource& source : sources)
+      TRYV(add(source, by));
+  }
+  return winner;
+}
+
+// Removes a secret value, or decrypts it.
+void hide_or_reveal(const Context& context, const Call& call, bool reveal, contract::KeySource& source) {
+  const ConfigKey key = ConfigKey::of(parts_of(source.config));
+  source.secret = source.secret || is_secret(context, key);
+  if (!source.secret) return;
+  if (!reveal || !may_reveal(*call.caller, key)) return source.value.reset();
+  if (context.keyring) source.value = sealing::open_values(*context.keyring, key, Format::text, *source.value);
+  record_reveal(context, call, source.config);
+}
+
+// What cannot be selected is left out: the instance does not depend on it.
+Task<std::vector<ReplacedSources>> select_replaced(Context& context, Call call, contract::KeyToExplain wanted,
+                                                   SelectClientSources select) {
+  std::vector<ReplacedSources> replaced;
+  if (std::exchange(call.instance, {}) != InstanceIdentity{}) {
+    if (auto published = co_await select(context, call, wanted))
+      replaced.push_back({.by = contract::kByGrayRelease, .sources = std::move(published->sources)});
+  }
+  if (wanted.cluster != kDefaultCluster || !wanted.data_center.empty()) {
+    wanted.cluster = kDefaultCluster;
+    wanted.data_center.clear();
+    if (auto fallback = co_await select(context, call, wanted))
+      replaced.push_back({.by = contract::kByCluster, .sources = std::move(fallback->sources)});
+  }
+  co_return replaced;
+}
+
+}  // namespace
+
+Task<Result<ClientSources>> select_merged_sources(Context& context, const Call& call,
+                                                  const contract::KeyToExplain& wanted) {
+  SourcesRequest request{
+      .environment = wanted.environment, .applications = {wanted.application}, .cluster = wanted.cluster};
+  if (wanted.profiles) request.profiles = source_names_in(*wanted.profiles);
+  if (wanted.configs) request.configs = source_names_in(*wanted.configs);
+  CO_TRYV(authorise_sources(context, call, request));
+  CO_TRY(PropertySources sources, co_await inspect_sources(context, call, request));
+  const std::string& shared = context.directory->policy().shared_application;
+  ClientSources found{
+      .sources = sources,
+      .lacks_shared = !shared.empty() && !call.caller->may(Permission::read, wanted.environment, shared)};
+  found.merge = [all = std::move(sources)] { return merged_keys(all); };
+  co_return found;
+}
+
+Task<Result<contract::Explanation>> explain_key(Context& context, Call call, const contract::KeyToExplain& wanted,
+                                                SelectClientSources select) {
+  CO_TRYV(check_name(wanted.environment, "environment", context.limits.name));
+  CO_TRYV(check_name(wanted.application, "application", context.limits.name));
+  CO_TRYV(check_name(wanted.cluster, "cluster", context.limits.name));
+  CO_TRYV(authorise(context, call, Permission::read, "config.read", wanted.environment + "/" + wanted.application,
+                    wanted.environment, wanted.application));
+  CO_TRY(IdentifiedInstance instance, co_await identify_instance(context, call, wanted));
+  call.instance = std::move(instance.who);
+  CO_TRY(const ClientSources given, co_await select(context, call, wanted));
+  const std::vector<ReplacedSources> replaced = co_await select_replaced(context, call, wanted, select);
+
+  contract::Explanation explanation{.key = wanted.key, .instance = std::move(instance.described)};
+  CO_TRY(const PropertySource* const winner, co_await on_worker(context, call, Work::parse, [&](const Deadline& until) {
+           return locate_key(given, replaced, until, explanation);
+         }));
+  if (given.lacks_shared) {
+    explanation.unread.push_back({.name = wanted.environment + "/" + context.directory->policy().shared_application,
+                                  .reason = contract::kUnreadShared});
+  }
+  if (winner != nullptr) {
+    CO_TRY(KeyHistory past, co_await blame_key(context, call, *winner->config, document_number(*winner), wanted.key));
+    explanation.changed = std::move(past.changed);
+    explanation.origin = std::move(past.origin);
+    hide_or_reveal(context, call, wanted.reveal, *explanation.source);
+    if (!explanation.source->secret && past.previous && !sealing::has_sealed_values(*past.previous))
+      explanation.previous = std::move(past.previous);
+  }
+  for (contract::KeySource& each : explanation.overridden)
+    hide_or_reveal(context, call, wanted.reveal, each);
+  co_return explanation;
+}
+
+}  // namespace cc::service

@@ -1,0 +1,34 @@
+// Why a key has its value. The protocols select and merge the configs, with the functions that serve their clients;
+// this finds the key in them.
+#pragma once
+
+#include <functional>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "base/async/task.h"
+#include "base/result.h"
+#include "contract/configs/explain.h"
+#include "server/service/configs/property_sources.h"
+#include "server/service/context.h"
+
+namespace cc::service {
+
+// What a client gets. The configs are those of inspect_config().
+struct ClientSources {
+  PropertySources sources{};
+  std::function<FlatKeys()> merge{};  // its keys and values; called on a worker
+  bool lacks_shared = false;  // it may also get configs of the shared application, which the caller may not read
+};
+// The sources for Call::instance.
+using SelectClientSources = Task<Result<ClientSources>> (*)(Context&, const Call&, const contract::KeyToExplain&);
+// For clients of Spring Cloud Config, and of /v1/merged.
+Task<Result<ClientSources>> select_merged_sources(Context& context, const Call& call,
+                                                  const contract::KeyToExplain& wanted);
+
+// Requires the permission to read the application. Revealed values are audited.
+Task<Result<contract::Explanation>> explain_key(Context& context, Call call, const contract::KeyToExplain& wanted,
+                                                SelectClientSources select);
+
+}  // namespace cc::service

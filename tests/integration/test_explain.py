@@ -1,0 +1,273 @@
+"""explain and blame: where a value comes from, what it overrides, and who changed it."""
+
+import itertools
+import random
+
+import pytest
+
+from change_requests import open_request, publish, review
+from client import Client, config, log_in, releases
+from node import wait_until
+
+SHARED = "application"
+
+
+def explain(client, place, key, **query):
+    """`place`: environment/application/cluster."""
+    return client.get(f"/v1/explain/{place}", query={"key": key, **query}, expect=200).json()
+
+
+def blame(client, key, **query):
+    """For each line the version that changed it, or why that is unknown."""
+    found = client.get(f"/v1/blame/{key}", query=query, expect=200).json()
+    names = [change.get("unknown", change["version"]) for change in found["changes"]]
+    return [names[lines["change"]] for lines in found["lines"] for _ in range(lines["count"])]
+
+
+def overridden(found):
+    return [(each["config"], each["line"], each.get("value"), each["overridden_by"]) for each in found["overridden"]]
+
+
+def start_gray(client, key, content, name="canary", **rule):
+    client.put(f"/v1/gray/{key}", {"content": content, **rule}, query={"gray": name}, expect=201)
+
+
+def seal(admin, place, value):
+    return admin.post("/v1/seal/" + place.rsplit("/", 1)[0], value, expect=200).json()["sealed"]
+
+
+def reveals(admin, place):
+    return [each for each in admin.items("/v1/audit", action="config.reveal") if each["target"].startswith(place)]
+
+
+@pytest.fixture
+def env(admin, app):
+    """An environment of its own, because the shared application belongs to it."""
+    admin.put(f"/v1/environments/env-{app}", {}, expect=201)
+    return f"env-{app}"
+
+
+@pytest.fixture
+def place(env, app):
+    return f"{env}/{app}/default"
+
+
+@pytest.fixture
+def key(place):
+    return f"{place}/application.yaml"
+
+
+def instance_of(node, admin, env, app):
+    return Client(node, admin.post("/v1/keys", {"environment": env, "application": app}, expect=201).json()["key"])
+
+
+def test_names_the_source_and_what_it_overrides(admin, cli, env, app, place, key):
+    shared, north = f"{env}/{SHARED}/default/application.properties", f"{env}/{app}/north/application-eu.yaml"
+    admin.publish(shared, b"# for all\npool.size=50\n")
+    admin.publish(key, b"name: shop\npool:\n  size: 20\n")
+    admin.publish(f"{place}/application-eu.yaml", b"pool: {size: 5}\n")
+    admin.publish(north, b"pool:\n  size: 10\n")
+    admin.publish(north, b"pool:\n  size: 3\n", comment="fewer connections")
+    admin.publish(north, b"# moved\nother: 1\npool:\n    size: 3 # keep small\n")
+
+    found = explain(admin, f"{env}/{app}/north", "pool.size", profiles="eu")
+    assert found["source"] == {"config": north, "line": 4, "version": 3, "value": "3"}
+    assert (found["changed"]["version"], found["changed"]["author"], found["previous"]) == (2, "admin", "10")
+    assert overridden(found) == [
+        (key, 3, "20", "priority"),
+        (shared, 2, "50", "priority"),
+        (f"{place}/application-eu.yaml", 1, "5", "cluster"),
+    ]
+    assert found["unread"] == []
+
+    shown = cli("explain", f"{env}/{app}/north", "pool.size", "--profiles", "eu").stdout
+    assert shown.startswith("pool.size = 3\n") and f"{north}:4" in shown and "version 2: fewer connections" in shown
+    assert "Similar:   pool.size" in cli("explain", f"{env}/{app}", "pool", expect=1).stdout
+
+
+def random_content(chance, name):
+    def document():
+        keys = {each: chance.randrange(1000) for each in "abc" if chance.random() < 0.5}
+        return keys | {f"l[{i}]": chance.randrange(1000) for i in range(chance.randrange(3))} | {"z": 0}
+
+    separator, divider = ("=", "#---\n") if name.endswith("properties") else (": ", "---\n")
+    documents = [document()]
+    if name.startswith(("application.", "common.")):
+        documents.append({"spring.config.activate.on-profile": chance.choice(["eu", "default", "us"])} | document())
+    if name == "application.yaml" and chance.random() < 0.5:
+        documents[0] |= chance.choice([{"spring.profiles.include": "us"}, {"spring.config.import": "common.yaml"}])
+    return divider.join("".join(f"{key}{separator}{value}\n" for key, value in each.items()) for each in documents)
+
+
+@pytest.mark.parametrize("seed", range(3))
+def test_value_is_the_one_that_the_instance_gets(node, admin, env, app, seed):
+    """Random configs of both applications and clusters, with profiles, imports, lists and gray releases."""
+    chance, contents = random.Random(seed), {}
+    names = ["application.yaml", "application.properties", "application-eu.yaml", "application-us.yaml", "common.yaml"]
+    for owner, cluster, name in itertools.product([app, SHARED], ["default", "north"], names):
+        key = f"{env}/{owner}/{cluster}/{name}"
+        if (owner, cluster) == (app, "default") or chance.random() < 0.6:
+            contents[key, None] = random_content(chance, name)
+            admin.publish(key, contents[key, None].encode())
+            if chance.random() < 0.5:
+                contents[key, "canary"] = random_content(chance, name)
+                start_gray(admin, key, contents[key, "canary"], **chance.choice([{"percent": 50}, {"labels": ["x"]}]))
+
+    client, gray = instance_of(node, admin, env, app), 0
+    for cluster, (instance, labels) in itertools.product(["default", "north"], [("p-1", "x"), ("p-2", "y")]):
+        headers = {"X-Config-Instance": instance, "X-Config-Labels": labels}
+        answers = [
+            ({"profiles": each}, client.get(f"/v1/merged/{env}/{app}/{cluster}?profiles={each}", headers=headers))
+            for each in ("default", "eu")
+        ]
+        answers = [(query, answer.json()["keys"]) for query, answer in answers]
+        other = Client(node, client.token, checked=False)
+        label = "" if cluster == "default" else f"/{cluster}"
+        spring = other.get(f"/spring/{env}{label}/{app}-us,eu.properties", headers=headers, expect=200).text
+        answers.append(
+            ({"profiles": "us,eu"}, dict(line.replace(": ", "=").split("=") for line in spring.splitlines()))
+        )
+        for namespace in ("application", "common"):
+            path = f"/apollo/{env}/configs/{app}/{cluster}/{namespace}"
+            answers.append(({"namespace": namespace}, other.get(path, headers=headers).json()["configurations"]))
+
+        for (query, got), key in itertools.product(answers, ["a", "b", "c", "l[0]", "l[1]"]):
+            source = explain(admin, f"{env}/{app}/{cluster}", key, instance=instance, **query).get("source", {})
+            assert source.get("value") == got.get(key), (cluster, instance, query, key)
+            if source:
+                line = contents[source["config"], source.get("gray")].splitlines()[source["line"] - 1]
+                assert line.replace(": ", "=") == f"{key}={source['value']}"
+                gray += "gray" in source
+    assert gray > 0
+
+
+def test_item_of_a_replaced_list_has_no_value(admin, place, key):
+    admin.publish(key, b"hosts:\n  - a\n  - b\npoolSize: 1\n")
+    admin.publish(f"{place}/application-eu.yaml", b"hosts: [c]\npool-size: 2\n")
+    found = explain(admin, place, "hosts[1]", profiles="eu")
+    assert "source" not in found and overridden(found) == [(key, 3, "b", "list")]
+    assert explain(admin, place, "poolSize", profiles="eu")["similar"] == ["pool-size"]
+
+
+def test_gray_release_while_it_runs_and_after_its_promotion(admin, make_user, place, key):
+    li = make_user("publisher")
+    admin.publish(key, b"a: 1\nb: 1\n")
+    start_gray(li, key, "a: 2\nb: 1\n", labels=["x"])
+    assert explain(admin, place, "a")["source"]["value"] == "1"
+    found = explain(admin, place, "a", labels="x")
+    assert (found["changed"]["gray"], found["changed"]["author"], found["previous"]) == ("canary", li.name, "1")
+    assert overridden(found) == [(key, 1, "1", "gray")]
+    untouched = explain(admin, place, "b", labels="x")["changed"]
+    assert (untouched["author"], untouched.get("gray")) == ("admin", None)
+
+    admin.post(f"/v1/gray/{key}", query={"gray": "canary"}, expect=200)
+    changed = explain(admin, place, "a")["changed"]
+    assert (changed["version"], changed["author"], changed["draft_author"]) == (2, "admin", li.name)
+
+
+def test_change_request_and_rollbacks(admin, make_user, env, place, key):
+    li, zhang = make_user("publisher"), make_user("publisher")
+    admin.publish(key, b"a: 1\n")
+    request = open_request(li, key)
+    review(zhang, request)
+    publish(zhang, request)
+    changed = explain(admin, place, "a")["changed"]
+    assert (changed["draft_author"], changed["author"]) == (li.name, zhang.name)
+    assert changed["change_request"] == request["number"]
+
+    for version in (1, 2, 1, 4):
+        admin.post(releases(key), {"version": version}, expect=200)
+    found = explain(admin, place, "a")
+    assert (found["changed"]["version"], found["changed"]["rolled_back_from"]) == (6, 4)
+    assert (found["origin"]["version"], found["origin"]["change_request"]) == (2, request["number"])
+
+
+def test_blame_follows_values_and_compares_other_lines_as_text(admin, cli, place, key):
+    admin.publish(key, b"# one\na: 1\nb: 1\n")
+    admin.publish(key, b"# one\na: 1\nb: 2\n")
+    admin.publish(key, b"# one\n# two\nb: 2  # why\na: 1\n---\nspring.config.activate.on-profile: eu\na: 1")
+    assert blame(admin, key) == [1, 3, 2, 1, 3, 3, 3]
+    assert blame(admin, key, version=2) == [1, 1, 2]
+    assert "b: 2  # why" in cli("blame", key).stdout.splitlines()[3]
+
+    admin.delete(config(key), expect=200)
+    admin.get(f"/v1/blame/{key}", expect=404)
+    admin.publish(key, b"a: 1\n")
+    assert blame(admin, key) == [4], "it was created again"
+
+    for content in (b"x\ny\n", b"w\nx\ny\n", b"w\ny\nz\n"):
+        admin.publish(f"{place}/notes.txt", content)
+    assert blame(admin, f"{place}/notes.txt") == [2, 1, 3]
+
+
+def test_deleted_history_is_said_and_not_guessed(make_node):
+    admin, key = log_in(make_node(history_releases=2)), "dev/shop/default/application.yaml"
+    for number in range(1, 6):
+        admin.publish(key, f"old: 1\nnew: {number}\n".encode())
+    wait_until(lambda: len(admin.items(releases(key))) == 2, "old releases are deleted")
+    changed = explain(admin, "dev/shop/default", "old")["changed"]
+    assert (changed["unknown"], changed["version"], changed.get("author")) == ("history_deleted", 4, None)
+    assert blame(admin, key) == ["history_deleted", 5]
+
+
+def test_work_is_limited_for_a_long_history(admin, place):
+    key = f"{place}/application.properties"
+    for number in range(14):
+        admin.publish(key, f"old=1\nnew={number}\nlarge={'x' * 1_000_000}\n".encode())
+    changed = explain(admin, place, "old")["changed"]
+    assert changed["unknown"] == "history_too_long" and "author" not in changed
+    assert blame(admin, key) == ["history_too_long", 14, "history_too_long"]
+
+
+def test_nothing_depends_on_what_the_caller_may_not_see(admin, make_user, env, app, place, key):
+    viewer, secret = make_user("viewer", application=app), f"{place}/application-eu.yaml"
+    admin.publish(key, b"a: 1\n")
+    admin.publish(secret, b"b: 1\n", secret="true")
+    before = explain(viewer, place, "a", profiles="eu", reveal="true")
+    assert before["unread"] == [
+        {"name": secret, "reason": "secret"},
+        {"name": f"{env}/{SHARED}", "reason": "shared_application"},
+    ]
+    admin.publish(secret, b"a: hunter2\n")
+    admin.publish(f"{env}/{SHARED}/default/application-eu.yaml", b"a: 3\n")
+    assert explain(viewer, place, "a", profiles="eu", reveal="true") == before
+    viewer.get(f"/v1/blame/{secret}", expect=403)
+
+    admin.publish(secret, b"a: hunter2\nc: 1\n", secret="false")
+    assert blame(viewer, secret) == ["history_secret"] * 2, "it would tell what the secret release had"
+    assert blame(admin, secret) == [2, 3]
+    viewer.get(f"/v1/blame/{secret}", query={"version": 2}, expect=403)
+
+
+def test_secret_values_are_shown_only_on_request_and_audited(admin, cli, make_user, place, key):
+    sealed = seal(admin, place, b'a: "b"')
+    admin.publish(key, b"password: plain\n")
+    admin.publish(key, f"password: {sealed}\n".encode())
+    admin.publish(f"{place}/application-eu.yaml", b"password: hunter2\n", secret="true")
+    found = explain(admin, place, "password", profiles="eu")
+    assert [(each.get("value"), each["secret"]) for each in (found["source"], *found["overridden"])] == [
+        (None, True)
+    ] * 2
+    assert "previous" not in explain(admin, place, "password")
+    viewer = make_user("viewer")
+    assert "value" not in explain(viewer, place, "password", reveal="true")["source"]
+
+    assert explain(admin, place, "password", reveal="true")["source"]["value"] == 'a: "b"'
+    [record] = wait_until(lambda: reveals(admin, place), "it is audited")
+    assert (record["target"], record.get("count", 1)) == (key, 1)
+
+    application = place.rsplit("/", 1)[0]
+    assert cli("unseal", application, sealed).stdout == 'a: "b"\n'
+    viewer.post(f"/v1/unseal/{application}", {"sealed": sealed}, expect=403)
+    admin.post(f"/v1/unseal/{application}-other", {"sealed": sealed}, expect=400)
+
+
+def test_encrypted_profile_is_reported(admin, place, key):
+    admin.publish(key, f"a: 1\nspring.profiles.include: {seal(admin, place, b'eu')}\n".encode())
+    assert explain(admin, place, "a")["unread"] == [{"name": key, "reason": "sealed_directive"}]
+
+
+def test_check_names_passwords_in_plain_text(admin, place, key):
+    content = f"db:\n  password: hunter2\n  size: 1\napi:\n  password: {seal(admin, place, b'x')}\n"
+    checked = admin.post("/v1/check", {"key": key, "content": content}, expect=200).json()
+    assert checked["plain_secrets"] == [{"key": "db.password", "line": 2}]
