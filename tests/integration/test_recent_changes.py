@@ -149,12 +149,14 @@ def test_follows_the_rules_of_the_environment(admin, cli, make_user, app):
 
 
 def test_refuses_to_guess_history_that_was_deleted(make_node):
-    admin = log_in(make_node(history_releases=2))
+    node = make_node()
+    admin = log_in(node)
     often, once = "dev/shop/default/often.yaml", "dev/shop/default/once.yaml"
     both = publish_together(admin, {often: "a: 0\n", once: "a: 0\n"})
     for n in range(1, 5):
         admin.publish(often, f"a: {n}\n".encode())
-    wait_until(lambda: len(admin.items(releases(often))) == 2, "old releases are deleted", seconds=120)
+    node.restart(history_releases=2)
+    wait_until(lambda: len(admin.items(releases(often))) == 2, "old releases are deleted")
     assert [each["config_count"] for each in changes(admin)] == [1, 1, 2]
     refused = admin.post("/v1/rollback", query={"place": "dev", "to": both}, expect=404)
     assert refused.json()["error"]["reason"] == "history_not_kept"
