@@ -18,7 +18,7 @@ inline constexpr auto kReleaseTable = table_of<ReleaseInfo, 1>(
     column("emergency", &ReleaseInfo::emergency));
 
 // The state has three tables, each with a part of these columns: store/state/queries/read_audit.h.
-inline constexpr auto kAuditTable = table_of<AuditRecord>(
+inline constexpr auto kAuditTable = table_of<AuditRecord, 1>(
     "audit", column("id", &AuditRecord::id), column("time", &AuditRecord::time), column("actor", &AuditRecord::actor),
     column("address", &AuditRecord::address), column("request_id", &AuditRecord::request_id),
     column("action", &AuditRecord::action), column("target", &AuditRecord::target),

@@ -35,7 +35,7 @@ constexpr auto kEnvironmentTable = table_of<Environment>(
     column<CommasCodec>("refuse_warnings", &Environment::refuse_warnings), column("approvals", &Environment::approvals),
     column<FreezesCodec>("freezes", &Environment::freezes));
 
-constexpr auto kApplicationTable = table_of<Application>(
+constexpr auto kApplicationTable = table_of<Application, 1>(
     "application", column("name", &Application::name), column("department", &Application::department),
     column("owner", &Application::owner), column("description", &Application::description),
     column("revision", &Application::revision), column("created", &Application::created),
