@@ -53,7 +53,7 @@ test("with approvals, a gray release for one host starts from a change request, 
   const dialog = page.getByRole("dialog");
   await dialog.getByText("Some instances", { exact: true }).click();
   await dialog.getByRole("combobox", { name: "Addresses" }).fill("10.0.0.7");
-  await dialog.getByText("Increase the share in steps").click();
+  await dialog.getByRole("switch", { name: "Increase the share in steps" }).check();
   await dialog.getByRole("button", { name: "Publish" }).click();
 
   const gray = page.getByRole("region", { name: "Gray release canary" });
