@@ -53,6 +53,10 @@ test("with approvals, a gray release for one host starts from a change request, 
   const dialog = page.getByRole("dialog");
   await dialog.getByText("Some instances", { exact: true }).click();
   await dialog.getByRole("combobox", { name: "Addresses" }).fill("10.0.0.7");
+  await page.keyboard.press("Enter");
+  const percent = dialog.getByRole("textbox", { name: "Share in percent" });
+  assert.equal(await percent.inputValue(), "100", "a tenth of one host would be no instance");
+  await percent.fill("10");
   await dialog.getByRole("switch", { name: "Increase the share in steps" }).check();
   await dialog.getByRole("button", { name: "Publish" }).click();
 

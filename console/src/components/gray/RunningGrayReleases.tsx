@@ -25,7 +25,11 @@ function Row({ gray }: { gray: GrayGroup }) {
             {[key.app, key.cluster !== "default" && key.cluster, key.name].filter(Boolean).join(" / ")}
           </ConfigLink>
         </Text>
-        {keys.length > 1 && <Text size="sm">{t("more", { count: keys.length - 1 })}</Text>}
+        {keys.length > 1 && (
+          <Text size="sm" c="dimmed">
+            {t("more", { count: keys.length - 1 })}
+          </Text>
+        )}
         <Text size="sm">
           {nameOf(gray)} · {t("instances", { count: gray.instances })}
         </Text>

@@ -37,6 +37,7 @@ function Notice({ color, at, children, actions, close }: NoticeProps) {
     <Alert
       color={color}
       role="status"
+      flex="none"
       py={6}
       mb="xs"
       withCloseButton={close !== undefined}

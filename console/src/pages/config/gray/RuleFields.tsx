@@ -1,7 +1,7 @@
 import { NumberInput, SimpleGrid, TagsInput, TextInput } from "@mantine/core";
 
 import { useTexts } from "../../../i18n";
-import type { Rule } from "./rule";
+import { percentOf, type Rule } from "./rule";
 import { fieldOrder } from "./StepFields";
 import { texts } from "./texts";
 
@@ -30,8 +30,8 @@ export function RuleFields({ rule, change, isNamed = false }: Props) {
           label={t("percent")}
           description={t("percent_advice")}
           inputWrapperOrder={fieldOrder}
-          value={rule.percent}
-          onChange={(percent) => change({ ...rule, percent })}
+          value={percentOf(rule)}
+          onChange={(percent) => percent !== percentOf(rule) && change({ ...rule, percent })}
           min={0.01}
           max={100}
           decimalScale={2}
