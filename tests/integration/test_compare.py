@@ -92,7 +92,7 @@ def test_shows_the_texts_of_configs_with_the_same_keys(admin, cli, places):
         admin.put(
             config(f"{place}/default/log.properties"), f"a={place}\n".encode(), query={"secret": "true"}, expect=200
         )
-    shown = cli("compare", left, right, "--diff").stdout
+    shown = cli("compare", left, right, "--diff", "--all").stdout
     assert "secret, content not shown" in shown and f"a={places[0]}" not in shown
 
 

@@ -176,7 +176,10 @@ def test_next_step_publishes_only_what_was_promoted(admin, cli, app):
 def test_asks_for_missing_environment_specific_keys(admin, cli, app):
     admin.publish(f"staging/{app}/default/application.yaml", SOURCE)
     key = f"prod/{app}/default/application.yaml"
-    missing = [{"config": key, "key": f"spring.datasource.{name}"} for name in ("url", "password")]
+    missing = [
+        {"config": key, "key": f"spring.datasource.{name}", "in_source": value}
+        for name, value in (("url", "jdbc:staging"), ("password", "***"))
+    ]
     assert promote(admin, app, dry_run=True)["missing"] == missing
     refused = promote(admin, app, expect=400)["error"]
     assert refused["details"]["missing"] == missing and "2 keys need a value in prod" in refused["message"]
@@ -203,7 +206,7 @@ def test_asks_for_missing_environment_specific_keys(admin, cli, app):
 
 
 def test_environment_specific_keys_can_be_set_globally_and_per_application(admin, cli, make_user, app, keys):
-    assert "*password" in cli("env", "keys", "list").stdout
+    assert "recognised without patterns" in cli("env", "keys", "list").stdout
     cli("env", "keys", "add", "server.port", "!spring.datasource.password", "--app", app)
     [changed] = promote(admin, app, dry_run=True)["configs"]
     assert changed["kept"] == ["server.port", "spring.datasource.url"]
@@ -213,7 +216,7 @@ def test_environment_specific_keys_can_be_set_globally_and_per_application(admin
     )
     cli("env", "keys", "reset", "--app", app)
     try:
-        admin.put("/v1/environment-keys", {"patterns": []}, expect=200)
+        admin.put("/v1/environment-keys", {"patterns": ["!*"]}, expect=200)
         [changed] = promote(admin, app, dry_run=True)["configs"]
         assert changed["kept"] == [] and "spring.datasource.url" in {each["key"] for each in changed["keys"]}
     finally:
@@ -280,7 +283,8 @@ def test_secret_config_stays_secret_and_needs_the_permission(admin, make_user, a
 
     planned = by_name(promote(admin, app, dry_run=True, diff=True))[name]
     assert planned["secret"] and "diff" not in planned and "staging-pin" not in str(planned)
-    promote(admin, app)
+    assert "staging-pin" not in str(promote(admin, app, expect=400))
+    promote(admin, app, take=["pin"])
     [seen] = admin.items("/v1/drafts", application=app)
     assert seen["secret"] is True
     assert developer.get(draft(seen["key"]), expect=200).body == b"***"
@@ -301,14 +305,15 @@ def test_single_encrypted_values_are_encrypted_for_the_target(admin, cli, make_u
     sealed = cli("seal", f"staging/{app}", input="correct-horse\n").stdout.strip()
     admin.publish(source, f"pin: {sealed}\npool: 1\n".encode())
     developer = make_user("developer", application=app)
-    assert promote(developer, app, dry_run=True)["missing"] == [{"config": target, "key": "pin"}], (
+    assert promote(developer, app, dry_run=True)["missing"] == [{"config": target, "key": "pin", "in_source": "***"}], (
         "it may not be seen, so not be taken"
     )
-    promote(admin, app)
+    promote(developer, app, take=["pin"], expect=400)
+    promote(admin, app, take=["pin"])
     assert admin.get(draft(target), expect=200).text.startswith("pin: SEALED(")
     admin.put(config(target), query={"from": "draft"}, expect=201)
     assert admin.get(config(target), expect=200).text == 'pin: "correct-horse"\npool: 1\n'
-    assert not promote(admin, app)["saved"], "the same value is no change"
+    assert not promote(admin, app, take=["pin"])["saved"], "the same value is no change"
 
     admin.publish(source, f"pin: {sealed}\npool: 2\n".encode())
     promote(developer, app)
@@ -335,6 +340,111 @@ def test_promotion_does_not_confirm_a_guess_of_a_value_in_the_target(admin, make
     results = []
     for guess in ("4710", "4711"):
         publish(user, source, guess)
-        promotion = promote(user, app, dry_run=True)
-        results.append([(one["result"], one["keys"], one["kept"]) for one in promotion["configs"]])
+        promotion = promote(user, app, dry_run=True, take=["pin"])
+        results.append([(one["result"], one["keys"], one["kept"], one["kept_values"]) for one in promotion["configs"]])
     assert results[0] == results[1]
+
+
+def test_secrets_of_the_target_are_kept_unless_they_are_taken(admin, cli, app):
+    for place in ("staging", "prod"):
+        sealed = cli("seal", f"{place}/{app}", input=f"{place}\n").stdout.strip()
+        admin.publish(f"{place}/{app}/default/a.yaml", f"greeting: {sealed}\n".encode())
+        admin.publish(f"{place}/{app}/default/b.yaml", f"word: {place}\n".encode(), secret="true")
+        admin.publish(f"{place}/{app}/default/c.txt", f"{place}\n".encode(), secret="true")
+        admin.publish(f"{place}/{app}/default/tls.key", f"{place}\n".encode())
+    planned = promote(admin, app, dry_run=True)["configs"]
+    assert {one["result"] for one in planned} == {"unchanged"}
+    assert [[(each["key"], each["after"]) for each in one["kept_values"]] for one in planned] == [
+        [(key, "***")] for key in ("greeting", "word", "c.txt", "tls.key")
+    ]
+    cli("promote", f"staging/{app}", "prod", "--take", "*")
+    cli("draft", "publish", f"prod/{app}/*/*", "--yes")
+    for name in ("a.yaml", "b.yaml", "c.txt", "tls.key"):
+        assert "staging" in admin.read(f"prod/{app}/default/{name}").text
+
+
+# --- addresses and credentials ---
+
+# {0} belongs to the environment, {1} is promoted.
+TEXTS = {
+    "a.yaml": "eureka.defaultZone: http://{0}:8761/\ndb.pwd: {0}\nmain: Server={0};Uid=a\npeers: ['{0}:7000']\n"
+    "env:\n- name: DB_PASSWORD\n  value: {0}\n- name: POOL\n  value: '{1}'\n",
+    ".env": '# version {1}\nexport DB_HOST={0}\nPOOL={1}\nMAIL_PASS="{0}" # rotated\n',
+    "a.ini": "[db]\r\nhost = {0}\r\npool = {1}\r\n[cache]\r\nhost = {0}-cache\r\n",
+    "nginx.conf": "upstream a {{\n  server {0}:8080;\n}}\nlocation /a {{\n  proxy_pass http://{0};\n  expires {1};\n}}\n",
+    "a.php": "<?php\ndefine('DB_USER', '{0}');\nreturn [\n  'password' => '{0}',\n  'pool' => {1},\n];\n",
+    "a.xml": '<a xmlns="http://example.com/{1}">\n  <add key="DbHost" value="{0}"/>\n  <db url="jdbc:{0}" pool="{1}"/>\n'
+    "  <password>{0}</password>\n  <property><name>s3.secret</name><value>{0}</value></property>\n</a>\n",
+}
+
+
+def publish_both(admin, app, name, source, target):
+    admin.publish(f"staging/{app}/default/{name}", source.encode())
+    admin.publish(f"prod/{app}/default/{name}", target.encode())
+    return draft(f"prod/{app}/default/{name}")
+
+
+def test_addresses_and_credentials_are_kept_in_all_formats(admin, app):
+    drafts = {
+        publish_both(admin, app, name, text.format("staging", 9), text.format("prod", 5)): text.format("prod", 9)
+        for name, text in TEXTS.items()
+    }
+    promote(admin, app)
+    assert {path: admin.get(path, expect=200).text for path in drafts} == drafts
+
+
+@pytest.mark.parametrize("name", TEXTS)
+def test_new_config_gets_no_value_of_the_source_without_a_decision(admin, app, name):
+    admin.publish(f"staging/{app}/default/{name}", TEXTS[name].format("staging", 9).encode())
+    missing = promote(admin, app, expect=400)["error"]["details"]["missing"]
+    promote(admin, app, values={f"{name}:{one['key']}": "given" for one in missing})
+    text = admin.get(draft(f"prod/{app}/default/{name}"), expect=200).text
+    assert "staging" not in text and text.count("given") == TEXTS[name].count("{0}")
+
+
+@pytest.mark.parametrize(
+    ("name", "source", "target", "result"),
+    [
+        ("a.yaml", "main: db\nn: 2\n", "main: db.example.com\n", "main: db.example.com\nn: 2\n"),
+        (".env", "A=2\nB=2\n", "A=1\nDB_PASSWORD=p\nB=1\n", "A=2\nDB_PASSWORD=p\nB=2\n"),
+        ("a.conf", "server s:80;\nn 2;", "server p:80;\nserver q:80;\nn 1;", "server p:80;\nserver q:80;\nn 2;"),
+        ("a.xml", '<db pool="2"/>', '<db pool="1" password="p"/>', '<db pool="2" password="p"/>'),
+    ],
+)
+def test_keeps_what_only_the_target_shows_to_be_specific(admin, app, name, source, target, result):
+    path = publish_both(admin, app, name, source, target)
+    promote(admin, app)
+    assert admin.get(path, expect=200).text == result
+
+
+def test_single_keys_of_single_configs_are_taken_or_kept(admin, cli, app):
+    a, b = (
+        publish_both(admin, app, f"{name}.yaml", "host: s\npool: 2\nnew: 1\n", "host: p\npool: 1\n") for name in "ab"
+    )
+    cli("promote", f"staging/{app}", "prod", "--take", "a.yaml:host", "--keep", "b.yaml:pool", "--keep", "a.yaml:new")
+    assert admin.get(a, expect=200).text == "host: s\npool: 2\n"
+    assert admin.get(b, expect=200).text == "host: p\npool: 1\nnew: 1\n"
+    assert "no config has a key" in cli("promote", f"staging/{app}", "prod", "--keep", "pol", expect=1).stderr
+
+
+def test_names_keys_that_were_changed_in_the_target_after_the_source(admin, cli, app):
+    publish_both(admin, app, "a.yaml", "pool: 1\nttl: 1\n", "pool: 1\nttl: 1\n")
+    admin.publish(f"prod/{app}/default/a.yaml", b"pool: 50\nttl: 50\n")
+    admin.publish(f"staging/{app}/default/a.yaml", b"pool: 1\nttl: 2\n")
+    [changed] = promote(admin, app, dry_run=True)["configs"]
+    assert {one["key"]: one.get("changed_in_target", {}).get("version") for one in changed["keys"]} == {
+        "pool": 2,
+        "ttl": None,
+    }
+    assert "To keep it: --keep pool" in cli("promote", f"staging/{app}", "prod", "--dry-run").stderr
+
+
+def test_comparison_leaves_out_what_a_promotion_keeps(admin, cli, app):
+    for name, text in TEXTS.items():
+        publish_both(admin, app, name, text.format("staging", 5), text.format("prod", 5))
+    places = (f"staging/{app}", f"prod/{app}")
+    assert f"no differences; {len(TEXTS)} equal" in cli("compare", *places, "--exit-code").stdout
+    assert len(cli.json("compare", *places, "--all")["configs"]) == len(TEXTS)
+    publish_both(admin, app, "b.yaml", "host: s\npool: 2\nmail.host: s\n", "host: p\npool: 1\n")
+    [different] = cli.json("compare", *places)["configs"]
+    assert [one["key"] for one in different["keys"]] == ["mail.host", "pool"], "a missing address is a difference"

@@ -22,7 +22,7 @@ constexpr std::string_view kSecretEndings =
     "password passwords passwd passphrase pwd secret secrets credential credentials apikey accesskey secretkey "
     "privatekey publickey appkey authkey requirepass masterauth storepass keypass";
 constexpr std::string_view kSecretNames =
-    "thumbprint fingerprint crt jwk jwks pass pw psw pin salt pepper sk ak cert certificate authorization";
+    "ca thumbprint fingerprint crt jwk jwks pass pw psw pin salt pepper sk ak cert certificate authorization";
 // Other keys are secrets: services name theirs after themselves, as in MAILER_KEY.
 constexpr std::string_view kWordsBeforeOrdinaryKey =
     "cache routing partition sort primary foreign unique shard sharding row hash index lock map group message label "
@@ -34,20 +34,22 @@ constexpr std::string_view kAccountEndings =
     "username userid clientid appid tenantid accountid mchid corpid entityid binddn";
 constexpr std::string_view kAccountNames = "user usr account login principal sid tenant realm dn";
 constexpr std::string_view kWordsBeforeAccountId =
-    "profile pair server user client app application tenant account key secret access merchant mch corp partner "
+    "site profile pair server user client app application tenant account key secret access merchant mch corp partner "
     "project subscription "
     "team org organization agent realm entity";
 
 constexpr std::string_view kAddressEndings = "url urls hostname hostnames address addresses addr addrs endpoint dbname";
 constexpr std::string_view kAddressNames =
-    "email emails uri uris host hosts dbhost ip ips dsn fqdn vhost bucket keyspace namespace region connectionstring";
+    "socket authority email emails uri uris host hosts dbhost ip ips dsn fqdn vhost bucket keyspace namespace region "
+    "connectionstring";
 // These name an address only if the value is a name: "nodes: 3" is none.
 constexpr std::string_view kPossibleAddressNames =
     "server servers nameserver nodes broker brokers peers seeds sentinels domain domains origin origins proxy "
     "endpoints "
-    "issuer quorum proxies";
+    "issuer quorum proxies relays schema";
 constexpr std::string_view kDatabaseWords = "db database";
-constexpr std::string_view kWordsBeforeAddressName = "region hub db database bucket host domain server schema";
+constexpr std::string_view kWordsBeforeAddressName =
+    "container cluster region hub db database bucket host domain server schema";
 constexpr std::string_view kMapsOfAddresses = "connectionstrings hosts urls addresses serviceurl";
 // The ports on which the application itself listens are the same in all environments.
 constexpr std::string_view kWordsBeforeOwnPort =
@@ -151,6 +153,11 @@ bool is_host_with_path(std::string_view text) {
           std::ranges::any_of(host, is_any_letter));
 }
 
+bool is_uuid_value(std::string_view text) {
+  return text.size() == 36 && std::ranges::count(text, '-') == 4 &&
+         text.find_first_not_of("0123456789abcdefABCDEF-") == std::string_view::npos;
+}
+
 // Generated text changes often between digits, small letters and capitals; names and paths do not.
 bool looks_generated(std::string_view text, std::size_t shortest) {
   if (text.size() < shortest || !has_only_letters_digits_and(text, "+/=_-")) return false;
@@ -169,6 +176,7 @@ bool is_encrypted_value(std::string_view value) {
 // One word of a value.
 ValueKind kind_of_part(std::string_view part) {
   constexpr std::size_t kShortestToken = 20;
+  if (is_uuid_value(part)) return ValueKind::account;
   const auto begins = [&](std::string_view beginning) { return part.starts_with(beginning); };
   if (looks_generated(part, kShortestToken) ||
       (part.size() >= kShortestToken && any_part(kBeginningsOfTokens, " ", begins)))
@@ -254,6 +262,7 @@ bool names_address(const KeyEnding& key, std::string_view value) {
     return false;  // "get:/a"
   if ((key.last == "name" && key.is_in_databases) || (key.last == "root" && is_word_in(key.before, "api url")))
     return true;
+  if (key.last == "port" && is_word_in(key.map, "ftp smtp mail ldap redis")) return true;
   if (key.last == "port") return !key.before.empty() && !is_word_in(key.before, kWordsBeforeOwnPort);
   if (is_word_in(key.last, kDatabaseWords) || (key.last == "index" && is_word_in(key.before, kDatabaseWords)))
     return true;
@@ -263,8 +272,7 @@ bool names_address(const KeyEnding& key, std::string_view value) {
       (key.last == "name" && is_word_in(key.before, kWordsBeforeAddressName)) ||
       (key.last == "points" && key.before == "contact"))
     return true;
-  return is_word_in(key.last, kPossibleAddressNames) && !value.empty() &&
-         has_only_letters_digits_and(value, ".-_,:${}");
+  return is_word_in(key.last, kPossibleAddressNames) && has_only_letters_digits_and(value, ".-_,:${}");
 }
 
 ValueKind kind_by_name(std::string_view key, std::string_view value) {
