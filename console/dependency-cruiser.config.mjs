@@ -1,7 +1,7 @@
 // No circles of imports, not even of types: neither between files nor between the folders of src.
 
 // A folder may import only those before it.
-const folders = ["i18n", "api", "components", "editor", "import", "promote", "pages", "palette", "app"];
+const folders = ["i18n", "api", "components", "editor", "import", "promote", "rollback", "pages", "palette", "app"];
 const inside = (names) => `^src/(${names.join("|")})/`;
 
 export default {

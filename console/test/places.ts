@@ -2,6 +2,7 @@
 import type { Server } from "./node.ts";
 
 export const emptyPages = [
+  "/",
   "/apps",
   "/changes",
   "/compare",

@@ -3,6 +3,7 @@ import {
   ActionIcon,
   Alert,
   AppShell,
+  Badge,
   Box,
   Burger,
   Group,
@@ -31,6 +32,7 @@ import {
   IconUserCircle,
 } from "@tabler/icons-react";
 
+import { useWaitingRequests } from "../api/changeRequests";
 import { useLive } from "../api/live";
 import { logOut, renewSession, session, useUser } from "../api/session";
 import { useStore } from "../api/store";
@@ -160,6 +162,7 @@ function useActiveSession() {
 export function Shell() {
   const t = useTexts(texts);
   const navigation = useNavigation();
+  const waiting = useWaitingRequests().length;
   const path = useLocation({ select: (at) => at.pathname });
   const [opened, { toggle, close }] = useDisclosure();
   const isPhone = useMediaQuery("(max-width: 48em)");
@@ -185,7 +188,7 @@ export function Shell() {
           aria-label={t(opened ? "close_menu" : "open_menu")}
           aria-expanded={opened}
         />
-        <Link to="/apps" className={classes.brand} aria-label="config-center">
+        <Link to="/" className={classes.brand} aria-label="config-center">
           <img src={`${import.meta.env.BASE_URL}icon.svg`} alt="" width={24} height={24} />
           <Text fw={650} size="sm" visibleFrom="xs">
             config-center
@@ -211,6 +214,14 @@ export function Shell() {
             to={to}
             label={label}
             leftSection={<Icon size={18} stroke={1.7} />}
+            rightSection={
+              to === "/changes" &&
+              waiting > 0 && (
+                <Badge variant="filled" size="sm" title={t("waiting", { count: waiting })}>
+                  {waiting}
+                </Badge>
+              )
+            }
             active={path === to || path.startsWith(`${to}/`)}
             className={classes.entry}
           />

@@ -1,5 +1,5 @@
 // The address of every page, and its parameters. A page is loaded when it is opened, and reads them with getRouteApi().
-import { createRoute, createRouter, lazyRouteComponent, redirect } from "@tanstack/react-router";
+import { createRoute, createRouter, lazyRouteComponent } from "@tanstack/react-router";
 
 import { rootRoute } from "./root";
 import { number, oneOf, parameters, text } from "./search";
@@ -7,9 +7,14 @@ import { number, oneOf, parameters, text } from "./search";
 const startRoute = createRoute({
   getParentRoute: () => rootRoute,
   path: "/",
-  beforeLoad: () => {
-    throw redirect({ to: "/apps", replace: true });
-  },
+  validateSearch: parameters({
+    environment: text,
+    application: text,
+    author: text,
+    since: oneOf("1h", "24h", "7d"),
+    only: oneOf("emergencies"),
+  }),
+  component: lazyRouteComponent(() => import("../pages/start/Page")),
 });
 
 const appsRoute = createRoute({
@@ -85,11 +90,11 @@ const instancesRoute = createRoute({
   component: lazyRouteComponent(() => import("../pages/instances/Page")),
 });
 
-// All as GET /v1/audit takes them; `from` and `to` are in UTC, so that the address means the same to everybody.
+// As GET /v1/audit takes them; `only` names one of its flags. `from` and `to` are in UTC, so that the address means the same to everybody.
 const auditRoute = createRoute({
   getParentRoute: () => rootRoute,
   path: "/audit",
-  validateSearch: parameters({ actor: text, action: text, target: text, outcome: text, from: text, to: text }),
+  validateSearch: parameters({ actor: text, action: text, target: text, outcome: text, from: text, to: text, only: oneOf("config_changes", "emergency") }),
   component: lazyRouteComponent(() => import("../pages/audit/Page")),
 });
 

@@ -3,6 +3,7 @@ import { defineTexts } from "../i18n";
 export const texts = defineTexts("app", {
   en: {
     navigation: "Main navigation",
+    waiting: "Waiting for you: {{count}}",
     open_menu: "Open the menu",
     close: "Close",
     close_menu: "Close the menu",
@@ -34,6 +35,7 @@ export const texts = defineTexts("app", {
   },
   zh: {
     navigation: "主导航",
+    waiting: "待我处理：{{count}}",
     open_menu: "打开菜单",
     close: "关闭",
     close_menu: "关闭菜单",

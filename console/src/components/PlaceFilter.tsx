@@ -25,10 +25,11 @@ interface Props {
   environment: string | undefined;
   application: string | undefined;
   onChange: (chosen: { environment?: string | undefined; application?: string | undefined }) => void;
+  needsEnvironment?: boolean; // none does not mean all
 }
 
 // Narrows a list to an environment and an application; the page keeps the choice in its address.
-export function PlaceFilter({ environment, application, onChange }: Props) {
+export function PlaceFilter({ environment, application, onChange, needsEnvironment }: Props) {
   const t = useTexts(texts);
   const environments = useQuery(environmentsQuery).data ?? [];
   const applications = useQuery(applicationsQuery).data ?? [];
@@ -36,7 +37,7 @@ export function PlaceFilter({ environment, application, onChange }: Props) {
     <>
       <Select
         aria-label={t("environment")}
-        placeholder={t("any_environment")}
+        placeholder={t(needsEnvironment ? "environment" : "any_environment")}
         data={environments.map(({ name }) => name)}
         value={environment ?? null}
         onChange={(chosen) => onChange({ environment: chosen ?? undefined })}

@@ -1,4 +1,5 @@
 import {
+  IconActivity,
   IconApps,
   IconArrowsDiff,
   IconGitPullRequest,
@@ -15,6 +16,7 @@ import { defineTexts, useTexts } from "../i18n";
 
 const texts = defineTexts("navigation", {
   en: {
+    start: "Recent changes",
     applications: "Applications",
     changes: "Change requests",
     compare: "Compare",
@@ -26,6 +28,7 @@ const texts = defineTexts("navigation", {
     nodes: "Nodes",
   },
   zh: {
+    start: "最近变更",
     applications: "应用",
     changes: "变更申请",
     compare: "比较",
@@ -44,12 +47,13 @@ export function useNavigation() {
   const everywhere = useMayEverywhere();
   const t = useTexts(texts);
   const pages = [
+    { to: "/", label: t("start"), icon: IconActivity, shown: true },
     { to: "/apps", label: t("applications"), icon: IconApps, shown: true },
     { to: "/changes", label: t("changes"), icon: IconGitPullRequest, shown: may("read_draft") },
     { to: "/compare", label: t("compare"), icon: IconArrowsDiff, shown: true },
     { to: "/search", label: t("search"), icon: IconSearch, shown: true },
     { to: "/instances", label: t("instances"), icon: IconTopologyStar3, shown: true },
-    { to: "/audit", label: t("audit"), icon: IconHistory, shown: may("read_audit") },
+    { to: "/audit", label: t("audit"), icon: IconHistory, shown: may("read_audit") || may("publish") },
     { to: "/access", label: t("access"), icon: IconUsers, shown: may("manage_users") || may("manage_keys") },
     { to: "/settings", label: t("settings"), icon: IconSettings, shown: may("manage_applications") },
     { to: "/nodes", label: t("nodes"), icon: IconServer2, shown: everywhere("operate") },

@@ -1,8 +1,8 @@
 import { lazy, Suspense, useDeferredValue, useEffect, useMemo, useState } from "react";
-import { ActionIcon, Badge, Button, EmptyState, Group, Skeleton, TextInput } from "@mantine/core";
+import { ActionIcon, Badge, Button, EmptyState, Skeleton, TextInput } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { getRouteApi, Link, useNavigate } from "@tanstack/react-router";
-import { IconApps, IconPlus, IconSearch, IconStar, IconStarFilled, IconUpload } from "@tabler/icons-react";
+import { IconPlus, IconSearch, IconStar, IconStarFilled, IconUpload } from "@tabler/icons-react";
 
 import type { Schemas } from "../../api/client";
 import { toggleFavourite, useFavourites } from "../../api/favourites";
@@ -14,6 +14,7 @@ import { Time } from "../../components/Time";
 import { useTexts } from "../../i18n";
 import { useActivity, type Activity } from "./activity";
 import classes from "./Apps.module.css";
+import { FirstApplication } from "./FirstApplication";
 import { Recent } from "./Recent";
 import { texts } from "./texts";
 
@@ -104,27 +105,6 @@ function Applications({ all, text }: { all: Application[]; text: string }) {
   );
 }
 
-function Empty({ mayCreate, create, upload }: { mayCreate: boolean; create: () => void; upload: () => void }) {
-  const t = useTexts(texts);
-  return (
-    <EmptyState
-      mt="xl"
-      icon={<IconApps size={40} />}
-      title={t("empty")}
-      description={t(mayCreate ? "empty_advice" : "empty_reader")}
-    >
-      {mayCreate && (
-        <Group mt="md">
-          <Button onClick={create}>{t("new")}</Button>
-          <Button variant="default" onClick={upload}>
-            {t("import")}
-          </Button>
-        </Group>
-      )}
-    </EmptyState>
-  );
-}
-
 export default function Apps() {
   const t = useTexts(texts);
   const navigate = useNavigate();
@@ -192,7 +172,7 @@ export default function Apps() {
       <Recent filter={text} />
       {applications.error && <Failure error={applications.error} retry={() => void applications.refetch()} mb="md" />}
       {!all && !applications.error && <Skeleton h={240} />}
-      {isEmpty && <Empty mayCreate={mayCreate} create={() => setDialog("new")} upload={() => setDialog("import")} />}
+      {isEmpty && <FirstApplication open={setDialog} />}
       {all && !isEmpty && <Applications all={all} text={text} />}
       <Suspense fallback={null}>
         {dialog === "new" && <NewApplication close={close} />}

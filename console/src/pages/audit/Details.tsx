@@ -1,11 +1,15 @@
 import { Box, Group, Table, Text } from "@mantine/core";
 
 import { parseKey } from "../../api/keys";
+import { useMay } from "../../api/rights";
+import { canBeRolledBack } from "../../api/rollback";
 import { CopyButton } from "../../components/CopyButton";
 import { AnchorLink, ConfigLink } from "../../components/links";
 import { exactTime } from "../../components/Time";
 import { useTexts } from "../../i18n";
+import { RollBackButton } from "../../rollback/RollBackButton";
 import classes from "./Audit.module.css";
+import { ChangedKeys } from "./ChangedKeys";
 import type { AuditRecord } from "./records";
 import { fieldTexts, texts } from "./texts";
 
@@ -15,12 +19,11 @@ const show = (name: string, value: unknown, nothing: string): string => {
   if (value === undefined || value === null || value === "") return nothing;
   if (name === "expires_ms") return exactTime(new Date(Number(value)));
   if (Array.isArray(value)) return value.map(String).join(", ") || nothing;
-  if (name === "md5") return String(value).slice(0, 12);
   return typeof value === "object" ? JSON.stringify(value) : String(value);
 };
 
-// Said by others: the revision stands beside, and the MD5 is enough to tell contents apart.
-const leftOut = ["revision", "sha256"];
+// The row and the facts beside show the first two. Checksums tell a person nothing; an export has them.
+const leftOut = ["revision", "emergency", "md5", "sha256"];
 
 // Only what differs: equal members say nothing about what was done.
 function Changes({ before, after }: { before: Values; after: Values }) {
@@ -76,6 +79,9 @@ const isConfig = ({ action, target }: AuditRecord) => /^(config|draft)\./.test(a
 
 export function Details({ record }: { record: AuditRecord }) {
   const t = useTexts(texts);
+  const may = useMay();
+  const { env: environment, app: application } = parseKey(record.target);
+  const isRelease = record.revision > 0 && canBeRolledBack(record.action) && record.target.split("/").length >= 4;
   return (
     <Box className={classes.details}>
       <Box className={classes.what}>
@@ -87,8 +93,16 @@ export function Details({ record }: { record: AuditRecord }) {
             <Text size="sm">{record.message}</Text>
           </Box>
         )}
+        {isRelease && may("read", { environment, application }) && (
+          <Box mb="sm">
+            <ChangedKeys config={record.target} revision={record.revision} />
+          </Box>
+        )}
         <Changes before={record.before ?? {}} after={record.after ?? {}} />
         <Group gap="md" mt="sm" fz="sm">
+          {isRelease && may("edit_draft", { environment, application }) && (
+            <RollBackButton revision={record.revision} size="xs" />
+          )}
           {isConfig(record) && (
             <ConfigLink to={parseKey(record.target)} tab="history">
               {t("open_config")}

@@ -1,9 +1,10 @@
 import { useState } from "react";
-import { Autocomplete, Box, Select, TextInput } from "@mantine/core";
+import { Autocomplete, Box, Button, Chip, Group, Select } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 
 import { applicationsQuery, environmentsQuery, useMay } from "../../api/rights";
 import { usersQuery } from "../../api/users";
+import { minutesAgo, TimeInput } from "../../components/TimeInput";
 import { useTexts } from "../../i18n";
 import { actions } from "./actionNames";
 import { actionName, actionTexts, outcomeName, outcomes, outcomeTexts } from "./actions";
@@ -47,14 +48,6 @@ function NameField({ label, value = "", placeholder, data, set }: FieldProps) {
     />
   );
 }
-
-// The browser's field knows local times without a zone, the address those of UTC.
-const toField = (time: string | undefined) => {
-  const at = new Date(time ?? "");
-  if (Number.isNaN(at.getTime())) return "";
-  return new Date(at.getTime() - at.getTimezoneOffset() * 60_000).toISOString().slice(0, 16);
-};
-const fromField = (value: string) => (value ? new Date(value).toISOString() : undefined);
 
 export function Filters({ values, set }: { values: Values; set: (changed: Values) => void }) {
   const t = useTexts(texts);
@@ -101,18 +94,18 @@ export function Filters({ values, set }: { values: Values; set: (changed: Values
         onChange={(outcome) => set({ outcome: outcome ?? undefined })}
         clearable
       />
-      <TextInput
-        type="datetime-local"
-        label={t("from")}
-        value={toField(values.from)}
-        onChange={(event) => set({ from: fromField(event.currentTarget.value) })}
-      />
-      <TextInput
-        type="datetime-local"
-        label={t("to")}
-        value={toField(values.to)}
-        onChange={(event) => set({ to: fromField(event.currentTarget.value) })}
-      />
+      <TimeInput label={t("from")} value={values.from} onChange={(from) => set({ from })} />
+      <TimeInput label={t("to")} value={values.to} onChange={(to) => set({ to })} />
+      <Group gap="xs" className={classes.quick}>
+        <Button variant="default" size="xs" onClick={() => set({ from: minutesAgo(60), to: undefined })}>
+          {t("last_hour")}
+        </Button>
+        {(["config_changes", "emergency"] as const).map((only) => (
+          <Chip key={only} checked={values.only === only} onChange={(isOn) => set({ only: isOn ? only : undefined })}>
+            {t(`only_${only}`)}
+          </Chip>
+        ))}
+      </Group>
     </Box>
   );
 }

@@ -23,7 +23,7 @@ import classes from "./Audit.module.css";
 import { Details } from "./Details";
 import { Filters } from "./Filters";
 import { Places } from "./Places";
-import { useRecords, type AuditRecord, type Filters as Values } from "./records";
+import { isEmergency, useRecords, whyOf, type AuditRecord, type Filters as Values } from "./records";
 import { saveRecords } from "./save";
 import { texts } from "./texts";
 
@@ -64,36 +64,45 @@ function useColumns(opened: Set<number>, open: (record: AuditRecord) => void): C
         );
       },
     },
-    { id: "actor", title: t("who"), width: "max(96px, 12vw)", cell: (record) => record.actor },
+    { id: "actor", title: t("who"), width: "max(96px, 10vw)", wide: true, cell: (record) => record.actor },
     {
       id: "action",
       title: t("action"),
-      width: "min(190px, 34vw)",
-      cell: (record) => (
-        <>
-          {record.outcome !== "done" && (
-            <Box
-              component={IconBan}
-              size={14}
-              hiddenFrom="sm"
-              className={classes.refused}
-              aria-label={outcomeName(tOutcome, record.outcome)}
-            />
-          )}
-          {actionName(tAction, record.action)}
-        </>
-      ),
+      width: 190,
+      wide: true,
+      cell: (record) => actionName(tAction, record.action),
     },
     {
       id: "target",
       title: t("target"),
-      wide: true,
-      cell: (record) => <span title={record.target}>{record.target}</span>,
+      wrap: true,
+      cell: (record) => (
+        <>
+          {/* On a phone, in place of the other columns. */}
+          <Box hiddenFrom="sm" fw={500}>
+            {record.outcome !== "done" && (
+              <IconBan size={14} className={classes.refused} aria-label={outcomeName(tOutcome, record.outcome)} />
+            )}
+            {record.actor} · {actionName(tAction, record.action)}
+          </Box>
+          <div className={classes.target}>{record.target}</div>
+          {whyOf(record) && (
+            <Text size="sm" c="dimmed" truncate title={whyOf(record)}>
+              {isEmergency(record) && (
+                <Badge component="span" color="red" mr={6}>
+                  {t("emergency")}
+                </Badge>
+              )}
+              {whyOf(record)}
+            </Text>
+          )}
+        </>
+      ),
     },
     {
       id: "outcome",
       title: t("outcome"),
-      width: 190,
+      width: 170,
       wide: true,
       cell: (record) =>
         record.outcome === "done" ? (

@@ -1,6 +1,6 @@
 import { api, ask } from "../../api/client";
 import { saveFile } from "../../components/saveFile";
-import type { AuditRecord, Filters } from "./records";
+import { queryOf, type AuditRecord, type Filters } from "./records";
 
 const columns = [
   "time",
@@ -34,7 +34,7 @@ const csv = (records: AuditRecord[]) =>
 // All records that match, not only those that are shown.
 export async function saveRecords(filters: Filters, format: "csv" | "json") {
   const query = api.GET("/v1/audit", {
-    params: { query: { ...filters } },
+    params: { query: queryOf(filters) },
     headers: { Accept: "application/x-ndjson" },
     parseAs: "text",
   });

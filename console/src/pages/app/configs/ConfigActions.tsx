@@ -1,10 +1,12 @@
 import { lazy, Suspense, useState } from "react";
 import { ActionIcon, Button, Menu } from "@mantine/core";
 import {
+  IconActivity,
   IconArrowsDiff,
   IconDots,
   IconDownload,
   IconArrowUpRight,
+  IconHistory,
   IconPencil,
   IconPlus,
   IconUpload,
@@ -20,6 +22,7 @@ import type { Matrix } from "./useMatrix";
 
 const route = getRouteApi("/apps/$app");
 
+const BackToTime = lazy(() => import("../../../rollback/BackToTime"));
 const Import = lazy(() => import("../../../import/Import"));
 const NewConfig = lazy(() => import("./NewConfig"));
 const PublishDrafts = lazy(() => import("./PublishDrafts"));
@@ -31,7 +34,7 @@ export function ConfigActions({ app, matrix }: { app: string; matrix: Matrix }) 
   const may = useMay();
   const { cluster = "default" } = route.useSearch();
   const { environments, rows, drafts } = matrix;
-  const [dialog, setDialog] = useState<"new" | "import" | "drafts" | "promote">();
+  const [dialog, setDialog] = useState<"new" | "import" | "drafts" | "back" | "promote">();
   const close = () => setDialog(undefined);
 
   const filled = environments.filter((environment) => rows.some((row) => row.cells[environment]?.config));
@@ -71,6 +74,14 @@ export function ConfigActions({ app, matrix }: { app: string; matrix: Matrix }) 
                 {t("compare")}
               </MenuLink>
             )}
+            <MenuLink to="/" search={{ application: app }} leftSection={<IconActivity size={15} />}>
+              {t("recent_changes")}
+            </MenuLink>
+            {may("edit_draft", { application: app }) && (
+              <Menu.Item leftSection={<IconHistory size={15} />} onClick={() => setDialog("back")}>
+                {t("back_to_time")}
+              </Menu.Item>
+            )}
             {filled.map((environment) => (
               <Menu.Item
                 key={environment}
@@ -97,6 +108,7 @@ export function ConfigActions({ app, matrix }: { app: string; matrix: Matrix }) 
       )}
       <Suspense fallback={null}>
         {dialog === "new" && <NewConfig app={app} matrix={matrix} cluster={cluster} close={close} />}
+        {dialog === "back" && <BackToTime application={app} close={close} />}
         {dialog === "import" && <Import app={app} close={close} />}
         {dialog === "promote" && <Promote app={app} cluster={cluster} close={close} />}
         {dialog === "drafts" && <PublishDrafts items={drafts} close={close} />}

@@ -2,6 +2,8 @@ import { defineTexts } from "../../../i18n";
 
 export const texts = defineTexts("matrix", {
   en: {
+    recent_changes: "Recent changes",
+    back_to_time: "Back to a time",
     title: "Configs by environment",
     name: "Name",
     filter: "Filter by name",
@@ -46,6 +48,8 @@ export const texts = defineTexts("matrix", {
     delete: "Delete",
   },
   zh: {
+    recent_changes: "最近变更",
+    back_to_time: "回滚到时间点",
     title: "各环境的配置",
     name: "名称",
     filter: "按名称筛选",

@@ -1,0 +1,35 @@
+// Rollbacks of several configs in one revision.
+import { api, ask, type Schemas } from "./client";
+import { emergencyHeader } from "./rules";
+
+// What one revision has changed; with `force` also configs that were changed again. Or all of a place, such as prod/shop,
+// back to a revision or a time.
+export type Target = { revision: number; place?: string | undefined; force?: boolean } | { place: string; to: string };
+
+export type Preview = Schemas["RollbackPreview"];
+
+// It stays as the user has seen it: the node refuses the rollback if it is no longer true.
+export const previewQuery = (target: Target) => ({
+  queryKey: ["rollback", target],
+  queryFn: () => ask(api.GET("/v1/rollback", { params: { query: target } })),
+  gcTime: 0,
+  staleTime: Infinity,
+  meta: { live: false },
+});
+
+export const rollBack = (target: Target, { revision }: Preview, comment: string, emergency?: string) =>
+  ask(
+    api.POST("/v1/rollback", {
+      params: { query: { ...target, previewed: revision, comment: comment || undefined } },
+      headers: emergencyHeader(emergency),
+    }),
+  );
+
+export const proposeRollback = (target: Target, { revision }: Preview, title: string) =>
+  ask(
+    api.POST("/v1/rollback/change-request", { params: { query: { ...target, previewed: revision } }, body: { title } }),
+  );
+
+// Of the action of a revision or of an audit record. A running gray release is abandoned instead.
+export const canBeRolledBack = (action: string) =>
+  ["config.publish", "config.delete", "config.rollback", "config.import", "gray.promote"].includes(action);

@@ -1,0 +1,56 @@
+import { Text } from "@mantine/core";
+
+import type { Schemas } from "../api/client";
+import { defineTexts, useTexts } from "../i18n";
+import classes from "./KeyChanges.module.css";
+
+const texts = defineTexts("key-changes", {
+  en: {
+    right_only: "Config created",
+    left_only: "Config deleted",
+    text: "Only comments or layout differ",
+    hidden: "Secret config",
+    other: "No comparison by keys",
+    absent: "(none)",
+    more: "and more keys",
+  },
+  zh: {
+    right_only: "新建配置",
+    left_only: "删除配置",
+    text: "仅注释或排版不同",
+    hidden: "机密配置",
+    other: "无法按配置项比较",
+    absent: "（无）",
+    more: "还有更多配置项",
+  },
+});
+
+type Change = Pick<Schemas["ConfigSummary"], "difference" | "keys" | "more_keys">;
+
+// "pool.size 10 → 3", one line for each key, at most `most`. What several configs have in common is shown once.
+export function KeyChanges({ configs, most = Infinity }: { configs: readonly Change[]; most?: number }) {
+  const t = useTexts(texts);
+  const keys = [...new Map(configs.flatMap((config) => config.keys).map((one) => [JSON.stringify(one), one]))];
+  const kinds = [...new Set(configs.map(({ difference }) => difference))].filter((kind) => kind !== "keys");
+  const hasMore = keys.length > most || configs.some((config) => config.more_keys);
+  const show = (value: string | undefined) => (value === undefined ? t("absent") : value || '""');
+  return (
+    <ul className={classes.list}>
+      {kinds.map((kind) => (
+        <Text key={kind} component="li" inherit c="dimmed">
+          {t(kind)}
+        </Text>
+      ))}
+      {keys.slice(0, most).map(([id, { key, left, right }]) => (
+        <li key={id} className="mono">
+          {key} <del className={classes.before}>{show(left)}</del> → <ins className={classes.after}>{show(right)}</ins>
+        </li>
+      ))}
+      {hasMore && (
+        <Text component="li" inherit c="dimmed">
+          {t("more")}
+        </Text>
+      )}
+    </ul>
+  );
+}

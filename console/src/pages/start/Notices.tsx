@@ -1,0 +1,72 @@
+// What is going on now, above the changes.
+import type { ReactNode } from "react";
+import { Badge, Group, Paper, Stack, Text, Title } from "@mantine/core";
+import { useQuery } from "@tanstack/react-query";
+
+import { useWaitingRequests } from "../../api/changeRequests";
+import { environmentsQuery } from "../../api/rights";
+import { EnvironmentBadge } from "../../components/EnvironmentBadge";
+import { AnchorLink } from "../../components/links";
+import { exactTime, Time } from "../../components/Time";
+import { useTexts } from "../../i18n";
+import { texts } from "./texts";
+
+const most = 5;
+
+function Section({ title, children }: { title: string; children: ReactNode }) {
+  return (
+    <Paper component="section" aria-label={title} withBorder p="sm" fz="sm">
+      <Title order={2} size="h3" mb="xs">
+        {title}
+      </Title>
+      <Stack gap="xs">{children}</Stack>
+    </Paper>
+  );
+}
+
+export function WaitingRequests() {
+  const t = useTexts(texts);
+  const requests = useWaitingRequests();
+  if (requests.length === 0) return null;
+  return (
+    <Section title={t("waiting")}>
+      {requests.slice(0, most).map(({ number, title, environment, status, author, updated }) => (
+        <Group key={number} gap="4px 10px">
+          <EnvironmentBadge name={environment} size="sm" />
+          <AnchorLink to="/changes/$number" params={{ number: String(number) }} inherit truncate maw="100%">
+            {title}
+          </AnchorLink>
+          <Badge color={status === "open" ? "blue" : "orange"}>{t(status === "open" ? "to_review" : "sent_back")}</Badge>
+          <Text span inherit c="dimmed">
+            {author} · <Time at={updated} />
+          </Text>
+        </Group>
+      ))}
+      {requests.length > most && (
+        <AnchorLink to="/changes" inherit>
+          {t("all_waiting", { count: requests.length })}
+        </AnchorLink>
+      )}
+    </Section>
+  );
+}
+
+export function ActiveFreezes() {
+  const t = useTexts(texts);
+  // They begin and end without a commit.
+  const environments = useQuery({ ...environmentsQuery, refetchInterval: 60_000 }).data ?? [];
+  const rows = environments.flatMap(({ name, frozen_until, frozen_reason }) =>
+    frozen_until
+      ? [
+          <Group key={name} gap="4px 10px">
+            <EnvironmentBadge name={name} size="sm" />
+            <span>{t("frozen_until", { time: exactTime(new Date(frozen_until)) })}</span>
+            <Text span inherit c="dimmed">
+              {frozen_reason}
+            </Text>
+          </Group>,
+        ]
+      : [],
+  );
+  return rows.length > 0 && <Section title={t("freezes")}>{rows}</Section>;
+}

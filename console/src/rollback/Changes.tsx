@@ -1,0 +1,52 @@
+import { Badge, Group, Paper, ScrollArea, Stack, Text } from "@mantine/core";
+
+import { parseKey } from "../api/keys";
+import type { Preview } from "../api/rollback";
+import { KeyChanges } from "../components/KeyChanges";
+import { useTexts } from "../i18n";
+import { texts } from "./texts";
+
+type Config = Preview["configs"][number];
+
+// Configs with the same changes are one group: one value in 15 applications is one line.
+function groupsOf(configs: readonly Config[]): Config[][] {
+  const groups = new Map<string, Config[]>();
+  for (const config of configs) {
+    const { name, difference, keys, more_keys, changed_since } = config;
+    const id = JSON.stringify([parseKey(name).env, difference, keys, more_keys, changed_since]);
+    groups.set(id, [...(groups.get(id) ?? []), config]);
+  }
+  return [...groups.values()];
+}
+
+export function Changes({ preview: { configs, config_count } }: { preview: Preview }) {
+  const t = useTexts(texts);
+  return (
+    <section aria-label={t("preview")}>
+      <Text size="sm" fw={600} mb={4}>
+        {t("preview")}
+      </Text>
+      <ScrollArea.Autosize mah="40dvh" type="auto" viewportProps={{ tabIndex: 0 }}>
+        <Stack gap="xs">
+          {groupsOf(configs).map((group) => (
+            <Paper key={group[0]?.name} withBorder p="xs">
+              <KeyChanges configs={group} />
+              <Group gap="xs" mt={6}>
+                {group.length > 1 && <Badge color="gray">{t("configs", { count: group.length })}</Badge>}
+                {group[0]?.changed_since && <Badge color="orange">{t("changed_since")}</Badge>}
+              </Group>
+              {group.map(({ name }) => (
+                <Text key={name} size="xs" c="dimmed" className="mono" style={{ overflowWrap: "anywhere" }}>
+                  {name}
+                </Text>
+              ))}
+            </Paper>
+          ))}
+          {config_count > configs.length && (
+            <Text size="sm">{t("not_listed", { count: config_count - configs.length })}</Text>
+          )}
+        </Stack>
+      </ScrollArea.Autosize>
+    </section>
+  );
+}

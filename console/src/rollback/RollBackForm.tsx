@@ -1,0 +1,149 @@
+import { useState, type FormEvent } from "react";
+import { Alert, Anchor, Button, Checkbox, Group, Loader, Stack, Text, TextInput } from "@mantine/core";
+import { useMutation, useQuery, useQueryClient } from "@tanstack/react-query";
+import { useNavigate } from "@tanstack/react-router";
+
+import { isConflict, messageOf } from "../api/errors";
+import { parseKey } from "../api/keys";
+import { useMay } from "../api/rights";
+import { previewQuery, proposeRollback, rollBack, type Preview, type Target } from "../api/rollback";
+import { Failure } from "../components/Failure";
+import { notifyDone } from "../components/notify";
+import { useWays } from "../components/useWays";
+import { useTexts } from "../i18n";
+import { Changes } from "./Changes";
+import { texts } from "./texts";
+
+interface Props {
+  target: Target;
+  title: string; // proposed for a change request
+  close: () => void;
+}
+
+// The form itself explains these, and offers another way.
+const isExplained = ({ code, reason }: NonNullable<Preview["refusal"]>) =>
+  code === "permission_denied" || reason === "change_request_required" || reason === "environment_frozen";
+
+function useRights(configs: Preview["configs"]) {
+  const may = useMay();
+  const places = configs.map(({ name, difference }) => ({ ...parseKey(name), isDeleted: difference === "left_only" }));
+  return {
+    places,
+    mayPublish: places.every(({ env, app, isDeleted }) =>
+      may(isDeleted ? "remove" : "publish", { environment: env, application: app }),
+    ),
+    mayEdit: places.every(({ env, app }) => may("edit_draft", { environment: env, application: app })),
+  };
+}
+
+// The preview by keys, and the rollback in the way that the environment requires.
+export function RollBackForm({ target: wanted, title, close }: Props) {
+  const t = useTexts(texts);
+  const client = useQueryClient();
+  const navigate = useNavigate();
+  const [force, setForce] = useState(false);
+  const target = force ? { ...wanted, force } : wanted;
+  const { data: preview, error, isFetching, refetch } = useQuery({
+    ...previewQuery(target),
+    placeholderData: (before) => before,
+  });
+  const configs = preview?.configs ?? [];
+  const { places, mayPublish, mayEdit } = useRights(configs);
+  const { way, choose, notes, others } = useWays(places, mayPublish, mayEdit);
+  const [typed, setTyped] = useState<string>();
+  const line = typed ?? (way === "request" ? title : "");
+
+  const act = useMutation({
+    mutationFn: async (seen: Preview) => {
+      if (way === "request") {
+        const { number } = await proposeRollback(target, seen, line);
+        await navigate({ to: "/changes/$number", params: { number: String(number) } });
+      } else {
+        const done = await (way === "emergency" ? rollBack(target, seen, "", line) : rollBack(target, seen, line));
+        notifyDone(t("done", { count: seen.config_count, revision: done.revision }));
+      }
+      void client.invalidateQueries({ predicate: (query) => query.meta?.["live"] !== false });
+      close();
+    },
+    onError: (failure) => isConflict(failure) && refetch(),
+  });
+
+  if (error) return <Failure error={error} retry={() => void refetch()} />;
+  if (!preview) return <Loader m="md" />;
+  if (preview.config_count === 0) return <Text size="sm">{t("nothing")}</Text>;
+
+  const { refusal } = preview;
+  const isChangedAgain = "revision" in target && (force || refusal?.code === "conflict" || configs.some((one) => one.changed_since));
+  const grays = [...new Set(configs.flatMap((config) => config.gray_releases ?? []))];
+  const isReady = !isFetching && (force || !isChangedAgain) && (way === "publish" || line.trim() !== "");
+  const submit = (event: FormEvent) => {
+    event.preventDefault();
+    if (isReady && !act.isPending) act.mutate(preview);
+  };
+  if (!mayPublish && !mayEdit) {
+    return (
+      <Stack gap="sm">
+        <Changes preview={preview} />
+        <Alert py="xs">{t("no_right")}</Alert>
+      </Stack>
+    );
+  }
+  return (
+    <Stack component="form" gap="sm" onSubmit={submit}>
+      <Changes preview={preview} />
+      {isChangedAgain && (
+        <Alert color="orange" py="xs">
+          {t("has_later")}
+          <Checkbox mt={6} label={t("force")} checked={force} onChange={() => setForce(!force)} />
+        </Alert>
+      )}
+      {grays.length > 0 && (
+        <Alert color="yellow" role="status" py="xs">
+          {t("gray", { names: grays.join(", ") })}
+        </Alert>
+      )}
+      {refusal && !isExplained(refusal) && refusal.code !== "conflict" && (
+        <Alert color="red" py="xs">
+          {messageOf(refusal)}
+        </Alert>
+      )}
+      {notes.length > 0 && (
+        <Alert color={way === "emergency" ? "red" : "blue"} py="xs">
+          {notes.map((note, index) => (
+            <div key={index}>{note}</div>
+          ))}
+        </Alert>
+      )}
+      {act.error &&
+        (isConflict(act.error) ? (
+          <Alert color="yellow" py="xs">
+            {t("outdated")}
+          </Alert>
+        ) : (
+          <Failure error={act.error} />
+        ))}
+      <TextInput
+        label={t(way)}
+        value={line}
+        onChange={(event) => setTyped(event.currentTarget.value)}
+        required={way !== "publish"}
+        maxLength={way === "request" ? 200 : 1000}
+      />
+      <Group gap="xs" justify="flex-end">
+        {others.map((one) => (
+          <Anchor key={one.way} component="button" type="button" size="sm" mr="auto" onClick={() => choose(one.way)}>
+            {one.label}
+          </Anchor>
+        ))}
+        <Group gap="xs">
+          <Button variant="default" onClick={close}>
+            {t("cancel")}
+          </Button>
+          <Button type="submit" color={way === "emergency" ? "red" : undefined} loading={act.isPending} disabled={!isReady}>
+            {way === "request" ? t("open_request") : t("act", { count: preview.config_count })}
+          </Button>
+        </Group>
+      </Group>
+    </Stack>
+  );
+}
