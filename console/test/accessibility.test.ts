@@ -9,7 +9,7 @@ import { useConsole } from "./console.ts";
 import { emptyPages, fill, fullPages } from "./places.ts";
 import { goTo, quiet } from "./quiet.ts";
 
-const console = useConsole({ keepPages: true });
+const console = useConsole({ empty: true, keepPages: true });
 
 // Each language with each scheme, each scheme at each width, each width in each language: the pages take turns.
 const looks = [
@@ -81,6 +81,7 @@ test("menus, lists and dialogs that are open", async (t) => {
     "/settings?tab=environments",
     "/changes/1",
     "/nodes",
+    "/",
   ].entries()) {
     const look = lookAt(turn % 2);
     await t.test(nameOf(path, look), async () =>

@@ -1,4 +1,4 @@
-// The start page, and the page of an application.
+// The list of applications, and the page of an application.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Page } from "playwright-core";
@@ -7,6 +7,7 @@ import { useConsole } from "./console.ts";
 import { eventually } from "./node.ts";
 
 const console = useConsole({
+  empty: true,
   async prepare(node) {
     for (const [order, env] of ["dev", "test", "prod"].entries())
       await node.ask("PUT", `environments/${env}`, { order: order + 1 });
@@ -22,11 +23,11 @@ const revisionOf = async (key: string) => {
 };
 
 test("an empty console shows the next step, and an application is created with three clicks", async () => {
-  for (const { language, create, name, app } of [
-    { language: "en", create: "New application", name: "Name", app: "shop" },
-    { language: "zh", create: "新建应用", name: "名称", app: "cart" },
+  for (const { language, path, create, name, app } of [
+    { language: "en", path: "/", create: "New application", name: "Name", app: "shop" },
+    { language: "zh", path: "/apps", create: "新建应用", name: "名称", app: "cart" },
   ] as const) {
-    const page = await console.open("/apps", { language });
+    const page = await console.open(path, { language });
     await page.getByRole("button", { name: create }).click();
     await page.getByRole("dialog").getByLabel(name).fill(app);
     await page.keyboard.press("Enter");

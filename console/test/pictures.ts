@@ -38,6 +38,7 @@ for (const language of ["en", "zh"] as const) {
     await page.screenshot({ path: join(pictures, `console-${name}-${language}.png`), animations: "disabled" });
     await page.context().close();
   };
+  await take("start", "/", "8090");
   await take("application", "/apps/petclinic", "api-gateway.yml");
   await take("publish", "/apps/petclinic/staging/default/api-gateway.yml", "8090", "Control+Enter");
   await take("compare", "/compare?from=dev/petclinic/default&to=prod/petclinic/default", "api-gateway.yml");

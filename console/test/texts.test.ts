@@ -7,7 +7,7 @@ import { useConsole } from "./console.ts";
 import { emptyPages, fill, fullPages, names } from "./places.ts";
 import { goTo } from "./quiet.ts";
 
-const console = useConsole({ keepPages: true });
+const console = useConsole({ empty: true, keepPages: true });
 
 // Names that people use as they are in Chinese too.
 const terms =

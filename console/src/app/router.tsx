@@ -94,7 +94,15 @@ const instancesRoute = createRoute({
 const auditRoute = createRoute({
   getParentRoute: () => rootRoute,
   path: "/audit",
-  validateSearch: parameters({ actor: text, action: text, target: text, outcome: text, from: text, to: text, only: oneOf("config_changes", "emergency") }),
+  validateSearch: parameters({
+    actor: text,
+    action: text,
+    target: text,
+    outcome: text,
+    from: text,
+    to: text,
+    only: oneOf("config_changes", "emergency"),
+  }),
   component: lazyRouteComponent(() => import("../pages/audit/Page")),
 });
 

@@ -28,9 +28,11 @@ export function RollBackButton({ revision, place, ...look }: Props) {
       >
         {t("roll_back")}
       </Button>
-      {isOpen && (<Modal opened onClose={close} title={title} size="lg">
-      <RollBackForm target={{ revision, place }} title={title} close={close} />
-    </Modal>)}
+      {isOpen && (
+        <Modal opened onClose={close} title={title} size="lg">
+          <RollBackForm target={{ revision, place }} title={title} close={close} />
+        </Modal>
+      )}
     </>
   );
 }

@@ -43,7 +43,12 @@ export function RollBackForm({ target: wanted, title, close }: Props) {
   const navigate = useNavigate();
   const [force, setForce] = useState(false);
   const target = force ? { ...wanted, force } : wanted;
-  const { data: preview, error, isFetching, refetch } = useQuery({
+  const {
+    data: preview,
+    error,
+    isFetching,
+    refetch,
+  } = useQuery({
     ...previewQuery(target),
     placeholderData: (before) => before,
   });
@@ -73,7 +78,8 @@ export function RollBackForm({ target: wanted, title, close }: Props) {
   if (preview.config_count === 0) return <Text size="sm">{t("nothing")}</Text>;
 
   const { refusal } = preview;
-  const isChangedAgain = "revision" in target && (force || refusal?.code === "conflict" || configs.some((one) => one.changed_since));
+  const isChangedAgain =
+    "revision" in target && (force || refusal?.code === "conflict" || configs.some((one) => one.changed_since));
   const grays = [...new Set(configs.flatMap((config) => config.gray_releases ?? []))];
   const isReady = !isFetching && (force || !isChangedAgain) && (way === "publish" || line.trim() !== "");
   const submit = (event: FormEvent) => {
@@ -139,7 +145,12 @@ export function RollBackForm({ target: wanted, title, close }: Props) {
           <Button variant="default" onClick={close}>
             {t("cancel")}
           </Button>
-          <Button type="submit" color={way === "emergency" ? "red" : undefined} loading={act.isPending} disabled={!isReady}>
+          <Button
+            type="submit"
+            color={way === "emergency" ? "red" : undefined}
+            loading={act.isPending}
+            disabled={!isReady}
+          >
             {way === "request" ? t("open_request") : t("act", { count: preview.config_count })}
           </Button>
         </Group>

@@ -10,7 +10,12 @@ export function FirstApplication({ open }: { open: (dialog: "new" | "import") =>
   const t = useTexts(texts);
   const mayCreate = useMay()("manage_applications");
   return (
-    <EmptyState mt="xl" icon={<IconApps size={40} />} title={t("empty")} description={t(mayCreate ? "empty_advice" : "empty_reader")}>
+    <EmptyState
+      mt="xl"
+      icon={<IconApps size={40} />}
+      title={t("empty")}
+      description={t(mayCreate ? "empty_advice" : "empty_reader")}
+    >
       {mayCreate && (
         <Group mt="md">
           <Button onClick={() => open("new")}>{t("new")}</Button>

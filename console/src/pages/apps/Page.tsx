@@ -12,7 +12,7 @@ import { Failure } from "../../components/Failure";
 import { Page } from "../../components/Page";
 import { Time } from "../../components/Time";
 import { useTexts } from "../../i18n";
-import { useActivity, type Activity } from "./activity";
+import { useDraftCounts } from "./activity";
 import classes from "./Apps.module.css";
 import { FirstApplication } from "./FirstApplication";
 import { Recent } from "./Recent";
@@ -25,9 +25,9 @@ const Import = lazy(() => import("../../import/Import"));
 
 type Application = Schemas["Application"];
 
-function useColumns({ changed, drafts }: Activity, favourites: ReadonlySet<string>): Column<Application>[] {
+function useColumns(drafts: Map<string, number>, favourites: ReadonlySet<string>): Column<Application>[] {
   const t = useTexts(texts);
-  const columns: (Column<Application> | false)[] = [
+  return [
     {
       id: "favourite",
       title: <IconStar size={14} aria-label={t("favourite")} />,
@@ -62,13 +62,13 @@ function useColumns({ changed, drafts }: Activity, favourites: ReadonlySet<strin
       cell: (row) => row.department,
     },
     { id: "owner", title: t("owner"), wide: true, sort: (row) => row.owner, cell: (row) => row.owner },
-    changed !== null && {
+    {
       id: "changed",
       title: t("changed"),
       width: 150,
       wide: true,
-      sort: (row) => changed.get(row.name) ?? "",
-      cell: ({ name }) => changed.has(name) && <Time at={changed.get(name)} />,
+      sort: (row) => row.changed ?? "",
+      cell: ({ changed }) => changed && <Time at={changed} />,
     },
     {
       id: "drafts",
@@ -78,14 +78,13 @@ function useColumns({ changed, drafts }: Activity, favourites: ReadonlySet<strin
       cell: ({ name }) => drafts.has(name) && <Badge color="orange">{drafts.get(name)}</Badge>,
     },
   ];
-  return columns.filter((column) => column !== false);
 }
 
 function Applications({ all, text }: { all: Application[]; text: string }) {
   const t = useTexts(texts);
   const navigate = useNavigate();
   const favourites = useFavourites();
-  const columns = useColumns(useActivity(), favourites);
+  const columns = useColumns(useDraftCounts(), favourites);
   const rows = useMemo(() => {
     const found = all.filter(({ name, department, owner }) =>
       [name, department, owner].some((one) => one.toLowerCase().includes(text)),

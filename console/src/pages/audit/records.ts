@@ -16,11 +16,12 @@ export const queryOf = <T extends Filters>({ only, ...rest }: T) => ({ ...rest, 
 
 export type AuditRecord = Schemas["AuditRecord"];
 
-export const isEmergency = ({ after }: AuditRecord) => (after as Record<string, unknown> | undefined)?.["emergency"] === true;
+export const isEmergency = ({ after }: AuditRecord) =>
+  (after as Record<string, unknown> | undefined)?.["emergency"] === true;
 
 // The reason of an emergency, and the comment.
-export function whyOf({ after }: AuditRecord): string {
-  const { reason, comment } = (after ?? {}) as Record<string, unknown>;
+export function whyOf({ after, comment }: AuditRecord): string {
+  const { reason } = (after ?? {}) as Record<string, unknown>;
   return [reason, comment].filter((one) => typeof one === "string" && one !== "").join(" · ");
 }
 

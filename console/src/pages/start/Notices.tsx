@@ -36,7 +36,9 @@ export function WaitingRequests() {
           <AnchorLink to="/changes/$number" params={{ number: String(number) }} inherit truncate maw="100%">
             {title}
           </AnchorLink>
-          <Badge color={status === "open" ? "blue" : "orange"}>{t(status === "open" ? "to_review" : "sent_back")}</Badge>
+          <Badge color={status === "open" ? "blue" : "orange"}>
+            {t(status === "open" ? "to_review" : "sent_back")}
+          </Badge>
           <Text span inherit c="dimmed">
             {author} · <Time at={updated} />
           </Text>

@@ -6,6 +6,7 @@ import { getRouteApi } from "@tanstack/react-router";
 
 import { applicationsQuery, useMay } from "../../api/rights";
 import { Failure } from "../../components/Failure";
+import { RunningGrayReleases } from "../../components/gray/RunningGrayReleases";
 import { ButtonLink } from "../../components/links";
 import { Page as Frame } from "../../components/Page";
 import { PlaceFilter } from "../../components/PlaceFilter";
@@ -129,6 +130,7 @@ export default function Page() {
           <Recent filter="" />
           <Stack gap="sm">
             <WaitingRequests />
+            <RunningGrayReleases most={5} />
             <ActiveFreezes />
             <FilterBar filters={filters} />
             <Changes filters={filters} />
@@ -137,13 +139,9 @@ export default function Page() {
       )}
       <Suspense fallback={null}>
         {dialog === "new" && <NewApplication close={close} />}
-{dialog === "import" && <Import close={close} />}
-{dialog === "back" && (
-          <BackToTime
-            environment={filters.environment}
-            application={filters.application}
-            close={close}
-          />
+        {dialog === "import" && <Import close={close} />}
+        {dialog === "back" && (
+          <BackToTime environment={filters.environment} application={filters.application} close={close} />
         )}
       </Suspense>
     </Frame>

@@ -2,13 +2,13 @@ import { Badge, Group, Stack, Text } from "@mantine/core";
 
 import { parseKey } from "../../api/keys";
 import { useMay } from "../../api/rights";
+import { canBeRolledBack } from "../../api/rollback";
 import { EnvironmentBadge } from "../../components/EnvironmentBadge";
 import { KeyChanges } from "../../components/KeyChanges";
 import { AnchorLink, ConfigLink } from "../../components/links";
 import { Time } from "../../components/Time";
 import { useTexts } from "../../i18n";
 import { RollBackButton } from "../../rollback/RollBackButton";
-import { canBeRolledBack } from "../../api/rollback";
 import type { Change } from "./changes";
 import classes from "./Start.module.css";
 import { texts } from "./texts";

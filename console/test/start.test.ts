@@ -1,0 +1,198 @@
+// The start page, Recent changes, and the ways back from there.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import type { Page } from "playwright-core";
+
+import { violations } from "./axe.ts";
+import { manyApplications } from "./cluster.ts";
+import { useConsole } from "./console.ts";
+import { quiet } from "./quiet.ts";
+
+const as = (username: string) => ({ username, password: `a password of ${username}` });
+
+const console = useConsole({
+  cluster: true,
+  prepare: async (node) => {
+    for (const name of ["anna", "ben"]) await node.addUser(name, as(name).password, { role: "publisher" });
+    await node.addUser("vera", as("vera").password, { role: "viewer", environment: "dev", application: "unit-102" });
+  },
+});
+const { node } = console;
+
+const keyOf = (environment: string, application: string) => `${environment}/${application}/default/service.yaml`;
+const live = (key: string) => node.ask<string>("GET", `configs/${key}`);
+const sizeIn = async (key: string) => Number(/size: (\d+)/.exec(await live(key))?.[1]);
+
+// In one revision, which it returns.
+async function setSize(keys: string[], size: number, comment = "") {
+  const configs = await Promise.all(
+    keys.map(async (key) => ({ key, content: (await live(key)).replace(/size: \d+/, `size: ${size}`) })),
+  );
+  return (await node.ask<{ revision: number }>("POST", `configs?comment=${comment}`, { configs })).revision;
+}
+
+const rowOf = (page: Page, revision: number) =>
+  page.getByRole("listitem", { name: `Revision ${revision}`, exact: true });
+
+// As the page itself sees them.
+async function countClicks(page: Page) {
+  const counter = await page.evaluateHandle(() => {
+    const seen = { clicks: 0 };
+    window.addEventListener("pointerdown", () => seen.clicks++, true);
+    return seen;
+  });
+  return () => counter.evaluate(({ clicks }) => clicks);
+}
+
+for (const width of [1280, 390]) {
+  test(`a revision of 15 configs is rolled back with at most 3 clicks, at ${width} pixels`, async () => {
+    const keys = manyApplications.slice(0, 15).map((application) => keyOf("prod", application));
+    const revision = await setSize(keys, 3, "smaller%20pools");
+    const page = await console.open("/", { ...as("anna"), width });
+    const clicks = await countClicks(page);
+    const row = rowOf(page, revision);
+    for (const text of ["admin", "prod", "15 configs", "smaller pools", "pool.size 10 → 3"])
+      await row.getByText(text, { exact: true }).waitFor();
+
+    await row.getByRole("button", { name: "Roll back" }).click();
+    await page.getByRole("dialog").getByText("pool.size 3 → 10").waitFor();
+    assert.deepEqual(await violations(page, "[role=dialog]"), []);
+    assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth));
+    await page.getByRole("button", { name: "Roll back 15 configs" }).click();
+    await rowOf(page, revision + 1)
+      .getByText("rollback", { exact: true })
+      .waitFor();
+
+    assert.deepEqual(await Promise.all(keys.map(sizeIn)), Array(15).fill(10));
+    assert.equal(await clicks(), 2);
+  });
+}
+
+test("a rollback undoes no later change that the user has not seen and accepted", async () => {
+  const key = keyOf("dev", "unit-020");
+  const revision = await setSize([key], 4);
+  const page = await console.open("/?application=unit-020", as("anna"));
+  const dialog = page.getByRole("dialog");
+  await rowOf(page, revision).getByRole("button", { name: "Roll back" }).click();
+  await dialog.getByText("pool.size 4 → 10").waitFor();
+  await setSize([key], 5);
+  await dialog.getByRole("button", { name: "Roll back 1 config" }).click();
+  await dialog.getByText("Another change was published in the meantime.").waitFor();
+  assert.equal(await sizeIn(key), 5);
+
+  await dialog.getByRole("checkbox", { name: "Also undo these later changes" }).check();
+  await dialog.getByText("pool.size 5 → 10").waitFor();
+  await dialog.getByRole("button", { name: "Roll back 1 config" }).click();
+  await page.getByText("1 config was rolled back").waitFor();
+  assert.equal(await sizeIn(key), 10);
+});
+
+test("an application goes back to a revision, and the others stay", async () => {
+  const [mine, other] = [keyOf("dev", "unit-030"), keyOf("dev", "unit-031")];
+  const good = await setSize([mine], 6);
+  await setSize([mine, other], 7);
+  await node.publish("dev/unit-030/default/new.properties", "a=1\n");
+  const page = await console.open("/?environment=dev&application=unit-030", as("anna"));
+  const dialog = page.getByRole("dialog");
+  await page.getByRole("button", { name: "Back to a time" }).click();
+  await dialog.getByText("Revision", { exact: true }).click();
+  await dialog.getByRole("textbox", { name: "Revision" }).fill(String(good));
+  await dialog.getByText("pool.size 7 → 6").waitFor();
+  await dialog.getByText("Config deleted").waitFor();
+  await dialog.getByRole("button", { name: "Roll back 2 configs" }).click();
+  await page.getByText("2 configs were rolled back").waitFor();
+  assert.deepEqual([await sizeIn(mine), await sizeIn(other)], [6, 7]);
+  await assert.rejects(live("dev/unit-030/default/new.properties"), /404/);
+});
+
+test("rows and counts have nothing that the user may not read", async () => {
+  const keys = ["unit-101", "unit-102", "unit-103"].map((application) => keyOf("dev", application));
+  const shared = await setSize([...keys, keyOf("prod", "unit-102")], 8);
+  const hidden = await setSize([keyOf("prod", "unit-102")], 9, "confidential");
+  await node.read(keyOf("dev", "unit-101"));
+  await node.ask("PUT", `gray/${keyOf("dev", "unit-103")}?gray=confidential`, { content: "a: 1\n", percent: 10 });
+  const admins = await console.open("/");
+  await rowOf(admins, shared).getByText("4 configs").waitFor();
+  await rowOf(admins, shared).getByText("1 of 1 instance has it").waitFor();
+  await rowOf(admins, hidden).getByText("confidential").waitFor();
+
+  const page = await console.open("/", as("vera"));
+  await rowOf(page, shared).getByText("pool.size 10 → 8").waitFor();
+  await quiet(page);
+  assert.equal(await page.getByRole("listitem", { name: /^Revision/ }).count(), 2, "this one, and the first version");
+  const shown = await page.getByRole("main").innerText();
+  assert.doesNotMatch(shown, /unit-(?!102)|prod|confidential|\d+ configs|\+\d|instance|Roll back/);
+});
+
+test("the audit log shows the comment and the keys of a change, and rolls it back", async () => {
+  const key = keyOf("dev", "unit-040");
+  await setSize([key], 2, "too%20small");
+  const page = await console.open("/", { ...as("anna"), width: 390 });
+  await page.getByRole("button", { name: "Open the menu" }).click();
+  await page.getByRole("link", { name: "Audit log" }).click();
+  await page.getByRole("button", { name: "Last hour" }).click();
+  await page.getByText("Only changes of configs").click();
+  await page.getByRole("combobox", { name: "Target" }).fill("dev/unit-040");
+  await page.keyboard.press("Enter");
+  await page
+    .getByRole("row", { name: `${key} too small` })
+    .getByRole("button")
+    .click();
+  await page.getByText("pool.size 10 → 2").waitFor();
+  await page.getByRole("button", { name: "Roll back revision" }).click();
+  await page.getByRole("button", { name: "Roll back 1 config" }).click();
+  await page.getByText("1 config was rolled back").waitFor();
+  assert.equal(await sizeIn(key), 10);
+});
+
+test("on a phone, the panel of a rollback comes into view; the header then names the rollback", async () => {
+  await setSize([keyOf("dev", "unit-050")], 2);
+  const page = await console.open("/apps/unit-050/dev/default/service.yaml", { width: 390 });
+  await page.getByRole("button", { name: "Roll back", exact: true }).click();
+  const button = page.getByRole("button", { name: "Roll back dev to version 1" });
+  await page.waitForFunction((it) => it && it.getBoundingClientRect().bottom <= innerHeight, await button.elementHandle());
+  await button.click();
+  await page.getByText("rollback to version 1", { exact: true }).waitFor();
+});
+
+test("with approvals, a rollback is a change request that waits for others, or an emergency", async () => {
+  const key = keyOf("prod", "unit-060");
+  const revision = await setSize([key], 1);
+  await node.ask("PUT", "environments/prod", { approvals: 1 });
+  const annas = await console.open("/", as("anna"));
+  await rowOf(annas, revision).getByRole("button", { name: "Roll back" }).click();
+  await annas.getByRole("button", { name: "Open a change request" }).click();
+  const title = `Roll back revision ${revision}`;
+  await annas.getByRole("heading", { level: 1, name: title }).waitFor();
+  assert.equal(await sizeIn(key), 1);
+
+  const freeze = { from: "2020-01-01T00:00:00Z", until: "2099-01-01T00:00:00Z", reason: "stocktaking" };
+  await node.ask("PUT", "environments/prod", { freezes: [freeze] });
+  const page = await console.open("/");
+  await page.getByRole("region", { name: "Waiting for you" }).getByRole("link", { name: title }).waitFor();
+  await page.getByRole("link", { name: "Change requests 1" }).waitFor();
+  await page.getByRole("region", { name: "Active freeze times" }).getByText("stocktaking").waitFor();
+  assert.equal(await annas.getByRole("link", { name: "Change requests 1" }).count(), 0);
+
+  await rowOf(page, revision).getByRole("button", { name: "Roll back" }).click();
+  await page.getByRole("button", { name: "Publish in an emergency" }).click();
+  await page.getByRole("textbox", { name: "Why is this an emergency?" }).fill("the shop is down");
+  await page.keyboard.press("Enter");
+  await page.getByText("1 config was rolled back").waitFor();
+  await page.getByRole("checkbox", { name: "Only emergencies" }).click();
+  await page.waitForURL(/only=emergencies/);
+  await rowOf(page, revision).waitFor({ state: "detached" });
+  await page.getByRole("listitem", { name: /^Revision/ }).getByText("the shop is down").waitFor();
+  assert.equal(await sizeIn(key), 10);
+});
+
+test("a page that is opened during an outage appears when a node is back", async () => {
+  const page = await console.open("/");
+  await quiet(page);
+  // The pages may come from Vite, which would go on.
+  await page.route("**/*", (route) => route.abort("connectionrefused"));
+  await page.getByRole("link", { name: "Nodes" }).click();
+  await page.getByText("No node has responded since").waitFor();
+  await page.unrouteAll();
+  await page.getByText(/3 nodes, leader/).waitFor();
+});
