@@ -217,12 +217,14 @@ export function Shell() {
             rightSection={
               to === "/changes" &&
               waiting > 0 && (
-                <Badge variant="filled" size="sm" title={t("waiting", { count: waiting })}>
+                <Badge variant="filled" size="sm" px={5} title={t("waiting", { count: waiting })}>
                   {waiting}
                 </Badge>
               )
             }
             active={path === to || path.startsWith(`${to}/`)}
+            noWrap
+            classNames={{ section: classes.beside }}
             className={classes.entry}
           />
         ))}

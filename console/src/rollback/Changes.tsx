@@ -1,4 +1,4 @@
-import { Badge, Group, Paper, ScrollArea, Stack, Text } from "@mantine/core";
+import { Badge, Box, Paper, ScrollArea, Stack, Text } from "@mantine/core";
 
 import { parseKey } from "../api/keys";
 import type { Preview } from "../api/rollback";
@@ -19,6 +19,26 @@ function groupsOf(configs: readonly Config[]): Config[][] {
   return [...groups.values()];
 }
 
+// Many names would push the other groups out of sight.
+function Names({ configs }: { configs: readonly Config[] }) {
+  const t = useTexts(texts);
+  const names = configs.map(({ name }) => <div key={name}>{name}</div>);
+  return (
+    <Text component="div" size="xs" c="dimmed" mt={4} style={{ overflowWrap: "anywhere" }}>
+      {configs.length <= 3 ? (
+        names
+      ) : (
+        <details>
+          <Box component="summary" py={4} style={{ cursor: "pointer" }}>
+            {t("configs", { count: configs.length })}
+          </Box>
+          {names}
+        </details>
+      )}
+    </Text>
+  );
+}
+
 export function Changes({ preview: { configs, config_count } }: { preview: Preview }) {
   const t = useTexts(texts);
   return (
@@ -31,15 +51,8 @@ export function Changes({ preview: { configs, config_count } }: { preview: Previ
           {groupsOf(configs).map((group) => (
             <Paper key={group[0]?.name} withBorder p="xs">
               <KeyChanges configs={group} />
-              <Group gap="xs" mt={6}>
-                {group.length > 1 && <Badge color="gray">{t("configs", { count: group.length })}</Badge>}
-                {group[0]?.changed_since && <Badge color="orange">{t("changed_since")}</Badge>}
-              </Group>
-              {group.map(({ name }) => (
-                <Text key={name} size="xs" c="dimmed" className="mono" style={{ overflowWrap: "anywhere" }}>
-                  {name}
-                </Text>
-              ))}
+              {group[0]?.changed_since && <Badge color="orange">{t("changed_since")}</Badge>}
+              <Names configs={group} />
             </Paper>
           ))}
           {config_count > configs.length && (

@@ -1,6 +1,6 @@
 // What is going on now, above the changes.
 import type { ReactNode } from "react";
-import { Badge, Group, Paper, Stack, Text, Title } from "@mantine/core";
+import { Badge, Box, Group, Paper, Stack, Text, Title } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 
 import { useWaitingRequests } from "../../api/changeRequests";
@@ -15,12 +15,14 @@ const most = 5;
 
 function Section({ title, children }: { title: string; children: ReactNode }) {
   return (
-    <Paper component="section" aria-label={title} withBorder p="sm" fz="sm">
-      <Title order={2} size="h3" mb="xs">
+    <Box component="section" aria-label={title} mb="md">
+      <Title order={2} mb="xs">
         {title}
       </Title>
-      <Stack gap="xs">{children}</Stack>
-    </Paper>
+      <Paper withBorder px="sm" py="xs" fz="sm">
+        <Stack gap="xs">{children}</Stack>
+      </Paper>
+    </Box>
   );
 }
 

@@ -128,10 +128,10 @@ export default function Page() {
       ) : (
         <>
           <Recent filter="" />
+          <WaitingRequests />
+          <RunningGrayReleases most={5} />
+          <ActiveFreezes />
           <Stack gap="sm">
-            <WaitingRequests />
-            <RunningGrayReleases most={5} />
-            <ActiveFreezes />
             <FilterBar filters={filters} />
             <Changes filters={filters} />
           </Stack>
