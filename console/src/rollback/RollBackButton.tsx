@@ -6,33 +6,41 @@ import { useTexts } from "../i18n";
 import { RollBackForm } from "./RollBackForm";
 import { texts } from "./texts";
 
-interface Props extends ButtonProps {
+export interface OfRevision {
   revision: number;
   place?: string | undefined; // only the revision's configs there, such as prod/shop
 }
 
-export function RollBackButton({ revision, place, ...look }: Props) {
+export function RollBackDialog({ revision, place, close }: OfRevision & { close: () => void }) {
+  const title = useTexts(texts)("of_revision", { revision });
+  return (
+    <Modal opened onClose={close} title={title} size="lg">
+      <RollBackForm target={{ revision, place }} title={title} close={close} />
+    </Modal>
+  );
+}
+
+interface Props extends ButtonProps {
+  revision: number;
+  open?: () => void; // the page shows the dialog, because this button can disappear meanwhile
+}
+
+export function RollBackButton({ revision, open, ...look }: Props) {
   const t = useTexts(texts);
   const [isOpen, setOpen] = useState(false);
-  const close = () => setOpen(false);
-  const title = t("of_revision", { revision });
   return (
     <>
       <Button
         variant="default"
         leftSection={<IconArrowBackUp size={16} />}
-        aria-label={title}
+        aria-label={t("of_revision", { revision })}
         aria-haspopup="dialog"
-        onClick={() => setOpen(true)}
+        onClick={open ?? (() => setOpen(true))}
         {...look}
       >
         {t("roll_back")}
       </Button>
-      {isOpen && (
-        <Modal opened onClose={close} title={title} size="lg">
-          <RollBackForm target={{ revision, place }} title={title} close={close} />
-        </Modal>
-      )}
+      {isOpen && <RollBackDialog revision={revision} close={() => setOpen(false)} />}
     </>
   );
 }

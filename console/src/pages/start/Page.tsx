@@ -11,6 +11,7 @@ import { ButtonLink } from "../../components/links";
 import { Page as Frame } from "../../components/Page";
 import { PlaceFilter } from "../../components/PlaceFilter";
 import { useTexts } from "../../i18n";
+import { RollBackDialog, type OfRevision } from "../../rollback/RollBackButton";
 import { FirstApplication } from "../apps/FirstApplication";
 import { Recent } from "../apps/Recent";
 import { periods, useChanges, type Filters } from "./changes";
@@ -76,6 +77,7 @@ function NoChanges({ isFiltered }: { isFiltered: boolean }) {
 function Changes({ filters }: { filters: Filters }) {
   const t = useTexts(texts);
   const { data, error, refetch, hasNextPage, isFetchingNextPage, fetchNextPage } = useChanges(filters);
+  const [rolledBack, setRolledBack] = useState<OfRevision>();
   const changes = data?.pages.flatMap((page) => page.items) ?? [];
   return (
     <>
@@ -85,10 +87,11 @@ function Changes({ filters }: { filters: Filters }) {
       {changes.length > 0 && (
         <ol className={classes.changes} aria-label={t("title")}>
           {changes.map((change) => (
-            <Row key={change.revision} change={change} />
+            <Row key={change.revision} change={change} rollBack={setRolledBack} />
           ))}
         </ol>
       )}
+      {rolledBack && <RollBackDialog {...rolledBack} close={() => setRolledBack(undefined)} />}
       {hasNextPage && (
         <Button variant="default" mx="auto" loading={isFetchingNextPage} onClick={() => void fetchNextPage()}>
           {t("older")}

@@ -8,7 +8,7 @@ import { KeyChanges } from "../../components/KeyChanges";
 import { AnchorLink, ConfigLink } from "../../components/links";
 import { Time } from "../../components/Time";
 import { useTexts } from "../../i18n";
-import { RollBackButton } from "../../rollback/RollBackButton";
+import { RollBackButton, type OfRevision } from "../../rollback/RollBackButton";
 import type { Change } from "./changes";
 import classes from "./Start.module.css";
 import { texts } from "./texts";
@@ -77,7 +77,7 @@ function Marks({ change: { action, emergency, gray, gray_percent, change_request
 }
 
 // One revision, as far as the user may read it.
-export function Row({ change }: { change: Change }) {
+export function Row({ change, rollBack }: { change: Change; rollBack: (what: OfRevision) => void }) {
   const t = useTexts(texts);
   const may = useMay();
   const { revision, author, action, configs, config_count, places, place_count, instances } = change;
@@ -133,7 +133,7 @@ export function Row({ change }: { change: Change }) {
       {mayRollBack && canBeRolledBack(action) && (
         <RollBackButton
           revision={revision}
-          place={place_count === 1 ? places[0] : undefined}
+          open={() => rollBack({ revision, place: place_count === 1 ? places[0] : undefined })}
           size="xs"
           className={classes.action}
         />
