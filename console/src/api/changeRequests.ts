@@ -1,4 +1,6 @@
 // Change requests: configs of one environment that others look at before they are published together.
+import { useQuery } from "@tanstack/react-query";
+
 import { api, ask, askAll, type Schemas } from "./client";
 import { formatKey, parseKey, type ConfigKey } from "./keys";
 import { useMay } from "./rights";
@@ -7,6 +9,7 @@ import { emergencyHeader } from "./rules";
 export type ChangeRequest = Schemas["ChangeRequest"];
 export type OpenedRequest = Schemas["ChangeRequestWithContent"];
 export type Proposed = Schemas["ProposedConfigWithContent"];
+export type ReviewEvent = Schemas["ReviewEvent"];
 export type NewItem = Schemas["NewChangeRequest"]["configs"][number];
 
 export const openRequestsQuery = {
@@ -21,6 +24,18 @@ export const closedRequestsQuery = {
     return items.filter(isClosed);
   },
 };
+
+// The requests that wait for the user: open ones to review, and own ones that were sent back.
+export function useWaitingRequests(): ChangeRequest[] {
+  const may = useMay();
+  const { data } = useQuery({
+    queryKey: ["change-requests", "waiting"],
+    queryFn: () =>
+      askAll((cursor) => api.GET("/v1/change-requests", { params: { query: { waiting: true, limit: 1000, cursor } } })),
+    enabled: may("read_draft"),
+  });
+  return data ?? [];
+}
 
 export const requestQuery = (number: number) => ({
   queryKey: ["change-requests", number],
