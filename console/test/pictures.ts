@@ -27,6 +27,11 @@ await node.publish(
   "comment=8080%20is%20taken",
 );
 await node.ask("PUT", "drafts/staging/petclinic/default/api-gateway.yml", gateway.replace("8080", "8090"));
+const pool = "prod/shop/default/application.yaml";
+await node.publish(pool, "pool:\n  size: 10\n");
+await node.publish(pool, "pool:\n  size: 3\n", "comment=Fewer%20connections%20to%20the%20database");
+await node.read(pool);
+await node.ask("PUT", `gray/${pool}?gray=canary`, { content: "pool:\n  size: 5\n", percent: 10 });
 
 mkdirSync(pictures, { recursive: true });
 for (const language of ["en", "zh"] as const) {
