@@ -5,6 +5,7 @@ import { test } from "node:test";
 import { violations } from "./axe.ts";
 import { useConsole } from "./console.ts";
 import { eventually } from "./node.ts";
+import { quiet } from "./quiet.ts";
 
 const console = useConsole({
   prepare: async (node) => {
@@ -38,10 +39,10 @@ test("one proposes, another comments on a line, sends back, approves and publish
   await bens.locator(".cm-merge-b .cm-lineNumbers .cm-gutterElement", { hasText: "2" }).click();
   await bens.getByRole("textbox", { name: "Comment on application.yaml" }).and(bens.locator(":focus")).waitFor();
   await bens.keyboard.type("why 100?");
-  await bens.keyboard.press("Enter");
-  await bens.getByRole("list", { name: "Comments on application.yaml" }).getByText("Line 2").waitFor();
+  await bens.keyboard.press("Control+Enter");
+  await bens.getByRole("article", { name: "Comment of ben" }).waitFor();
   assert.deepEqual(await violations(bens), []);
-  await bens.getByRole("textbox", { name: "Review" }).fill("50 is enough");
+  await bens.getByRole("textbox", { name: "Review", exact: true }).fill("50 is enough");
   await bens.getByRole("button", { name: "Send back" }).click();
   await bens.getByText("Sent back").first().waitFor(); // a page that misses this asks him to review again
 
@@ -52,6 +53,12 @@ test("one proposes, another comments on a line, sends back, approves and publish
   for (let count = 0; count < 3; count++) await annas.keyboard.press("Backspace");
   await annas.keyboard.type("50");
   await annas.getByRole("button", { name: "Save" }).click();
+
+  await bens.getByRole("button", { name: "Approve" }).waitFor();
+  const editor = await console.open("/apps/shop/prod/default/application.yaml", as("ben"));
+  await editor.getByText("by anna changes this config").waitFor();
+  await quiet(editor);
+  assert.equal(await editor.getByText("has a draft").count(), 0, "the request and its draft are one notice");
 
   await bens.getByRole("button", { name: "Approve" }).click();
   await bens.getByText("1 of 1 approved").waitFor();

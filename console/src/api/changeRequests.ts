@@ -47,6 +47,10 @@ export const isClosed = ({ status }: ChangeRequest) => status === "published" ||
 export const changes = ({ configs }: ChangeRequest, key: ConfigKey) =>
   configs.some((config) => config.key === formatKey(key));
 
+// Whether this draft is the content of the request: to users, the two are one thing.
+export const hasDraft = ({ configs }: ChangeRequest, draft: Schemas["Draft"]) =>
+  configs.some((config) => config.key === draft.key && config.draft_revision === draft.revision);
+
 export const openRequest = (title: string, description: string, configs: NewItem[]) =>
   ask(api.POST("/v1/change-requests", { body: { title, description, configs } }));
 
@@ -96,6 +100,7 @@ export function useRequestRights(user: string) {
     return {
       mayPublish: mayPublish && isOpen,
       mayApprove: mayReview && !hasUnseen && !request.approvals.includes(user),
+      maySendBack: mayReview,
       lacksReveal: mayReview && hasUnseen,
       mayEdit: everywhere(() => "edit_draft") && !isClosed(request),
       mayWithdraw: (mayPublish || request.author === user) && !isClosed(request),

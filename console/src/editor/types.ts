@@ -41,6 +41,9 @@ export interface DifferenceProps {
   afterLabel: Side;
   takeOver?: (after: string) => void; // offers to take lines from the left to the right: the text that this makes
   pickLine?: ((line: number) => void) | undefined; // a click on a line's number in the right text
+  notes?: ReadonlyMap<number, ReactNode>; // shown below these lines of the right text, which are from 1
+  unfoldedLines?: readonly number[]; // of the right text: they must not be folded away
+  onShown?: () => void; // the texts are on the page
   height?: string; // at most; the text scrolls in it
 }
 

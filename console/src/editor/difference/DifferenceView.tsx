@@ -14,7 +14,8 @@ import { compareEnds } from "./ends";
 import type { Run } from "./runs";
 import { take } from "./steps";
 import { texts } from "./texts";
-import { showSideBySide, showUnified, type Shown } from "./views";
+import { useNotes } from "./useNotes";
+import { foldMargin, showSideBySide, showUnified, type Shown } from "./views";
 
 // The line break at the end of the last line is not shown as a line. If it differs, a text says so.
 const withoutLast = (text: string) => text.replace(/\r?\n$/, "");
@@ -39,21 +40,29 @@ export default function DifferenceView({
   afterLabel,
   takeOver,
   pickLine,
+  notes,
+  unfoldedLines = [],
+  onShown,
   height = "70vh",
 }: DifferenceProps) {
   const t = useTexts(texts);
   const isPhone = useMediaQuery("(max-width: 48em)", false, { getInitialValueInEffect: false });
   const language = useLanguage(format);
   const place = useRef<HTMLDivElement>(null);
-  const [folded, setFolded] = useState(true);
+  const [wantsFolded, setFolded] = useState(true);
   const [shown, setShown] = useState<Shown>();
   const [blocks, setBlocks] = useState<Run[]>([]);
   const [current, setCurrent] = useState(-1);
   const [attempt, setAttempt] = useState(0);
-  const latest = useRef({ before, after, takeOver, pickLine });
+  const isNearChange = (line: number) =>
+    blocks.some(({ fromB, toB }) => line > fromB - foldMargin && line <= toB + foldMargin);
+  const mayFold = !shown || unfoldedLines.every(isNearChange);
+  const folded = wantsFolded && mayFold;
+  const portals = useNotes(shown, notes);
+  const latest = useRef({ before, after, takeOver, pickLine, onShown });
   const [drawn, asked] = [useRef(after), useRef<string>(undefined)];
   useEffect(() => {
-    latest.current = { before, after, takeOver, pickLine };
+    latest.current = { before, after, takeOver, pickLine, onShown };
   });
 
   const takeBlock = useCallback(
@@ -84,6 +93,7 @@ export default function DifferenceView({
     setShown(created);
     setBlocks(created.blocks());
     setCurrent(-1);
+    latest.current.onShown?.();
     return () => created.destroy();
   }, [
     before,
@@ -134,7 +144,14 @@ export default function DifferenceView({
           {shown && state}
         </Text>
         <Group gap={4}>
-          <Switch size="xs" label={t("all_lines")} checked={!folded} onChange={() => setFolded(!folded)} mr="xs" />
+          <Switch
+            size="xs"
+            label={t("all_lines")}
+            checked={!folded}
+            disabled={!mayFold}
+            onChange={() => setFolded(!folded)}
+            mr="xs"
+          />
           <Tooltip label={t("previous")}>
             <ActionIcon
               aria-label={t("previous")}
@@ -176,6 +193,7 @@ export default function DifferenceView({
         ))}
       </Box>
       <div ref={place} className={classes.texts} style={{ maxHeight: height }} />
+      {portals}
     </Box>
   );
 }

@@ -19,6 +19,7 @@ export const differenceLook = EditorView.theme({
     cursor: "pointer",
     "&:hover": { color: "var(--mantine-primary-color-light-color)", textDecoration: "underline" },
   },
+  ".cm-note": { padding: "4px 8px", fontFamily: "var(--mantine-font-family)", whiteSpace: "normal" },
   ".cm-arrowGutter": { minWidth: "26px" },
   ".cm-arrows": { display: "flex", justifyContent: "flex-end" },
   ".cm-arrows button, & .cm-deletedChunk button": {

@@ -12,6 +12,7 @@ import { findChanges } from "./changes";
 import { currentBlock, markBlock } from "./current";
 import { foldedByKeyboard } from "./folded";
 import { differenceLook } from "./look";
+import { notes, showNotes } from "./notes";
 import type { Run } from "./runs";
 import { blockOf } from "./steps";
 
@@ -31,11 +32,13 @@ export interface Shown {
   blocks(): Run[]; // what differs, in lines
   show(block: Run): void;
   replaceAfter(text: string): void; // folded lines and the scroll position stay
+  showNotes(elements: [number, HTMLElement][]): () => void; // below lines of the new text; see notes.ts
   destroy(): void;
 }
 
 const diffConfig = { override: findChanges };
-const folding = (folded: boolean) => (folded ? { margin: 3, minSize: 4 } : undefined);
+export const foldMargin = 3; // lines around a change that stay visible
+const folding = (folded: boolean) => (folded ? { margin: foldMargin, minSize: 4 } : undefined);
 
 const common = (name: string, { language, phrases }: Options): Extension => [
   lineNumbers(),
@@ -49,6 +52,7 @@ const common = (name: string, { language, phrases }: Options): Extension => [
   keymap.of([...searchKeymap, ...defaultKeymap]),
   foldedByKeyboard,
   currentBlock,
+  notes,
   language,
   look,
   differenceLook,
@@ -90,6 +94,7 @@ export function showSideBySide(parent: HTMLElement, options: Options): Shown {
       markBlock(view.b, fromB, toB, fromB < toB);
     },
     replaceAfter: (text) => replaceText(view.b, text),
+    showNotes: (elements) => showNotes(view.b, elements),
     destroy: () => view.destroy(),
   };
 }
@@ -123,6 +128,7 @@ export function showUnified(parent: HTMLElement, options: Options): Shown {
     blocks,
     show: ({ fromB, toB }) => markBlock(view, fromB, toB, true),
     replaceAfter: (text) => replaceText(view, text),
+    showNotes: (elements) => showNotes(view, elements),
     destroy: () => view.destroy(),
   };
 }

@@ -3,7 +3,7 @@ import { ActionIcon, Button, Menu } from "@mantine/core";
 import { IconDots, IconPencil, IconTrash } from "@tabler/icons-react";
 import { useMutation, useQueryClient } from "@tanstack/react-query";
 
-import { reviewRequest, updateRequest, type OpenedRequest, type useRequestRights } from "../../api/changeRequests";
+import { reviewRequest, type OpenedRequest, type useRequestRights } from "../../api/changeRequests";
 import { ConfirmPopover } from "../../components/ConfirmPopover";
 import { notifyFailed } from "../../components/notify";
 import { useTexts } from "../../i18n";
@@ -24,7 +24,6 @@ export function Actions({ request, rights, edit }: Props) {
   const [isPublishing, setPublishing] = useState(false);
   const [isAsked, setAsked] = useState(false);
   const show = () => client.invalidateQueries({ queryKey: ["change-requests"] });
-  const again = useMutation({ mutationFn: () => updateRequest(request, {}), onError: notifyFailed, onSettled: show });
   const withdraw = useMutation({
     mutationFn: () => reviewRequest(request, { verdict: "withdraw" }),
     onError: notifyFailed,
@@ -36,11 +35,6 @@ export function Actions({ request, rights, edit }: Props) {
   const isHidden = request.configs.some((config) => config.masked);
   return (
     <>
-      {request.status === "sent_back" && rights.mayEdit && (
-        <Button variant="default" onClick={() => again.mutate()} loading={again.isPending}>
-          {t("ask_again")}
-        </Button>
-      )}
       {rights.mayEdit && !isHidden && (
         <Button variant="default" leftSection={<IconPencil size={16} />} onClick={edit}>
           {t("edit")}

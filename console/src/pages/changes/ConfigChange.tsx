@@ -1,51 +1,57 @@
-import { useState, type FormEvent } from "react";
-import { Alert, Badge, Box, Button, Group, NumberInput, Skeleton, Text, TextInput } from "@mantine/core";
-import { useMutation, useQuery, useQueryClient } from "@tanstack/react-query";
+import { useState, type ReactNode } from "react";
+import { Alert, Badge, Box, Button, Group, NumberInput, Skeleton, Stack, Text } from "@mantine/core";
+import { useQuery } from "@tanstack/react-query";
 
-import { isClosed, reviewRequest, type OpenedRequest, type Proposed } from "../../api/changeRequests";
+import { isClosed, type OpenedRequest, type Proposed, type ReviewEvent } from "../../api/changeRequests";
 import { parseKey } from "../../api/keys";
 import { Failure } from "../../components/Failure";
 import { ConfigLink } from "../../components/links";
-import { Time } from "../../components/Time";
 import { Difference } from "../../editor/Difference";
+import type { DifferenceProps } from "../../editor/types";
 import { useTexts } from "../../i18n";
 import { releaseQuery } from "../config/data";
+import { CommentForm } from "./CommentForm";
 import { texts } from "./texts";
+import { beginsThread, Thread } from "./Thread";
 
 interface Props {
   request: OpenedRequest;
   config: Proposed;
 }
 
-// Of a published request: what it has changed then.
-function usePublished({ key, version = 0, base_version: base }: Proposed, isWanted: boolean) {
-  const path = parseKey(key);
-  const before = useQuery({ ...releaseQuery(path, base), enabled: isWanted && base > 0 });
-  const after = useQuery({ ...releaseQuery(path, version), enabled: isWanted && version > 0 });
+// The texts to compare, if there are any. Of a published request: what it has changed then.
+function useSides({ request, config }: Props): { sides?: { before: string; after: string }; error?: Error | null } {
+  const { key, base_version: base } = config;
+  const version = config.delete ? 0 : (config.version ?? 0);
+  const isWanted = request.status === "published" && !config.masked;
+  const before = useQuery({ ...releaseQuery(parseKey(key), base), enabled: isWanted && base > 0 });
+  const after = useQuery({ ...releaseQuery(parseKey(key), version), enabled: isWanted && version > 0 });
+  if (config.masked || request.status === "withdrawn") return {};
+  if (!isWanted) return { sides: { before: config.published_content ?? "", after: config.content ?? "" } };
   const isThere = (base === 0 || before.data) && (version === 0 || after.data);
-  return isThere ? { before: before.data?.content ?? "", after: after.data?.content ?? "" } : undefined;
+  if (!isThere) return { error: before.error ?? after.error };
+  return { sides: { before: before.data?.content ?? "", after: after.data?.content ?? "" } };
 }
 
-function Changed({ request, config, pick }: Props & { pick: ((line: number) => void) | undefined }) {
+type ChangedProps = Props &
+  ReturnType<typeof useSides> &
+  Pick<DifferenceProps, "pickLine" | "notes" | "unfoldedLines" | "onShown">;
+
+function Changed({ request, config, sides, error, ...comments }: ChangedProps) {
   const t = useTexts(texts);
-  const wasPublished = request.status === "published";
-  const then = usePublished(config, wasPublished && !config.masked);
-  const shown = wasPublished ? then : { before: config.published_content ?? "", after: config.content ?? "" };
   if (config.masked) return <Alert py="xs">{t("masked")}</Alert>;
   if (request.status === "withdrawn") return <Text size="sm">{t("not_kept")}</Text>;
-  if (!shown) return <Skeleton h={80} />;
-  const live = wasPublished ? config.base_version : config.published_version;
+  if (!sides) return error ? <Failure error={error} /> : <Skeleton h={80} />;
+  const live = request.status === "published" ? config.base_version : config.published_version;
   return (
     <Difference
-      before={shown.before}
-      after={shown.after}
+      {...sides}
+      {...comments}
       format={config.format ?? "text"}
       beforeLabel={{ name: live > 0 ? t("live", { version: live }) : t("nothing") }}
       afterLabel={{
         name: config.delete ? t("deletes") : config.version ? t("live", { version: config.version }) : t("proposed"),
       }}
-      pickLine={pick}
-      height="26rem"
     />
   );
 }
@@ -69,71 +75,73 @@ function OtherChanges({ config }: Pick<Props, "config">) {
   );
 }
 
-interface CommentProps extends Props {
-  line: number | ""; // "": the whole config
-  setLine: (line: number | "") => void;
-  close: () => void;
-}
-
-function Comment({ request, config, line, setLine, close }: CommentProps) {
+// For a comment on the whole config, and for users who do not click a line.
+function NewComment({ request, config }: Props) {
   const t = useTexts(texts);
-  const client = useQueryClient();
-  const { name } = parseKey(config.key);
-  const [text, setText] = useState("");
-  const send = useMutation({
-    mutationFn: () =>
-      reviewRequest(request, { verdict: "comment", text, key: config.key, ...(line !== "" && { line }) }),
-    onSuccess: () => {
-      close();
-      return client.invalidateQueries({ queryKey: ["change-requests"] });
-    },
-  });
-  const submit = (event: FormEvent) => {
-    event.preventDefault();
-    if (text.trim()) send.mutate();
-  };
+  const [line, setLine] = useState<number | "" | null>(null); // "": the whole config; null: the form is closed
+  if (line === null) {
+    return (
+      <Button size="compact-sm" variant="subtle" color="gray" mr="auto" onClick={() => setLine("")}>
+        {t("comment_here")}
+      </Button>
+    );
+  }
   return (
-    <form onSubmit={submit}>
-      <Group gap="xs" mt="xs" wrap="nowrap">
-        <NumberInput
-          aria-label={t("line_field")}
-          placeholder={t("line_field")}
-          value={line}
-          onChange={(value) => setLine(typeof value === "number" ? value : "")}
-          min={1}
-          allowDecimal={false}
-          w={84}
-          size="xs"
-        />
-        <TextInput
-          aria-label={t("comment_on", { name })}
-          placeholder={t("comment_hint")}
-          autoFocus
-          value={text}
-          onChange={(event) => setText(event.currentTarget.value)}
-          maxLength={1000}
-          flex={1}
-          size="xs"
-        />
-        <Button type="submit" size="xs" variant="default" loading={send.isPending} disabled={!text.trim()}>
-          {t("add_comment")}
-        </Button>
-      </Group>
-      {send.error && <Failure error={send.error} />}
-    </form>
+    <CommentForm
+      request={request}
+      about={{ key: config.key, ...(line !== "" && { line }) }}
+      label={t("comment_on", { name: parseKey(config.key).name })}
+      close={() => setLine(null)}
+    >
+      <NumberInput
+        aria-label={t("line_field")}
+        placeholder={t("line_field")}
+        value={line}
+        onChange={(value) => setLine(typeof value === "number" ? value : "")}
+        min={1}
+        allowDecimal={false}
+        w={84}
+        size="xs"
+        mr="auto"
+      />
+    </CommentForm>
   );
 }
 
 // One config of a request: what changes, and what is said about its lines.
-export function ConfigChange({ request, config }: Props) {
+export function ConfigChange({ request, config, onShown }: Props & { onShown: () => void }) {
   const t = useTexts(texts);
-  const [line, setLine] = useState<number | "" | null>(null); // that is commented on now; null: none
   const key = parseKey(config.key);
-  const comments = request.events.filter((event) => event.key === config.key);
-  const lines = config.content?.split("\n") ?? [];
+  const { sides, error } = useSides({ request, config });
+  // The lines with a new comment, and the request as it was then: the contents may change while the user types.
+  const [picked, setPicked] = useState<ReadonlyMap<number, OpenedRequest>>(new Map());
+  const threads = request.events.filter((event) => beginsThread(event) && event.key === config.key);
+  const lineOf = (first: ReviewEvent) => (sides && !config.delete ? first.current_line : undefined);
+  const lines = threads.flatMap((first) => lineOf(first) ?? []);
   const mayComment = !isClosed(request);
+  const noteAt = (line: number): ReactNode => {
+    const seen = picked.get(line);
+    const close = () => setPicked((all) => new Map([...all].filter(([each]) => each !== line)));
+    return (
+      <Stack gap={6}>
+        {threads
+          .filter((first) => lineOf(first) === line)
+          .map((first) => (
+            <Thread key={first.id} request={request} first={first} isAtLine />
+          ))}
+        {seen && (
+          <CommentForm
+            request={seen}
+            about={{ key: config.key, line }}
+            label={t("comment_on", { name: key.name })}
+            close={close}
+          />
+        )}
+      </Stack>
+    );
+  };
   return (
-    <Box component="section" aria-label={config.key}>
+    <Box component="section" aria-label={config.key} id={config.key} style={{ scrollMarginTop: 72 }}>
       <Group gap="xs" mb={6}>
         <Text size="sm" fw={600} component="h2">
           {key.app} / {key.cluster !== "default" && `${key.cluster} / `}
@@ -147,46 +155,26 @@ export function ConfigChange({ request, config }: Props) {
         {config.outdated && <Badge color="orange">{t("outdated")}</Badge>}
       </Group>
       <OtherChanges config={config} />
-      <Changed request={request} config={config} pick={mayComment && !config.delete ? setLine : undefined} />
-      {comments.length > 0 && (
-        <Box component="ul" aria-label={t("comments", { name: key.name })} m={0} mt="xs" p={0}>
-          {comments.map((event) => (
-            <Group component="li" key={event.time + event.user} gap="xs" py={4} wrap="wrap">
-              <Badge color={event.revision < request.revision ? "gray" : "blue"}>
-                {event.line ? t("line", { line: event.line }) : t("whole")}
-              </Badge>
-              {event.revision < request.revision ? (
-                <Text size="xs" c="dimmed">
-                  {t("old")}
-                </Text>
-              ) : (
-                event.line && (
-                  <Text size="xs" className="mono" c="dimmed" truncate maw={320}>
-                    {lines[event.line - 1]?.trim()}
-                  </Text>
-                )
-              )}
-              <Text size="sm" fw={600}>
-                {event.user}
-              </Text>
-              <Text size="sm" style={{ overflowWrap: "anywhere" }}>
-                {event.text}
-              </Text>
-              <Text size="xs" c="dimmed">
-                <Time at={event.time} />
-              </Text>
-            </Group>
+      <Changed
+        request={request}
+        config={config}
+        sides={sides}
+        error={error}
+        pickLine={
+          mayComment && !config.delete ? (line) => setPicked((all) => new Map([[line, request], ...all])) : undefined
+        }
+        notes={new Map([...lines, ...picked.keys()].map((line) => [line, noteAt(line)]))}
+        unfoldedLines={lines}
+        onShown={onShown}
+      />
+      <Stack gap="xs" mt="xs">
+        {threads
+          .filter((first) => !lineOf(first))
+          .map((first) => (
+            <Thread key={first.id} request={request} first={first} />
           ))}
-        </Box>
-      )}
-      {mayComment && line === null && (
-        <Button size="compact-sm" variant="subtle" color="gray" mt={4} onClick={() => setLine("")}>
-          {t("comment_here")}
-        </Button>
-      )}
-      {line !== null && (
-        <Comment request={request} config={config} line={line} setLine={setLine} close={() => setLine(null)} />
-      )}
+        {mayComment && <NewComment request={request} config={config} />}
+      </Stack>
     </Box>
   );
 }

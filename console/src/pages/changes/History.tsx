@@ -1,36 +1,48 @@
 import { Box, Text, Title } from "@mantine/core";
 
-import type { OpenedRequest } from "../../api/changeRequests";
+import type { OpenedRequest, ReviewEvent } from "../../api/changeRequests";
 import { Time } from "../../components/Time";
 import { useTexts } from "../../i18n";
 import { texts } from "./texts";
+import { beginsThread, Said, Thread } from "./Thread";
 
-// All that has happened to a request; comments on configs stand below these.
-export function History({ events }: Pick<OpenedRequest, "events">) {
+// All that has happened to a request. Comments on its configs stand at these.
+export function History({ request }: { request: OpenedRequest }) {
   const t = useTexts(texts);
+  const isHere = (event: ReviewEvent) =>
+    event.what !== "comment" || (beginsThread(event) && !request.configs.some(({ key }) => key === event.key));
   return (
     <section>
       <Title order={2} mb="xs">
         {t("history")}
       </Title>
       <Box component="ul" m={0} p={0} style={{ listStyle: "none" }}>
-        {events
-          .filter((event) => !event.key)
-          .map((event) => (
-            <Box component="li" key={event.time + event.what} py={4}>
-              <Text size="sm">
-                <b>{event.user}</b> {t(`event_${event.what}`)}{" "}
-                <Text span size="xs" c="dimmed">
-                  <Time at={event.time} />
-                </Text>
+        {request.events.filter(isHere).map((event) => (
+          <Box component="li" key={event.id} py={4}>
+            {event.key && (
+              <Text size="xs" c="dimmed" className="mono" style={{ overflowWrap: "anywhere" }}>
+                {event.key}
               </Text>
-              {event.text && (
-                <Text size="sm" ml="md" style={{ whiteSpace: "pre-wrap", overflowWrap: "anywhere" }}>
-                  {event.text}
+            )}
+            {beginsThread(event) ? (
+              <Thread request={request} first={event} />
+            ) : (
+              <>
+                <Text size="sm">
+                  <b>{event.user}</b> {t(`event_${event.what}`)}{" "}
+                  <Text span size="xs" c="dimmed">
+                    <Time at={event.time} />
+                  </Text>
                 </Text>
-              )}
-            </Box>
-          ))}
+                {event.text && (
+                  <Box ml="md">
+                    <Said event={event} />
+                  </Box>
+                )}
+              </>
+            )}
+          </Box>
+        ))}
       </Box>
     </section>
   );

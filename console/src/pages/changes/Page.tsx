@@ -3,7 +3,12 @@ import { useQuery } from "@tanstack/react-query";
 import { IconGitPullRequest } from "@tabler/icons-react";
 import { getRouteApi } from "@tanstack/react-router";
 
-import { closedRequestsQuery, openRequestsQuery, useRequestRights, type ChangeRequest } from "../../api/changeRequests";
+import {
+  closedRequestsQuery,
+  openRequestsQuery,
+  useWaitingRequests,
+  type ChangeRequest,
+} from "../../api/changeRequests";
 import { parseKey } from "../../api/keys";
 import { useUser } from "../../api/session";
 import { DataTable, type Column } from "../../components/DataTable";
@@ -23,14 +28,13 @@ const linkOf = ({ number }: ChangeRequest) => ({ to: "/changes/$number", params:
 export default function Page() {
   const t = useTexts(texts);
   const { name: user } = useUser();
-  const rightsOn = useRequestRights(user);
   const { show } = route.useSearch();
   const navigate = route.useNavigate();
   const open = useQuery(openRequestsQuery);
   const closed = useQuery({ ...closedRequestsQuery, enabled: show === "closed" });
   const { data, error, refetch } = show === "closed" ? closed : open;
 
-  const toReview = (open.data ?? []).filter((one) => rightsOn(one).mayApprove);
+  const toReview = useWaitingRequests();
   const mine = (open.data ?? []).filter((one) => one.author === user);
   const rows = show === "review" ? toReview : show === "mine" ? mine : data;
   const columns: Column<ChangeRequest>[] = [

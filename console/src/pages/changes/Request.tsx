@@ -1,9 +1,15 @@
 import { useState } from "react";
-import { Alert, Button, Group, Loader, Stack, Text } from "@mantine/core";
+import { Alert, Button, Grid, Group, Loader, Stack, Text } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { getRouteApi } from "@tanstack/react-router";
 
-import { requestQuery, unscheduleRequest, useRequestRights, type OpenedRequest } from "../../api/changeRequests";
+import {
+  isClosed,
+  requestQuery,
+  unscheduleRequest,
+  useRequestRights,
+  type OpenedRequest,
+} from "../../api/changeRequests";
 import { useUser } from "../../api/session";
 import { EnvironmentBadge } from "../../components/EnvironmentBadge";
 import { Failure } from "../../components/Failure";
@@ -17,9 +23,12 @@ import { Edit } from "./Edit";
 import { History } from "./History";
 import { useObstacles } from "./obstacles";
 import { RequestGray } from "./RequestGray";
+import { Reviewers } from "./Reviewers";
 import { ReviewForm } from "./ReviewForm";
 import { Approvals, Status } from "./Status";
+import { Summary } from "./Summary";
 import { texts } from "./texts";
+import { Said } from "./Thread";
 
 const route = getRouteApi("/changes/$number");
 
@@ -30,6 +39,9 @@ function Opened({ request }: { request: OpenedRequest }) {
   const obstacles = useObstacles(request);
   // As it was when editing began: what is typed must not replace newer contents, which the user has not seen.
   const [edited, setEdited] = useState<OpenedRequest>();
+  const [shown, setShown] = useState<ReadonlySet<string>>(new Set()); // the configs whose differences are drawn
+  const noteShown = (key: string) => setShown((all) => (all.has(key) ? all : new Set(all).add(key)));
+  const sentBack = request.status === "sent_back" && request.events.findLast(({ what }) => what === "send_back");
   const { title, publish_at: at } = request;
   return (
     <Frame
@@ -42,7 +54,7 @@ function Opened({ request }: { request: OpenedRequest }) {
           <Status request={request} />
           {request.status === "open" && <Approvals request={request} />}
           <span>
-            {t("opened_by", { name: request.author })}, <Time at={request.created} />
+            {t("opened_by", { name: request.author })} · <Time at={request.created} />
           </span>
         </Group>
       }
@@ -79,14 +91,33 @@ function Opened({ request }: { request: OpenedRequest }) {
               ))}
             </Text>
           )}
-          {request.description && <Text style={{ whiteSpace: "pre-wrap" }}>{request.description}</Text>}
-          {request.configs.map((config) => (
-            <ConfigChange key={config.key} request={request} config={config} />
-          ))}
-          <History events={request.events} />
-          {request.status === "open" && (
-            <ReviewForm request={request} mayApprove={rights.mayApprove} lacksReveal={rights.lacksReveal} />
+          {sentBack && (
+            <Alert color="orange" py="xs" role="status" title={t("sent_back_by", { name: sentBack.user })}>
+              <Said event={sentBack} />
+            </Alert>
           )}
+          {request.description && <Text style={{ whiteSpace: "pre-wrap" }}>{request.description}</Text>}
+          <Grid gap="xl">
+            <Grid.Col span={{ base: 12, md: 8 }}>
+              <Stack gap="md">
+                <Summary request={request} />
+                {!isClosed(request) && (
+                  <ReviewForm
+                    request={request}
+                    rights={rights}
+                    isShown={request.configs.every(({ key, masked }) => masked || shown.has(key))}
+                  />
+                )}
+              </Stack>
+            </Grid.Col>
+            <Grid.Col span={{ base: 12, md: 4 }}>
+              <Reviewers request={request} mayEdit={rights.mayEdit} />
+            </Grid.Col>
+          </Grid>
+          {request.configs.map((config) => (
+            <ConfigChange key={config.key} request={request} config={config} onShown={() => noteShown(config.key)} />
+          ))}
+          <History request={request} />
         </Stack>
       )}
     </Frame>

@@ -1,73 +1,98 @@
 import { useState } from "react";
 import { Alert, Button, Group, Text, Textarea } from "@mantine/core";
+import { getHotkeyHandler } from "@mantine/hooks";
 import { useMutation, useQueryClient } from "@tanstack/react-query";
 
-import { reviewRequest, type OpenedRequest } from "../../api/changeRequests";
+import { reviewRequest, updateRequest, type OpenedRequest, type useRequestRights } from "../../api/changeRequests";
 import { useUser } from "../../api/session";
 import { Failure } from "../../components/Failure";
 import { useTexts } from "../../i18n";
 import { texts } from "./texts";
 
-interface Props {
-  request: OpenedRequest;
-  mayApprove: boolean;
-  lacksReveal: boolean;
-}
-
-export function ReviewForm({ request, mayApprove, lacksReveal }: Props) {
+// The page follows the request: an approval is of contents that the user has had time to read.
+function Approve({ revision, isReady, approve }: { revision: number; isReady: boolean; approve: () => void }) {
   const t = useTexts(texts);
-  const client = useQueryClient();
-  const { name: user } = useUser();
-  const [text, setText] = useState("");
-  // The page follows the request: an approval is of contents that the user has had time to read.
-  const [seen, setSeen] = useState(request.revision);
-  const isNewer = request.revision !== seen;
-  const send = useMutation({
-    mutationFn: (verdict: "comment" | "approve" | "send_back") => reviewRequest(request, { verdict, text }),
-    onSuccess: () => setText(""),
-    onSettled: () => client.invalidateQueries({ queryKey: ["change-requests"] }),
-  });
-  const isEmpty = text.trim() === "";
+  const [seen, setSeen] = useState(revision);
   return (
-    <section>
-      <Textarea
-        label={t("review_title")}
-        placeholder={t("review_hint")}
-        value={text}
-        onChange={(event) => setText(event.currentTarget.value)}
-        maxLength={10_000}
-        autosize
-        minRows={2}
-      />
-      {mayApprove && isNewer && (
-        <Alert color="yellow" py="xs" mt="xs">
+    <>
+      <Button color="teal" disabled={revision !== seen || !isReady} onClick={approve}>
+        {t("approve")}
+      </Button>
+      {revision !== seen && (
+        <Alert color="yellow" py="xs" w="100%">
           <Group gap="sm">
             {t("newer")}
-            <Button size="compact-sm" variant="default" onClick={() => setSeen(request.revision)}>
+            <Button size="compact-sm" variant="default" onClick={() => setSeen(revision)}>
               {t("newer_seen")}
             </Button>
           </Group>
         </Alert>
       )}
+    </>
+  );
+}
+
+interface Props {
+  request: OpenedRequest; // not closed
+  rights: ReturnType<ReturnType<typeof useRequestRights>>;
+  isShown: boolean; // all differences are on the page
+}
+
+export function ReviewForm({ request, rights, isShown }: Props) {
+  const t = useTexts(texts);
+  const client = useQueryClient();
+  const { name: user } = useUser();
+  const [text, setText] = useState("");
+  const isEmpty = text.trim() === "";
+  const send = useMutation({
+    mutationFn: async (action: "comment" | "approve" | "send_back" | "ask_again") => {
+      if (action !== "ask_again") await reviewRequest(request, { verdict: action, text });
+      else if (!isEmpty) await reviewRequest(request, { verdict: "comment", text });
+      setText("");
+      if (action === "ask_again") await updateRequest(request, {});
+    },
+    onSettled: () => client.invalidateQueries({ queryKey: ["change-requests"] }),
+  });
+  const isSentBack = request.status === "sent_back";
+  const mayComment = !isEmpty && !send.isPending;
+  return (
+    <section>
+      <Textarea
+        label={t(isSentBack ? "answer" : "review_title")}
+        placeholder={t(isSentBack ? "answer_hint" : "review_hint")}
+        value={text}
+        onChange={(event) => setText(event.currentTarget.value)}
+        onKeyDown={getHotkeyHandler([["mod+Enter", () => mayComment && send.mutate("comment")]])}
+        maxLength={10_000}
+        autosize
+        minRows={2}
+      />
       {send.error && <Failure error={send.error} />}
       <Group justify="flex-end" mt="xs" gap="xs">
-        {(request.authors.includes(user) || lacksReveal) && (
+        {!isSentBack && (request.authors.includes(user) || rights.lacksReveal) && (
           <Text size="sm" c="dimmed" mr="auto">
-            {t(lacksReveal ? "lacks_reveal" : "own")}
+            {t(rights.lacksReveal ? "lacks_reveal" : "own")}
           </Text>
         )}
-        <Button variant="default" disabled={isEmpty || send.isPending} onClick={() => send.mutate("comment")}>
+        <Button variant="default" disabled={!mayComment} onClick={() => send.mutate("comment")}>
           {t("comment")}
         </Button>
-        {(mayApprove || lacksReveal) && (
-          <Button variant="default" disabled={isEmpty || send.isPending} onClick={() => send.mutate("send_back")}>
+        {isSentBack && rights.mayEdit && (
+          <Button disabled={send.isPending} onClick={() => send.mutate("ask_again")}>
+            {t("ask_again")}
+          </Button>
+        )}
+        {rights.maySendBack && (
+          <Button variant="default" disabled={!mayComment} onClick={() => send.mutate("send_back")}>
             {t("send_back")}
           </Button>
         )}
-        {mayApprove && (
-          <Button color="teal" disabled={isNewer || send.isPending} onClick={() => send.mutate("approve")}>
-            {t("approve")}
-          </Button>
+        {rights.mayApprove && (
+          <Approve
+            revision={request.revision}
+            isReady={isShown && !send.isPending}
+            approve={() => send.mutate("approve")}
+          />
         )}
       </Group>
     </section>

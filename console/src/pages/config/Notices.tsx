@@ -3,7 +3,7 @@ import { Alert, Button, Group, Text } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { useSearch } from "@tanstack/react-router";
 
-import { changes, openRequestsQuery } from "../../api/changeRequests";
+import { changes, hasDraft, openRequestsQuery, type ChangeRequest } from "../../api/changeRequests";
 import { grayQuery } from "../../api/gray";
 import { linkTo, type ConfigKey } from "../../api/keys";
 import { useMay } from "../../api/rights";
@@ -95,28 +95,30 @@ function Published({
   );
 }
 
-// Others are asked to look at a change of this config already.
-function Requests({ configKey }: { configKey: ConfigKey }) {
-  const t = useTexts(texts);
+// The change requests in which others are asked to look at a change of this config.
+function useRequests(configKey: ConfigKey) {
   const may = useMay();
   const isAllowed = may("read_draft", { environment: configKey.env, application: configKey.app });
   const requests = useQuery({ ...openRequestsQuery, enabled: isAllowed }).data ?? [];
-  return requests
-    .filter((request) => changes(request, configKey))
-    .map(({ number, author, updated }) => (
-      <Notice
-        key={number}
-        color="blue"
-        at={updated}
-        actions={
-          <ButtonLink size="compact-sm" variant="default" to="/changes/$number" params={{ number: String(number) }}>
-            {t("show_request")}
-          </ButtonLink>
-        }
-      >
-        {t("in_request", { number, author })}
-      </Notice>
-    ));
+  return requests.filter((request) => changes(request, configKey));
+}
+
+function Requests({ requests }: { requests: ChangeRequest[] }) {
+  const t = useTexts(texts);
+  return requests.map(({ number, author, updated }) => (
+    <Notice
+      key={number}
+      color="blue"
+      at={updated}
+      actions={
+        <ButtonLink size="compact-sm" variant="default" to="/changes/$number" params={{ number: String(number) }}>
+          {t("show_request")}
+        </ButtonLink>
+      }
+    >
+      {t("in_request", { number, author })}
+    </Notice>
+  ));
 }
 
 // Some instances do not have the text that the editor shows.
@@ -175,6 +177,7 @@ export function Notices({
 }: Props) {
   const t = useTexts(texts);
   const granter = useGranter(configKey.app);
+  const requests = useRequests(configKey);
   const { takeOver, setPanel } = panels;
   const choices = (theirs: Theirs) => (
     <>
@@ -189,7 +192,7 @@ export function Notices({
     <>
       {published && <Published configKey={configKey} now={published} panels={panels} close={hidePublished} />}
       {newest && <Grays configKey={configKey} />}
-      <Requests configKey={configKey} />
+      <Requests requests={requests} />
       {release && (
         <Notice color="orange" at={release.time} actions={mayEdit && choices({ release })}>
           {t(release.deleted ? "others_deletion" : "others_version", {
@@ -198,7 +201,7 @@ export function Notices({
           })}
         </Notice>
       )}
-      {other && (
+      {other && !requests.some((request) => hasDraft(request, other)) && (
         <Notice color="blue" at={other.time} actions={mayEdit && choices({ draft: other })}>
           {t(other.base_version === 0 ? "others_new_draft" : "others_draft", {
             author: other.author,

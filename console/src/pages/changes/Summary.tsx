@@ -1,0 +1,68 @@
+import { Anchor, Badge, Box, Code, Group, Spoiler, Stack, Text, Title } from "@mantine/core";
+
+import type { OpenedRequest } from "../../api/changeRequests";
+import { parseKey } from "../../api/keys";
+import { useTexts } from "../../i18n";
+import { texts } from "./texts";
+import { beginsThread } from "./Thread";
+
+function Value({ text }: { text: string | undefined }) {
+  const t = useTexts(texts);
+  return text === undefined ? t("no_value") : <Code>{text || '""'}</Code>;
+}
+
+// What changes in all configs together, and links to each of them.
+export function Summary({ request: { summary, configs, events } }: { request: OpenedRequest }) {
+  const t = useTexts(texts);
+  const unresolved = events.filter((event) => beginsThread(event) && event.key && !event.resolved_by);
+  const hasMany = configs.length > 1;
+  const folding = { showLabel: t("show_all"), hideLabel: t("show_less"), fz: "sm" };
+  if (!hasMany && !summary?.keys.length) return null;
+  return (
+    <Stack component="section" aria-label={t("summary")} gap="xs">
+      <Title order={2}>{t("summary")}</Title>
+      {summary && summary.keys.length > 0 && (
+        <div>
+          <Spoiler maxHeight={200} {...folding}>
+            {summary.keys.map(({ key, before, after, configs: count }, index) => (
+              <Text key={index} size="sm" py={2} style={{ overflowWrap: "anywhere" }}>
+                <b className="mono">{key}</b> <Value text={before} /> → <Value text={after} />{" "}
+                {hasMany && t("in_configs", { count })}
+              </Text>
+            ))}
+            {summary.more_keys > 0 && <Text size="sm">{t("more_keys", { count: summary.more_keys })}</Text>}
+          </Spoiler>
+          {summary.other_configs > 0 && (
+            <Text size="sm" fw={600}>
+              {t("other_configs", { count: summary.other_configs })}
+            </Text>
+          )}
+        </div>
+      )}
+      {hasMany && (
+        <Spoiler maxHeight={100} {...folding}>
+          <Group component="ul" aria-label={t("configs")} gap="4px 20px" m={0} p={0} style={{ listStyle: "none" }}>
+            {configs.map((config) => {
+              const { app, cluster, name } = parseKey(config.key);
+              const count = unresolved.filter(({ key }) => key === config.key).length;
+              return (
+                <Box component="li" key={config.key} mih={24}>
+                  <Anchor
+                    component="button"
+                    size="sm"
+                    onClick={() => document.getElementById(config.key)?.scrollIntoView()}
+                  >
+                    {app} / {cluster !== "default" && `${cluster} / `}
+                    {name}
+                  </Anchor>{" "}
+                  {config.delete && <Badge color="red">{t("deletes")}</Badge>}
+                  {count > 0 && <Badge color="orange">{t("unresolved", { count })}</Badge>}
+                </Box>
+              );
+            })}
+          </Group>
+        </Spoiler>
+      )}
+    </Stack>
+  );
+}

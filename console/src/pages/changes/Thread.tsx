@@ -1,0 +1,94 @@
+import { useState } from "react";
+import { Badge, Button, Code, Group, Paper, Stack, Text } from "@mantine/core";
+
+import { isClosed, type OpenedRequest, type ReviewEvent } from "../../api/changeRequests";
+import { notifyFailed } from "../../components/notify";
+import { Time } from "../../components/Time";
+import { useTexts } from "../../i18n";
+import { CommentForm } from "./CommentForm";
+import { texts } from "./texts";
+import { useReview } from "./useReview";
+
+export const beginsThread = (event: ReviewEvent) => event.what === "comment" && !event.thread;
+
+export function Said({ event }: { event: ReviewEvent }) {
+  const t = useTexts(texts);
+  return (
+    <Text
+      size="sm"
+      c={event.masked ? "dimmed" : undefined}
+      style={{ whiteSpace: "pre-wrap", overflowWrap: "anywhere" }}
+    >
+      {event.masked ? t("masked_comment") : event.text}
+    </Text>
+  );
+}
+
+interface Props {
+  request: OpenedRequest;
+  first: ReviewEvent;
+  isAtLine?: boolean; // it stands below its line, so it need not quote it
+}
+
+// A comment with its replies. A resolved one is folded.
+export function Thread({ request, first, isAtLine }: Props) {
+  const t = useTexts(texts);
+  const review = useReview(request);
+  const [isReplying, setReplying] = useState(false);
+  const [isUnfolded, setUnfolded] = useState(false);
+  const { id: thread, resolved_by: resolver } = first;
+  const comments = request.events.filter((event) => event.id === thread || event.thread === thread);
+  const isShown = !resolver || isUnfolded || isReplying;
+  const line = isAtLine ? undefined : (first.current_line ?? first.line);
+  const resolve = () =>
+    review.mutate({ verdict: resolver ? "unresolve" : "resolve", thread }, { onError: notifyFailed });
+  return (
+    <Paper component="article" aria-label={t("thread", { name: first.user })} withBorder p="xs">
+      <Stack gap={6}>
+        {(line || first.outdated || resolver) && (
+          <Group gap="xs">
+            {line && <Badge color="gray">{t("line", { line })}</Badge>}
+            {first.outdated && <Badge color="orange">{t("outdated")}</Badge>}
+            {resolver && <Badge color="teal">{t("resolved_by", { name: resolver })}</Badge>}
+            {resolver && (
+              <Button
+                size="compact-xs"
+                variant="subtle"
+                aria-expanded={isShown}
+                onClick={() => setUnfolded(!isUnfolded)}
+              >
+                {t("comment_count", { count: comments.length })}
+              </Button>
+            )}
+          </Group>
+        )}
+        {isShown && line && first.quote && <Code style={{ overflowWrap: "anywhere" }}>{first.quote}</Code>}
+        {isShown &&
+          comments.map((event) => (
+            <div key={event.id}>
+              <Text size="sm">
+                <b>{event.user}</b>{" "}
+                <Text span size="xs" c="dimmed">
+                  <Time at={event.time} />
+                </Text>
+              </Text>
+              <Said event={event} />
+            </div>
+          ))}
+        {isReplying && (
+          <CommentForm request={request} about={{ thread }} label={t("reply")} close={() => setReplying(false)} />
+        )}
+        {isShown && !isReplying && !isClosed(request) && (
+          <Group gap="xs">
+            <Button size="compact-xs" variant="default" onClick={() => setReplying(true)}>
+              {t("reply")}
+            </Button>
+            <Button size="compact-xs" variant="default" onClick={resolve} loading={review.isPending}>
+              {t(resolver ? "unresolve" : "resolve")}
+            </Button>
+          </Group>
+        )}
+      </Stack>
+    </Paper>
+  );
+}

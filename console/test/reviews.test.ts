@@ -1,0 +1,94 @@
+// The page of a change request, on three nodes: the summary, reviewers, and comments at their lines.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+
+import { violations } from "./axe.ts";
+import { useConsole } from "./console.ts";
+
+const console = useConsole({
+  cluster: true,
+  prepare: async (node) => {
+    for (const name of ["anna", "ben"]) await node.addUser(name, `a password of ${name}`, { role: "publisher" });
+    await node.ask("PUT", "environments/prod", { approvals: 1 });
+  },
+});
+const { node } = console;
+
+const as = (username: string) => ({ username, password: `a password of ${username}` });
+const keyOf = (number: number) => `prod/unit-${String(number).padStart(3, "0")}/default/service.yaml`;
+
+async function raised(number: number, timeout = 500) {
+  const key = keyOf(number);
+  return { key, content: (await node.ask<string>("GET", `configs/${key}`)).replace("200", String(timeout)) };
+}
+
+const open = async (configs: object[]) =>
+  (await node.ask<{ number: number }>("POST", "change-requests", { title: "Wait longer", configs })).number;
+
+test("a request of 15 configs has its summary, its reviewers and Approve on the first screen", async () => {
+  const number = await open(await Promise.all(Array.from({ length: 15 }, (_, index) => raised(index + 1))));
+  const page = await console.open(`/changes/${number}`, as("ben"));
+  await page.getByText("redis.timeout 200 → 500 in 15 configs").waitFor();
+  await page.getByText("Can approve: anna, ben").waitFor();
+  const approve = page.getByRole("button", { name: "Approve" });
+  assert.ok(((await approve.boundingBox())?.y ?? Infinity) < 700);
+
+  await page.getByRole("button", { name: "Choose" }).click();
+  await page.getByRole("option", { name: "anna" }).click();
+  await page.getByRole("button", { name: "Ask for a review" }).click();
+  await page.getByText("Can also approve: ben").waitFor();
+
+  await approve.click();
+  await page.getByText("Has approved").waitFor();
+  await page.getByRole("textbox", { name: "Review", exact: true }).fill("Not before Monday");
+  await page.getByRole("button", { name: "Send back" }).click();
+  await page.getByText("ben asks for changes").waitFor();
+
+  const authors = await console.open("/changes?show=review");
+  await authors.getByRole("link", { name: "Wait longer" }).click();
+  await authors.getByRole("textbox", { name: "Answer" }).fill("It is Monday");
+  await authors.getByRole("button", { name: "Request another review" }).click();
+  await page.getByText("It is Monday").waitFor();
+  await approve.waitFor();
+});
+
+test("Approve waits for the difference", async () => {
+  const page = await console.open("/changes", as("ben"));
+  let release!: () => void;
+  const released = new Promise<void>((resolve) => (release = resolve));
+  await page.route(/DifferenceView.*\.(js|tsx)/, (route) => released.then(() => route.continue()));
+  await page.goto(`${console.url}/console/changes/${await open([await raised(20)])}`, { waitUntil: "commit" });
+  await page.getByRole("button", { name: "Approve", disabled: true }).waitFor();
+  release();
+  await page.getByRole("button", { name: "Approve", disabled: false }).waitFor();
+});
+
+test("a thread stands at its line, moves with it, and is outdated when the line changes", async () => {
+  const { key, content } = await raised(30);
+  const number = await open([{ key, content }]);
+  const correct = (text: string) => node.ask("PUT", `change-requests/${number}`, { configs: [{ key, content: text }] });
+  const page = await console.open(`/changes/${number}`, as("ben"));
+  const line = content.split("\n").findIndex((each) => each.includes("500")) + 1;
+  await page.locator(".cm-merge-b .cm-lineNumbers .cm-gutterElement", { hasText: String(line) }).click();
+  await page.getByRole("textbox", { name: "Comment on service.yaml" }).and(page.locator(":focus")).waitFor();
+  await page.keyboard.type("why 500?");
+  await page.keyboard.press("Control+Enter");
+  const atLine = page.locator(".cm-line:has-text('timeout: 500') + .cm-note").getByRole("article");
+  await atLine.getByRole("button", { name: "Reply" }).click();
+  await page.keyboard.type("Redis is far away");
+  await page.keyboard.press("Control+Enter");
+  await atLine.getByRole("paragraph").getByText("Redis is far away").waitFor();
+  assert.deepEqual(await violations(page), []);
+
+  await correct(`# A new line\n${content}`);
+  await page.getByText("# A new line").waitFor();
+  await atLine.getByText("why 500?").waitFor();
+
+  await correct((await raised(30, 300)).content);
+  const thread = page.getByRole("article");
+  await thread.getByText("outdated").waitFor();
+  await thread.getByText("timeout: 500").waitFor();
+  await thread.getByRole("button", { name: "Resolve" }).click();
+  await thread.getByRole("button", { name: "2 comments" }).waitFor();
+  assert.equal(await page.getByText("why 500?").count(), 0);
+});
