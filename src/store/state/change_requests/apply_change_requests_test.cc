@@ -214,6 +214,27 @@ TEST_F(ChangeRequests, AcceptReviewsAfterManyComments) {
   done(review("zhang", "send_back"));
 }
 
+// The proposing node may have compared the new content with one that another update has replaced since.
+TEST_F(ChangeRequests, MoveCommentsOnlyByAComparisonWithTheirCurrentContent) {
+  done(put("li", "a: 2\n"));
+  const Revision first = request().revision;
+  log::Command comment = review("zhang", "comment");
+  comment.mutable_review_change_request()->set_key(kKey);
+  comment.mutable_review_change_request()->set_line(1);
+  done(comment);
+  const auto move_to = [&](std::uint32_t line, const std::string& content) {
+    log::Command update = put("li", content, 1);
+    update.mutable_put_change_request()->set_moved_from(first);
+    auto& moved = *update.mutable_put_change_request()->add_moved();
+    moved.set_id(2);
+    moved.set_line(line);
+    done(update);
+    return request().events.at(1);
+  };
+  EXPECT_EQ(move_to(2, "\na: 2\n").current_line, 2u);
+  EXPECT_TRUE(move_to(3, "\n\na: 2\n").outdated);
+}
+
 TEST_F(ChangeRequests, CanStartAGrayRelease) {
   done(put("li", "a: 2\n"));
   EXPECT_THAT(run(publish_gray("li", 20)), IsRefused(Code::permission_denied)) << "without an approval";
@@ -252,6 +273,7 @@ TEST_F(ChangeRequests, ApproveTheirGrayReleases) {
   EXPECT_EQ(release(kKey)->content, "a: 2\n");
   EXPECT_EQ(request().status, "published");
   EXPECT_EQ(request().configs.at(0).version, 2u);
+  EXPECT_EQ(request().configs.at(0).base_version, 1u);
   EXPECT_EQ(queries.history(key(kKey), {}).value().items.at(0).change_request, 1u);
 }
 
