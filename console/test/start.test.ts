@@ -79,6 +79,7 @@ test("a rollback undoes no later change that the user has not seen and accepted"
   await dialog.getByRole("button", { name: "Roll back 1 config" }).click();
   await dialog.getByText("Another change was published in the meantime.").waitFor();
   assert.equal(await sizeIn(key), 5);
+  await page.locator("main").getByText("Changed again since").first().waitFor();
 
   await dialog.getByRole("checkbox", { name: "Also undo these later changes" }).check();
   await dialog.getByText("pool.size 5 → 10").waitFor();
@@ -95,6 +96,7 @@ test("an application goes back to a revision, and the others stay", async () => 
   const page = await console.open("/?environment=dev&application=unit-030", as("anna"));
   const dialog = page.getByRole("dialog");
   await page.getByRole("button", { name: "Back to a time" }).click();
+  await dialog.getByText("dev/unit-030/default/service.yaml").waitFor(); // an hour ago there was none
   await dialog.getByText("Revision", { exact: true }).click();
   await dialog.getByRole("textbox", { name: "Revision" }).fill(String(good));
   await dialog.getByText("pool.size 7 → 6").waitFor();
@@ -150,7 +152,10 @@ test("on a phone, the panel of a rollback comes into view; the header then names
   const page = await console.open("/apps/unit-050/dev/default/service.yaml", { width: 390 });
   await page.getByRole("button", { name: "Roll back", exact: true }).click();
   const button = page.getByRole("button", { name: "Roll back dev to version 1" });
-  await page.waitForFunction((it) => it && it.getBoundingClientRect().bottom <= innerHeight, await button.elementHandle());
+  await page.waitForFunction(
+    (it) => it && it.getBoundingClientRect().bottom <= innerHeight,
+    await button.elementHandle(),
+  );
   await button.click();
   await page.getByText("rollback to version 1", { exact: true }).waitFor();
 });
@@ -182,7 +187,10 @@ test("with approvals, a rollback is a change request that waits for others, or a
   await page.getByRole("checkbox", { name: "Only emergencies" }).click();
   await page.waitForURL(/only=emergencies/);
   await rowOf(page, revision).waitFor({ state: "detached" });
-  await page.getByRole("listitem", { name: /^Revision/ }).getByText("the shop is down").waitFor();
+  await page
+    .getByRole("listitem", { name: /^Revision/ })
+    .getByText("the shop is down")
+    .waitFor();
   assert.equal(await sizeIn(key), 10);
 });
 

@@ -280,6 +280,6 @@ def test_never_contains_secrets(make_node):
 
 
 def test_a_record_has_the_comment_of_its_change(admin, key):
-    admin.put(config(key), b"a: 1\n", comment="the first")
-    admin.delete(config(key), comment="no longer needed")
-    assert [record.get("comment") for record in audited(admin, target=key)] == ["no longer needed", "the first"]
+    admin.put(config(key) + "?comment=first", b"a: 1\n")
+    admin.delete(config(key) + "?comment=unused")
+    assert [record.get("comment") for record in audited(admin, target=key)] == ["unused", "first"]

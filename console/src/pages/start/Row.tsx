@@ -83,6 +83,11 @@ export function Row({ change, rollBack }: { change: Change; rollBack: (what: OfR
   const { revision, author, action, configs, config_count, places, place_count, instances } = change;
   const why = [change.emergency, change.comment].filter(Boolean).join(" · ");
   const compared = configs.filter(({ difference }) => difference !== "other" || !change.gray);
+  const isReplaced =
+    configs.length === config_count &&
+    configs.every((one) => one.changed_since) &&
+    !instances?.have &&
+    !instances?.incomplete;
   const mayRollBack = places
     .map(parseKey)
     .every(({ env, app }) => may("edit_draft", { environment: env, application: app }));
@@ -121,7 +126,12 @@ export function Row({ change, rollBack }: { change: Change; rollBack: (what: OfR
           </Text>
         )}
       </Stack>
-      {instances && (
+      {isReplaced && (
+        <Text inherit className={classes.instances} c="dimmed">
+          {t("replaced")}
+        </Text>
+      )}
+      {instances && !isReplaced && (
         <Text
           inherit
           className={classes.instances}

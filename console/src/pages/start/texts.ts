@@ -41,6 +41,7 @@ export const texts = defineTexts("start", {
     keys_of_first: "Keys of the first {{count}} configs",
     instances_one: "{{have}} of {{count}} instance has it",
     instances_other: "{{have}} of {{count}} instances have it",
+    replaced: "Changed again since",
     incomplete: "(a node did not answer)",
   },
   zh: {
@@ -81,6 +82,7 @@ export const texts = defineTexts("start", {
     configs_other: "{{count}} 个配置",
     keys_of_first: "以上是前 {{count}} 个配置的配置项",
     instances_other: "{{count}} 个实例中 {{have}} 个已生效",
+    replaced: "之后又有变更",
     incomplete: "（有节点没有响应）",
   },
 });
