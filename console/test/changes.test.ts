@@ -101,7 +101,7 @@ test("an administrator publishes in an emergency, and says why", async () => {
   await page.keyboard.press("Enter");
   await eventually("it is live", async () => /wait: 50\n/.test(await live()));
   await page.getByRole("tab", { name: "History" }).click();
-  await page.getByText("the shop is down").waitFor();
+  await page.getByText("the shop is down", { exact: true }).waitFor();
 });
 
 test("a rollback and a deletion of several configs are proposed where changes need approvals", async () => {

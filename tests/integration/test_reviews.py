@@ -119,7 +119,7 @@ def test_threads_by_command_line(node, cli, make_user, guarded, tmp_path):
     author = Command(tmp_path / "li", node, CONFIG_CENTER_TOKEN=li.token)
     request = author.json("change", "open", guarded, "-f", "-", "-t", "Raise a", "--reviewer", "admin", input="a: 2\n")
     number = request["number"]
-    assert number in [each["number"] for each in cli.json("change", "list", "--waiting")["items"]]
+    assert number in [each["number"] for each in cli.json("change", "list", "--waiting")]
     cli("change", "comment", number, "why 2?", "--on", f"{guarded}:1")
     first = comments(li, request)[0]["id"]
     author("change", "comment", number, "It is slow.", "--reply-to", first)

@@ -2,6 +2,8 @@
 import { StateEffect, StateField } from "@codemirror/state";
 import { Decoration, EditorView, WidgetType, type DecorationSet } from "@codemirror/view";
 
+import type { Run } from "./runs";
+
 class Note extends WidgetType {
   constructor(readonly element: HTMLElement) {
     super();
@@ -22,8 +24,10 @@ export const notes = StateField.define<DecorationSet>({
   provide: (field) => EditorView.decorations.from(field),
 });
 
+type Placed = readonly (readonly [line: number, element: HTMLElement])[];
+
 // Puts each element below its line, or below the last one. Returns what stops following their heights.
-export function showNotes(view: EditorView, elements: readonly (readonly [number, HTMLElement])[]) {
+export function showNotes(view: EditorView, elements: Placed) {
   const { doc } = view.state;
   const widgets = elements.map(([line, element]) =>
     Decoration.widget({ widget: new Note(element), block: true, side: 1 }).range(
@@ -34,4 +38,20 @@ export function showNotes(view: EditorView, elements: readonly (readonly [number
   const heights = new ResizeObserver(() => view.requestMeasure());
   for (const [, element] of elements) heights.observe(element);
   return () => heights.disconnect();
+}
+
+// The same in the right one of two texts. The left one gets gaps of the same heights, so that equal lines stay side by
+// side. The library does that for the blocks that differ.
+export function showNotesBeside(left: EditorView, right: EditorView, blocks: Run[], elements: Placed) {
+  const gaps = new Map<Element, readonly [number, HTMLElement]>();
+  for (const [line, element] of elements) {
+    const above = blocks.findLast(({ fromB }) => fromB < line) ?? { toA: 0, toB: 0 };
+    if (line > above.toB) gaps.set(element, [line - above.toB + above.toA, document.createElement("div")]);
+  }
+  const resize = () => gaps.forEach(([, gap], element) => (gap.style.height = `${element.clientHeight}px`));
+  // A change of size during the call of an observer is reported as an error.
+  const heights = new ResizeObserver(() => requestAnimationFrame(resize));
+  for (const element of gaps.keys()) heights.observe(element);
+  const stops = [showNotes(left, [...gaps.values()]), showNotes(right, elements), () => heights.disconnect()];
+  return () => stops.forEach((stop) => stop());
 }

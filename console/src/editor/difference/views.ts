@@ -12,7 +12,7 @@ import { findChanges } from "./changes";
 import { currentBlock, markBlock } from "./current";
 import { foldedByKeyboard } from "./folded";
 import { differenceLook } from "./look";
-import { notes, showNotes } from "./notes";
+import { notes, showNotes, showNotesBeside } from "./notes";
 import type { Run } from "./runs";
 import { blockOf } from "./steps";
 
@@ -87,14 +87,15 @@ export function showSideBySide(parent: HTMLElement, options: Options): Shown {
     diffConfig,
   });
   view.a.dispatch({}); // its arrows need the other text, which was not there yet
+  const blocks = () => view.chunks.map((chunk) => blockOf(view.a.state.doc, view.b.state.doc, chunk));
   return {
-    blocks: () => view.chunks.map((chunk) => blockOf(view.a.state.doc, view.b.state.doc, chunk)),
+    blocks,
     show({ fromA, toA, fromB, toB }) {
       markBlock(view.a, fromA, toA, fromB === toB);
       markBlock(view.b, fromB, toB, fromB < toB);
     },
     replaceAfter: (text) => replaceText(view.b, text),
-    showNotes: (elements) => showNotes(view.b, elements),
+    showNotes: (elements) => showNotesBeside(view.a, view.b, blocks(), elements),
     destroy: () => view.destroy(),
   };
 }

@@ -16,14 +16,18 @@ export function Summary({ request: { summary, configs, events } }: { request: Op
   const t = useTexts(texts);
   const unresolved = events.filter((event) => beginsThread(event) && event.key && !event.resolved_by);
   const hasMany = configs.length > 1;
-  const folding = { showLabel: t("show_all"), hideLabel: t("show_less"), fz: "sm" };
+  const folding = {
+    showLabel: t("show_all"),
+    hideLabel: t("show_less"),
+    styles: { control: { fontSize: "var(--mantine-font-size-sm)" } },
+  };
   if (!hasMany && !summary?.keys.length) return null;
   return (
     <Stack component="section" aria-label={t("summary")} gap="xs">
       <Title order={2}>{t("summary")}</Title>
       {summary && summary.keys.length > 0 && (
         <div>
-          <Spoiler maxHeight={200} {...folding}>
+          <Spoiler maxHeight={208} {...folding}>
             {summary.keys.map(({ key, before, after, configs: count }, index) => (
               <Text key={index} size="sm" py={2} style={{ overflowWrap: "anywhere" }}>
                 <b className="mono">{key}</b> <Value text={before} /> → <Value text={after} />{" "}
@@ -40,13 +44,13 @@ export function Summary({ request: { summary, configs, events } }: { request: Op
         </div>
       )}
       {hasMany && (
-        <Spoiler maxHeight={100} {...folding}>
+        <Spoiler maxHeight={110} {...folding}>
           <Group component="ul" aria-label={t("configs")} gap="4px 20px" m={0} p={0} style={{ listStyle: "none" }}>
             {configs.map((config) => {
               const { app, cluster, name } = parseKey(config.key);
               const count = unresolved.filter(({ key }) => key === config.key).length;
               return (
-                <Box component="li" key={config.key} mih={24}>
+                <Box component="li" key={config.key} mih={24} lh="22px">
                   <Anchor
                     component="button"
                     size="sm"

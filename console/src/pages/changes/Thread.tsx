@@ -52,7 +52,7 @@ export function Thread({ request, first, isAtLine }: Props) {
             {resolver && <Badge color="teal">{t("resolved_by", { name: resolver })}</Badge>}
             {resolver && (
               <Button
-                size="compact-xs"
+                size="compact-sm"
                 variant="subtle"
                 aria-expanded={isShown}
                 onClick={() => setUnfolded(!isUnfolded)}
@@ -80,10 +80,10 @@ export function Thread({ request, first, isAtLine }: Props) {
         )}
         {isShown && !isReplying && !isClosed(request) && (
           <Group gap="xs">
-            <Button size="compact-xs" variant="default" onClick={() => setReplying(true)}>
+            <Button size="compact-sm" variant="default" onClick={() => setReplying(true)}>
               {t("reply")}
             </Button>
-            <Button size="compact-xs" variant="default" onClick={resolve} loading={review.isPending}>
+            <Button size="compact-sm" variant="default" onClick={resolve} loading={review.isPending}>
               {t(resolver ? "unresolve" : "resolve")}
             </Button>
           </Group>
