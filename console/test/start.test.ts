@@ -100,7 +100,7 @@ test("an application goes back to a revision, and the others stay", async () => 
   await dialog.getByText("Revision", { exact: true }).click();
   await dialog.getByRole("textbox", { name: "Revision" }).fill(String(good));
   await dialog.getByText("pool.size 7 → 6").waitFor();
-  await dialog.getByText("Config deleted").waitFor();
+  await dialog.getByText("This deletes 1 config that did not exist then.").waitFor();
   await dialog.getByRole("button", { name: "Roll back 2 configs" }).click();
   await page.getByText("2 configs were rolled back").waitFor();
   assert.deepEqual([await sizeIn(mine), await sizeIn(other)], [6, 7]);

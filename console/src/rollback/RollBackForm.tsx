@@ -80,6 +80,7 @@ export function RollBackForm({ target: wanted, title, close }: Props) {
   const { refusal } = preview;
   const isChangedAgain =
     "revision" in target && (force || refusal?.code === "conflict" || configs.some((one) => one.changed_since));
+  const deleted = places.filter(({ isDeleted }) => isDeleted).length;
   const grays = [...new Set(configs.flatMap((config) => config.gray_releases ?? []))];
   const isReady = !isFetching && (force || !isChangedAgain) && (way === "publish" || line.trim() !== "");
   const submit = (event: FormEvent) => {
@@ -101,6 +102,11 @@ export function RollBackForm({ target: wanted, title, close }: Props) {
         <Alert color="orange" py="xs">
           {t("has_later")}
           <Checkbox mt={6} label={t("force")} checked={force} onChange={() => setForce(!force)} />
+        </Alert>
+      )}
+      {deleted > 0 && (
+        <Alert color="red" py="xs">
+          {t("deletes", { count: deleted })}
         </Alert>
       )}
       {grays.length > 0 && (
@@ -141,7 +147,7 @@ export function RollBackForm({ target: wanted, title, close }: Props) {
             {one.label}
           </Anchor>
         ))}
-        <Group gap="xs">
+        <Group gap="xs" justify="flex-end">
           <Button variant="default" onClick={close}>
             {t("cancel")}
           </Button>

@@ -11,6 +11,7 @@ import { ButtonLink } from "../../components/links";
 import { Page as Frame } from "../../components/Page";
 import { PlaceFilter } from "../../components/PlaceFilter";
 import { useTexts } from "../../i18n";
+import BackToTime from "../../rollback/BackToTime";
 import { RollBackDialog, type OfRevision } from "../../rollback/RollBackButton";
 import { FirstApplication } from "../apps/FirstApplication";
 import { Recent } from "../apps/Recent";
@@ -22,7 +23,6 @@ import { texts } from "./texts";
 
 const route = getRouteApi("/");
 
-const BackToTime = lazy(() => import("../../rollback/BackToTime"));
 const Import = lazy(() => import("../../import/Import"));
 const NewApplication = lazy(() => import("../apps/NewApplication"));
 
