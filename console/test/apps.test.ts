@@ -128,57 +128,21 @@ test("a new config has the format that was chosen for it", async () => {
   assert.equal(items[0]?.format, "yaml");
 });
 
-test("ticked configs are copied to another environment, and deleted where one says so", async () => {
+test("ticked configs are promoted to another environment, and deleted where one says so", async () => {
   const page = await console.open("/apps/shop");
   await page.getByRole("checkbox", { name: "Select routes.json" }).check();
-  await page.getByRole("button", { name: "Copy to environment" }).click();
+  await page.getByRole("button", { name: "Promote to environment" }).click();
   await page.getByRole("combobox", { name: "To" }).click();
   await page.getByRole("option", { name: "prod" }).click();
-  await page.getByRole("button", { name: "Publish 1 config to prod" }).click();
-  await page.getByRole("link", { name: "routes.json in prod" }).waitFor();
+  await page.getByRole("button", { name: "Save as drafts" }).click();
+  await page.getByText("1 draft saved in prod").waitFor();
+  await node.ask("PUT", "configs/prod/shop/default/routes.json?from=draft");
 
   await page.getByRole("button", { name: "Delete" }).click();
   await page.getByRole("dialog").getByRole("checkbox", { name: "dev" }).check();
   await page.getByRole("button", { name: "Delete 1 config from dev" }).click();
   await page.getByRole("link", { name: "routes.json in dev" }).waitFor({ state: "detached" });
   assert.deepEqual(await node.ask("GET", "configs/prod/shop/default/routes.json"), { a: 1 });
-});
-
-test("copying as drafts can be repeated after it was stopped by another draft", async () => {
-  for (const name of ["a.txt", "b.txt"]) await node.publish(`dev/copied/default/${name}`, name);
-  await node.ask("PUT", "drafts/prod/copied/default/b.txt", "theirs");
-  const page = await console.open("/apps/copied");
-  await page.getByRole("checkbox", { name: "Select all" }).check();
-  await page.getByRole("button", { name: "Copy to environment" }).click();
-  const dialog = page.getByRole("dialog");
-  await dialog.getByRole("combobox", { name: "To" }).click();
-  await page.getByRole("option", { name: "prod" }).click();
-  await dialog.getByRole("button", { name: "Save as drafts" }).click();
-  await dialog.getByText("saved a draft of prod/copied/default/b.txt").waitFor();
-  assert.equal(await node.ask("GET", "drafts/prod/copied/default/b.txt"), "theirs");
-
-  await node.ask("DELETE", "drafts/prod/copied/default/b.txt");
-  await dialog.getByRole("button", { name: "Save as drafts" }).click();
-  await page.getByText("2 drafts saved").waitFor();
-  assert.equal(await node.ask("GET", "drafts/prod/copied/default/b.txt"), "b.txt");
-});
-
-test("a secret config is not copied to a place where others could read it", async () => {
-  await node.publish("dev/shop/default/passwords.properties", "redis=hunter2\n", "secret=true");
-  const page = await console.open("/apps/shop");
-  await page.getByRole("checkbox", { name: "Select passwords.properties" }).check();
-  await page.getByRole("button", { name: "Copy to environment" }).click();
-  const dialog = page.getByRole("dialog");
-  await dialog.getByRole("combobox", { name: "To" }).click();
-  await page.getByRole("option", { name: "prod" }).click();
-  await dialog.getByText("Not copied, because the target is not secret: passwords.properties").waitFor();
-  assert.ok(await dialog.getByRole("button", { name: "Publish", exact: true }).isDisabled());
-
-  await page.goto(`${console.url}/console/apps/shop/dev/default/passwords.properties`);
-  await page.getByRole("button", { name: "Reveal" }).click();
-  await page.getByRole("button", { name: "More actions" }).click();
-  await page.getByRole("menuitem", { name: "Download" }).waitFor();
-  assert.equal(await page.getByRole("menuitem", { name: "Copy to environment" }).count(), 0);
 });
 
 test("a role is granted to several people at once", async () => {

@@ -54,9 +54,9 @@ async function justBefore(page: Page, method: string, path: string, act: () => P
 test("two environments: what differs is listed, and opened it shows what the node has on both sides", async () => {
   const page = await console.open("/compare?from=prod/shop/default&to=staging/shop/default");
   const row = (name: string) => page.getByRole("row").filter({ hasText: name });
-  await row("app.yaml").getByText("Differs").waitFor();
+  await row("app.yaml").getByText("2 keys differ").waitFor();
   await row("new/one.json").getByText("Only in prod").waitFor();
-  await page.getByText("1 config is the same").waitFor();
+  await page.getByText("2 configs are the same").waitFor();
   assert.equal(await row("same.properties").count(), 0);
 
   await page.getByRole("button", { name: "app.yaml" }).click();
@@ -68,6 +68,7 @@ test("two environments: what differs is listed, and opened it shows what the nod
   assert.equal(await page.evaluate(() => "hacked" in window), false);
   assert.deepEqual(await violations(page), []);
 
+  await page.getByRole("switch", { name: "Include environment-specific keys (1)" }).click();
   await page.getByRole("button", { name: "key" }).click();
   await page.getByText("This config is secret").waitFor();
   assert.equal(await page.getByText("hunter").count(), 0);
@@ -94,14 +95,13 @@ test("another person's draft is shown, never replaced unseen", async () => {
   const page = await console.open("/compare?from=prod/shop/default/app.yaml&to=staging/shop/default/app.yaml");
   const bob = await node.logIn("bob", "a long password");
   await justBefore(page, "PUT", "/v1/drafts/", () => node.ask("PUT", `drafts/${key}`, settings(7070, 5), bob));
-  await page.getByRole("button", { name: "Copy the whole config" }).click();
+  await page.getByTitle("Copy this line").first().click();
   await page.getByRole("alert").getByText("bob has changed the draft in the meantime").waitFor();
   await page.getByText("port: 7070").waitFor();
   assert.equal(await draft(key), settings(7070, 5));
 
-  await page.getByRole("button", { name: "Copy the whole config" }).click();
-  await page.getByText("No differences").waitFor();
-  assert.equal(await draft(key), settings(8080, 20));
+  await page.getByTitle("Copy this line").first().click();
+  await eventually("the line is in the draft", async () => (await draft(key)) === settings(8080, 5));
 });
 
 test("a roll back shows what it changes, is stopped by another publish, and can be undone", async () => {

@@ -196,7 +196,11 @@ test("what is promoted can be reviewed first", async () => {
   const opened = await console.open("/compare?from=staging/till&to=prod/till");
   await opened.getByRole("button", { name: "Promote to prod" }).click();
   await opened.getByRole("dialog").getByRole("button", { name: "Open a change request" }).click();
-  await opened.getByRole("heading", { name: "Promote till from staging to prod" }).waitFor();
+  await opened.getByRole("textbox", { name: "Title" }).fill("Raise a");
+  await opened.getByRole("textbox", { name: "Reason" }).fill("One is too few");
+  await opened.getByRole("button", { name: "Request a review" }).click();
+  await opened.getByRole("heading", { name: "Raise a" }).waitFor();
+  await opened.getByText("One is too few").first().waitFor();
 });
 
 test("a subscription is tested, and shows what was sent", async () => {

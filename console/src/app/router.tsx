@@ -66,7 +66,7 @@ const changeRoute = createRoute({
 const compareRoute = createRoute({
   getParentRoute: () => rootRoute,
   path: "/compare",
-  validateSearch: parameters({ from: text, to: text, open: text }),
+  validateSearch: parameters({ from: text, to: text, open: text, q: text, all: oneOf("keys") }),
   component: lazyRouteComponent(() => import("../pages/compare/Page")),
 });
 

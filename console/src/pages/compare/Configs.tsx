@@ -10,7 +10,7 @@ import { useTexts } from "../../i18n";
 import classes from "./Compare.module.css";
 import { Pair } from "./Pair";
 import { formatPlace, keyIn, type Place } from "./places";
-import type { Row } from "./rows";
+import { isSame, type Row } from "./rows";
 import { texts } from "./texts";
 
 interface Props {
@@ -30,27 +30,37 @@ const shortNames = (from: Place, to: Place): [string, string] =>
       ? [from.app ?? "", to.app ?? ""]
       : [formatPlace(from), formatPlace(to)];
 
-const colors = { differs: "orange", only_from: "blue", only_to: "grape", unreadable: "gray", same: "gray" } as const;
+const colors = {
+  differs: "orange",
+  only_from: "blue",
+  only_to: "grape",
+  unreadable: "gray",
+  hidden: "gray",
+  equivalent: "gray",
+  same: "gray",
+} as const;
 
 export function Configs({ from, to, rows, drafts, opened, open }: Props) {
   const t = useTexts(texts);
   const [showsSame, setShowsSame] = useState(false);
   const [left, right] = shortNames(from, to);
-  const same = rows.filter((row) => row.state === "same").length;
+  const same = rows.filter(isSame).length;
   const shown = useMemo(
-    () => rows.filter((row) => showsSame || row.state !== "same" || row.name === opened),
+    () => rows.filter((row) => showsSame || !isSame(row) || row.name === opened),
     [rows, showsSame, opened],
   );
   const draftOf = useMemo(() => new Map(drafts.map((draft) => [draft.key, draft])), [drafts]);
 
-  const stateOf = ({ state, from: there }: Row) =>
-    state === "only_from"
-      ? t("only", { place: left })
-      : state === "only_to"
-        ? t("only", { place: right })
-        : state === "unreadable"
-          ? t("unreadable", { place: there ? right : left })
-          : t(state);
+  const stateOf = ({ state, from: there, keys = [] }: Row) =>
+    keys.length > 0
+      ? t("keys", { count: keys.length })
+      : state === "only_from"
+        ? t("only", { place: left })
+        : state === "only_to"
+          ? t("only", { place: right })
+          : state === "unreadable"
+            ? t("unreadable", { place: there ? right : left })
+            : t(state);
   const toggle = (row: Row) => open(row.name === opened ? undefined : row.name);
   const released = (config: Schemas["Config"] | undefined) =>
     config && (
@@ -94,7 +104,11 @@ export function Configs({ from, to, rows, drafts, opened, open }: Props) {
       id: "state",
       title: t("difference"),
       width: 170,
-      cell: (row) => <Badge color={colors[row.state]}>{stateOf(row)}</Badge>,
+      cell: (row) => (
+        <Badge color={colors[row.state]} title={row.keys?.slice(0, 20).join("\n")}>
+          {stateOf(row)}
+        </Badge>
+      ),
     },
     { id: "from", title: left, width: 225, wide: true, cell: (row) => released(row.from) },
     { id: "to", title: right, width: 225, wide: true, cell: (row) => released(row.to) },
@@ -110,7 +124,7 @@ export function Configs({ from, to, rows, drafts, opened, open }: Props) {
           id={(row) => row.name}
           open={toggle}
           mark={(row) => row.name === opened}
-          fade={(row) => row.state === "same"}
+          fade={isSame}
           details={(row) =>
             row.name === opened && row.state !== "unreadable" ? (
               <Pair

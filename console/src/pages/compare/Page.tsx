@@ -1,9 +1,10 @@
 import { lazy, Suspense, useMemo, useState } from "react";
-import { Button, EmptyState, Loader, Text } from "@mantine/core";
+import { Button, EmptyState, Group, Loader, Switch, Text, TextInput } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { getRouteApi } from "@tanstack/react-router";
-import { IconArrowsDiff, IconArrowUpRight, IconEqual } from "@tabler/icons-react";
+import { IconArrowsDiff, IconArrowUpRight, IconEqual, IconSearch } from "@tabler/icons-react";
 
+import { comparisonQuery } from "../../api/comparison";
 import { rolesQuery, useMay } from "../../api/rights";
 import { Failure } from "../../components/Failure";
 import { AnchorLink } from "../../components/links";
@@ -13,7 +14,7 @@ import { Configs } from "./Configs";
 import { Pair } from "./Pair";
 import { complete, formatPlace, keyIn, parsePlace, type Place } from "./places";
 import { Places } from "./Places";
-import { configsQuery, draftsQuery, match } from "./rows";
+import { configsQuery, draftsQuery, isSame, match } from "./rows";
 import { texts } from "./texts";
 
 const Promote = lazy(() => import("../../promote/Promote"));
@@ -24,11 +25,20 @@ function Comparison({ from, to }: { from: Place; to: Place }) {
   const t = useTexts(texts);
   const may = useMay();
   const hasRoles = useQuery(rolesQuery).data !== undefined;
-  const { open: opened } = route.useSearch();
+  const { open: opened, all: allKeys, q = "" } = route.useSearch();
+  const all = allKeys !== undefined;
   const navigate = route.useNavigate();
   const left = useQuery(configsQuery(from));
   const right = useQuery(configsQuery(to));
   const drafts = useQuery(draftsQuery(to)).data ?? [];
+  const [typed, setTyped] = useState(q);
+  const comparison = useQuery({
+    ...comparisonQuery(formatPlace(from), formatPlace(to), all || from.env === to.env),
+    enabled: !from.name,
+    retry: false,
+  });
+  const show = (search: { open?: string; all?: "keys"; q?: string }) =>
+    void navigate({ search: (now) => ({ ...now, ...search }), replace: true, resetScroll: false });
 
   for (const [place, query] of [
     [from, left],
@@ -41,7 +51,7 @@ function Comparison({ from, to }: { from: Place; to: Place }) {
           <Failure error={query.error} retry={() => void query.refetch()} />
         </>
       );
-  if (!left.data || !right.data || !hasRoles) return <Loader m="xl" />;
+  if (!left.data || !right.data || !hasRoles || comparison.isLoading) return <Loader m="xl" />;
 
   if (from.name && to.name) {
     const [one, other] = [
@@ -69,15 +79,45 @@ function Comparison({ from, to }: { from: Place; to: Place }) {
       </>
     );
   }
-  const rows = match([from, to], [left.data, right.data], (environment, application) =>
+  const rows = match([from, to], [left.data, right.data], comparison.data, (environment, application) =>
     may("read", { environment, application }),
   );
   if (rows.length === 0)
     return <EmptyState mt="xl" icon={<IconArrowsDiff size={36} stroke={1.5} />} title={t("no_configs")} />;
-  const isSame = rows.every((row) => row.state === "same");
+  const different = rows.filter((row) => !isSame(row) && row.state !== "hidden" && row.state !== "unreadable");
+  const text = typed.trim().toLowerCase();
+  const found = rows.filter(({ name, keys = [] }) => [name, ...keys].some((one) => one.toLowerCase().includes(text)));
+  const ignored = comparison.data?.ignored_keys ?? 0;
   return (
     <>
-      {isSame && (
+      <Group mb="sm" gap="sm">
+        <TextInput
+          value={typed}
+          onChange={({ currentTarget: { value } }) => {
+            setTyped(value);
+            show({ q: value || undefined });
+          }}
+          placeholder={t("filter")}
+          aria-label={t("filter")}
+          leftSection={<IconSearch size={16} />}
+          type="search"
+          w={260}
+        />
+        <Text size="sm" fw={500} mr="auto">
+          {t("differing", { count: different.length, all: rows.length })}
+          {comparison.data &&
+            ` · ${t("keys", { count: different.reduce((sum, { keys = [] }) => sum + keys.length, 0) })}`}
+        </Text>
+        {(all || ignored > 0) && (
+          <Switch
+            label={all ? t("with_specific") : t("with_specific_count", { number: ignored })}
+            checked={all}
+            onChange={() => show({ all: all ? undefined : "keys" })}
+          />
+        )}
+      </Group>
+      {found.length === 0 && <Text size="sm">{t("nothing_found")}</Text>}
+      {rows.every(isSame) && (
         <EmptyState
           my="xl"
           icon={<IconEqual size={36} stroke={1.5} />}
@@ -85,14 +125,7 @@ function Comparison({ from, to }: { from: Place; to: Place }) {
           description={t("compared", { count: rows.length })}
         />
       )}
-      <Configs
-        from={from}
-        to={to}
-        rows={rows}
-        drafts={drafts}
-        opened={opened}
-        open={(open) => void navigate({ search: (now) => ({ ...now, open }), replace: true, resetScroll: false })}
-      />
+      <Configs from={from} to={to} rows={found} drafts={drafts} opened={opened} open={(open) => show({ open })} />
     </>
   );
 }
@@ -104,7 +137,7 @@ export default function Page() {
   const [from, to] = useMemo(() => [parsePlace(search.from), parsePlace(search.to)], [search.from, search.to]);
   const change = (nextFrom: Place | undefined, nextTo: Place | undefined) =>
     void navigate({
-      search: { from: nextFrom && formatPlace(nextFrom), to: nextTo && formatPlace(nextTo), open: search.open },
+      search: { ...search, from: nextFrom && formatPlace(nextFrom), to: nextTo && formatPlace(nextTo) },
       replace: true,
     });
   const sides = from && to && ([complete(from, to), complete(to, from)] as const);

@@ -1,7 +1,7 @@
 import type { ReactNode } from "react";
 import { Alert, Button, Group, Loader, SegmentedControl, Stack, Text } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
-import { IconChevronsRight } from "@tabler/icons-react";
+import { IconArrowUpRight, IconChevronsRight } from "@tabler/icons-react";
 
 import type { Schemas } from "../../api/client";
 import { formatKey, linkTo, type ConfigKey } from "../../api/keys";
@@ -13,6 +13,7 @@ import { Time } from "../../components/Time";
 import { Difference } from "../../editor/Difference";
 import type { Side } from "../../editor/types";
 import { useTexts } from "../../i18n";
+import { usePromote } from "../../promote/usePromote";
 import { releaseQuery } from "../config/data";
 import { Masked } from "../config/Masked";
 import { texts } from "./texts";
@@ -59,6 +60,9 @@ export function Pair({ fromKey, toKey, from, to }: Props) {
   const right = useContent(toKey, to, !isMasked);
   const target = useTarget(toKey, to);
   const { draft, shown } = target;
+  const promote = usePromote(fromKey);
+  // Between environments, a whole config is promoted: a copy would have the addresses of the source.
+  const isPromotion = formatKey({ ...fromKey, env: toKey.env }) === formatKey(toKey);
 
   if (isMasked) {
     const reveal = () => {
@@ -78,7 +82,7 @@ export function Pair({ fromKey, toKey, from, to }: Props) {
   const canTake = from !== undefined && !wouldLeak && target.mayEdit && (!draft || shown !== undefined);
   const version = (config: Config | undefined) => (config ? t("version", { version: config.version }) : t("not_there"));
   const notes: ReactNode[] = [
-    wouldLeak && target.mayEdit && t("secret_advice", { env: toKey.env }),
+    wouldLeak && !isPromotion && target.mayEdit && t("secret_advice", { env: toKey.env }),
     draft && !shown && target.mayEdit && t("has_draft", { author: draft.author, env: toKey.env }),
     shown && to && shown.base_version < to.version && t("outdated", { author: to.author, version: to.version }),
   ].filter(Boolean);
@@ -103,7 +107,18 @@ export function Pair({ fromKey, toKey, from, to }: Props) {
             {t("undo")}
           </Button>
         )}
-        {canTake && before !== after && (
+        {isPromotion && from && target.mayEdit && before !== after && (
+          <Button
+            size="xs"
+            variant="default"
+            leftSection={<IconArrowUpRight size={15} />}
+            onClick={() => promote.open(toKey.env)}
+          >
+            {t("promote_config")}
+          </Button>
+        )}
+        {promote.dialog}
+        {!isPromotion && canTake && before !== after && (
           <Button
             size="xs"
             variant="default"

@@ -1,4 +1,4 @@
-// What there is on each side, found from two lists without contents.
+// What there is on each side, found from two lists without contents and from the comparison of the node.
 import { api, askAll, type Schemas } from "../../api/client";
 import { formatPlace, nameIn, type Place } from "./places";
 
@@ -8,7 +8,9 @@ export interface Row {
   name: string; // as of nameIn()
   from?: Config | undefined;
   to?: Config | undefined;
-  state: "differs" | "only_from" | "only_to" | "unreadable" | "same";
+  // "equivalent": only comments, the order or environment-specific keys differ
+  state: "differs" | "only_from" | "only_to" | "unreadable" | "hidden" | "equivalent" | "same";
+  keys?: string[]; // those that differ
 }
 
 export const configsQuery = (place: Place) => ({
@@ -34,20 +36,43 @@ export const draftsQuery = (place: Place) => ({
   },
 });
 
-const order = ["differs", "unreadable", "only_from", "only_to", "same"];
+const order = ["differs", "unreadable", "only_from", "only_to", "hidden", "equivalent", "same"];
+
+export const isSame = ({ state }: Row) => state === "same" || state === "equivalent";
+
+type Compared = Schemas["Comparison"]["configs"][number];
+
+function stateOf(from: Config, to: Config, compared: Compared | undefined): Row["state"] {
+  if (compared?.difference === "hidden") return "hidden";
+  if (compared && compared.difference !== "text") return "differs";
+  return from.md5 === to.md5 ? "same" : "equivalent";
+}
 
 // A config that one side lacks may only be hidden from the user: that is no difference.
 export function match(
   [from, to]: readonly [Place, Place],
   [listFrom, listTo]: readonly [readonly Config[], readonly Config[]],
+  comparison: Schemas["Comparison"] | undefined, // absent: only the checksums are compared
   mayRead: (environment: string, application: string) => boolean,
 ): Row[] {
   const others = new Map(listTo.map((config) => [nameIn(to, config), config]));
+  const compared = new Map(comparison?.configs.map((one) => [one.name, one]));
   const rows = listFrom.map((config): Row => {
     const name = nameIn(from, config);
     const other = others.get(name);
     others.delete(name);
-    if (other) return { name, from: config, to: other, state: other.md5 === config.md5 ? "same" : "differs" };
+    if (other && !comparison)
+      return { name, from: config, to: other, state: other.md5 === config.md5 ? "same" : "differs" };
+    if (other) {
+      const found = compared.get(name);
+      return {
+        name,
+        from: config,
+        to: other,
+        state: stateOf(config, other, found),
+        keys: found?.keys.map(({ key }) => key),
+      };
+    }
     return { name, from: config, state: mayRead(to.env, to.app ?? config.application) ? "only_from" : "unreadable" };
   });
   for (const [name, config] of others)

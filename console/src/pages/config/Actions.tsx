@@ -2,7 +2,7 @@ import { ActionIcon, Button, Menu } from "@mantine/core";
 import {
   IconArrowBackUp,
   IconArrowsDiff,
-  IconCopy,
+  IconArrowUpRight,
   IconDots,
   IconDownload,
   IconHistory,
@@ -11,18 +11,17 @@ import {
   IconLockOpen,
   IconTrash,
 } from "@tabler/icons-react";
-import { useQuery } from "@tanstack/react-query";
 import { useNavigate } from "@tanstack/react-router";
 
 import { formatKey, linkTo, type ConfigKey } from "../../api/keys";
-import { environmentsQuery, useMay } from "../../api/rights";
+import { useMay } from "../../api/rights";
 import { useRules } from "../../api/rules";
 import { copyText } from "../../components/copy";
 import { ButtonLink } from "../../components/links";
 import { notifyDone, notifyFailed } from "../../components/notify";
 import { useTexts } from "../../i18n";
-import { copyTo } from "./copyTo";
-import { siblingsQuery, type Release } from "./data";
+import { usePromote } from "../../promote/usePromote";
+import type { Release } from "./data";
 import { download } from "./download";
 import { texts } from "./texts";
 import type { usePanel } from "./usePanel";
@@ -48,20 +47,7 @@ export function Actions({ configKey, newest, sheet, mayEdit, mayPublish, panels,
   const isLive = newest !== null && !newest.deleted;
   const { isBlocked } = useRules()(env);
   const isSame = isLive ? !sheet.isUnsaved && !sheet.draft : sheet.text.trim() === "";
-  // A secret is copied only to a secret config: everybody who reads the target could see it.
-  const siblings = useQuery({ ...siblingsQuery(configKey), enabled: newest?.secret === true }).data ?? [];
-  const others = (useQuery(environmentsQuery).data ?? []).filter(
-    (one) =>
-      one.name !== env &&
-      may("edit_draft", { environment: one.name, application: app }) &&
-      (!newest?.secret || siblings.some((there) => there.environment === one.name && there.secret)),
-  );
-
-  const copy = async (target: string) => {
-    const key = { env: target, app, cluster, name };
-    if (!copyTo(key, sheet.current(), newest?.secret === true)) return notifyFailed(t("copy_busy", { env: target }));
-    await navigate({ to: "/apps/$app/$env/$cluster/$", params: linkTo(key) });
-  };
+  const promote = usePromote(configKey);
 
   return (
     <>
@@ -124,19 +110,10 @@ export function Actions({ configKey, newest, sheet, mayEdit, mayPublish, panels,
               {t("compare_environments")}
             </Menu.Item>
           )}
-          {others.length > 0 && (
-            <Menu.Sub>
-              <Menu.Sub.Target>
-                <Menu.Sub.Item leftSection={<IconCopy size={15} />}>{t("copy_to")}</Menu.Sub.Item>
-              </Menu.Sub.Target>
-              <Menu.Sub.Dropdown mah={360} style={{ overflow: "auto" }}>
-                {others.map((one) => (
-                  <Menu.Item key={one.name} onClick={() => void copy(one.name).catch(notifyFailed)}>
-                    {one.name}
-                  </Menu.Item>
-                ))}
-              </Menu.Sub.Dropdown>
-            </Menu.Sub>
+          {isLive && promote.targets.length > 0 && (
+            <Menu.Item leftSection={<IconArrowUpRight size={15} />} onClick={() => promote.open()}>
+              {t("promote")}
+            </Menu.Item>
           )}
           {isLive && mayPublish && (!newest.secret || may("reveal", { environment: env, application: app })) && (
             <Menu.Item
@@ -161,6 +138,7 @@ export function Actions({ configKey, newest, sheet, mayEdit, mayPublish, panels,
           )}
         </Menu.Dropdown>
       </Menu>
+      {promote.dialog}
     </>
   );
 }

@@ -12,6 +12,7 @@ import { ButtonLink } from "../../components/links";
 import { notifyFailed } from "../../components/notify";
 import { Time } from "../../components/Time";
 import { useTexts } from "../../i18n";
+import { usePromote } from "../../promote/usePromote";
 import type { PublishedNow } from "./changes";
 import type { Draft, Release } from "./data";
 import { useGranter } from "./NoRight";
@@ -80,12 +81,19 @@ function Published({
   const t = useTexts(texts);
   const { all, current, incomplete } = useQuickReaders(configKey, now.version);
   const hiddenByGray = useHiddenByGray(configKey);
+  const promote = usePromote(configKey);
   const { setPanel } = panels;
   return (
     <Notice
       color="teal"
       close={close}
-      actions={now.before > 0 && <Action label={t("roll_back")} act={() => setPanel({ name: "roll-back" })} />}
+      actions={
+        <>
+          {now.before > 0 && <Action label={t("roll_back")} act={() => setPanel({ name: "roll-back" })} />}
+          {promote.next && <Action label={t("promote_to", { env: promote.next })} act={() => promote.open()} />}
+          {promote.dialog}
+        </>
+      }
     >
       {t("is_live", { version: now.version, env: configKey.env })}
       {all > 0 && ` ${t("readers", { current, count: all })}`}

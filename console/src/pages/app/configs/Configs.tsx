@@ -10,7 +10,7 @@ import {
   Text,
   TextInput,
 } from "@mantine/core";
-import { IconArrowUpRight, IconCopy, IconFileCode, IconSearch, IconTrash } from "@tabler/icons-react";
+import { IconArrowUpRight, IconFileCode, IconSearch, IconTrash } from "@tabler/icons-react";
 import { getRouteApi } from "@tanstack/react-router";
 
 import { useMay } from "../../../api/rights";
@@ -23,7 +23,6 @@ import type { Matrix } from "./useMatrix";
 
 const route = getRouteApi("/apps/$app");
 
-const CopyConfigs = lazy(() => import("./CopyConfigs"));
 const DeleteConfigs = lazy(() => import("./DeleteConfigs"));
 const Promote = lazy(() => import("../../../promote/Promote"));
 
@@ -38,7 +37,7 @@ export function Configs({ app, matrix }: { app: string; matrix: Matrix }) {
   const [typed, setTyped] = useState(q);
   const text = useDeferredValue(typed.trim().toLowerCase());
   const [selected, select] = useState(nothing);
-  const [dialog, setDialog] = useState<"copy" | "delete" | "promote">();
+  const [dialog, setDialog] = useState<"delete" | "promote">();
   const { environments, rows, isReady, error, retry } = matrix;
 
   const clusters = useMemo(() => clustersOf(rows), [rows]);
@@ -133,9 +132,6 @@ export function Configs({ app, matrix }: { app: string; matrix: Matrix }) {
         >
           {t("promote")}
         </Button>
-        <Button size="xs" variant="default" leftSection={<IconCopy size={15} />} onClick={() => setDialog("copy")}>
-          {t("copy")}
-        </Button>
         {may("remove", { application: app }) && (
           <Button size="xs" variant="default" leftSection={<IconTrash size={15} />} onClick={() => setDialog("delete")}>
             {t("delete")}
@@ -147,7 +143,6 @@ export function Configs({ app, matrix }: { app: string; matrix: Matrix }) {
         {dialog === "promote" && (
           <Promote app={app} cluster={cluster} configs={chosen.map(({ name }) => name)} close={closeDialog} />
         )}
-        {dialog === "copy" && <CopyConfigs app={app} rows={chosen} environments={environments} close={closeDialog} />}
         {dialog === "delete" && (
           <DeleteConfigs
             app={app}

@@ -8,8 +8,8 @@ export type Draft = Schemas["Draft"];
 export interface Cell {
   config?: Config; // what is published
   draft?: Draft;
-  joined?: boolean; // the next column has the same content
-  differs?: string; // the next environment that has this config, with another content
+  joined?: boolean; // the next column has the same content, except for environment-specific keys
+  differs?: string; // the next environment that has this config, with other values
 }
 
 export interface Row {
@@ -23,19 +23,34 @@ export const rowId = ({ cluster, name }: { cluster: string; name: string }) => `
 
 const order = new Intl.Collator(undefined, { numeric: true });
 
-function compareWithNext(row: Row, environments: readonly string[]) {
+// The pairs of an environment and the next one with the same config, where the contents are not identical.
+export function pairsToCompare(configs: readonly Config[], environments: readonly string[]): [string, string][] {
+  const pairs = new Map<string, [string, string]>();
+  toMatrix(configs, [], environments, (_, from, to) => void pairs.set(`${from}/${to}`, [from, to]));
+  return [...pairs.values()];
+}
+
+// Whether a config has other values in two environments; undefined if that is not known.
+export type Differs = (id: string, from: string, to: string) => boolean | undefined;
+
+function compareWithNext(row: Row, environments: readonly string[], differs: Differs) {
   environments.forEach((environment, at) => {
     const cell = row.cells[environment];
     if (!cell?.config) return;
     const next = environments.slice(at + 1).find((one) => row.cells[one]?.config);
     if (!next) return;
-    const isEqual = row.cells[next]?.config?.md5 === cell.config.md5;
-    if (!isEqual) cell.differs = next;
-    cell.joined = isEqual && next === environments[at + 1];
+    const isDifferent = row.cells[next]?.config?.md5 !== cell.config.md5 && differs(rowId(row), environment, next);
+    if (isDifferent) cell.differs = next;
+    cell.joined = isDifferent === false && next === environments[at + 1];
   });
 }
 
-export function toMatrix(configs: readonly Config[], drafts: readonly Draft[], environments: readonly string[]): Row[] {
+export function toMatrix(
+  configs: readonly Config[],
+  drafts: readonly Draft[],
+  environments: readonly string[],
+  differs: Differs,
+): Row[] {
   const rows = new Map<string, Row>();
   const cellOf = (key: string): [Row, Cell] => {
     const { env, cluster, name } = parseKey(key);
@@ -50,7 +65,7 @@ export function toMatrix(configs: readonly Config[], drafts: readonly Draft[], e
     row.secret ||= config.secret;
   }
   for (const draft of drafts) cellOf(draft.key)[1].draft = draft;
-  for (const row of rows.values()) compareWithNext(row, environments);
+  for (const row of rows.values()) compareWithNext(row, environments, differs);
   return [...rows.values()].sort((a, b) => order.compare(a.name, b.name));
 }
 

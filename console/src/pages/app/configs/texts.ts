@@ -44,7 +44,6 @@ export const texts = defineTexts("matrix", {
     selected_one: "{{count}} selected",
     selected_other: "{{count}} selected",
     actions: "Actions for the selected configs",
-    copy: "Copy to environment",
     delete: "Delete",
   },
   zh: {
@@ -80,14 +79,13 @@ export const texts = defineTexts("matrix", {
     new: "新建配置",
     import: "导入",
     more: "更多",
-    promote: "提升到其他环境",
+    promote: "同步到其他环境",
     compare: "比较环境",
     export: "导出 {{environment}}",
     drafts_other: "{{count}} 个草稿",
 
     selected_other: "已选择 {{count}} 项",
     actions: "对所选配置的操作",
-    copy: "同步到其他环境",
     delete: "删除",
   },
 });

@@ -1,9 +1,15 @@
 import { useMemo } from "react";
-import { useQuery } from "@tanstack/react-query";
+import { useQueries, useQuery, type UseQueryResult } from "@tanstack/react-query";
 
+import type { Schemas } from "../../../api/client";
+import { comparisonQuery } from "../../../api/comparison";
 import { environmentsQuery } from "../../../api/rights";
-import { draftsOf, toMatrix } from "./matrix";
+import { draftsOf, pairsToCompare, toMatrix } from "./matrix";
 import { configsQuery, draftsQuery } from "./queries";
+
+// null: the comparison has failed.
+const comparisonsIn = (results: UseQueryResult<Schemas["Comparison"]>[]) =>
+  results.map(({ data, isError }) => data ?? (isError ? null : undefined));
 
 // All that the Configs tab and its dialogs know of an application.
 export function useMatrix(app: string, enabled: boolean) {
@@ -11,10 +17,23 @@ export function useMatrix(app: string, enabled: boolean) {
   const configs = useQuery({ ...configsQuery(app), enabled });
   const drafts = useQuery({ ...draftsQuery(app), enabled }); // without permission, the matrix has no drafts
   const names = useMemo(() => environments.data?.map((one) => one.name) ?? [], [environments.data]);
-  const rows = useMemo(
-    () => toMatrix(configs.data ?? [], drafts.data ?? [], names),
-    [configs.data, drafts.data, names],
-  );
+  const pairs = useMemo(() => pairsToCompare(configs.data ?? [], names), [configs.data, names]);
+  const comparisons = useQueries({
+    queries: pairs.map(([from, to]) => comparisonQuery(`${from}/${app}`, `${to}/${app}`)),
+    combine: comparisonsIn,
+  });
+  const rows = useMemo(() => {
+    const found = comparisons.map(
+      (one) => one && new Map(one.configs.map(({ name, difference }) => [name, difference])),
+    );
+    return toMatrix(configs.data ?? [], drafts.data ?? [], names, (id, from, to) => {
+      const differences = found[pairs.findIndex(([left, right]) => left === from && right === to)];
+      if (differences === null) return true; // the texts differ, and nothing more is known
+      const difference = differences?.get(id);
+      if (!differences || difference === "hidden") return undefined;
+      return difference === "keys" || difference === "other";
+    });
+  }, [configs.data, drafts.data, names, pairs, comparisons]);
   return {
     environments: names,
     rows,

@@ -1,0 +1,116 @@
+import { Anchor, Badge, Checkbox, Code, Group, Text } from "@mantine/core";
+
+import type { Schemas } from "../api/client";
+import { messageOf } from "../api/errors";
+import { parseKey } from "../api/keys";
+import { useUser } from "../api/session";
+import { Time } from "../components/Time";
+import { useTexts } from "../i18n";
+import classes from "./Promote.module.css";
+import { texts } from "./texts";
+
+type Promoted = Schemas["PromotedConfig"];
+
+const colors = { new: "teal", keys: "orange", text: "orange", unchanged: "gray", hidden: "grape", target_only: "gray" };
+
+function ChangedInTarget({ change, to }: { change: NonNullable<Promoted["changed_in_target"]>; to: string }) {
+  const t = useTexts(texts);
+  return (
+    <Text size="xs" c="var(--danger-text)">
+      {t(change.emergency ? "changed_in_emergency" : "changed_later", { author: change.author, to })} ·{" "}
+      <Time at={change.time} />
+    </Text>
+  );
+}
+
+interface Props {
+  config: Promoted;
+  from: string;
+  to: string;
+  choose: (key: string, isPromoted: boolean) => void;
+  alwaysKeep: ((key: string) => void) | undefined; // absent: no permission
+}
+
+// One row for each key that differs. It is ticked if the target gets the value of the source.
+export function PromotedConfig({ config, from, to, choose, alwaysKeep }: Props) {
+  const t = useTexts(texts);
+  const { name: user } = useUser();
+  const { cluster, name } = parseKey(config.key);
+  const rows = [
+    ...config.keys.map((row) => ({ ...row, isPromoted: true })),
+    ...(config.kept_values ?? []).map((row) => ({ ...row, isPromoted: false })),
+  ].sort((a, b) => a.key.localeCompare(b.key));
+  return (
+    <section aria-label={name}>
+      <Group gap="xs">
+        <Text size="sm" fw={600} className="mono" style={{ overflowWrap: "anywhere" }}>
+          {cluster !== "default" && `${cluster} / `}
+          {name}
+        </Text>
+        <Badge color={colors[config.result]}>{t(config.result)}</Badge>
+        {config.changed_in_target && <ChangedInTarget change={config.changed_in_target} to={to} />}
+      </Group>
+      {rows.length > 0 && (
+        <Text component="div" fw={600} className={classes.row} aria-hidden>
+          <span />
+          <span className={classes.key}>{t("key")}</span>
+          <span className={classes.before}>{t("value_in", { environment: to })}</span>
+          <span>{t("value_in", { environment: from })}</span>
+        </Text>
+      )}
+      {rows.map(({ key, before, after, isPromoted, changed_in_target: change }) => (
+        <div key={key} role="group" aria-label={key} className={classes.row}>
+          <Checkbox
+            size="xs"
+            mt={2}
+            checked={isPromoted}
+            onChange={() => choose(key, !isPromoted)}
+            aria-label={t("take", { key })}
+          />
+          <div className={classes.key}>
+            <div className="mono">{key}</div>
+            {!isPromoted && (
+              <Text span size="xs" c="dimmed" mr="xs">
+                {t("kept", { environment: to })}
+              </Text>
+            )}
+            {isPromoted && alwaysKeep && (
+              <Anchor component="button" size="xs" onClick={() => alwaysKeep(key)}>
+                {t("always_keep")}
+              </Anchor>
+            )}
+          </div>
+          <span className={`mono ${classes.before} ${isPromoted && before ? classes.unused : ""}`}>
+            {before ?? "–"}
+          </span>
+          <span className={`mono ${!isPromoted && after ? classes.unused : ""}`}>{after ?? "–"}</span>
+          {change && (
+            <div className={classes.notes}>
+              <ChangedInTarget change={change} to={to} />
+            </div>
+          )}
+        </div>
+      ))}
+      {config.diff && (
+        <details open={config.result === "text"}>
+          <Text component="summary" size="xs" mt={6} style={{ cursor: "pointer" }}>
+            {t("lines")}
+          </Text>
+          <Code block mah={280} tabIndex={0}>
+            {config.diff}
+          </Code>
+        </details>
+      )}
+      {config.draft && config.draft.author !== user && config.result !== "unchanged" && (
+        <Text size="sm" c="orange" mt={4}>
+          {t("others_draft", { author: config.draft.author })}
+        </Text>
+      )}
+      {config.problem && (
+        <Text size="sm" c="red" mt={4}>
+          {messageOf(config.problem)}
+        </Text>
+      )}
+    </section>
+  );
+}

@@ -1,0 +1,24 @@
+// What the user has decided about single keys, as the patterns `take` and `keep` of a promotion.
+import { parseKey } from "../api/keys";
+
+export interface Choices {
+  take: string[];
+  keep: string[];
+}
+
+// The key in one config only: "default/redis.yaml:host".
+export function keyOfConfig(config: string, key: string) {
+  const { cluster, name } = parseKey(config);
+  return `${cluster}/${name}:${key}`;
+}
+
+// Patterns apply to all documents of a config, and to a list of values as a whole.
+export const patternOf = (key: string) => key.replace(/ \(document \d+\)$/, "").replace(/(\[\d+\])+$/, "");
+
+// Takes back the opposite choice if there is one.
+export function choose({ take, keep }: Choices, pattern: string, isPromoted: boolean): Choices {
+  const isOther = (one: string) => !`${one}[`.startsWith(`${pattern}[`) && !pattern.startsWith(`${one}[`);
+  if (isPromoted)
+    return keep.every(isOther) ? { take: [...take, pattern], keep } : { take, keep: keep.filter(isOther) };
+  return take.every(isOther) ? { take, keep: [...keep, pattern] } : { take: take.filter(isOther), keep };
+}

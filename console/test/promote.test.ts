@@ -1,0 +1,68 @@
+// The one way between environments, and differences that ignore what belongs to an environment.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+
+import { violations } from "./axe.ts";
+import { useConsole } from "./console.ts";
+
+const console = useConsole();
+const { node } = console;
+
+const settings = (place: string, pool: number, ttl: number) =>
+  `nodes: r1.${place}:6379\ndocs: https://${place}.example.com\npool: ${pool}\nttl: ${ttl}\n`;
+
+test("after a publish the config is promoted; addresses stay, and a later change in the target is marked", async () => {
+  await node.publish("dev/shop/default/a.yaml", settings("dev", 1, 1));
+  await node.publish("staging/shop/default/a.yaml", settings("staging", 1, 1));
+  await node.publish("staging/shop/default/a.yaml", settings("staging", 50, 1));
+  const page = await console.open("/apps/shop/dev/default/a.yaml");
+  await page.locator(".cm-line", { hasText: "ttl" }).click();
+  await page.keyboard.press("End");
+  await page.keyboard.type("0");
+  await page.getByRole("button", { name: "Publish", exact: true }).click();
+  await page.getByRole("button", { name: "Publish to dev" }).click();
+  await page.getByRole("button", { name: "Promote to staging" }).click();
+
+  const row = (key: string) => page.getByRole("dialog").getByRole("group", { name: key, exact: true });
+  await row("nodes").getByText("Stays as in staging").waitFor();
+  await row("pool").getByText("admin changed this in staging after the source").waitFor();
+  assert.deepEqual(await violations(page), []);
+  await row("pool").getByRole("button", { name: "Always keep this key" }).click();
+  await row("pool").getByText("Stays as in staging").waitFor();
+  await row("docs").getByRole("checkbox").click();
+  await row("docs").getByRole("checkbox", { checked: true }).waitFor();
+
+  await page.getByText("Keys that are always kept").click();
+  await page.getByLabel("Patterns for shop").first().fill("*.size");
+  await page.keyboard.press("Enter");
+  await page.getByText("*.size", { exact: true }).waitFor();
+  await page.getByRole("button", { name: "Save as drafts" }).click();
+  await page.getByText("1 draft saved in staging").waitFor();
+  assert.equal(
+    await node.ask("GET", "drafts/staging/shop/default/a.yaml"),
+    settings("staging", 50, 10).replace("//staging", "//dev"),
+  );
+  const { applications } = await node.ask<{ applications: unknown }>("GET", "environment-keys");
+  assert.deepEqual(applications, [{ application: "shop", patterns: ["pool", "*.size"] }]);
+});
+
+test("a config that differs only in its addresses is not marked as different", async () => {
+  for (const [place, pool] of [
+    ["staging", 2],
+    ["prod", 1],
+  ] as const) {
+    await node.publish(`${place}/cart/default/redis.yaml`, settings(place, 1, 1));
+    await node.publish(`${place}/cart/default/app.yaml`, settings(place, pool, 1));
+  }
+  const page = await console.open("/apps/cart");
+  await page.getByRole("link", { name: "app.yaml: staging differs from prod" }).waitFor();
+  assert.equal(await page.getByRole("link", { name: "redis.yaml: staging differs" }).count(), 0);
+
+  await page.goto(`${console.url}/console/compare?from=staging/cart&to=prod/cart`);
+  await page.getByText("1 of 2 configs differs · 1 key differs").waitFor();
+  await page.getByRole("switch", { name: "Include environment-specific keys (4)" }).click();
+  await page.getByText("2 of 2 configs differ · 5 keys differ").waitFor();
+  await page.getByRole("searchbox", { name: "Filter by config or key" }).fill("pool");
+  await page.getByRole("row").filter({ hasText: "redis.yaml" }).waitFor({ state: "detached" });
+  await page.getByRole("row").filter({ hasText: "app.yaml" }).waitFor();
+});
