@@ -47,9 +47,8 @@ constexpr std::string_view kPossibleAddressNames =
     "server servers nameserver nodes broker brokers peers seeds sentinels domain domains origin origins proxy "
     "endpoints "
     "issuer quorum proxies relays schema";
-constexpr std::string_view kDatabaseWords = "db database";
-constexpr std::string_view kWordsBeforeAddressName =
-    "container cluster region hub db database bucket host domain server schema";
+constexpr std::string_view kDatabaseWords = "db database mysql postgres mongo mongodb redis";
+constexpr std::string_view kWordsBeforeAddressName = "container cluster region hub bucket host domain server schema";
 constexpr std::string_view kMapsOfAddresses = "connectionstrings hosts urls addresses serviceurl";
 // The ports on which the application itself listens are the same in all environments.
 constexpr std::string_view kWordsBeforeOwnPort =
@@ -249,6 +248,7 @@ bool names_secret(const KeyEnding& key, std::string_view value) {
 }
 
 bool names_account(const KeyEnding& key, std::string_view value) {
+  if (key.last == "id" && value.size() >= 9 && is_all_digits(value)) return true;
   if (is_word_in(key.before, "per max") || value.starts_with('/')) return false;
   return ends_with_one_of(key.last, kAccountEndings) || is_word_in(key.last, kAccountNames) ||
          (key.last == "name" && is_word_in(key.before, "user account login")) ||
@@ -256,11 +256,13 @@ bool names_account(const KeyEnding& key, std::string_view value) {
 }
 
 bool names_address(const KeyEnding& key, std::string_view value) {
+  if (key.last == "vhost" || (key.last == "host" && key.before == "virtual")) return true;
   // A path is the same in all environments; a URL has been judged by its value.
   if (value.starts_with('/') || value.contains("://") || value.starts_with("classpath:")) return false;
   if (key.last == "endpoint" && value.contains(':') && (value.contains(":/") || value.contains('*')))
     return false;  // "get:/a"
-  if ((key.last == "name" && key.is_in_databases) || (key.last == "root" && is_word_in(key.before, "api url")))
+  if ((key.last == "name" && (key.is_in_databases || is_word_in(key.before, kDatabaseWords))) ||
+      (key.last == "root" && is_word_in(key.before, "api url")))
     return true;
   if (key.last == "port" && is_word_in(key.map, "ftp smtp mail ldap redis")) return true;
   if (key.last == "port") return !key.before.empty() && !is_word_in(key.before, kWordsBeforeOwnPort);
