@@ -80,7 +80,8 @@ constexpr std::string_view kBetweenParts = " \t\r\n,;\"'`()[]{}<>|&?";
 template <class Test>
 bool any_part(std::string_view text, std::string_view separators, const Test& test) {
   while (!text.empty()) {
-    const std::string_view part = text.substr(0, text.find_first_of(separators));
+    const std::string_view part =
+        text.substr(0, separators.size() == 1 ? text.find(separators.front()) : text.find_first_of(separators));
     if (!part.empty() && test(part)) return true;
     text.remove_prefix(std::min(part.size() + 1, text.size()));
   }
@@ -362,7 +363,14 @@ std::vector<std::string> words_of_key(std::string_view key) {
 }
 
 bool is_word_in(std::string_view word, std::string_view list) {
-  return any_part(list, " ", [&](std::string_view each) { return equal_ignoring_case(each, word); });
+  if (word.empty() || word.size() > list.size() || word.contains(' ')) return false;
+  std::string small(word);
+  std::ranges::transform(small, small.begin(), lower);
+  for (std::size_t at = list.find(small); at != std::string_view::npos; at = list.find(small, at + 1)) {
+    const std::size_t end = at + small.size();
+    if ((at == 0 || list[at - 1] == ' ') && (end == list.size() || list[end] == ' ')) return true;
+  }
+  return false;
 }
 
 }  // namespace cc
