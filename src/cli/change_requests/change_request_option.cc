@@ -7,9 +7,7 @@
 #include <CLI/CLI.hpp>
 #include <boost/json.hpp>
 
-#include "base/text/text.h"
 #include "cli/change_requests/open_change_request.h"
-#include "cli/option_checks.h"
 #include "cli/translated.h"
 
 namespace cc::cli {
@@ -34,15 +32,10 @@ Result<> print_planned_request(Session& session, const ProposedRequest& planned)
 }  // namespace
 
 CLI::Option* add_change_request(CLI::App& command, ChangeRequestOption& option) {
-  // An empty title, such as that of an unset variable, must not publish.
-  const auto check_title = [](const std::string& title) {
-    return trim(title).empty() ? translated("give a title for the change request") : "";
-  };
   CLI::Option* request = command
                              .add_option("--change-request", option.title,
                                          "Open a change request with this title instead of publishing, or update the "
                                          "open one")
-                             ->check(Check(check_title))
                              ->type_name("TITLE");
   if (CLI::Option* emergency = command.get_option_no_throw("--emergency")) request->excludes(emergency);
   command.add_option("--reviewer", option.reviewers, "Ask this user for a review; may be repeated")
