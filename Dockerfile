@@ -1,4 +1,4 @@
-# The images of the server and of the agent. They have no shell and no package manager: docs/containers.md.
+# The images of the server and of the agent. They have no shell and no package manager: docs/operators/containers.md.
 #
 #   docker build -t config-center .                        compiles the source in this folder
 #   docker build -t config-center-agent --target agent .

@@ -35,7 +35,7 @@ function(cc_add_console program)
       ${npm} run build --silent -- --outDir ${out}/dist --emptyOutDir --logLevel warn
     COMMAND ${node} ${PROJECT_SOURCE_DIR}/cmake/pack_files.mjs console ${out}/dist ${out}
     DEPENDS ${packages} ${sources} ${settings} ${PROJECT_SOURCE_DIR}/src/contract/openapi.json
-      ${PROJECT_SOURCE_DIR}/docs/connect.md ${PROJECT_SOURCE_DIR}/docs/connect.zh-CN.md
+      ${PROJECT_SOURCE_DIR}/docs/users/connect.md ${PROJECT_SOURCE_DIR}/docs/zh/users/connect.md
       ${PROJECT_SOURCE_DIR}/cmake/pack_files.mjs ${PROJECT_SOURCE_DIR}/cmake/error_catalog.py ${errors}
     WORKING_DIRECTORY ${console} COMMENT "Building the web console" VERBATIM)
   # Without a target of its own, this would wait for all libraries of the program.

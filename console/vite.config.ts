@@ -44,7 +44,7 @@ export default defineConfig(({ command }) => ({
     chunkSizeWarningLimit: 700,
   },
   server: {
-    fs: { allow: [".."] }, // docs/connect.md is shown, too
+    fs: { allow: [".."] }, // docs/users/connect.md is shown, too
     proxy: { "/v1": { target: node, changeOrigin: true }, "/openapi.json": node, "/healthz": node },
   },
 }));

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Checks the documentation: every name in the pages for developers exists, every folder of src/ has a README, the table of
-layers is that of cmake/Layers.cmake, every relative link leads to a file and to a heading in it, docs/X.zh-CN.md has the
-code and as many headings, items and rows as docs/X.md, Chinese sentences have full-width punctuation, and the navigation
+layers is that of cmake/Layers.cmake, every relative link leads to a file and to a heading in it, docs/zh/X has the
+code and as many headings, items and rows as docs/X, Chinese sentences have full-width punctuation, and the navigation
 of the site (docs/site) has every page."""
 
 import collections
@@ -17,11 +17,12 @@ from check_layers import read_layers
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
 SRC = ROOT / "src"
+DOCS, CHINESE = ROOT / "docs", ROOT / "docs/zh"
 PRODUCT = ("src", "proto", "sql", "cmake")
 # The pages for developers, and the folders whose code has the names that they use.
 FOR_DEVELOPERS = {
     ROOT / "docs/ARCHITECTURE.md": PRODUCT,
-    ROOT / "docs/development.md": (*PRODUCT, "script", "tests", "console/src", "po"),
+    ROOT / "docs/developers/development.md": (*PRODUCT, "script", "tests", "console/src", "po"),
     **dict.fromkeys(sorted(SRC.rglob("README.md")), PRODUCT),
 }
 CODE = (".h", ".cc", ".rs", ".proto", ".sql", ".cmake", ".py", ".sh", ".ts", ".tsx", ".po")
@@ -161,9 +162,10 @@ def half_width_punctuation(page):
 def pages_that_the_site_lacks():
     navigation = tomllib.loads((ROOT / "docs/site/navigation.toml").read_text())
     there = {page for section in navigation["section"] for page in section["pages"]}
-    for page in (ROOT / "docs").glob("*.md"):
-        if not page.name.endswith(".zh-CN.md") and f"docs/{page.name}" not in there:
-            yield f"docs/{page.name} is in no section of the site"
+    for page in DOCS.rglob("*.md"):
+        path = page.relative_to(ROOT)
+        if not page.is_relative_to(CHINESE) and page.name != "README.md" and not {str(path), str(path.parent)} & there:
+            yield f"{path} is in no section of the site"
 
 
 def differences_of_translation(page, translation):
@@ -194,11 +196,11 @@ def main():
     complaints += [
         f"{page.relative_to(ROOT)}: {what}"
         for page in pages
-        if page.name.endswith(".zh-CN.md")
+        if page.is_relative_to(CHINESE) or page.name.endswith(".zh-CN.md")
         for what in half_width_punctuation(page)
     ]
-    for translation in (ROOT / "docs").glob("*.zh-CN.md"):
-        page = translation.with_name(translation.name.replace(".zh-CN", ""))
+    for translation in CHINESE.rglob("*.md"):
+        page = DOCS / translation.relative_to(CHINESE)
         complaints += [
             f"{translation.relative_to(ROOT)}: {what}" for what in differences_of_translation(page, translation)
         ]

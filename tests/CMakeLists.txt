@@ -57,7 +57,7 @@ foreach(preload cluster/shifted_clock linearizability/preload/disk_faults)
   set_target_properties(${name} PROPERTIES LIBRARY_OUTPUT_DIRECTORY ${CMAKE_CURRENT_BINARY_DIR})
 endforeach()
 cc_python_tests(cluster)
-# A short round of each kind; docs/reliability.md. script/soak --linearizability runs many longer ones.
+# A short round of each kind; docs/developers/reliability.md. script/soak --linearizability runs many longer ones.
 add_test(NAME cluster/linearizability COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/linearizability/run -rounds 2 -seconds 12)
 set_tests_properties(cluster/linearizability PROPERTIES LABELS "cluster;program" TIMEOUT 2400
   ENVIRONMENT "CONFIG_CENTER_BINARY=$<TARGET_FILE:config-center>;CONFIG_CENTER_DISK_FAULTS=$<TARGET_FILE:disk_faults>")

@@ -1,4 +1,4 @@
-# The suites that take too long for each commit. They also run on request, before a release: docs/releasing.md.
+# The suites that take too long for each commit. They also run on request, before a release: docs/developers/releasing.md.
 name: Long suites
 
 on:

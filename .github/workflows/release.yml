@@ -1,4 +1,4 @@
-# Publishes the packages, the images and the Helm chart of a tag: docs/releasing.md.
+# Publishes the packages, the images and the Helm chart of a tag: docs/developers/releasing.md.
 name: Release
 
 on:
@@ -44,7 +44,7 @@ jobs:
           USERNAME: ${{ vars.REGISTRY_USERNAME || github.actor }}
           PASSWORD: ${{ secrets.REGISTRY_PASSWORD || github.token }}
         run: |
-          : "${REGISTRY:?set this variable of the repository: docs/releasing.md}"
+          : "${REGISTRY:?set this variable of the repository: docs/developers/releasing.md}"
           docker login "${REGISTRY%%/*}" --username "$USERNAME" --password-stdin <<<"$PASSWORD"
           helm registry login "${REGISTRY%%/*}" --username "$USERNAME" --password-stdin <<<"$PASSWORD"
 

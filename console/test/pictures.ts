@@ -1,4 +1,4 @@
-// Takes the pictures of docs/console.md and its translation: npm run pictures
+// Takes the pictures of docs/users/console.md and its translation: npm run pictures
 import { mkdirSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 

@@ -40,7 +40,7 @@ LINK = re.compile(r"(!?)\[((?:[^\]\[]|\[[^\]]*\])*)\]\(([^)\s]+)\)")
 
 
 def translation_of(page):
-    return page.removesuffix(".md") + ".zh-CN.md"
+    return page.replace("docs/", "docs/zh/", 1) if page.startswith("docs/") else page.replace(".md", ".zh-CN.md")
 
 
 class Site:
@@ -49,13 +49,16 @@ class Site:
     def __init__(self, navigation):
         self.sections = navigation["section"]
         self.folders = navigation["folders"]
-        self.places = {}  # "docs/api.zh-CN.md" → "zh/api.html", "docs/runbooks/HostDown.md" → "runbooks.html#hostdown"
+        # "docs/zh/reference/api.md" → "zh/api.html", "docs/runbooks/HostDown.md" → "runbooks.html#hostdown"
+        self.places = {}
         for page in (page for section in self.sections for page in section["pages"]):
             if page in self.folders:
                 for file in sorted((ROOT / page).glob("*.md")):
                     self.places[f"{page}/{file.name}"] = f"{self.name(page)}.html#{slug(title_of(file.read_text()))}"
                 self.places[page] = f"{self.name(page)}.html"
                 continue
+            if f"{self.name(page)}.html" in self.places.values():
+                sys.exit(f"{page}: another page has this name, and the site has no folders")
             self.places[page] = f"{self.name(page)}.html"
             if (ROOT / translation_of(page)).exists():
                 self.places[translation_of(page)] = f"zh/{self.name(page)}.html"

@@ -1,4 +1,4 @@
-# One node, to try it on this machine: docker compose up. For production: docs/containers.md.
+# One node, to try it on this machine: docker compose up. For production: docs/operators/containers.md.
 name: config-center
 
 services:

@@ -90,7 +90,7 @@ components:
 
   exporters: {node_port: 9100, postgres_port: 9187, redis_port: 9121}
 
-# Observers far from the voters, on hosts of their own: docs/sites.md.
+# Observers far from the voters, on hosts of their own: docs/operators/sites.md.
 # sites:
 #   singapore:
 #     observers: [far]

@@ -1,4 +1,4 @@
-# Three voters, and a far site that serves its own clients, also while it is cut off: docs/sites.md.
+# Three voters, and a far site that serves its own clients, also while it is cut off: docs/operators/sites.md.
 name: config-center
 
 ssh:

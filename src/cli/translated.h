@@ -8,7 +8,7 @@
 // another order of words. Only a clause that begins with its own punctuation may be a message of its own.
 //
 // Every text that people read is marked so, but for the help, which help_format.h translates. What programs read is
-// not: JSON, logs, what is sent to a server or kept in a file. To add a text: docs/development.md.
+// not: JSON, logs, what is sent to a server or kept in a file. To add a text: docs/developers/development.md.
 #pragma once
 
 #include <cstdint>

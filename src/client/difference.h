@@ -1,4 +1,4 @@
-// Reads a config as its difference from a content that the client has: docs/api.md, "Differences".
+// Reads a config as its difference from a content that the client has: docs/reference/api.md, "Differences".
 #pragma once
 
 #include <functional>

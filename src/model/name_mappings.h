@@ -1,4 +1,4 @@
-// Mappings from the names that clients of other products send to the names here: docs/mappings.md.
+// Mappings from the names that clients of other products send to the names here: docs/users/mappings.md.
 #pragma once
 
 #include <cstdint>

@@ -13,7 +13,7 @@
 
 namespace cc {
 
-// The kind of receiver, which defines the format of messages: docs/notifications.md.
+// The kind of receiver, which defines the format of messages: docs/users/notifications.md.
 enum class MessageForm {
   webhook,
   slack,

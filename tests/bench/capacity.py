@@ -1,4 +1,4 @@
-"""The figures of docs/capacity.md. All nodes share this machine, so these are processor time and bytes of single processes,
+"""The figures of docs/operators/capacity.md. All nodes share this machine, so these are processor time and bytes of single processes,
 not rates. They have no bars."""
 
 import pathlib

@@ -1,4 +1,4 @@
-"""Restores a cluster from a backup, as described in docs/backup.md."""
+"""Restores a cluster from a backup, as described in docs/operators/backup.md."""
 
 from command import Command
 from group import SECRETS

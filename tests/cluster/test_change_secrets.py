@@ -1,4 +1,4 @@
-"""Changes raft.secret and security.jwt_secret node by node, by the steps of docs/security.md."""
+"""Changes raft.secret and security.jwt_secret node by node, by the steps of docs/operators/security.md."""
 
 import base64
 import hashlib

@@ -21,7 +21,7 @@ CHART = ROOT / "packaging/helm/config-center"
 EXAMPLES = {
     name: yaml.safe_load(text)
     for name, text in re.findall(
-        r"^```yaml\n# (\S+)\n(.*?)^```$", (ROOT / "docs/kubernetes.md").read_text(), re.S | re.M
+        r"^```yaml\n# (\S+)\n(.*?)^```$", (ROOT / "docs/operators/kubernetes.md").read_text(), re.S | re.M
     )
 }
 EVERYTHING = {

@@ -27,7 +27,7 @@ def test_reads_fail_only_without_any_node_or_load_balancer(whole_drill):
 
 
 def test_page_has_a_row_for_each_fault(whole_drill):
-    for page in ("drill.md", "drill.zh-CN.md"):
+    for page in ("operators/drill.md", "zh/operators/drill.md"):
         rows = re.findall(r"^\| (\S+) \| (?:passed|通过) \|", (ROOT / "docs" / page).read_text(), re.M)
         assert rows == list(whole_drill.faults)
 

@@ -1,4 +1,4 @@
-"""Clients that are generated from /openapi.json as docs/api.md says. Each is a program with the same commands:
+"""Clients that are generated from /openapi.json as docs/reference/api.md says. Each is a program with the same commands:
 
 publish NAME   publishes its input in prod/shop/default, and prints the SHA-256 from the response
 read NAME      prints the content, or the code of the error

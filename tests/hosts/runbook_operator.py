@@ -104,7 +104,7 @@ class Operator:
         shop("deploy", "--overwrite")
         self.nodes = shop.nodes()
         [login] = runbooks.commands_in(
-            re.search(r"```sh\n.*?```", (REPOSITORY / "docs/monitoring.md").read_text(), re.S)[0]
+            re.search(r"```sh\n.*?```", (REPOSITORY / "docs/operators/monitoring.md").read_text(), re.S)[0]
         )
         self.run(login)
         (shop.folder / "password").write_text("a-long-password-for-lilei")

@@ -1,4 +1,4 @@
-"""Replaces the hosts of an installation on Debian 12 by hosts with Debian 13, one at a time, as docs/deploy.md says.
+"""Replaces the hosts of an installation on Debian 12 by hosts with Debian 13, one at a time, as docs/operators/deploy.md says.
 Each test continues where the one before has ended."""
 
 import json

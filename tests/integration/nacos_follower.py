@@ -11,7 +11,7 @@ COUNTER, ECHO = (f"/v1/configs/dev/follower/default/{name}" for name in ("counte
 
 
 def tls_options(folder, ca_file):
-    """The system properties of docs/nacos.md."""
+    """The system properties of docs/users/nacos.md."""
     store = folder / "trust.p12"
     run("keytool", "-importcert", "-noprompt", "-file", ca_file, "-keystore", store, "-storepass", "public")
     return [

@@ -1,6 +1,6 @@
 """What /v1 has promised, and which changes of openapi.json would break a client that relies on it.
 
-As a program, it renews tests/data/promised_api.json. docs/releasing.md says when."""
+As a program, it renews tests/data/promised_api.json. docs/developers/releasing.md says when."""
 
 import json
 import pathlib

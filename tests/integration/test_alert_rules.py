@@ -128,7 +128,7 @@ def test_rejects_an_invalid_file_with_the_line(make_node, tmp_path, text, said):
 
 def test_accepts_the_examples_of_the_documentation(tmp_path):
     command = Command(tmp_path)
-    text = (pasted.ROOT / "docs/monitoring.md").read_text().partition("## Without Prometheus")[2]
+    text = (pasted.ROOT / "docs/operators/monitoring.md").read_text().partition("## Without Prometheus")[2]
     settings, file = re.findall(r"```yaml\n(.*?)```", text, re.S)
     (tmp_path / "alerts.yml").write_text(file)
     for each in (settings, f"monitoring: {{alert_rules: {tmp_path}/alerts.yml}}\n"):

@@ -1,4 +1,4 @@
-"""docs/connect.md: its examples read a config, and have the new value after a publish."""
+"""docs/users/connect.md: its examples read a config, and have the new value after a publish."""
 
 import json
 import os
@@ -14,7 +14,7 @@ from node import BINARY, PATIENCE, Node
 from public_clients import go, java, need, python, run
 
 ROOT = pathlib.Path(__file__).parents[2]
-PAGE = (ROOT / "docs/connect.md").read_text()
+PAGE = (ROOT / "docs/users/connect.md").read_text()
 
 
 @pytest.fixture(scope="module")

@@ -19,7 +19,7 @@ KEY = "dev/shop/default/application.yaml"
 
 @pytest.fixture
 def cache(make_redis):
-    """Without a password, as the examples of docs/edge.md have it."""
+    """Without a password, as the examples of docs/users/edge.md have it."""
     return make_redis(password=None)
 
 
@@ -360,9 +360,9 @@ def test_authenticates_and_reports_a_wrong_password(make_node, make_redis):
     wait_until(Copy(cache.client()).position, "there is a copy")
 
 
-# --- examples of docs/edge.md ---
+# --- examples of docs/users/edge.md ---
 
-PAGE = (pathlib.Path(__file__).parents[2] / "docs/edge.md").read_text()
+PAGE = (pathlib.Path(__file__).parents[2] / "docs/users/edge.md").read_text()
 
 
 def example(language, server):

@@ -1,4 +1,4 @@
-"""Mappings of the names that clients of Nacos, Spring and Consul send: docs/mappings.md."""
+"""Mappings of the names that clients of Nacos, Spring and Consul send: docs/users/mappings.md."""
 
 import concurrent.futures
 import hashlib

@@ -78,7 +78,7 @@ def test_records_each_change_with_its_result(admin, observer):
 
 
 def test_single_node_needs_its_generated_encryption_key_to_become_a_cluster(make_node):
-    """As docs/cluster.md describes it."""
+    """As docs/operators/cluster.md describes it."""
     key = "dev/shop/default/password.txt"
     node = make_node()
     log_in(node).publish(key, b"correct-horse", secret="true")

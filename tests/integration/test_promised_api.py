@@ -11,7 +11,7 @@ CONFIG = "/v1/configs/{env}/{app}/{cluster}/{name}"
 
 def test_description_keeps_every_promise():
     found = breaks(json.loads(PROMISED.read_text()), json.loads(CURRENT.read_text()))
-    assert not found, "these changes break clients of /v1 (see docs/releasing.md):\n" + "\n".join(found)
+    assert not found, "these changes break clients of /v1 (see docs/developers/releasing.md):\n" + "\n".join(found)
 
 
 class Planted:

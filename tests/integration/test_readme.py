@@ -16,7 +16,14 @@ SOMEBODY_ELSE = (
 
 @pytest.mark.parametrize(
     "name",
-    ["README.md", "README.zh-CN.md", "docs/cli.md", "docs/cli.zh-CN.md", "docs/backup.md", "docs/backup.zh-CN.md"],
+    [
+        "README.md",
+        "README.zh-CN.md",
+        "docs/reference/cli.md",
+        "docs/zh/reference/cli.md",
+        "docs/operators/backup.md",
+        "docs/zh/operators/backup.md",
+    ],
 )
 def test_tour_works_while_another_node_runs(tmp_path, name):
     blocks = pasted.blocks(name, "tour")

@@ -41,7 +41,7 @@ def application(node, admin, app):
 
 
 def commands_of_the_page():
-    page = (pathlib.Path(__file__).parents[2] / "docs/security.md").read_text()
+    page = (pathlib.Path(__file__).parents[2] / "docs/operators/security.md").read_text()
     return re.findall(r"^```sh\nconfig-center (.*)\n```$", page, re.M)
 
 

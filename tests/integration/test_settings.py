@@ -127,7 +127,7 @@ def test_show_prints_every_setting_as_a_valid_file(command, file, tmp_path):
 
 
 def test_reference_matches_the_end_of_the_documentation(command):
-    assert (DOCS / "settings.md").read_text().endswith(command("config", "reference").stdout)
+    assert (DOCS / "reference/settings.md").read_text().endswith(command("config", "reference").stdout)
 
 
 def test_prints_settings_as_json(command, file):
@@ -146,11 +146,11 @@ def test_prints_settings_as_json(command, file):
 def test_chinese_page_has_the_same_settings_and_defaults():
     rows = {
         name: re.findall(r"^\| (`[a-z._]+`(?: \(`\w+`\))?) \| (.*?) \| .+ \|$", (DOCS / name).read_text(), re.M)
-        for name in ("settings.md", "settings.zh-CN.md")
+        for name in ("reference/settings.md", "zh/reference/settings.md")
     }
-    assert len(rows["settings.md"]) > 50
-    assert rows["settings.zh-CN.md"] == [
-        (name, default.replace("cores", "核数")) for name, default in rows["settings.md"]
+    assert len(rows["reference/settings.md"]) > 50
+    assert rows["zh/reference/settings.md"] == [
+        (name, default.replace("cores", "核数")) for name, default in rows["reference/settings.md"]
     ]
 
 

@@ -1,4 +1,4 @@
-"""Tokens of pods and CI jobs in place of access keys: docs/workloads.md."""
+"""Tokens of pods and CI jobs in place of access keys: docs/users/workloads.md."""
 
 import base64
 import concurrent.futures

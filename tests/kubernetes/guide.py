@@ -1,4 +1,4 @@
-"""Runs the commands of docs/kubernetes.md."""
+"""Runs the commands of docs/operators/kubernetes.md."""
 
 import os
 import re
@@ -9,7 +9,7 @@ from kube import CHART, ROOT, TESTKUBE, run
 from node import BINARY
 from pasted import blocks
 
-PAGE = "docs/kubernetes.md"
+PAGE = "docs/operators/kubernetes.md"
 
 
 def use_as_default(image):

@@ -1,4 +1,4 @@
-"""Tokens of real service accounts in place of access keys: docs/workloads.md."""
+"""Tokens of real service accounts in place of access keys: docs/users/workloads.md."""
 
 import contextlib
 import json
@@ -35,7 +35,9 @@ def key_id(release, namespace):
 
 def start_pod_of_the_page(namespace, release, images):
     """With the agent as its program. The container `shell` sees the same files."""
-    pod = yaml.safe_load(re.search(r"```yaml\n(apiVersion.*?)```", (ROOT / "docs/workloads.md").read_text(), re.S)[1])
+    pod = yaml.safe_load(
+        re.search(r"```yaml\n(apiVersion.*?)```", (ROOT / "docs/users/workloads.md").read_text(), re.S)[1]
+    )
     pod["metadata"]["namespace"] = namespace.name
     spec, shared = pod["spec"], {"name": "configs", "mountPath": "/configs"}
     spec["securityContext"] = {"runAsUser": 10001}

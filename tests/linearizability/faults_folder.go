@@ -7,7 +7,7 @@ import (
 )
 
 // loseFolder deletes the data folder of a node and starts it again with its old number and address, as
-// docs/cluster.md tells operators to. While it receives the log it is killed at random points: it must not vote, or even
+// docs/operators/cluster.md tells operators to. While it receives the log it is killed at random points: it must not vote, or even
 // lead, by what it knows then.
 func (f *faults) loseFolder() {
 	if !f.beginChange() {

@@ -1,5 +1,5 @@
 // Command linearizability injects faults into a group of three config-center nodes while clients read, write and watch,
-// and checks whether the recorded history is linearizable. See docs/reliability.md.
+// and checks whether the recorded history is linearizable. See docs/developers/reliability.md.
 package main
 
 import (

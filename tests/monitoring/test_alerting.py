@@ -276,7 +276,9 @@ def test_test_alert_that_does_not_arrive_fails(alertmanager, endpoint):
 
 
 def test_accepts_the_example_of_the_documentation(tmp_path):
-    section = re.search(r"```yaml\n(monitoring:.*?)```", (rules.ROOT / "docs/monitoring.md").read_text(), re.S)[1]
+    section = re.search(
+        r"```yaml\n(monitoring:.*?)```", (rules.ROOT / "docs/operators/monitoring.md").read_text(), re.S
+    )[1]
     (tmp_path / "topology.yaml").write_text(
         "name: shop\nhosts: {one: {address: 10.0.0.1}}\ncomponents: {app: {hosts: [one]}, "
         "prometheus: {host: one}, alertmanager: {host: one}, grafana: {host: one}}\n" + section

@@ -1,6 +1,6 @@
 """Random configuration repositories of Spring Cloud Config, and requests for them.
 
-They do not contain the differences that docs/spring.md lists; test_spring.py has an example for each of those."""
+They do not contain the differences that docs/users/spring.md lists; test_spring.py has an example for each of those."""
 
 import json
 

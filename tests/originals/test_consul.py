@@ -3,7 +3,7 @@
     CC_REQUESTS=10000 CC_SEED=1 script/test --originals -k consul
 
 An index is a pair of numbers, one for each server. Both must change at the same requests, and in the same order.
-The generator avoids the differences that docs/consul.md lists; the other tests show that they exist."""
+The generator avoids the differences that docs/users/consul.md lists; the other tests show that they exist."""
 
 import base64
 import collections
@@ -27,7 +27,7 @@ from node import Node, free_port
 
 REQUESTS = int(os.environ.get("CC_REQUESTS", 10_000))
 SEED = int(os.environ.get("CC_SEED", random.randrange(1 << 32)))
-PAGE = pathlib.Path(__file__).parents[2] / "docs/consul.md"
+PAGE = pathlib.Path(__file__).parents[2] / "docs/users/consul.md"
 MOST_KEYS = 15  # all keys are compared after each write
 SHORT_WAIT = 0.02  # seconds
 TIMEOUT = 120  # seconds; a query with wait=4m that must not wait fails after this time

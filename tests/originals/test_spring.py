@@ -191,7 +191,7 @@ def test_generated_requests_get_the_same_responses(servers, pool):
 
 
 ON_PROFILE = "spring.config.activate.on-profile"
-# By a part of their row in docs/spring.md: files, request.
+# By a part of their row in docs/users/spring.md: files, request.
 LISTED_DIFFERENCES = {
     "old key": ({"shop.yml": "a: 1\n---\nspring.profiles: dev\na: 2\n"}, "/shop/dev"),
     "`spring.profiles.active`": ({"shop-dev.yml": "spring.profiles.active: dev\n"}, "/shop/dev"),
@@ -230,4 +230,4 @@ def test_listed_difference_exists(servers, row):
     theirs, ours = servers.ask(path)
     print(f"Spring: {theirs}\nnode:   {ours}")
     assert theirs != ours
-    assert row in (HERE.parent.parent / "docs/spring.md").read_text().partition("## Differences")[2]
+    assert row in (HERE.parent.parent / "docs/users/spring.md").read_text().partition("## Differences")[2]

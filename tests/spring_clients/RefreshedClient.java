@@ -22,7 +22,7 @@ public class RefreshedClient {
       return new Greeting(text);
     }
 
-    // docs/notifications.md
+    // docs/users/notifications.md
     @Bean
     SecurityFilterChain security(HttpSecurity http) throws Exception {
       return http.authorizeHttpRequests(requests -> requests.anyRequest().authenticated())

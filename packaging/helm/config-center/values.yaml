@@ -1,4 +1,4 @@
-# The guide is docs/kubernetes.md. Each node also serves it, at /docs/kubernetes.html.
+# The guide is docs/operators/kubernetes.md. Each node also serves it, at /docs/kubernetes.html.
 
 # Number of nodes: 1, 3, 5 or 7 voters, or any number of observers. Change it with `helm upgrade`, not `kubectl scale`.
 replicas: 3
@@ -14,7 +14,7 @@ image:
   # Names of Secrets.
   pullSecrets: []
 
-# The settings file of the nodes (docs/settings.md). A change restarts them one after the other. PostgreSQL and Redis are
+# The settings file of the nodes (docs/reference/settings.md). A change restarts them one after the other. PostgreSQL and Redis are
 # optional, and are not installed: name yours in `database` and `cache`.
 #   settings:
 #     log: {level: debug}
@@ -35,7 +35,7 @@ restoreFrom: ""
 # After the loss of the majority of the volumes: the value for raft.recover that the nodes print in their log.
 recover: ""
 
-# Accept tokens of this Kubernetes cluster's service accounts, where an access key has a rule for them (docs/workloads.md).
+# Accept tokens of this Kubernetes cluster's service accounts, where an access key has a rule for them (docs/users/workloads.md).
 serviceAccountTokens:
   enabled: true
 

@@ -1,4 +1,5 @@
-// The program of the package for any Linux brings its libraries, their loader and their data: docs/packaging.md.
+// The program of the package for any Linux brings its libraries, their loader and their data:
+// docs/operators/packaging.md.
 #pragma once
 
 #include <system_error>

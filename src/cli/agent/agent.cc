@@ -151,7 +151,7 @@ void add_agent(CLI::App& root, Session& session) {
   auto options = std::make_shared<FileAgentOptions>();
   CLI::App* command = add_command(root, "agent", "Keep files up to date with configs, and notify programs of changes");
   CLI::Option* config =
-      command->add_option("--config", options->config, "YAML file with the files to update: docs/agent.md")
+      command->add_option("--config", options->config, "YAML file with the files to update: docs/users/agent.md")
           ->type_name("FILE");
   command->add_option("--file", options->files, "Write this config to this file, instead of --config; may be repeated")
       ->allow_extra_args(false)

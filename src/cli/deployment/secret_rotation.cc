@@ -47,7 +47,8 @@ Result<> must_be_generated(const deploy::Topology& topology, const std::string& 
   for (const std::string setting : {secret == "raft" ? "raft.secret" : "security.jwt_secret",
                                     secret == "raft" ? "raft.previous_secret" : "security.previous_jwt_secret"}) {
     if (given_values(topology, setting).empty() && given_values(topology, setting + "_file").empty()) continue;
-    return wrong_usage(translated("the topology sets {}: change it there, in the steps of docs/security.md", setting));
+    return wrong_usage(
+        translated("the topology sets {}: change it there, in the steps of docs/operators/security.md", setting));
   }
   return {};
 }

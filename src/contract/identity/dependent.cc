@@ -7,7 +7,8 @@ Record describe(Of<Dependent> of) {
   return record(
       of,
       {.name = "Dependent",
-       .description = "Something that depends on a user, a role or an access key that has ended; see docs/security.md"},
+       .description =
+           "Something that depends on a user, a role or an access key that has ended; see docs/operators/security.md"},
       member<&T::kind>("kind", "sessions: all logins, watches and streams")
           .schema(
               R"({"enum": ["sessions", "access_key", "subscription", "scheduled_publish", "approval", "gray_steps"]})"),

@@ -86,7 +86,7 @@ Record describe(Of<ShownSubscription> of) {
       member<&T::name>("name"),
       member<&T::environment>("environment", "Only changes in this environment; empty: in all"),
       member<&T::application>("application", "Only changes of this application; empty: of all"),
-      member<&T::events>("events", "Groups of changes; see docs/notifications.md").schema(kEventGroups),
+      member<&T::events>("events", "Groups of changes; see docs/users/notifications.md").schema(kEventGroups),
       member<&T::form>("form", "The kind of receiver, which defines the form of messages")
           .as(with_schema<std::string, message_form_schema>()),
       member<&T::language>("language").as(with_schema<std::string, message_language_schema>()),
@@ -120,7 +120,7 @@ Record describe(Of<SubscriptionChange> of) {
       subscription_in_path<&T::name>(),
       member<&T::environment>("environment", "Only changes in this environment; empty: in all"),
       member<&T::application>("application", "Only changes of this application; empty: of all"),
-      member<&T::events>("events", "Groups of changes; see docs/notifications.md").schema(kEventGroups),
+      member<&T::events>("events", "Groups of changes; see docs/users/notifications.md").schema(kEventGroups),
       member<&T::form>("form", "The kind of receiver, which defines the form of messages"),
       member<&T::language>("language"),
       member<&T::shows_values>(

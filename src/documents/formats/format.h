@@ -1,5 +1,5 @@
-// Content is parsed before it is accepted, and is never changed. docs/formats.md describes the rules for each case, and
-// tests check them; in short:
+// Content is parsed before it is accepted, and is never changed. docs/users/formats.md describes the rules for each
+// case, and tests check them; in short:
 //
 //   all         valid UTF-8 (text included); CRLF, and a final newline or none, are kept; a byte order mark at
 //               the start is kept, and skipped while parsing; at most 100 levels of nesting; empty is valid except

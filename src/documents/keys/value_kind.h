@@ -1,5 +1,5 @@
-// Recognises addresses and credentials in configs, by the names of their keys and by their values. docs/promote.md
-// describes the rules for users. All functions take linear time.
+// Recognises addresses and credentials in configs, by the names of their keys and by their values.
+// docs/users/promote.md describes the rules for users. All functions take linear time.
 #pragma once
 
 #include <string>

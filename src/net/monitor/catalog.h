@@ -49,7 +49,7 @@ struct LabelInfo {
 };
 std::span<const LabelInfo> labels();
 
-// The catalog as Markdown: the end of docs/METRICS.md.
+// The catalog as Markdown: the end of docs/reference/METRICS.md.
 std::string metrics_reference();
 
 }  // namespace cc::monitor

@@ -50,9 +50,9 @@ TEST(Catalog, DescribesTheSourceOfEachLabel) {
 }
 
 TEST(Catalog, MatchesTheDocumentation) {
-  const auto page = read_file(CC_SOURCE_DIR "/docs/METRICS.md").value();
-  EXPECT_TRUE(page.ends_with(metrics_reference()))
-      << "docs/METRICS.md is not what the catalog says: end it with the output of `config-center monitoring metrics`";
+  const auto page = read_file(CC_SOURCE_DIR "/docs/reference/METRICS.md").value();
+  EXPECT_TRUE(page.ends_with(metrics_reference())) << "docs/reference/METRICS.md is not what the catalog says: end it "
+                                                      "with the output of `config-center monitoring metrics`";
 }
 
 TEST(Exposition, PrintsCountersGaugesAndCumulativeBuckets) {

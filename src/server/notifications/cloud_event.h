@@ -1,4 +1,4 @@
-// Changes as JSON for programs: CloudEvents 1.0, structured mode (docs/notifications.md).
+// Changes as JSON for programs: CloudEvents 1.0, structured mode (docs/users/notifications.md).
 #pragma once
 
 #include <string>

@@ -10,7 +10,7 @@ namespace cc::notifications {
 inline constexpr std::string_view kHiddenValue = "***";
 
 // Whether the key and the value together show that the value is no secret: a switch, a small number, a log level, or a
-// quantity, a choice or a host under a key that names one. docs/notifications.md has the list.
+// quantity, a choice or a host under a key that names one. docs/users/notifications.md has the list.
 bool is_harmless(std::string_view key, std::string_view value);
 
 // A key of changed_keys(), with kHiddenValue for each part that is not clearly a name. Keys can contain secrets: in a

@@ -1,5 +1,5 @@
 // Message formats of the receivers: the body within the limits of each service, and whether a response means success.
-// docs/notifications.md links to their documentation.
+// docs/users/notifications.md links to their documentation.
 #pragma once
 
 #include <chrono>

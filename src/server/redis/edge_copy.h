@@ -1,4 +1,5 @@
-// The edge copy: all published configs in Redis, for programs that read them there. docs/edge.md describes the format.
+// The edge copy: all published configs in Redis, for programs that read them there. docs/users/edge.md describes the
+// format.
 #pragma once
 
 #include <cstdint>

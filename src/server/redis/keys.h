@@ -1,4 +1,4 @@
-// The keys of the edge copy in Redis. docs/edge.md describes them.
+// The keys of the edge copy in Redis. docs/users/edge.md describes them.
 #pragma once
 
 #include <string>

@@ -101,7 +101,7 @@ class SystemCheck {
     if (own.size() > 1) {
       return tell(check, Verdict::fail,
                   fmt::format("has the versions {}, as after an upgrade of Debian: take the host out of the database, "
-                              "and delete the old cluster; see \"Replace hosts\" in docs/deploy.md",
+                              "and delete the old cluster; see \"Replace hosts\" in docs/operators/deploy.md",
                               fmt::join(own, ", ")));
     }
     if (own.empty() || of_primary.empty()) return tell(check, Verdict::not_tested, "unknown");
@@ -109,7 +109,7 @@ class SystemCheck {
       return tell(check, Verdict::pass, fmt::format("has version {}", *own.begin()));
     tell(check, Verdict::fail,
          fmt::format("version {} cannot be a replica of version {} on {}: use config-center scale in, or config-center "
-                     "failover database; see \"Replace hosts\" in docs/deploy.md",
+                     "failover database; see \"Replace hosts\" in docs/operators/deploy.md",
                      *own.begin(), *of_primary.begin(), primary));
   }
 
@@ -136,7 +136,7 @@ class SystemCheck {
     const bool is_being_replaced = facts_.redis_runs && !topology_.cache->sentinels.empty();
     tell(check, is_being_replaced ? Verdict::warn : Verdict::fail,
          fmt::format("version {} cannot be a replica of version {} on {}: install a newer Debian on this host; see "
-                     "\"Replace hosts\" in docs/deploy.md",
+                     "\"Replace hosts\" in docs/operators/deploy.md",
                      own, redis_on(newest), newest));
   }
 

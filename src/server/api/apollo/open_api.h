@@ -1,5 +1,5 @@
-// Apollo's Open API, with which pipelines change configs: docs/apollo.md. Clients use the address of the node as that
-// of the portal. Paths below /openapi/v1/envs/{env}:
+// Apollo's Open API, with which pipelines change configs: docs/users/apollo.md. Clients use the address of the node as
+// that of the portal. Paths below /openapi/v1/envs/{env}:
 //
 //   apps/{app}/clusters/{cluster}/namespaces      the namespaces with their unreleased items
 //   …/namespaces/{namespace}/items, encodedItems  the keys of the draft

@@ -1,4 +1,4 @@
-// The protocol of Apollo's clients: docs/apollo.md. Clients use /apollo/{environment} as the address of the meta
+// The protocol of Apollo's clients: docs/users/apollo.md. Clients use /apollo/{environment} as the address of the meta
 // server. Paths below it:
 //
 //   services/config                   the list of config services: only this one     meta.cc

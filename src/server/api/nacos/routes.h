@@ -1,4 +1,4 @@
-// The HTTP API of Nacos' clients, below /nacos: docs/nacos.md. Configs only:
+// The HTTP API of Nacos' clients, below /nacos: docs/users/nacos.md. Configs only:
 //
 //   v1/cs/configs, v2/cs/config, v3/client/cs/config   read, publish, remove       config_routes.cc
 //   v1/cs/configs/listener                             waits for changes           long_poll.cc

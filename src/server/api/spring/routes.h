@@ -1,4 +1,4 @@
-// The protocol of Spring Cloud Config's clients: docs/spring.md. Below /spring/{environment}:
+// The protocol of Spring Cloud Config's clients: docs/users/spring.md. Below /spring/{environment}:
 //
 //   {applications}/{profiles}[/{label}]          the configuration of an application
 //   [{label}/]{application}-{profiles}.yml       the same as one file: .yml, .yaml, .properties, .json

@@ -1,5 +1,5 @@
-// The steps of gray releases (docs/gray-releases.md). A leader's job: the next step and its time are in the state, so
-// that the next leader continues.
+// The steps of gray releases (docs/users/gray-releases.md). A leader's job: the next step and its time are in the
+// state, so that the next leader continues.
 #pragma once
 
 #include <chrono>

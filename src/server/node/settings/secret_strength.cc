@@ -59,8 +59,9 @@ std::vector<std::string> guessable_secrets(const Settings& settings) {
                                      std::pair("security.encryption_key", &settings.security.encryption_key),
                                      std::pair("raft.secret", &settings.raft.secret)}) {
     if (const auto why = weakness_of(*secret); !secret->empty() && why)
-      all.push_back(fmt::format("{} {}: make another with openssl rand -hex 32; docs/security.md says how to change it",
-                                name, sentence_of(*why, ErrorLanguage::english)));
+      all.push_back(
+          fmt::format("{} {}: make another with openssl rand -hex 32; docs/operators/security.md says how to change it",
+                      name, sentence_of(*why, ErrorLanguage::english)));
   }
   return all;
 }

@@ -1,8 +1,8 @@
 // The settings of a node, in ascending priority: YAML at CONFIG_PATH, environment variables, flags.
 //
 // settings_table.cc declares every setting once, with name, default and description. From that table come the YAML
-// reader, CONFIG_CENTER_<SECTION>_<KEY>, the flags of `serve`, `config show`, and docs/settings.md. Inner code gets
-// the values that it needs as arguments and reads no settings itself.
+// reader, CONFIG_CENTER_<SECTION>_<KEY>, the flags of `serve`, `config show`, and docs/reference/settings.md. Inner
+// code gets the values that it needs as arguments and reads no settings itself.
 #pragma once
 
 #include <chrono>
@@ -204,7 +204,7 @@ std::vector<std::string> encryption_keys(const Settings& settings);
 // default.
 std::string show_settings(const Settings& settings);
 
-// Returns the Markdown tables of docs/settings.md, with default and description of every setting.
+// Returns the Markdown tables of docs/reference/settings.md, with default and description of every setting.
 std::string settings_reference();
 
 }  // namespace cc::node

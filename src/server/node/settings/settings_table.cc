@@ -296,7 +296,7 @@ std::vector<Setting> make_table() {
 
       plain("sso.issuer", "",
             "OpenID provider with which people log in to the console, as it names itself: "
-            "https://login.example.com/realms/company; empty: none. docs/sso.md",
+            "https://login.example.com/realms/company; empty: none. docs/operators/sso.md",
             AT(sso.issuer)),
       plain("sso.client_id", "config-center", "client ID of this installation at the provider", AT(sso.client_id)),
       secret("sso.client_secret", "client secret at the provider; empty: none", AT(sso.client_secret)),
@@ -321,7 +321,7 @@ std::vector<Setting> make_table() {
       checked(
           plain("workloads.issuers", "",
                 "issuers whose tokens are accepted in place of access keys: kubernetes, github, gitlab, or mappings "
-                "with name and issuer; empty: none. docs/workloads.md",
+                "with name and issuer; empty: none. docs/users/workloads.md",
                 AT(workloads.issuers)),
           [](std::string_view text) -> Result<> {
             TRYV(parse_issuers(text));
@@ -390,13 +390,13 @@ std::vector<Setting> make_table() {
             AT(monitoring.tls)),
       plain("monitoring.metrics_path", "/metrics", "path of the metrics", AT(monitoring.metrics_path)),
       plain("monitoring.alert_rules", "",
-            "alert rules that this node evaluates, as a list or as the name of a file: docs/monitoring.md",
+            "alert rules that this node evaluates, as a list or as the name of a file: docs/operators/monitoring.md",
             AT(monitoring.alert_rules)),
       secret("monitoring.alert_webhooks", "URLs to which the alerts of monitoring.alert_rules are sent",
              AT(monitoring.alert_webhooks)),
 
-      plain("notifications.enabled", "true", "send notifications about changes to subscribers: docs/notifications.md",
-            AT(notifications.enabled)),
+      plain("notifications.enabled", "true",
+            "send notifications about changes to subscribers: docs/users/notifications.md", AT(notifications.enabled)),
       one_of("notifications.receivers", "private",
              "permitted receivers: public, only addresses in the Internet; private, also private networks; any, also "
              "the node's own machine. Link-local addresses and metadata services are never permitted",

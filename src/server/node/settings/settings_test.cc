@@ -435,9 +435,9 @@ TEST_F(SettingsTest, GeneratesSecretsOnceInDevelopment) {
 }
 
 TEST(SettingsReference, MatchesTheDocumentation) {
-  const auto page = read_file(CC_SOURCE_DIR "/docs/settings.md").value();
-  EXPECT_THAT(page, HasSubstr(settings_reference()))
-      << "docs/settings.md is not what the table says: end it with the output of `config-center config reference`";
+  const auto page = read_file(CC_SOURCE_DIR "/docs/reference/settings.md").value();
+  EXPECT_THAT(page, HasSubstr(settings_reference())) << "docs/reference/settings.md is not what the table says: end it "
+                                                        "with the output of `config-center config reference`";
 }
 
 }  // namespace

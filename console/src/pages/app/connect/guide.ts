@@ -1,6 +1,6 @@
-// The lines of docs/connect.md, which a test of the project runs, for another server, environment and application.
-import english from "../../../../../docs/connect.md?raw";
-import chinese from "../../../../../docs/connect.zh-CN.md?raw";
+// The lines of docs/users/connect.md, which a test of the project runs, for another server, environment and application.
+import english from "../../../../../docs/users/connect.md?raw";
+import chinese from "../../../../../docs/zh/users/connect.md?raw";
 
 import type { Language } from "../../../i18n";
 

@@ -1,4 +1,4 @@
-// Sends a content as its difference from one that the client has: docs/api.md, "Differences".
+// Sends a content as its difference from one that the client has: docs/reference/api.md, "Differences".
 #pragma once
 
 #include <optional>
