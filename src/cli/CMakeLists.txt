@@ -14,3 +14,7 @@ foreach(file IN LISTS translations)
   list(APPEND catalogs ${catalog})
 endforeach()
 cc_embed(cc_cli translations ${catalogs})
+
+# The example of `config-center demo`.
+file(GLOB petclinic CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/examples/petclinic/*.json ${PROJECT_SOURCE_DIR}/examples/petclinic/*.yml)
+cc_embed(cc_cli petclinic ${petclinic})

@@ -6,6 +6,7 @@ namespace cc::cli {
 namespace {
 
 constexpr Command kCommands[] = {
+    {"demo", add_demo},
     {"serve", add_serve},
     {"config", add_config},
     {"health", add_health},

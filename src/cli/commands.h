@@ -10,6 +10,7 @@ namespace cc::cli {
 
 class Session;
 
+void add_demo(CLI::App& root, Session& session);
 void add_serve(CLI::App& root, Session& session);
 void add_config(CLI::App& root, Session& session);
 void add_version(CLI::App& root, Session& session);

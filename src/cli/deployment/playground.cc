@@ -90,6 +90,8 @@ std::string text_of(const boost::json::object& all) {
   const auto line = [&](std::string_view what, std::string_view where) {
     text += fmt::format("{:<15} {}\n", what, where);
   };
+  const auto& entries = all.at(all.contains("load_balancers") ? "load_balancers" : "nodes").as_array();
+  line(translated("console"), std::string(entries.at(0).as_string()) + "/console/");
   if (all.contains("load_balancers")) {
     line(translated("load balancers"), joined(all.at("load_balancers")));
     line(translated("statistics"), joined(all.at("statistics")));

@@ -101,23 +101,24 @@ void log_started(const Node& node, const Settings& settings) {
   const auto password = password_to_show(settings.data_dir);
   const bool on_terminal = ::isatty(STDOUT_FILENO) == 1;
   const std::string file = std::filesystem::absolute(settings.data_dir / "admin-password").lexically_normal().string();
+  const std::string first_line = fmt::format("config-center {0} serves {1}, console {1}/console/\n", CC_VERSION, url);
   std::string text;
   if (password && !on_terminal) {
     text = fmt::format(
-        "config-center {} serves {}\n\n"
+        "{}\n"
         "  administrator   admin\n"
         "  password        in the file {}\n\n"
         "  log in with     config-center {} login --username admin --password-file {}\n\n",
-        CC_VERSION, url, file, options, file);
+        first_line, file, options, file);
   } else if (password) {
     text = fmt::format(
-        "config-center {} serves {}\n\n"
+        "{}\n"
         "  administrator   admin\n"
         "  password        {}   (shown once; kept in {})\n\n"
         "  log in with     config-center {} login --username admin\n\n",
-        CC_VERSION, url, *password, file, options);
+        first_line, *password, file, options);
   } else if (on_terminal) {
-    text = fmt::format("config-center {} serves {}\n", CC_VERSION, url);
+    text = first_line;
   }
   const bool shown = std::fwrite(text.data(), 1, text.size(), stdout) == text.size() && std::fflush(stdout) == 0;
   if (password && shown) password_was_shown(settings.data_dir);
@@ -141,8 +142,8 @@ void reload(Node& node, const SettingSources& sources) {
 // Runs on the main thread while a node runs: handles signals and the events of the node.
 class NodeRunner {
  public:
-  NodeRunner(const Settings& settings, const SettingSources& sources, const Clock& clock)
-      : settings_(settings), sources_(sources), clock_(clock) {}
+  NodeRunner(const Settings& settings, const SettingSources& sources, const Clock& clock, const OnServing& on_serving)
+      : settings_(settings), sources_(sources), clock_(clock), on_serving_(on_serving) {}
 
   Result<> run(DataFolder folder);
 
@@ -169,6 +170,7 @@ class NodeRunner {
   const Settings& settings_;
   const SettingSources& sources_;
   const Clock& clock_;
+  const OnServing& on_serving_;
   const Mono began_ = clock_.now();
   boost::asio::io_context io_{1};
   // Created before any thread starts, so that all threads leave these signals to the main thread.
@@ -370,7 +372,11 @@ void NodeRunner::serving(Revision revision) {
         {{"leader", node_->leader().text()}});
   }
   notify_systemd("READY=1");
-  log_started(*node_, settings_);
+  if (on_serving_) {
+    on_serving_(node_->port());
+  } else {
+    log_started(*node_, settings_);
+  }
   kLog.info("serving",
             {{"version", CC_VERSION},
              {"address", fmt::format("{}:{}", settings_.server.host, node_->port())},
@@ -425,7 +431,7 @@ void use_batch_scheduling() {
 
 }  // namespace
 
-Result<int> run_server(const SettingSources& sources) {
+Result<int> run_server(const SettingSources& sources, const OnServing& on_serving) {
   std::signal(SIGPIPE, SIG_IGN);
   ::umask(0077);  // files of the node are not readable for other users
   forward_library_logs();
@@ -456,7 +462,8 @@ Result<int> run_server(const SettingSources& sources) {
     kLog.warn(exposure);
 
   const SystemClock clock;
-  if (auto ended = NodeRunner(*settings, sources, clock).run(*std::move(folder)); !ended) return refuse(ended.error());
+  if (auto ended = NodeRunner(*settings, sources, clock, on_serving).run(*std::move(folder)); !ended)
+    return refuse(ended.error());
   kLog.info("stopped");
   return 0;
 }

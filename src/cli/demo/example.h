@@ -1,0 +1,25 @@
+// The example in examples/petclinic, whose README describes the format.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "base/result.h"
+
+namespace cc::cli::demo {
+
+inline constexpr const char* kVisitor = "admin";
+
+struct ExampleInstance {
+  std::string name, environment, access_key;
+};
+
+struct LoadedExample {
+  std::string visitor_token, reviewer, reviewer_token;
+  std::vector<ExampleInstance> instances;
+};
+
+// Loads it into the new node at `url`. `password` is that of kVisitor, and becomes that of the other users.
+Result<LoadedExample> load_example(const std::string& url, const std::string& password);
+
+}  // namespace cc::cli::demo

@@ -1,0 +1,39 @@
+// A node whose data is thrown away.
+#pragma once
+
+#include <sys/types.h>
+
+#include <cstdint>
+#include <memory>
+#include <string>
+#include <utility>
+
+#include "base/result.h"
+#include "base/system/file.h"
+
+namespace cc::cli::demo {
+
+// Runs in a child process, on 127.0.0.1, in a new temporary folder. It reads no settings file and no variables.
+// The destructor kills the child and removes the folder. If this process is killed, the child removes it and ends.
+class TemporaryNode {
+ public:
+  // Returns when the node serves; an error also if a signal interrupts the wait. `port` 0: a free one. `password`: of
+  // the user admin. requires: this process has only one thread
+  static Result<std::unique_ptr<TemporaryNode>> start(std::uint16_t port, const std::string& password);
+  explicit TemporaryNode(TempDirectory folder) : folder_(std::move(folder)) {}
+  ~TemporaryNode();
+  TemporaryNode(const TemporaryNode&) = delete;
+  TemporaryNode& operator=(const TemporaryNode&) = delete;
+
+  const Path& folder() const { return folder_.path(); }
+  const std::string& url() const { return url_; }
+  int readable_when_ended() const { return socket_; }  // a file descriptor
+
+ private:
+  TempDirectory folder_;
+  pid_t child_ = -1;
+  int socket_ = -1;  // to the child, which sends its URL or an error. Each side sees the end of the other one
+  std::string url_;
+};
+
+}  // namespace cc::cli::demo

@@ -1,0 +1,174 @@
+"""config-center demo: a living example that touches no real data and leaves nothing behind."""
+
+import contextlib
+import json
+import os
+import pathlib
+import re
+import signal
+import socket
+import subprocess
+
+import pytest
+
+from node import BINARY, PATIENCE, environment, wait_until
+
+
+class Demo:
+    def __init__(self, home, *arguments, **variables):
+        self.home, self.temporary = home, home / "a folder's name"
+        self.temporary.mkdir()
+        self.output = home / "output"
+        with open(self.output, "w") as output:
+            self.process = subprocess.Popen(
+                [BINARY, "demo", *arguments],
+                stdin=subprocess.DEVNULL,
+                stdout=output,
+                stderr=subprocess.STDOUT,
+                cwd=home,
+                env=environment(home, **{"TMPDIR": str(self.temporary), **variables}),
+                start_new_session=True,
+                preexec_fn=lambda: [signal.signal(each, signal.SIG_DFL) for each in (signal.SIGINT, signal.SIGHUP)],
+            )
+
+    def said(self, text):
+        wait_until(lambda: text in self.output.read_text() or self.process.poll() is not None, text, 60)
+        assert text in self.output.read_text()
+        return self.output.read_text()
+
+    def run(self, *arguments):
+        """A command in another terminal, after the line that the demo has printed."""
+        source = re.search(r"^  (source .*)$", self.said("Ctrl-C"), re.M)[1]
+        return subprocess.run(
+            ["bash", "-ec", f'{source}; exec "$@"', "bash", BINARY, *arguments],
+            capture_output=True,
+            text=True,
+            env=environment(self.home),
+        )
+
+    def ask(self, *arguments):
+        done = self.run(*arguments, "-o", "json")
+        assert done.returncode == 0, done.stderr
+        return json.loads(done.stdout)
+
+    def node_process(self):
+        return int(pathlib.Path(f"/proc/{self.process.pid}/task/{self.process.pid}/children").read_text())
+
+    def status(self):
+        return self.process.wait(60 * PATIENCE)
+
+    def left_behind(self):
+        return list(self.temporary.iterdir())
+
+
+@pytest.fixture
+def start(tmp_path):
+    started = []
+
+    def start(*arguments, **variables):
+        started.append(Demo(tmp_path, *arguments, **variables))
+        return started[-1]
+
+    yield start
+    for demo in started:
+        demo.process.terminate()
+        demo.status()
+
+
+def has_ended(process):
+    try:
+        return pathlib.Path(f"/proc/{process}/stat").read_text().rpartition(") ")[2].startswith("Z")
+    except OSError:
+        return True
+
+
+def test_instances_follow_what_the_visitor_does(start):
+    demo = start("--port", "0")
+    assert len(re.findall(r"http://", demo.said("Ctrl-C"))) == 1
+    visits, gateway = (f"prod/petclinic-{name}/default/application.yml" for name in ("visits", "gateway"))
+
+    [waiting] = demo.ask("change", "list", "--waiting")
+    assert (waiting["author"], waiting["configs"][0]["key"]) == ("chen", visits)
+    assert demo.run("change", "publish", str(waiting["number"]), "--yes").returncode == 1
+    demo.ask("change", "approve", str(waiting["number"]), "--if-match", str(waiting["revision"]))
+    demo.ask("change", "publish", str(waiting["number"]), "--yes")
+    for number in (1, 2, 3):
+        demo.said(f"petclinic-visits-{number} has version 2 of {visits}")
+
+    [canary] = [each["instance"] for each in demo.ask("instances", gateway) if each.get("gray")]
+    demo.ask("gray", "abandon", gateway, "canary", "--yes")
+    demo.said(f"{canary} has version 1 of {gateway}")
+
+    demo.ask("rollback", visits, "1", "--change-request", "Not yet", "--yes")
+    number = re.search(r"maria has approved change request (\d+)", demo.said("maria has approved"))[1]
+    demo.ask("change", "publish", number, "--yes")
+    demo.said(f"petclinic-visits-1 has version 3 of {visits}")
+
+
+def test_ignores_the_settings_of_real_nodes_and_a_taken_port(start, tmp_path):
+    (tmp_path / "real.yaml").write_text(f"data_dir: {tmp_path}/real\n")
+    with socket.socket() as other:
+        other.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+        with contextlib.suppress(OSError):  # it is taken already
+            other.bind(("127.0.0.1", 8848))
+            other.listen()
+        demo = start(
+            "-o",
+            "json",
+            CONFIG_PATH=str(tmp_path / "real.yaml"),
+            DATA_DIR=str(tmp_path / "real"),
+            APP_ENV="production",
+            CONFIG_CENTER_SERVER_HOST="0.0.0.0",
+            CONFIG_CENTER_RAFT_JOIN="true",
+            CONFIG_CENTER_NO_SETTING="1",
+            CONFIG_CENTER_SERVER="http://127.0.0.1:1",
+            CONFIG_CENTER_ADMIN_PASSWORD="the password of a real node",
+        )
+        told = json.loads(demo.said("}"))
+    assert told["console"] == f"{told['server']}/#demo={told['password']}"
+    assert "real" not in told["password"]
+    assert os.stat(told["folder"]).st_mode & 0o077 == 0
+    port = int(told["server"].removeprefix("http://127.0.0.1:"))
+    socket.create_connection(("127.0.0.1", port)).close()
+    with pytest.raises(ConnectionRefusedError):
+        socket.create_connection(("127.0.0.2", port))
+    assert {each.name for each in tmp_path.iterdir()} == {"real.yaml", "output", demo.temporary.name}
+
+
+@pytest.mark.parametrize("sent", [signal.SIGINT, signal.SIGTERM, signal.SIGHUP])
+@pytest.mark.parametrize("is_ready", [False, True])
+def test_a_signal_leaves_nothing_behind(start, sent, is_ready):
+    demo = start("--port", "0")
+    wait_until(demo.left_behind, "it has a folder")
+    if is_ready:
+        demo.said("Ctrl-C")
+    os.killpg(demo.process.pid, sent)
+    assert demo.status() == 0
+    assert demo.left_behind() == []
+
+
+def test_the_node_cleans_up_after_kill_9(start):
+    demo = start("--port", "0")
+    demo.said("Ctrl-C")
+    node = demo.node_process()
+    os.killpg(demo.process.pid, signal.SIGKILL)
+    wait_until(lambda: has_ended(node), "the node has ended")
+    assert demo.left_behind() == []
+
+
+def test_ends_with_its_node(start):
+    demo = start("--port", "0")
+    demo.said("Ctrl-C")
+    os.kill(demo.node_process(), signal.SIGKILL)
+    assert demo.status() == 1
+    demo.said("the node has ended")
+    assert demo.left_behind() == []
+
+
+def test_a_failed_start_says_why_and_leaves_nothing_behind(start):
+    with socket.create_server(("127.0.0.1", 0)) as other:
+        port = str(other.getsockname()[1])
+        demo = start("--port", port)
+        assert demo.status() == 1
+    assert port in demo.said("cannot start the node")
+    assert demo.left_behind() == []
