@@ -13,6 +13,8 @@ namespace {
 constexpr std::size_t kMostTold = 20;
 
 std::string sentence(const contract::Warning& warning) {
+  if (const auto& known = warning.sentence)
+    return translated_error(restore_error(Code::invalid_argument, known->reason, known->values, warning.message));
   return lint::sentence({.message = warning.message, .readings = warning.readings, .write = warning.write});
 }
 

@@ -47,7 +47,9 @@ Warning warning_of_finding(const lint::Problem& found) {
           .message = found.message,
           .readings = found.readings,
           .write = found.write,
-          .fixable = found.fix.has_value()};
+          .fixable = found.fix.has_value(),
+          .sentence = found.phrase.transform(
+              [](const Phrase& phrase) { return Sentence{std::string(phrase.reason), phrase.values}; })};
 }
 
 }  // namespace
@@ -79,7 +81,7 @@ Record describe(Of<Warning> of) {
                 member<&T::column>("column", "The column, in characters").schema(kFromOne),
                 member<&T::text>("text", kAboutLineText), member<&T::message>("message"),
                 member<&T::readings>("readings"), member<&T::write>("write", kAboutNotation),
-                member<&T::fixable>("fixable", kAboutFixable));
+                member<&T::fixable>("fixable", kAboutFixable), member<&T::sentence>("sentence"));
 }
 
 std::vector<Warning> warnings_of(const std::vector<lint::Problem>& found) {

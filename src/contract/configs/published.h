@@ -55,6 +55,13 @@ const Type& type_of(Of<Invalid>);
 
 Record describe(Of<lint::Reading>);
 
+// The reason and the values of an error.
+struct Sentence {
+  std::string reason;
+  json::object values;
+};
+Record describe(Of<Sentence>);
+
 // A lint::Problem as it travels.
 struct Warning {
   std::string severity, code;
@@ -63,16 +70,10 @@ struct Warning {
   std::vector<lint::Reading> readings;
   std::string write;
   bool fixable = false;
+  std::optional<Sentence> sentence{};  // of `message`, if it has translations
 };
 Record describe(Of<Warning>);
 std::vector<Warning> warnings_of(const std::vector<lint::Problem>& found);
-
-// The reason and the values of an error.
-struct Sentence {
-  std::string reason;
-  json::object values;
-};
-Record describe(Of<Sentence>);
 
 // A result of a check. The members of a Warning are there only if the linter has found it.
 struct Problem {

@@ -54,6 +54,7 @@ Result<> lint_format(Format format, Problems& problems) {
     TRYV(lint_yaml(problems));
     lint_key_case(format, problems);
     lint_spring_profiles(format, problems);
+    lint_flagd(format, problems);
     return {};
   }
   TRYV(check_format(format, problems.content()));
@@ -64,6 +65,7 @@ Result<> lint_format(Format format, Problems& problems) {
       break;
     case Format::json:
       lint_json(problems);
+      lint_flagd(format, problems);
       break;
     case Format::toml:
       lint_toml(problems);

@@ -20,4 +20,7 @@ void lint_key_case(Format format, Problems& problems);
 // The keys of YAML and properties that say for which profiles a document is.
 void lint_spring_profiles(Format format, Problems& problems);
 
+// JSON and YAML that is recognised as feature flags for flagd, whatever the parsers are.
+void lint_flagd(Format format, Problems& problems);
+
 }  // namespace cc::lint

@@ -36,7 +36,7 @@ struct Problem {
   std::optional<Replacement> fix{};  // the same as a text change, if there is only one way
   std::size_t line = 1, column = 1;  // from 1, columns in code points
   std::string text{};                // the line; shortened to the part around the column
-  std::optional<Phrase> phrase{};    // the message in any language; findings of rules have none
+  std::optional<Phrase> phrase{};    // the message in any language; findings of a Rule have none
 };
 
 // Code of a syntax error.

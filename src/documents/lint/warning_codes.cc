@@ -5,6 +5,10 @@ namespace cc::lint {
 std::span<const std::string_view> warning_codes() {
   static constexpr std::string_view kCodes[] = {
       "byte-order-mark",
+      "flagd-providers",
+      "flagd-rule",
+      "flagd-unchecked",
+      "flagd-variant",
       "json-case",
       "json-huge-number",
       "json-large-number",

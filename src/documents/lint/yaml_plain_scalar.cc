@@ -293,4 +293,14 @@ std::string read_plain(const Reader& reader, std::string_view text) {
   return number_or_text(*scalars, text);
 }
 
+TreePtr node_as_read_by(const Reader& reader, std::string_view text, std::uint64_t place) {
+  static const Reader boot = *parse_reader("spring-boot");
+  if (!may_differ(text)) return plain_node(text, place);
+  std::string value = read_plain(reader, text);
+  if (value == read_plain(boot, text)) return plain_node(text, place);
+  const bool is_number = value.find_first_not_of("0123456789+-.e") == std::string::npos;
+  if (is_number || value == "true" || value == "false") return value_node(std::move(value), place);
+  return text_node(std::string(text), place);
+}
+
 }  // namespace cc::lint

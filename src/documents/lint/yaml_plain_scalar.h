@@ -1,9 +1,11 @@
 // How YAML parsers read plain scalars (without quotation marks).
 #pragma once
 
+#include <cstdint>
 #include <string>
 #include <string_view>
 
+#include "documents/keys/flat_tree.h"
 #include "documents/lint/reader.h"
 
 namespace cc::lint {
@@ -13,6 +15,9 @@ bool may_differ(std::string_view text) noexcept;
 
 // `420`, `"0644"`, `true`, "a date" or "refused". Two parsers that read the same value return the same text.
 std::string read_plain(const Reader& reader, std::string_view text);
+
+// The scalar as this parser reads it, for read_tree(). Dates are texts.
+TreePtr node_as_read_by(const Reader& reader, std::string_view text, std::uint64_t place);
 
 // Whether read_plain() gives the same for both parsers, for every text.
 bool read_plain_alike(const Reader& one, const Reader& other);
