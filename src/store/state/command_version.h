@@ -7,11 +7,12 @@
 //
 // There is one version for each tagged release, and none for a commit. The first change of commands after a tag raises
 // kNewestVersion; all further changes until the next tag share that number. Builds between two tags need not work
-// together. Until 1.0.0 is tagged, the version stays 1 and commands change freely.
+// together.
 //
-// An upgrade works from the previous release. So only the newest version has gates: service::needs_version() before a
-// command is proposed, and ApplyContext::has_version() where it is applied. The change that raises kNewestVersion
-// deletes the gates of the version before, and makes migrate() refuse the states that would need them.
+// There are two gates. service::needs_version() refuses a new command before it is proposed. A rolling upgrade works
+// from the previous release, so the change that raises kNewestVersion deletes these gates of the version before.
+// ApplyContext::has_version() keeps the old behaviour where a command is applied. These gates stay until the next major
+// version, because the data folder of any earlier release can have commands in its log.
 #pragma once
 
 #include <cstdint>
