@@ -21,7 +21,8 @@ function(cc_add_documentation program)
   add_custom_command(OUTPUT ${out}/documentation.cc ${out}/documentation.bin
     COMMAND ${CMAKE_COMMAND} -E env PYTHONPATH=${out}/packages /usr/bin/python3 ${site}/build.py ${out}/work ${out}/dist
     COMMAND node ${PROJECT_SOURCE_DIR}/cmake/pack_files.mjs documentation ${out}/dist ${out}
-    DEPENDS ${out}/packages/installed ${pages} ${site}/build.py ${site}/navigation.toml ${PROJECT_SOURCE_DIR}/cmake/pack_files.mjs
+    DEPENDS ${out}/packages/installed ${pages} ${site}/build.py ${site}/navigation.toml ${site}/search.js
+      ${PROJECT_SOURCE_DIR}/cmake/pack_files.mjs
     COMMENT "Building the documentation" VERBATIM)
   add_custom_target(documentation_files DEPENDS ${out}/documentation.cc)
   add_dependencies(${program} documentation_files)

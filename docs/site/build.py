@@ -49,6 +49,7 @@ class Site:
     def __init__(self, navigation):
         self.sections = navigation["section"]
         self.folders = navigation["folders"]
+        self.search_weights = navigation["search_weights"]
         # "docs/zh/reference/api.md" → "zh/api.html", "docs/runbooks/HostDown.md" → "runbooks.html#hostdown"
         self.places = {}
         for page in (page for section in self.sections for page in section["pages"]):
@@ -182,6 +183,14 @@ def settings_of(site, language):
     }
 
 
+def replace_script(folder, file, script):
+    """Browsers keep a script forever, so another content needs another name."""
+    name = f"{file.name.partition('.')[0]}.{hashlib.sha256(script.encode()).hexdigest()[:8]}.js"
+    file.with_name(name).write_text(script)
+    for page in folder.glob("*.html"):
+        page.write_text(page.read_text().replace(file.name, name))
+
+
 def translate_search(folder):
     bundle = next(folder.glob("assets/javascripts/bundle.*.js"))
     script = bundle.read_text()
@@ -189,11 +198,26 @@ def translate_search(folder):
         if english not in script:
             sys.exit(f"docs/site/build.py: the script of the theme has no {english}: correct SEARCH")
         script = script.replace(english, chinese)
-    # Browsers keep a file with this name forever, so another content needs another name.
-    name = f"bundle.{hashlib.sha256(script.encode()).hexdigest()[:8]}.min.js"
-    bundle.with_name(name).write_text(script)
-    for page in folder.glob("*.html"):
-        page.write_text(page.read_text().replace(bundle.name, name))
+    replace_script(folder, bundle, script)
+
+
+def prepare_search(site, folder):
+    """Installs search.js, and gives each section of the index its page and its weight. A file of a folder is one result,
+    so that it has the name of its alert or decision, not a heading that all of them have."""
+    worker = next(folder.glob("assets/javascripts/workers/search.*.js"))
+    replace_script(folder, worker, (ROOT / "docs/site/search.js").read_text())
+
+    weights = {site.name(page): weight for page, weight in site.search_weights.items()}
+    folders = {site.name(page) for page in site.folders}
+    index = json.loads((folder / "search.json").read_text())
+    sections = []
+    for section in index["items"]:
+        page = section["location"].partition(".html")[0]
+        if page in folders and section["level"] > 2:
+            sections[-1]["text"] += section["text"]
+        else:
+            sections.append(section | {"page": page, "weight": weights.get(page, 1)})
+    (folder / "search.json").write_text(json.dumps(index | {"items": sections}, ensure_ascii=False))
 
 
 def generate(site, language, work):
@@ -210,6 +234,7 @@ def generate(site, language, work):
         check=True,
         stdout=subprocess.DEVNULL,
     )
+    prepare_search(site, folder / "site")
     if language == "zh":
         translate_search(folder / "site")
     return folder / "site"

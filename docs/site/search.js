@@ -1,0 +1,170 @@
+// The worker that answers the search dialog of the theme, in place of the theme's own (decision 0060). It ranks the
+// sections of search.json by BM25F. The terms are the stems of words, Chinese characters, and all pairs of neighbours.
+// So "roll back" and "rollback" find each other, phrases count more, and Chinese needs no dictionary.
+"use strict";
+
+// Words of a question that say nothing about its subject.
+const FILLER =
+  /\b(?:what (?:is|are)|how|do|does|can|i|my|we|our|an?|the|this|to|of|is|are)\b|如何|怎么办|怎么|怎样|什么是|是什么|可以|这个|[的了吗呢把我]/gi;
+
+// Words that people use for the same thing.
+const SYNONYMS = [
+  ["rollback", "revert", "undo"],
+  ["forgot", "forgotten", "lost"],
+  ["gray", "grey", "canary"],
+  ["config", "configuration"],
+  ["app", "application"],
+  ["kubernetes", "k8s"],
+  ["tls", "https", "ssl"],
+  ["回滚", "回退", "撤销"],
+  ["忘记", "丢失", "找回"],
+  ["共享", "公共"],
+  ["添加", "增加", "新增", "创建"],
+  ["审批", "审核", "评审"],
+];
+
+const FIELDS = { title: 4, path: 2, text: 1 }; // weights; the path has the title of the page
+const SATURATION = 1.5; // k1 of BM25
+const LENGTH_NORMALIZATION = 0.6; // b of BM25
+const GUESS = 0.7; // weight of a synonym, a completion or a correction
+const SAME_PAGE = 0.75; // factor for each better section of the same page
+const MOST_RESULTS = 30;
+const LOWEST_SCORE = 0.15; // of the best one
+
+const isChinese = (text) => /\p{sc=Han}/u.test(text);
+
+function stem(word) {
+  if (word.length < 4) return word;
+  return word
+    .replace(/ies$/, "y")
+    .replace(/(?<![su])s$/, "")
+    .replace(/(?<=.{3})(?:ed|ing|ion|al|e)$/, "")
+    .replace(/(?<=.{2})([bgnpt])\1$/, "$1");
+}
+
+// [{term, start, end, isPair}] of HTML. "HostDown" has two words.
+function termsOf(html) {
+  const blank = (found) => " ".repeat(found.length);
+  const text = html.replace(/<[^>]*>|&#?\w+;/g, blank).replace(FILLER, blank);
+  const terms = [];
+  let last;
+  for (const found of text.matchAll(/\p{sc=Han}|[A-Z]+(?![a-z])\d*|[A-Z]?[a-z\d]+/gu)) {
+    const word = found[0].toLowerCase();
+    const [start, end] = [found.index, found.index + word.length];
+    terms.push({ term: stem(word), start, end, isPair: false });
+    if (last && /^[ _-]*$/.test(text.slice(last.end, start)))
+      terms.push({ term: stem(last.word + word), start: last.start, end, isPair: true });
+    last = { word, start, end };
+  }
+  return terms;
+}
+
+const fieldOf = (section, field) => (field === "path" ? section.path.slice(1).join(", ") : section[field]);
+
+// `frequencies`: term → number of a section → weighted frequency. `words`: the terms that are not pairs.
+function indexOf(sections) {
+  const frequencies = new Map();
+  const words = new Set();
+  for (const [field, weight] of Object.entries(FIELDS)) {
+    const all = sections.map((section) => termsOf(fieldOf(section, field)));
+    const average = all.reduce((sum, terms) => sum + terms.length, 0) / all.length;
+    all.forEach((terms, id) => {
+      const share = weight / (1 - LENGTH_NORMALIZATION + (LENGTH_NORMALIZATION * terms.length) / average);
+      for (const { term, isPair } of terms) {
+        if (!isPair) words.add(term);
+        if (!frequencies.has(term)) frequencies.set(term, new Map());
+        const inSections = frequencies.get(term);
+        inSections.set(id, (inSections.get(id) ?? 0) + share);
+      }
+    });
+  }
+  return { sections, frequencies, words: [...words] };
+}
+
+// One letter is wrong, missing, added, or swapped with the next.
+function isTypo(a, b) {
+  let at = 0;
+  while (at < a.length && a[at] === b[at]) at++;
+  const sameFrom = (i, j) => a.slice(at + i) === b.slice(at + j);
+  const swapped = a[at] === b[at + 1] && a[at + 1] === b[at] && sameFrom(2, 2);
+  return sameFrom(1, 1) || sameFrom(0, 1) || sameFrom(1, 0) || swapped;
+}
+
+// Other terms that the reader may mean.
+function guessesFor({ frequencies, words }, { term, isPair }) {
+  const synonyms = SYNONYMS.map((group) => group.map(stem)).find((group) => group.includes(term));
+  if (synonyms || isPair || isChinese(term) || frequencies.get(term)?.size > 2) return synonyms ?? [];
+  const completions = words.filter((word) => word.startsWith(term));
+  return completions.length > 0 || term.length < 4 ? completions : words.filter((word) => isTypo(term, word));
+}
+
+// Section → the best score of the term and its guesses.
+function scoresFor({ sections, frequencies }, term, guesses) {
+  const found = [term, ...guesses].filter((one) => frequencies.has(one));
+  const count = new Set(found.flatMap((one) => [...frequencies.get(one).keys()])).size;
+  const rarity = Math.log(1 + (sections.length - count + 0.5) / (count + 0.5));
+  const scores = new Map();
+  for (const one of found)
+    for (const [id, frequency] of frequencies.get(one)) {
+      const score = ((one === term ? 1 : GUESS) * rarity * frequency) / (frequency + SATURATION);
+      scores.set(id, Math.max(score, scores.get(id) ?? 0));
+    }
+  return scores;
+}
+
+// The numbers of the best sections, and the terms to highlight.
+function search(index, question) {
+  const scores = new Map();
+  const highlighted = new Set();
+  const terms = termsOf(question);
+  for (const one of terms) {
+    const guesses = guessesFor(index, one);
+    // A Chinese word usually has two characters, and one alone says little.
+    const isPartOfWord = isChinese(one.term) && !one.isPair && terms.length > 1;
+    const weight = isPartOfWord ? 0.2 : one.isPair && !isChinese(one.term) ? 0.5 : 1;
+    for (const [id, score] of scoresFor(index, one.term, guesses)) scores.set(id, (scores.get(id) ?? 0) + weight * score);
+    if (!isPartOfWord) for (const term of [one.term, ...guesses]) highlighted.add(term);
+  }
+
+  const bestFirst = (a, b) => b.score - a.score;
+  const hits = [...scores].map(([id, score]) => ({ id, score: score * index.sections[id].weight })).sort(bestFirst);
+  const factors = new Map();
+  for (const hit of hits) {
+    const page = index.sections[hit.id].page;
+    const factor = factors.get(page) ?? 1;
+    hit.score *= factor;
+    factors.set(page, factor * SAME_PAGE);
+  }
+  const best = hits.sort(bestFirst).filter(({ score }) => score >= hits[0].score * LOWEST_SCORE);
+  return { ids: best.slice(0, MOST_RESULTS).map(({ id }) => id), highlighted };
+}
+
+// For the dialog: in order, without overlap, and not across tags. `value` is the length that it shows as typed.
+function rangesIn(html, highlighted) {
+  const terms = termsOf(html);
+  const found = terms.filter(({ term }) => highlighted.has(term));
+  return terms
+    .filter(({ isPair, start, end }) => !isPair && found.some((one) => one.start <= start && end <= one.end))
+    .map(({ start, end }) => ({ start, end, value: end - start }));
+}
+
+// The messages of the theme. The browser test of the documentation fails if a new version changes them.
+const [LOAD, LOADED, QUESTION, ANSWER] = [0, 1, 2, 3];
+let index;
+
+self.onmessage = ({ data: { type, data } }) => {
+  if (type === LOAD) {
+    index = indexOf(data.items);
+    self.postMessage({ type: LOADED });
+  } else if (type === QUESTION) {
+    const { ids, highlighted } = search(index, typeof data.input === "string" ? data.input : "");
+    const items = ids.map((id) => ({
+      id,
+      matches: ["title", "text"].map((field) => ({
+        field,
+        value: { highlight: { ranges: rangesIn(index.sections[id][field], highlighted) } },
+      })),
+    }));
+    self.postMessage({ type: ANSWER, data: { items, pagination: { total: items.length } } });
+  }
+};
