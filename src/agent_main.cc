@@ -6,6 +6,7 @@
 namespace {
 constexpr cc::cli::Command kCommands[] = {
     {"agent", cc::cli::add_agent}, {"run", cc::cli::add_run}, {"version", cc::cli::add_version}};
+constexpr cc::cli::CommandGroup kGroups[] = {{"Subcommands", kCommands}};
 }  // namespace
 
 int main(int argc, char** argv) {
@@ -13,8 +14,8 @@ int main(int argc, char** argv) {
   return cc::cli::run(
       argc, argv,
       {.meaning = "Files and environment variables from configs of a config-center server.",
-       .examples = "\nStart here:\n  config-center-agent run --key dev/shop/default/application.yaml -- env\n"
-                   "  config-center-agent --config /etc/config-center/agent.yaml",
-       .commands = kCommands,
+       .start = "Start here:\n  config-center-agent run --key dev/shop/default/application.yaml -- env\n"
+                "  config-center-agent --config /etc/config-center/agent.yaml",
+       .groups = kGroups,
        .usual_command = "agent"});
 }

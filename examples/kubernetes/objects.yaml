@@ -1,7 +1,7 @@
 # An application without a sidecar: it uses envFrom and a volume. One agent keeps the ConfigMaps and the Secret up to
 # date, and restarts the application when its variables change.
 # docs/users/pods.md explains it. It needs the configs that agent.yaml names, and a rule for the service account:
-#   config-center key create shop --environment prod --issuer kubernetes \
+#   config-center key add shop --environment prod --issuer kubernetes \
 #     --claim kubernetes.io/namespace=NAMESPACE --claim kubernetes.io/serviceaccount/name=config-agent
 apiVersion: v1
 kind: ConfigMap

@@ -1,6 +1,6 @@
 # An application that reads a file. The agent is a native sidecar: the application starts when the file is there.
 # docs/users/pods.md explains it. It needs the config prod/shop/default/application.yaml, and a rule for the service account:
-#   config-center key create shop --environment prod --issuer kubernetes \
+#   config-center key add shop --environment prod --issuer kubernetes \
 #     --claim kubernetes.io/namespace=NAMESPACE --claim kubernetes.io/serviceaccount/name=shop
 apiVersion: v1
 kind: ServiceAccount

@@ -1,6 +1,6 @@
 # A web server that reads its file again after SIGHUP. The agent, a native sidecar, finds it by its name.
 # docs/users/pods.md explains it. It needs the config prod/shop/default/httpd.conf, and a rule for the service account:
-#   config-center key create shop --environment prod --issuer kubernetes \
+#   config-center key add shop --environment prod --issuer kubernetes \
 #     --claim kubernetes.io/namespace=NAMESPACE --claim kubernetes.io/serviceaccount/name=web
 apiVersion: v1
 kind: ServiceAccount

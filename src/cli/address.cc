@@ -6,7 +6,7 @@
 #include <fmt/format.h>
 
 #include "base/text/text.h"
-#include "cli/configs/time_option.h"
+#include "cli/suggestion.h"
 #include "cli/translated.h"
 
 namespace cc::cli {
@@ -20,8 +20,14 @@ bool is_version(std::string_view text) {
 
 Result<ConfigKey> parse_key(std::string_view text) {
   auto key = ConfigKey::parse(text);
-  if (!key) return wrong_usage(std::move(key).error());
-  return key;
+  if (key) return key;
+  // The cluster is the part that is most often left out.
+  const std::vector<std::string_view> parts = split(text, '/');
+  if (parts.size() != 3 || parts[2] == "default") return wrong_usage(std::move(key).error());
+  const std::string meant = fmt::format("{}/{}/default/{}", parts[0], parts[1], parts[2]);
+  if (!ConfigKey::parse(meant)) return wrong_usage(std::move(key).error());
+  return wrong_usage(translated("\"{}\" is not a config key, which is environment/application/cluster/name", text) +
+                     did_you_mean(meant));
 }
 
 Result<Where> parse_where(std::string_view text) {
@@ -54,25 +60,6 @@ Result<VersionRange> parse_range(std::string_view text) {
         text));
   }
   return range;
-}
-
-Result<Wall> parse_time_or_ago(std::string_view text, Wall now) {
-  if (const auto ago = parse_duration(text)) return now - *ago;
-  if (const auto local = parse_moment(text)) return *local;
-  auto time = parse_time(text);
-  if (!time) {
-    return wrong_usage(
-        translated("\"{}\" is not a valid time; use 2026-01-02, \"2026-01-02 03:04:05\" (local), 2026-01-02T03:04:05Z, "
-                   "or a duration before now: 30m, 24h, 7d",
-                   text));
-  }
-  return time;
-}
-
-Result<std::string> parse_revision_or_time(std::string_view text, Wall now) {
-  if (parse_uint(text, "revision")) return std::string(text);
-  TRY(const Wall time, parse_time_or_ago(text, now));
-  return format_time(time);
 }
 
 std::string etag_of(std::uint64_t revision) {

@@ -1,4 +1,4 @@
-// Parses config keys, version ranges and times from the command line. All errors are usage errors.
+// Parses config keys and version ranges from the command line. All errors are usage errors.
 #pragma once
 
 #include <optional>
@@ -6,7 +6,6 @@
 #include <string_view>
 #include <utility>
 
-#include "base/clock.h"
 #include "base/result.h"
 #include "cli/session.h"
 #include "contract/configs/configs.h"
@@ -28,12 +27,6 @@ struct VersionRange {
   bool operator==(const VersionRange&) const = default;
 };
 Result<VersionRange> parse_range(std::string_view text);
-
-// Parses "2026-01-02" and "2026-01-02T03:04:05Z" (UTC), "2026-01-02 03:04:05" (local time, as in tables on a terminal),
-// all that parse_moment() accepts, or a duration before `now`.
-Result<Wall> parse_time_or_ago(std::string_view text, Wall now);
-// The same, or a revision. Returns it in the form for the API.
-Result<std::string> parse_revision_or_time(std::string_view text, Wall now);
 
 // A revision as an ETag for If-Match: `"17"`.
 std::string etag_of(std::uint64_t revision);

@@ -5,8 +5,6 @@
 namespace cc::cli {
 namespace {
 
-using namespace std::chrono_literals;
-
 TEST(RequestOfConfig, EncodesEachSegmentAndKeepsTheSlashesOfTheName) {
   const ConfigKey key{"prod", "订单 service", "default", "conf.d/a b?.yaml"};
   EXPECT_EQ(client::request_of(contract::kReadConfig, {key}).target,
@@ -51,19 +49,10 @@ TEST(ParseRange, RejectsOtherText) {
   }
 }
 
-TEST(ParseTimeOrAgo, ParsesTimesAndDurationsAgo) {
-  const Wall now = Wall(std::chrono::sys_days(std::chrono::year(2026) / 1 / 10));
-  EXPECT_EQ(parse_time_or_ago("24h", now).value(), now - 24h);
-  EXPECT_EQ(parse_time_or_ago("2026-01-09", now).value(), now - 24h);
-  EXPECT_EQ(parse_time_or_ago("2026-01-10T00:00:01Z", now).value(), now + 1s);
-  ::setenv("TZ", "UTC-8", 1);
-  ::tzset();
-  EXPECT_EQ(parse_time_or_ago("2026-01-10 08:00:01", now).value(), now + 1s) << "local, as on a terminal";
-  ::unsetenv("TZ");
-  ::tzset();
-  const auto wrong = parse_time_or_ago("yesterday", now);
-  ASSERT_FALSE(wrong);
-  EXPECT_TRUE(is_wrong_usage(wrong.error()));
+TEST(ParseKey, SuggestsTheDefaultCluster) {
+  EXPECT_TRUE(parse_key("dev/shop/a.yaml").error().message.ends_with("did you mean \"dev/shop/default/a.yaml\"?"));
+  for (const char* text : {"dev/shop/default", "dev/shop/", "dev/shop"})
+    EXPECT_FALSE(parse_key(text).error().message.contains("did you mean")) << text;
 }
 
 }  // namespace

@@ -16,84 +16,44 @@
 #include "cli/session.h"
 #include "cli/terminal.h"
 #include "cli/translated.h"
+#include "cli/usage_errors.h"
+#include "cli/verbs.h"
 
 namespace cc::cli {
 namespace {
 
+// The names of all commands at the top.
+std::vector<std::string> top_names(const Program& program) {
+  std::vector<std::string> names;
+  for (const CommandGroup& group : program.groups)
+    for (const Command& command : group.commands)
+      for (const std::string_view name : split(command.names, ' '))
+        names.emplace_back(name);
+  return names;
+}
+
 // Adds only the command that `first_word` names, or else all: to build all takes longer than most commands run.
-void add_commands(CLI::App& root, Session& session, std::span<const Command> commands, std::string_view first_word) {
-  const auto named = std::ranges::find_if(commands, [&](const Command& command) {
-    const std::vector<std::string_view> names = split(command.names, ' ');
-    return std::ranges::find(names, first_word) != names.end();
-  });
-  if (named != commands.end()) return named->add(root, session);
-  for (const Command& command : commands)
-    command.add(root, session);
-}
-
-// Returns the recognised commands: "config-center draft save".
-const CLI::App* deepest(const CLI::App& root) {
-  const CLI::App* at = &root;
-  for (auto next = at->get_subcommands(); !next.empty(); next = at->get_subcommands())
-    at = next.front();
-  return at;
-}
-
-std::string full_name(const CLI::App& command) {
-  const CLI::App* above = command.get_parent();
-  return above == nullptr ? command.get_name() : full_name(*above) + " " + command.get_name();
-}
-
-// The commands and options of `command`.
-std::vector<std::string> understood(const CLI::App& command, bool options) {
-  std::vector<std::string> out;
-  if (!options) {
-    for (const CLI::App* each : command.get_subcommands([](const CLI::App*) { return true; }))
-      if (!each->get_group().empty()) out.push_back(each->get_name());
-    return out;
-  }
-  for (const CLI::App* at = &command; at != nullptr; at = at->get_parent())
-    for (const CLI::Option* each : at->get_options())
-      for (const std::string& name : each->get_lnames())
-        out.push_back("--" + name);
-  return out;
-}
-
-// Translates errors of CLI11, which has only English messages.
-std::string message_of(const CLI::ParseError& error) {
-  const std::string text = error.what(), kind = error.get_name();
-  const auto around = [&](std::string_view middle, auto make) {
-    const std::size_t at = text.find(middle);
-    return at == std::string::npos ? text : make(text.substr(0, at), text.substr(at + middle.size()));
-  };
-  if (text == "A subcommand is required") return translated("A subcommand is required");
-  if (kind == "RequiredError")
-    return around(" is required", [](const auto& name, const auto&) { return translated("{} is required", name); });
-  if (kind == "RequiresError")
-    return around(" requires ", [](const auto& a, const auto& b) { return translated("{} requires {}", a, b); });
-  if (kind == "ExcludesError")
-    return around(" excludes ", [](const auto& a, const auto& b) { return translated("{} excludes {}", a, b); });
-  return translated_report("usage", text);
-}
-
-int usage_failure(const CLI::App& root, const CLI::ParseError& error) {
-  const CLI::App* at = deepest(root);
-  std::string message = message_of(error);
-  const std::vector<std::string> rest = root.remaining(true);
-  if (!rest.empty()) {
-    const std::string& word = rest.front();
-    const bool option = word.starts_with('-');
-    const std::vector<std::string> known = understood(*at, option);
-    const std::string_view near =
-        closest_match(word.substr(0, word.find('=')), std::vector<std::string_view>(known.begin(), known.end()));
-    if (option || !known.empty()) {
-      message = option ? translated("unknown option \"{}\"", word) : translated("unknown command \"{}\"", word);
-      if (!near.empty()) message += translated("; did you mean \"{}\"?", near);
-    } else {
-      message = translated("unexpected argument \"{}\"", word);
+void add_commands(CLI::App& root, Session& session, const Program& program, std::string_view first_word) {
+  for (const CommandGroup& group : program.groups) {
+    for (const Command& command : group.commands) {
+      const std::vector<std::string_view> names = split(command.names, ' ');
+      if (std::ranges::find(names, first_word) != names.end()) return command.add(root, session);
     }
   }
-  fmt::print(stderr, "{}", translated("{}: {}\nFor help: {} --help\n", full_name(*at), message, full_name(*at)));
+  std::size_t with_heading = 0;
+  for (const CommandGroup& group : program.groups) {
+    for (const Command& command : group.commands)
+      command.add(root, session);
+    const std::vector<CLI::App*> added = root.get_subcommands([](CLI::App*) { return true; });
+    for (; with_heading < added.size(); ++with_heading)
+      added[with_heading]->group(std::string(group.heading));
+  }
+}
+
+int usage_failure(const CLI::App& root, const CLI::ParseError& error, const Program& program) {
+  const std::string name = full_name(deepest(root));
+  const std::string message = usage_message(root, error, top_names(program)) + other_meaning_of(deepest(root));
+  fmt::print(stderr, "{}", translated("{}: {}\nFor help: {} --help\n", name, escape_lines_for_terminal(message), name));
   return 2;
 }
 
@@ -112,9 +72,12 @@ bool asks_for_data(const std::vector<std::string>& words) {
 
 // Libraries throw on unexpected input, such as a response with another structure. No caller can handle these exceptions
 // better.
-Result<int> result_of(Session& session) {
+Result<int> result_of(const CLI::App& command, Session& session, const Program& program) {
+  if (program.check_places != nullptr) session.check_places = [&] { return program.check_places(session, command); };
   try {
-    return session.chosen();
+    Result<int> status = session.chosen();
+    if (status || program.with_meant_name == nullptr) return status;
+    return fail(program.with_meant_name(session, command, std::move(status).error()));
   } catch (const std::exception& e) {
     if (!session.has_asked()) return fail(Code::internal, e.what());
     TRY(const std::string url, session.server());
@@ -123,23 +86,24 @@ Result<int> result_of(Session& session) {
   }
 }
 
-int run_chosen(const CLI::App& root, Session& session) {
+int run_chosen(const CLI::App& command, Session& session, const Program& program) {
   // Programs read JSON, YAML and the messages with them, so these are the same in every language.
   if (session.output != Output::table) use_catalog({});
-  const Result<int> status = result_of(session);
+  const Result<int> status = result_of(command, session, program);
   if (!session.notice.empty()) fmt::print(stderr, "{}\n", session.notice);
   if (status) return *status;
+  const bool is_usage = is_wrong_usage(status.error());
   if (!is_output_closed(status.error()))
-    fmt::print(stderr, "{}: {}\n", full_name(*deepest(root)),
-               escape_lines_for_terminal(translated_error(status.error())));
-  return is_wrong_usage(status.error()) ? 2 : 1;
+    fmt::print(stderr, "{}: {}{}\n", full_name(command), escape_lines_for_terminal(translated_error(status.error())),
+               is_usage ? other_meaning_of(command) : "");
+  return is_usage ? 2 : 1;
 }
 
 // Whether the words contain a command, or an option that needs none.
-bool names_command(const CLI::App& root, const std::vector<std::string>& words) {
+bool names_command(const Program& program, const std::vector<std::string>& words) {
   constexpr std::array<std::string_view, 4> kOther = {"--help", "-h", "--version", "__complete"};
   if (std::ranges::find(kOther, words.front()) != kOther.end()) return true;
-  const std::vector<std::string> known = understood(root, false);
+  const std::vector<std::string> known = top_names(program);
   return std::any_of(words.begin(), std::ranges::find(words, "--"),
                      [&](const std::string& word) { return std::ranges::find(known, word) != known.end(); });
 }
@@ -178,11 +142,12 @@ int run(int argc, char** argv, const Program& program) {
   };
   root.set_version_flag("--version", version, "Print the version");
   root.set_help_flag("-h,--help", "Print this help");
-  root.formatter(help_format());
+  root.formatter(help_format(program.start));
   add_shared_options(root, session);
-  add_commands(root, session, program.commands, argc > 1 ? argv[1] : "");
+  add_commands(root, session, program, argc > 1 ? argv[1] : "");
+  accept_other_verbs(root);
   refuse_empty_values(root);
-  root.footer(program.examples + "\n\nExit status: 0 success, 1 failure, 2 usage error.");
+  root.footer(program.notes + "Exit status: 0 success, 1 failure, 2 usage error.");
   if (argc == 1) {
     fmt::print(stderr, "{}", root.help());
     return 2;
@@ -193,7 +158,8 @@ int run(int argc, char** argv, const Program& program) {
     words.erase(words.begin());
     words.emplace_back("--help");
   }
-  if (!program.usual_command.empty() && !names_command(root, words)) words.insert(words.begin(), program.usual_command);
+  if (!program.usual_command.empty() && !names_command(program, words))
+    words.insert(words.begin(), program.usual_command);
   if (words.front() == "__complete") {
     return print_candidates(root, session, {words.begin() + 1, words.end()});
   }
@@ -204,11 +170,12 @@ int run(int argc, char** argv, const Program& program) {
     std::ranges::reverse(words);  // CLI11 expects them in reverse order
     root.parse(words);
   } catch (const CLI::Success& help_or_version) {
-    return print_text(root, help_or_version);
+    return has_unknown_command(root) ? usage_failure(root, help_or_version, program)
+                                     : print_text(root, help_or_version);
   } catch (const CLI::ParseError& error) {
-    return usage_failure(root, error);
+    return usage_failure(root, error, program);
   }
-  return run_chosen(root, session);
+  return run_chosen(deepest(root), session, program);
 }
 
 }  // namespace cc::cli

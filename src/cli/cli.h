@@ -5,6 +5,8 @@
 #include <string>
 #include <string_view>
 
+#include "base/result.h"
+
 namespace CLI {
 class App;
 }
@@ -18,10 +20,19 @@ struct Command {
   void (*add)(CLI::App& root, Session& session);
 };
 
-struct Program {
-  std::string meaning, examples;  // for --help
+struct CommandGroup {
+  std::string_view heading;  // in --help
   std::span<const Command> commands;
+};
+
+struct Program {
+  std::string meaning, start;  // for the top of --help
+  std::span<const CommandGroup> groups;
+  std::string notes{};          // for the end of --help; each line ends with "\n"
   std::string usual_command{};  // the default command, if the first word is an option; empty: none
+  // See cli/typed_names.h. nullptr: names are not checked.
+  Result<> (*check_places)(Session& session, const CLI::App& command) = nullptr;
+  Error (*with_meant_name)(Session& session, const CLI::App& command, Error error) = nullptr;
 };
 int run(int argc, char** argv, const Program& program);
 

@@ -15,9 +15,10 @@ namespace {
 // The completion for options and arguments, by the value name in --help.
 const std::map<std::string_view, Completion::Ask> kAsked = {
     {"KEY", Completion::Ask::config_keys},   {"KEY|PREFIX", Completion::Ask::config_keys},
-    {"WHERE", Completion::Ask::config_keys}, {"FILE", Completion::Ask::files},
-    {"DIR|ZIP", Completion::Ask::files},     {"ENV", Completion::Ask::environments},
-    {"APP", Completion::Ask::applications},  {"USER", Completion::Ask::users}};
+    {"WHERE", Completion::Ask::config_keys}, {"PLACE", Completion::Ask::config_keys},
+    {"FILE", Completion::Ask::files},        {"DIR|ZIP", Completion::Ask::files},
+    {"ENV", Completion::Ask::environments},  {"APP", Completion::Ask::applications},
+    {"USER", Completion::Ask::users}};
 const std::map<std::string_view, std::vector<std::string_view>> kChoices = {
     {"FORM", {"table", "json", "yaml"}},
     {"FORMAT", {"properties", "yaml", "json", "toml", "xml", "text"}},
@@ -110,7 +111,7 @@ Completion complete(const CLI::App& root, const std::vector<std::string>& words)
         note(*option, std::string_view(word).substr(equals + 1));
       }
     } else if (const auto all = subcommands_of(*command); !all.empty()) {
-      const auto found = std::ranges::find(all, word, [](const CLI::App* each) { return each->get_name(); });
+      const auto found = std::ranges::find_if(all, [&](const CLI::App* each) { return each->check_name(word); });
       if (found == all.end()) return completion;
       command = *found;
     } else {

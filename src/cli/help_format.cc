@@ -51,13 +51,27 @@ std::vector<std::string_view> parts_of(std::string_view word) {
   return parts;
 }
 
+std::string translated_lines(std::string_view text) {
+  std::string out;
+  for (const std::string_view line : split(trim(text), '\n'))
+    out += translated_line(std::string(line)) + "\n";
+  return out;
+}
+
 class HelpFormat final : public CLI::Formatter {
  public:
-  HelpFormat() {
+  explicit HelpFormat(std::string start) : start_(std::move(start)) {
     column_width(kFirstColumn);
     label("OPTIONS", translated("OPTIONS"));
     label("Positionals", "Arguments");
     label("SUBCOMMAND", translated("COMMAND"));
+  }
+
+  std::string make_help(const CLI::App* command, std::string name, CLI::AppFormatMode mode) const override {
+    if (command->get_parent() != nullptr || start_.empty())
+      return CLI::Formatter::make_help(command, std::move(name), mode);
+    return make_description(command) + make_usage(command, std::move(name)) + "\n" + translated_lines(start_) +
+           make_subcommands(command, mode) + make_groups(command, mode) + "\n" + make_footer(command);
   }
 
   std::string make_description(const CLI::App* command) const override {
@@ -73,13 +87,7 @@ class HelpFormat final : public CLI::Formatter {
     return out;
   }
 
-  std::string make_footer(const CLI::App* command) const override {
-    const std::string footer(trim(command->get_footer()));
-    std::string out;
-    for (const std::string_view line : split(footer, '\n'))
-      out += translated_line(std::string(line)) + "\n";
-    return out;
-  }
+  std::string make_footer(const CLI::App* command) const override { return translated_lines(command->get_footer()); }
 
   std::string make_option_name(const CLI::Option* option, bool is_positional) const override {
     return is_positional ? value_name(*option) : CLI::Formatter::make_option_name(option, false);
@@ -106,9 +114,18 @@ class HelpFormat final : public CLI::Formatter {
     return with_heading(CLI::Formatter::make_usage(command, std::move(name)), "Usage: ");
   }
 
-  std::string make_subcommands(const CLI::App* command, CLI::AppFormatMode mode) const override {
-    return with_heading(CLI::Formatter::make_subcommands(command, mode), "Subcommands:");
+  std::string make_subcommands(const CLI::App* command, CLI::AppFormatMode) const override {
+    std::string out, heading;
+    for (const CLI::App* each : command->get_subcommands([](const CLI::App*) { return true; })) {
+      if (each->get_group() != heading) out += "\n" + translation_of(each->get_group() + ":") + "\n";
+      heading = each->get_group();
+      out += make_subcommand(each);
+    }
+    return out;
   }
+
+ private:
+  std::string start_;
 };
 
 void add_help_of(const CLI::App& command) {
@@ -119,8 +136,8 @@ void add_help_of(const CLI::App& command) {
 
 }  // namespace
 
-std::shared_ptr<CLI::FormatterBase> help_format() {
-  return std::make_shared<HelpFormat>();
+std::shared_ptr<CLI::FormatterBase> help_format(std::string start) {
+  return std::make_shared<HelpFormat>(std::move(start));
 }
 
 std::string value_name(const CLI::Option& option) {

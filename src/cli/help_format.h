@@ -15,8 +15,10 @@ namespace cc::cli {
 
 // Shows values by name ("--file FILE", or "[64]" for a default) without their checks. Wraps text to 110 columns.
 // Translates descriptions, headings and the comments of examples.
-
-std::shared_ptr<CLI::FormatterBase> help_format();
+//
+// The help of the program itself begins with `start`, lines like those of examples, and has its commands before its
+// options.
+std::shared_ptr<CLI::FormatterBase> help_format(std::string start = {});
 
 // The name of an option's or argument's value: "FILE", "KEY".
 std::string value_name(const CLI::Option& option);

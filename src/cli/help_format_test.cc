@@ -36,6 +36,15 @@ TEST(HelpFormat, CollectsTheTextsToTranslate) {
   EXPECT_THAT(help_texts(app), Not(testing::Contains(HasSubstr("program more"))));
 }
 
+TEST(HelpFormat, BeginsWithTheStartAndTheGroupsOfCommands) {
+  CLI::App app("Do it", "program");
+  app.formatter(help_format("Start here:\n  program first"));
+  app.add_subcommand("first", "One")->group("Daily");
+  app.add_subcommand("second", "Two")->group("Rare");
+  EXPECT_THAT(app.help(),
+              testing::ContainsRegex("program first\n\nDaily:\n  first +One\n\nRare:\n  second +Two\n\nOptions:"));
+}
+
 TEST(HelpFormat, ShowsTheValuesOfOptionsWithoutTheirChecks) {
   CLI::App app("Do it", "program");
   std::string format, key;

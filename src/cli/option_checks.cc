@@ -7,6 +7,7 @@
 
 #include "base/text/text.h"
 #include "cli/help_format.h"
+#include "cli/suggestion.h"
 #include "cli/translated.h"
 
 namespace cc::cli {
@@ -26,7 +27,7 @@ bool accepts_empty_value(const CLI::Option& option) {
 Check one_of(std::vector<std::string> allowed) {
   return [allowed = std::move(allowed)](const std::string& text) {
     if (std::ranges::find(allowed, text) != allowed.end()) return std::string();
-    return translated("\"{}\" is not one of {}", text, list_text(allowed));
+    return translated("\"{}\" is not one of {}", text, list_text(allowed)) + did_you_mean(near_miss(text, allowed));
   };
 }
 

@@ -358,6 +358,7 @@ Result<> Session::print_table(const json::value& items, const Table& table, std:
 }
 
 Result<> Session::print(const json::value& value, const std::function<std::string()>& as_text) {
+  if (value.is_array() && value.get_array().empty()) TRYV(check_places());
   switch (output) {
     case Output::json:
       return write_output(to_pretty_json(value));

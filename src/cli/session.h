@@ -62,6 +62,9 @@ class Session {
 
   // Runs the selected command with its arguments. Set by the parser.
   std::function<Result<int>()> chosen;
+  // Returns not_found if the command was given an environment, application, cluster or config that does not exist, so
+  // that a typing mistake does not look like an empty answer. Set by the parser; print() calls it for an empty list.
+  std::function<Result<>()> check_places = [] { return Result<>(); };
 
   // --server, CONFIG_CENTER_SERVER, the last server logged in to, or http://127.0.0.1:8848.
   Result<std::vector<std::string>> servers();

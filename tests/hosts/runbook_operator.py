@@ -118,7 +118,7 @@ class Operator:
             if echo wrong | config-center login --username lilei --password-stdin; then false; fi
             config-center login --username lilei --password-file password
             if config-center user list; then false; fi""")
-        self.values["KEY_ID"] = self.json("key create runbooks")["id"]
+        self.values["KEY_ID"] = self.json("key add runbooks")["id"]
         wait_until(lambda: self.query("config_center_backup_success_total > 0"), "a backup was made")
         wait_until(lambda: self.query("config_center_maintenance_success_total > 0"), "a node was maintained")
         wait_until(lambda: self.query("job:config_center_http_slow:ratio_rate1h"), "there are rates")
@@ -139,7 +139,7 @@ class Operator:
             "pg_drop_replication_slot": self._with_slot,
             "config-center maintenance run$": lambda command: self.run(command, "--dry-run"),  # needs a mirror
             "cluster remove": lambda command: self._for_follower(command, "--dry-run"),
-            "key revoke|notify remove": lambda command: self.run(command, "--yes"),
+            "key delete|notify delete": lambda command: self.run(command, "--yes"),
             "cluster transfer": self._for_follower,
             "config-center stop": self._and_start,
             "ip address add": self._without_keepalived,

@@ -1,6 +1,7 @@
 """The binary as a command line."""
 
 import json
+import re
 import subprocess
 
 from node import BINARY, PATIENCE, environment
@@ -51,3 +52,13 @@ class Command:
             text=True,
             **more,
         )
+
+
+def commands_below(command, *path):
+    """{path: help} of all commands, found as a person would: by --help."""
+    text = command(*path, "--help").stdout
+    sections = "".join(re.findall(r"^(?:Subcommands|Commands for .*):\n((?:  .*\n)+)", text, re.M))
+    if not sections:
+        return {path: text}
+    names = re.findall(r"^  (\S+)", sections, re.M)
+    return {below: text for name in names for below, text in commands_below(command, *path, name).items()}

@@ -9,18 +9,8 @@ import subprocess
 import pytest
 import yaml
 
-from command import Command
+from command import Command, commands_below
 from node import ADMIN_PASSWORD, BINARY, PATIENCE, free_port, wait_until
-
-
-def commands_below(command, *path):
-    """{path: help} of all commands, found as a person would: by --help."""
-    text = command(*path, "--help").stdout
-    section = re.search(r"^Subcommands:\n((?:  .*\n)+)", text, re.M)
-    if not section:
-        return {path: text}
-    names = [line.split()[0] for line in section[1].splitlines() if re.match(r"  \S", line)]
-    return {below: text for name in names for below, text in commands_below(command, *path, name).items()}
 
 
 @pytest.fixture(scope="module")

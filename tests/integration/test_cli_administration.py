@@ -94,7 +94,7 @@ def test_removing_a_user_lists_what_depends_on_it(cli, command, make_user, key, 
     for planned in (("revoke", leaving.name, "admin"), ("disable", leaving.name)):
         assert paused in [line.split() for line in cli("user", *planned, "--dry-run").stdout.splitlines()]
     assert len(cli.json("user", "delete", leaving.name, "--dry-run")["dependents"]) == 4
-    assert cli.json("key", "revoke", writer["id"], "--dry-run")["dependents"][0]["kind"] == "sessions"
+    assert cli.json("key", "delete", writer["id"], "--dry-run")["dependents"][0]["kind"] == "sessions"
     pipeline("get", key)
     assert paused in [
         line.split() for line in cli("user", "revoke", leaving.name, "admin", "--yes").stdout.splitlines()
@@ -114,7 +114,7 @@ def test_removing_a_user_lists_what_depends_on_it(cli, command, make_user, key, 
     pipeline("get", key, expect=1)
     assert program("get", key).stdout == "a: 1\n"
     assert "paused" not in cli.json("notify", "set", app, "--resume")
-    cli("notify", "remove", app, "--yes")
+    cli("notify", "delete", app, "--yes")
 
 
 def test_generated_password_is_shown_once_and_works(cli, command, app, tmp_path):
@@ -147,7 +147,7 @@ def test_access_keys(cli, command, admin, key, app, tmp_path):
     program("publish", key, "--file", "-", input="a: 2\n", expect=1)
     listed = cli("key", "list").stdout
     assert made["id"] in listed and made["key"] not in listed
-    cli("key", "revoke", made["id"], "--yes")
+    cli("key", "delete", made["id"], "--yes")
     program("get", key, expect=1)
 
 
@@ -178,9 +178,9 @@ def test_access_keys(cli, command, admin, key, app, tmp_path):
         ("app", "cluster", "add", "dev", "nosuch", "beijing"),
         ("app", "cluster", "set", "dev", "APP", "typo", "--description", "x"),
         ("app", "cluster", "delete", "dev", "nosuch", "nosuch"),
-        ("key", "create", "APP", "--expires", "2020-01-01"),
-        ("key", "create", "APP", "--environment", "nosuch"),
-        ("key", "revoke", "ck_nosuch"),
+        ("key", "add", "APP", "--expires", "2020-01-01"),
+        ("key", "add", "APP", "--environment", "nosuch"),
+        ("key", "delete", "ck_nosuch"),
         ("user", "add", "admin", "--generate"),
         ("user", "set", "nobody", "--display-name", "x"),
         ("user", "disable", "nobody"),
@@ -196,7 +196,7 @@ def test_access_keys(cli, command, admin, key, app, tmp_path):
         ("user", "revoke", "admin", "admin"),
         ("env", "set", "dev", "--freeze", "2020-01-01T00:00/2020-01-02T00:00"),
         ("app", "set", "APP", "--reader", "nosuch"),
-        ("key", "create", "APP", "--address", "nowhere"),
+        ("key", "add", "APP", "--address", "nowhere"),
         ("notify", "add", "x", "--environment", "nosuch", "--address", "http://localhost:9/"),
         ("env", "keys", "add", "x", "--app", "nosuch"),
         ("import", "nosuchenv/a/default", "FOLDER"),
@@ -222,7 +222,7 @@ def test_dry_run_needs_a_token_like_the_change(command, app):
         ("env", "add", app),
         ("app", "add", app),
         ("app", "cluster", "add", "dev", app, "x"),
-        ("key", "create", app),
+        ("key", "add", app),
         ("user", "add", app, "--generate"),
         ("draft", "save", f"dev/{app}/default/x", "--file", "-"),
         ("publish", f"dev/{app}/default/x", "--file", "-"),

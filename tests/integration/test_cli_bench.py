@@ -26,8 +26,7 @@ def test_reports_throughput_and_latencies_and_cleans_up(cli, arguments):
     text = cli(*arguments).stdout
     for word in ("p50", "p90", "p99", "max"):
         assert word in text
-    assert cli.json("list", "dev/config-center-bench") == []
-    assert cli.json("app", "cluster", "list", "dev/config-center-bench") == []
+    assert "config-center-bench" not in cli("list", "dev").stdout + cli("app", "cluster", "list", "dev").stdout
     cli("app", "show", "config-center-bench", expect=1)
 
 
@@ -40,10 +39,10 @@ def test_keeps_an_existing_application(cli, app):
 
 def test_cleans_up_when_interrupted(cli, app):
     bench = cli.start("bench", "publish", "--application", app, "--connections", "4", "--duration", "10m")
-    wait_until(lambda: len(cli.json("list", f"dev/{app}")) == 5, "it publishes")
+    wait_until(lambda: len(cli.json("list", "dev", "--search", f"/{app}/")) == 5, "it publishes")
     bench.send_signal(signal.SIGINT)
     assert bench.wait(60 * PATIENCE) == -signal.SIGINT
-    assert cli.json("list", f"dev/{app}") == []
+    assert cli.json("list", "dev", "--search", f"/{app}/") == []
     cli("app", "show", app, expect=1)
 
 

@@ -226,7 +226,7 @@ def test_lists_pages_and_search(cli, admin, app):
     assert len(cli.json("list", f"dev/{app}", "--cursor", cursor)) == 4
     assert [i["name"] for i in cli.json("list", f"dev/{app}", "--search", "needle 4", "--content")] == ["4.txt"]
     assert len(cli.json("list", f"dev/{app}/default/3")) == 1
-    assert cli("list", f"dev/{app}-none").returncode == 0
+    cli("list", f"dev/{app}-none", expect=1)
 
 
 def test_search_prints_matching_lines(cli, admin, app):

@@ -625,5 +625,5 @@ def test_works_on_the_command_line(cli, admin, app, hook, tmp_path):
     cli("notify", "retry", app, listed[0]["id"])
     hook.wait_for_count(count + 1)
     assert hook.received[-1].headers["webhook-id"] == hook.received[count - 1].headers["webhook-id"]
-    cli("notify", "remove", app, "--yes")
+    cli("notify", "delete", app, "--yes")
     cli("notify", "show", app, expect=1)

@@ -210,9 +210,9 @@ def test_environment_specific_keys_can_be_set_globally_and_per_application(admin
     cli("env", "keys", "add", "server.port", "!spring.datasource.password", "--app", app)
     [changed] = promote(admin, app, dry_run=True)["configs"]
     assert changed["kept"] == ["server.port", "spring.datasource.url"]
-    cli("env", "keys", "remove", "server.port", "--app", app)
+    cli("env", "keys", "delete", "server.port", "--app", app)
     assert (
-        "there is no pattern server.port" in cli("env", "keys", "remove", "server.port", "--app", app, expect=1).stderr
+        "there is no pattern server.port" in cli("env", "keys", "delete", "server.port", "--app", app, expect=1).stderr
     )
     cli("env", "keys", "reset", "--app", app)
     try:

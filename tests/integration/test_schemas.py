@@ -83,16 +83,16 @@ def test_published_configs_are_kept_and_listed(admin, cli, app, key, tmp_path):
     schema.write_text(json.dumps(SCHEMA))
     pattern = f"dev/{app}/*/*.yaml"
     for dry_run in (["--dry-run"], []):
-        told = cli("schema", "put", pattern, "--file", schema, *dry_run).stdout
+        told = cli("schema", "set", pattern, "--file", schema, *dry_run).stdout
         assert "1 of 2 matching published configs violate the schema" in told and f"{key}:2:9: {TOLD[0]}" in told
         assert (pattern in cli("schema", "list").stdout) == (not dry_run)
     assert admin.get(config(key)).body == BAD
     # A folder with the unchanged config can still be imported.
     import_file(admin, app, BAD, expect=200)
-    assert json.loads(cli("schema", "get", pattern).stdout) == SCHEMA
-    assert json.loads(cli("schema", "get", key, "--effective").stdout) == SCHEMA
+    assert json.loads(cli("schema", "show", pattern).stdout) == SCHEMA
+    assert json.loads(cli("schema", "show", key, "--effective").stdout) == SCHEMA
     cli("schema", "delete", pattern, "--yes")
-    assert json.loads(cli("schema", "get", key, "--effective").stdout) == {}
+    assert json.loads(cli("schema", "show", key, "--effective").stdout) == {}
     admin.publish(key, BAD + b"# again\n")
 
 
@@ -107,7 +107,7 @@ def test_keywords_without_effect_are_reported(admin, cli, app, tmp_path):
     }
     file.write_text(json.dumps(schema, indent=1))
     for dry_run in (["--dry-run"], []):
-        told = cli("schema", "put", pattern, "--file", file, *dry_run).stderr
+        told = cli("schema", "set", pattern, "--file", file, *dry_run).stderr
         assert (
             f"warning: {pattern}:11:4: up to draft 7, JSON Schema ignores keywords beside $ref: maximum. Put the $ref into allOf"
             in told

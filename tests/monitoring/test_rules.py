@@ -94,6 +94,11 @@ def help_of(*command):
     return done.stdout
 
 
+def subcommands_of(*command):
+    sections = re.findall(r"^(?:Subcommands|Commands for .*):\n((?:  .*\n)+)", help_of(*command), re.M)
+    return re.findall(r"^  (\S+)", "".join(sections), re.M)
+
+
 @functools.cache
 def shared_options():
     return set(re.findall(r"--[a-z][-a-z]*", help_of()))
@@ -132,14 +137,12 @@ def test_commands_in_runbooks_exist(path):
     for command in commands_in(text):
         words = command.split()
         path_of_it = []
-        while words and re.search(
-            rf"^  {re.escape(words[0])} ", help_of(*path_of_it).partition("Subcommands:")[2], re.M
-        ):
+        while words and words[0] in subcommands_of(*path_of_it):
             path_of_it.append(words.pop(0))
         assert path_of_it, f"there is no command {command!r}"
         known = set(re.findall(r"(?<![\w-])--?[a-z][-a-z]*", help_of(*path_of_it))) | shared_options() | {"--help"}
         assert {word for word in words if word.startswith("-")} <= known, command
-        if "Subcommands:" in help_of(*path_of_it):
+        if subcommands_of(*path_of_it):
             assert "--help" in words or not words, f"there is no command {command!r}"
 
 

@@ -34,7 +34,7 @@ void add_agent_options(CLI::App& command, AgentOptions& options) {
   command
       .add_option("--start-timeout", options.start_timeout,
                   "How long to try all servers at the start before using the last copy (default: 10s)")
-      ->type_name("TIME");
+      ->type_name("DURATION");
   command
       .add_option(
           "--copies", options.copies,

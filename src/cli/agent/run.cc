@@ -80,7 +80,7 @@ void add_run(CLI::App& root, Session& session) {
   command
       ->add_option("--splay", options->splay,
                    "Apply a change after a random delay up to this time (default: immediately)")
-      ->type_name("TIME");
+      ->type_name("DURATION");
   command
       ->add_option("--stop-signal", options->stop_signal,
                    "Signal that stops the program before a restart (default: TERM)")
@@ -88,7 +88,7 @@ void add_run(CLI::App& root, Session& session) {
   command
       ->add_option("--stop-timeout", options->stop_timeout,
                    "Kill the program if it has not exited after this time (default: 30s)")
-      ->type_name("TIME");
+      ->type_name("DURATION");
   add_agent_options(*command, options->agent);
   command->footer(
       "\n"

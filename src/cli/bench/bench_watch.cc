@@ -158,10 +158,10 @@ void add_bench_watch(CLI::App& bench, Session& session) {
       ->type_name("N");
   command->add_option("--settle", options->settle, "Pause between the last request and the publish")
       ->capture_default_str()
-      ->type_name("TIME");
+      ->type_name("DURATION");
   command->add_option("--timeout", options->timeout, "Maximum time for a response; later ones are lost")
       ->capture_default_str()
-      ->type_name("TIME");
+      ->type_name("DURATION");
   add_bench_place(*command, options->place);
   command->footer(examples({
       "config-center bench watch",

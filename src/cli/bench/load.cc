@@ -94,10 +94,10 @@ void add_load_options(CLI::App& command, LoadOptions& options) {
       ->type_name("N");
   command.add_option("-d,--duration", options.duration, "Duration of the measurement")
       ->capture_default_str()
-      ->type_name("TIME");
+      ->type_name("DURATION");
   command.add_option("--warmup", options.warmup, "Warm-up before the measurement")
       ->capture_default_str()
-      ->type_name("TIME");
+      ->type_name("DURATION");
 }
 
 Result<Measured> run_load(const Endpoint& endpoint, const LoadOptions& options, const MakeRequest& request) {

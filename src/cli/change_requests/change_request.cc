@@ -20,6 +20,7 @@
 #include "cli/table_output.h"
 #include "cli/terminal.h"
 #include "cli/translated.h"
+#include "cli/typed_names.h"
 #include "contract/identity/login.h"
 
 namespace cc::cli {
@@ -138,6 +139,19 @@ std::string request_status(const ChangeRequest& request) {
   return request.status == "sent_back" ? translated("sent back") : translated_word("status", request.status);
 }
 
+// A deleted user is known by old change requests.
+Result<> check_request_author(Session& session, const std::string& author) {
+  TRY(const auto own, session.call(contract::kListChangeRequests,
+                                   {.filter = {.author = author, .status = "all"}, .page = {.limit = 1}}));
+  if (!own.items.empty()) return {};
+  TRY(const auto newest, session.call(contract::kListChangeRequests, {.filter = {.status = "all"}}));
+  std::vector<std::string> authors;
+  authors.reserve(newest.items.size());
+  for (const ChangeRequest& each : newest.items)
+    authors.push_back(each.author);
+  return check_user(session, author, std::move(authors));
+}
+
 Result<> list_changes(Session& session, const ChangeOptions& options) {
   TRY(const Where where, parse_where(options.where));
   if (!where.cluster.empty()) return wrong_usage(translated("give an environment, or environment/application"));
@@ -147,6 +161,7 @@ Result<> list_changes(Session& session, const ChangeOptions& options) {
                                    .status = options.status == "sent-back" ? "sent_back" : options.status,
                                    .waiting = options.waiting};
   TRY(const auto requests, session.list(contract::kListChangeRequests, {.filter = filter}, options.page));
+  if (requests.empty() && !options.author.empty()) TRYV(check_request_author(session, options.author));
   return session.print(requests.json, [&] {
     if (requests.empty()) return translated("no change requests\n");
     Table table(columns({"NUMBER", "ENVIRONMENT", "TITLE", "CONFIGS", "STATUS", "APPROVALS", "AUTHOR", "UPDATED"}));
@@ -384,7 +399,7 @@ Result<> publish_change(Session& session, const ChangeOptions& options) {
     return wrong_usage(translated("--gray NAME requires --percent, --label, --address or --steps"));
   contract::PublishChangeRequest wanted{.request = {}, .comment = options.text};
   if (!options.at.empty()) {
-    TRY(wanted.at, parse_moment(options.at));
+    TRY(wanted.at, parse_time_option(options.at, SystemClock().wall(), Relative::after_now));
   }
   TRY(const std::uint64_t seen, revision_to_publish(session, options));
   wanted.request = contract::seen_at(options.number, seen);
@@ -547,7 +562,8 @@ void add_change(CLI::App& root, Session& session) {
   add_reviews(*group, session, options);
 
   command = add_numbered(*group, "publish", "Publish all changes in one revision, now or at a given time", *options);
-  command->add_option("--at", options->at, "Time: 2026-12-24T22:00 (local), or with a time zone")->type_name("TIME");
+  command->add_option("--at", options->at, "Time, or a duration after now: 2026-12-24T22:00 (local), 2h")
+      ->type_name("TIME");
   command->add_flag("--unschedule", options->unschedule, "Cancel the scheduled publish")->excludes("--at");
   command
       ->add_option("--gray", options->gray,

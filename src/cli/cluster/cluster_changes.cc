@@ -200,7 +200,7 @@ void add_cluster_changes(CLI::App& group, Session& session) {
                     "Add the node as an observer: it replicates and serves reads, but does not vote");
   command->add_option("--wait", options->wait, "How long to wait until the node has caught up; 0s: do not wait")
       ->capture_default_str()
-      ->type_name("TIME");
+      ->type_name("DURATION");
   add_dry_run(*command, session);
   command->footer(examples({"config-center cluster add node-d@10.0.0.4:7848",
                             "config-center cluster add 5@10.0.0.5:7848 --observer --wait 0s"}));

@@ -259,7 +259,7 @@ void add_options_of_jobs(CLI::App& command, const std::shared_ptr<MembersOptions
   options->wait = wait;
   command.add_option("--wait", options->wait, "How long to wait for a leader and for the nodes")
       ->capture_default_str()
-      ->type_name("TIME");
+      ->type_name("DURATION");
   command.add_flag("--if-exists", options->if_exists, "Succeed if the host name of the server does not exist yet");
   command.add_flag("--as-cluster", options->as_cluster,
                    "Use security.jwt_secret from the settings of a node instead of a login");

@@ -85,7 +85,7 @@ Result<> list_instances(Session& session, const InstancesOptions& options) {
 void add_instances(CLI::App& root, Session& session) {
   auto options = std::make_shared<InstancesOptions>();
   CLI::App* command = add_command(root, "instances", "Show the clients that read a config, and their versions");
-  command->add_option("where", options->where, "Config, or environment[/application[/cluster]]")->type_name("WHERE");
+  command->add_option("where", options->where, "Config, or environment[/application[/cluster]]")->type_name("PLACE");
   command->add_flag("--behind", options->behind, "Only clients with an outdated version");
   command->footer(examples({
       "config-center instances prod/shop/default/application.yaml",

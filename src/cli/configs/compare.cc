@@ -6,6 +6,7 @@
 #include "cli/address.h"
 #include "cli/commands.h"
 #include "cli/configs/release_output.h"
+#include "cli/configs/time_option.h"
 #include "cli/session.h"
 #include "cli/table_output.h"
 #include "cli/translated.h"

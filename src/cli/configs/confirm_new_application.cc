@@ -4,7 +4,7 @@
 
 #include <fmt/format.h>
 
-#include "base/text/text.h"
+#include "cli/suggestion.h"
 #include "cli/terminal.h"
 #include "cli/translated.h"
 #include "contract/places/applications.h"
@@ -20,11 +20,11 @@ struct NewPlace {
 
 template <class Place>
 std::string near_in(const std::vector<Place>& places, const std::string& name) {
-  std::vector<std::string_view> names;
+  std::vector<std::string> names;
   names.reserve(places.size());
   for (const Place& each : places)
     names.push_back(each.name);
-  return std::string(closest_match(name, names));
+  return near_miss(name, names);
 }
 
 // nullopt if everything exists, or if the application is only new in this environment.
@@ -51,7 +51,7 @@ Result<> confirm_new_application(Session& session, const ConfigKey& key) {
   // Without read permission, the change itself returns the error.
   if (!found || !*found) return {};
   const auto& [note, what, near] = **found;
-  fmt::print(stderr, "{}{}\n", note, near.empty() ? "" : translated("; did you mean \"{}\"?", near));
+  fmt::print(stderr, "{}{}\n", note, did_you_mean(near));
   if (near.empty() || !input_is_terminal()) return {};
   return session.confirm(what);
 }

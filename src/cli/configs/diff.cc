@@ -84,6 +84,10 @@ Result<> diff_three_sides(Session& session, const DiffOptions& options, const Dr
 }
 
 Result<> diff(Session& session, const DiffOptions& options) {
+  if (options.range.contains('/') && !options.range.starts_with('.') && !options.range.starts_with('/')) {
+    return wrong_usage(translated("diff shows versions of one config; for two places: config-center compare {} {}",
+                                  options.key, options.range));
+  }
   TRY(const ConfigKey key, parse_key(options.key));
   if (!options.file.empty()) {
     if (!options.range.empty())

@@ -34,7 +34,7 @@ Result<EnvironmentChange> environment_change(const EnvOptions& options) {
   if (options.refuse_warnings == std::vector<std::string>{"none"}) change.refuse_warnings.emplace();
   std::vector<Freeze>& freezes = options.no_freezes ? change.freezes.emplace() : change.more_freezes;
   for (const std::string& each : options.freezes) {
-    TRY(freezes.emplace_back(), parse_freeze(each));
+    TRY(freezes.emplace_back(), parse_freeze(each, SystemClock().wall()));
   }
   return change;
 }

@@ -6,6 +6,7 @@
 #include "cli/session.h"
 #include "cli/table_output.h"
 #include "cli/translated.h"
+#include "cli/typed_names.h"
 #include "contract/configs/environment_keys.h"
 
 namespace cc::cli {
@@ -63,6 +64,7 @@ Result<> add_patterns(Session& session, const EnvKeysOptions& options) {
     std::erase(patterns, each);  // the last matching pattern has priority
     patterns.push_back(each);
   }
+  warn_of_unknown_application(session, options.application);
   return put_environment_keys(session, options, std::move(patterns));
 }
 
@@ -107,8 +109,8 @@ void add_env_keys(CLI::App& env, Session& session) {
                             "config-center env keys add '!docs.url' --app shop"}));
   on_run(*command, session, [&session, options] { return add_patterns(session, *options); });
 
-  command = changing("remove", "Remove patterns", true);
-  command->footer(examples({"config-center env keys remove '*.region'"}));
+  command = changing("delete", "Remove patterns", true);
+  command->footer(examples({"config-center env keys delete '*.region'"}));
   on_run(*command, session, [&session, options] { return remove_patterns(session, *options); });
 
   command = changing("reset", "Restore the default patterns; for an application, remove its patterns", false);

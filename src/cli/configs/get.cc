@@ -1,3 +1,5 @@
+#include <algorithm>
+
 #include <CLI/CLI.hpp>
 #include <boost/json.hpp>
 #include <fmt/format.h>
@@ -8,8 +10,10 @@
 #include "cli/commands.h"
 #include "cli/option_checks.h"
 #include "cli/session.h"
+#include "cli/suggestion.h"
 #include "cli/terminal.h"
 #include "cli/translated.h"
+#include "documents/keys/flat_keys.h"
 #include "documents/keys/properties_text.h"
 
 namespace cc::cli {
@@ -18,11 +22,51 @@ namespace {
 constexpr unsigned kForOwner = 0600, kForAll = 0666;  // modes of new files, before the umask is applied
 
 struct GetOptions {
-  std::string key, gray, output_file, profiles, configs, as = "properties";
+  std::string key, name, gray, output_file, profiles, configs, as = "properties";
   std::optional<std::uint64_t> version, if_none_match;
   bool merged = false, resolve = false, sealed = false;
   ReadConsistency read_consistency;
 };
+
+// Prints the value of the key `options.name`, or all keys below it.
+Result<> print_value(Session& session, const GetOptions& options, const FlatKeys& keys) {
+  const std::string& name = options.name;
+  if (const auto found = std::ranges::find(keys, name, &FlatKey::key); found != keys.end()) {
+    return session.print({{"key", options.key}, {"name", name}, {"value", found->value}},
+                         [&] { return for_output(found->value + "\n"); });
+  }
+  FlatKeys below;
+  boost::json::object values;
+  std::vector<std::string> names;
+  for (const FlatKey& each : keys) {
+    names.push_back(each.key);
+    if (!each.key.starts_with(name + ".") && !each.key.starts_with(name + "[")) continue;
+    below.push_back(each);
+    values[each.key] = each.value;
+  }
+  if (below.empty()) {
+    return fail(Code::not_found,
+                translated("{} has no key \"{}\"", options.key, name) + did_you_mean(near_miss(name, names)));
+  }
+  return session.print({{"key", options.key}, {"name", name}, {"values", values}},
+                       [&] { return for_output(properties_text(below)); });
+}
+
+// Reads the config as an application without profiles does.
+Result<> print_value_of_config(Session& session, const GetOptions& options, const http::ClientResponse& config) {
+  if (!config.header("X-Config-Masked").empty()) {
+    return fail(Code::permission_denied,
+                std::string(trim(
+                    translated("{} is secret: reading its content requires the permission reveal\n", options.key))));
+  }
+  TRY(const Format format, parse_format(config.header("X-Config-Format")));
+  if (!has_flat_keys(format))
+    return wrong_usage(translated("{} has the format {}, which has no keys", options.key, to_string(format)));
+  TRY(const FlatDocuments documents, flatten(format, config.body));
+  FlatKeys keys;
+  merge(keys, documents, std::vector<std::string>{"default"});
+  return print_value(session, options, keys);
+}
 
 // Gets all configs of an application as one document.
 Result<> get_merged(Session& session, const GetOptions& options) {
@@ -44,6 +88,8 @@ Result<> get_merged(Session& session, const GetOptions& options) {
   FlatKeys keys;
   for (const auto& [key, value] : merged.keys)
     keys.push_back({key, value});
+  if (keys.empty()) TRYV(session.check_places());
+  if (!options.name.empty()) return print_value(session, options, keys);
   const std::string text = merged.document ? *merged.document : properties_text(keys);
   if (!options.output_file.empty() && options.output_file != "-")
     return write_output_file(options.output_file, text, merged.secret ? kForOwner : kForAll);
@@ -66,6 +112,7 @@ Result<> get(Session& session, const GetOptions& options) {
     fmt::print(stderr, "{}", translated("{} has not changed since revision {}\n", options.key, *options.if_none_match));
     return {};
   }
+  if (!options.name.empty()) return print_value_of_config(session, options, answer);
   const bool to_file = !options.output_file.empty() && options.output_file != "-";
   const bool secret = !answer.header("X-Config-Secret").empty(), masked = !answer.header("X-Config-Masked").empty();
   if (masked) {
@@ -109,6 +156,10 @@ void add_get(CLI::App& root, Session& session) {
   command->add_option("key", options->key, "environment/application/cluster/name; with --merged without the name")
       ->required()
       ->type_name("KEY");
+  CLI::Option* name = command
+                          ->add_option("name", options->name,
+                                       "Print only the value of this key, such as pool.size, or the keys below it")
+                          ->type_name("NAME");
   CLI::Option* version = command->add_option("--version", options->version, "This version instead of the published one")
                              ->check(positive())
                              ->type_name("N");
@@ -122,6 +173,7 @@ void add_get(CLI::App& root, Session& session) {
       ->add_option("--output-file", options->output_file,
                    "Write to this file instead: an existing file is replaced atomically and keeps its mode; a new file "
                    "with a secret config has mode 0600; - is standard output")
+      ->excludes(name)
       ->type_name("FILE");
   command->add_flag("--sealed", options->sealed,
                     "Keep single secret values encrypted, as they are published, to copy them elsewhere");
@@ -142,12 +194,14 @@ void add_get(CLI::App& root, Session& session) {
       ->needs(merged);
   command->add_option("--as", options->as, "With --merged: properties, yaml or json")
       ->needs(merged)
+      ->excludes(name)
       ->check(one_of({"properties", "yaml", "json"}))
       ->capture_default_str()
       ->type_name("FORMAT");
   add_consistency_options(*command, options->read_consistency);
   command->footer(examples({
       "config-center get dev/shop/default/application.yaml",
+      "config-center get dev/shop/default/application.yaml server.port",
       "config-center get dev/shop/default/application.yaml --version 1",
       "config-center get dev/shop/default/application.yaml --gray canary",
       "config-center get dev/shop/default/application.yaml --output-file application.yaml",

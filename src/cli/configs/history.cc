@@ -7,18 +7,18 @@
 #include "cli/address.h"
 #include "cli/commands.h"
 #include "cli/configs/recent_changes.h"
+#include "cli/configs/time_option.h"
 #include "cli/session.h"
 #include "cli/table_output.h"
 #include "cli/translated.h"
 #include "contract/configs/releases.h"
-#include "contract/places/applications.h"
-#include "contract/places/environments.h"
 
 namespace cc::cli {
 namespace {
 
 struct HistoryOptions {
-  std::string where, since, until, author;
+  std::string where, author;
+  PeriodOptions period;
   bool emergency = false;
   ListOptions page;
   ReadConsistency read_consistency;
@@ -64,14 +64,9 @@ Result<> history_of_config(Session& session, const HistoryOptions& options) {
 
 Result<> history(Session& session, const HistoryOptions& options) {
   constexpr std::size_t kRevisionsByDefault = 20;
-  contract::RecentChangesQuery query{.author = options.author, .emergency = options.emergency};
-  const Wall now = SystemClock().wall();
-  if (!options.since.empty()) {
-    TRY(query.since, parse_time_or_ago(options.since, now));
-  }
-  if (!options.until.empty()) {
-    TRY(query.until, parse_time_or_ago(options.until, now));
-  }
+  TRY(const Period period, parse_period(options.period, SystemClock().wall()));
+  contract::RecentChangesQuery query{
+      .author = options.author, .since = period.since, .until = period.until, .emergency = options.emergency};
   const bool is_filtered = query.since || query.until || query.emergency || !query.author.empty();
   const std::string folder = options.where.ends_with('/') ? options.where : options.where + '/';
   const KeyParts place = parts_of(folder);
@@ -82,9 +77,6 @@ Result<> history(Session& session, const HistoryOptions& options) {
   }
   query.environment = place.environment;
   query.application = place.application;
-  // A mistyped name would look like a place without changes.
-  if (!query.environment.empty()) TRYV(session.call(contract::kReadEnvironment, {query.environment}));
-  if (!query.application.empty()) TRYV(session.call(contract::kReadApplication, {query.application}));
   ListOptions page = options.page;
   if (page.limit == 0 && !query.since) page.limit = kRevisionsByDefault;
   return print_recent_changes(session, query, page, options.read_consistency);
@@ -97,10 +89,8 @@ void add_history(CLI::App& root, Session& session) {
   CLI::App* command =
       add_command(root, "history", "List the recent changes, or the releases of a config, newest first");
   command->add_option("where", options->where, "An environment, an application in it, or a config; default: everywhere")
-      ->type_name("WHERE");
-  command->add_option("--since", options->since, "Start time, or a duration before now: 2026-01-02, 24h")
-      ->type_name("TIME");
-  command->add_option("--until", options->until, "End time, or a duration before now")->type_name("TIME");
+      ->type_name("PLACE");
+  add_period_options(*command, options->period);
   command->add_option("--author", options->author, "By this user or access key")->type_name("NAME");
   command->add_flag("--emergency", options->emergency, "Only emergencies");
   add_page_options(*command, options->page);

@@ -8,6 +8,7 @@
 #include "cli/change_requests/open_change_request.h"
 #include "cli/configs/key_summary_text.h"
 #include "cli/translated.h"
+#include "cli/typed_names.h"
 #include "contract/gray/gray.h"
 #include "contract/places/environments.h"
 
@@ -101,6 +102,26 @@ std::string recent_change_text(const contract::RecentChange& change) {
   return text;
 }
 
+// For a query without results. Deleted applications and users are known by their older changes.
+Result<> check_names_in(Session& session, const RecentChangesQuery& query) {
+  const auto has_changes = [&](RecentChangesQuery wanted) -> Result<bool> {
+    wanted.page.limit = 1;
+    TRY(const auto page, session.call(contract::kListRecentChanges, wanted));
+    return !page.items.empty();
+  };
+  TRY(const bool is_place, has_changes({.environment = query.environment, .application = query.application}));
+  if (!is_place) TRYV(session.check_places());
+  if (query.author.empty()) return {};
+  TRY(const bool is_author, has_changes({.author = query.author}));
+  if (is_author) return {};
+  TRY(const auto newest, session.call(contract::kListRecentChanges));
+  std::vector<std::string> authors;
+  authors.reserve(newest.items.size());
+  for (const contract::RecentChange& each : newest.items)
+    authors.push_back(each.author);
+  return check_user(session, query.author, std::move(authors));
+}
+
 }  // namespace
 
 std::string config_summary_text(const contract::ConfigSummary& config) {
@@ -125,6 +146,7 @@ std::string config_summary_text(const contract::ConfigSummary& config) {
 Result<> print_recent_changes(Session& session, const RecentChangesQuery& query, const ListOptions& page,
                               const ReadConsistency& consistency) {
   TRY(const auto changes, session.list(contract::kListRecentChanges, query, page, consistency));
+  if (changes.empty()) TRYV(check_names_in(session, query));
   PendingItems pending;
   if (page.cursor.empty()) {
     TRYV(add_waiting_reviews(session, query, pending));

@@ -1,5 +1,7 @@
 #include "contract/configs/rollback.h"
 
+#include <algorithm>
+
 #include <CLI/CLI.hpp>
 #include <boost/json.hpp>
 #include <fmt/format.h>
@@ -13,6 +15,7 @@
 #include "cli/configs/conflict_checks.h"
 #include "cli/configs/recent_changes.h"
 #include "cli/configs/release_output.h"
+#include "cli/configs/time_option.h"
 #include "cli/configs/warnings_output.h"
 #include "cli/option_checks.h"
 #include "cli/session.h"
@@ -201,11 +204,29 @@ Result<> roll_back_with_preview(Session& session, const RollbackOptions& options
                         translated("rolled back {} with revision {}\n", target.place, commit.revision));
 }
 
-Result<> roll_back(Session& session, const RollbackOptions& options) {
+// For a config without a version: selects the one before the published one, or the last one of a deleted config.
+Result<RollbackOptions> with_previous_version(Session& session, RollbackOptions options) {
+  TRY(const ConfigKey key, parse_key(options.key));
+  // Between two versions there can be a deletion.
+  TRY(const auto history, session.call(contract::kReadHistory, {.key = key, .page = {.limit = 3}}));
+  const auto& all = history.items;
+  const auto previous = std::find_if(all.begin() + (all.empty() ? 0 : 1), all.end(),
+                                     [](const ReleaseInfo& each) { return !each.deleted; });
+  if (previous == all.end()) return fail(Code::conflict, translated("{} has no earlier version", options.key));
+  options.version = previous->version;
+  // After another publish, this would no longer be the previous version.
+  if (!options.if_match && !all.front().deleted) options.if_match = all.front().revision;
+  return options;
+}
+
+Result<> roll_back(Session& session, RollbackOptions options) {
+  if (options.version == 0 && options.revision == 0 && options.to.empty() && std::ranges::count(options.key, '/') > 1) {
+    TRY(options, with_previous_version(session, options));
+  }
   const bool one = options.version != 0, all = options.revision != 0;
   if (int{one} + int{all} + int{!options.to.empty()} != 1 || (!all && options.key.empty()))
-    return wrong_usage(translated(
-        "give a config and a version, or --revision N to revert all changes of revision N, or a place and --to"));
+    return wrong_usage(
+        translated("give a config, or --revision N to revert all changes of revision N, or a place and --to"));
   if (!one && options.if_match)
     return wrong_usage(translated("--if-match requires a single config; --revision checks all of its configs"));
   if (options.change_request.is_given()) return roll_back_with_preview(session, options);
@@ -219,8 +240,10 @@ void add_rollback(CLI::App& root, Session& session) {
   auto options = std::make_shared<RollbackOptions>();
   CLI::App* command =
       add_command(root, "rollback", "Publish an earlier version again, revert one revision, or go back to a time");
-  command->add_option("key", options->key, "environment[/application[/cluster[/name]]]")->type_name("WHERE");
-  command->add_option("version", options->version, "Version to publish again")->check(positive())->type_name("VERSION");
+  command->add_option("key", options->key, "environment[/application[/cluster[/name]]]")->type_name("PLACE");
+  command->add_option("version", options->version, "Version to publish again; default: the previous one")
+      ->check(positive())
+      ->type_name("VERSION");
   command
       ->add_option("--revision", options->revision,
                    "Revert all changes of this revision, such as an import, in one revision")
@@ -243,6 +266,7 @@ void add_rollback(CLI::App& root, Session& session) {
   add_dry_run(*command, session);
   add_yes(*command, session);
   command->footer(examples({
+      "config-center rollback dev/shop/default/application.yaml   to the previous version",
       "config-center rollback dev/shop/default/application.yaml 1 -m \"the new pool size was too large\"",
       "config-center rollback dev/shop/default/application.yaml 1 --dry-run",
       "config-center rollback --revision 42 --dry-run",

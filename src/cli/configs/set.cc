@@ -10,22 +10,26 @@
 #include "cli/configs/config_name_patterns.h"
 #include "cli/configs/release_output.h"
 #include "cli/session.h"
+#include "cli/suggestion.h"
 #include "cli/translated.h"
 #include "documents/diff/diff.h"
+#include "documents/keys/copy_keys.h"
+#include "documents/keys/flat_keys.h"
 #include "documents/keys/set_value.h"
 
 namespace cc::cli {
 namespace {
 
 struct SetOptions {
-  std::vector<std::string> arguments;
+  std::vector<std::string> arguments, unset;
   std::string message;
   ChangeRequestOption change_request;
   bool add = false;
 };
 
 struct Assignment {
-  std::string key, value;
+  std::string key;
+  std::optional<std::string> value;  // nullopt removes the key
 };
 
 // A config before and after the change.
@@ -35,9 +39,26 @@ struct Edited {
   std::string after;
 };
 
-Result<std::string> with_values(Format format, std::string content, const std::vector<Assignment>& values, bool add) {
-  for (const auto& [key, value] : values) {
-    TRY(content, set_value(format, content, key, value, add));
+// What to do about a key that the content does not have.
+std::string advice_for_missing(Format format, std::string_view content, const Assignment& assignment) {
+  std::vector<std::string> names;
+  for (const FlatDocument& document : flatten(format, content).value_or(FlatDocuments()))
+    for (const FlatKey& each : document.keys)
+      names.push_back(each.key);
+  const std::string to_add =
+      format == Format::properties ? translated(" (--add adds it)") : translated("; config-center edit adds it");
+  return (assignment.value ? to_add : "") + did_you_mean(near_miss(assignment.key, names));
+}
+
+// `advises`: whether an error for a missing key says what to do.
+Result<std::string> with_values(Format format, std::string content, const std::vector<Assignment>& values, bool add,
+                                bool advises) {
+  for (const Assignment& each : values) {
+    auto changed =
+        each.value ? set_value(format, content, each.key, *each.value, add) : remove_key(format, content, each.key);
+    if (!changed && advises && changed.error().code == Code::not_found)
+      return fail(std::move(changed).error().with_advice(advice_for_missing(format, content, each)));
+    TRY(content, std::move(changed));
   }
   return content;
 }
@@ -51,20 +72,12 @@ Result<> edit_one(Session& session, const SetOptions& options, const std::string
   if (!before && !named) return {};
   if (!before) return fail(Code::not_found, translated("there is no {}", name));
   TRY(const std::string content, proposed.to_edit(key, before));
-  auto after = with_values(before->format, content, values, options.add);
+  auto after = with_values(before->format, content, values, options.add, named);
   if (!after && !named && after.error().code == Code::not_found) {
     fmt::print(stderr, "{}", translated("left out: {}: {}\n", name, translated_error(after.error())));
     return {};
   }
-  if (!after) {
-    Error error = std::move(after).error().with_context(name);
-    if (error.code == Code::not_found) {
-      error = std::move(error).with_advice(before->format == Format::properties
-                                               ? translated(" (--add adds it)")
-                                               : translated("; config-center edit adds it"));
-    }
-    return fail(std::move(error));
-  }
+  if (!after) return fail(std::move(after).error().with_context(name));
   if (*after != content || *after != before->content) edited.push_back({key, *std::move(before), *std::move(after)});
   return {};
 }
@@ -111,6 +124,8 @@ Result<> set_values(Session& session, const SetOptions& options) {
       values.push_back({each.substr(0, equals), each.substr(equals + 1)});
     }
   }
+  for (const std::string& each : options.unset)
+    values.push_back({each, std::nullopt});
   if (keys.empty() || values.empty()) return wrong_usage(translated("give configs and values: KEY… NAME=VALUE…"));
 
   std::vector<Edited> edited;
@@ -163,12 +178,16 @@ void add_set(CLI::App& root, Session& session) {
       ->type_name("KEY… NAME=VALUE…");
   command->add_option("-m,--message", options->message, "Reason, for the history")->type_name("TEXT");
   command->add_flag("--add", options->add, "Add missing properties");
+  command->add_option("--unset", options->unset, "Remove this key; may be repeated")
+      ->allow_extra_args(false)
+      ->type_name("NAME");
   add_emergency(*command, session);
   add_change_request(*command, options->change_request);
   add_yes(*command, session);
   add_dry_run(*command, session);
   command->footer(examples({
       "config-center set dev/shop/default/application.yaml server.pool=20 -m \"raise pool size\"",
+      "config-center set dev/shop/default/application.yaml --unset server.pool",
       "config-center set 'prod/*/default/application.yaml' logging.level=debug --dry-run",
       "config-center set dev/shop/default/shop.properties hosts[0]=a hosts[1]=b --add",
       "config-center set 'prod/*/default/redis.yaml' timeout=500 --change-request \"Longer timeout\" --reviewer li",

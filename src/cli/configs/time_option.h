@@ -1,20 +1,43 @@
-// Parses future times, and freeze times of environments.
+// Parses all times of the command line. All errors are usage errors.
 #pragma once
 
+#include <optional>
+#include <string>
 #include <string_view>
 
 #include "base/clock.h"
 #include "base/result.h"
 #include "model/freeze.h"
 
+namespace CLI {
+class App;
+}
+
 namespace cc::cli {
 
-// Parses "2026-12-24T22:00" as local time, also with seconds or a blank instead of the T. With Z or +01:00 at the end
-// it is in that time zone. Returns a usage error for other texts.
-Result<Wall> parse_moment(std::string_view text);
+// What a duration means as a time.
+enum class Relative { before_now, after_now };
+
+// Parses "2026-12-24T22:00", also with seconds and their fraction, or a blank instead of the T. "2026-12-24" is the
+// start of that day. The time is local, unless it ends in "Z", "+01:00" or " Europe/Berlin". Also parses a duration:
+// "30m".
+Result<Wall> parse_time_option(std::string_view text, Wall now, Relative relative);
+
+// Parses a revision or a past time. Returns it in the form for the API.
+Result<std::string> parse_revision_or_time(std::string_view text, Wall now);
+
+// --since and --until, also accepted as --from and --to.
+struct PeriodOptions {
+  std::string since, until;
+};
+struct Period {
+  std::optional<Wall> since, until;
+};
+void add_period_options(CLI::App& command, PeriodOptions& options);
+Result<Period> parse_period(const PeriodOptions& options, Wall now);
 
 // Parses "2026-12-24T18:00/2026-12-27T08:00 Christmas" or "Fri 16:00-Mon 08:00 Europe/Berlin weekend".
 // A single freeze time can also have a zone before its reason.
-Result<Freeze> parse_freeze(std::string_view text);
+Result<Freeze> parse_freeze(std::string_view text, Wall now);
 
 }  // namespace cc::cli

@@ -12,8 +12,14 @@
 namespace cc::cli {
 namespace {
 
-std::string utc(std::string_view text) {
-  const auto time = parse_moment(text);
+constexpr Wall kNoon = std::chrono::sys_days(std::chrono::year(2026) / 1 / 10) + std::chrono::hours(12);
+
+Result<Freeze> freeze_of(std::string_view text) {
+  return parse_freeze(text, kNoon);
+}
+
+std::string utc(std::string_view text, Relative relative = Relative::before_now) {
+  const auto time = parse_time_option(text, kNoon, relative);
   return time ? format_time(*time) : "";
 }
 
@@ -22,45 +28,68 @@ TEST(TimeOption, UseTheLocalTimeZoneUnlessOneIsGiven) {
   ::tzset();
   EXPECT_EQ(utc("2026-12-24T22:00"), "2026-12-24T21:00:00.000Z");
   EXPECT_EQ(utc("2026-07-24 22:00:30"), "2026-07-24T20:00:30.000Z");
+  EXPECT_EQ(utc("2026-07-24T22:00:30.25"), "2026-07-24T20:00:30.250Z");
+  EXPECT_EQ(utc("2026-12-24"), "2026-12-23T23:00:00.000Z");
   ::unsetenv("TZ");
   ::tzset();
   EXPECT_EQ(utc("2026-12-24T22:00Z"), "2026-12-24T22:00:00.000Z");
   EXPECT_EQ(utc("2026-12-24T22:00:01+08:00"), "2026-12-24T14:00:01.000Z");
   EXPECT_EQ(utc("2026-12-24T22:00-01:30"), "2026-12-24T23:30:00.000Z");
+  EXPECT_EQ(utc("2026-12-24T22:00:01.678Z"), "2026-12-24T22:00:01.678Z");
+  EXPECT_EQ(utc("2026-12-24 22:00 Asia/Shanghai"), "2026-12-24T14:00:00.000Z");
+  EXPECT_EQ(utc("2026-12-24 UTC"), "2026-12-24T00:00:00.000Z");
   for (const char* wrong :
-       {"", "tomorrow", "2026-12-24", "2026-13-24T22:00", "2026-12-24T22:00+1", "2026-12-24T22:00 x"})
+       {"", "tomorrow", "2026", "2026-12-24T", "2026-12-24T22", "2026-13-24T22:00", "2026-12-24T22:00+1",
+        "2026-12-24T22:00 x", "2026-12-24T22:00 CST", "2026-12-24T22:00 Asia/Shanghi"})
     EXPECT_EQ(utc(wrong), "") << wrong;
 }
 
+TEST(TimeOption, CountsADurationFromNow) {
+  EXPECT_EQ(utc("30m", Relative::before_now), "2026-01-10T11:30:00.000Z");
+  EXPECT_EQ(utc("7d", Relative::after_now), "2026-01-17T12:00:00.000Z");
+}
+
+TEST(TimeOption, RefusesAPeriodThatEndsBeforeItBegins) {
+  EXPECT_TRUE(parse_period({.since = "2h", .until = "1h"}, kNoon));
+  EXPECT_FALSE(parse_period({.since = "1h", .until = "2h"}, kNoon));
+}
+
+TEST(FreezeTimes, AcceptTheTimesOfOtherOptions) {
+  EXPECT_EQ(freeze_of("0s/2h release").value().until, kNoon + std::chrono::hours(2));
+  const Freeze freeze = freeze_of("2026-01-10 12:00/2026-01-11 UTC release").value();
+  EXPECT_EQ(freeze.from, kNoon);
+  EXPECT_EQ(freeze.until, kNoon + std::chrono::hours(12));
+  EXPECT_EQ(freeze.reason, "release");
+}
+
 TEST(FreezeTimes, ParseRangesAndWeeklyPeriodsWithAReason) {
-  EXPECT_EQ(
-      contract::to_json(parse_freeze("2026-12-24T18:00+01:00/2026-12-27T08:00+01:00 Christmas and after").value()),
-      (boost::json::object{{"from", "2026-12-24T17:00:00.000Z"},
-                           {"until", "2026-12-27T07:00:00.000Z"},
-                           {"reason", "Christmas and after"}}));
-  EXPECT_EQ(contract::to_json(parse_freeze("Fri 16:00-Mon 08:00 Europe/Berlin no weekend work").value()),
+  EXPECT_EQ(contract::to_json(freeze_of("2026-12-24T18:00+01:00/2026-12-27T08:00+01:00 Christmas and after").value()),
+            (boost::json::object{{"from", "2026-12-24T17:00:00.000Z"},
+                                 {"until", "2026-12-27T07:00:00.000Z"},
+                                 {"reason", "Christmas and after"}}));
+  EXPECT_EQ(contract::to_json(freeze_of("Fri 16:00-Mon 08:00 Europe/Berlin no weekend work").value()),
             (boost::json::object{
                 {"weekly", "Fri 16:00-Mon 08:00"}, {"zone", "Europe/Berlin"}, {"reason", "no weekend work"}}));
   for (const char* wrong :
        {"", "Christmas", "2026-12-24T18:00Z", "2026-12-24T18:00Z/soon", "Fri 16:00-Mon 08:00", "Fri"})
-    EXPECT_FALSE(parse_freeze(wrong)) << wrong;
+    EXPECT_FALSE(freeze_of(wrong)) << wrong;
 }
 
 TEST(FreezeTimes, UseTheZoneOfASingleRange) {
-  EXPECT_EQ(contract::to_json(parse_freeze("2026-11-11T00:00/2026-11-12T00:00 Asia/Shanghai big sale").value()),
+  EXPECT_EQ(contract::to_json(freeze_of("2026-11-11T00:00/2026-11-12T00:00 Asia/Shanghai big sale").value()),
             (boost::json::object{
                 {"from", "2026-11-10T16:00:00.000Z"}, {"until", "2026-11-11T16:00:00.000Z"}, {"reason", "big sale"}}));
   // Daylight saving time ends in between.
-  EXPECT_EQ(contract::to_json(parse_freeze("2026-10-24T12:00/2026-10-25T12:00 Europe/Berlin").value()),
+  EXPECT_EQ(contract::to_json(freeze_of("2026-10-24T12:00/2026-10-25T12:00 Europe/Berlin").value()),
             (boost::json::object{
                 {"from", "2026-10-24T10:00:00.000Z"}, {"until", "2026-10-25T11:00:00.000Z"}, {"reason", ""}}));
-  EXPECT_EQ(parse_freeze("2026-11-11T00:00/2026-11-12T00:00 CI/CD move").value().reason, "CI/CD move");
+  EXPECT_EQ(freeze_of("2026-11-11T00:00/2026-11-12T00:00 CI/CD move").value().reason, "CI/CD move");
 }
 
 TEST(FreezeTimes, RefuseAZoneThatWouldHaveNoEffect) {
   for (const char* zone : {"Asia/Shanghi", "CST", "UTC+8", "+08:00"})
-    EXPECT_FALSE(parse_freeze(std::string("2026-11-11T00:00/2026-11-12T00:00 ") + zone + " sale")) << zone;
-  EXPECT_FALSE(parse_freeze("2026-11-11T00:00Z/2026-11-12T00:00Z Asia/Shanghai sale"));
+    EXPECT_FALSE(freeze_of(std::string("2026-11-11T00:00/2026-11-12T00:00 ") + zone + " sale")) << zone;
+  EXPECT_FALSE(freeze_of("2026-11-11T00:00Z/2026-11-12T00:00Z Asia/Shanghai sale"));
 }
 
 }  // namespace

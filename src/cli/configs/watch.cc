@@ -21,6 +21,7 @@
 #include "cli/table_output.h"
 #include "cli/terminal.h"
 #include "cli/translated.h"
+#include "cli/typed_names.h"
 #include "cli/yaml.h"
 #include "client/difference.h"
 #include "contract/cluster/health.h"
@@ -140,12 +141,15 @@ class Watch {
   // Prints a note about missing configs. They may be created later, but the name may also be mistyped.
   Result<> tell_of_missing() {
     for (const std::string& each : options_.what) {
-      if (is_prefix(each)) continue;
-      TRY(const ConfigKey key, parse_key(each));
-      TRY(const http::ClientResponse answer,
-          persistently([&] { return session_.send(client::request_of(contract::kReadConfigHead, {key})); }));
-      if (answer.status == 404)
+      if (!is_prefix(each)) {
+        TRY(const ConfigKey key, parse_key(each));
+        TRY(const http::ClientResponse answer,
+            persistently([&] { return session_.send(client::request_of(contract::kReadConfigHead, {key})); }));
+        if (answer.status != 404) continue;
         fmt::print(stderr, "{}", translated("{} does not exist; waiting for it\n", key.to_string()));
+      }
+      if (const auto known = check_place(session_, each); !known)
+        fmt::print(stderr, "{}\n", translated("warning: {}", translated_error(known.error())));
     }
     return {};
   }
@@ -296,7 +300,7 @@ void add_watch(CLI::App& root, Session& session) {
       ->type_name("COMMAND");
   command->add_flag("--once", options->once, "Exit after the first change");
   command->add_option("--timeout", options->timeout, "Exit after this time: 30s, 5m; with --once that is a failure")
-      ->type_name("TIME");
+      ->type_name("DURATION");
   CLI::Option* initial = command->add_flag("--initial", options->initial, "Print the published content first");
   command->add_option("--after", options->after, "Start after this revision instead of now")
       ->check(whole_number())

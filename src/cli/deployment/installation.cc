@@ -13,6 +13,7 @@
 #include "cli/deployment/deployment_output.h"
 #include "cli/deployment/topology_file.h"
 #include "cli/signals.h"
+#include "cli/suggestion.h"
 #include "cli/terminal.h"
 #include "cli/translated.h"
 #include "operations/deploy/hosts/external_servers.h"
@@ -182,16 +183,22 @@ Result<Installation> open_reachable_installation(Session& session, const std::st
 }
 
 Result<> must_be_sites(const deploy::Topology& topology, const std::vector<std::string>& names) {
+  std::vector<std::string> known(topology.sites.size());
+  std::ranges::transform(topology.sites, known.begin(), &deploy::Site::name);
   for (const std::string& name : names) {
-    if (std::ranges::find(topology.sites, name, &deploy::Site::name) == topology.sites.end())
-      return wrong_usage(translated("the topology has no site \"{}\"", name));
+    if (!deploy::is_among(name, known))
+      return wrong_usage(translated("the topology has no site \"{}\"", name) + did_you_mean(near_miss(name, known)));
   }
   return {};
 }
 
 Result<> must_be_hosts(const deploy::Topology& topology, const std::vector<std::string>& names) {
-  for (const std::string& name : names)
-    if (topology.find_host(name) == nullptr) return wrong_usage(translated("the topology has no host \"{}\"", name));
+  std::vector<std::string> known(topology.hosts.size());
+  std::ranges::transform(topology.hosts, known.begin(), &deploy::Host::name);
+  for (const std::string& name : names) {
+    if (topology.find_host(name) == nullptr)
+      return wrong_usage(translated("the topology has no host \"{}\"", name) + did_you_mean(near_miss(name, known)));
+  }
   return {};
 }
 

@@ -10,6 +10,7 @@
 #include "cli/deployment/installation.h"
 #include "cli/deployment/topology_file.h"
 #include "cli/option_checks.h"
+#include "cli/suggestion.h"
 #include "cli/terminal.h"
 #include "cli/translated.h"
 #include "operations/deploy/hosts/verify.h"
@@ -44,7 +45,9 @@ Result<std::vector<deploy::Service>> chosen(const Installation& installation, co
   std::vector<std::string> there;
   for (const deploy::Service& each : all)
     if (!deploy::is_among(each.component, there)) there.push_back(each.component);
-  return wrong_usage(translated("no such service in the installation; components: {}", list_text(there)));
+  const std::string meant = options.components.empty() ? "" : near_miss(options.components.front(), there);
+  return wrong_usage(translated("no such service in the installation; components: {}", list_text(there)) +
+                     did_you_mean(meant));
 }
 
 Result<> services_status(Session& session, const ServicesOptions& options) {

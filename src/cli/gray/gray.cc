@@ -280,7 +280,7 @@ void add_gray(CLI::App& root, Session& session) {
 
   command = add_command(*group, "list", "List gray releases, with the number of their instances");
   command->add_option("where", options->where, "Config, or environment[/application[/cluster]]; default: all")
-      ->type_name("WHERE");
+      ->type_name("PLACE");
   command->footer(examples({
       "config-center gray list",
       "config-center gray list prod/shop/default/application.yaml",

@@ -75,7 +75,7 @@ void add_rollout(CLI::App& command, GrayRollout& rollout) {
       ->delimiter(',')
       ->allow_extra_args(false)
       ->type_name("PERCENTS");
-  command.add_option("--every", rollout.every, "Duration of each step")->type_name("TIME");
+  command.add_option("--every", rollout.every, "Duration of each step")->type_name("DURATION");
   command.add_flag("--then-promote", rollout.then_promote,
                    "After the last step, publish the content for all instances");
   CLI::Option* prometheus = command

@@ -70,7 +70,7 @@ Result<> list_schemas(Session& session, const SchemaOptions& options) {
       [](const contract::SchemaInfo& each) {
         return cells(each.pattern, each.revision, format_size(each.size), each.author, each.time);
       },
-      translated("no schemas; save one with: config-center schema put PATTERN --file schema.json"));
+      translated("no schemas; save one with: config-center schema set PATTERN --file schema.json"));
 }
 
 Result<> delete_schema(Session& session, const SchemaOptions& options) {
@@ -100,7 +100,7 @@ void add_schema(CLI::App& root, Session& session) {
   CLI::App* group = add_command(root, "schema", "Manage JSON Schemas for configs")->require_subcommand(1);
   group->footer(examples({
       "config-center schema propose '*/shop/default/application.yaml' > schema.json",
-      "config-center schema put '*/shop/*/application.yaml' --file schema.json --dry-run",
+      "config-center schema set '*/shop/*/application.yaml' --file schema.json --dry-run",
       "config-center schema list",
   }));
   const auto with_pattern = [&](const std::string& name, const std::string& meaning) {
@@ -113,23 +113,23 @@ void add_schema(CLI::App& root, Session& session) {
     return command;
   };
 
-  CLI::App* command = with_pattern("put", "Save a schema for all configs whose keys match a pattern");
+  CLI::App* command = with_pattern("set", "Save a schema for all configs whose keys match a pattern");
   command->add_option("-f,--file", options->file, "The schema, as JSON; - reads standard input")
       ->required()
       ->type_name("FILE");
   add_if_match(*command, options->if_match, "Only if the schema still has this revision");
   add_dry_run(*command, session);
   command->footer(examples({
-      "config-center schema put '*/shop/*/application.yaml' --file schema.json",
-      "config-center schema put 'prod/*/*/redis.json' --file redis.schema.json --dry-run",
+      "config-center schema set '*/shop/*/application.yaml' --file schema.json",
+      "config-center schema set 'prod/*/*/redis.json' --file redis.schema.json --dry-run",
   }));
   on_run(*command, session, [&session, options] { return put_schema(session, *options); });
 
-  command = with_pattern("get", "Print the schema of a pattern, or with --effective the combined schema of a config");
+  command = with_pattern("show", "Print the schema of a pattern, or with --effective the combined schema of a config");
   command->add_flag("--effective", options->effective,
                     "PATTERN is a config key: print one schema that combines all matching ones");
-  command->footer(examples({"config-center schema get '*/shop/*/application.yaml'",
-                            "config-center schema get prod/shop/default/application.yaml --effective"}));
+  command->footer(examples({"config-center schema show '*/shop/*/application.yaml'",
+                            "config-center schema show prod/shop/default/application.yaml --effective"}));
   on_run(*command, session, [&session, options] { return get_schema(session, *options); });
 
   command = add_command(*group, "list", "List the patterns that have a schema");

@@ -14,6 +14,7 @@
 #include "cli/table_output.h"
 #include "cli/terminal.h"
 #include "cli/translated.h"
+#include "cli/typed_names.h"
 #include "cli/yaml.h"
 #include "contract/subscriptions/subscriptions.h"
 
@@ -112,6 +113,7 @@ Result<> add_subscription(Session& session, const NotifyOptions& options) {
                 translated("the subscription \"{0}\" already exists; to change it: config-center notify set {0}",
                            options.name));
   }
+  warn_of_unknown_application(session, options.application.value_or(""));
   if (session.dry_run)
     return session.print_checked(client::request_of(contract::kPutSubscription, change),
                                  translated("add the subscription \"{}\"", options.name));
@@ -124,6 +126,7 @@ Result<> set_subscription(Session& session, const NotifyOptions& options) {
   if (contract::to_json(change).as_object().empty() && !options.resume)
     return wrong_usage(translated("nothing to change: see config-center notify set --help"));
   TRYV(session.call(contract::kReadSubscription, {options.name}));
+  warn_of_unknown_application(session, options.application.value_or(""));
   if (session.dry_run)
     return session.print_checked(client::request_of(contract::kPutSubscription, change),
                                  translated("change the subscription \"{}\"", options.name));
@@ -277,10 +280,10 @@ void add_notify(CLI::App& root, Session& session) {
   on_run(*command, session,
          std::function<Result<int>()>([&session, options] { return test_subscription(session, *options); }));
 
-  command = named("remove", "Delete a subscription");
+  command = named("delete", "Delete a subscription");
   add_yes(*command, session);
   add_dry_run(*command, session);
-  command->footer(examples({"config-center notify remove shop-team --yes"}));
+  command->footer(examples({"config-center notify delete shop-team --yes"}));
   on_run(*command, session, [&session, options] { return remove_subscription(session, *options); });
 
   command = named("deliveries", "List the latest messages of a subscription and their results");

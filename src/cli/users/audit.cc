@@ -6,30 +6,28 @@
 #include "base/error_json.h"
 #include "base/system/file.h"
 #include "base/text/text.h"
-#include "cli/address.h"
 #include "cli/commands.h"
+#include "cli/configs/time_option.h"
 #include "cli/session.h"
 #include "cli/terminal.h"
 #include "cli/translated.h"
+#include "cli/users/audit_names.h"
 
 namespace cc::cli {
 namespace {
 
 struct AuditOptions {
   AuditFilter filter;  // without the times
-  std::string from, to, export_file;
+  PeriodOptions period;
+  std::string export_file;
   ListOptions page{.limit = 100, .cursor = {}};
 };
 
 Result<AuditFilter> audit_filter(const AuditOptions& options) {
+  TRY(const Period period, parse_period(options.period, SystemClock().wall()));
   AuditFilter filter = options.filter;
-  const Wall now = SystemClock().wall();
-  if (!options.from.empty()) {
-    TRY(filter.from, parse_time_or_ago(options.from, now));
-  }
-  if (!options.to.empty()) {
-    TRY(filter.to, parse_time_or_ago(options.to, now));
-  }
+  filter.from = period.since;
+  filter.to = period.until;
   return filter;
 }
 
@@ -88,6 +86,7 @@ Result<> export_records(Session& session, const AuditOptions& options, const Aud
   TRYV(std::move(written));
   if (answer.status >= 400) return fail(session.error_of_answer(answer));
   TRYV(lines.whole());
+  if (lines.count() == 0) TRYV(check_audit_names(session, filter));
   if (to_output) return {};
   TRYV(file->finish());
   return session.print({{"to", options.export_file}, {"records", lines.count()}}, [&] {
@@ -100,6 +99,7 @@ Result<> audit(Session& session, const AuditOptions& options) {
   TRY(const AuditFilter filter, audit_filter(options));
   if (!options.export_file.empty()) return export_records(session, options, filter);
   TRY(const auto records, session.list(contract::kReadAudit, {filter}, options.page));
+  if (records.empty()) TRYV(check_audit_names(session, filter));
   return session.print_list(
       records,
       columns({"ID", "TIME", "ACTOR", "ADDRESS", "ACTION", "TARGET", "OUTCOME", "COUNT", "REVISION", "MESSAGE"}),
@@ -124,18 +124,16 @@ void add_audit(CLI::App& root, Session& session) {
       ->type_name("OUTCOME");
   command->add_flag("--emergency", options->filter.emergency, "Only emergencies");
   command->add_flag("--config-changes", options->filter.config_changes, "Only changes of configs and gray releases");
-  command->add_option("--from", options->from, "Start time, or a duration before now: 2026-01-02, 24h")
-      ->type_name("TIME");
-  command->add_option("--to", options->to, "End time, or a duration before now")->type_name("TIME");
+  add_period_options(*command, options->period);
   command
       ->add_option("--export", options->export_file, "Write all matching records as JSON lines; - is standard output")
       ->type_name("FILE");
   add_page_options(*command, options->page);
   command->footer(examples({
-      "config-center audit --from 24h",
+      "config-center audit --since 24h",
       "config-center audit --target prod/shop --config-changes",
       "config-center audit --outcome permission_denied -o json",
-      "config-center audit --from 2026-01-01 --export audit.ndjson",
+      "config-center audit --since 2026-01-01 --export audit.ndjson",
   }));
   on_run(*command, session, [&session, options] { return audit(session, *options); });
 }

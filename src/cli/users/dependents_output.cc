@@ -25,10 +25,10 @@ std::string dependents_text(const std::vector<contract::Dependent>& all) {
   if (has("access_key", "kept")) {
     text += translated(
         "Keys of applications stay valid, and the user may have copies. Give the applications new keys, then run: "
-        "config-center key revoke ID\n");
+        "config-center key delete ID\n");
   }
   if (has("access_key", "ended") || has("access_key", "paused"))
-    text += translated("Pipelines need new keys: config-center key create APP --role ROLE\n");
+    text += translated("Pipelines need new keys: config-center key add APP --role ROLE\n");
   if (has("subscription", "paused"))
     text += translated(
         "Check the receiver of each paused subscription, then run: config-center notify set NAME --resume\n");

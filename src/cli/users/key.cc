@@ -5,10 +5,12 @@
 #include "base/text/text.h"
 #include "cli/address.h"
 #include "cli/commands.h"
+#include "cli/configs/time_option.h"
 #include "cli/option_checks.h"
 #include "cli/session.h"
 #include "cli/table_output.h"
 #include "cli/translated.h"
+#include "cli/typed_names.h"
 #include "cli/users/dependents_output.h"
 #include "contract/identity/keys.h"
 
@@ -74,11 +76,9 @@ Result<> list_keys(Session& session, const KeyOptions& options) {
 // Parses a time, or a duration from now.
 Result<Wall> expiry(const std::string& text) {
   const Wall now = SystemClock().wall();
-  if (const auto after = parse_duration(text)) return now + *after;
-  const auto time = parse_time(text);
-  if (!time) return wrong_usage(translated("\"{}\" is not a valid time; use 2026-12-31, or a duration: 90d", text));
-  if (*time <= now) return wrong_usage(translated("{} is in the past", text));
-  return *time;
+  TRY(const Wall time, parse_time_option(text, now, Relative::after_now));
+  if (time <= now) return wrong_usage(translated("{} is in the past", text));
+  return time;
 }
 
 Result<> create_key(Session& session, const KeyOptions& options) {
@@ -99,6 +99,8 @@ Result<> create_key(Session& session, const KeyOptions& options) {
   if (!options.claims.empty()) {
     TRY(request.workload, workload_rule_of(options));
   }
+  for (const std::string& each : request.applications)
+    warn_of_unknown_application(session, each);
   const std::string applications = access_key_list(request.applications);
   if (session.dry_run) {
     return session.print_checked(client::request_of(contract::kCreateKey, request),
@@ -146,8 +148,8 @@ void add_key(CLI::App& root, Session& session) {
   auto options = std::make_shared<KeyOptions>();
   CLI::App* group = add_command(root, "key", "Manage access keys, with which applications read and watch configs")
                         ->require_subcommand(1);
-  group->footer(examples({"config-center key create shop --environment prod", "config-center key list",
-                          "config-center key revoke ck_..."}));
+  group->footer(examples(
+      {"config-center key add shop --environment prod", "config-center key list", "config-center key delete ck_..."}));
 
   CLI::App* command = add_command(*group, "list", "List access keys, without their secrets");
   add_page_options(*command, options->page);
@@ -155,7 +157,7 @@ void add_key(CLI::App& root, Session& session) {
   on_run(*command, session, [&session, options] { return list_keys(session, *options); });
 
   command =
-      add_command(*group, "create", "Create an access key for applications or an environment; it is shown only once");
+      add_command(*group, "add", "Create an access key for applications or an environment; it is shown only once");
   command
       ->add_option("application", options->request.applications, "Applications of the key; with --role, default: all")
       ->type_name("APP");
@@ -185,19 +187,19 @@ void add_key(CLI::App& root, Session& session) {
                     ->type_name("NAME=VALUE"));
   add_dry_run(*command, session);
   command->footer(
-      examples({"config-center key create shop --environment prod --expires 90d",
-                "config-center key create shop DEFAULT_GROUP SENTINEL_GROUP --environment prod",
-                "config-center key create --environment prod --role viewer --no-secrets",
-                "config-center key create shop --address 10.0.0.0/8 --address 192.168.1.7",
-                "config-center key create shop --environment prod --role publisher    for a pipeline",
-                "config-center key create shop --issuer kubernetes --claim sub=system:serviceaccount:shop:web"}));
+      examples({"config-center key add shop --environment prod --expires 90d",
+                "config-center key add shop DEFAULT_GROUP SENTINEL_GROUP --environment prod",
+                "config-center key add --environment prod --role viewer --no-secrets",
+                "config-center key add shop --address 10.0.0.0/8 --address 192.168.1.7",
+                "config-center key add shop --environment prod --role publisher    for a pipeline",
+                "config-center key add shop --issuer kubernetes --claim sub=system:serviceaccount:shop:web"}));
   on_run(*command, session, [&session, options] { return create_key(session, *options); });
 
-  command = add_command(*group, "revoke", "Revoke an access key");
+  command = add_command(*group, "delete", "Revoke an access key");
   command->add_option("id", options->id, "ID of the key, from config-center key list")->required()->type_name("ID");
   add_yes(*command, session);
   add_dry_run(*command, session);
-  command->footer(examples({"config-center key revoke ck_01ABC --yes"}));
+  command->footer(examples({"config-center key delete ck_01ABC --yes"}));
   on_run(*command, session, [&session, options] { return revoke(session, *options); });
 }
 

@@ -8,6 +8,7 @@
 #include "cli/session.h"
 #include "cli/table_output.h"
 #include "cli/translated.h"
+#include "cli/typed_names.h"
 #include "cli/users/dependents_output.h"
 #include "cli/users/grants_output.h"
 #include "cli/users/password_option.h"
@@ -150,6 +151,7 @@ Result<> change_grants(Session& session, const UserOptions& options, bool takes)
   const auto& operation = takes ? contract::kRevokeRole : contract::kGrantRole;
   const std::string what = takes ? translated("revoke {} from {}", options.role, options.name)
                                  : translated("grant {} to {}", options.role, options.name);
+  if (!takes) warn_of_unknown_application(session, options.scope.application);
   if (session.dry_run) return print_checked_with_dependents(session, operation, request, what);
   if (takes) TRYV(session.confirm(what));
   TRY(const auto user, session.call(operation, request));

@@ -111,9 +111,10 @@ Record describe(Of<Explanation> of) {
       member<&T::overridden>("overridden", "The values of the key that the instance does not get"),
       member<&T::configs>("configs", "The configs that were merged, in order of priority"),
       member<&T::unread>("unread", "What could not be read. Unless it is empty, the instance may get another value"),
-      member<&T::similar>("similar",
-                          "Other spellings of the key (poolSize, pool-size), which Spring Boot binds to the same "
-                          "property. If the key has no value, also keys that contain it. At most 20"),
+      member<&T::similar>(
+          "similar",
+          "Other spellings of the key (poolSize, pool-size), which Spring Boot binds to the same "
+          "property. If the key has no value, also keys that contain it, or else the nearest key. At most 20"),
       member<&T::instance>("instance"));
 }
 

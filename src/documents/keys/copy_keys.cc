@@ -248,6 +248,21 @@ Result<std::string> copy_keys(Format format, std::string_view into, std::string_
   return std::string(mark) + changed;
 }
 
+Result<std::string> remove_key(Format format, std::string_view content, const std::string& key) {
+  if (!has_flat_keys(format)) return fail(errors::FormatHasNoKeysToSet{.format = to_string(format)});
+  TRY(const KeysOfDocuments documents, keys_of_documents(format, content));
+  std::vector<CopiedKey> removed;
+  for (std::size_t document = 0; document < documents.size(); ++document) {
+    bool has_key = false;
+    each_part(documents[document], key, [&](const auto&) { has_key = true; });
+    if (has_key) removed.push_back({.document = document, .key = key, .from_document = 0, .from = std::nullopt});
+  }
+  if (removed.empty()) return fail(errors::KeyNotInDocument{.key = key});
+  auto changed = removed.size() == 1 ? copy_keys(format, content, content, removed) : cannot_be_changed(key);
+  if (!changed) return fail(errors::KeyNotChangeableAlone{.key = key});
+  return changed;
+}
+
 Result<std::string> set_key(Format format, std::string_view content, std::size_t document, const std::string& key,
                             std::string_view value) {
   const std::string_view text = content.starts_with(kByteOrderMark) ? content.substr(kByteOrderMark.size()) : content;

@@ -32,6 +32,10 @@ struct CopiedKey {
 Result<std::string> copy_keys(Format format, std::string_view into, std::string_view from,
                               std::span<const CopiedKey> keys, const Deadline& until = {});
 
+// Removes a value or a whole list, and the maps that are empty afterwards. Returns not_found if there is no such key;
+// invalid_argument if several documents have it, and in the cases above. requires: `content` passes check_format()
+Result<std::string> remove_key(Format format, std::string_view content, const std::string& key);
+
 // Sets the existing `key` to `value`. For a list of strings or numbers, `value` contains the new items, separated by
 // commas. Returns invalid_argument for other lists, and in the cases above.
 Result<std::string> set_key(Format format, std::string_view content, std::size_t document, const std::string& key,

@@ -23,6 +23,16 @@ std::string copy(Format format, std::string_view into, std::string_view from, co
   return changed ? *changed : "error: " + changed.error().message;
 }
 
+TEST(RemoveKey, RemovesAValueOrAListAndKeepsTheRest) {
+  EXPECT_EQ(remove_key(Format::yaml, "a: 1 # one\nb:\n  c: [1, 2]\n", "b.c").value(), "a: 1 # one\n");
+  EXPECT_EQ(remove_key(Format::properties, "a=1\nb=2\n", "a").value(), "b=2\n");
+}
+
+TEST(RemoveKey, RefusesMissingKeysAndThoseOfSeveralDocuments) {
+  EXPECT_EQ(remove_key(Format::yaml, "a: 1\n", "b").error().code, Code::not_found);
+  EXPECT_EQ(remove_key(Format::yaml, "a: 1\n---\na: 2\n", "a").error().code, Code::invalid_argument);
+}
+
 TEST(CopyKeys, ReplacesOnlyTheValuesOfYaml) {
   constexpr auto kInto =
       "# shop\n"

@@ -107,6 +107,21 @@ std::string relaxed_key_name(std::string_view key) {
   return name;
 }
 
+// The key that is nearest to a mistyped one, if there is one. The limits keep the work small.
+std::vector<std::string> keys_with_other_spelling(std::string_view key, const FlatKeys& merged) {
+  constexpr std::size_t kLongestKey = 100, kMostCompared = 1000, kMostMistakes = 2;
+  if (key.size() > kLongestKey) return {};
+  std::vector<std::string_view> candidates;
+  for (const FlatKey& one : merged) {
+    if (one.key != key && one.key.size() <= key.size() + kMostMistakes && key.size() <= one.key.size() + kMostMistakes)
+      candidates.push_back(one.key);
+    if (candidates.size() == kMostCompared) break;
+  }
+  const std::string_view near = closest_match(key, candidates);
+  if (near.empty()) return {};
+  return {std::string(near)};
+}
+
 std::vector<std::string> keys_similar_to(std::string_view key, const FlatKeys& merged, bool also_containing) {
   constexpr std::size_t kMostSimilar = 20;
   const std::string wanted = relaxed_key_name(key);
@@ -116,6 +131,7 @@ std::vector<std::string> keys_similar_to(std::string_view key, const FlatKeys& m
     if (one.key != key && (also_containing ? name.contains(wanted) : name == wanted)) similar.push_back(one.key);
     if (similar.size() == kMostSimilar) break;
   }
+  if (similar.empty() && also_containing) return keys_with_other_spelling(key, merged);
   return similar;
 }
 

@@ -1,0 +1,179 @@
+#include "cli/usage_errors.h"
+
+#include <algorithm>
+
+#include <CLI/CLI.hpp>
+
+#include "base/text/text.h"
+#include "cli/suggestion.h"
+#include "cli/translated.h"
+
+namespace cc::cli {
+namespace {
+
+struct Synonyms {
+  std::string_view command, words;  // `words`: separated by spaces
+};
+// The words of other tools for our commands. They are only suggested, because the arguments differ.
+constexpr Synonyms kSynonyms[] = {
+    {"publish", "add create new put push release write"},
+    {"get", "cat read"},
+    {"set", "update"},
+    {"set --unset", "unset"},
+    {"rollback", "revert undo"},
+    {"history", "log releases versions"},
+    {"search", "find grep"},
+    {"change", "review reviews"},
+    {"gray", "beta canary grey"},
+    {"key", "token tokens"},
+    {"notify", "webhook webhooks subscription subscriptions"},
+    {"deploy", "install upgrade"},
+    {"cluster", "node nodes member members"},
+};
+
+std::vector<const CLI::App*> commands_of(const CLI::App& group) {
+  return group.get_subcommands([](const CLI::App* each) { return !each->get_group().empty(); });
+}
+
+std::vector<std::string> command_names(const CLI::App& group) {
+  std::vector<std::string> names;
+  for (const CLI::App* each : commands_of(group))
+    names.push_back(each->get_name());
+  return names;
+}
+
+// Also those of the commands above it.
+std::vector<std::string> option_names(const CLI::App& command) {
+  std::vector<std::string> names;
+  for (const CLI::App* at = &command; at != nullptr; at = at->get_parent())
+    for (const CLI::Option* each : at->get_options())
+      for (const std::string& name : each->get_lnames())
+        names.push_back("--" + name);
+  return names;
+}
+
+const CLI::App* find_command(const CLI::App& group, const std::string& word) {
+  for (const CLI::App* each : commands_of(group))
+    if (each->check_name(word)) return each;
+  return nullptr;
+}
+
+// The command of `group` that `word` names or nearly names; nullptr if there is none.
+const CLI::App* nearest_command(const CLI::App& group, const std::string& word) {
+  if (const CLI::App* named = find_command(group, word)) return named;
+  std::vector<std::string> known = command_names(group);
+  for (const CLI::App* each : commands_of(group))
+    known.insert(known.end(), each->get_aliases().begin(), each->get_aliases().end());
+  const std::string near = near_miss(word, known);
+  return near.empty() ? nullptr : find_command(group, near);
+}
+
+// The command of `group` that the unknown `words` probably mean; "" if there is none.
+std::string meant_command(const CLI::App& group, const std::vector<std::string>& words) {
+  const std::string& word = words.front();
+  // `add user` for `user add`
+  if (const CLI::App* noun = words.size() > 1 ? nearest_command(group, words[1]) : nullptr) {
+    if (const CLI::App* verb = find_command(*noun, word)) return noun->get_name() + " " + verb->get_name();
+  }
+  for (const auto& [command, synonyms] : kSynonyms) {
+    const std::vector<std::string_view> all = split(synonyms, ' ');
+    if (group.get_parent() == nullptr && std::ranges::find(all, word) != all.end() &&
+        find_command(group, std::string(command.substr(0, command.find(' ')))) != nullptr)
+      return std::string(command);
+  }
+  // `approve` for `change approve`
+  for (const CLI::App* noun : commands_of(group)) {
+    const CLI::App* verb = find_command(*noun, word);
+    if (verb != nullptr && verb->get_name() == word) return noun->get_name() + " " + word;
+  }
+  const CLI::App* near = nearest_command(group, word);
+  return near == nullptr ? "" : near->get_name();
+}
+
+std::string commands_to_choose_from(const CLI::App& group) {
+  // Those at the top are too many for a line.
+  return group.get_parent() == nullptr ? "" : translated("; there are: {}", list_text(command_names(group)));
+}
+
+std::string unknown_command_message(const CLI::App& group, const std::vector<std::string>& words,
+                                    const std::vector<std::string>& top) {
+  const std::string& word = words.front();
+  // `config get` for `get`
+  const bool is_at_top = group.get_name() == "config" && std::ranges::find(top, word) != top.end();
+  const std::string meant = is_at_top ? "config-center " + word : meant_command(group, words);
+  return translated("unknown command \"{}\"", word) +
+         (meant.empty() ? commands_to_choose_from(group) : did_you_mean(meant));
+}
+
+std::string unknown_option_message(const CLI::App& command, const std::string& word) {
+  const std::string name = word.substr(0, word.find('='));
+  const std::vector<std::string> known = option_names(command);
+  // `-file` for `--file`
+  const std::string meant = name.starts_with("--") || name.size() == 2 ? name : "-" + name;
+  const bool lacks_dash = meant != name && std::ranges::find(known, meant) != known.end();
+  return translated("unknown option \"{}\"", word) + did_you_mean(lacks_dash ? meant : near_miss(meant, known));
+}
+
+// Translates errors of CLI11, which has only English messages.
+std::string message_of(const CLI::App& command, const CLI::ParseError& error) {
+  const std::string text = error.what(), kind = error.get_name();
+  const auto around = [&](std::string_view middle, auto make) {
+    const std::size_t at = text.find(middle);
+    return at == std::string::npos ? text : make(text.substr(0, at), text.substr(at + middle.size()));
+  };
+  if (text == "A subcommand is required")
+    return translated("A subcommand is required") + commands_to_choose_from(command);
+  if (kind == "RequiredError")
+    return around(" is required", [](const auto& name, const auto&) { return translated("{} is required", name); });
+  if (kind == "RequiresError")
+    return around(" requires ", [](const auto& a, const auto& b) { return translated("{} requires {}", a, b); });
+  if (kind == "ExcludesError")
+    return around(" excludes ", [](const auto& a, const auto& b) { return translated("{} excludes {}", a, b); });
+  return translated_report("usage", text);
+}
+
+}  // namespace
+
+std::string full_name(const CLI::App& command) {
+  const CLI::App* above = command.get_parent();
+  return above == nullptr ? command.get_name() : full_name(*above) + " " + command.get_name();
+}
+
+const CLI::App& deepest(const CLI::App& root) {
+  const CLI::App* at = &root;
+  for (auto next = at->get_subcommands(); !next.empty(); next = at->get_subcommands())
+    at = next.front();
+  return *at;
+}
+
+bool has_unknown_command(const CLI::App& root) {
+  const std::vector<std::string> rest = root.remaining(true);
+  return !rest.empty() && !rest.front().starts_with('-') && !commands_of(deepest(root)).empty();
+}
+
+std::string usage_message(const CLI::App& root, const CLI::ParseError& error, const std::vector<std::string>& top) {
+  const CLI::App& command = deepest(root);
+  const std::vector<std::string> rest = root.remaining(true);
+  if (rest.empty()) return message_of(command, error);
+  if (has_unknown_command(root)) return unknown_command_message(command, rest, top);
+  if (rest.front().starts_with('-')) return unknown_option_message(command, rest.front());
+  return translated("unexpected argument \"{}\"", rest.front());
+}
+
+std::string other_meaning_of(const CLI::App& command) {
+  const std::string name = full_name(command);
+  std::string line;
+  if (name == "config-center config" || name.starts_with("config-center config "))
+    line = translated("This command is for the settings of a node. For configs: config-center get, set, list, publish");
+  if (name == "config-center status")
+    line = translated("This command is for an installation on hosts. For a server: config-center cluster status");
+  if (name == "config-center logs")
+    line = translated("This command is for an installation on hosts. For changes: config-center history, audit");
+  if (name == "config-center check")
+    line = translated("This command is for an installation on hosts. For files: config-center lint, config check");
+  if (name == "config-center start")
+    line = translated("This command is for an installation on hosts. To run a node here: config-center serve");
+  return line.empty() ? line : "\n" + line;
+}
+
+}  // namespace cc::cli

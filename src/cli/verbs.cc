@@ -1,0 +1,59 @@
+#include "cli/verbs.h"
+
+#include <algorithm>
+#include <span>
+
+#include <CLI/CLI.hpp>
+
+#include "base/text/text.h"
+
+namespace cc::cli {
+namespace {
+
+struct Verb {
+  std::string_view shown, accepted;  // `accepted`: separated by spaces
+};
+
+// A word belongs to the first of these commands that a group has: `put` is `add` for users, and `set` for schemas.
+constexpr Verb kVerbsOfGroups[] = {
+    {"add", "create new put"},
+    {"create", "add new put"},
+    {"open", "add create new put"},
+    {"save", "add create new put set"},
+    {"set", "update put add create new"},
+    {"update", "set"},
+    {"change", "set update"},
+    {"list", "ls"},
+    {"show", "get describe"},
+    {"delete", "remove rm revoke"},
+    {"remove", "delete rm revoke"},
+    {"discard", "delete remove rm"},
+};
+// At the top, `set` changes only single values, so it must not get the words for whole configs.
+constexpr Verb kVerbsOfConfigs[] = {{"list", "ls"}, {"get", "show"}, {"delete", "remove rm"}};
+
+void add_aliases(CLI::App& group, std::span<const Verb> verbs) {
+  const std::vector<CLI::App*> commands = group.get_subcommands([](CLI::App*) { return true; });
+  for (const Verb& verb : verbs) {
+    const auto command =
+        std::ranges::find_if(commands, [&](const CLI::App* each) { return each->get_name() == verb.shown; });
+    if (command == commands.end()) continue;
+    for (const std::string_view each : split(verb.accepted, ' ')) {
+      const std::string word(each);
+      if (std::ranges::none_of(commands, [&](const CLI::App* other) { return other->check_name(word); }))
+        (*command)->alias(word);
+    }
+  }
+  for (CLI::App* each : commands) {
+    // `config get` must not print the settings of a node to a user who wants a config.
+    if (each->get_name() != "config") add_aliases(*each, kVerbsOfGroups);
+  }
+}
+
+}  // namespace
+
+void accept_other_verbs(CLI::App& root) {
+  add_aliases(root, kVerbsOfConfigs);
+}
+
+}  // namespace cc::cli

@@ -1,0 +1,347 @@
+"""The rules that all commands share: verbs, times, suggestions, and no empty answer to a typing mistake.
+
+Most tests walk over the commands of --help, so they include a new command."""
+
+import datetime
+import pathlib
+import re
+
+import pytest
+
+from client import config
+from command import Command, commands_below
+from node import ADMIN_PASSWORD
+
+KEY = "prod/shop/default/application.yaml"
+CONTENT = b"# the pool\npool:\n  size: 5\n  hosts: [a, b]\nname: shop\n"
+
+
+@pytest.fixture(scope="module")
+def run(tmp_path_factory, node, admin):
+    """The command line of the administrator, in a time zone eight hours ahead of UTC."""
+    admin.publish(KEY, CONTENT)
+    command = Command(tmp_path_factory.mktemp("home"), node, TZ="Asia/Shanghai")
+    command("login", "--username", "admin", "--password-stdin", input=ADMIN_PASSWORD)
+    return command
+
+
+@pytest.fixture(scope="module")
+def every(run):
+    return commands_below(run)
+
+
+def arguments_in(text):
+    """The value names of the arguments, and whether each is required."""
+    usage = re.search(r"^Usage: .*\[OPTIONS\](.*)$", text, re.M)[1]
+    return [(word.strip("[]."), not word.startswith("[")) for word in usage.split()]
+
+
+def options_in(text, value_name):
+    return re.findall(rf"^  (?:-\w,)?(--[\w-]+)\S* (?:{value_name})\b", text, re.M)
+
+
+def swapped(word):
+    return word[0] + word[2] + word[1] + word[3:]
+
+
+# --- help ---
+
+
+def test_help_begins_with_the_start_and_has_the_commands_in_groups(run):
+    headings = re.findall(r"^(\S.*):$", run("--help").stdout, re.M)
+    assert headings[0] == "Start here"
+    assert [each.startswith("Commands for ") for each in headings[1:7]] == [True] * 5 + [False]
+
+
+@pytest.mark.parametrize(
+    "words, hint",
+    [
+        ("config get", 'did you mean "config-center get"?'),
+        (f"config show {KEY}", "For configs: config-center get"),
+        ("status", "config-center cluster status"),
+        ("logs", "config-center history"),
+        ("check", "config-center lint"),
+        ("add user li", 'did you mean "user add"?'),
+        ("approve 1", 'did you mean "change approve"?'),
+        ("revert", 'did you mean "rollback"?'),
+        ("environments", 'did you mean "env"?'),
+        ("help pubish", 'did you mean "publish"?'),
+        ("user craete li", 'did you mean "add"?'),
+        ("role", "there are: list"),
+        ("role frobnicate", "there are: list"),
+        ("key add shop --env prod", 'did you mean "--environment"?'),
+        ("list -limit 1", 'did you mean "--limit"?'),
+        ("list -o jsno", 'did you mean "json"?'),
+        ("change list --status opne", 'did you mean "open"?'),
+        ("mapping delete nacos-gruop a --yes", 'did you mean "nacos-group"?'),
+        ("get prod/shop/application.yaml", f'did you mean "{KEY}"?'),
+        (f"diff dev/shop/default/application.yaml {KEY}", f"compare dev/shop/default/application.yaml {KEY}"),
+        ("audit --action publish", 'did you mean "config.publish"?'),
+        ("audit --action config.publsh", 'did you mean "config.publish"?'),
+        ("audit --action config.publsh --export -", 'did you mean "config.publish"?'),
+        ("audit --outcome emergency", 'did you mean "--emergency"?'),
+        ("audit --outcome denied", 'did you mean "permission_denied"?'),
+        ("audit --outcome success", "there are: done, "),
+        ("audit --since 1h --until 2h", "the period is empty"),
+    ],
+)
+def test_wrong_usage_says_what_was_probably_meant(run, words, hint):
+    assert hint in run(*words.split(), expect=2).stderr
+
+
+def test_every_mistyped_command_gets_a_suggestion(run, every):
+    for *group, name in sorted({path[:length] for path in every for length in (1, len(path))}):
+        if len(name) > 2 and swapped(name) != name:
+            assert f'did you mean "{name}"?' in run(*group, swapped(name), expect=2).stderr
+
+
+# --- verbs ---
+
+VERBS = {
+    "add": ["create", "put"],
+    "list": ["ls"],
+    "show": ["get"],
+    "set": ["update"],
+    "delete": ["remove", "rm", "revoke"],
+}
+# Where the usual term is another one.
+OTHER_VERBS = {
+    ("backup", "create"): "add",
+    ("cluster", "remove"): "delete",
+    ("change", "update"): "set",
+    ("user", "revoke"): None,  # a role
+}
+
+
+def test_help_shows_only_the_standard_verbs(every):
+    others = {word for words in VERBS.values() for word in words}
+    assert {path for path in every if len(path) > 1 and path[-1] in others} == set(OTHER_VERBS)
+
+
+def test_every_verb_also_accepts_the_others(run, every):
+    for (*group, verb), text in every.items():
+        if group in ([], ["config"]):
+            continue
+        for other in filter(None, VERBS.get(verb) or [OTHER_VERBS.get((*group, verb))]):
+            if (*group, other) not in every:
+                assert run(*group, other, "--help").stdout == text, (*group, other)
+
+
+def test_other_verbs_run_the_command(run):
+    run("user", "create", "remove", "--generate")
+    assert run.json("user", "get", "remove")["name"] == "remove"
+    run("user", "rm", "remove", "--yes")
+    run("key", "revoke", run.json("key", "create", "shop")["id"], "--yes")
+    assert run("ls", "prod/shop").stdout == run("list", "prod/shop").stdout
+    assert "--expires" in run("__complete", "key", "create", "--ex").stdout
+
+
+# --- times ---
+
+# What a command needs besides its time.
+WITH_TIME = {
+    ("history",): [],
+    ("audit",): [],
+    ("compare",): ["prod/shop"],
+    ("rollback",): ["prod/shop", "--dry-run"],
+    ("change", "publish"): ["999", "--yes"],
+    ("key", "add"): ["shop", "--dry-run"],
+}
+TIMES = ["2999-01-02", "2999-01-02T03:04", "2999-01-02 03:04:05", "2999-01-02T03:04:05.678Z", "2999-01-02T03:04+08:00"]
+
+
+def test_every_option_with_a_time_accepts_the_same_forms(run, every):
+    options = [(path, each) for path, text in every.items() for each in options_in(text, r"(?:REVISION\|)?TIME")]
+    assert {path for path, _ in options} == set(WITH_TIME)
+    for path, option in options:
+        assert '"soon" is not a valid time; use' in run(*path, *WITH_TIME[path], option, "soon", expect=2).stderr
+        for time in (*TIMES, "2999-01-02 03:04 Europe/Berlin", "1h"):
+            with run.start(*path, *WITH_TIME[path], option, time) as process:
+                assert "valid time" not in process.communicate()[1], (path, option, time)
+
+
+@pytest.mark.parametrize(
+    "time", ["2099-01-02", "2099-01-02T00:00", "2099-01-01T16:00Z", "2099-01-01 17:00 Europe/Berlin"]
+)
+def test_a_time_without_a_zone_is_local(run, time):
+    assert run.json("key", "add", "shop", "--expires", time)["expires"] == "2099-01-01T16:00:00.000Z"
+
+
+def test_a_duration_of_a_future_time_counts_from_now(run):
+    key = run.json("key", "add", "shop", "--expires", "2h")
+    left = datetime.datetime.fromisoformat(key["expires"]) - datetime.datetime.fromisoformat(key["created"])
+    assert abs(left.total_seconds() - 7200) < 600
+
+
+def test_history_and_audit_have_the_same_options_for_a_period(run):
+    for start, end in (("--since", "--until"), ("--from", "--to")):
+        assert run.json("audit", start, "1h") and run.json("history", start, "1h")["changes"]
+        assert not run.json("audit", end, "1h") and not run.json("history", end, "1h")["changes"]
+
+
+# --- names ---
+
+
+def test_no_command_that_reads_a_place_answers_a_mistyped_one(run, every):
+    # These write, wait, or need no server.
+    others = {("import",), ("verify-import",), ("backup", "export"), ("seal",), ("unseal",), ("watch",), ("promote",)}
+    values = {"WORDS": "pool", "NAME": "pool.size", "DIR|ZIP": "out"}
+    more = {("compare",): ["--left-at", "1"], ("rollback",): ["--to", "1h"]}
+    places = {"WHERE", "PLACE", "KEY|PREFIX"}
+    tried = 0
+    for path, text in every.items():
+        arguments = arguments_in(text)
+        if path in others or not places & {name for name, _ in arguments}:
+            continue
+        at = next(index for index, (name, _) in enumerate(arguments) if name in places)
+        for place in ("prdo/shop", "prod/shpo"):
+            words = [
+                place if index == at else values[name]
+                for index, (name, needed) in enumerate(arguments)
+                if needed or index == at
+            ]
+            done = run(*path, *words, *more.get(path, []), expect=1)
+            assert done.stderr.endswith('; did you mean "prod/shop"?\n') and not done.stdout, (path, done.stderr)
+        tried += 1
+    assert tried >= 12
+
+
+@pytest.mark.parametrize(
+    "words, meant",
+    [
+        ("list prod/shpo -o json", "prod/shop"),
+        ("list production", "prod"),
+        ("list prod/shop/defualt", "prod/shop/default"),
+        ("list prod/shop/application.yaml", KEY),
+        ("instances prod/shop/default/application", KEY),
+        ("get prod/shop/default/application.yml", KEY),
+        ("get prod/shpo --merged", "prod/shop"),
+        ("history prod/shop/defualt/application.yaml", KEY),
+        ("set prod/shpo/default/application.yaml a=1", KEY),
+        (f"set {KEY} pool.szie=1", "pool.size"),
+        (f"set {KEY} --unset pool.szie", "pool.size"),
+        (f"get {KEY} pool.szie", "pool.size"),
+        ("promote prod/shop stagign", "staging"),
+        ("env show prdo", "prod"),
+        ("app show shpo", "shop"),
+        ("app set shop --reader pyyalm", "pyyaml"),
+        ("user show admni", "admin"),
+        ("user grant admin viewer --environment prdo", "prod"),
+        ("notify add a --address http://localhost --event delete,publsh", "publish"),
+        ("audit --target prod/shpo", "prod/shop"),
+        ("audit --target prdo", "prod"),
+    ],
+)
+def test_a_mistyped_name_gets_a_suggestion(run, words, meant):
+    assert run(*words.split(), expect=1).stderr.endswith(f'; did you mean "{meant}"?\n')
+
+
+def test_no_filter_by_a_person_answers_a_mistyped_one(run, every):
+    filters = [
+        (path, each) for path, text in every.items() for each in re.findall(r"^  (--author|--actor) ", text, re.M)
+    ]
+    assert len(filters) >= 3
+    run("user", "add", "idle", "--generate")
+    for path, option in filters:
+        assert 'did you mean "admin"?' in run(*path, option, "admni", expect=1).stderr
+        run(*path, option, "idle")
+
+
+def test_names_that_may_exist_later_get_a_warning(run):
+    for words in (
+        "key add shpo",
+        "user grant admin viewer --application shpo --dry-run",
+        "watch prod/shpo --timeout 1ms",
+    ):
+        assert re.search(r'warning: .*"shpo".*; did you mean "(prod/)?shop"\?', run(*words.split()).stderr)
+
+
+def test_explain_names_the_nearest_key(run):
+    assert "Similar:   pool.size" in run("explain", "prod/shop", "pool.szie", expect=1).stdout
+
+
+def test_right_names_still_get_an_empty_answer(run):
+    for words in ("list staging/shop/default", "list prod/shop/default/app -s nothing", f"gray list {KEY}"):
+        assert run.json(*words.split()) == []
+    assert run.json("audit", "--action", "node.remove", "--outcome", "timeout", "--target", "staging") == []
+
+
+def test_audit_knows_the_actions_that_the_console_knows():
+    root = pathlib.Path(__file__).parents[2]
+    english = (root / "console/src/pages/audit/actionNames.ts").read_text().partition("export const en")[0]
+    ours = re.search(r"kAuditActions\[\] = \{(.*?)\}", (root / "src/cli/users/audit_names.cc").read_text(), re.S)[1]
+    assert set(re.findall(r'"(.+?)"', ours)) == set(re.findall(r'^  "?([\w.-]+)"?: "', english, re.M))
+
+
+def test_deleted_names_are_found_in_audit_and_history(run, admin, make_user, app, key):
+    user = make_user("publisher")
+    user.publish(key, b"a: 1\n")
+    admin.delete(config(key), expect=200)
+    run("app", "delete", app, "--yes")
+    run("user", "delete", user.name, "--yes")
+    for words in (
+        ("audit", "--actor", user.name, "--target", f"dev/{app}"),
+        ("history", f"dev/{app}", "--author", user.name),
+    ):
+        assert "application.yaml" in run(*words).stdout
+        assert "match" in run(*words, "--until", "1h").stdout
+
+
+def test_suggestions_reveal_nothing_and_cause_no_refusal(run, admin, make_user, tmp_path, node):
+    reader = Command(tmp_path, node, CONFIG_CENTER_TOKEN=make_user("viewer", application="shop").token)
+    name = reader.json("whoami")["name"]
+    assert 'did you mean "admin"?' in reader("history", "--author", "admni", expect=1).stderr
+    assert 'did you mean "prod/shop/default"?' in reader("list", "prod/shop/defualt", expect=1).stderr
+    assert run.json("audit", "--actor", name, "--outcome", "permission_denied") == []
+
+    def answers():
+        tries = (
+            "list prod/vault",
+            "list prod/valut",
+            "app cluster list prod/vault",
+            "history --author hidden",
+            "history --author hiddne",
+        )
+        return [reader(*each.split(), expect=1).stderr for each in tries]
+
+    before = answers()
+    admin.publish("prod/vault/default/a.yaml", b"a: 1\n")
+    run("user", "add", "hidden", "--generate")
+    assert answers() == before
+    assert 'did you mean "prod/shop"?' in reader("list", "prod/shpo", expect=1).stderr
+
+
+# --- single values, and the previous version ---
+
+
+def test_get_prints_one_value_or_the_keys_below_it(run):
+    assert run("get", KEY, "pool.size").stdout == "5\n"
+    assert run("get", KEY, "pool.hosts").stdout == "pool.hosts[0]=a\npool.hosts[1]=b\n"
+    assert run("get", "prod/shop", "--merged", "name").stdout == "shop\n"
+    assert run.json("get", KEY, "pool.size") == {"key": KEY, "name": "pool.size", "value": "5"}
+
+
+def test_get_prints_no_value_of_a_secret_config_without_permission(run, admin, make_user, key, tmp_path, node):
+    admin.publish(key, b"password: hunter2\n", secret="true")
+    assert run("get", key, "password").stdout == "hunter2\n"
+    viewer = Command(tmp_path, node, CONFIG_CENTER_TOKEN=make_user("viewer").token)
+    assert "permission reveal" in viewer("get", key, "password", expect=1).stderr
+
+
+def test_set_removes_keys_and_keeps_the_rest(run, admin, key):
+    admin.publish(key, CONTENT)
+    run("set", "--unset", "pool.hosts", key, "pool.size=6", "--unset", "name")
+    assert run("get", key).stdout == "# the pool\npool:\n  size: 6\n"
+
+
+def test_rollback_without_a_version_goes_to_the_previous_one(run, admin, key):
+    admin.publish(key, b"a: 1\n")
+    assert "no earlier version" in run("rollback", key, expect=1).stderr
+    admin.publish(key, b"a: 2\n")
+    admin.publish(key, b"a: 3\n")
+    assert "to version 2" in run("rollback", key, "--dry-run").stdout
+    run("rollback", key)
+    assert run("get", key, "a").stdout == "2\n"
+    admin.delete(config(key), expect=200)
+    run("rollback", key)
+    assert run("get", key, "a").stdout == "2\n"
