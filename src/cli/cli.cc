@@ -52,7 +52,8 @@ void add_commands(CLI::App& root, Session& session, const Program& program, std:
 
 int usage_failure(const CLI::App& root, const CLI::ParseError& error, const Program& program) {
   const std::string name = full_name(deepest(root));
-  const std::string message = usage_message(root, error, top_names(program)) + other_meaning_of(deepest(root));
+  const std::string message =
+      usage_message(root, error, top_names(program)) + other_meaning_of(deepest(root)) + with_noun_first(deepest(root));
   fmt::print(stderr, "{}", translated("{}: {}\nFor help: {} --help\n", name, escape_lines_for_terminal(message), name));
   return 2;
 }
@@ -95,7 +96,7 @@ int run_chosen(const CLI::App& command, Session& session, const Program& program
   const bool is_usage = is_wrong_usage(status.error());
   if (!is_output_closed(status.error()))
     fmt::print(stderr, "{}: {}{}\n", full_name(command), escape_lines_for_terminal(translated_error(status.error())),
-               is_usage ? other_meaning_of(command) : "");
+               (is_usage ? other_meaning_of(command) : "") + with_noun_first(command));
   return is_usage ? 2 : 1;
 }
 

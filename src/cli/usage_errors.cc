@@ -31,6 +31,18 @@ constexpr Synonyms kSynonyms[] = {
     {"cluster", "node nodes member members"},
 };
 
+// The groups of commands for objects, and the words for one such object.
+constexpr Synonyms kNouns[] = {{"env", "env environment"},
+                               {"app", "app application"},
+                               {"user", "user"},
+                               {"role", "role"},
+                               {"key", "key"},
+                               {"draft", "draft"},
+                               {"change", "change"},
+                               {"schema", "schema"},
+                               {"mapping", "mapping"},
+                               {"backup", "backup"}};
+
 std::vector<const CLI::App*> commands_of(const CLI::App& group) {
   return group.get_subcommands([](const CLI::App* each) { return !each->get_group().empty(); });
 }
@@ -158,6 +170,23 @@ std::string usage_message(const CLI::App& root, const CLI::ParseError& error, co
   if (has_unknown_command(root)) return unknown_command_message(command, rest, top);
   if (rest.front().starts_with('-')) return unknown_option_message(command, rest.front());
   return translated("unexpected argument \"{}\"", rest.front());
+}
+
+std::string with_noun_first(const CLI::App& command) {
+  const std::string& verb = command.get_name();
+  const bool is_at_top = command.get_parent() != nullptr && command.get_parent()->get_parent() == nullptr;
+  if (!is_at_top || (verb != "list" && verb != "get" && verb != "set" && verb != "delete")) return "";
+  const auto arguments = command.get_options([](const CLI::Option* each) { return each->get_positional(); });
+  if (arguments.empty() || arguments.front()->results().empty()) return "";
+  const std::string& word = arguments.front()->results().front();
+  for (const auto& [group, nouns] : kNouns) {
+    for (const std::string_view noun : split(nouns, ' ')) {
+      if (word != noun && word != std::string(noun) + "s") continue;
+      const std::string meant = verb != "get" ? verb : word == noun ? "show" : "list";
+      return "\n" + translated("The verb comes last: config-center {} {}", group, meant);
+    }
+  }
+  return "";
 }
 
 std::string other_meaning_of(const CLI::App& command) {

@@ -62,6 +62,8 @@ def test_help_begins_with_the_start_and_has_the_commands_in_groups(run):
         ("logs", "config-center history"),
         ("check", "config-center lint"),
         ("add user li", 'did you mean "user add"?'),
+        ("delete user li", "config-center user delete"),
+        ("get applications", "config-center app list"),
         ("approve 1", 'did you mean "change approve"?'),
         ("revert", 'did you mean "rollback"?'),
         ("environments", 'did you mean "env"?'),
