@@ -22,7 +22,7 @@ const console = useConsole({
   },
 });
 
-test("by keyboard alone: Ctrl-K, a few words in any order, Enter, and the cursor is at the value's line", async () => {
+test("by keyboard alone: Ctrl-K, a few words in any order, Enter, and typing replaces the value", async () => {
   const page = await console.open("/nodes");
   await page.getByRole("navigation").waitFor();
   await page.keyboard.press("Control+k");
@@ -32,7 +32,7 @@ test("by keyboard alone: Ctrl-K, a few words in any order, Enter, and the cursor
   await page.waitForURL(/apps\/shop\/prod\/default\/application\.yaml\?line=2$/);
   await page.locator(".cm-content:focus").waitFor();
   await page.keyboard.type("1");
-  assert.match(await page.locator(".cm-activeLine").innerText(), /port: 80801/);
+  assert.match(await page.locator(".cm-activeLine").innerText(), /port: 1$/);
 });
 
 test("the palette runs commands, and leaves one where one was", async () => {
@@ -87,13 +87,16 @@ test("an application that is created from the palette is opened", async () => {
 test("part of a nested key is found in all applications; the hit opens at its line", async () => {
   const page = await console.open("/search");
   await page.getByRole("textbox", { name: "Search configs" }).fill("redis.ho");
-  const shop = page.getByRole("region", { name: "shop" });
-  await page.getByRole("region", { name: "payment" }).waitFor();
+  const shop = page.getByRole("row", { name: /shop.*application\.yaml/ });
+  await page
+    .getByRole("row", { name: /payment/ })
+    .first()
+    .waitFor();
   assert.equal(await shop.locator("mark").first().innerText(), "redis.ho");
   await page.getByRole("combobox", { name: "Environment" }).click();
   await page.getByRole("option", { name: "prod" }).click();
   await page.waitForURL(/q=redis\.ho&environment=prod/);
-  const hits = shop.getByRole("link", { name: /spring\.redis\.host/ });
+  const hits = shop.getByRole("link", { name: "application.yaml:5" });
   await hits.nth(1).waitFor({ state: "detached" }); // those of all environments stay until the answer is there
   await hits.click();
   await page.waitForURL(/apps\/shop\/prod\/default\/application\.yaml\?line=5$/);

@@ -25,6 +25,8 @@ export const fullPages = [
   "/search?q=nowhere",
   "/apps/shop",
   "/apps/shop?tab=instances",
+  "/apps/shop?tab=explain",
+  "/apps/shop?tab=explain&environment=prod&key=server.port&instance=node",
   "/apps/shop?tab=access",
   "/apps/shop?tab=keys",
   "/apps/shop?tab=connect",

@@ -448,6 +448,8 @@ def test_automatic_promotion_waits_for_an_instance(admin, instance, key):
     steps = {"percents": [], "every": "1s", "then_promote": True}
     assert start(admin, key, labels=["canray"], steps=steps)["selects_no_instance"]
     assert admin.read(key, gray="canary").body == GRAY, "a user is not an instance"
+    explained = admin.get("/v1/explain/" + key.rsplit("/", 1)[0], query={"key": "color", "labels": "canray"}).json()
+    assert explained["source"]["gray"] == "canary", "nor is an explanation"
     wait_until(lambda: "no instance has read" in the_only(admin, key).get("problem", ""), "it waits")
     changed = admin.put(gray(key), {"labels": []}, query={"gray": "canary"}, expect=200).json()
     assert "selects_no_instance" not in changed

@@ -10,14 +10,15 @@ export interface Places {
 // One place that was found: a line of a config, or the config itself when its name has the text.
 export interface Hit {
   to: ConfigKey;
+  format: Schemas["Format"];
   secret: boolean;
   line?: number; // from 1
   text?: string; // of that line; never of a secret config
   path?: string; // server.port
 }
 
-export function hitsOf(config: Schemas["Config"]): Hit[] {
-  const found = { to: parseKey(config.key), secret: config.secret };
+function hitsOf(config: Schemas["Config"]): Hit[] {
+  const found = { to: parseKey(config.key), format: config.format, secret: config.secret };
   const lines = (config.matches ?? []).map(({ line, text, key }) => ({
     ...found,
     line,
@@ -27,7 +28,13 @@ export function hitsOf(config: Schemas["Config"]): Hit[] {
   return lines.length > 0 ? lines : [found];
 }
 
-export const wordsOf = (query: string) => query.toLowerCase().split(/\s+/).filter(Boolean);
+// "pool.size: 3" and "pool.size = 3" are the one word "pool.size=3".
+export const wordsOf = (query: string) =>
+  query
+    .toLowerCase()
+    .replace(/(\.[\w[\]-]+)(?::\s+|\s*=\s*)(?=\S)/g, "$1=")
+    .split(/\s+/)
+    .filter(Boolean);
 
 // The word that names a place: by its whole name, or by a part that no other place has.
 function takePlace(words: string[], names: readonly string[]): string | undefined {
@@ -67,24 +74,48 @@ function rank({ to, path, text }: Hit, words: readonly string[]) {
   return text ? 3 : 4;
 }
 
-// The best hits that have all words. Each word is asked for, because only the node can say where one stands.
+// Of one config, the node names so many lines at most.
+export const mostLines = 20;
+
+async function findWord(q: string | undefined, places: Places, most: number, signal: AbortSignal) {
+  const configs: Schemas["Config"][] = [];
+  let cursor: string | undefined;
+  do {
+    const query = {
+      ...places,
+      q,
+      in: q === undefined ? undefined : ("all" as const),
+      cursor,
+      limit: Math.min(most, 1000),
+    };
+    const page = await ask(api.GET("/v1/configs", { params: { query }, signal }));
+    configs.push(...page.items);
+    cursor = page.next;
+  } while (cursor && configs.length < most);
+  return { q, configs, isCut: Boolean(cursor) };
+}
+
+// The hits that have all words, the best first. Each word is asked for, because only the node can say where one stands.
+// `most`: configs for each word.
 export async function findHits(
   { words, environment, application }: ReturnType<typeof understand>,
+  most: number,
   signal: AbortSignal,
-): Promise<Hit[]> {
+) {
   const asked = words.length > 0 ? words.slice(0, 3) : [undefined];
-  const pages = await Promise.all(
-    asked.map((q) =>
-      ask(
-        api.GET("/v1/configs", {
-          params: { query: { q, in: q === undefined ? undefined : "all", environment, application, limit: 100 } },
-          signal,
-        }),
-      ),
-    ),
-  );
+  const found = await Promise.all(asked.map((q) => findWord(q, { environment, application }, most, signal)));
   const hits = new Map<string, Hit>();
-  for (const hit of pages.flatMap(({ items }) => items.flatMap(hitsOf)))
-    if (words.every((word) => has(hit, word))) hits.set(JSON.stringify([hit.to, hit.line]), hit);
-  return [...hits.values()].sort((a, b) => rank(a, words) - rank(b, words));
+  let lacksLines = false;
+  for (const { q, configs } of found) {
+    for (const config of configs) {
+      const wanted = hitsOf(config).filter((hit) => words.every((word) => word === q || has(hit, word)));
+      for (const hit of wanted) hits.set(JSON.stringify([hit.to, hit.line]), hit);
+      lacksLines ||= config.matches?.length === mostLines;
+    }
+  }
+  return {
+    hits: [...hits.values()].sort((a, b) => rank(a, words) - rank(b, words)),
+    isCut: found.some(({ isCut }) => isCut),
+    lacksLines,
+  };
 }

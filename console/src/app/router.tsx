@@ -28,10 +28,17 @@ const appRoute = createRoute({
   getParentRoute: () => rootRoute,
   path: "/apps/$app",
   validateSearch: parameters({
-    tab: oneOf("configs", "instances", "access", "keys", "connect"),
+    tab: oneOf("configs", "instances", "explain", "access", "keys", "connect"),
     cluster: text, // of the configs shown; absent: default
     q: text,
     only: oneOf("differences", "drafts"),
+    // The question of the tab Explain, as GET /v1/explain takes it.
+    environment: text,
+    key: text,
+    profiles: text,
+    configs: text,
+    namespace: text,
+    instance: text,
   }),
   component: lazyRouteComponent(() => import("../pages/app/Page")),
 });

@@ -6,3 +6,16 @@ export function saveFile(name: string, type: string, content: string) {
   link.click();
   setTimeout(() => URL.revokeObjectURL(link.href), 60_000);
 }
+
+// A spreadsheet would run what begins with one of these as a formula, and names are chosen by others.
+const isFormula = /^[=+\-@\t\r]/;
+
+function cell(value: unknown): string {
+  const text = typeof value === "object" ? JSON.stringify(value) : String(value ?? "");
+  const harmless = isFormula.test(text) ? `'${text}` : text;
+  return /[",\n\r]/.test(harmless) ? `"${harmless.replaceAll('"', '""')}"` : harmless;
+}
+
+// The mark at the beginning has spreadsheets read it as UTF-8.
+export const csvText = (rows: readonly (readonly unknown[])[]) =>
+  `\uFEFF${rows.map((row) => row.map(cell).join(",")).join("\r\n")}\r\n`;

@@ -1,4 +1,4 @@
-import { useEffect, useImperativeHandle, useLayoutEffect, useRef, useState } from "react";
+import { useEffect, useEffectEvent, useImperativeHandle, useLayoutEffect, useRef, useState } from "react";
 import { defaultKeymap, history, historyKeymap, indentWithTab } from "@codemirror/commands";
 import { bracketMatching, foldGutter, foldKeymap, indentOnInput, indentUnit } from "@codemirror/language";
 import { lintGutter, nextDiagnostic, previousDiagnostic, setDiagnostics } from "@codemirror/lint";
@@ -21,7 +21,9 @@ import { languageOf } from "./languages";
 import { lineSeparatorOf, replaceText, separator, splitLines } from "./lines";
 import { look } from "./look";
 import { phrases } from "./phrases";
-import type { EditorHandle, EditorProps } from "./types";
+import { sealedChips } from "./sealedChips";
+import type { Cursor, EditorHandle, EditorProps, Format } from "./types";
+import { valueInLine } from "./valueInLine";
 
 // Ctrl-Enter belongs to the page: it publishes.
 const keys = defaultKeymap.filter((binding) => binding.key !== "Mod-Enter");
@@ -55,12 +57,22 @@ const readOnlyOf = (readOnly: boolean) => [EditorState.readOnly.of(readOnly)];
 
 const nameOf = (label: string) => EditorView.contentAttributes.of({ "aria-label": label, tabindex: "0" });
 
-// Without a column, the cursor moves to the end of the line: after a search for a key, its value is there.
-function goTo(view: EditorView, line: number, column = Infinity) {
+// Without a column, the value is selected: after a search for a key, typing replaces it.
+function goTo(view: EditorView, format: Format, line: number, column?: number) {
   const at = view.state.doc.line(Math.min(Math.max(line, 1), view.state.doc.lines));
-  const position = Math.min(at.from + Math.max(column, 1) - 1, at.to);
-  view.dispatch({ selection: { anchor: position }, effects: EditorView.scrollIntoView(position, { y: "center" }) });
+  const position = Math.min(Math.max(column ?? Infinity, 1) - 1, at.length);
+  const { from, to } = (column === undefined && valueInLine(at.text, format)) || { from: position, to: position };
+  view.dispatch({
+    selection: { anchor: at.from + from, head: at.from + to },
+    effects: EditorView.scrollIntoView(at.from + from, { y: "center" }),
+  });
   view.focus();
+}
+
+function cursorOf({ state }: EditorView): Cursor {
+  const { from, to } = state.selection.main;
+  const line = state.doc.lineAt(from);
+  return { line: line.number, from: from - line.from, to: Math.min(to, line.to) - line.from };
 }
 
 // What changes while the editor is open.
@@ -71,6 +83,7 @@ function createParts() {
     name: new Compartment(),
     hint: new Compartment(),
     completion: new Compartment(),
+    blame: new Compartment(),
   };
 }
 
@@ -83,6 +96,8 @@ export default function CodeEditor({
   schema,
   line,
   onChange,
+  blame,
+  onSealed,
   height,
   placeholder,
   autoFocus,
@@ -96,6 +111,7 @@ export default function CodeEditor({
   useEffect(() => {
     changed.current = onChange;
   }, [onChange]);
+  const openSealed = useEffectEvent(() => onSealed?.());
 
   useEffect(() => {
     const created = new EditorView({
@@ -111,6 +127,8 @@ export default function CodeEditor({
           parts.name.of([]),
           parts.hint.of([]),
           parts.completion.of([]),
+          parts.blame.of([]),
+          sealedChips(() => openSealed()),
           EditorView.updateListener.of((update) => {
             if (update.docChanged) changed.current?.(() => update.state.sliceDoc());
           }),
@@ -151,6 +169,18 @@ export default function CodeEditor({
     };
   }, [view, parts, schema, format]);
 
+  useEffect(() => {
+    if (!view || !blame) return;
+    let wanted = true;
+    void import("./blame").then(
+      ({ blameColumn }) => wanted && view.dispatch({ effects: parts.blame.reconfigure(blameColumn(blame)) }),
+    );
+    return () => {
+      wanted = false;
+      view.dispatch({ effects: parts.blame.reconfigure([]) });
+    };
+  }, [view, parts, blame]);
+
   useEffect(
     () => view?.dispatch({ effects: parts.readOnly.reconfigure(readOnlyOf(readOnly)) }),
     [view, parts, readOnly],
@@ -164,8 +194,9 @@ export default function CodeEditor({
     () => view?.dispatch(setDiagnostics(view.state, toDiagnostics(view.state.doc, problems ?? []))),
     [view, problems],
   );
+  const show = useEffectEvent((open: EditorView, to: number) => goTo(open, format, to));
   useEffect(() => {
-    if (view && line) goTo(view, line);
+    if (view && line) show(view, line);
     else if (view && autoFocus) view.focus();
   }, [view, line, autoFocus]);
 
@@ -177,11 +208,12 @@ export default function CodeEditor({
         ? {
             text: () => view.state.sliceDoc(),
             replace: (next) => replaceText(view, next),
-            goTo: (to, column) => goTo(view, to, column),
+            goTo: (to, column) => goTo(view, format, to, column),
+            cursor: () => cursorOf(view),
             focus: () => view.focus(),
           }
         : null,
-    [view],
+    [view, format],
   );
 
   return <div ref={place} style={{ height, overflow: "hidden" }} />;

@@ -83,6 +83,24 @@ const frame = EditorView.theme({
   },
   ".cm-completionDetail": { color: "var(--code-comment)", fontStyle: "normal" },
   ".cm-tooltip.cm-completionInfo": { padding: "6px 10px" },
+  ".cm-sealed": {
+    padding: "1px 8px",
+    borderRadius: "9px",
+    background: "var(--mantine-color-grape-light)",
+    color: "var(--mantine-color-text)",
+    fontFamily: "var(--mantine-font-family)",
+    fontSize: "12px",
+    cursor: "pointer",
+  },
+  ".cm-blame": { width: "min(190px, 34vw)", borderRight: "1px solid var(--mantine-color-default-border)" },
+  ".cm-blame .cm-gutterElement": {
+    paddingInline: "8px",
+    overflow: "hidden",
+    textOverflow: "ellipsis",
+    whiteSpace: "nowrap",
+    cursor: "pointer",
+  },
+  ".cm-blame-first:not(:first-child)": { boxShadow: "inset 0 1px var(--mantine-color-default-border)" },
   ".cm-diagnostic": { padding: "6px 10px", borderLeftWidth: "3px" },
 });
 

@@ -11,10 +11,25 @@ export interface Problem {
   message: string;
 }
 
+// The selection within its first line; columns from 0.
+export interface Cursor {
+  line: number; // from 1
+  from: number;
+  to: number;
+}
+
+export interface BlameColumn {
+  text: string; // as it was published
+  changeOfLine: readonly number[]; // for each of its lines an index in `labels`
+  labels: readonly string[];
+  onCursor: (change: number | undefined) => void; // undefined: the line of the cursor is not in `text`
+}
+
 export interface EditorHandle {
   text(): string;
   replace(text: string): void; // undone by Ctrl-Z; cursor and scroll position stay where the text is the same
-  goTo(line: number, column?: number): void;
+  goTo(line: number, column?: number): void; // without a column, the value of the line is selected
+  cursor(): Cursor;
   focus(): void;
 }
 
@@ -27,6 +42,8 @@ export interface EditorProps {
   schema?: object | undefined; // a JSON Schema: its keys and values are proposed while one types
   line?: number | undefined; // the cursor goes there, and again when this changes
   onChange?: (text: () => string) => void; // at each key: the text is only put together when it is asked for
+  blame?: BlameColumn | undefined;
+  onSealed?: () => void; // after a click on an encrypted value; the cursor is at it
   height?: string; // of the text as it is, unless given
   placeholder?: string | undefined; // in grey while there is no text
   autoFocus?: boolean;

@@ -24,7 +24,7 @@ function useHits(query: string) {
   const isKnown = environments !== undefined && applications !== undefined;
   const { data, error, isFetching } = useQuery({
     queryKey: ["find", understood],
-    queryFn: ({ signal }) => findHits(understood, signal),
+    queryFn: async ({ signal }) => (await findHits(understood, 100, signal)).hits,
     enabled: isKnown && asked !== "",
     placeholderData: keepPreviousData,
     retry: (_, error) => !(error instanceof ApiError),

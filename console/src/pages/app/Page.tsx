@@ -19,6 +19,7 @@ const InstanceTable = lazy(() =>
 );
 const Access = lazy(() => import("./access/Access"));
 const Keys = lazy(() => import("./keys/Keys"));
+const Explain = lazy(() => import("./explain/Explain"));
 const Connect = lazy(() => import("./connect/Connect"));
 
 export default function App() {
@@ -47,6 +48,7 @@ export default function App() {
   const tabs = [
     "configs",
     "instances",
+    "explain",
     may("manage_users", { application: app }) && "access",
     may("manage_keys", { application: app }) && "keys",
     "connect",
@@ -86,6 +88,9 @@ export default function App() {
           </Tabs.Panel>
           <Tabs.Panel value="instances">
             <InstanceTable application={app} />
+          </Tabs.Panel>
+          <Tabs.Panel value="explain">
+            <Explain app={app} />
           </Tabs.Panel>
           <Tabs.Panel value="access">
             <Access app={app} department={about?.department ?? ""} />

@@ -1,5 +1,5 @@
 import { api, ask } from "../../api/client";
-import { saveFile } from "../../components/saveFile";
+import { csvText, saveFile } from "../../components/saveFile";
 import { queryOf, type AuditRecord, type Filters } from "./records";
 
 const columns = [
@@ -18,18 +18,8 @@ const columns = [
   "id",
 ] as const;
 
-// A spreadsheet would run what begins with one of these as a formula, and names are chosen by others.
-const isFormula = /^[=+\-@\t\r]/;
-
-function cell(value: AuditRecord[keyof AuditRecord]): string {
-  const text = typeof value === "object" ? JSON.stringify(value) : String(value ?? "");
-  const harmless = isFormula.test(text) ? `'${text}` : text;
-  return /[",\n\r]/.test(harmless) ? `"${harmless.replaceAll('"', '""')}"` : harmless;
-}
-
-// The mark at the beginning has spreadsheets read it as UTF-8.
 const csv = (records: AuditRecord[]) =>
-  `\uFEFF${[columns, ...records.map((record) => columns.map((column) => cell(record[column])))].map((row) => row.join(",")).join("\r\n")}\r\n`;
+  csvText([columns, ...records.map((record) => columns.map((column) => record[column]))]);
 
 // All records that match, not only those that are shown.
 export async function saveRecords(filters: Filters, format: "csv" | "json") {

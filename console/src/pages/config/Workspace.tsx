@@ -6,13 +6,13 @@ import { getRouteApi } from "@tanstack/react-router";
 
 import { grayQuery } from "../../api/gray";
 import { formatKey, type ConfigKey } from "../../api/keys";
-import { useMay } from "../../api/rights";
+import { environmentsQuery, useMay } from "../../api/rights";
 import { effectiveSchemaQuery } from "../../api/schemas";
 import { useUser } from "../../api/session";
 import { InstanceTable } from "../../components/InstanceTable";
-import { notifyFailed } from "../../components/notify";
+import { notifyFailed, notifyWarning } from "../../components/notify";
 import { Editor } from "../../editor/Editor";
-import type { Format } from "../../editor/types";
+import type { Cursor, Format } from "../../editor/types";
 import { useTexts } from "../../i18n";
 import { Actions } from "./Actions";
 import { publishText, type PublishedNow } from "./changes";
@@ -34,9 +34,14 @@ import { useDraft } from "./useDraft";
 import { useFollowing } from "./useFollowing";
 import { usePanel } from "./usePanel";
 import { useSheet } from "./useSheet";
+import { cursorAt, explainSearch, targetAt, type Target } from "./values/target";
+import { texts as valueTexts } from "./values/texts";
+import { useBlame } from "./values/useBlame";
+import { PlainSecrets, ValueBar } from "./values/ValueBar";
 import classes from "./Workspace.module.css";
 
 const SchemaTab = lazy(() => import("./schema/SchemaTab"));
+const SealDialog = lazy(() => import("./values/SealDialog"));
 const GrayReleases = lazy(() => import("./gray/GrayReleases"));
 
 const route = getRouteApi("/apps/$app/$env/$cluster/$");
@@ -138,6 +143,23 @@ export function Workspace({ configKey, newest, opened }: Props) {
     true,
   );
 
+  const v = useTexts(valueTexts);
+  const [isBlamed, setBlamed] = useState(false);
+  const blame = useBlame(configKey, sheet.origin, isBlamed);
+  const [toSeal, setToSeal] = useState<Target>();
+  const atCursor = (act: (found: Target) => void, cursor: Cursor | undefined = sheet.editor.current?.cursor()) =>
+    cursor &&
+    void targetAt(sheet.current(), format, cursor).then((found) =>
+      found ? act(found) : notifyWarning(v("choose_value")),
+    );
+  const encrypt = (found: Target) => (found.entry.write ? setToSeal(found) : notifyWarning(v("choose_value")));
+  const explain = (key: string) =>
+    void navigate({ to: "/apps/$app", params: { app: configKey.app }, search: explainSearch(configKey, key) });
+  const isProduction = useQuery(environmentsQuery).data?.find(({ name }) => name === configKey.env)?.production;
+  const plainSecrets = isProduction && (
+    <PlainSecrets found={check.plainSecrets} encrypt={(at) => atCursor(encrypt, { line: at, from: 0, to: 0 })} />
+  );
+
   const draftBar = (
     <DraftBar
       sheet={sheet}
@@ -206,16 +228,40 @@ export function Workspace({ configKey, newest, opened }: Props) {
                 schema={schema}
                 line={line}
                 onChange={sheet.onChange}
+                blame={blame.column}
+                onSealed={() => atCursor(encrypt)}
                 height="100%"
                 placeholder={newest && !newest.deleted ? undefined : examples[format]}
                 autoFocus={!newest}
               />
             </div>
             <Problems problems={check.problems} goTo={(at) => sheet.editor.current?.goTo(at.line ?? 1, at.column)} />
+            {plainSecrets}
+            {!isHidden && (
+              <ValueBar
+                blame={blame}
+                isBlamed={isBlamed}
+                toggleBlame={sheet.origin.exists ? () => setBlamed(!isBlamed) : undefined}
+                explain={
+                  sheet.origin.exists && isTable(format) ? () => atCursor(({ entry }) => explain(entry.key)) : undefined
+                }
+                encrypt={mayEdit || (mayReveal && sheet.text.includes("SEALED(")) ? () => atCursor(encrypt) : undefined}
+              />
+            )}
             {draftBar}
           </Tabs.Panel>
           <Tabs.Panel value="table">
-            <KeyTable text={sheet.text} format={format} change={mayEdit ? sheet.replace : undefined} />
+            <KeyTable
+              text={sheet.text}
+              published={sheet.origin.text}
+              format={format}
+              problems={check.problems}
+              change={mayEdit ? sheet.replace : undefined}
+              showLine={(at) => void navigate({ search: { line: at }, replace: true })}
+              explain={explain}
+              encrypt={({ from }) => atCursor(encrypt, cursorAt(sheet.text, from))}
+            />
+            {plainSecrets}
             {draftBar}
           </Tabs.Panel>
           <Tabs.Panel value="history" pt="md">
@@ -265,6 +311,11 @@ export function Workspace({ configKey, newest, opened }: Props) {
           }}
         />
       </div>
+      <Suspense>
+        {toSeal && (
+          <SealDialog configKey={configKey} sheet={sheet} target={toSeal} close={() => setToSeal(undefined)} />
+        )}
+      </Suspense>
     </Frame>
   );
 }

@@ -1,6 +1,6 @@
 import { useEffect, useState } from "react";
 
-import { api, ask } from "../../api/client";
+import { api, ask, type Schemas } from "../../api/client";
 import { shortMessageOf } from "../../api/errors";
 import { formatKey, type ConfigKey } from "../../api/keys";
 import type { Format, Problem } from "../../editor/types";
@@ -8,6 +8,7 @@ import type { Format, Problem } from "../../editor/types";
 interface Answer {
   text: string;
   problems: Problem[];
+  plainSecrets?: Schemas["PlainSecret"][] | undefined;
 }
 
 const none: Problem[] = [];
@@ -22,8 +23,12 @@ export function useCheck(key: ConfigKey, text: string, format: Format, isWanted:
       void ask(
         api.POST("/v1/check", { body: { key: formatKey(key), content: text, format }, signal: stop.signal }),
       ).then(
-        ({ problems }) =>
-          setAnswer({ text, problems: problems.map((one) => ({ ...one, message: shortMessageOf(one) })) }),
+        ({ problems, plain_secrets: plainSecrets }) =>
+          setAnswer({
+            text,
+            plainSecrets,
+            problems: problems.map((one) => ({ ...one, message: shortMessageOf(one) })),
+          }),
         () => undefined, // publishing will say it
       );
     }, 100);
@@ -33,5 +38,9 @@ export function useCheck(key: ConfigKey, text: string, format: Format, isWanted:
     };
   }, [key, text, format, isWanted]);
   const problems = isWanted ? answer.problems : none;
-  return { problems, hasErrors: answer.text === text && problems.some((one) => one.severity === "error") };
+  return {
+    problems,
+    plainSecrets: (isWanted && answer.plainSecrets) || [],
+    hasErrors: answer.text === text && problems.some((one) => one.severity === "error"),
+  };
 }

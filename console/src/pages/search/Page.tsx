@@ -1,43 +1,55 @@
 import { useEffect, useEffectEvent, useRef, useState } from "react";
 import { Alert, Button, EmptyState, Group, Loader, Text, TextInput } from "@mantine/core";
 import { useDebouncedValue } from "@mantine/hooks";
-import { keepPreviousData, useInfiniteQuery, useQuery } from "@tanstack/react-query";
-import { IconClockExclamation, IconSearch, IconSearchOff } from "@tabler/icons-react";
+import { keepPreviousData, useQuery } from "@tanstack/react-query";
+import { IconClockExclamation, IconDownload, IconSearch, IconSearchOff } from "@tabler/icons-react";
 import { getRouteApi } from "@tanstack/react-router";
 
-import { api, ask } from "../../api/client";
 import { ApiError } from "../../api/errors";
+import { formatKey } from "../../api/keys";
 import { applicationsQuery, environmentsQuery } from "../../api/rights";
-import { understand, type Places } from "../../api/search";
+import { findHits, mostLines, understand, wordsOf, type Places } from "../../api/search";
 import { Failure } from "../../components/Failure";
-import { AnchorLink, ButtonLink } from "../../components/links";
+import { AnchorLink } from "../../components/links";
 import { Page } from "../../components/Page";
 import { PlaceFilter } from "../../components/PlaceFilter";
 import { useTexts } from "../../i18n";
-import { Results } from "./Results";
+import { Results, saveHits } from "./Results";
 import { texts } from "./texts";
 
 const route = getRouteApi("/search");
 
 const examples = ["server.port", "spring.datasource", "redis", "application.yaml"];
 
-const useFound = (q: string | undefined, { environment, application }: Places) =>
-  useInfiniteQuery({
-    queryKey: ["search", q, environment, application],
-    queryFn: ({ pageParam: cursor, signal }) =>
-      ask(
-        api.GET("/v1/configs", {
-          params: { query: { q, in: "all", environment, application, cursor, limit: 100 } },
-          signal,
-        }),
-      ),
-    initialPageParam: undefined as string | undefined,
-    getNextPageParam: ({ next }) => next,
-    enabled: q !== undefined,
+const mostConfigs = 5000;
+
+// Words name an application or an environment as in the palette, unless one is selected. A single word is only a text.
+function useFound(q: string | undefined, selected: Places) {
+  const environments = useQuery(environmentsQuery).data;
+  const applications = useQuery(applicationsQuery).data;
+  const names = (chosen: string | undefined, places: { name: string }[] = []) =>
+    chosen === undefined && wordsOf(q ?? "").length > 1 ? places.map(({ name }) => name) : [];
+  const meant = understand(
+    q ?? "",
+    names(selected.environment, environments),
+    names(selected.application, applications),
+  );
+  const wanted = {
+    words: meant.words,
+    environment: selected.environment ?? meant.environment,
+    application: selected.application ?? meant.application,
+  };
+  const isAsked = q !== undefined || selected.application !== undefined;
+  const found = useQuery({
+    queryKey: ["search", wanted],
+    queryFn: ({ signal }) => findHits(wanted, mostConfigs, signal),
+    enabled: isAsked && environments !== undefined && applications !== undefined,
     placeholderData: keepPreviousData,
     retry: (_, error) => !(error instanceof ApiError),
     meta: { live: false }, // it reads all contents
   });
+  return { found, isAsked, meant };
+}
 
 const tookTooLong = (error: unknown) => error instanceof ApiError && error.code === "timeout";
 
@@ -57,22 +69,6 @@ function useText(q: string, navigate: (q: string) => void) {
     onSettled(settled);
   }, [settled]);
   return [text, setText] as const;
-}
-
-// "shop prod server.port" is no text of a config, but says where to look for one.
-function Meant({ q }: { q: string }) {
-  const t = useTexts(texts);
-  const names = (places: { name: string }[] = []) => places.map(({ name }) => name);
-  const environments = names(useQuery(environmentsQuery).data);
-  const { words, environment, application } = understand(q, environments, names(useQuery(applicationsQuery).data));
-  const place = [application, environment].filter(Boolean).join(", ");
-  if (!place || words.length === 0) return null;
-  const text = words.join(" ");
-  return (
-    <ButtonLink mt="md" variant="light" to="/search" search={{ q: text, environment, application }}>
-      {t("meant", { text, place })}
-    </ButtonLink>
-  );
 }
 
 function Start() {
@@ -99,8 +95,10 @@ export default function SearchPage() {
   const navigate = route.useNavigate();
   const filter = (change: object) => void navigate({ search: (now) => ({ ...now, ...change }), replace: true });
   const [text, setText] = useText(q ?? "", (typed) => filter({ q: typed || undefined }));
-  const found = useFound(q, { environment, application });
-  const configs = q === undefined ? [] : (found.data?.pages.flatMap(({ items }) => items) ?? []);
+  const { found, isAsked, meant } = useFound(q, { environment, application });
+  const hits = isAsked ? (found.data?.hits ?? []) : [];
+  const configs = new Set(hits.map(({ to }) => formatKey(to))).size;
+  const place = [meant.application, meant.environment].filter(Boolean).join(", ");
   const isNarrowed = environment !== undefined || application !== undefined;
 
   return (
@@ -118,7 +116,7 @@ export default function SearchPage() {
         />
         <PlaceFilter environment={environment} application={application} onChange={filter} />
       </Group>
-      {q === undefined && <Start />}
+      {!isAsked && <Start />}
       {found.error && !tookTooLong(found.error) && (
         <Failure error={found.error} retry={() => void found.refetch()} mb="md" />
       )}
@@ -127,37 +125,44 @@ export default function SearchPage() {
           {t("slow_advice")}
         </Alert>
       )}
-      {configs.length > 0 && q !== undefined && (
+      {hits.length > 0 && (
         <>
-          <Text size="sm" c="dimmed" mb="xs" role="status">
-            {found.hasNextPage ? t("found_more", { number: configs.length }) : t("found", { count: configs.length })}
-          </Text>
-          <Results configs={configs} words={[q]} />
-          {found.hasNextPage && (
+          <Group justify="space-between" mb="xs" wrap="nowrap">
+            <Text size="sm" c="dimmed" role="status">
+              {[
+                t("hits", { count: hits.length }),
+                t("found", { count: configs }),
+                place && t("only_in", { place }),
+                found.data?.isCut && t("cut", { number: mostConfigs }),
+                found.data?.lacksLines && t("lacks_lines", { number: mostLines }),
+              ]
+                .filter(Boolean)
+                .join(" · ")}
+            </Text>
             <Button
-              mt="md"
               variant="default"
-              loading={found.isFetchingNextPage}
-              onClick={() => void found.fetchNextPage()}
+              size="compact-sm"
+              flex="none"
+              leftSection={<IconDownload size={15} />}
+              onClick={() => saveHits(hits)}
             >
-              {t("more")}
+              {t("export")}
             </Button>
-          )}
+          </Group>
+          <Results hits={hits} words={meant.words} />
         </>
       )}
-      {q !== undefined && found.isSuccess && !found.isPlaceholderData && configs.length === 0 && (
+      {isAsked && found.isSuccess && !found.isPlaceholderData && hits.length === 0 && (
         <EmptyState
           mt="xl"
           icon={<IconSearchOff size={36} stroke={1.5} />}
-          title={t("none", { text: q })}
-          description={t("none_advice")}
+          title={t("none", { text: q ?? application ?? "" })}
+          description={found.data.isCut ? t("cut", { number: mostConfigs }) : t("none_advice")}
         >
-          {isNarrowed ? (
+          {isNarrowed && (
             <Button mt="md" variant="light" onClick={() => filter({ environment: undefined, application: undefined })}>
               {t("everywhere")}
             </Button>
-          ) : (
-            <Meant q={q} />
           )}
         </EmptyState>
       )}

@@ -1,72 +1,110 @@
-import { Group, Paper, Stack, Text, Title } from "@mantine/core";
+import { Highlight, Text } from "@mantine/core";
 
 import { formatKey } from "../../api/keys";
-import type { Schemas } from "../../api/client";
-import { hitsOf } from "../../api/search";
+import type { Hit } from "../../api/search";
+import { DataTable, type Column } from "../../components/DataTable";
 import { EnvironmentBadge } from "../../components/EnvironmentBadge";
-import { HitLine } from "../../components/HitLine";
 import { AnchorLink, ConfigLink } from "../../components/links";
-import classes from "./Search.module.css";
+import { SealedText } from "../../components/SealedText";
+import { csvText, saveFile } from "../../components/saveFile";
+import { valueInLine } from "../../editor/valueInLine";
+import { useTexts } from "../../i18n";
+import { texts } from "./texts";
 
-type Config = Schemas["Config"];
-
-function Found({ config, words }: { config: Config; words: string[] }) {
-  const hits = hitsOf(config);
-  const [{ to }] = hits as [(typeof hits)[0]];
-  return (
-    <li className={classes.config}>
-      <Group gap="xs" wrap="nowrap">
-        <EnvironmentBadge name={to.env} size="sm" />
-        <ConfigLink to={to} line={hits[0]?.line} className="ellipsis" fw={500} fz="sm">
-          {to.cluster !== "default" && `${to.cluster} / `}
-          {to.name}
-        </ConfigLink>
-      </Group>
-      {hits.map(
-        (hit) =>
-          hit.line !== undefined && (
-            <ConfigLink
-              key={`${formatKey(to)} ${hit.line}`}
-              to={to}
-              line={hit.line}
-              className={classes.line}
-              c="inherit"
-              underline="never"
-            >
-              <HitLine hit={hit} words={words} />
-            </ConfigLink>
-          ),
-      )}
-    </li>
-  );
+// The whole line, unless it has one key.
+function valueOf({ text = "", path, format }: Hit) {
+  const found = path === undefined ? undefined : valueInLine(text, format);
+  return found ? text.slice(found.from, found.to) : path === undefined ? text.trim() : "";
 }
 
-// By application, in the order in which the node has found them.
-export function Results({ configs, words }: { configs: readonly Config[]; words: string[] }) {
-  const applications = [...new Set(configs.map(({ application }) => application))].map(
-    (name) => [name, configs.filter(({ application }) => application === name)] as const,
+const configOf = ({ to }: Hit) => (to.cluster === "default" ? to.name : `${to.cluster} / ${to.name}`);
+
+export function saveHits(hits: readonly Hit[]) {
+  const rows = hits.map((hit) => {
+    const { app, env, cluster, name } = hit.to;
+    return [app, env, cluster, name, hit.line, hit.path, hit.secret ? "***" : valueOf(hit)];
+  });
+  const head = ["application", "environment", "cluster", "config", "line", "key", "value"];
+  saveFile("search.csv", "text/csv;charset=utf-8", csvText([head, ...rows]));
+}
+
+export function Results({ hits, words }: { hits: readonly Hit[]; words: string[] }) {
+  const t = useTexts(texts);
+  const marked = (text: string) => (
+    <Highlight span inherit highlight={words.flatMap((word) => word.split("="))} title={text}>
+      {text}
+    </Highlight>
   );
+  const value = (hit: Hit) => {
+    if (hit.line === undefined) return null;
+    const text = valueOf(hit);
+    return hit.secret ? (
+      <Text span inherit c="dimmed" fs="italic">
+        {t("secret")}
+      </Text>
+    ) : (
+      <span className="mono">{text.includes("SEALED(") ? <SealedText text={text} /> : marked(text)}</span>
+    );
+  };
+  const columns: Column<Hit>[] = [
+    {
+      id: "application",
+      title: t("application"),
+      width: "15%",
+      wide: true,
+      sort: ({ to }) => to.app,
+      cell: ({ to }) => (
+        <AnchorLink to="/apps/$app" params={{ app: to.app }} c="inherit" inherit>
+          {to.app}
+        </AnchorLink>
+      ),
+    },
+    {
+      id: "environment",
+      title: t("environment"),
+      width: 136,
+      wide: true,
+      sort: ({ to }) => to.env,
+      cell: ({ to }) => <EnvironmentBadge name={to.env} size="sm" />,
+    },
+    {
+      id: "config",
+      title: t("config"),
+      sort: configOf,
+      cell: (hit) => (
+        <>
+          <Text size="xs" c="dimmed" hiddenFrom="sm" truncate>
+            {hit.to.env} · {hit.to.app}
+          </Text>
+          <ConfigLink to={hit.to} line={hit.line}>
+            {configOf(hit)}
+            {hit.line !== undefined && `:${hit.line}`}
+          </ConfigLink>
+        </>
+      ),
+    },
+    {
+      id: "key",
+      title: t("key"),
+      wide: true,
+      sort: ({ path = "" }) => path,
+      cell: ({ path = "" }) => <span className="mono">{marked(path)}</span>,
+    },
+    {
+      id: "value",
+      title: t("value"),
+      sort: valueOf,
+      cell: (hit) => (
+        <>
+          <Text size="xs" c="dimmed" hiddenFrom="sm" truncate="start">
+            {hit.path}
+          </Text>
+          {value(hit)}
+        </>
+      ),
+    },
+  ];
   return (
-    <Stack gap="md">
-      {applications.map(([application, found]) => (
-        <Paper key={application} withBorder component="section" aria-label={application}>
-          <Group justify="space-between" px="md" py="xs" className={classes.head} wrap="nowrap">
-            <Title order={2} size="h3" className="ellipsis">
-              <AnchorLink to="/apps/$app" params={{ app: application }} c="inherit" inherit>
-                {application}
-              </AnchorLink>
-            </Title>
-            <Text size="sm" c="dimmed">
-              {found.length}
-            </Text>
-          </Group>
-          <ul className={classes.list}>
-            {found.map((config) => (
-              <Found key={config.key} config={config} words={words} />
-            ))}
-          </ul>
-        </Paper>
-      ))}
-    </Stack>
+    <DataTable label={t("results")} columns={columns} rows={hits} id={(hit) => `${formatKey(hit.to)} ${hit.line}`} />
   );
 }

@@ -31,3 +31,11 @@ export async function entriesOf(text: string, format: Format): Promise<Entry[]> 
       return [];
   }
 }
+
+export const canAddKeys = (format: Format) => format === "properties" || format === "yaml";
+
+// undefined: it cannot be added without changing other keys.
+export const addKey = async (text: string, format: Format, key: string, value: string) =>
+  format === "yaml"
+    ? (await import("./yaml")).addYamlKey(text, key, value)
+    : (await import("./properties")).addProperty(text, key, value);

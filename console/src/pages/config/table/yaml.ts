@@ -28,10 +28,44 @@ const children = (node: SyntaxNode) => {
   return found;
 };
 
+const lineStart = (text: string, at: number) => (at === 0 ? 0 : text.lastIndexOf("\n", at - 1) + 1);
+
+// After the line end of the node's last value. Comments below it may belong to what follows.
+function endOfLines(text: string, node: SyntaxNode): number {
+  let last = node.lastChild;
+  while (last?.name === "Comment") last = last.prevSibling;
+  if (last) return endOfLines(text, last);
+  const end = text.indexOf("\n", node.to - 1);
+  return end < 0 ? text.length : end + 1;
+}
+
+function nextOf({ name, nextSibling: next }: SyntaxNode) {
+  while (next && next.name !== name) next = next.nextSibling;
+  return next;
+}
+
+// What is cut out to remove the key or the item around a value, with the maps and lists that it would leave empty.
+function removalOf(text: string, value: SyntaxNode): Entry["remove"] {
+  const member = value.name === "Pair" ? value : value.parent;
+  const around = member?.parent;
+  if (!member || !around || !["BlockMapping", "BlockSequence"].includes(around.name)) return undefined;
+  const isOnly = around.getChild(member.name)?.from === member.from && !nextOf(member);
+  if (isOnly && around.parent?.name !== "Document") return removalOf(text, around);
+  const from = lineStart(text, member.from);
+  if ((member.name === "Pair" ? /^ *$/ : /^ *- *$/).test(text.slice(from, member.from)))
+    return { from, to: endOfLines(text, member) };
+  // The first key of an item shares its line with the dash.
+  const next = member.name === "Pair" && nextOf(member);
+  return next ? { from: member.from, to: next.from } : undefined;
+}
+
 export function readYaml(text: string): Entry[] {
   const entries: Entry[] = [];
-  const add = (key: string, from: number, to: number, write: Entry["write"]) =>
-    entries.push({ key, value: readScalar(text.slice(from, to)), from, to, write });
+  const add = (key: string, node: SyntaxNode, write: Entry["write"]) => {
+    const { from, to } = node.name === "Pair" ? { from: node.to, to: node.to } : node;
+    const remove = removalOf(text, node);
+    entries.push({ key, value: readScalar(text.slice(from, to)), from, to, write, ...(remove && { remove }) });
+  };
 
   const visit = (node: SyntaxNode, path: string) => {
     switch (node.name) {
@@ -44,7 +78,7 @@ export function readYaml(text: string): Entry[] {
           const full = path ? `${path}.${key}` : key;
           const [value] = children(pair);
           if (value) visit(value, full);
-          else if (text[pair.to - 1] === ":") add(full, pair.to, pair.to, (next) => ` ${writePlain(next)}`);
+          else if (text[pair.to - 1] === ":") add(full, pair, (next) => ` ${writePlain(next)}`);
         }
         break;
       case "BlockSequence":
@@ -59,15 +93,15 @@ export function readYaml(text: string): Entry[] {
         break;
       case "Literal": {
         const isOneLine = !/[\r\n]/.test(text.slice(node.from, node.to));
-        add(path, node.from, node.to, isOneLine ? writePlain : null);
+        add(path, node, isOneLine ? writePlain : null);
         break;
       }
       case "QuotedLiteral":
-        add(path, node.from, node.to, text[node.from] === "'" ? quoteSingle : quoteDouble);
+        add(path, node, text[node.from] === "'" ? quoteSingle : quoteDouble);
         break;
       case "BlockLiteral":
       case "Alias":
-        add(path, node.from, node.to, null);
+        add(path, node, null);
         break;
     }
   };
@@ -75,4 +109,41 @@ export function readYaml(text: string): Entry[] {
   for (const document of yamlLanguage.parser.parse(text).topNode.getChildren("Document"))
     children(document).forEach((node) => visit(node, ""));
   return entries;
+}
+
+// Adds the key to the deepest map of the first document that is on its way. undefined: it would change other keys.
+export function addYamlKey(text: string, key: string, value: string): string | undefined {
+  const document = yamlLanguage.parser.parse(text).topNode.getChild("Document");
+  let map = document?.getChild("BlockMapping");
+  if (document && !map && children(document).length > 0) return undefined;
+  let rest = key;
+  let step = 2;
+  const columnOf = ({ from }: SyntaxNode) => from - lineStart(text, from);
+  const nameOf = (pair: SyntaxNode) => {
+    const name = pair.getChild("Key");
+    return name ? readScalar(text.slice(name.from, name.to).trim()) : "";
+  };
+  while (map) {
+    const pair: SyntaxNode | undefined = map.getChildren("Pair").find((one) => rest.startsWith(`${nameOf(one)}.`));
+    if (!pair) break;
+    const inner: SyntaxNode | null = pair.getChild("BlockMapping");
+    if (!inner) return undefined;
+    rest = rest.slice(nameOf(pair).length + 1);
+    step = columnOf(inner.getChild("Pair") ?? inner) - columnOf(pair);
+    map = inner;
+  }
+  const names = rest.split(".");
+  if (names.some((name) => name === "" || name.includes("["))) return undefined;
+  if (map?.getChildren("Pair").some((pair) => nameOf(pair) === rest)) return undefined;
+
+  const end = text.includes("\r\n") ? "\r\n" : "\n";
+  const indent = map ? columnOf(map.getChild("Pair") ?? map) : 0;
+  const lines = names.map((name, depth) => `${" ".repeat(indent + depth * step)}${writePlain(name)}:`);
+  const at = map ? endOfLines(text, map) : text.length;
+  const before = at === 0 || text[at - 1] === "\n" ? "" : end;
+  const next = `${text.slice(0, at)}${before}${lines.join(end)} ${writePlain(value)}${end}${text.slice(at)}`;
+
+  const pairs = (of: string) => readYaml(of).map((entry) => `${entry.key}\n${entry.value.trimEnd()}`);
+  const expected = [...pairs(text), `${key}\n${value.trimEnd()}`];
+  return JSON.stringify(pairs(next).sort()) === JSON.stringify(expected.sort()) ? next : undefined;
 }

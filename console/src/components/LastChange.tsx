@@ -1,0 +1,72 @@
+import { Fragment, type ReactNode } from "react";
+
+import type { Schemas } from "../api/client";
+import { defineTexts, useTexts } from "../i18n";
+import { AnchorLink } from "./links";
+import { Time } from "./Time";
+
+export type Change = Schemas["LastChange"];
+
+const texts = defineTexts("last_change", {
+  en: {
+    version: "version {{version}}",
+    gray: "gray release {{name}}",
+    rollback: "rollback to version {{version}}",
+    request: "change request {{number}}",
+    published_by: "published by {{name}}",
+    emergency: "emergency: {{reason}}",
+    unknown: "Unknown. Unchanged at least since {{release}}.",
+    history_deleted: "Older releases were deleted.",
+    history_unavailable: "The archive does not answer.",
+    history_too_long: "Older releases were not searched.",
+    history_secret: "The release before is secret.",
+  },
+  zh: {
+    version: "版本 {{version}}",
+    gray: "灰度发布 {{name}}",
+    rollback: "回滚到版本 {{version}}",
+    request: "变更申请 {{number}}",
+    published_by: "由 {{name}} 发布",
+    emergency: "紧急发布：{{reason}}",
+    unknown: "未知。至少从{{release}} 起没有变化。",
+    history_deleted: "更早的版本已被删除。",
+    history_unavailable: "归档没有响应。",
+    history_too_long: "没有继续查找更早的版本。",
+    history_secret: "前一个版本是机密配置。",
+  },
+});
+
+const reasons = ["history_deleted", "history_unavailable", "history_too_long", "history_secret"] as const;
+
+// Who wrote it, who may be another user than who published it.
+export const writerOf = ({ author, draft_author }: Change) => draft_author ?? author;
+
+// Who changed a value or a line, when and why; or why that is not known.
+export function LastChange({ change }: { change: Change }) {
+  const t = useTexts(texts);
+  const release = change.gray ? t("gray", { name: change.gray }) : t("version", { version: change.version });
+  if (change.unknown) {
+    const reason = reasons.find((one) => one === change.unknown);
+    return `${t("unknown", { release })} ${reason ? t(reason) : ""}`;
+  }
+  const parts: ReactNode[] = [
+    <b key="writer">{writerOf(change)}</b>,
+    <Time key="time" at={change.time} />,
+    release,
+    change.rolled_back_from && t("rollback", { version: change.rolled_back_from }),
+    change.change_request && (
+      <AnchorLink to="/changes/$number" params={{ number: String(change.change_request) }} inherit underline="always">
+        {t("request", { number: change.change_request })}
+      </AnchorLink>
+    ),
+    change.draft_author && t("published_by", { name: change.author ?? "" }),
+    change.emergency && t("emergency", { reason: change.emergency }),
+    change.comment && `“${change.comment}”`,
+  ];
+  return parts.filter(Boolean).map((part, index) => (
+    <Fragment key={index}>
+      {index > 0 && " · "}
+      {part}
+    </Fragment>
+  ));
+}

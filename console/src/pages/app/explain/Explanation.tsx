@@ -1,0 +1,167 @@
+import type { ReactNode } from "react";
+import { Alert, Badge, Button, Group, Paper, Stack, Text, Title } from "@mantine/core";
+import { IconAlertTriangle, IconEye, IconLock } from "@tabler/icons-react";
+
+import type { Schemas } from "../../../api/client";
+import { parseKey } from "../../../api/keys";
+import { useMay } from "../../../api/rights";
+import { DataTable, type Column } from "../../../components/DataTable";
+import { LastChange } from "../../../components/LastChange";
+import { AnchorLink, ConfigLink } from "../../../components/links";
+import { useTexts } from "../../../i18n";
+import classes from "./Explain.module.css";
+import { texts } from "./texts";
+
+type Source = Schemas["KeySource"];
+
+const overriddenBy = { priority: "priority", list: "list", gray: "by_gray", cluster: "by_cluster" } as const;
+const unreadBecause = {
+  secret: "unread_secret",
+  shared_application: "unread_shared",
+  sealed_directive: "unread_directive",
+} as const;
+const wordFor = <T,>(words: Record<string, T>, name = "") => words[name];
+
+function Value({ value }: { value: string | undefined }) {
+  const t = useTexts(texts);
+  if (value) return <span className={`mono ${classes.value}`}>{value}</span>;
+  return value === "" ? (
+    <Badge component="span" color="gray">
+      {t("empty")}
+    </Badge>
+  ) : (
+    <Badge component="span" color="grape" leftSection={<IconLock size={11} />}>
+      {t("secret")}
+    </Badge>
+  );
+}
+
+function Place({ source: { config, line, gray } }: { source: Source }) {
+  const t = useTexts(texts);
+  return (
+    <ConfigLink to={parseKey(config)} {...(gray ? { tab: "gray" } : { line })} className={classes.value}>
+      {t("line", { config, line })}
+      {gray && ` · ${t("gray", { name: gray })}`}
+    </ConfigLink>
+  );
+}
+
+const Fact = ({ name, children }: { name: string; children: ReactNode }) => (
+  <>
+    <dt>{name}</dt>
+    <dd>{children}</dd>
+  </>
+);
+
+export function Explanation({ found, reveal }: { found: Schemas["Explanation"]; reveal: () => void }) {
+  const t = useTexts(texts);
+  const may = useMay();
+  const { key, source, changed, previous, origin, instance, overridden, similar, unread, configs } = found;
+  const canReveal = [...(source ? [source] : []), ...overridden].some(({ value, config }) => {
+    const { env, app } = parseKey(config);
+    return value === undefined && may("reveal", { environment: env, application: app });
+  });
+  const columns: Column<Source>[] = [
+    { id: "value", title: t("value"), width: "25%", wrap: true, cell: ({ value }) => <Value value={value} /> },
+    { id: "from", title: t("from"), wrap: true, cell: (one) => <Place source={one} /> },
+    {
+      id: "reason",
+      title: t("reason"),
+      width: "27%",
+      wrap: true,
+      cell: ({ overridden_by }) => t(wordFor(overriddenBy, overridden_by) ?? "priority"),
+    },
+  ];
+  return (
+    <Stack component="section" aria-label={t("result")}>
+      {unread.length > 0 && (
+        <Alert color="yellow" icon={<IconAlertTriangle />} title={t("uncertain")}>
+          {unread.map(({ name, reason }) => (
+            <div key={name} className={classes.value}>
+              {t(wordFor(unreadBecause, reason) ?? "unread_secret", { name })}
+            </div>
+          ))}
+        </Alert>
+      )}
+      <Paper withBorder p="md">
+        <Group justify="space-between">
+          <Title order={2} size="h3" className={classes.value}>
+            {source ? (
+              <>
+                <span className="mono">{key} = </span>
+                <Value value={source.value} />
+              </>
+            ) : (
+              t("no_value", { key })
+            )}
+          </Title>
+          {canReveal && (
+            <Button variant="light" size="compact-sm" leftSection={<IconEye size={16} />} onClick={reveal}>
+              {t("reveal")}
+            </Button>
+          )}
+        </Group>
+        <dl className={classes.facts}>
+          {source && (
+            <Fact name={t("from")}>
+              <Place source={source} />
+            </Fact>
+          )}
+          {changed && (
+            <Fact name={t("changed")}>
+              <LastChange change={changed} />
+            </Fact>
+          )}
+          {previous !== undefined && (
+            <Fact name={t("previous")}>
+              <Value value={previous} />
+            </Fact>
+          )}
+          {origin && (
+            <Fact name={t("origin")}>
+              <LastChange change={origin} />
+            </Fact>
+          )}
+          {instance && (
+            <Fact name={t("instance")}>
+              {instance.seen ? t("seen", { name: `${instance.name} ${instance.address}`.trim() }) : t("not_seen")}
+            </Fact>
+          )}
+          {similar.length > 0 && (
+            <Fact name={t("similar")}>
+              {similar.map((name) => (
+                <div key={name}>
+                  <AnchorLink from="/apps/$app" to="." search={(now) => ({ ...now, key: name })} inherit>
+                    {name}
+                  </AnchorLink>
+                </div>
+              ))}
+              {source && t("spellings")}
+            </Fact>
+          )}
+          <Fact name={t("searched")}>
+            {configs.length === 0 && t("no_configs")}
+            {configs.map((config) => (
+              <Text key={config} inherit c="dimmed">
+                {config}
+              </Text>
+            ))}
+          </Fact>
+        </dl>
+      </Paper>
+      {overridden.length > 0 && (
+        <div>
+          <Title order={2} size="h4" mb="xs">
+            {t("overrides")}
+          </Title>
+          <DataTable
+            label={t("overrides")}
+            columns={columns}
+            rows={overridden}
+            id={(one) => String(overridden.indexOf(one))}
+          />
+        </div>
+      )}
+    </Stack>
+  );
+}

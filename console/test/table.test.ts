@@ -1,0 +1,76 @@
+// How the table reads and changes a text. Without a browser.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+
+import { valueInLine } from "../src/editor/valueInLine.ts";
+import { rowsOf } from "../src/pages/config/table/rows.ts";
+import { addYamlKey, readYaml } from "../src/pages/config/table/yaml.ts";
+
+function without(text: string, key: string) {
+  const remove = readYaml(text).find((entry) => entry.key === key)?.remove;
+  return remove && text.slice(0, remove.from) + text.slice(remove.to);
+}
+
+test("removing a key of YAML removes its lines, and the maps that it leaves empty", () => {
+  assert.equal(without("a:\n  b: 1 # one\n  c: 2\n", "a.b"), "a:\n  c: 2\n");
+  assert.equal(without("a:\r\n  b:\r\n    c: 1\r\n# next\r\nd: 2", "a.b.c"), "# next\r\nd: 2");
+  assert.equal(without("a: |\n  x\n  y\nb:\nc: 1\n", "a"), "b:\nc: 1\n");
+  assert.equal(without("a: 1\nb:\nc: 1\n", "b"), "a: 1\nc: 1\n");
+  assert.equal(without("l:\n  - x\n  - y\n", "l[0]"), "l:\n  - y\n");
+  assert.equal(without("l:\n  - a: 1\n    b: 2\n  - a: 3\n", "l[0].a"), "l:\n  - b: 2\n  - a: 3\n");
+  assert.equal(without("l:\n  - a: 1\n  - a: 3\n", "l[1].a"), "l:\n  - a: 1\n");
+  assert.equal(without("a: {b: 1, c: 2}\n", "a.b"), undefined);
+  assert.equal(without("a: &x 1\nb: *x\n", "a"), undefined);
+});
+
+test("a new key of YAML goes into its map, with the indentation of the text", () => {
+  assert.equal(
+    addYamlKey("a:\n    b: 1\n\n# z\nz: 1\n", "a.c.d", "x"),
+    "a:\n    b: 1\n    c:\n        d: x\n\n# z\nz: 1\n",
+  );
+  assert.equal(addYamlKey("a: 1\r\nb: 2", "c", "x: y"), 'a: 1\r\nb: 2\r\nc: "x: y"\r\n');
+  assert.equal(addYamlKey("a: |\n  x\n---\na: 2\n", "b", "1"), "a: |\n  x\nb: 1\n---\na: 2\n");
+  assert.equal(addYamlKey("", "a.b", ""), 'a:\n  b: ""\n');
+  for (const [text, key] of [
+    ["a: 1\n", "a.b"],
+    ["a:\n  b: 1\n", "a"],
+    ["a: {b: 1}\n", "a.c"],
+    ["- 1\n", "a"],
+    ["{a: 1}\n", "b"],
+    ["a: 1\n", "l[0]"],
+  ] as const)
+    assert.equal(addYamlKey(text, key, "1"), undefined, `${key} in ${text}`);
+});
+
+test("rows have their comments and their published values", async () => {
+  const { rows, removed } = await rowsOf(
+    "p:\n  # at most\n  size: 3 # small\n  n: '#1'\n",
+    "p: {size: 5}\nx: 1\n",
+    "yaml",
+  );
+  assert.deepEqual(
+    rows.map(({ key, line, comment, published }) => [key, line, comment, published]),
+    [
+      ["p.size", 3, "at most small", "5"],
+      ["p.n", 4, "", undefined],
+    ],
+  );
+  assert.deepEqual(removed, ["x"]);
+});
+
+test("the value of a line is found without its quotation marks and its comment", () => {
+  for (const [format, line, value] of [
+    ["yaml", "  size: 5 # keep small", "5"],
+    ["yaml", '- url: "http://a#b" # c', "http://a#b"],
+    ["yaml", "  - http://a:80", "http://a:80"],
+    ["yaml", "server: # all", undefined],
+    ["yaml", "  # size: 5", undefined],
+    ["properties", "a.b = x # y", "x # y"],
+    ["json", '  "a:b": 5,', "5"],
+    ["toml", 'a.b = "x" # y', "x"],
+    ["text", "a=1", undefined],
+  ] as const) {
+    const found = valueInLine(line, format);
+    assert.equal(found && line.slice(found.from, found.to), value, line);
+  }
+});

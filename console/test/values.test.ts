@@ -1,0 +1,116 @@
+// Single values: where they come from, who changed them, the table, encryption, and the search for them.
+import assert from "node:assert/strict";
+import { readFile } from "node:fs/promises";
+import { test } from "node:test";
+
+import { useConsole } from "./console.ts";
+
+const password = "a-long-password-1";
+const folder = "prod/shop/default";
+
+const console = useConsole({
+  cluster: true,
+  prepare: async (node) => {
+    await node.ask("PUT", "environments/prod", { production: true });
+    await node.addUser("lin", password, { role: "publisher", application: "shop" });
+    await node.publish(`${folder}/application.yaml`, "pool:\n  size: 20\n");
+    await node.publish(`${folder}/application-eu.yaml`, "name: shop\npool:\n  size: 10\n");
+    const smaller = "name: shop\npool:\n  size: 3\n";
+    await node.ask(
+      "PUT",
+      `configs/${folder}/application-eu.yaml?comment=fewer`,
+      smaller,
+      await node.logIn("lin", password),
+    );
+  },
+});
+
+test("blame names the author of each line, also while one types, and leads to the explanation", async () => {
+  const page = await console.open("/apps/shop/prod/default/application-eu.yaml");
+  await page.getByRole("button", { name: "Blame" }).click();
+  const note = page.getByRole("note", { name: "Blame" });
+  await note.getByText("admin").waitFor();
+  await page.locator(".cm-line").first().click();
+  await page.keyboard.press("Control+Home");
+  await page.keyboard.type("# new\n");
+  await page.keyboard.press("ArrowUp");
+  await note.getByText("This line is not published.").waitFor();
+  await page.locator(".cm-blame").getByText("lin").click();
+  await note.getByText(/version 2 · “fewer”/).waitFor();
+  assert.match(await page.locator(".cm-activeLine").innerText(), /size: 3/);
+
+  await page.getByRole("button", { name: "Explain", exact: true }).click();
+  const explanation = page.getByRole("region", { name: "Explanation" });
+  await explanation.getByRole("heading", { name: "pool.size = 3" }).waitFor();
+  await explanation.getByRole("row", { name: /20.*application\.yaml, line 2.*Lower priority/ }).waitFor();
+  await page.getByRole("textbox", { name: "Profiles" }).fill("");
+  await page.keyboard.press("Enter");
+  await explanation.getByRole("heading", { name: "pool.size = 20" }).waitFor();
+});
+
+test("the table shows problems, comments and changes, and adds and removes keys of YAML", async () => {
+  const key = "dev/shop/default/table.yaml";
+  await console.node.publish(key, "pool:\n  size: 5 # keep small\nold: 1\n");
+  const size = { type: "integer" };
+  await console.node.ask("PUT", `schemas/${key}`, { properties: { pool: { properties: { size } } } });
+  const page = await console.open("/apps/shop/dev/default/table.yaml?tab=table");
+  const row = page.getByRole("row", { name: /pool\.size/ });
+  await row.getByText("keep small").waitFor();
+  await row.getByRole("textbox").fill("fifty");
+  await page.keyboard.press("Enter");
+  await row.getByText("published: 5").waitFor();
+  await row.getByText(/integer/).waitFor();
+  await page.getByRole("button", { name: "Remove old" }).click();
+  await page.getByText("Removed: old").waitFor();
+  await page.getByRole("textbox", { name: "Key", exact: true }).fill("pool.idle");
+  await page.getByRole("textbox", { name: "Value", exact: true }).fill("2");
+  await page.keyboard.press("Enter");
+  await page.getByRole("row", { name: /pool\.idle new/ }).waitFor();
+  await page.getByRole("tab", { name: "Text" }).click();
+  assert.deepEqual(
+    (await page.locator(".cm-line").allTextContents()).join("\n"),
+    "pool:\n  size: fifty # keep small\n  idle: 2\n",
+  );
+});
+
+test("a plain password in prod gets a hint, becomes a chip, and is revealed only with the permission", async () => {
+  await console.node.publish(`${folder}/db.yaml`, 'db:\n  password: "hunter\\"2"\n');
+  const path = "/apps/shop/prod/default/db.yaml";
+  const page = await console.open(path);
+  await page.getByRole("button", { name: "Encrypt db.password" }).click();
+  await page.getByRole("dialog").getByRole("button", { name: "Encrypt", exact: true }).click();
+  await page.locator(".cm-sealed").waitFor();
+  assert.doesNotMatch(await page.locator(".cm-content").innerText(), /hunter|SEALED/);
+  await page.keyboard.press("Control+Enter");
+  await page.getByRole("button", { name: /^Publish to prod/ }).click();
+  await page.getByText("Version 2 is live").waitFor();
+
+  await page.locator(".cm-sealed").click();
+  await page.getByRole("button", { name: "Reveal" }).click();
+  assert.equal(await page.getByRole("textbox", { name: "Value", exact: true }).inputValue(), 'hunter"2');
+
+  const other = await console.open(`${path}?tab=table`, { username: "lin", password });
+  await other.getByRole("button", { name: "Show or replace db.password" }).click();
+  await other.getByRole("textbox", { name: "New value" }).waitFor();
+  assert.equal(await other.getByRole("button", { name: "Reveal" }).count(), 0);
+});
+
+test("the search takes the words of the palette, counts all results, and exports them", async () => {
+  const page = await console.open("/search");
+  const field = page.getByRole("textbox", { name: "Search configs" });
+  await field.fill("unit 042 prod redis.host");
+  await page.getByText("1 result · 1 config").waitFor();
+  await page.getByRole("row", { name: /unit-042.*redis\.prod\.example/ }).waitFor();
+  await field.fill("pool.size=10");
+  await page.getByText("600 results · 600 configs").waitFor();
+  await field.fill("pool.size: 3");
+  await page.getByText("1 result · 1 config").waitFor();
+  const [download] = await Promise.all([
+    page.waitForEvent("download"),
+    page.getByRole("button", { name: "Export CSV" }).click(),
+  ]);
+  assert.match(
+    await readFile(await download.path(), "utf8"),
+    /\r\nshop,prod,default,application-eu\.yaml,3,pool\.size,3\r\n$/,
+  );
+});
