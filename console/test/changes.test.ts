@@ -66,6 +66,9 @@ test("one proposes, another comments on a line, sends back, approves and publish
   await bens.getByRole("dialog").getByRole("button", { name: "Publish" }).click();
   await eventually("it is live", async () => /size: 50\n/.test(await live()));
   await bens.getByText("Published", { exact: true }).waitFor();
+  await bens.getByRole("article").getByText("why 100?").waitFor();
+  await bens.getByRole("button", { name: /^Roll back/ }).click();
+  await bens.getByRole("dialog").getByText("pool.size").first().waitFor();
 });
 
 test("an approved request is published for some instances first, then for all", async () => {

@@ -104,6 +104,7 @@ export function useRequestRights(user: string) {
       lacksReveal: mayReview && hasUnseen,
       mayEdit: everywhere(() => "edit_draft") && !isClosed(request),
       mayWithdraw: (mayPublish || request.author === user) && !isClosed(request),
+      mayRollBack: everywhere(() => "edit_draft"), // if need be, by another change request
       mayEmergency: everywhere(() => "emergency"),
     };
   };

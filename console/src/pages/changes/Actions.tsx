@@ -7,6 +7,7 @@ import { reviewRequest, type OpenedRequest, type useRequestRights } from "../../
 import { ConfirmPopover } from "../../components/ConfirmPopover";
 import { notifyFailed } from "../../components/notify";
 import { useTexts } from "../../i18n";
+import { RollBackButton } from "../../rollback/RollBackButton";
 import { useObstacles } from "./obstacles";
 import { Publish } from "./Publish";
 import { texts } from "./texts";
@@ -45,6 +46,7 @@ export function Actions({ request, rights, edit }: Props) {
           {t("publish")}
         </Button>
       )}
+      {request.published_revision && rights.mayRollBack && <RollBackButton revision={request.published_revision} />}
       {rights.mayWithdraw && (
         <ConfirmPopover
           opened={isAsked}
