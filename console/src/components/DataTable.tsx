@@ -15,6 +15,7 @@ export interface Column<T> {
   cell: (row: T) => ReactNode;
   sort?: (row: T) => string | number; // the column's head sorts by it
   wide?: boolean; // left out on a phone
+  stacked?: boolean; // on a phone, its cell is below that of the first column
   align?: "right" | "center";
   wrap?: boolean; // else one line
 }
@@ -67,7 +68,8 @@ export function DataTable<T>({
   const t = useTexts(texts);
   const isPhone = useMediaQuery("(max-width: 48em)", false, { getInitialValueInEffect: false });
   const [order, setOrder] = useState<{ column: string; down: boolean }>();
-  const shown = columns.filter((column) => !(isPhone && column.wide));
+  const shown = columns.filter((column) => !(isPhone && (column.wide || column.stacked)));
+  const stacked = columns.filter((column) => isPhone && column.stacked);
   // The head stays in sight, unless the table is wider than the page and scrolls sideways in its box.
   const isWide =
     useMediaQuery(`(max-width: ${(minWidth ?? 0) + 264}px)`, false, { getInitialValueInEffect: false }) && !isPhone;
@@ -143,9 +145,15 @@ export function DataTable<T>({
               data-opens={open !== undefined || undefined}
               onClick={open && ((event) => isOnRow(event) && open(row))}
             >
-              {shown.map((column) => (
+              {shown.map((column, place) => (
                 <Table.Td key={column.id} ta={column.align} className={column.wrap ? undefined : "ellipsis"}>
                   {column.cell(row)}
+                  {place === 0 &&
+                    stacked.map((below) => (
+                      <div key={below.id} className="ellipsis">
+                        {below.cell(row)}
+                      </div>
+                    ))}
                 </Table.Td>
               ))}
             </Table.Tr>

@@ -72,6 +72,7 @@ function useColumns(withApplications: boolean): Column<Key>[] {
     id: "application",
     title: t("application"),
     width: "max(110px, 13vw)",
+    stacked: true,
     sort: (key) => key.applications.join(),
     cell: (key) => <Applications {...key} />,
   };
@@ -114,6 +115,7 @@ function useColumns(withApplications: boolean): Column<Key>[] {
       id: "environment",
       title: t("environment"),
       width: 120,
+      stacked: true,
       sort: (key) => key.environment,
       cell: ({ environment }) => (environment ? <EnvironmentBadge name={environment} /> : t("every")),
     },

@@ -24,7 +24,7 @@ export function ValueBar({ blame, isBlamed, toggleBlame, explain, encrypt }: Pro
   const t = useTexts(texts);
   return (
     <>
-      {blame.error && <Failure error={blame.error} mt="xs" />}
+      {blame.error && <Failure error={blame.error} />}
       <Group gap={4} mt={4}>
         {toggleBlame && (
           <Button
