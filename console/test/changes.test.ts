@@ -67,6 +67,11 @@ test("one proposes, another comments on a line, sends back, approves and publish
   await eventually("it is live", async () => /size: 50\n/.test(await live()));
   await bens.getByText("Published", { exact: true }).waitFor();
   await bens.getByRole("article").getByText("why 100?").waitFor();
+  await eventually("equal lines below the comment are side by side", async () => {
+    const lines = await bens.locator(".cm-line", { hasText: "wait: 5" }).all();
+    const [left, right] = await Promise.all(lines.map((line) => line.boundingBox()));
+    return left && right ? Math.abs(left.y - right.y) < 2 : false;
+  });
   await bens.getByRole("button", { name: /^Roll back/ }).click();
   await bens.getByRole("dialog").getByText("pool.size").first().waitFor();
 });
@@ -91,6 +96,9 @@ test("an approved request is published for some instances first, then for all", 
   await page.getByRole("button", { name: "Publish" }).click();
   await dialog.getByRole("button", { name: "Publish" }).click();
   await eventually("all instances have it", async () => /size: 60\n/.test(await live()));
+  await page.getByText("Published", { exact: true }).waitFor();
+  await page.getByText("pool.size 50 → 60").waitFor();
+  await page.locator(".cm-merge-a").getByText("size: 50").waitFor();
 });
 
 test("an administrator publishes in an emergency, and says why", async () => {

@@ -110,7 +110,7 @@ export function DataTable<T>({
             return (
               <Table.Th
                 key={column.id}
-                w={column.width}
+                w={column === shown[0] && stacked.length > 0 ? undefined : column.width}
                 ta={column.align}
                 aria-sort={down === undefined ? undefined : down ? "descending" : "ascending"}
               >
@@ -150,7 +150,7 @@ export function DataTable<T>({
                   {column.cell(row)}
                   {place === 0 &&
                     stacked.map((below) => (
-                      <div key={below.id} className="ellipsis">
+                      <div key={below.id} className={below.wrap ? undefined : "ellipsis"}>
                         {below.cell(row)}
                       </div>
                     ))}

@@ -92,7 +92,7 @@ const frame = EditorView.theme({
     fontSize: "12px",
     cursor: "pointer",
   },
-  ".cm-blame": { width: "min(190px, 34vw)", borderRight: "1px solid var(--mantine-color-default-border)" },
+  ".cm-blame": { width: "min(190px, 22vw)", borderRight: "1px solid var(--mantine-color-default-border)" },
   ".cm-blame .cm-gutterElement": {
     paddingInline: "8px",
     overflow: "hidden",

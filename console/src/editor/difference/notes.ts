@@ -1,4 +1,5 @@
 // Elements of the page between the lines of a text.
+import type { MergeView } from "@codemirror/merge";
 import { StateEffect, StateField } from "@codemirror/state";
 import { Decoration, EditorView, WidgetType, type DecorationSet } from "@codemirror/view";
 
@@ -27,7 +28,7 @@ export const notes = StateField.define<DecorationSet>({
 type Placed = readonly (readonly [line: number, element: HTMLElement])[];
 
 // Puts each element below its line, or below the last one. Returns what stops following their heights.
-export function showNotes(view: EditorView, elements: Placed) {
+export function showNotes(view: EditorView, elements: Placed, onResize?: () => void) {
   const { doc } = view.state;
   const widgets = elements.map(([line, element]) =>
     Decoration.widget({ widget: new Note(element), block: true, side: 1 }).range(
@@ -35,14 +36,17 @@ export function showNotes(view: EditorView, elements: Placed) {
     ),
   );
   view.dispatch({ effects: setNotes.of(Decoration.set(widgets, true)) });
-  const heights = new ResizeObserver(() => view.requestMeasure());
+  const heights = new ResizeObserver(() => {
+    view.requestMeasure();
+    onResize?.();
+  });
   for (const [, element] of elements) heights.observe(element);
   return () => heights.disconnect();
 }
 
 // The same in the right one of two texts. The left one gets gaps of the same heights, so that equal lines stay side by
 // side. The library does that for the blocks that differ.
-export function showNotesBeside(left: EditorView, right: EditorView, blocks: Run[], elements: Placed) {
+export function showNotesBeside(both: MergeView, blocks: Run[], elements: Placed) {
   const gaps = new Map<Element, readonly [number, HTMLElement]>();
   for (const [line, element] of elements) {
     const above = blocks.findLast(({ fromB }) => fromB < line) ?? { toA: 0, toB: 0 };
@@ -52,6 +56,12 @@ export function showNotesBeside(left: EditorView, right: EditorView, blocks: Run
   // A change of size during the call of an observer is reported as an error.
   const heights = new ResizeObserver(() => requestAnimationFrame(resize));
   for (const element of gaps.keys()) heights.observe(element);
-  const stops = [showNotes(left, [...gaps.values()]), showNotes(right, elements), () => heights.disconnect()];
+  // The library would keep the estimated height of a note. This has it measure again.
+  const align = () => both.reconfigure({});
+  const stops = [
+    showNotes(both.a, [...gaps.values()], align),
+    showNotes(both.b, elements, align),
+    () => heights.disconnect(),
+  ];
   return () => stops.forEach((stop) => stop());
 }

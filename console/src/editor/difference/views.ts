@@ -95,7 +95,7 @@ export function showSideBySide(parent: HTMLElement, options: Options): Shown {
       markBlock(view.b, fromB, toB, fromB < toB);
     },
     replaceAfter: (text) => replaceText(view.b, text),
-    showNotes: (elements) => showNotesBeside(view.a, view.b, blocks(), elements),
+    showNotes: (elements) => showNotesBeside(view, blocks(), elements),
     destroy: () => view.destroy(),
   };
 }

@@ -1,3 +1,4 @@
+import { useMemo } from "react";
 import { Highlight, Text } from "@mantine/core";
 
 import { formatKey } from "../../api/keys";
@@ -16,6 +17,9 @@ function valueOf({ text = "", path, format }: Hit) {
   const found = path === undefined ? undefined : valueInLine(text, format);
   return found ? text.slice(found.from, found.to) : path === undefined ? text.trim() : "";
 }
+
+// A line such as "redis:", which only has other keys below it.
+const isParent = (hit: Hit) => hit.path !== undefined && hit.text !== undefined && valueOf(hit) === "";
 
 const configOf = ({ to }: Hit) => (to.cluster === "default" ? to.name : `${to.cluster} / ${to.name}`);
 
@@ -104,7 +108,8 @@ export function Results({ hits, words }: { hits: readonly Hit[]; words: string[]
       ),
     },
   ];
+  const rows = useMemo(() => [...hits].sort((a, b) => Number(isParent(a)) - Number(isParent(b))), [hits]);
   return (
-    <DataTable label={t("results")} columns={columns} rows={hits} id={(hit) => `${formatKey(hit.to)} ${hit.line}`} />
+    <DataTable label={t("results")} columns={columns} rows={rows} id={(hit) => `${formatKey(hit.to)} ${hit.line}`} />
   );
 }

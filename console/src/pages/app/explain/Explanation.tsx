@@ -85,7 +85,7 @@ export function Explanation({ found, reveal }: { found: Schemas["Explanation"]; 
       )}
       <Paper withBorder p="md">
         <Group justify="space-between">
-          <Title order={2} size="h3" className={classes.value}>
+          <Title order={2} fz={20} className={classes.value}>
             {source ? (
               <>
                 <span className="mono">{key} = </span>

@@ -116,6 +116,7 @@ function useColumns(withApplications: boolean): Column<Key>[] {
       title: t("environment"),
       width: 120,
       stacked: true,
+      wrap: true,
       sort: (key) => key.environment,
       cell: ({ environment }) => (environment ? <EnvironmentBadge name={environment} /> : t("every")),
     },

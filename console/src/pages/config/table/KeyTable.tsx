@@ -129,6 +129,7 @@ export function KeyTable({ text, published, format, problems, change, showLine, 
     {
       id: "value",
       title: t("value"),
+      stacked: true,
       wrap: true,
       cell: (row) => (
         <Stack gap={4} align="flex-start" className={classes.key}>

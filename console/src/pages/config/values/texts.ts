@@ -51,7 +51,7 @@ export const texts = defineTexts("values", {
     encrypt: "加密",
     close: "关闭",
     text_changed: "文本在此期间已被修改，请重新加密。",
-    plain_other: "以下内容像是明文密码，所有有读取权限的人都能看到：",
+    plain_other: "以下内容像是明文密码，有读取权限的人都能看到：",
     added: "新增",
     changed: "已修改",
     was: "已发布的值：{{value}}",

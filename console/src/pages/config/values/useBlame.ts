@@ -1,4 +1,5 @@
 import { useMemo, useState } from "react";
+import { useMediaQuery } from "@mantine/hooks";
 import { useQuery } from "@tanstack/react-query";
 
 import { api, ask } from "../../../api/client";
@@ -8,8 +9,11 @@ import type { BlameColumn } from "../../../editor/types";
 import type { Origin } from "../open";
 
 const day = (time: string) => new Date(time).toLocaleDateString("sv"); // 2026-01-02
-const labelOf = (change: Change) =>
-  change.unknown || !change.time ? `≤ v${change.version}` : `${day(change.time)} ${writerOf(change)}`;
+
+function labelOf(change: Change, isPhone: boolean) {
+  if (change.unknown || !change.time) return `≤ v${change.version}`;
+  return isPhone ? (writerOf(change) ?? "") : `${day(change.time)} ${writerOf(change)}`;
+}
 
 // Who changed the lines of the release on which the text is based.
 export function useBlame(key: ConfigKey, { version, revision, exists, text }: Origin, isWanted: boolean) {
@@ -21,11 +25,12 @@ export function useBlame(key: ConfigKey, { version, revision, exists, text }: Or
     enabled,
     meta: { live: false },
   });
+  const isPhone = useMediaQuery("(max-width: 48em)");
   const [atCursor, onCursor] = useState<number>();
   const column = useMemo((): BlameColumn | undefined => {
     if (!enabled || !data) return undefined;
     const changeOfLine = data.lines.flatMap(({ count, change }) => Array<number>(count).fill(change));
-    return { text, changeOfLine, labels: data.changes.map(labelOf), onCursor };
-  }, [enabled, data, text]);
+    return { text, changeOfLine, labels: data.changes.map((change) => labelOf(change, isPhone)), onCursor };
+  }, [enabled, data, text, isPhone]);
   return { column, change: data?.changes[atCursor ?? -1], error: enabled ? error : null, isLoading };
 }
