@@ -32,7 +32,7 @@ export const texts = defineTexts("search", {
   },
   zh: {
     title: "搜索",
-    placeholder: "任意顺序的几个词，如 shop prod redis 或 pool.size=3",
+    placeholder: "应用、环境和键，顺序不限；也可以输入 pool.size=3",
     search: "搜索配置",
     clear: "清除",
     start: "搜索您有权查看的所有配置",

@@ -31,6 +31,7 @@ function Form({ asked, environments }: { asked: Question; environments: string[]
     label: t(name),
     placeholder,
     defaultValue: asked[name],
+    classNames: { input: name === "instance" ? undefined : "mono" },
     flex: "1 1 140px",
   });
   return (
