@@ -176,7 +176,7 @@ def test_change_request_and_rollbacks(admin, make_user, env, place, key):
     assert changed["change_request"] == request["number"]
 
     for version in (1, 2, 1, 4):
-        admin.post(releases(key), {"version": version}, expect=200)
+        admin.post(releases(key), query={"rollback": version}, expect=200)
     found = explain(admin, place, "a")
     assert (found["changed"]["version"], found["changed"]["rolled_back_from"]) == (6, 4)
     assert (found["origin"]["version"], found["origin"]["change_request"]) == (2, request["number"])

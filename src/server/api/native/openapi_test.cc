@@ -245,7 +245,7 @@ TEST(OpenApi, DescribesTheResponsesOfEveryOperationIncludingErrors) {
     const bool open = security != nullptr && security->as_array().empty();
     if (!open) EXPECT_TRUE(responses.contains("401")) << one.name();
     const bool changes = one.method != "get" && one.method != "head" && !open && one.path != "/v1/watch" &&
-                         one.path != "/v1/seal/{env}/{app}";
+                         one.path != "/v1/seal/{env}/{app}" && one.path != "/v1/unseal/{env}/{app}";
     if (changes) EXPECT_TRUE(responses.contains("504")) << one.name() << " waits for the log";
   }
 }

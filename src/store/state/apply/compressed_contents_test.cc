@@ -111,7 +111,7 @@ TEST_F(StoredHistory, ContinuesAStateFromBeforeContentsWereCompressed) {
   publish_versions(1);
   const std::string before = checksum();
   state.reset();
-  edit("ALTER TABLE access_key DROP COLUMN delegated");
+  edit("ALTER TABLE access_key DROP COLUMN delegated; DROP TABLE change_log");
   edit(fmt::format("UPDATE release SET content = x'{}'; DROP TABLE compressed_content; PRAGMA user_version = 1",
                    to_hex(content_of(1))));
   EXPECT_EQ(configs_in(file, "").value().at(0)->content, content_of(1)) << "without a migration";

@@ -19,6 +19,8 @@ namespace {
 struct PermissionLoss {
   std::function<bool(Permission, std::string_view environment, std::string_view application)> includes =
       [](Permission, std::string_view, std::string_view) { return true; };
+  // Whether the user lacked a permission before the command.
+  std::function<bool(Permission, const Scope&)> lacked = [](Permission, const Scope&) { return false; };
   // The effects that depend on the command.
   std::string_view dependent_keys = "paused", schedules = "ended", approvals = "paused";
 };
@@ -83,7 +85,9 @@ void list_created_keys(ApplyContext& context, const std::string& user, const Per
   const auto is_lost = [&](Permission permission, const Scope& scope) {
     return loss.includes(permission, scope.environment, scope.application);
   };
-  std::erase_if(keys, [&](const AccessKey& key) { return !lacks_permission_for(key, is_lost); });
+  std::erase_if(keys, [&](const AccessKey& key) {
+    return !lacks_permission_for(key, is_lost) || lacks_permission_for(key, loss.lacked);
+  });
   for (const AccessKey& key : keys) {
     std::string scopes;
     for (const Scope& scope : scopes_of_key(key.environment, key.applications))
@@ -146,8 +150,11 @@ void list_dependents_of_grant(ApplyContext& context, const std::string& user, co
     return is_granted(context.db, before, permission, environment, application) &&
            !is_granted(context.db, after, permission, environment, application);
   };
+  const auto lacked = [&](Permission permission, const Scope& scope) {
+    return !is_granted(context.db, before, permission, scope.environment, scope.application);
+  };
   // Nothing is cancelled, because a role is often revoked just before another one is granted.
-  list_dependents(context, user, {.includes = is_lost, .schedules = "paused"});
+  list_dependents(context, user, {.includes = is_lost, .lacked = lacked, .schedules = "paused"});
 }
 
 void end_dependents_of_user(ApplyContext& context, const std::string& user, UserEnd end) {

@@ -227,13 +227,15 @@ void plan_items(ApplyContext& context, const std::vector<log::ChangeItem>& items
   request.body.clear_approvals();
 }
 
-// Gives a corrected content to the draft that `old` was made from, unless that draft was saved again since. Returns the
-// revision of the draft with this content; 0: there is none.
+// Gives a corrected content to the draft that `old` was made from, unless that draft was saved again since, or is
+// another person's secret one, which the author of the correction may never have seen. Returns the revision of the
+// draft with this content; 0: there is none.
 Revision correct_draft(ApplyContext& context, const log::ChangeItem& old, const log::ChangeItem& item) {
   if (old.draft() == 0 || item.draft() != 0) return item.draft();
   const ConfigKey key = key_of(item.key());
   const auto draft = find_draft(context.db, key.to_string());
   if (!draft || draft->revision != old.draft()) return 0;
+  if ((draft->secret || old.hidden()) && draft->author != context.command.actor()) return 0;
   if (item.remove()) {
     discard(context, *draft);
     return 0;

@@ -165,7 +165,7 @@ TEST_F(IdentityApi, GrantsAndRevokesRoles) {
   EXPECT_EQ(api.post("/v1/users/ann/grants", R"({"role":"king"})").status, 400u);
   EXPECT_EQ(api.post("/v1/users/ann/grants", R"({"environment":"dev"})").status, 400u);
   EXPECT_THAT(names_of(api.get("/v1/roles")),
-              ElementsAre("admin", "publisher", "developer", "operator", "viewer", "emergency"));
+              ElementsAre("admin", "publisher", "developer", "operator", "viewer", "emergency", "secrets", "keys"));
 }
 
 TEST_F(IdentityApi, ChangesTheOwnPassword) {
