@@ -39,7 +39,7 @@ std::optional<Draft> find_draft(Database& database, const std::string& key) {
   Rows rows = select_columns<kDraftTable, ", content FROM draft WHERE key = ?">(database, key);
   if (!rows.next()) return std::nullopt;
   Draft draft = kDraftTable.read(rows);
-  draft.content = rows.view(kDraftTable.kColumns);
+  draft.content = rows.view(decltype(kDraftTable)::kColumns);
   return draft;
 }
 

@@ -85,7 +85,7 @@ void read_release(CompressedContents& contents, const Rows& rows, std::string_vi
   release.key.name = parts.name;
   release.key_text = key;
   kReleaseTable.read(rows, release);
-  release.content = rows.view(kReleaseTable.kColumns);
+  release.content = rows.view(decltype(kReleaseTable)::kColumns);
   if (release.content.empty() && release.size != 0) {
     if (const std::string* const content = contents.read(rows.number(kReleaseIdColumn))) release.content = *content;
   }

@@ -25,7 +25,7 @@ template <SqlPart Rest>
 [[nodiscard]] Rows select_releases(Database& db, const auto&... values) {
   return select_columns<kReleaseTable, ", release.content, release.id", Rest>(db, values...);
 }
-constexpr int kReleaseColumns = kReleaseTable.kColumns + 2;
+constexpr int kReleaseColumns = decltype(kReleaseTable)::kColumns + 2;
 constexpr int kReleaseIdColumn = kReleaseColumns - 1;
 // The only way to the content of a release. Throws SQLITE_CORRUPT if it differs from its checksum.
 std::shared_ptr<Release> read_release(Database& db, const Rows& rows, std::string_view key);

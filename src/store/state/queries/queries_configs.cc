@@ -17,7 +17,7 @@ namespace {
 
 constexpr char kByKey = 'k';
 
-constexpr int kInfoColumns = kReleaseTable.kColumns;
+constexpr int kInfoColumns = decltype(kReleaseTable)::kColumns;
 
 ReleaseInfo read_info(const Rows& rows, std::string key) {
   ReleaseInfo info = kReleaseTable.read(rows);
@@ -223,7 +223,7 @@ Result<Page<Draft>> Queries::drafts(const ConfigFilter& filter, const PageReques
     KeyRange(filter).walk(after, drafts_from, [&](const Rows& rows) {
       const std::string_view key = rows.view(0);
       if (!is_visible(visible, key)) return true;
-      const std::string_view stored = rows.view(kDraftTable.kColumns);
+      const std::string_view stored = rows.view(decltype(kDraftTable)::kColumns);
       std::optional<std::string> opened;
       if (filter.open && is_sealed(stored)) opened = filter.open(key, stored).value_or("");
       const std::string_view content = opened ? std::string_view(*opened) : stored;
