@@ -33,7 +33,7 @@ cc_python_tests(integration)
 set_tests_properties(integration/kill integration/recovery integration/wrong_clock integration/object_store_faults
   integration/backup_archive integration/backup PROPERTIES COST 1000)
 # Started last, these would leave a processor idle at the end.
-set_tests_properties(integration/readme integration/servers integration/three_nodes integration/transfer
+set_tests_properties(integration/servers integration/three_nodes integration/transfer
   integration/secrets integration/startup integration/cli integration/notifications PROPERTIES COST 100)
 # Public clients of other products. They take long to start, and a sanitizer finds nothing more in a node with them.
 set_tests_properties(integration/protocol_clients integration/nacos_clients integration/connect integration/sso PROPERTIES LABELS clients COST 900)
@@ -75,7 +75,7 @@ cc_python_tests(deploy)
 
 # Rules and dashboards in monitoring/.
 cc_python_tests(monitoring)
-set_tests_properties(deploy/small_topology monitoring/rules PROPERTIES COST 100)  # too long to start last
+set_tests_properties(deploy/small_topology deploy/tours monitoring/rules PROPERTIES COST 100)  # too long to start last
 
 add_custom_target(program_tests DEPENDS config-center config-center-agent shifted_clock disk_faults fuzz_replays engine_test
   simulation_test large_tests)

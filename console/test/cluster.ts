@@ -29,7 +29,7 @@ export class Cluster extends Server {
   private async startBalancer() {
     [this.port, this.metricsPort] = [await freePort(), await freePort()];
     const [first, second, third] = this.nodes as [Node, Node, Node];
-    const ports = { 8800: this.port, 8801: this.metricsPort, 8848: first.port, 8858: second.port, 8868: third.port };
+    const ports = { 8800: this.port, 8801: this.metricsPort, 8858: first.port, 8868: second.port, 8878: third.port };
     let text = readFileSync(example, "utf8");
     for (const [from, to] of Object.entries(ports)) text = text.replaceAll(`127.0.0.1:${from}`, `127.0.0.1:${to}`);
     const file = join(first.folder, "haproxy.cfg");

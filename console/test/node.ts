@@ -70,9 +70,9 @@ export abstract class Server {
   }
 
   // As a program that is listed as an instance.
-  async read(key: string): Promise<void> {
+  async read(key: string, instance = "instance-1"): Promise<void> {
     this.token ||= await this.logIn("admin", this.password);
-    const headers = { Authorization: `Bearer ${this.token}`, "X-Config-Instance": "instance-1" };
+    const headers = { Authorization: `Bearer ${this.token}`, "X-Config-Instance": instance };
     const answer = await fetch(`${this.url}/v1/configs/${key}`, { headers });
     if (!answer.ok) throw new Error(`${key}: ${answer.status} ${await answer.text()}`);
   }

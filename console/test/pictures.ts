@@ -1,51 +1,121 @@
-// Takes the pictures of docs/users/console.md and its translation: npm run pictures
-import { mkdirSync, readdirSync, readFileSync } from "node:fs";
+// Takes the pictures of the README and the documentation, in both languages: npm run pictures
+import { execFileSync } from "node:child_process";
+import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import type { Page } from "playwright-core";
 
 import { Console } from "./console.ts";
+import type { Server } from "./node.ts";
 
 const root = join(import.meta.dirname, "../..");
 const samples = join(root, "tests/data/petclinic-config");
-const pictures = join(root, "docs/images");
 
-const sample = new Console();
-await sample.start();
-const { node } = sample;
-for (const [name, department, owner] of [
-  ["petclinic", "samples", "anna"],
-  ["shop", "retail", "li"],
-] as const)
-  await node.addApplication(name, { department, owner });
-for (const environment of ["dev", "staging", "prod"]) {
-  for (const file of readdirSync(samples).filter((one) => one.endsWith(".yml")))
-    await node.publish(`${environment}/petclinic/default/${file}`, readFileSync(join(samples, file), "utf8"));
-}
-const gateway = readFileSync(join(samples, "api-gateway.yml"), "utf8");
-await node.publish(
-  "dev/petclinic/default/api-gateway.yml",
-  gateway.replace("8080", "8090"),
-  "comment=8080%20is%20taken",
-);
-await node.ask("PUT", "drafts/staging/petclinic/default/api-gateway.yml", gateway.replace("8080", "8090"));
-const pool = "prod/shop/default/application.yaml";
-await node.publish(pool, "pool:\n  size: 10\n");
-await node.publish(pool, "pool:\n  size: 3\n", "comment=Fewer%20connections%20to%20the%20database");
-await node.read(pool);
-await node.ask("PUT", `gray/${pool}?gray=canary`, { content: "pool:\n  size: 5\n", percent: 10 });
+// What the people in the pictures have written, and the buttons that are pressed.
+const words = {
+  en: {
+    taken: "8080 is taken",
+    slow: "Redis is slow at night",
+    sale: "More orders during the sale",
+    smaller: "Smaller pool",
+    why: "The database is at its limit of connections.",
+    rollBack: "Roll back",
+    promote: "Promote to prod",
+    differences: "Show the difference",
+  },
+  zh: {
+    taken: "8080 已被占用",
+    slow: "夜间 Redis 响应较慢",
+    sale: "大促期间放宽下单限制",
+    smaller: "缩小连接池",
+    why: "数据库连接数已接近上限。",
+    rollBack: "回滚",
+    promote: "同步到 prod",
+    differences: "查看差异",
+  },
+};
+type Words = (typeof words)["en"];
 
-mkdirSync(pictures, { recursive: true });
-for (const language of ["en", "zh"] as const) {
-  const take = async (name: string, path: string, shown: string, act?: string) => {
-    const page = await sample.open(path, { language });
-    await page.getByText(shown).first().waitFor();
-    if (act) await page.keyboard.press(act);
-    await page.waitForTimeout(3000); // until nothing moves
-    await page.screenshot({ path: join(pictures, `console-${name}-${language}.png`), animations: "disabled" });
-    await page.context().close();
+const shop = (place: string, { pool = 10, timeout = 200 } = {}) =>
+  `pool:\n  size: ${pool}\nredis:\n  host: redis.${place}.example.com\n  timeout: ${timeout}\n`;
+
+async function fill(node: Server, said: Words) {
+  const user = async (name: string, ...grants: object[]) => {
+    await node.addUser(name, "a password of pictures", ...grants);
+    const token = await node.logIn(name, "a password of pictures");
+    return (method: string, path: string, body: string | object) => node.ask(method, path, body, token);
   };
-  await take("start", "/", "8090");
-  await take("application", "/apps/petclinic", "api-gateway.yml");
-  await take("publish", "/apps/petclinic/staging/default/api-gateway.yml", "8090", "Control+Enter");
-  await take("compare", "/compare?from=dev/petclinic/default&to=prod/petclinic/default", "api-gateway.yml");
+  await node.addApplication("petclinic", { department: "samples", owner: "lilei" });
+  await node.addApplication("shop", { department: "retail", owner: "anna" });
+  const anna = await user("anna", { role: "developer", application: "shop" }, { role: "publisher", environment: "dev" });
+  const lilei = await user("lilei", { role: "publisher" }, { role: "emergency", environment: "prod" });
+  await user("maria", { role: "viewer" }, { role: "operator" });
+  const comment = (text: string) => `comment=${encodeURIComponent(text)}`;
+
+  for (const place of ["dev", "staging", "prod"]) {
+    for (const file of readdirSync(samples).filter((one) => one.endsWith(".yml")))
+      await node.publish(`${place}/petclinic/default/${file}`, readFileSync(join(samples, file), "utf8"));
+  }
+  await node.publish("prod/shop/default/tokens.properties", "api.token=t0ps3cret\n", "secret=true");
+  await node.publish("prod/shop/default/limits.yaml", "orders:\n  per-minute: 600\n");
+  await node.publish("staging/shop/default/application.yaml", shop("staging", { pool: 20, timeout: 800 }));
+  await node.publish("prod/shop/default/application.yaml", shop("prod"));
+
+  const gateway = readFileSync(join(samples, "api-gateway.yml"), "utf8").replace("8080", "8090");
+  await anna("PUT", `configs/dev/petclinic/default/api-gateway.yml?${comment(said.taken)}`, gateway);
+  await node.ask("PUT", "drafts/staging/petclinic/default/api-gateway.yml", gateway);
+  const gray = { content: "orders:\n  per-minute: 900\n", percent: 20, comment: said.sale };
+  await lilei("PUT", "gray/prod/shop/default/limits.yaml?gray=canary", gray);
+  await lilei("PUT", `configs/prod/shop/default/application.yaml?${comment(said.slow)}`, shop("prod", { timeout: 500 }));
+  await node.ask("PUT", "environments/prod", { approvals: 1 });
+  await anna("POST", "change-requests", {
+    title: said.smaller,
+    description: said.why,
+    configs: [{ key: "prod/shop/default/application.yaml", content: shop("prod", { pool: 3, timeout: 500 }) }],
+  });
+  for (let number = 0; number < 10; number++) {
+    for (const name of ["application.yaml", "limits.yaml"]) await node.read(`prod/shop/default/${name}`, `shop-${number}`);
+  }
 }
-await sample.stop();
+
+// With 256 colours a picture has a third of the size. The build of the documentation has installed Pillow.
+function reduceColours(file: string) {
+  const script = `import sys; from PIL import Image
+Image.open(sys.argv[1]).convert("RGB").quantize(256, dither=Image.Dither.NONE).save(sys.argv[1], optimize=True)`;
+  const env = { PYTHONPATH: join(root, "build/release/documentation/packages"), ...process.env };
+  execFileSync("/usr/bin/python3", ["-c", script, file], { env });
+}
+
+for (const language of ["en", "zh"] as const) {
+  const said = words[language];
+  const sample = new Console();
+  await sample.start();
+  await fill(sample.node, said);
+
+  const take = async (name: string, height: number, path: string, shown: string, act?: (page: Page) => Promise<void>) => {
+    const page = await sample.open(path, { language });
+    await page.setViewportSize({ width: 1280, height });
+    await page.getByText(shown).first().waitFor();
+    await act?.(page);
+    await page.mouse.move(0, 0);
+    await page.waitForTimeout(3000); // until nothing moves
+    const file = join(root, `docs/images/console-${name}-${language}.png`);
+    await page.screenshot({ path: file, animations: "disabled" });
+    await page.context().close();
+    reduceColours(file);
+  };
+  const press = (name: string) => (page: Page) => page.getByRole("button", { name }).first().click();
+
+  await take("start", 620, "/", "8090");
+  await take("rollback", 560, "/", "8090", press(said.rollBack));
+  await take("application", 680, "/apps/petclinic", "api-gateway.yml");
+  await take("publish", 800, "/apps/petclinic/staging/default/api-gateway.yml", "8090", (page) =>
+    page.keyboard.press("Control+Enter"),
+  );
+  await take("review", 680, "/changes/1", "pool.size");
+  await take("gray", 620, "/apps/shop/prod/default/limits.yaml?tab=gray", "canary", press(said.differences));
+  await take("promote", 620, "/compare?from=staging/shop&to=prod/shop", "application.yaml", press(said.promote));
+  await take("compare", 560, "/compare?from=staging/shop&to=prod/shop", "application.yaml");
+  await take("secret", 440, "/apps/shop/prod/default/tokens.properties", "tokens.properties");
+  await take("users", 680, "/access", "maria");
+  await sample.stop();
+}

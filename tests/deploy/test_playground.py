@@ -14,7 +14,6 @@ import urllib.request
 
 import pytest
 
-import pasted
 from command import Command
 from machine import cannot
 from node import BINARY, PATIENCE, environment, wait_until
@@ -296,9 +295,3 @@ def test_secrets_are_not_in_files_logs_databases_or_network_traffic(play, home):
         full.stop()
     assert wire.has({canary}) == {canary}
     assert wire.ports(words | own) == set()
-
-
-@pytest.mark.parametrize("page", ["README.md", "README.zh-CN.md"])
-def test_tour_of_the_readme_works(page, home):
-    status, output = pasted.run(home, "\n".join(pasted.blocks(page, "playground")), at=pasted.ROOT)
-    assert status == 0, f"the tour ends with status {status}:\n{output[-6000:]}"

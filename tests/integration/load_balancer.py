@@ -19,7 +19,7 @@ class LoadBalancer(Daemon):
         self._program = shutil.which("haproxy", path=f"{os.environ['PATH']}:/usr/sbin")
         if self._program is None:
             cannot("haproxy is not installed")
-        ports = {"8800": self.port, "8801": self._ports.take(), **dict(zip(("8848", "8858", "8868"), nodes))}
+        ports = {"8800": self.port, "8801": self._ports.take(), **dict(zip(("8858", "8868", "8878"), nodes))}
         example = (pathlib.Path(__file__).parents[2] / "examples/three-nodes/haproxy.cfg").read_text()
         (folder / "haproxy.cfg").write_text(
             re.sub(r"127\.0\.0\.1:(\d+)", lambda found: f"127.0.0.1:{ports[found[1]]}", example)

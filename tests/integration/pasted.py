@@ -28,7 +28,7 @@ def run(folder, script, *, at, before="", own="", path=""):
         "set -eEuo pipefail\ntrap 'echo \"failed: $BASH_COMMAND\"' ERR\n"
         + before
         + f"trap 'kill {own} $(jobs -p) 2>/dev/null || true; wait' EXIT\n"
-        + script
+        + script.replace('PATH="$PWD/build/release:$PATH"\n', "")  # the binary under test can be of another build
     )
     variables = environment(folder, TMPDIR=str(folder))
     variables["PATH"] = f"{os.path.dirname(BINARY)}:{path}{variables['PATH']}"

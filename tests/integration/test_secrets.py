@@ -4,9 +4,6 @@ import base64
 import hashlib
 import io
 import json
-import pathlib
-import re
-import shlex
 import stat
 import subprocess
 import zipfile
@@ -15,7 +12,7 @@ import pytest
 
 from client import Client, config, draft, log_in, releases
 from command import Command
-from node import ADMIN_PASSWORD, BINARY, Node, wait_until
+from node import BINARY, Node, wait_until
 from test_archive import archived
 
 SECRET = "password: correct-horse-battery\n"
@@ -38,19 +35,6 @@ def viewer(make_user, app):
 def application(node, admin, app):
     """A client with an access key of the application."""
     return Client(node, admin.post("/v1/keys", {"application": app}, expect=201).json()["key"])
-
-
-def commands_of_the_page():
-    page = (pathlib.Path(__file__).parents[2] / "docs/operators/security.md").read_text()
-    return re.findall(r"^```sh\nconfig-center (.*)\n```$", page, re.M)
-
-
-def test_documented_command_publishes_a_secret_config(node, admin, command):
-    arguments = shlex.split(commands_of_the_page()[0])
-    (command.home / "passwords.properties").write_text("password=correct-horse\n")
-    command("login", "--username", "admin", "--password-stdin", input=ADMIN_PASSWORD)
-    command(*arguments, "--yes")
-    assert admin.get(config(arguments[1])).headers["X-Config-Secret"] == "true"
 
 
 def reveals(admin, key):
@@ -423,13 +407,13 @@ def test_single_value_of_a_readable_config_can_be_secret(admin, viewer, applicat
         assert (b"correct-horse" in base64.b64decode(got.json()["Results"][0]["KV"]["Value"])) == sees
 
 
-def test_documented_command_encrypts_a_value(node, admin, cli, tmp_path):
+def test_set_takes_the_output_of_seal(node, admin, cli, tmp_path):
     key = "dev/shop/default/application.yaml"
     admin.publish(key, b"db:\n  password: changeit  # of the database\n")
     command = tmp_path / "config-center"
     command.symlink_to(BINARY)
     subprocess.run(
-        ["bash", "-euc", "config-center " + commands_of_the_page()[1]],
+        ["bash", "-euc", f'config-center set {key} "db.password=$(config-center seal dev/shop)"'],
         input=PASSWORD,
         text=True,
         check=True,

@@ -1,5 +1,5 @@
-"""The section "Three nodes" of the README works as written, and so does the load balancer of the example. The session
-runs in a separate network, where the ports of the example are free, in a copy of its folder."""
+"""The load balancer of examples/three-nodes, in front of the nodes of its tour. The session runs in a separate network,
+where the ports of the example are free."""
 
 import contextlib
 import http.client
@@ -10,41 +10,31 @@ import shutil
 import threading
 import time
 
-import pytest
 
 import pasted
 from client import Client
 from load_balancer import LoadBalancer
 from machine import cannot
 
-EXAMPLE = "examples/three-nodes"
-
 
 def run(script, folder):
-    """The script in a copy of the example."""
-    shutil.copytree(pasted.ROOT / EXAMPLE, folder / EXAMPLE)
-    status, output = pasted.run(folder, script, at=folder, path="/usr/sbin:")
-    logs = "\n".join(f"{log}:\n{log.read_text()[-3000:]}" for log in sorted((folder / EXAMPLE).glob("*.log")))
+    status, output = pasted.run(folder, script, at=pasted.ROOT, path="/usr/sbin:")
+    logs = "\n".join(f"{log}:\n{log.read_text()[-3000:]}" for log in sorted(folder.rglob("*.log")))
     assert status == 0, f"it ends with status {status}:\n{output[-6000:]}\n{logs}"
     return output
-
-
-@pytest.mark.parametrize("name", ["README.md", "README.zh-CN.md"])
-def test_three_nodes_of_the_readme_work(tmp_path, name):
-    blocks = pasted.blocks(name, "three nodes")
-    assert len(blocks) == 4
-    output = run("\n".join(blocks), tmp_path)
-    assert output.count("greeting: hello") == 3 and output.count("greeting: still here") == 3
 
 
 def test_load_balancer_example_is_valid_and_a_rolling_restart_fails_no_request(tmp_path):
     if shutil.which("haproxy", path=f"{os.environ['PATH']}:/usr/sbin") is None:
         cannot("haproxy is not installed")
-    start, publish = pasted.blocks("README.md", "three nodes")[:2]
+    start, publish = pasted.blocks("docs/operators/three-nodes.md", "tour")[:2]
     output = run(
         start
         + publish
         + r"""
+cp examples/three-nodes/haproxy.cfg "$three"
+cd "$three"
+KEY="$(config-center key create shop --environment dev -o json | jq -r .key)"
 haproxy -c -f haproxy.cfg
 haproxy -f haproxy.cfg > haproxy.log 2>&1 & haproxy=$!
 front=http://127.0.0.1:8800
@@ -68,8 +58,8 @@ keep reads read_it > reads 2>&1 & reads=$!
 
 restart() {  # number, process: stops it cleanly, starts it, waits until the load balancer has it back
   kill "$2"; wait "$2"
-  config-center serve --config "node$1.yaml" >> "node$1.log" 2>&1 & restarted=$!
-  until curl -fs "http://127.0.0.1:$((8838 + 10 * $1))/readyz" > /dev/null; do sleep 0.1; done
+  start "$1" & restarted=$!
+  until curl -fs "http://127.0.0.1:$((8848 + 10 * $1))/readyz" > /dev/null; do sleep 0.1; done
   until curl -fs http://127.0.0.1:8801/metrics | grep -q "haproxy_server_status{proxy=\"nodes\",server=\"node$1\",state=\"UP\"} 1"; do sleep 0.1; done
 }
 restart 1 $node1; node1=$restarted
