@@ -34,7 +34,7 @@ def test_load_balancer_example_is_valid_and_a_rolling_restart_fails_no_request(t
         + r"""
 cp examples/three-nodes/haproxy.cfg "$three"
 cd "$three"
-KEY="$(config-center key create shop --environment dev -o json | jq -r .key)"
+KEY="$(config-center key add shop --environment dev -o json | jq -r .key)"
 haproxy -c -f haproxy.cfg
 haproxy -f haproxy.cfg > haproxy.log 2>&1 & haproxy=$!
 front=http://127.0.0.1:8800
