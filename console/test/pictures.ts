@@ -44,9 +44,13 @@ async function fill(node: Server, said: Words) {
     const token = await node.logIn(name, "a password of pictures");
     return (method: string, path: string, body: string | object) => node.ask(method, path, body, token);
   };
-  await node.addApplication("petclinic", { department: "samples", owner: "lilei" });
+  await node.addApplication("petclinic", { department: "samples", owner: "lilei", readers: ["spring-boot"] });
   await node.addApplication("shop", { department: "retail", owner: "anna" });
-  const anna = await user("anna", { role: "developer", application: "shop" }, { role: "publisher", environment: "dev" });
+  const anna = await user(
+    "anna",
+    { role: "developer", application: "shop" },
+    { role: "publisher", environment: "dev" },
+  );
   const lilei = await user("lilei", { role: "publisher" }, { role: "emergency", environment: "prod" });
   await user("maria", { role: "viewer" }, { role: "operator" });
   const comment = (text: string) => `comment=${encodeURIComponent(text)}`;
@@ -63,9 +67,13 @@ async function fill(node: Server, said: Words) {
   const gateway = readFileSync(join(samples, "api-gateway.yml"), "utf8").replace("8080", "8090");
   await anna("PUT", `configs/dev/petclinic/default/api-gateway.yml?${comment(said.taken)}`, gateway);
   await node.ask("PUT", "drafts/staging/petclinic/default/api-gateway.yml", gateway);
-  const gray = { content: "orders:\n  per-minute: 900\n", percent: 20, comment: said.sale };
+  const gray = { content: "orders:\n  per-minute: 900\n", percent: 25, comment: said.sale };
   await lilei("PUT", "gray/prod/shop/default/limits.yaml?gray=canary", gray);
-  await lilei("PUT", `configs/prod/shop/default/application.yaml?${comment(said.slow)}`, shop("prod", { timeout: 500 }));
+  await lilei(
+    "PUT",
+    `configs/prod/shop/default/application.yaml?${comment(said.slow)}`,
+    shop("prod", { timeout: 500 }),
+  );
   await node.ask("PUT", "environments/prod", { approvals: 1 });
   await anna("POST", "change-requests", {
     title: said.smaller,
@@ -73,14 +81,16 @@ async function fill(node: Server, said: Words) {
     configs: [{ key: "prod/shop/default/application.yaml", content: shop("prod", { pool: 3, timeout: 500 }) }],
   });
   for (let number = 0; number < 10; number++) {
-    for (const name of ["application.yaml", "limits.yaml"]) await node.read(`prod/shop/default/${name}`, `shop-${number}`);
+    for (const name of ["application.yaml", "limits.yaml"])
+      await node.read(`prod/shop/default/${name}`, `shop-${number}`);
   }
 }
 
 // With 256 colours a picture has a third of the size. The build of the documentation has installed Pillow.
 function reduceColours(file: string) {
   const script = `import sys; from PIL import Image
-Image.open(sys.argv[1]).convert("RGB").quantize(256, dither=Image.Dither.NONE).save(sys.argv[1], optimize=True)`;
+picture = Image.open(sys.argv[1]).convert("RGB")
+picture.quantize(256, Image.Quantize.FASTOCTREE, dither=Image.Dither.NONE).save(sys.argv[1], optimize=True)`;
   const env = { PYTHONPATH: join(root, "build/release/documentation/packages"), ...process.env };
   execFileSync("/usr/bin/python3", ["-c", script, file], { env });
 }
@@ -91,7 +101,13 @@ for (const language of ["en", "zh"] as const) {
   await sample.start();
   await fill(sample.node, said);
 
-  const take = async (name: string, height: number, path: string, shown: string, act?: (page: Page) => Promise<void>) => {
+  const take = async (
+    name: string,
+    height: number,
+    path: string,
+    shown: string,
+    act?: (page: Page) => Promise<void>,
+  ) => {
     const page = await sample.open(path, { language });
     await page.setViewportSize({ width: 1280, height });
     await page.getByText(shown).first().waitFor();
@@ -105,17 +121,17 @@ for (const language of ["en", "zh"] as const) {
   };
   const press = (name: string) => (page: Page) => page.getByRole("button", { name }).first().click();
 
-  await take("start", 620, "/", "8090");
+  await take("start", 566, "/", "8090");
   await take("rollback", 560, "/", "8090", press(said.rollBack));
-  await take("application", 680, "/apps/petclinic", "api-gateway.yml");
+  await take("application", 668, "/apps/petclinic", "api-gateway.yml");
   await take("publish", 800, "/apps/petclinic/staging/default/api-gateway.yml", "8090", (page) =>
     page.keyboard.press("Control+Enter"),
   );
-  await take("review", 680, "/changes/1", "pool.size");
-  await take("gray", 620, "/apps/shop/prod/default/limits.yaml?tab=gray", "canary", press(said.differences));
+  await take("review", 720, "/changes/1", "pool.size");
+  await take("gray", 560, "/apps/shop/prod/default/limits.yaml?tab=gray", "canary", press(said.differences));
   await take("promote", 620, "/compare?from=staging/shop&to=prod/shop", "application.yaml", press(said.promote));
-  await take("compare", 560, "/compare?from=staging/shop&to=prod/shop", "application.yaml");
-  await take("secret", 440, "/apps/shop/prod/default/tokens.properties", "tokens.properties");
-  await take("users", 680, "/access", "maria");
+  await take("compare", 500, "/compare?from=staging/shop&to=prod/shop", "application.yaml");
+  await take("secret", 500, "/apps/shop/prod/default/tokens.properties", "tokens.properties");
+  await take("users", 630, "/access", "maria");
   await sample.stop();
 }
