@@ -5,7 +5,7 @@
 
 // Words of a question that say nothing about its subject.
 const FILLER =
-  /\b(?:what (?:is|are)|how|do|does|can|i|my|we|our|an?|the|this|to|of|is|are)\b|如何|怎么办|怎么|怎样|什么是|是什么|可以|这个|[的了吗呢把我]/gi;
+  /\b(?:what (?:is|are)|how|do|does|can|i|my|we|our|an?|the|this|to|of|is|are)\b|如何|怎么办|怎么|怎样|什么是|是什么|可以|需要|这个|[的了吗呢把我在从]/gi;
 
 // Words that people use for the same thing.
 const SYNONYMS = [
@@ -16,19 +16,25 @@ const SYNONYMS = [
   ["app", "application"],
   ["kubernetes", "k8s"],
   ["tls", "https", "ssl"],
+  ["sso", "oidc", "openid"],
+  ["install", "deploy"],
   ["回滚", "回退", "撤销"],
   ["忘记", "丢失", "找回"],
   ["共享", "公共"],
+  ["安装", "部署"],
+  ["开启", "启用"],
   ["添加", "增加", "新增", "创建"],
   ["审批", "审核", "评审"],
 ];
 
-const FIELDS = { title: 4, path: 2, text: 1 }; // weights; the path has the title of the page
-const SATURATION = 1.5; // k1 of BM25
+const FIELDS = { title: 8, path: 4, text: 1 }; // weights; the path has the title of the page
+const SATURATION = 3; // k1 of BM25
 const LENGTH_NORMALIZATION = 0.6; // b of BM25
-const GUESS = 0.7; // weight of a synonym, a completion or a correction
+const GUESS = 0.8; // weight of a synonym, a completion or a correction
+const PHRASE = 0.5; // weight of a pair of English words, in addition to the words
+const PART_OF_WORD = 0.2; // weight of Chinese characters that are not a word
 const SAME_PAGE = 0.75; // factor for each better section of the same page
-const MOST_RESULTS = 30;
+const MOST_RESULTS = 20;
 const LOWEST_SCORE = 0.15; // of the best one
 
 const isChinese = (text) => /\p{sc=Han}/u.test(text);
@@ -42,10 +48,10 @@ function stem(word) {
     .replace(/(?<=.{2})([bgnpt])\1$/, "$1");
 }
 
-// [{term, start, end, isPair}] of HTML. "HostDown" has two words.
+// [{term, start, end, isPair}] of HTML. The name of an alert, "DiskNearlyFull", has three words, and also counts as a pair.
 function termsOf(html) {
   const blank = (found) => " ".repeat(found.length);
-  const text = html.replace(/<[^>]*>|&#?\w+;/g, blank).replace(FILLER, blank);
+  const text = html.replace(/<[^>]*>|&#?\w+;|https?:\/\//g, blank).replace(FILLER, blank);
   const terms = [];
   let last;
   for (const found of text.matchAll(/\p{sc=Han}|[A-Z]+(?![a-z])\d*|[A-Z]?[a-z\d]+/gu)) {
@@ -56,6 +62,8 @@ function termsOf(html) {
       terms.push({ term: stem(last.word + word), start: last.start, end, isPair: true });
     last = { word, start, end };
   }
+  for (const { 0: name, index: start } of text.matchAll(/(?:[A-Z][a-z]+){3,}/g))
+    terms.push({ term: stem(name.toLowerCase()), start, end: start + name.length, isPair: true });
   return terms;
 }
 
@@ -112,6 +120,14 @@ function scoresFor({ sections, frequencies }, term, guesses) {
   return scores;
 }
 
+// A Chinese word usually has two characters. Of two pairs that overlap, the more frequent one is probably the word.
+function weightOf({ frequencies }, one, terms) {
+  if (!isChinese(one.term)) return one.isPair ? PHRASE : 1;
+  const count = ({ term }) => frequencies.get(term)?.size ?? 0;
+  const overlapping = terms.filter((other) => other.isPair && other.start < one.end && one.start < other.end);
+  return overlapping.some((pair) => !one.isPair || count(pair) > count(one)) ? PART_OF_WORD : 1;
+}
+
 // The numbers of the best sections, and the terms to highlight.
 function search(index, question) {
   const scores = new Map();
@@ -119,11 +135,10 @@ function search(index, question) {
   const terms = termsOf(question);
   for (const one of terms) {
     const guesses = guessesFor(index, one);
-    // A Chinese word usually has two characters, and one alone says little.
-    const isPartOfWord = isChinese(one.term) && !one.isPair && terms.length > 1;
-    const weight = isPartOfWord ? 0.2 : one.isPair && !isChinese(one.term) ? 0.5 : 1;
-    for (const [id, score] of scoresFor(index, one.term, guesses)) scores.set(id, (scores.get(id) ?? 0) + weight * score);
-    if (!isPartOfWord) for (const term of [one.term, ...guesses]) highlighted.add(term);
+    const weight = weightOf(index, one, terms);
+    for (const [id, score] of scoresFor(index, one.term, guesses))
+      scores.set(id, (scores.get(id) ?? 0) + weight * score);
+    if (weight > PART_OF_WORD) for (const term of [one.term, ...guesses]) highlighted.add(term);
   }
 
   const bestFirst = (a, b) => b.score - a.score;
