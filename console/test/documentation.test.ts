@@ -5,17 +5,31 @@ import { test } from "node:test";
 import type { Page } from "playwright-core";
 
 import { useConsole } from "./console.ts";
-import { eventually } from "./node.ts";
+import { questions } from "./questions.ts";
 
 delete process.env["CONSOLE"]; // it is in the program only
 const console = useConsole();
 
-// Hits for the first letters may be shown before.
-async function expectFirstHit(page: Page, words: string, hit: RegExp) {
+async function openSearch(path: string) {
+  const page = await console.open(path, {});
   await page.locator(".md-search__button").click();
-  await page.keyboard.type(words);
-  const first = page.locator("ol a").first();
-  await eventually(`the first hit has ${words}`, async () => hit.test(await first.innerText()));
+  return page;
+}
+
+// The first three results. An empty question removes the earlier results first.
+async function ask(page: Page, question: string) {
+  const [field, results] = [page.getByRole("combobox"), page.getByRole("option")];
+  await field.fill("");
+  await results.first().waitFor({ state: "detached" });
+  await field.fill(question);
+  await results.first().waitFor();
+  return results.evaluateAll((links) =>
+    links.slice(0, 3).map((link) => ({
+      page: /([\w-]+)\.html/.exec(link.getAttribute("href") ?? "")?.[1] ?? "",
+      title: link.querySelector("h2")?.textContent,
+      marked: [...link.querySelectorAll("mark")].map((mark) => mark.textContent.toLowerCase()),
+    })),
+  );
 }
 
 test("the console leads to the documentation in its language", async () => {
@@ -33,11 +47,35 @@ test("the console leads to the documentation in its language", async () => {
   }
 });
 
-test("search finds words of both languages", async () => {
-  const page = await console.open("/../docs/", {});
-  await expectFirstHit(page, "access key", /access key/i);
-  await page.goto(`${console.url}/docs/zh/`);
-  await expectFirstHit(page, "访问密钥", /访问密钥/);
+for (const [language, path] of [
+  ["English", "/../docs/"],
+  ["Chinese", "/../docs/zh/"],
+] as const)
+  test(`everyday questions in ${language} find their page among the first three results`, async () => {
+    const page = await openSearch(path);
+    const missed: string[] = [];
+    for (const [english, chinese, ...answers] of questions) {
+      const question = language === "English" ? english : chinese;
+      const found = (await ask(page, question)).map((result) => result.page);
+      if (!found.some((name) => answers.includes(name))) missed.push(`${question}: ${found.join(", ")}`);
+    }
+    assert.deepEqual(missed, []);
+  });
+
+test("a runbook is found by its alert and shows its name, but guides come first", async () => {
+  const page = await openSearch("/../docs/");
+  for (const question of ["ConfigCenterNoLeader", "configcenternoleader"])
+    assert.equal((await ask(page, question))[0]?.title, "ConfigCenterNoLeader");
+  assert.equal((await ask(page, "ping exporter"))[0]?.title, "HostDown", "by the text below its other headings");
+  assert.ok((await ask(page, "backup")).every((result) => result.page !== "runbooks"));
+});
+
+test("search completes a word, corrects a typing mistake, and marks what it found", async () => {
+  const page = await openSearch("/../docs/");
+  for (const question of ["kubern", "kuberentes"]) {
+    const [first] = await ask(page, question);
+    assert.ok(first?.marked.includes("kubernetes"), question);
+  }
 });
 
 test("a page leads to itself in the other language, and asks nobody but the node", async () => {

@@ -1,0 +1,23 @@
+// Everyday questions in English and Chinese, and the pages of the documentation that answer them.
+export const questions: [english: string, chinese: string, ...pages: string[]][] = [
+  ["rollback", "如何回滚配置", "rollback"],
+  ["what changed", "查看最近改了什么", "rollback"],
+  ["forgot password", "忘记密码", "users-and-roles"],
+  ["shared config", "公共配置", "shared-configs"],
+  ["add a user", "怎么添加用户", "users-and-roles"],
+  ["how do I store a database password", "数据库密码怎么加密保存", "secrets"],
+  ["what is a namespace", "命名空间是什么", "concepts"],
+  ["require approval before publishing", "发布前需要审批", "change-requests"],
+  ["canary release", "灰度发布", "gray-releases"],
+  ["connect a Spring Boot application", "Spring Boot 应用如何接入", "connect", "spring"],
+  ["migrate from Nacos", "从 Nacos 迁移", "moving-in"],
+  ["copy configs from staging to production", "把测试环境的配置同步到生产环境", "promote"],
+  ["restore a backup", "如何恢复备份", "backup"],
+  ["add a node", "集群扩容", "cluster"],
+  ["install on Kubernetes", "在 k8s 上部署", "kubernetes"],
+  ["enable HTTPS", "开启 HTTPS", "tls"],
+  ["Slack notification", "钉钉通知", "notifications"],
+  ["feature flags", "功能开关", "feature-flags"],
+  ["ready for production", "上线前检查", "production"],
+  ["upgrade to a new version", "怎么升级版本", "cluster", "deploy", "compatibility"],
+];
