@@ -50,10 +50,11 @@ void add_commands(CLI::App& root, Session& session, const Program& program, std:
   }
 }
 
-int usage_failure(const CLI::App& root, const CLI::ParseError& error, const Program& program) {
-  const std::string name = full_name(deepest(root));
+int usage_failure(const UnknownWords& unknown, const CLI::ParseError& error, const Program& program) {
+  const CLI::App& command = *unknown.command;
+  const std::string name = full_name(command);
   const std::string message =
-      usage_message(root, error, top_names(program)) + other_meaning_of(deepest(root)) + with_noun_first(deepest(root));
+      usage_message(unknown, error, top_names(program)) + other_meaning_of(command) + with_noun_first(command);
   fmt::print(stderr, "{}", translated("{}: {}\nFor help: {} --help\n", name, escape_lines_for_terminal(message), name));
   return 2;
 }
@@ -168,13 +169,14 @@ int run(int argc, char** argv, const Program& program) {
   if (asks_for_data(words)) use_catalog({});
   words = with_empty_values(words);
   try {
-    std::ranges::reverse(words);  // CLI11 expects them in reverse order
-    root.parse(words);
+    std::vector<std::string> reversed(words.rbegin(), words.rend());  // as CLI11 expects them
+    root.parse(reversed);
   } catch (const CLI::Success& help_or_version) {
-    return has_unknown_command(root) ? usage_failure(root, help_or_version, program)
-                                     : print_text(root, help_or_version);
+    const UnknownWords unknown = unknown_words(root, words);
+    if (unknown.begin_with_command()) return usage_failure(unknown, help_or_version, program);
+    return print_text(root, help_or_version);
   } catch (const CLI::ParseError& error) {
-    return usage_failure(root, error, program);
+    return usage_failure(unknown_words(root, words), error, program);
   }
   return run_chosen(deepest(root), session, program);
 }

@@ -20,6 +20,7 @@
 #include "contract/identity/users.h"
 #include "contract/places/applications.h"
 #include "contract/places/environments.h"
+#include "contract/schemas/schemas.h"
 #include "contract/subscriptions/subscriptions.h"
 
 namespace cc::cli {
@@ -141,7 +142,7 @@ std::optional<UnknownName> unknown_place(Session& session, const std::string& pl
   return unknown_config(session, *where, depth).transform(in_place);
 }
 
-enum class NameKind { other, place, prefix, application, user, access_key, subscription, gray_release };
+enum class NameKind { other, place, prefix, application, user, access_key, subscription, schema, gray_release };
 
 NameKind name_kind_of(const CLI::App& command, const CLI::Option& option) {
   const std::string type = value_name(option), group = command.get_parent()->get_name();
@@ -150,6 +151,7 @@ NameKind name_kind_of(const CLI::App& command, const CLI::Option& option) {
   if (type == "APP") return NameKind::application;
   if (type == "USER") return NameKind::user;
   if (type == "ID" && group == "key") return NameKind::access_key;
+  if (type == "PATTERN" && group == "schema") return NameKind::schema;
   if (type == "NAME" && group == "notify") return NameKind::subscription;
   if (type == "NAME" && (group == "gray" || option.check_lname("gray"))) return NameKind::gray_release;
   return NameKind::other;
@@ -189,6 +191,8 @@ std::string meant_name(Session& session, const TypedName& typed, const Error& er
       return among(listed_names(session.list(contract::kListKeys), [](const auto& each) { return each.key.id; }));
     case NameKind::subscription:
       return among(listed_names(session.list(contract::kListSubscriptions), kNameOfItem));
+    case NameKind::schema:
+      return among(listed_names(session.list(contract::kListSchemas), &contract::SchemaInfo::pattern));
     case NameKind::gray_release:
       return among(known_gray_releases(session));
     default:
@@ -265,6 +269,15 @@ Result<> check_user(Session& session, const std::string& name, std::vector<std::
   if (!is_missing_in(seen, name)) return {};
   return fail(Code::not_found, translated("there is no user or access key \"{}\" in what you may read", name) +
                                    did_you_mean(near_miss(name, seen)));
+}
+
+Result<> check_sources(Session& session, const std::string& place, const std::vector<std::string>& sources) {
+  const std::string own = place.ends_with('/') ? place : place + '/';
+  if (std::ranges::any_of(sources, [&](const std::string& each) { return each.starts_with(own); })) return {};
+  Result<> known = check_place(session, place);
+  if (known || sources.empty()) return known;
+  session.add_notice(translated("warning: {}", translated_error(known.error())));
+  return {};
 }
 
 void warn_of_unknown_application(Session& session, const std::string& name) {

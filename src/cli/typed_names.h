@@ -24,6 +24,10 @@ Result<> check_typed_places(Session& session, const CLI::App& command);
 // The same for one place: "prod/shop", or "prod/shop/default/app" for all configs that begin with it.
 Result<> check_place(Session& session, const std::string& place);
 
+// For an answer that is merged from the configs `sources`. An unknown place is an error if there are none, and else a
+// notice: the answer is then that of the default cluster or of the shared application.
+Result<> check_sources(Session& session, const std::string& place, const std::vector<std::string>& sources);
+
 // Adds what was probably meant to an error of the parsed `command`, if the error is about a mistyped name.
 Error with_meant_name(Session& session, const CLI::App& command, Error error);
 

@@ -158,18 +158,33 @@ const CLI::App& deepest(const CLI::App& root) {
   return *at;
 }
 
-bool has_unknown_command(const CLI::App& root) {
+UnknownWords unknown_words(const CLI::App& root, const std::vector<std::string>& words) {
   const std::vector<std::string> rest = root.remaining(true);
-  return !rest.empty() && !rest.front().starts_with('-') && !commands_of(deepest(root)).empty();
+  if (rest.empty()) return {&deepest(root), {}};
+  // The parser continues after an unknown word, so it may have found more commands: `user` in `add user`.
+  const CLI::App* at = &root;
+  for (auto word = words.begin(); word != words.end(); ++word) {
+    const std::vector<CLI::App*> next = at->get_subcommands();
+    if (!next.empty() && next.front()->check_name(*word)) {
+      at = next.front();
+    } else if (*word == rest.front()) {
+      return {at, {word, words.end()}};
+    }
+  }
+  return {at, rest};
 }
 
-std::string usage_message(const CLI::App& root, const CLI::ParseError& error, const std::vector<std::string>& top) {
-  const CLI::App& command = deepest(root);
-  const std::vector<std::string> rest = root.remaining(true);
-  if (rest.empty()) return message_of(command, error);
-  if (has_unknown_command(root)) return unknown_command_message(command, rest, top);
-  if (rest.front().starts_with('-')) return unknown_option_message(command, rest.front());
-  return translated("unexpected argument \"{}\"", rest.front());
+bool UnknownWords::begin_with_command() const {
+  return !words.empty() && !words.front().starts_with('-') && !commands_of(*command).empty();
+}
+
+std::string usage_message(const UnknownWords& unknown, const CLI::ParseError& error,
+                          const std::vector<std::string>& top) {
+  const auto& [command, words] = unknown;
+  if (words.empty()) return message_of(*command, error);
+  if (unknown.begin_with_command()) return unknown_command_message(*command, words, top);
+  if (words.front().starts_with('-')) return unknown_option_message(*command, words.front());
+  return translated("unexpected argument \"{}\"", words.front());
 }
 
 std::string with_noun_first(const CLI::App& command) {

@@ -17,11 +17,18 @@ std::string full_name(const CLI::App& command);
 // The last command that the parser has recognised.
 const CLI::App& deepest(const CLI::App& root);
 
-// Whether the parser has found a word where only a command can be, and does not know it.
-bool has_unknown_command(const CLI::App& root);
+struct UnknownWords {
+  const CLI::App* command;         // the last one before them
+  std::vector<std::string> words;  // from the first unknown one to the end; empty: all are known
+  // Whether the first is at a position where only a command can be.
+  bool begin_with_command() const;
+};
+// `words`: those that `root` has parsed.
+UnknownWords unknown_words(const CLI::App& root, const std::vector<std::string>& words);
 
 // `top`: the names of all commands at the top, of which `root` may have only one.
-std::string usage_message(const CLI::App& root, const CLI::ParseError& error, const std::vector<std::string>& top);
+std::string usage_message(const UnknownWords& unknown, const CLI::ParseError& error,
+                          const std::vector<std::string>& top);
 
 // For `list users` and `delete user`: a line, after "\n", that names the command with the noun first. Else "".
 std::string with_noun_first(const CLI::App& command);

@@ -64,11 +64,11 @@ def test_help_begins_with_the_start_and_has_the_commands_in_groups(run):
         ("add user li", 'did you mean "user add"?'),
         ("delete user li", "config-center user delete"),
         ("get applications", "config-center app list"),
+        ("user craete list", 'did you mean "add"?'),
         ("approve 1", 'did you mean "change approve"?'),
         ("revert", 'did you mean "rollback"?'),
         ("environments", 'did you mean "env"?'),
         ("help pubish", 'did you mean "publish"?'),
-        ("user craete li", 'did you mean "add"?'),
         ("role", "there are: list"),
         ("role frobnicate", "there are: list"),
         ("key add shop --env prod", 'did you mean "--environment"?'),
@@ -152,6 +152,11 @@ WITH_TIME = {
 TIMES = ["2999-01-02", "2999-01-02T03:04", "2999-01-02 03:04:05", "2999-01-02T03:04:05.678Z", "2999-01-02T03:04+08:00"]
 
 
+def key_that_expires(run, time):
+    added = run.json("key", "add", "shop", "--expires", time)
+    return next(each for each in run.json("key", "list") if each["id"] == added["id"])
+
+
 def test_every_option_with_a_time_accepts_the_same_forms(run, every):
     options = [(path, each) for path, text in every.items() for each in options_in(text, r"(?:REVISION\|)?TIME")]
     assert {path for path, _ in options} == set(WITH_TIME)
@@ -166,13 +171,23 @@ def test_every_option_with_a_time_accepts_the_same_forms(run, every):
     "time", ["2099-01-02", "2099-01-02T00:00", "2099-01-01T16:00Z", "2099-01-01 17:00 Europe/Berlin"]
 )
 def test_a_time_without_a_zone_is_local(run, time):
-    assert run.json("key", "add", "shop", "--expires", time)["expires"] == "2099-01-01T16:00:00.000Z"
+    assert key_that_expires(run, time)["expires"] == "2099-01-01T16:00:00.000Z"
 
 
 def test_a_duration_of_a_future_time_counts_from_now(run):
-    key = run.json("key", "add", "shop", "--expires", "2h")
+    key = key_that_expires(run, "2h")
     left = datetime.datetime.fromisoformat(key["expires"]) - datetime.datetime.fromisoformat(key["created"])
     assert abs(left.total_seconds() - 7200) < 600
+
+
+def test_freeze_times_are_written_like_other_times(run):
+    run("env", "add", "frozen", "--freeze", "2099-01-02 08:00/2099-01-03 sale", "--freeze", "1h/2h release")
+    freezes = {each["reason"]: each for each in run.json("env", "show", "frozen")["freezes"]}
+    assert freezes.keys() == {"sale", "release"}
+    assert (freezes["sale"]["from"], freezes["sale"]["until"]) == (
+        "2099-01-02T00:00:00.000Z",
+        "2099-01-02T16:00:00.000Z",
+    )
 
 
 def test_history_and_audit_have_the_same_options_for_a_period(run):
@@ -258,6 +273,12 @@ def test_names_that_may_exist_later_get_a_warning(run):
         assert re.search(r'warning: .*"shpo".*; did you mean "(prod/)?shop"\?', run(*words.split()).stderr)
 
 
+def test_an_answer_from_the_default_cluster_warns_of_a_mistyped_one(run):
+    for words in ("get prod/shop/defualt --merged", "explain prod/shop/defualt pool.size"):
+        done = run(*words.split())
+        assert "pool.size" in done.stdout and 'did you mean "prod/shop/default"?' in done.stderr
+
+
 def test_explain_names_the_nearest_key(run):
     assert "Similar:   pool.size" in run("explain", "prod/shop", "pool.szie", expect=1).stdout
 
@@ -334,6 +355,12 @@ def test_set_removes_keys_and_keeps_the_rest(run, admin, key):
     admin.publish(key, CONTENT)
     run("set", "--unset", "pool.hosts", key, "pool.size=6", "--unset", "name")
     assert run("get", key).stdout == "# the pool\npool:\n  size: 6\n"
+
+
+def test_set_removes_the_last_key_only_with_empty(run, admin, key):
+    admin.publish(key, b"a: 1\n")
+    assert "--empty" in run("set", key, "--unset", "a", expect=1).stderr
+    run("set", key, "--unset", "a", "--empty")
 
 
 def test_rollback_without_a_version_goes_to_the_previous_one(run, admin, key):

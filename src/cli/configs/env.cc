@@ -121,7 +121,7 @@ void add_look(CLI::App& command, EnvOptions& options) {
                   "Allow no changes at this time: 'FROM/UNTIL REASON', or weekly: 'Fri 16:00-Mon 08:00 ZONE REASON'; "
                   "may be repeated, and is added to existing freeze times")
       ->type_name("TIMES")
-      ->expected(1);
+      ->allow_extra_args(false);
 }
 
 }  // namespace

@@ -14,6 +14,7 @@
 #include "cli/session.h"
 #include "cli/table_output.h"
 #include "cli/translated.h"
+#include "cli/typed_names.h"
 
 namespace cc::cli {
 namespace {
@@ -124,7 +125,7 @@ Result<int> explain(Session& session, const ExplainOptions& options) {
   TRY(const http::ClientResponse response,
       session.call(client::consistent(client::request_of(contract::kExplainKey, wanted), options.read_consistency)));
   TRY(const auto found, client::response_of(contract::kExplainKey, response));
-  if (found.configs.empty()) TRYV(session.check_places());
+  TRYV(check_sources(session, options.place, found.configs));
   TRYV(session.print(found.json, [&] { return explanation_text(found); }));
   return found.source ? 0 : 1;
 }

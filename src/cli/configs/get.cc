@@ -13,6 +13,7 @@
 #include "cli/suggestion.h"
 #include "cli/terminal.h"
 #include "cli/translated.h"
+#include "cli/typed_names.h"
 #include "documents/keys/flat_keys.h"
 #include "documents/keys/properties_text.h"
 
@@ -88,7 +89,7 @@ Result<> get_merged(Session& session, const GetOptions& options) {
   FlatKeys keys;
   for (const auto& [key, value] : merged.keys)
     keys.push_back({key, value});
-  if (keys.empty()) TRYV(session.check_places());
+  TRYV(check_sources(session, options.key, merged.sources));
   if (!options.name.empty()) return print_value(session, options, keys);
   const std::string text = merged.document ? *merged.document : properties_text(keys);
   if (!options.output_file.empty() && options.output_file != "-")

@@ -8,6 +8,7 @@
 #include "cli/change_requests/change_request_option.h"
 #include "cli/commands.h"
 #include "cli/configs/config_name_patterns.h"
+#include "cli/configs/content_option.h"
 #include "cli/configs/release_output.h"
 #include "cli/session.h"
 #include "cli/suggestion.h"
@@ -24,7 +25,7 @@ struct SetOptions {
   std::vector<std::string> arguments, unset;
   std::string message;
   ChangeRequestOption change_request;
-  bool add = false;
+  bool add = false, empty = false;
 };
 
 struct Assignment {
@@ -84,8 +85,10 @@ Result<> edit_one(Session& session, const SetOptions& options, const std::string
 
 contract::ConfigWrites writes_of_edits(const SetOptions& options, const std::vector<Edited>& edited) {
   contract::ConfigWrites writes{.configs = {}, .comment = options.message};
-  for (const Edited& each : edited)
+  for (const Edited& each : edited) {
     writes.configs.push_back({.key = each.key, .content = each.after, .if_match = each.before.revision});
+    if (options.empty) writes.configs.back().may_be_empty = true;
+  }
   return writes;
 }
 
@@ -96,7 +99,8 @@ Result<> propose_edits(Session& session, const SetOptions& options, const std::v
     if (each.after == each.before.content) {
       unchanged.push_back(each.key);
     } else {
-      configs.push_back({.key = each.key, .content = each.after, .expected = each.before.revision});
+      configs.push_back(
+          {.key = each.key, .content = each.after, .expected = each.before.revision, .may_be_empty = options.empty});
     }
   }
   return propose(session, options.change_request, options.message, std::move(configs), unchanged);
@@ -181,6 +185,7 @@ void add_set(CLI::App& root, Session& session) {
   command->add_option("--unset", options->unset, "Remove this key; may be repeated")
       ->allow_extra_args(false)
       ->type_name("NAME");
+  add_empty(*command, options->empty);
   add_emergency(*command, session);
   add_change_request(*command, options->change_request);
   add_yes(*command, session);
