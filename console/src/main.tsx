@@ -3,12 +3,16 @@ import "./app/styles"; // first: the rules of components come after the library'
 import { createRoot } from "react-dom/client";
 
 import { loadRevision } from "./api/live";
-import { loadSession } from "./api/session";
+import { firstSession } from "./api/session";
 import { App } from "./app/App";
 
 // Requested before anything is drawn: the first page depends on the session, and live updates on the revision.
-const session = Promise.all([loadSession(), loadRevision()]).then(
-  ([now]) => now,
+// Without a login, the node would refuse the revision, and record that in the audit log.
+const session = firstSession().then(
+  async (now) => {
+    if (now.user) await loadRevision();
+    return now;
+  },
   () => null,
 );
 

@@ -40,6 +40,22 @@ async function request(...what: Parameters<typeof send>): Promise<Session> {
 // The current login, which can be that of another user.
 export const loadSession = () => request("GET");
 
+// `config-center demo` prints an address that ends with #demo=PASSWORD. It leaves the address bar at once.
+function takeDemoPassword(): string | null {
+  const { hash, hostname, pathname, search } = window.location;
+  const password = new URLSearchParams(hash.slice(1)).get("demo");
+  if (password) window.history.replaceState(null, "", pathname + search);
+  // Links must not log in to real installations: they could lock out the administrator.
+  return ["127.0.0.1", "localhost"].includes(hostname) ? password : null;
+}
+
+// The login when the console is opened.
+export async function firstSession(): Promise<Session> {
+  const password = takeDemoPassword();
+  const now = await loadSession();
+  return now.user || !password ? now : request("POST", { username: "admin", password }).catch(() => now);
+}
+
 export async function logIn(username: string, password: string) {
   await request("POST", { username, password });
   loginWanted.set(null);
