@@ -25,7 +25,7 @@ function(cc_add_console program)
     DEPENDS ${console}/package.json ${console}/package-lock.json
     WORKING_DIRECTORY ${console} COMMENT "Installing the packages of the web console" VERBATIM)
 
-  file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${console}/src/* ${console}/public/*)
+  file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${console}/src/* ${console}/public/* ${PROJECT_SOURCE_DIR}/examples/petclinic/*)
   list(FILTER sources EXCLUDE REGEX "/src/api/schema\\.d\\.ts$")  # generated from openapi.json by the build
   file(GLOB settings CONFIGURE_DEPENDS ${console}/*.html ${console}/*.json ${console}/*.mjs ${console}/*.ts)
   file(GLOB_RECURSE errors CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/src/errors.toml)

@@ -50,9 +50,9 @@ def test_serve_works_without_settings(tmp_path):
 def password_told(node):
     """Without a terminal, the welcome text names the password file, and no log contains the password."""
     told = re.findall(r"password +in the file (\S+)", node.output())
-    assert f"console http://127.0.0.1:{node.port}/console/" in node.output()
     if not told:
         return None
+    assert re.search(r"serves (\S+), console \1/console/\n", node.output())
     password = pathlib.Path(told[0]).read_text().strip()
     assert password not in node.output() + node.log()
     return password

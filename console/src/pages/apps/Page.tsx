@@ -14,6 +14,8 @@ import { Time } from "../../components/Time";
 import { useTexts } from "../../i18n";
 import { useDraftCounts } from "./activity";
 import classes from "./Apps.module.css";
+import { isOfExample } from "./example/definition";
+import { useMayUseExample } from "./example/permission";
 import { FirstApplication } from "./FirstApplication";
 import { Recent } from "./Recent";
 import { texts } from "./texts";
@@ -21,6 +23,7 @@ import { texts } from "./texts";
 const route = getRouteApi("/apps");
 
 const NewApplication = lazy(() => import("./NewApplication"));
+const Example = lazy(() => import("./example/Example"));
 const Import = lazy(() => import("../../import/Import"));
 
 type Application = Schemas["Application"];
@@ -111,10 +114,11 @@ export default function Apps() {
   const [typed, setTyped] = useState(route.useSearch().q ?? "");
   const text = useDeferredValue(typed.trim().toLowerCase());
   const [entered, setEntered] = useState(""); // Enter opens the best one, as soon as the list is there
-  const [dialog, setDialog] = useState<"new" | "import">();
+  const [dialog, setDialog] = useState<"new" | "import" | "example" | "remove_example">();
   const applications = useQuery(applicationsQuery);
   const all = applications.data;
   const mayCreate = may("manage_applications");
+  const mayRemoveExample = useMayUseExample() && all?.some(isOfExample);
   const isEmpty = all?.length === 0;
   const close = () => setDialog(undefined);
 
@@ -138,6 +142,11 @@ export default function Apps() {
       actions={
         !isEmpty && (
           <>
+            {mayRemoveExample && (
+              <Button variant="subtle" onClick={() => setDialog("remove_example")}>
+                {t("remove_example")}
+              </Button>
+            )}
             {may("publish") && (
               <Button variant="default" leftSection={<IconUpload size={16} />} onClick={() => setDialog("import")}>
                 {t("import")}
@@ -176,6 +185,8 @@ export default function Apps() {
       <Suspense fallback={null}>
         {dialog === "new" && <NewApplication close={close} />}
         {dialog === "import" && <Import close={close} />}
+        {dialog === "example" && <Example action="load" close={close} />}
+        {dialog === "remove_example" && <Example action="remove" close={close} />}
       </Suspense>
     </Page>
   );

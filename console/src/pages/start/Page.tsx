@@ -23,6 +23,7 @@ import { texts } from "./texts";
 
 const route = getRouteApi("/");
 
+const Example = lazy(() => import("../apps/example/Example"));
 const Import = lazy(() => import("../../import/Import"));
 const NewApplication = lazy(() => import("../apps/NewApplication"));
 
@@ -106,7 +107,7 @@ export default function Page() {
   const may = useMay();
   const filters = route.useSearch();
   const isEmpty = useQuery(applicationsQuery).data?.length === 0;
-  const [dialog, setDialog] = useState<"back" | "new" | "import">();
+  const [dialog, setDialog] = useState<"back" | "new" | "import" | "example">();
   const close = () => setDialog(undefined);
   return (
     <Frame
@@ -143,6 +144,7 @@ export default function Page() {
       <Suspense fallback={null}>
         {dialog === "new" && <NewApplication close={close} />}
         {dialog === "import" && <Import close={close} />}
+        {dialog === "example" && <Example action="load" close={close} />}
         {dialog === "back" && (
           <BackToTime environment={filters.environment} application={filters.application} close={close} />
         )}

@@ -1,0 +1,32 @@
+// The example of `config-center demo`. examples/petclinic/README.md describes its format.
+import definition from "../../../../../examples/petclinic/example.json?raw";
+
+import type { Schemas } from "../../../api/client";
+import { parseKey } from "../../../api/keys";
+
+export interface Step {
+  demo_only?: boolean;
+  method: string;
+  path: string;
+  query?: Record<string, string>;
+  body?: string | { department?: string; configs?: { key: string }[] };
+}
+
+export const steps = (JSON.parse(definition) as { steps: Step[] }).steps.filter((step) => !step.demo_only);
+
+const membersOf = ({ body }: Step) => (typeof body === "object" ? body : {});
+
+// Their departments, by name.
+export const applications = new Map(
+  steps.flatMap((step) => {
+    const name = /^\/v1\/applications\/(.+)/.exec(step.path)?.[1];
+    return name ? [[name, membersOf(step).department] as const] : [];
+  }),
+);
+
+export const environments = [
+  ...new Set(steps.flatMap((step) => membersOf(step).configs ?? []).map(({ key }) => parseKey(key).env)),
+];
+
+// The department tells it from an application of the user that has the same name.
+export const isOfExample = ({ name, department }: Schemas["Application"]) => applications.get(name) === department;

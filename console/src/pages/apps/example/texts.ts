@@ -1,0 +1,42 @@
+import { defineTexts } from "../../../i18n";
+
+export const texts = defineTexts("example", {
+  en: {
+    load_title: "Load an example",
+    load_what:
+      "This creates PetClinic: {{number}} applications with configs in {{environments}}, a history, a change request and a gray release.",
+    load_safe:
+      "It creates no users and changes no settings. You can remove it on the page Applications; the history and the audit log keep their records.",
+    load_demo: "To see it with reviewers and running instances, run",
+    load: "Load",
+    load_incomplete: "Only a part of the example was loaded.",
+    nothing_changed: "Nothing was changed",
+    application_exists: "An application {{name}} already exists.",
+    no_environment: "The example needs the environment {{name}}.",
+    protected_environment: "{{name}} has approvals or freeze times, which the example does not bypass.",
+    remove_title: "Remove the example",
+    remove_what:
+      "This deletes {{names}} with all their configs, drafts and schemas, also those that you have added. Their change requests are withdrawn.",
+    remove: "Remove",
+    remove_incomplete: "The example, or a part of it, is still there.",
+    cancel: "Cancel",
+  },
+  zh: {
+    load_title: "加载示例",
+    load_what:
+      "将创建 PetClinic 示例：{{number}} 个应用，包含 {{environments}} 环境中的配置、发布历史、一个变更申请和一个灰度发布。",
+    load_safe: "不会创建用户，也不会修改任何设置。之后可以在“应用”页面移除；发布历史和审计日志中的记录会保留。",
+    load_demo: "如需体验评审人和运行中的实例，请运行",
+    load: "加载",
+    load_incomplete: "示例只加载了一部分。",
+    nothing_changed: "未做任何修改",
+    application_exists: "已存在应用 {{name}}。",
+    no_environment: "示例需要 {{name}} 环境。",
+    protected_environment: "{{name}} 环境设置了审批或封网时间，示例不会绕过这些规则。",
+    remove_title: "移除示例",
+    remove_what: "将删除 {{names}} 及其全部配置、草稿和 Schema（包括您添加的），并撤回它们的变更申请。",
+    remove: "移除",
+    remove_incomplete: "示例尚未完全移除。",
+    cancel: "取消",
+  },
+});
