@@ -171,6 +171,47 @@ test("the lines to connect a program have its key, and the page says when it has
   await page.getByText("1 instance is connected").waitFor();
 });
 
+test("the lines to connect a program name a config and a key that exist; refusals are shown", async () => {
+  await node.addApplication("guided");
+  const page = await console.open("/apps/guided?tab=connect");
+  await page.getByText("guided has no published config in dev yet").waitFor();
+  await node.publish("dev/guided/default/shop-prod.yaml", "pool:\n  max-size: 3\n");
+  await node.publish("dev/guided/default/nginx.conf", "events {}\n");
+  const codeOf = async (name: string) => {
+    await page.getByRole("tab", { name, exact: true }).click();
+    return page.getByRole("tabpanel", { name, exact: true });
+  };
+  for (const name of ["Node.js", ".NET", "Shell", "Files", "curl"])
+    await (await codeOf(name)).getByText("dev/guided/default/shop-prod.yaml").waitFor();
+  await (await codeOf("Nacos")).getByText("nacos:shop-prod.yaml?group=guided").waitFor();
+  await (await codeOf("Python")).getByText('"pool.max-size", "none", namespace="shop-prod"').waitFor();
+  await (await codeOf(".NET")).getByText('config["pool:max-size"]').waitFor();
+  await (await codeOf("Shell")).getByText("$POOL_MAXSIZE").waitFor();
+
+  await page.getByRole("combobox", { name: "Config" }).selectOption("nginx.conf");
+  await (await codeOf("Shell")).getByText("nginx.conf has none").waitFor();
+  await (await codeOf("Files")).getByText("dev/guided/default/nginx.conf=nginx.conf").waitFor();
+
+  const { key } = await node.ask<{ key: string }>("POST", "keys", { application: "guided", environment: "prod" });
+  await assert.rejects(node.ask("GET", "configs/dev/guided/default/nginx.conf", undefined, key), /403/);
+  await page.getByText("which may not read guided in dev").waitFor();
+  await assert.rejects(node.ask("GET", "configs/dev/guided/default/nginx.conf", undefined, "ck_wrong"), /401/);
+  await page.getByText("has sent no access key, or a wrong one").waitFor();
+});
+
+test("the name of a config opens it, and a missing one can be created in its cell", async () => {
+  await node.addApplication("partial");
+  await node.publish("staging/partial/default/a.properties", "a=1\n");
+  const page = await console.open("/apps/partial");
+  await page.getByRole("link", { name: "a.properties", exact: true }).click();
+  await page.waitForURL(/partial\/staging\/default\/a.properties/);
+  await page.goBack();
+  await page.getByRole("link", { name: "Missing in dev: create a.properties" }).click();
+  await page.locator(".cm-content").fill("a=2");
+  await page.getByRole("button", { name: "Save draft" }).click();
+  await eventually("the draft is saved", () => node.ask("GET", "drafts/dev/partial/default/a.properties"));
+});
+
 test("a new access key is not lost by leaving the page", async () => {
   const page = await console.open("/apps/shop?tab=keys");
   await page.getByRole("button", { name: "New access key" }).click();

@@ -1,6 +1,5 @@
 """docs/users/connect.md: its examples read a config, and have the new value after a publish."""
 
-import json
 import os
 import pathlib
 import re
@@ -11,6 +10,7 @@ import pytest
 
 from client import log_in
 from node import BINARY, PATIENCE, Node
+from ports import Ports
 from public_clients import go, java, need, python, run
 
 ROOT = pathlib.Path(__file__).parents[2]
@@ -19,10 +19,12 @@ PAGE = (ROOT / "docs/users/connect.md").read_text()
 
 @pytest.fixture(scope="module")
 def node(tmp_path_factory):
-    node = Node(tmp_path_factory.mktemp("connect")).start()
+    ports = Ports()
+    node = Node(tmp_path_factory.mktemp("connect"), server_port=ports.take(beside=1000), protocols_nacos="true").start()
     yield node
     node.stop()
     node.check_log()
+    ports.close()
 
 
 @pytest.fixture(scope="module")
@@ -32,7 +34,6 @@ def admin(node):
 
 def publish(admin, greeting):
     admin.publish("prod/shop/default/application.properties", f"greeting={greeting}\n".encode())
-    admin.publish("prod/shop/default/settings.json", json.dumps({"greeting": greeting}).encode())
 
 
 @pytest.fixture
@@ -65,8 +66,8 @@ def follows(admin, command, folder, environment):
         seen = []
         try:
             for line in program.stdout:
-                word = line.strip().removeprefix("greeting: ")
-                if line.startswith("greeting: ") and word not in seen:
+                found = re.match(r"greeting[:=] ?(\w+)", line)
+                if found and (word := found[1]) not in seen:
                     seen.append(word)
                     if word == "hello":
                         publish(admin, "bye")
@@ -80,14 +81,20 @@ def follows(admin, command, folder, environment):
 
 def main_of(folder, clients, source):
     (folder / "Main.java").write_text(source)
-    return [*java(folder, clients, folder / "Main.java"), f"-Dapollo.cache-dir={folder}", "Main"]
+    return [
+        *java(folder, clients, folder / "Main.java"),
+        f"-Duser.home={folder}",
+        f"-Dapollo.cache-dir={folder}",
+        "Main",
+    ]
 
 
-def test_spring_boot(tmp_path, node, admin, environment):
-    (tmp_path / "application.yml").write_text(pasted(node, "yaml", "Spring Boot"))
+@pytest.mark.parametrize("section, clients", [("Spring Boot", "spring"), ("Nacos", "nacos_spring")])
+def test_spring_boot(tmp_path, node, admin, environment, section, clients):
+    (tmp_path / "application.yml").write_text(pasted(node, "yaml", section))
     command = main_of(
         tmp_path,
-        "spring",
+        clients,
         """
         import org.springframework.boot.WebApplicationType;
         import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -109,70 +116,28 @@ def test_spring_boot(tmp_path, node, admin, environment):
 
 
 def test_java(tmp_path, node, admin, environment):
-    command = main_of(
-        tmp_path,
-        "apollo",
-        """
-        import com.ctrip.framework.apollo.*;
-
-        public class Main {
-          public static void main(String[] arguments) throws Exception {
-            %s
-            for (;; Thread.sleep(100)) System.out.println("greeting: " + config.getProperty("greeting", "none"));
-          }
-        }"""
-        % pasted(node, "java", "Java"),
-    )
+    command = main_of(tmp_path, "apollo", pasted(node, "java", "Java"))
     follows(admin, command, tmp_path, environment)
 
 
 def test_go(tmp_path, node, admin, environment):
     for name in ("go.mod", "go.sum"):
         shutil.copy(ROOT / "tests/apollo_clients" / name, tmp_path)
-    (tmp_path / "main.go").write_text(
-        """
-        package main
-
-        import (
-            "fmt"
-            "os"
-            "time"
-
-            "github.com/apolloconfig/agollo/v4"
-            "github.com/apolloconfig/agollo/v4/env/config"
-        )
-
-        func main() {
-            %s
-            for ; err == nil; time.Sleep(100 * time.Millisecond) {
-                fmt.Println("greeting:", greeting)
-                greeting = client.GetStringValue("greeting", "none")
-            }
-        }"""
-        % pasted(node, "go", "Go")
-    )
+    (tmp_path / "main.go").write_text(pasted(node, "go", "Go"))
     go(tmp_path, tmp_path / "client")
     follows(admin, [tmp_path / "client"], tmp_path, environment)
 
 
 def test_python(tmp_path, node, admin, environment):
     interpreter = python(tmp_path, "apollo-client-python==0.2.5")
-    (tmp_path / "main.py").write_text(
-        "import os, time\nfrom apollo.apollo_client import ApolloClient\n"
-        + pasted(node, "python", "Python")
-        + "while True:\n    print('greeting:', client.get_value('greeting'), flush=True)\n    time.sleep(0.1)\n"
-    )
+    (tmp_path / "main.py").write_text(pasted(node, "python", "Python"))
     follows(admin, [interpreter, "main.py"], tmp_path, environment)
 
 
 def test_node_js(tmp_path, node, admin, environment):
     need("npm")
     run("npm", "install", "--prefix", tmp_path, "--silent", "--no-audit", "--no-fund", "consul@2.0.1")
-    (tmp_path / "main.js").write_text(
-        "const Consul = require('consul')\n"
-        + pasted(node, "js", "Node.js")
-        + "setInterval(() => console.log('greeting:', settings.greeting), 100)\n"
-    )
+    (tmp_path / "main.js").write_text(pasted(node, "js", "Node.js"))
     follows(admin, ["node", "main.js"], tmp_path, environment)
 
 
@@ -208,11 +173,7 @@ def test_dot_net(tmp_path, node, admin, environment, dotnet):
         <TargetFramework>net10.0</TargetFramework><ImplicitUsings>enable</ImplicitUsings><UseAppHost>false</UseAppHost>
         <NuGetAudit>false</NuGetAudit><EnableDefaultCompileItems>false</EnableDefaultCompileItems></PropertyGroup>
         <ItemGroup><Compile Include="main.cs"/><FrameworkReference Include="Microsoft.AspNetCore.App"/></ItemGroup></Project>""")
-    (tmp_path / "main.cs").write_text(
-        "using Microsoft.Extensions.Configuration;\n"
-        + pasted(node, "csharp", ".NET")
-        + 'for (;; Thread.Sleep(100)) Console.WriteLine("greeting: " + config["greeting"]);\n'
-    )
+    (tmp_path / "main.cs").write_text(pasted(node, "csharp", ".NET"))
     run(dotnet, "build", "--nologo", "-o", "out", cwd=tmp_path, env=environment)
     with subprocess.Popen(
         [

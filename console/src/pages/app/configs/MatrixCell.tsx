@@ -1,4 +1,4 @@
-import { IconEqualNot, IconGitPullRequest, IconPencil, IconPercentage } from "@tabler/icons-react";
+import { IconEqualNot, IconGitPullRequest, IconPencil, IconPercentage, IconPlus } from "@tabler/icons-react";
 
 import { ago, exactTime } from "../../../components/Time";
 import type { TranslateOf } from "../../../i18n";
@@ -13,6 +13,7 @@ interface Props {
   row: Row;
   environment: string;
   before: string | undefined; // the environment of the column at the left
+  mayCreate: boolean;
   marks: Marks | undefined;
   t: TranslateOf<typeof texts>; // of the table: asking for it in each cell takes its time
 }
@@ -32,19 +33,33 @@ function Mark({ icon: Icon, color, label }: { icon: typeof IconPencil; color: st
 }
 
 // Version and age, or whose draft there is. ≠ leads to the comparison with the next environment.
-export function MatrixCell({ app, row, environment, before, marks, t }: Props) {
+export function MatrixCell({ app, row, environment, before, mayCreate, marks, t }: Props) {
   const cell = row.cells[environment];
+  const place = { app, cluster: row.cluster, name: row.name };
   if (!cell) {
+    const create = t("create_in", { name: row.name, environment });
     return (
       <div className={classes.cell}>
-        <span className={classes.missing} aria-label={t("missing")}>
-          –
-        </span>
+        {mayCreate ? (
+          <a
+            href={configHref({ ...place, env: environment })}
+            className={classes.missing}
+            title={create}
+            aria-label={create}
+          >
+            –
+            <IconPlus size={14} />
+          </a>
+        ) : (
+          <span className={classes.missing} aria-label={t("missing")}>
+            –
+          </span>
+        )}
+        <span className={classes.gap} />
       </div>
     );
   }
   const { config, draft, joined, differs } = cell;
-  const place = { app, cluster: row.cluster, name: row.name };
   const time = config && new Date(config.time);
   return (
     <div className={classes.cell}>

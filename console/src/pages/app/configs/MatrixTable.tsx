@@ -3,6 +3,7 @@ import { Checkbox, Group } from "@mantine/core";
 import { useMediaQuery } from "@mantine/hooks";
 import { IconLock } from "@tabler/icons-react";
 
+import { useMay } from "../../../api/rights";
 import { DataTable, type Column } from "../../../components/DataTable";
 import { EnvironmentBadge } from "../../../components/EnvironmentBadge";
 import { FreezeMark } from "../../../components/FreezeMark";
@@ -10,7 +11,7 @@ import { useTexts } from "../../../i18n";
 import { rowId, type Row } from "./matrix";
 import classes from "./Matrix.module.css";
 import { MatrixCell } from "./MatrixCell";
-import { useFollow } from "./plainLinks";
+import { configHref, useFollow } from "./plainLinks";
 import { texts } from "./texts";
 import { useMarks } from "./useMarks";
 
@@ -32,6 +33,7 @@ const Heading = ({ environment, size }: { environment: string; size?: "sm" }) =>
 export function MatrixTable({ app, environments, rows, selected, select }: Props) {
   const t = useTexts(texts);
   const isPhone = useMediaQuery("(max-width: 48em)", false, { getInitialValueInEffect: false });
+  const may = useMay();
   const follow = useFollow();
   const marks = useMarks(app, environments);
   const columns = useMemo(() => {
@@ -63,11 +65,13 @@ export function MatrixTable({ app, environments, rows, selected, select }: Props
         />
       ),
     };
+    const firstHref = ({ cluster, name, cells }: Row) =>
+      configHref({ env: environments.find((one) => cells[one]) ?? "", app, cluster, name });
     const nameOf = (row: Row) => (
       <div className={classes.name}>
-        <span className="mono ellipsis" title={row.name}>
+        <a href={firstHref(row)} className="mono ellipsis" title={row.name}>
           {row.name}
-        </span>
+        </a>
         {row.secret && <IconLock size={14} aria-label={t("secret")} />}
       </div>
     );
@@ -78,6 +82,7 @@ export function MatrixTable({ app, environments, rows, selected, select }: Props
         row={row}
         environment={environment}
         before={environments[at - 1]}
+        mayCreate={may("edit_draft", { environment, application: app })}
         marks={marks.get(`${environment}/${app}/${rowId(row)}`)}
         t={t}
       />
@@ -106,7 +111,7 @@ export function MatrixTable({ app, environments, rows, selected, select }: Props
       ),
     };
     return [...(selected ? [ticks] : []), ...(isPhone ? [together] : [name, ...cells])];
-  }, [app, environments, rows, selected, select, t, isPhone, marks]);
+  }, [app, environments, rows, selected, select, t, isPhone, marks, may]);
 
   return (
     // The links in it are reached by keyboard; this only catches their clicks.

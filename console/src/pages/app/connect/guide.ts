@@ -41,22 +41,41 @@ export interface Place {
   server: URL;
   environment: string;
   application: string;
-  configs: string[]; // names of those that are there
+  config: string; // its name
+  key: string; // in that config
 }
 
-const ending = (name: string) => name.slice(name.lastIndexOf("."));
+// What the page is written for.
+export const written = { config: "application.properties", key: "greeting" };
 
-// The page is written for http://127.0.0.1:8848, prod and shop.
-export function fill(code: string, { server, environment, application, configs }: Place): string {
+// Other names would need quotation marks in each language, and could run commands in a shell.
+export const isPlain = (name: string) => /^[\p{L}\p{N}_][\p{L}\p{N}_./-]*$/u.test(name);
+
+// The name without its extension, as Apollo and Spring use it; undefined for a format without keys.
+export const stemOf = (config: string) => /^(.+)\.(properties|ya?ml|json|toml)$/.exec(config)?.[1];
+
+export const readsKeys = ({ parts }: Section) => parts.some(({ code }) => code?.toLowerCase().includes(written.key));
+
+export function fill(code: string, { server, environment, application, config, key }: Place): string {
   const isSecure = server.protocol === "https:";
   const port = server.port || (isSecure ? "443" : "80");
-  const existing = (name: string) =>
-    configs.includes(name) ? name : (configs.find((one) => ending(one) === ending(name)) ?? name);
-  return code
-    .replace(/(?<=prod\/shop\/default\/)[\w.]+/g, existing)
-    .replace(/\bprod\b/g, () => environment)
-    .replace(/\bshop\b/g, () => application)
-    .replaceAll("http://127.0.0.1:8848", () => server.origin)
-    .replaceAll("127.0.0.1", () => server.hostname)
-    .replaceAll("port: 8848", () => `port: ${port}${isSecure ? ", secure: true" : ""}`);
+  const replacements: Record<string, string> = {
+    "http://127.0.0.1:8848": server.origin,
+    "127.0.0.1:8848": `${server.hostname}:${port}`,
+    "127.0.0.1": server.hostname,
+    "port: 8848": `port: ${port}${isSecure ? ", secure: true" : ""}`,
+    prod: environment,
+    shop: application,
+    [`=${written.config}`]: `=${config.split("/").at(-1)}`, // a local file
+    [written.config]: config,
+    '"application"': `"${stemOf(config) ?? config}"`,
+    [`["${written.key}"]`]: `["${key.replaceAll(".", ":")}"]`, // .NET
+    [written.key]: key,
+    [written.key.toUpperCase()]: key.toUpperCase().replaceAll("-", "").replaceAll(".", "_"),
+  };
+  // In one pass: the name of a config may contain "prod".
+  const patterns = Object.keys(replacements).map((text) =>
+    /^\w+$/.test(text) ? `\\b${text}\\b` : text.replace(/[.[\]]/g, "\\$&"),
+  );
+  return code.replace(new RegExp(patterns.join("|"), "g"), (text) => replacements[text] ?? text);
 }

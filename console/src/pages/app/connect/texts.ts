@@ -3,6 +3,14 @@ import { defineTexts } from "../../../i18n";
 export const texts = defineTexts("connect", {
   en: {
     environment: "Environment",
+    config: "Config",
+    no_config:
+      "{{app}} has no published config in {{environment}} yet. The code below finds nothing until you publish {{name}}.",
+    no_keys:
+      "This client reads keys and values, and {{name}} has none. Select a properties, YAML, JSON or TOML config, or use Files or curl.",
+    refused: "Requests were refused",
+    denied: "{{address}} has used {{actor}}, which may not read {{app}} in {{environment}}.",
+    unknown_key: "{{address}} has sent no access key, or a wrong one. This may be another application.",
     key: "Access key",
     key_advice: "It can read the configs of {{app}} in {{environment}}, but not change anything.",
     make: "Create a key",
@@ -19,6 +27,13 @@ export const texts = defineTexts("connect", {
   },
   zh: {
     environment: "环境",
+    config: "配置",
+    no_config: "{{app}} 在 {{environment}} 环境中还没有已发布的配置。发布 {{name}} 之后，下面的代码才能读到内容。",
+    no_keys:
+      "此客户端读取键和值，而 {{name}} 不是键值格式。请选择 properties、YAML、JSON 或 TOML 配置，或改用“文件”或 curl。",
+    refused: "有请求被拒绝",
+    denied: "{{address}} 使用了 {{actor}}，它无权读取 {{environment}} 环境中的 {{app}}。",
+    unknown_key: "{{address}} 未提供访问密钥，或密钥有误。该请求也可能来自其他应用。",
     key: "访问密钥",
     key_advice: "可以读取 {{app}} 在 {{environment}} 环境中的配置，不能修改任何内容。",
     make: "创建密钥",
