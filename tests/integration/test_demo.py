@@ -96,7 +96,7 @@ def test_instances_follow_what_the_visitor_does(start):
         demo.said(f"petclinic-visits-{number} has version 2 of {visits}")
 
     [canary] = [each["instance"] for each in demo.ask("instances", gateway) if each.get("gray")]
-    demo.ask("gray", "abandon", gateway, "canary", "--yes")
+    demo.ask("gray", "abandon", gateway, "canary")
     demo.said(f"{canary} has version 1 of {gateway}")
 
     demo.ask("rollback", visits, "1", "--change-request", "Not yet", "--yes")
