@@ -18,7 +18,7 @@ const words = {
     sale: "More orders during the sale",
     smaller: "Smaller pool",
     why: "The database is at its limit of connections.",
-    rollBack: "Roll back",
+    rollBack: /^Roll back/,
     promote: "Promote to prod",
     differences: "Show the difference",
   },
@@ -28,7 +28,7 @@ const words = {
     sale: "大促期间放宽下单限制",
     smaller: "缩小连接池",
     why: "数据库连接数已接近上限。",
-    rollBack: "回滚",
+    rollBack: /^回滚(?!到时间点)/,
     promote: "同步到 prod",
     differences: "查看差异",
   },
@@ -86,11 +86,17 @@ async function fill(node: Server, said: Words) {
   }
 }
 
-// With 256 colours a picture has a third of the size. The build of the documentation has installed Pillow.
+// With 256 colours a picture has a third of the size. The most frequent ones stay exact: the octree alone makes light grey
+// white. The build of the documentation has installed Pillow.
 function reduceColours(file: string) {
   const script = `import sys; from PIL import Image
-picture = Image.open(sys.argv[1]).convert("RGB")
-picture.quantize(256, Image.Quantize.FASTOCTREE, dither=Image.Dither.NONE).save(sys.argv[1], optimize=True)`;
+full = Image.open(sys.argv[1]).convert("RGB")
+frequent = [colour for _, colour in sorted(full.getcolors(1 << 24), reverse=True)[:64]]
+exact = {colour: 192 + number for number, colour in enumerate(frequent)}
+small = full.quantize(192, Image.Quantize.FASTOCTREE)
+small.putpalette((small.getpalette() + [0] * 576)[:576] + [part for colour in frequent for part in colour])
+small.putdata([exact.get(colour, near) for colour, near in zip(full.get_flattened_data(), small.tobytes())])
+small.save(sys.argv[1], optimize=True)`;
   const env = { PYTHONPATH: join(root, "build/release/documentation/packages"), ...process.env };
   execFileSync("/usr/bin/python3", ["-c", script, file], { env });
 }
@@ -119,7 +125,7 @@ for (const language of ["en", "zh"] as const) {
     await page.context().close();
     reduceColours(file);
   };
-  const press = (name: string) => (page: Page) => page.getByRole("button", { name }).first().click();
+  const press = (name: string | RegExp) => (page: Page) => page.getByRole("button", { name }).first().click();
 
   await take("start", 566, "/", "8090");
   await take("rollback", 560, "/", "8090", press(said.rollBack));
@@ -127,7 +133,7 @@ for (const language of ["en", "zh"] as const) {
   await take("publish", 800, "/apps/petclinic/staging/default/api-gateway.yml", "8090", (page) =>
     page.keyboard.press("Control+Enter"),
   );
-  await take("review", 720, "/changes/1", "pool.size");
+  await take("review", 704, "/changes/1", "pool.size");
   await take("gray", 560, "/apps/shop/prod/default/limits.yaml?tab=gray", "canary", press(said.differences));
   await take("promote", 620, "/compare?from=staging/shop&to=prod/shop", "application.yaml", press(said.promote));
   await take("compare", 500, "/compare?from=staging/shop&to=prod/shop", "application.yaml");
