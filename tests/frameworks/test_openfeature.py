@@ -1,0 +1,142 @@
+"""docs/users/feature-flags.md with flagd's library and its providers for Python and Node.js."""
+
+import json
+import os
+import pathlib
+import re
+import subprocess
+import tomllib
+
+import pytest
+
+import public_clients
+from client import log_in
+from node import BINARY, PATIENCE, environment, wait_until
+
+HERE = pathlib.Path(__file__).resolve().parent
+PAGE = (HERE.parent.parent / "docs/users/feature-flags.md").read_text()
+CASES = tomllib.loads((HERE.parent / "data/flagd.toml").read_text())
+
+# Added to the examples of the page: they print the flag for two users whenever it changes, as flagd/main.go does.
+PYTHON_LOOP = """
+import json, time
+last = None
+while True:
+    now = {plan: {"checkout": has_new_checkout("user-1", plan)} for plan in ("free", "gold")}
+    if now != last:
+        print("value", json.dumps(last := now), flush=True)
+    time.sleep(0.05)
+"""
+NODE_LOOP = """
+let last;
+setInterval(async () => {
+  const flags = async (plan) => ({ checkout: await hasNewCheckout("user-1", plan) });
+  const now = JSON.stringify({ free: await flags("free"), gold: await flags("gold") });
+  if (now !== last) console.log("value", (last = now));
+}, 50);
+"""
+FOR_NO_USER, FOR_GOLD, FOR_ALL = (
+    {"free": {"checkout": free}, "gold": {"checkout": gold}}
+    for free, gold in [(False, False), (False, True), (True, True)]
+)
+
+
+def example(words):
+    """The one code block of the page that has these words."""
+    [block] = [block for block in re.findall(r"^```\w+\n(.*?)^```$", PAGE, re.S | re.M) if words in block]
+    return block
+
+
+@pytest.fixture(scope="module")
+def flagd(tmp_path_factory):
+    program = tmp_path_factory.mktemp("flagd") / "flagd"
+    public_clients.go(HERE / "flagd", program)
+    return program
+
+
+def test_page(center, start, flagd, python, npm, tmp_path):
+    path = f"{os.path.dirname(BINARY)}:{flagd.parent}:{os.environ['PATH']}"
+
+    def run(words, user=center.admin, expect=0):
+        """Pastes an example into a terminal, and answers its questions with yes."""
+        variables = environment(tmp_path, PATH=path, CONFIG_CENTER_SERVER=center.url, CONFIG_CENTER_TOKEN=user.token)
+        keyboard, terminal = os.openpty()
+        with open(keyboard, "wb", buffering=0) as keys, open(terminal) as stdin:
+            keys.write(b"y\ny\n")
+            done = subprocess.run(
+                ["bash", "-ec", example(words)],
+                stdin=stdin,
+                stderr=stdin,
+                stdout=subprocess.PIPE,
+                cwd=tmp_path,
+                env=variables,
+                text=True,
+                timeout=60 * PATIENCE,
+            )
+            assert done.returncode == expect, done.stdout + os.read(keyboard, 10000).decode()
+        return done.stdout
+
+    def start_readers(labels):
+        """flagd, and both providers with one agent."""
+        variables = {"PATH": path, "SERVER": center.url, "KEY": key, "LABELS": labels}
+        folder = tmp_path / f"host-{labels}"
+        folder.mkdir()
+        (folder / "node_modules").symlink_to(npm / "node_modules")
+        (folder / "main.py").write_text(example("import api") + PYTHON_LOOP)
+        (folder / "main.mjs").write_text(example("import { OpenFeature }") + NODE_LOOP)
+
+        def in_folder(script):
+            *before, last = script.splitlines() if "export" in script else [script]
+            return start("bash", "-ec", "\n".join([f"cd '{folder}'", *before, f"exec {last}"]), **variables)
+
+        in_folder(example("config-center agent"))
+        wait_until((folder / "flags.json").exists, "the agent has written the file")
+        return [in_folder(script) for script in (example("flagd start"), f"{python} main.py", "node main.mjs")]
+
+    def change_to(readers, wanted):
+        """The next value of each reader is this one: it has not seen another one in between."""
+        for reader in readers:
+            assert reader.value() == wanted
+
+    key = re.search(r"ck_\S+", run("cat > flags.json"))[0]
+    others, canaries = start_readers(""), start_readers("canary")
+    change_to(others + canaries, FOR_GOLD)
+
+    run("gray start")
+    change_to(canaries, FOR_ALL)
+    before = center.requests("/v1/configs", 304)
+    wait_until(lambda: center.requests("/v1/configs", 304) > before + 10, "flagd asks again, and nothing has changed")
+    run("gray abandon")
+    change_to(canaries, FOR_GOLD)
+
+    run("state=DISABLED")
+    change_to(others + canaries, FOR_NO_USER)
+    run("config-center rollback")
+    change_to(others + canaries, FOR_GOLD)
+
+    published = center.read("prod/shop/default/flags.json")
+    run("--change-request")
+    assert center.read("prod/shop/default/flags.json") == published
+    run("change approve", user=log_in(center.node, *center.user("publisher")))
+    change_to(others + canaries, FOR_ALL)
+
+    assert f"    {run('config-center lint', expect=1)}" in PAGE
+
+
+def test_flagd_does_not_get_flags_without_a_key(center, start, flagd):
+    center.publish("prod/shop/default/flags.json", '{"flags": {}}')
+    source = {"provider": "http", "uri": f"{center.url}/v1/configs/prod/shop/default/flags.json"}
+    program = start(flagd, "start", "--sources", json.dumps([source]))
+    wait_until(lambda: "401" in program.log(), "flagd is refused")
+
+
+@pytest.mark.parametrize("reader", ["flagd", "python", "node"])
+def test_recorded_results_are_those_of_the_real_evaluators(reader, start, flagd, python, npm, tmp_path):
+    cases = [{"name": name, "format": "json", **case} for name, case in CASES.items() if reader in case]
+    (tmp_path / "cases.json").write_text(json.dumps(cases))
+    command = {
+        "flagd": [flagd, "verdicts"],
+        "python": [python, HERE / "python/flagd_verdicts.py"],
+        "node": ["node", npm / "flagd_verdicts.js"],
+    }[reader]
+    assert start(*command, tmp_path / "cases.json").value() == {case["name"]: case[reader] for case in cases}
