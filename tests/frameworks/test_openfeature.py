@@ -57,23 +57,19 @@ def flagd(tmp_path_factory):
 def test_page(center, start, flagd, python, npm, tmp_path):
     path = f"{os.path.dirname(BINARY)}:{flagd.parent}:{os.environ['PATH']}"
 
-    def run(words, user=center.admin, expect=0):
-        """Pastes an example into a terminal, and answers its questions with yes."""
+    def run(words, user=center.admin, expect=0, in_terminal=False):
+        """Runs an example, and returns its output. In a terminal, the answer to its question is yes."""
         variables = environment(tmp_path, PATH=path, CONFIG_CENTER_SERVER=center.url, CONFIG_CENTER_TOKEN=user.token)
-        keyboard, terminal = os.openpty()
-        with open(keyboard, "wb", buffering=0) as keys, open(terminal) as stdin:
-            keys.write(b"y\ny\n")
-            done = subprocess.run(
-                ["bash", "-ec", example(words)],
-                stdin=stdin,
-                stderr=stdin,
-                stdout=subprocess.PIPE,
-                cwd=tmp_path,
-                env=variables,
-                text=True,
-                timeout=60 * PATIENCE,
-            )
-            assert done.returncode == expect, done.stdout + os.read(keyboard, 10000).decode()
+        done = subprocess.run(
+            ["script", "-qec", example(words), "/dev/null"] if in_terminal else ["bash", "-ec", example(words)],
+            input="y\n",
+            capture_output=True,
+            cwd=tmp_path,
+            env=variables,
+            text=True,
+            timeout=60 * PATIENCE,
+        )
+        assert done.returncode == expect, done.stdout + done.stderr
         return done.stdout
 
     def start_readers(labels):
@@ -86,19 +82,22 @@ def test_page(center, start, flagd, python, npm, tmp_path):
         (folder / "main.mjs").write_text(example("import { OpenFeature }") + NODE_LOOP)
 
         def in_folder(script):
-            *before, last = script.splitlines() if "export" in script else [script]
-            return start("bash", "-ec", "\n".join([f"cd '{folder}'", *before, f"exec {last}"]), **variables)
+            # With exec, the program ends with the test.
+            script = re.sub(r"^(?=config-center |flagd )", "exec ", script, flags=re.M)
+            return start("bash", "-ec", f"cd '{folder}'\n{script}", **variables)
 
         in_folder(example("config-center agent"))
         wait_until((folder / "flags.json").exists, "the agent has written the file")
-        return [in_folder(script) for script in (example("flagd start"), f"{python} main.py", "node main.mjs")]
+        return [
+            in_folder(script) for script in (example("flagd start"), f"exec {python} main.py", "exec node main.mjs")
+        ]
 
     def change_to(readers, wanted):
         """The next value of each reader is this one: it has not seen another one in between."""
         for reader in readers:
             assert reader.value() == wanted
 
-    key = re.search(r"ck_\S+", run("cat > flags.json"))[0]
+    key = re.search(r"ck_\w+_\S+", run("cat > flags.json"))[0]
     others, canaries = start_readers(""), start_readers("canary")
     change_to(others + canaries, FOR_GOLD)
 
@@ -117,7 +116,7 @@ def test_page(center, start, flagd, python, npm, tmp_path):
     published = center.read("prod/shop/default/flags.json")
     run("--change-request")
     assert center.read("prod/shop/default/flags.json") == published
-    run("change approve", user=log_in(center.node, *center.user("publisher")))
+    run("change approve", user=log_in(center.node, *center.user("publisher")), in_terminal=True)
     change_to(others + canaries, FOR_ALL)
 
     assert f"    {run('config-center lint', expect=1)}" in PAGE
