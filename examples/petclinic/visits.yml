@@ -4,7 +4,7 @@ spring:
   datasource:
     url: jdbc:mysql://db.dev.petclinic.example/visits
     hikari:
-      # For each instance. The database accepts 200 connections.
+      # Per instance; 200 in all at most.
       maximum-pool-size: 10
 petclinic:
   visit-minutes: 30

@@ -109,7 +109,7 @@ Result<std::vector<std::jthread>> start_actors(const std::string& url, const Loa
                                 approve_requests_of_visitor, seconds(2), report));
   for (const ExampleInstance& each : example.instances) {
     options.bearer = each.access_key;
-    options.headers = {{"X-Config-Instance", each.name}};
+    options.headers = {{"X-Config-Instance", each.name}, {"User-Agent", "demo"}};
     TRY(http::Client as_instance, http::Client::make(options));
     WatchingInstance instance{each.name, each.environment + "/", std::move(as_instance)};
     TRYV(follow_changes(instance, [](const std::string&) {}));

@@ -144,7 +144,7 @@ Result<LoadedExample> load_example(const std::string& url, const std::string& pa
         client::call(admin, contract::kCreateKey,
                      {.application = application, .environment = environment, .description = "Instances of the demo"}));
     for (std::int64_t number = 1; number <= group.at("count").as_int64(); ++number)
-      loaded.instances.push_back({fmt::format("{}-{}", application, number), environment, key.text});
+      loaded.instances.push_back({fmt::format("{}-{}", text_at(group, "name"), number), environment, key.text});
   }
   return loaded;
 }

@@ -6,7 +6,7 @@ import { useNavigate } from "@tanstack/react-router";
 
 import { applicationsQuery } from "../../../api/rights";
 import { Failure } from "../../../components/Failure";
-import { useTexts } from "../../../i18n";
+import { language, useTexts } from "../../../i18n";
 import { findObstacle, loadExample, removeExample, type Obstacle } from "./actions";
 import { applications, environments, isOfExample } from "./definition";
 import { texts } from "./texts";
@@ -47,7 +47,10 @@ export default function Example({ action: first, close }: { action: Action; clos
         {action === "load" ? (
           <>
             <Text size="sm">
-              {t("load_what", { number: applications.size, environments: environments.join(", ") })}
+              {t("load_what", {
+                number: applications.size,
+                environments: new Intl.ListFormat(language()).format(environments),
+              })}
             </Text>
             <Text size="sm">{t("load_safe")}</Text>
             <Text size="sm" c="dimmed">

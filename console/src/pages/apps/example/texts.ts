@@ -4,7 +4,7 @@ export const texts = defineTexts("example", {
   en: {
     load_title: "Load an example",
     load_what:
-      "This creates PetClinic: {{number}} applications with configs in {{environments}}, a history, a change request and a gray release.",
+      "This creates PetClinic: {{number}} applications with a history, a change request and a gray release. Their configs are in {{environments}}.",
     load_safe:
       "It creates no users and changes no settings. You can remove it on the page Applications; the history and the audit log keep their records.",
     load_demo: "To see it with reviewers and running instances, run",
