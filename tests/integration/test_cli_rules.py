@@ -152,11 +152,6 @@ WITH_TIME = {
 TIMES = ["2999-01-02", "2999-01-02T03:04", "2999-01-02 03:04:05", "2999-01-02T03:04:05.678Z", "2999-01-02T03:04+08:00"]
 
 
-def key_that_expires(run, time):
-    added = run.json("key", "add", "shop", "--expires", time)
-    return next(each for each in run.json("key", "list") if each["id"] == added["id"])
-
-
 def test_every_option_with_a_time_accepts_the_same_forms(run, every):
     options = [(path, each) for path, text in every.items() for each in options_in(text, r"(?:REVISION\|)?TIME")]
     assert {path for path, _ in options} == set(WITH_TIME)
@@ -171,12 +166,12 @@ def test_every_option_with_a_time_accepts_the_same_forms(run, every):
     "time", ["2099-01-02", "2099-01-02T00:00", "2099-01-01T16:00Z", "2099-01-01 17:00 Europe/Berlin"]
 )
 def test_a_time_without_a_zone_is_local(run, time):
-    assert key_that_expires(run, time)["expires"] == "2099-01-01T16:00:00.000Z"
+    assert run.json("key", "add", "shop", "--expires", time)["expires_at"] == "2099-01-01T16:00:00.000Z"
 
 
 def test_a_duration_of_a_future_time_counts_from_now(run):
-    key = key_that_expires(run, "2h")
-    left = datetime.datetime.fromisoformat(key["expires"]) - datetime.datetime.fromisoformat(key["created"])
+    key = run.json("key", "add", "shop", "--expires", "2h")
+    left = datetime.datetime.fromisoformat(key["expires_at"]) - datetime.datetime.fromisoformat(key["created"])
     assert abs(left.total_seconds() - 7200) < 600
 
 
