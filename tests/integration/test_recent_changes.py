@@ -126,6 +126,15 @@ def test_goes_back_to_a_time_in_one_revision(admin, cli, app):
     assert "3 configs differ" in cli("compare", place, "--left-at", "1h").stdout
 
 
+def test_a_version_after_to_is_not_taken_for_a_revision(admin, cli, app):
+    key = f"prod/{app}/default/a.yaml"
+    for text in (b"a: 1\n", b"a: 2\n"):
+        admin.publish(key, text)
+    assert f"config-center rollback {key} 1" in cli("rollback", key, "--to", "1", "--yes", expect=2).stderr
+    assert content(admin, key) == b"a: 2\n"
+    assert "roll back 1 config" in cli("rollback", key, "--to", "1h", "--dry-run").stdout
+
+
 def test_follows_the_rules_of_the_environment(admin, cli, make_user, app):
     environment = "env-" + app
     admin.put(f"/v1/environments/{environment}", {}, expect=201)

@@ -220,6 +220,12 @@ Result<RollbackOptions> with_previous_version(Session& session, RollbackOptions 
 }
 
 Result<> roll_back(Session& session, RollbackOptions options) {
+  // People mean a version here. As a revision, the number would usually delete the config, which did not exist then.
+  if (parse_key(options.key) && parse_uint(options.to, "revision")) {
+    return wrong_usage(
+        translated("--to does not select a version. For version {1}, run: config-center rollback {0} {1}", options.key,
+                   options.to));
+  }
   if (options.version == 0 && options.revision == 0 && options.to.empty() && std::ranges::count(options.key, '/') > 1) {
     TRY(options, with_previous_version(session, options));
   }
