@@ -293,6 +293,16 @@ Result<http::ClientResponse> Session::call(http::ClientRequest request) {
   return answer;
 }
 
+void Session::warn_of_overridden_login() {
+  const auto warn = [&](const char* name) {
+    add_notice(translated("warning: commands use {0} instead of this login; to change that: unset {0}", name));
+  };
+  const char* const other = variable("CONFIG_CENTER_SERVER");
+  if (other != nullptr && !server_option.empty() && server_option != other) warn("CONFIG_CENTER_SERVER");
+  for (const char* name : {"CONFIG_CENTER_TOKEN", "CONFIG_CENTER_TOKEN_FILE"})
+    if (variable(name) != nullptr) warn(name);
+}
+
 void Session::warn_of_gray_release(const std::string& key, const std::string& name) {
   add_notice(
       translated("warning: instances with the gray release {} of {} do not get this change; to end it: config-center "

@@ -59,6 +59,8 @@ class Session {
   void add_notice(std::string_view line) { notice.append(notice.empty() ? "" : "\n").append(line); }
   // Adds the notice that a change of the config `key` does not reach the instances of this gray release.
   void warn_of_gray_release(const std::string& key, const std::string& name);
+  // Adds a notice for each variable that later commands prefer to the login to server().
+  void warn_of_overridden_login();
 
   // Runs the selected command with its arguments. Set by the parser.
   std::function<Result<int>()> chosen;

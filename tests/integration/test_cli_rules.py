@@ -358,6 +358,20 @@ def test_set_removes_the_last_key_only_with_empty(run, admin, key):
     run("set", key, "--unset", "a", "--empty")
 
 
+def test_warns_of_what_has_another_effect_than_expected(run, tmp_path, node):
+    assert 'did you mean "shop"' in run("seal", "prod/shpo", input="x").stderr.lower()
+    assert "all environments" in run("key", "add", "shop").stderr
+    assert "all environments" not in run("key", "add", "shop", "--environment", "prod").stderr
+    log_in = ("login", "--username", "admin", "--password-stdin")
+    assert run(*log_in, input=ADMIN_PASSWORD).stderr == ""
+    with_token = Command(tmp_path, node, CONFIG_CENTER_TOKEN="another")
+    assert "unset CONFIG_CENTER_TOKEN" in with_token(*log_in, input=ADMIN_PASSWORD).stderr
+
+
+def test_diff_without_a_draft_says_how_to_compare_versions(run):
+    assert "1..2" in run("diff", KEY, expect=1).stderr
+
+
 def test_rollback_without_a_version_goes_to_the_previous_one(run, admin, key):
     admin.publish(key, b"a: 1\n")
     assert "no earlier version" in run("rollback", key, expect=1).stderr
@@ -365,6 +379,7 @@ def test_rollback_without_a_version_goes_to_the_previous_one(run, admin, key):
     admin.publish(key, b"a: 3\n")
     assert "to version 2" in run("rollback", key, "--dry-run").stdout
     run("rollback", key)
+    assert "admin has already rolled" in run("rollback", key, expect=1).stderr
     assert run("get", key, "a").stdout == "2\n"
     admin.delete(config(key), expect=200)
     run("rollback", key)

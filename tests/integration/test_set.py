@@ -57,6 +57,9 @@ def test_instances_shows_outdated_clients(admin, make_user, cli, app, key):
     shown = {each["client"]: each for each in cli.json("instances", key)}
     assert (shown["shop/1"]["version"], shown["shop/1"]["behind"]) == (1, True)
     assert (shown["shop/2"]["version"], shown["shop/2"]["behind"]) == (2, False)
+    second = f"dev/{app}/default/second.yaml"
+    admin.publish(second, b"a: 1\n")
+    reader.get(config(second), headers={"User-Agent": "shop/1", "X-Config-Instance": "a"}, expect=200)
     behind = cli("instances", f"dev/{app}", "--behind")
     assert "shop/1" in behind.stdout and "shop/2" not in behind.stdout and "1 of 2 instances behind" in behind.stderr
 

@@ -1,3 +1,4 @@
+#include <array>
 #include <set>
 #include <vector>
 
@@ -48,13 +49,15 @@ Result<> list_instances(Session& session, const InstancesOptions& options) {
   TRY(contract::InstanceFilter filter, key_or_prefix(options.where));
   filter.page.limit = PageRequest::kMostItems;
   client::Received<std::vector<contract::Instance>> shown{{}, boost::json::array()};
-  std::size_t count = 0, behind = 0;
+  // An instance has a row for each of its configs.
+  std::set<std::array<std::string, 3>> all, behind;
   std::set<NodeId> missing;
   do {
     TRY(auto page, session.call(contract::kListInstances, filter));
-    count += page.items.size();
     for (std::size_t i = 0; i < page.items.size(); ++i) {
-      if (page.items[i].behind) ++behind;
+      const std::array identity{page.items[i].address, page.items[i].name, page.items[i].client};
+      all.insert(identity);
+      if (page.items[i].behind) behind.insert(identity);
       if (options.behind && !page.items[i].behind) continue;
       shown.push_back(std::move(page.items[i]));
       shown.json.as_array().push_back(std::move(page.json.at("items").at(i)));
@@ -63,9 +66,9 @@ Result<> list_instances(Session& session, const InstancesOptions& options) {
     filter.page.cursor = page.next;
   } while (!filter.page.cursor.empty());
 
-  if (count != 0)
-    session.add_notice(
-        translated_plural(count, "{} of {} instance behind", "{} of {} instances behind", behind, count));
+  if (!all.empty())
+    session.add_notice(translated_plural(all.size(), "{} of {} instance behind", "{} of {} instances behind",
+                                         behind.size(), all.size()));
   warn_of_missing_nodes(session, missing);
   return session.print_list(
       shown,
@@ -76,7 +79,7 @@ Result<> list_instances(Session& session, const InstancesOptions& options) {
                      each.protocol, each.node.text(), each.site, each.seen);
       },
       !missing.empty() ? translated("none on the nodes that answered")
-      : count == 0     ? translated("no client has requested it in the last 15 minutes")
+      : all.empty()    ? translated("no client has requested it in the last 15 minutes")
                        : translated("all have the latest version"));
 }
 

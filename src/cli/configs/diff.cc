@@ -48,8 +48,10 @@ struct DraftSides {
 
 Result<DraftSides> sides_of(Session& session, const ConfigKey& key, const ReadConsistency& read_consistency) {
   DraftSides sides;
-  TRY(http::ClientResponse draft,
-      session.call(client::consistent(client::request_of(contract::kReadDraft, {key}), read_consistency)));
+  auto answer = session.call(client::consistent(client::request_of(contract::kReadDraft, {key}), read_consistency));
+  if (!answer && answer.error().reason == "draft_not_found")
+    return fail(std::move(answer).error().with_advice(translated("; to compare two versions, add them, such as 1..2")));
+  TRY(http::ClientResponse draft, std::move(answer));
   sides.revision = draft.header("X-Config-Revision");
   sides.base_version = draft.header("X-Config-Base-Version");
   sides.draft = std::move(draft.body);

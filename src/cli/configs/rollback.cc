@@ -213,6 +213,13 @@ Result<RollbackOptions> with_previous_version(Session& session, RollbackOptions 
   const auto previous = std::find_if(all.begin() + (all.empty() ? 0 : 1), all.end(),
                                      [](const ReleaseInfo& each) { return !each.deleted; });
   if (previous == all.end()) return fail(Code::conflict, translated("{} has no earlier version", options.key));
+  // Two people who react to one incident must not publish the bad version again.
+  if (const ReleaseInfo& newest = all.front(); newest.rolled_back_from) {
+    return fail(Code::conflict,
+                translated("{0} has already rolled {1} back to version {2}. To go to another version, add its number; "
+                           "to list them: config-center history {1}",
+                           newest.author, options.key, *newest.rolled_back_from));
+  }
   options.version = previous->version;
   // After another publish, this would no longer be the previous version.
   if (!options.if_match && !all.front().deleted) options.if_match = all.front().revision;

@@ -7,6 +7,7 @@
 #include "cli/session.h"
 #include "cli/terminal.h"
 #include "cli/translated.h"
+#include "cli/typed_names.h"
 
 namespace cc::cli {
 namespace {
@@ -26,6 +27,7 @@ Result<std::string> value_of(const SealOptions& options) {
 Result<> seal(Session& session, const SealOptions& options) {
   TRY(const Where where, parse_where(options.place));
   if (where.application.empty()) return wrong_usage(translated("give the application: environment/application"));
+  warn_of_unknown_application(session, where.application);
   TRY(const std::string value, value_of(options));
   TRY(const auto answer, session.call(contract::kSealValue, {where.environment, where.application, value}));
   return session.print(answer.json, [&] { return answer.sealed + "\n"; });

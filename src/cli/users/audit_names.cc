@@ -12,7 +12,7 @@
 namespace cc::cli {
 namespace {
 
-// The most common ones first, because the first near one is suggested. tests/integration/test_cli_mistakes.py compares
+// The most common ones first, because the first near one is suggested. tests/integration/test_cli_rules.py compares
 // them with those of the console, whose test compares them with the source of the node.
 constexpr std::string_view kAuditActions[] = {"config.publish",
                                               "config.rollback",

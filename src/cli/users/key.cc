@@ -108,6 +108,8 @@ Result<> create_key(Session& session, const KeyOptions& options) {
                                          : translated("create an access key for {}", applications));
   }
   TRY(const auto created, session.call(contract::kCreateKey, request));
+  if (request.environment.empty())
+    session.add_notice(translated("this key works in all environments; --environment ENV limits a key to one"));
   if (created.key.delegated) {
     session.add_notice(
         translated("this key works only while you have its permissions and the role keys; keys that administrators "

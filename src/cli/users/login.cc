@@ -52,6 +52,7 @@ Result<> login(Session& session, LoginOptions options) {
   kept.servers[answered] = {
       .username = options.username, .token = issued->token, .expires_at = expires, .tls = with_absolute_paths(files)};
   TRYV(session.credentials().save(kept));
+  session.warn_of_overridden_login();
   return session.print({{"server", answered}, {"username", options.username}, {"expires_at", expires}}, [&] {
     return translated("logged in to {} as {} until {}\n", answered, options.username, time_text(expires));
   });
