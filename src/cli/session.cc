@@ -34,7 +34,6 @@ using std::chrono::milliseconds;
 constexpr std::string_view kDefaultServer = "http://127.0.0.1:8848";
 constexpr std::string_view kTokenOfGitHub = "github-actions";
 constexpr std::string_view kWrongUsage = R"({"usage":true})";
-constexpr std::size_t kLargestPage = 1000;
 // If a response takes longer than this, the server has already waited for the change, so it is not sent again.
 constexpr milliseconds kRetryWithin(2000);
 constexpr std::array kPauses = {milliseconds(100), milliseconds(300), milliseconds(900)};

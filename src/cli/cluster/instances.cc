@@ -36,6 +36,7 @@ Result<contract::InstanceFilter> key_or_prefix(const std::string& where) {
 void warn_of_missing_nodes(Session& session, const std::set<NodeId>& nodes) {
   if (nodes.empty()) return;
   std::vector<std::string> names;
+  names.reserve(nodes.size());
   for (const NodeId& node : nodes)
     names.push_back(node.text());
   session.add_notice(translated_plural(
