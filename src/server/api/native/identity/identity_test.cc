@@ -260,8 +260,10 @@ TEST_F(IdentityApi, ListsFiltersAndExportsAuditRecords) {
 }
 
 TEST_F(IdentityApi, ExportsAllAuditRecordsAsLines) {
-  for (int i = 0; i < 600; ++i)
+  for (int i = 0; i < 600; ++i) {
     api.get("/v1/users/user" + std::to_string(i), {}, token_of("ann"));  // refused, each with its own record
+    if (i % 50 == 0) api.node.audited();  // ends the batch, in which only 100 refusals of a user have their own record
+  }
   const TestApi::Headers lines = {{"Accept", "application/x-ndjson"}};
   EXPECT_EQ(api.get("/v1/audit?limit=5", lines).status, 400u);
   EXPECT_EQ(api.get("/v1/audit", lines, token_of("ann")).status, 403u);  // another record
