@@ -76,6 +76,32 @@ def test_apply_to_every_way_to_publish(node, admin, cli, app, key, tmp_path):
     admin.publish(key, GOOD + b"  host: a\n")
 
 
+@pytest.mark.parametrize("way", ["version", "revision", "change request", "gray release"])
+def test_refusal_of_a_stored_secret_does_not_reveal_its_keys(admin, make_user, key, way):
+    admin.publish(key, BAD, secret="true")
+    admin.publish(key, GOOD)
+    if way == "version":
+        path, more = f"/v1/releases/{key}", {"query": {"rollback": 1}}
+    elif way == "revision":
+        path, more = f"/v1/revisions/{admin.read(key).revision}/rollback", {}
+    elif way == "change request":
+        request = {"title": "Another port", "configs": [{"key": key, "content": BAD.decode()}]}
+        number = admin.post("/v1/change-requests", request, expect=201).json()["number"]
+        path, more = f"/v1/change-requests/{number}/publish", {"body": {}}
+    else:
+        path, more = f"/v1/gray/{key}", {"query": {"gray": "canary"}}
+        admin.put(path, {"content": BAD.decode(), "percent": 10}, expect=(200, 201), **more)
+    put_schema(admin, key, SCHEMA)
+
+    refusal = make_user("publisher").post(path, expect=400, **more)
+    assert "hots" not in refusal.text
+    assert refusal.json()["error"]["reason"] == "hidden_content_refused"
+    is_rollback = way in ("version", "revision")
+    assert ("hots" in admin.post(path, expect=400, **more).text) == is_rollback
+    assert "hots" in admin.put(config(key), BAD, query={"dry_run": "true"}, expect=400).text
+    assert admin.read(key).body == GOOD
+
+
 def test_published_configs_are_kept_and_listed(admin, cli, app, key, tmp_path):
     admin.publish(key, BAD)
     admin.publish(f"dev/{app}/default/other.yaml", GOOD)

@@ -9,6 +9,7 @@
 #include "server/service/authorization.h"
 #include "server/service/change_requests/change_requests.h"
 #include "server/service/change_requests/errors.h"
+#include "server/service/change_requests/review_comments.h"
 #include "server/service/checks/content_check.h"
 #include "server/service/cluster/read_consistency.h"
 #include "server/service/configs/command_conversion.h"
@@ -71,9 +72,12 @@ Task<Result<log::PublishConfigs::One>> one_of(Context& context, const Call& call
   auto content = open_text(context.keyring.get(), name, config.content);
   if (!content) co_return fail(errors::ProposedContentNotDecryptable{.name = name});
   const bool secret = config.secret.value_or(is_secret(context, key));
+  ContentPolicy policy = content_policy(context, key, secret);
+  // For every caller: all readers of the request see why its schedule has failed.
+  policy.hidden = is_secret_now(context, config);
   // Reviewed content may contain secrets in clear.
-  CO_TRY(CheckedContent sums, co_await check_and_seal(context, call, content_policy(context, key, secret), name,
-                                                      config.format, *content, in_clear(true)));
+  CO_TRY(CheckedContent sums,
+         co_await check_and_seal(context, call, policy, name, config.format, *content, in_clear(true)));
   if (!secret) warnings[name] = sums.warnings;
   one.set_rolled_back_from(config.rolled_back_from);
   one.set_format(std::string(to_string(config.format)));

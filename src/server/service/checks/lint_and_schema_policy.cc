@@ -69,7 +69,8 @@ void hide_values(lint::Problem& problem) {
 }
 
 // The error for a content. `problems` has at least one error.
-Error error_of_problems(const std::vector<lint::Problem>& problems) {
+Error error_of_problems(const ContentPolicy& policy, const std::vector<lint::Problem>& problems) {
+  if (policy.hidden) return errors::HiddenContentRefused{};
   Error error;
   boost::json::array all;
   for (const lint::Problem& problem : problems) {
@@ -243,7 +244,7 @@ Result<> check_schemas(const ContentPolicy& policy, Format format, std::string_v
   const std::vector<lint::Problem> problems = schema_problems_in(policy, format, content, until);
   if (problems.empty()) return {};
   TRYV(check_in_time(until));
-  return fail(error_of_problems(problems).with_context(name));
+  return fail(error_of_problems(policy, problems).with_context(name));
 }
 
 Result<std::vector<lint::Problem>> warnings_in(const ContentPolicy& policy, Format format, std::string_view content,
@@ -251,7 +252,7 @@ Result<std::vector<lint::Problem>> warnings_in(const ContentPolicy& policy, Form
   std::vector<lint::Problem> problems = problems_in(policy, format, content, until);
   if (lint::verdict_of(problems) == lint::Verdict::refuse) {
     TRYV(check_in_time(until));
-    return fail(error_of_problems(problems));
+    return fail(error_of_problems(policy, problems));
   }
   std::erase_if(problems, [](const lint::Problem& problem) { return problem.severity != lint::Severity::warning; });
   return problems;

@@ -24,6 +24,8 @@ struct ContentPolicy {
   std::vector<const state::Schema*> schemas{};          // schemas that the config must satisfy
   std::shared_ptr<const state::Schemas> all_schemas{};  // the owner of `schemas`; null: there are none
   std::optional<Format> published_format{};             // absent: none yet, or no rules apply
+  // Errors tell nothing of the content, not even its keys. For a stored secret that their readers may not see.
+  bool hidden = false;
   Revision newest_schema() const { return all_schemas ? all_schemas->newest : 0; }
 };
 ContentPolicy content_policy(const Context& context, const ConfigKey& key, bool secret);

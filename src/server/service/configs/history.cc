@@ -47,6 +47,7 @@ Result<Shown> look_at(const Call& call, const HistorySource& source, const Confi
 Task<Result<>> check_schemas_of(Context& context, const Call& call, ContentPolicy policy, const Release& release) {
   if (policy.schemas.empty()) co_return Result<>();
   policy.secret = policy.secret || release.secret;
+  policy.hidden = policy.secret && !may_reveal(*call.caller, release.key);
   const ErrorValue name = errors::VersionOfConfig{.version = release.version, .name = release.key.name};
   co_return co_await on_worker(context, call, Work::parse, [&](const Deadline& until) {
     return check_schemas(policy, release.format, release.content, name, until);

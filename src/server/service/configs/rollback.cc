@@ -247,6 +247,7 @@ Task<Result<log::Outcome>> propose_rollback(Context& context, const Call& call, 
     const ConfigKey& key = reversal.now->key;
     CO_TRYV(authorise(context, call, reversal.then ? Permission::publish : Permission::remove, kRollbackAction, key));
     policies.push_back(content_policy(context, key, reversal.is_secret()));
+    policies.back().hidden = reversal.is_hidden_from(*call.caller);
     if (target.revision != 0 && wanted.previewed) require_unchanged(reversal.now->key_text, false);
   }
   CO_TRYV(

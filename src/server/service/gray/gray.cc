@@ -182,7 +182,9 @@ Task<Result<Revision>> check_gray_contents(Context& context, const Call& call, c
   for (const ConfigKey& key : keys) {
     const ReleasePtr gray = find_gray(context, key, name);
     if (!gray) continue;
-    const ContentPolicy policy = content_policy(context, key, gray->secret);
+    ContentPolicy policy = content_policy(context, key, gray->secret);
+    // For every caller: all readers of the gray release see why a step has failed.
+    policy.hidden = gray->secret || is_secret(context, key);
     CO_TRY(CheckedContent sums,
            co_await check_content_async(context, call, policy, gray->format, gray->content, key.name));
     if (!gray->secret) warnings[key.to_string()] = std::move(sums.warnings);
