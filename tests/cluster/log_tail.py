@@ -35,8 +35,8 @@ def batches(content):
     while at + 16 <= len(content) and (count := struct.unpack_from("<Q", content, at + 8)[0]):
         header = content[at + 8 : at + 16 + 16 * count]
         size = sum(struct.unpack_from("<I", header, 8 + 16 * entry + 12)[0] for entry in range(count))
-        data = content[at + 8 + len(header) :][:size]
         end = at + 8 + len(header) + size
+        data = content[end - size : end]
         yield Batch(
             at, end, end <= len(content) and content[at : at + 8] == struct.pack("<II", crc32(header), crc32(data))
         )
