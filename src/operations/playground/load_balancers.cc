@@ -42,6 +42,8 @@ frontend statistics
     bind {statistics}
     no log
     http-request use-service prometheus-exporter if {{ path {metrics} }}
+    # The playground waits for this. An open port is not enough: after a slow start, all nodes count as down at first.
+    use_backend {backend} if {{ path /readyz }}
     stats enable
     stats uri {page}
     stats refresh 10s
@@ -49,7 +51,7 @@ frontend statistics
       fmt::arg("tls_options", deploy::balancing_tls_options()),
       fmt::arg("balancing", deploy::balancing_text(balancing_of(site, name, folder))),
       fmt::arg("statistics", site.address(name + ".statistics")), fmt::arg("metrics", deploy::kBalancerMetricsPath),
-      fmt::arg("page", deploy::kStatisticsPath));
+      fmt::arg("page", deploy::kStatisticsPath), fmt::arg("backend", deploy::kBalancerBackend));
 }
 
 }  // namespace
@@ -65,7 +67,7 @@ ComponentGroup load_balancers(const Site& site) {
                        .arguments = {site.programs.path("haproxy"), "-db", "-f", file.string()},
                        .folder = folder,
                        .port = site.port(name),
-                       .readiness = TcpReady{site.port(name)}};
+                       .readiness = HttpReady{site.port(name + ".statistics"), "/readyz"}};
     for (unsigned node = 1; node <= site.layout.nodes; ++node)
       balancer.needs.push_back(numbered("node", node));
     part.components.push_back(std::move(balancer));
