@@ -7,7 +7,6 @@ import itertools
 import random
 import select
 import statistics
-import struct
 import threading
 import time
 
@@ -20,7 +19,7 @@ from node import wait_until
 from raw import Closed
 
 WATCHERS = 1_000  # of each site
-FAILURES = (OSError, Closed, Refused, struct.error)  # the last: gRPC's connection has ended
+FAILURES = (OSError, Closed, Refused)
 
 
 @contextlib.contextmanager

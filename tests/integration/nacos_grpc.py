@@ -8,6 +8,8 @@ from node import PATIENCE
 
 DATA, HEADERS, SETTINGS, WINDOW_UPDATE = 0, 1, 4, 8  # types of frames
 END_STREAM, ACK, END_HEADERS = 1, 1, 4  # their flags
+INITIAL_WINDOW_SIZE = 4  # a setting
+WINDOW = 1 << 30  # bytes, of the connection and of each stream; they are never renewed
 
 
 def field(number, content):
@@ -25,8 +27,8 @@ class NacosGrpc:
         self.socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         self.received = self.socket.makefile("rb")
         self.socket.sendall(b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n")
-        self._send(SETTINGS, 0, 0, b"")
-        self._send(WINDOW_UPDATE, 0, 0, struct.pack(">I", 1 << 30))
+        self._send(SETTINGS, 0, 0, struct.pack(">HI", INITIAL_WINDOW_SIZE, WINDOW))
+        self._send(WINDOW_UPDATE, 0, 0, struct.pack(">I", WINDOW))
         self._call("/BiRequestStream/requestBiStream", "ConnectionSetupRequest", setup or {}, 0)
 
     def request(self, kind, body):
@@ -48,7 +50,9 @@ class NacosGrpc:
         return json.loads(message[message.index(b'{"') :])
 
     def _receive(self):
-        length, frame, flags, stream = struct.unpack(">IBBI", b"\0" + self.received.read(9))
+        if len(header := self.received.read(9)) < 9:
+            raise ConnectionError("the server has closed the connection")
+        length, frame, flags, stream = struct.unpack(">IBBI", b"\0" + header)
         content = self.received.read(length)
         if frame == SETTINGS and not flags & ACK:
             self._send(SETTINGS, ACK, 0, b"")

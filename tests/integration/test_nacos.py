@@ -428,3 +428,13 @@ def test_access_key_reads_several_applications_with_or_without_secrets(node, adm
             assert [each for each in applications if "hunter2" in client.get(path.format(each)).text] == revealed, path
         client.put(f"/v1/configs/dev/{applications[0]}/default/a", b"a", expect=403)
     assert "--role viewer" in cli("key", "create", "--environment", "dev", expect=2).stderr
+
+
+def test_one_connection_gets_more_pushes_than_fit_in_a_default_flow_control_window(node, grpc, app):
+    admin = log_in(node)
+    listener, name = grpc(admin.token), {"tenant": "dev", "group": app, "dataId": "a"}
+    listener.request("ConfigBatchListenRequest", {"configListenContexts": [name | {"md5": ""}]})
+    for number in range(1000):  # the window has 65,535 bytes, and a push more than 100
+        admin.publish(f"dev/{app}/default/a", str(number))
+        assert listener.push()["dataId"] == "a"
+        assert listener.request("ConfigQueryRequest", name)["content"] == str(number)

@@ -203,7 +203,7 @@ def test_client_cannot_send_its_own_proxy_header(site):
     addresses = socket.inet_aton(ANN) + socket.inet_aton("127.0.0.1") + struct.pack(">HH", 1, 2)
     connection = site.connect(site.port + 1000, BOB, "h2")
     connection.sendall(b"\r\n\r\n\0\r\nQUIT\n\x21\x11\0\x0c" + addresses)
-    with pytest.raises((OSError, struct.error)):
+    with pytest.raises(OSError):
         NacosGrpc(None, None, site.token, connection).request("HealthCheckRequest", {})
 
 
