@@ -161,6 +161,20 @@ def test_comments_on_a_secret_are_as_secret_as_its_content(node, admin, make_use
         assert not file.is_file() or b"correct-horse" not in file.read_bytes(), file
 
 
+def test_an_approval_without_reveal_publishes_nothing_after_the_config_has_become_secret(admin, make_user, guarded):
+    li, zhang = make_user("developer"), make_user("publisher")
+    request = open_request(li, guarded, "a: 2\n")
+    admin.put(config(guarded), b"a: 1\n", query={"secret": "true"}, headers=EMERGENCY, expect=200)
+    review(zhang, request)
+    publish(admin, request, expect=412)
+
+    request = correct(li, request, "a: 2\n")
+    assert request["approvals"] == []
+    assert zhang.name not in read(li, request)["possible_approvers"]
+    review(zhang, request, expect=403)
+    assert admin.read(guarded).body == b"a: 1\n"
+
+
 def open_from_draft(client, key):
     client.put(draft(key), b"a: 50\n", expect=200)
     configs = [{"key": key, "draft_revision": client.get(draft(key)).revision}]
