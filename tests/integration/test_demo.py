@@ -171,4 +171,5 @@ def test_a_failed_start_says_why_and_leaves_nothing_behind(start):
         demo = start("--port", port)
         assert demo.status() == 1
     assert port in demo.said("cannot start the node")
+    assert "server.port" not in demo.said("choose another --port")
     assert demo.left_behind() == []

@@ -13,6 +13,7 @@
 #include <fmt/format.h>
 
 #include "cli/translated.h"
+#include "net/http/errors.h"
 #include "server/node/run.h"
 
 namespace cc::cli::demo {
@@ -43,6 +44,15 @@ node::SettingSources isolated_settings(const Path& folder, std::uint16_t port, c
   ::_exit(0);
 }
 
+// A node advises to change a setting, but this one reads no settings.
+std::string failure_text(const Error& error) {
+  if (!error.is<errors::ListenFailed>()) return translated_error(error);
+  return translated_error(errors::ListenFailed{.address = std::string_view(error.values.at("address").as_string()),
+                                               .port = error.values.at("port").to_number<std::uint16_t>(),
+                                               .cause = std::string_view(error.values.at("cause").as_string()),
+                                               .remedy = translated("choose another --port, or 0 for a free one")});
+}
+
 [[noreturn]] void run_child(int parent, const Path& folder, const node::SettingSources& settings) noexcept {
   ::setsid();  // signals for the terminal or the process group reach only the parent
   std::thread([&] {
@@ -54,7 +64,7 @@ node::SettingSources isolated_settings(const Path& folder, std::uint16_t port, c
   const auto tell = [parent](const std::string& text) { ::send(parent, text.data(), text.size(), MSG_NOSIGNAL); };
   const auto ended =
       node::run_server(settings, [&](std::uint16_t port) { tell(fmt::format("{}{}", kUrlOfHost, port)); });
-  if (!ended) tell(translated_error(ended.error()));
+  if (!ended) tell(failure_text(ended.error()));
   remove_and_exit(folder);
 }
 
