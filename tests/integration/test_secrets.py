@@ -379,6 +379,31 @@ def with_value(admin, cli, app, key):
     return key
 
 
+def test_dry_runs_print_no_secret_into_the_log_of_a_pipeline(admin, cli, with_value):
+    key, sealed = with_value, cli("get", with_value, "--sealed").stdout
+    admin.publish(key, b"token: correct-horse\n", secret="true")
+    admin.publish(key, b"pool: 30\n", secret="false")
+    assert "secret, content not shown" in cli("rollback", key, 2, "--dry-run").stdout
+    admin.put(f"/v1/gray/{key}", {"content": sealed, "percent": 1}, query={"gray": "canary"}, expect=201)
+    for words in (("rollback", key, 1), ("gray", "promote", key, "canary")):
+        assert "".join(f"+{line}\n" for line in sealed.splitlines()) in cli(*words, "--dry-run").stdout
+
+
+def test_commands_do_not_take_the_mask_for_the_content(node, admin, make_user, secret, tmp_path):
+    publisher = Command(tmp_path / "li", node, CONFIG_CENTER_TOKEN=make_user("publisher").token)
+    admin.publish(secret, b"password: second\n")
+    admin.put(f"/v1/gray/{secret}", {"content": SECRET, "percent": 1}, query={"gray": "canary"}, expect=201)
+    promote = "gray", "promote", secret, "canary"
+    for words in (("rollback", secret, 1), promote):
+        assert "secret, content not shown" in publisher(*words, "--dry-run").stdout, "two masks are equal"
+    for words in (("set", secret, "password=third"), (*promote, "--change-request", "Promote")):
+        assert "reading its content requires the permission reveal" in publisher(*words, expect=1).stderr
+    other = secret.replace("application.yaml", "other.yaml")
+    admin.publish(other, b"pool: 1\n")
+    assert f"left out: {secret}" in publisher("set", secret.replace("application.yaml", "*"), "pool=2", "--yes").stderr
+    assert admin.read(other).body == b"pool: 2\n"
+
+
 def test_single_value_of_a_readable_config_can_be_secret(admin, viewer, application, node, app, with_value):
     shown = f"pool: 20\npassword: {json.dumps(PASSWORD)}\n".encode()
     assert admin.get(config(with_value), expect=200).body == shown

@@ -5,9 +5,9 @@
 #include <fmt/format.h>
 
 #include "base/system/file.h"
-#include "base/text/text.h"
 #include "cli/address.h"
 #include "cli/commands.h"
+#include "cli/configs/release_output.h"
 #include "cli/option_checks.h"
 #include "cli/session.h"
 #include "cli/suggestion.h"
@@ -55,11 +55,7 @@ Result<> print_value(Session& session, const GetOptions& options, const FlatKeys
 
 // Reads the config as an application without profiles does.
 Result<> print_value_of_config(Session& session, const GetOptions& options, const http::ClientResponse& config) {
-  if (!config.header("X-Config-Masked").empty()) {
-    return fail(Code::permission_denied,
-                std::string(trim(
-                    translated("{} is secret: reading its content requires the permission reveal\n", options.key))));
-  }
+  if (!config.header("X-Config-Masked").empty()) return fail(reveal_required(options.key));
   TRY(const Format format, parse_format(config.header("X-Config-Format")));
   if (!has_flat_keys(format))
     return wrong_usage(translated("{} has the format {}, which has no keys", options.key, to_string(format)));
@@ -116,10 +112,7 @@ Result<> get(Session& session, const GetOptions& options) {
   if (!options.name.empty()) return print_value_of_config(session, options, answer);
   const bool to_file = !options.output_file.empty() && options.output_file != "-";
   const bool secret = !answer.header("X-Config-Secret").empty(), masked = !answer.header("X-Config-Masked").empty();
-  if (masked) {
-    fmt::print(stderr, "{}",
-               translated("{} is secret: reading its content requires the permission reveal\n", options.key));
-  }
+  if (masked) fmt::print(stderr, "{}\n", reveal_required(options.key).message);
   if (to_file) {
     TRYV(write_output_file(options.output_file, answer.body, secret ? kForOwner : kForAll));
     if (for_person) {

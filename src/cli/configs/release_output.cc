@@ -67,10 +67,15 @@ Result<std::optional<Published>> published(Session& session, const ConfigKey& ke
   if (answer.status >= 400) return fail(session.error_of_answer(answer));
   Published config{.content = std::move(answer.body),
                    .format = parse_format(answer.header("X-Config-Format")).value_or(Format::text),
-                   .secret = !answer.header("X-Config-Secret").empty()};
+                   .secret = !answer.header("X-Config-Secret").empty(),
+                   .masked = !answer.header("X-Config-Masked").empty()};
   TRY(config.version, parse_uint(answer.header("X-Config-Version"), "X-Config-Version"));
   TRY(config.revision, parse_uint(answer.header("X-Config-Revision"), "X-Config-Revision"));
   return config;
+}
+
+Error reveal_required(std::string_view key) {
+  return {Code::permission_denied, translated("{} is secret: reading its content requires the permission reveal", key)};
 }
 
 Result<> check_draft_revision(std::string_view key, std::string_view is_at, std::optional<std::uint64_t> wanted) {
@@ -105,8 +110,10 @@ std::string coloured_diff(std::string_view unified, bool colour) {
 
 std::string planned_diff(const std::string& key, const std::optional<Published>& before, std::string_view content,
                          bool secret) {
-  if ((secret || (before && before->secret)) && !output_is_terminal())
-    return before && before->content == content ? "" : translated("{}: secret, content not shown\n", key);
+  const bool masked = before && before->masked;
+  if (!masked && before && before->content == content) return "";
+  if (masked || ((secret || (before && before->secret)) && !output_is_terminal()))
+    return translated("{}: secret, content not shown\n", key);
   return unified_diff(before ? before->content : "", content,
                       before ? translated("{} (version {})", key, before->version) : translated("(nothing published)"),
                       key);
@@ -119,6 +126,14 @@ Result<> print_planned_release(Session& session, std::string_view sentence, cons
     const std::string shown = diff.empty() ? translated("(the content is the same)\n") : printed_diff(diff);
     return translated("would {}; nothing was changed\n", sentence) + shown;
   });
+}
+
+Result<> print_planned_release(Session& session, std::string_view sentence, contract::ConfigToRead source) {
+  source.values = contract::kSealedValues;
+  TRY(const auto before, published(session, source.key));
+  TRY(const http::ClientResponse after, session.call(client::request_of(contract::kReadConfig, source)));
+  return print_planned_release(session, sentence, source.key, before, after.body,
+                               !after.header("X-Config-Secret").empty());
 }
 
 }  // namespace cc::cli

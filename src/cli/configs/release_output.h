@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "cli/session.h"
+#include "contract/configs/configs.h"
 #include "contract/configs/published.h"
 #include "model/types.h"
 
@@ -25,9 +26,13 @@ struct Published {
   Revision revision = 0;
   Format format = Format::text;
   bool secret = false;
+  bool masked = false;  // the caller may not see it, and `content` is only a placeholder
 };
 Result<std::optional<Published>> published(Session& session, const ConfigKey& key,
                                            const ReadConsistency& read_consistency = {});
+
+// The error of a command that needs the content of a secret config, and has got the placeholder.
+Error reveal_required(std::string_view key);
 
 // Returns an error if the draft does not have the wanted revision. `is_at`: its current revision; empty: there is none.
 Result<> check_draft_revision(std::string_view key, std::string_view is_at, std::optional<std::uint64_t> wanted);
@@ -44,5 +49,7 @@ std::string planned_diff(const std::string& key, const std::optional<Published>&
 // For --dry-run: prints the sentence, and the difference to the published content.
 Result<> print_planned_release(Session& session, std::string_view sentence, const ConfigKey& key,
                                const std::optional<Published>& before, std::string_view content, bool secret = false);
+// The same for a content that the server has: an old version, or a gray release. Encrypted values stay encrypted.
+Result<> print_planned_release(Session& session, std::string_view sentence, contract::ConfigToRead source);
 
 }  // namespace cc::cli

@@ -73,8 +73,10 @@ Result<> edit_one(Session& session, const SetOptions& options, const std::string
   if (!before && !named) return {};
   if (!before) return fail(Code::not_found, translated("there is no {}", name));
   TRY(const std::string content, proposed.to_edit(key, before));
-  auto after = with_values(before->format, content, values, options.add, named);
-  if (!after && !named && after.error().code == Code::not_found) {
+  const bool masked = before->masked && content == before->content;  // not the caller's own proposal
+  auto after =
+      masked ? fail(reveal_required(key.name)) : with_values(before->format, content, values, options.add, named);
+  if (!after && !named && (masked || after.error().code == Code::not_found)) {
     fmt::print(stderr, "{}", translated("left out: {}: {}\n", name, translated_error(after.error())));
     return {};
   }

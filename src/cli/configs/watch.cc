@@ -15,6 +15,7 @@
 #include "cli/address.h"
 #include "cli/agent/hook.h"
 #include "cli/commands.h"
+#include "cli/configs/release_output.h"
 #include "cli/option_checks.h"
 #include "cli/session.h"
 #include "cli/signals.h"
@@ -229,9 +230,8 @@ class Watch {
     if (!answer) return fail(std::move(answer).error());
     if (answer->header("X-Config-Masked").empty()) return *std::move(answer);
     // The command could write the mask to the file of a program.
-    const std::string secret = translated("{} is secret: reading its content requires the permission reveal\n", key);
-    if (options_.once) return fail(Code::permission_denied, std::string(trim(secret)));
-    fmt::print(stderr, "{}", secret);
+    if (options_.once) return fail(reveal_required(key));
+    fmt::print(stderr, "{}\n", reveal_required(key).message);
     return std::nullopt;
   }
 

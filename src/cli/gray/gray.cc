@@ -180,6 +180,7 @@ Result<> propose_promotion(Session& session, const GrayOptions& options, const C
   TRY(const http::ClientResponse gray,
       session.call(client::request_of(contract::kReadConfig,
                                       {.key = key, .gray = options.name, .values = contract::kSealedValues})));
+  if (!gray.header("X-Config-Masked").empty()) return fail(reveal_required(options.key));
   TRY(const Format format, parse_format(gray.header("X-Config-Format")));
   TRYV(propose(session, options.change_request, options.message,
                {{.key = key, .content = gray.body, .format = format, .may_be_empty = true}}));
@@ -196,11 +197,8 @@ Result<> promote_gray(Session& session, const GrayOptions& options) {
     const ConfigKey& key = end.gray.key;
     TRYV(session.check_change(client::request_of(contract::kPromoteGrayRelease, end)));
     TRYV(note_other_configs(session, key, options.name));
-    TRY(const auto before, published(session, key));
-    TRY(const http::ClientResponse gray,
-        session.call(client::request_of(contract::kReadConfig, {.key = key, .gray = options.name})));
     return print_planned_release(session, translated("promote the gray release {} of {}", options.name, options.key),
-                                 key, before, gray.body, !gray.header("X-Config-Secret").empty());
+                                 {.key = key, .gray = options.name});
   }
   TRY(const auto promoted, session.call(contract::kPromoteGrayRelease, end));
   note_other_configs(session, promoted.together_with);
