@@ -389,15 +389,61 @@ def test_dry_runs_print_no_secret_into_the_log_of_a_pipeline(admin, cli, with_va
         assert "".join(f"+{line}\n" for line in sealed.splitlines()) in cli(*words, "--dry-run").stdout
 
 
+def test_dry_runs_do_not_print_what_will_be_encrypted(admin, cli, app, with_value, tmp_path):
+    key, file = with_value, tmp_path / "configs/application.yaml"
+    file.parent.mkdir()
+
+    def assert_hidden(*commands):
+        for words in commands:
+            assert "secret, content not shown" in cli(*words, "--dry-run").stdout, words
+
+    from_file = ("publish", key, "--file", file), ("apply", file.parent, "--to", f"dev/{app}/default")
+    file.write_text(cli("get", key).stdout.replace("pool: 20", "pool: 30"))
+    assert_hidden(*from_file)
+
+    admin.publish(key, b"token: old\n", secret="true")
+    cli("promote", key, "prod", "--take", "token")
+    promoted = key.replace("dev/", "prod/")
+    assert admin.get(draft(promoted), expect=200).headers["X-Config-Secret"] == "true"
+    assert_hidden(("draft", "publish", promoted), ("publish", promoted, "--from-draft"))
+
+    cli("delete", key, "--yes")
+    assert admin.get(config(key), expect=404).headers["X-Config-Secret"] == "true"
+    assert_hidden(*from_file)
+
+
+def test_an_import_does_not_turn_a_secret_into_a_readable_draft(admin, cli, app, secret, tmp_path):
+    cli("export", f"dev/{app}", tmp_path / "out")
+    refusal = cli("import", f"prod/{app}", tmp_path / "out", "--draft", "--yes", expect=1)
+    assert "its draft would not be" in refusal.stderr
+    assert admin.items("/v1/drafts", application=app) == []
+
+
 def test_commands_do_not_take_the_mask_for_the_content(node, admin, make_user, secret, tmp_path):
-    publisher = Command(tmp_path / "li", node, CONFIG_CENTER_TOKEN=make_user("publisher").token)
+    publisher = Command(tmp_path / "li", node, CONFIG_CENTER_TOKEN=make_user("publisher").token, EDITOR="true")
     admin.publish(secret, b"password: second\n")
+    admin.put(draft(secret), SECRET.encode(), expect=200)
+    assert publisher.json("draft", "show", secret)["masked"]
     admin.put(f"/v1/gray/{secret}", {"content": SECRET, "percent": 1}, query={"gray": "canary"}, expect=201)
     promote = "gray", "promote", secret, "canary"
-    for words in (("rollback", secret, 1), promote):
+    for words in (("rollback", secret, 1), promote, ("publish", secret, "--from-draft")):
         assert "secret, content not shown" in publisher(*words, "--dry-run").stdout, "two masks are equal"
-    for words in (("set", secret, "password=third"), (*promote, "--change-request", "Promote")):
+
+    admin.publish(secret, b"password: newer than the draft\n")
+    file = tmp_path / "good.yaml"
+    file.write_text(SECRET)
+    for words in (
+        ("set", secret, "password=third"),
+        ("edit", secret),
+        ("edit", secret, "--draft"),
+        ("diff", secret),
+        ("diff", secret, "--file", file),
+        ("get", secret, "--output-file", file),
+        (*promote, "--change-request", "Promote"),
+    ):
         assert "reading its content requires the permission reveal" in publisher(*words, expect=1).stderr
+    assert file.read_text() == SECRET
+
     other = secret.replace("application.yaml", "other.yaml")
     admin.publish(other, b"pool: 1\n")
     assert f"left out: {secret}" in publisher("set", secret.replace("application.yaml", "*"), "pool=2", "--yes").stderr

@@ -33,6 +33,7 @@ Result<> diff_with_file(Session& session, const DiffOptions& options, const Conf
   TRY(const std::string content, read_file_or_input(options.file));
   TRY(const auto before, published(session, key, options.read_consistency));
   if (!before) return fail(Code::not_found, translated("{} is not published", options.key));
+  if (before->masked) return fail(reveal_required(options.key));
   const std::string from = translated("{} (version {})", options.key, before->version);
   return print_unified(session, unified_diff(before->content, content, from, options.file), from, options.file);
 }
@@ -56,9 +57,12 @@ Result<DraftSides> sides_of(Session& session, const ConfigKey& key, const ReadCo
   sides.base_version = draft.header("X-Config-Base-Version");
   sides.draft = std::move(draft.body);
   TRY(sides.published, published(session, key, read_consistency));
-  if (!sides.outdated() || sides.base_version == "0") return sides;
+  if (!sides.outdated()) return sides;
+  if (is_masked(draft) || (sides.published && sides.published->masked)) return fail(reveal_required(key.to_string()));
+  if (sides.base_version == "0") return sides;
   TRY(const Version base_version, parse_uint(sides.base_version, "version"));
   TRY(http::ClientResponse base, session.call(client::request_of(contract::kReadConfig, {key, base_version})));
+  if (is_masked(base)) return fail(reveal_required(key.to_string()));
   sides.base = std::move(base.body);
   return sides;
 }

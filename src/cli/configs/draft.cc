@@ -88,10 +88,12 @@ Result<> show_draft(Session& session, const DraftOptions& options) {
   TRY(const ConfigKey key, parse_key(options.key));
   TRY(const http::ClientResponse answer,
       session.call(client::consistent(client::request_of(contract::kReadDraft, {key}), options.read_consistency)));
+  if (is_masked(answer)) session.add_notice(reveal_required(options.key).message);
   return session.print({{"key", options.key},
                         {"format", answer.header("X-Config-Format")},
                         {"base_version", answer.header("X-Config-Base-Version")},
                         {"etag", answer.header("ETag")},
+                        {"masked", is_masked(answer)},
                         {"content", answer.body}},
                        [&] { return for_output(answer.body); });
 }
@@ -134,8 +136,7 @@ Result<> publish_draft(Session& session, const DraftOptions& options) {
   if (session.dry_run) {
     TRY(const http::ClientResponse draft, session.call(client::request_of(contract::kReadDraft, {key})));
     TRYV(session.check_change(client::request_of(contract::kPublishConfig, config)));
-    TRY(const auto before, published(session, key));
-    return print_planned_release(session, translated("publish the draft of {}", options.key), key, before, draft.body);
+    return print_planned_release(session, translated("publish the draft of {}", options.key), key, draft);
   }
   TRY(const auto outcome, session.call(contract::kPublishConfig, config));
   return print_published(session, outcome);

@@ -36,6 +36,7 @@ struct Beginning {
   Revision published = 0;    // of the config; 0: there was none
   Revision draft = 0;        // of its draft, with --draft; 0: there was none
   Version base_version = 0;  // the version on which a new draft is based
+  bool masked = false;       // `content` is the placeholder for a secret
 };
 
 std::string editor() {
@@ -49,6 +50,7 @@ Result<Beginning> beginning_of(Session& session, const EditOptions& options, con
   TRY(const auto before, published(session, key));
   TRY(begins.content, ProposedContents(session, options.change_request).to_edit(key, before));
   if (before) {
+    begins.masked = before->masked && begins.content == before->content;  // not the caller's own proposal
     begins.published_content = before->content;
     begins.published = before->revision;
     begins.base_version = before->version;
@@ -59,6 +61,7 @@ Result<Beginning> beginning_of(Session& session, const EditOptions& options, con
   if (answer.status >= 400) return fail(session.error_of_answer(answer));
   TRY(begins.draft, parse_uint(answer.header("X-Config-Revision"), "revision"));
   TRY(begins.base_version, parse_uint(answer.header("X-Config-Base-Version"), "version"));
+  begins.masked = is_masked(answer);
   begins.content = std::move(answer.body);
   return begins;
 }
@@ -139,6 +142,7 @@ Result<> finish_edit(Session& session, const EditOptions& options, const ConfigK
 Result<> edit(Session& session, const EditOptions& options) {
   TRY(const ConfigKey key, parse_key(options.key));
   TRY(const Beginning begins, beginning_of(session, options, key));
+  if (begins.masked) return fail(reveal_required(options.key));
   if (begins.published == 0 && begins.draft == 0) TRYV(confirm_new_application(session, key));
   TRY(const TempDirectory folder, TempDirectory::make());
   const Path file = folder.path() / key.name.substr(key.name.rfind('/') + 1);

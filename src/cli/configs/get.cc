@@ -55,7 +55,7 @@ Result<> print_value(Session& session, const GetOptions& options, const FlatKeys
 
 // Reads the config as an application without profiles does.
 Result<> print_value_of_config(Session& session, const GetOptions& options, const http::ClientResponse& config) {
-  if (!config.header("X-Config-Masked").empty()) return fail(reveal_required(options.key));
+  if (is_masked(config)) return fail(reveal_required(options.key));
   TRY(const Format format, parse_format(config.header("X-Config-Format")));
   if (!has_flat_keys(format))
     return wrong_usage(translated("{} has the format {}, which has no keys", options.key, to_string(format)));
@@ -111,7 +111,8 @@ Result<> get(Session& session, const GetOptions& options) {
   }
   if (!options.name.empty()) return print_value_of_config(session, options, answer);
   const bool to_file = !options.output_file.empty() && options.output_file != "-";
-  const bool secret = !answer.header("X-Config-Secret").empty(), masked = !answer.header("X-Config-Masked").empty();
+  const bool secret = !answer.header("X-Config-Secret").empty(), masked = is_masked(answer);
+  if (masked && to_file) return fail(reveal_required(options.key));
   if (masked) fmt::print(stderr, "{}\n", reveal_required(options.key).message);
   if (to_file) {
     TRYV(write_output_file(options.output_file, answer.body, secret ? kForOwner : kForAll));

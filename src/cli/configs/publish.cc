@@ -30,11 +30,16 @@ Result<> show_only(Session& session, const PublishOptions& options, const contra
   std::string content = config.content;
   if (options.from_draft) {
     TRY(http::ClientResponse draft, session.call(client::request_of(contract::kReadDraft, {key})));
+    if (!draft.header("X-Config-Secret").empty()) {
+      TRYV(session.check_change(client::request_of(contract::kPublishConfig, config)));
+      return print_planned_release(session, translated("publish the draft of {}", options.key), key, draft);
+    }
     content = std::move(draft.body);
   }
   TRY(const auto before, published(session, key));
   const Format format = config.format.value_or(before ? before->format : format_of_name(key.name));
-  const bool secret = options.secret || (before && before->secret && !options.not_secret);
+  TRY(const bool was_secret, before ? before->secret : is_secret(session, key));
+  const bool secret = config.secret.value_or(was_secret);
   TRYV(check_content(session, key, format, content, secret));
   TRYV(session.check_change(client::request_of(contract::kPublishConfig, config)));
   const std::string size = format_size(content.size());
@@ -57,7 +62,7 @@ Result<> propose_config(Session& session, const PublishOptions& options, const c
   }
   // The caller may propose a secret content without seeing the published one.
   const auto before = published(session, key).value_or(std::nullopt);
-  if (before && !wanted.expected && before->content == config.content &&
+  if (before && !before->masked && !wanted.expected && before->content == config.content &&
       config.format.value_or(before->format) == before->format &&
       config.secret.value_or(before->secret) == before->secret)
     return propose(session, options.change_request, options.message, {}, {key});

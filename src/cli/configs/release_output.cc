@@ -26,11 +26,30 @@ std::string_view colour_of(std::string_view line) {
   return "";
 }
 
+std::size_t count_sealed_values(std::string_view content) {
+  constexpr std::string_view kBegin = "SEALED(";
+  std::size_t count = 0;
+  for (auto at = content.find(kBegin); at != std::string_view::npos; at = content.find(kBegin, at + 1))
+    ++count;
+  return count;
+}
+
+std::string hidden_diff(const std::string& key) {
+  return translated("{}: secret, content not shown\n", key);
+}
+
+Result<> print_dry_run_diff(Session& session, std::string_view sentence, const std::string& diff) {
+  return session.print({{"dry_run", true}, {"would", sentence}, {"diff", diff}}, [&] {
+    const std::string shown = diff.empty() ? translated("(the content is the same)\n") : printed_diff(diff);
+    return translated("would {}; nothing was changed\n", sentence) + shown;
+  });
+}
+
 }  // namespace
 
 Result<> print_release(Session& session, const client::Received<contract::Published>& outcome,
                        const std::string& done) {
-  print_warnings(session, std::vector<contract::Published>{outcome});
+  print_warnings(session, {static_cast<const contract::Published&>(outcome)});
   return session.print(outcome.json, [&] {
     if (!outcome.unchanged) return done;
     return translated(
@@ -68,10 +87,21 @@ Result<std::optional<Published>> published(Session& session, const ConfigKey& ke
   Published config{.content = std::move(answer.body),
                    .format = parse_format(answer.header("X-Config-Format")).value_or(Format::text),
                    .secret = !answer.header("X-Config-Secret").empty(),
-                   .masked = !answer.header("X-Config-Masked").empty()};
+                   .masked = is_masked(answer)};
   TRY(config.version, parse_uint(answer.header("X-Config-Version"), "X-Config-Version"));
   TRY(config.revision, parse_uint(answer.header("X-Config-Revision"), "X-Config-Revision"));
   return config;
+}
+
+Result<bool> is_secret(Session& session, const ConfigKey& key) {
+  TRY(const http::ClientResponse answer,
+      session.send(client::request_of(contract::kReadConfigHead, {.key = key, .values = contract::kSealedValues})));
+  if (answer.status >= 400 && answer.status != 404) return fail(session.error_of_answer(answer));
+  return !answer.header("X-Config-Secret").empty();
+}
+
+bool is_masked(const http::ClientResponse& answer) {
+  return !answer.header("X-Config-Masked").empty();
 }
 
 Error reveal_required(std::string_view key) {
@@ -112,8 +142,9 @@ std::string planned_diff(const std::string& key, const std::optional<Published>&
                          bool secret) {
   const bool masked = before && before->masked;
   if (!masked && before && before->content == content) return "";
-  if (masked || ((secret || (before && before->secret)) && !output_is_terminal()))
-    return translated("{}: secret, content not shown\n", key);
+  // `get` decrypts sealed values, and the server seals them again when they are published.
+  if (before && (before->secret || count_sealed_values(content) < count_sealed_values(before->content))) secret = true;
+  if (masked || (secret && !output_is_terminal())) return hidden_diff(key);
   return unified_diff(before ? before->content : "", content,
                       before ? translated("{} (version {})", key, before->version) : translated("(nothing published)"),
                       key);
@@ -121,19 +152,15 @@ std::string planned_diff(const std::string& key, const std::optional<Published>&
 
 Result<> print_planned_release(Session& session, std::string_view sentence, const ConfigKey& key,
                                const std::optional<Published>& before, std::string_view content, bool secret) {
-  const std::string diff = planned_diff(key.to_string(), before, content, secret);
-  return session.print({{"dry_run", true}, {"would", sentence}, {"diff", diff}}, [&] {
-    const std::string shown = diff.empty() ? translated("(the content is the same)\n") : printed_diff(diff);
-    return translated("would {}; nothing was changed\n", sentence) + shown;
-  });
+  return print_dry_run_diff(session, sentence, planned_diff(key.to_string(), before, content, secret));
 }
 
-Result<> print_planned_release(Session& session, std::string_view sentence, contract::ConfigToRead source) {
-  source.values = contract::kSealedValues;
-  TRY(const auto before, published(session, source.key));
-  TRY(const http::ClientResponse after, session.call(client::request_of(contract::kReadConfig, source)));
-  return print_planned_release(session, sentence, source.key, before, after.body,
-                               !after.header("X-Config-Secret").empty());
+Result<> print_planned_release(Session& session, std::string_view sentence, const ConfigKey& key,
+                               const http::ClientResponse& content) {
+  if (is_masked(content)) return print_dry_run_diff(session, sentence, hidden_diff(key.to_string()));
+  TRY(const auto before, published(session, key));
+  return print_planned_release(session, sentence, key, before, content.body,
+                               !content.header("X-Config-Secret").empty());
 }
 
 }  // namespace cc::cli

@@ -5,7 +5,6 @@
 #include <string_view>
 
 #include "cli/session.h"
-#include "contract/configs/configs.h"
 #include "contract/configs/published.h"
 #include "model/types.h"
 
@@ -31,6 +30,10 @@ struct Published {
 Result<std::optional<Published>> published(Session& session, const ConfigKey& key,
                                            const ReadConsistency& read_consistency = {});
 
+// Whether the next release will be secret. A deleted config stays so.
+Result<bool> is_secret(Session& session, const ConfigKey& key);
+// Whether the body is only the placeholder for a secret content that the caller may not see.
+bool is_masked(const http::ClientResponse& answer);
 // The error of a command that needs the content of a secret config, and has got the placeholder.
 Error reveal_required(std::string_view key);
 
@@ -42,14 +45,15 @@ std::string printed_diff(std::string unified);
 std::string coloured_diff(std::string_view unified, bool colour);
 
 // The difference between the published content and `content`. For secret contents only on a terminal, because other
-// output may be stored, for example by a pipeline.
+// output may be stored, for example by a pipeline. So also for a content that may have sealed values in clear text.
 std::string planned_diff(const std::string& key, const std::optional<Published>& before, std::string_view content,
                          bool secret);
 
 // For --dry-run: prints the sentence, and the difference to the published content.
 Result<> print_planned_release(Session& session, std::string_view sentence, const ConfigKey& key,
                                const std::optional<Published>& before, std::string_view content, bool secret = false);
-// The same for a content that the server has: an old version, or a gray release. Encrypted values stay encrypted.
-Result<> print_planned_release(Session& session, std::string_view sentence, contract::ConfigToRead source);
+// The same for a content that was read from the server: a draft, an old version or a gray release.
+Result<> print_planned_release(Session& session, std::string_view sentence, const ConfigKey& key,
+                               const http::ClientResponse& content);
 
 }  // namespace cc::cli

@@ -71,8 +71,9 @@ Result<> roll_back_config(Session& session, const RollbackOptions& options) {
                                         .precondition = contract::expecting(options.if_match)};
   if (session.dry_run) {
     TRYV(session.check_change(client::request_of(contract::kRollBackConfig, wanted)));
-    return print_planned_release(session, translated("roll back {} to version {}", options.key, version),
-                                 {.key = key, .version = options.version});
+    TRY(const http::ClientResponse old,
+        session.call(client::request_of(contract::kReadConfig, {key, options.version})));
+    return print_planned_release(session, translated("roll back {} to version {}", options.key, version), key, old);
   }
   TRY(auto release, session.call(contract::kRollBackConfig, wanted));
   const Result<> abandoned = abandon_gray_releases(session, options, release, release.json);

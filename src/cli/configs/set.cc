@@ -74,6 +74,7 @@ Result<> edit_one(Session& session, const SetOptions& options, const std::string
   if (!before) return fail(Code::not_found, translated("there is no {}", name));
   TRY(const std::string content, proposed.to_edit(key, before));
   const bool masked = before->masked && content == before->content;  // not the caller's own proposal
+  if (masked && named) return fail(reveal_required(name));
   auto after =
       masked ? fail(reveal_required(key.name)) : with_values(before->format, content, values, options.add, named);
   if (!after && !named && (masked || after.error().code == Code::not_found)) {

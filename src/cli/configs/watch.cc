@@ -228,7 +228,7 @@ class Watch {
       return std::nullopt;
     }
     if (!answer) return fail(std::move(answer).error());
-    if (answer->header("X-Config-Masked").empty()) return *std::move(answer);
+    if (!is_masked(*answer)) return *std::move(answer);
     // The command could write the mask to the file of a program.
     if (options_.once) return fail(reveal_required(key));
     fmt::print(stderr, "{}\n", reveal_required(key).message);

@@ -108,6 +108,11 @@ Result<> note_other_configs(Session& session, const ConfigKey& key, const std::s
   return {};
 }
 
+Result<http::ClientResponse> read_gray_content(Session& session, const ConfigKey& key, const std::string& name) {
+  return session.call(
+      client::request_of(contract::kReadConfig, {.key = key, .gray = name, .values = contract::kSealedValues}));
+}
+
 Result<> check_gray_change(Session& session, const GrayOptions& options, const contract::GrayChange& change,
                            bool starts) {
   const ConfigKey& key = change.gray.key;
@@ -177,10 +182,8 @@ Result<> list_gray(Session& session, const GrayOptions& options) {
 }
 
 Result<> propose_promotion(Session& session, const GrayOptions& options, const ConfigKey& key) {
-  TRY(const http::ClientResponse gray,
-      session.call(client::request_of(contract::kReadConfig,
-                                      {.key = key, .gray = options.name, .values = contract::kSealedValues})));
-  if (!gray.header("X-Config-Masked").empty()) return fail(reveal_required(options.key));
+  TRY(const http::ClientResponse gray, read_gray_content(session, key, options.name));
+  if (is_masked(gray)) return fail(reveal_required(options.key));
   TRY(const Format format, parse_format(gray.header("X-Config-Format")));
   TRYV(propose(session, options.change_request, options.message,
                {{.key = key, .content = gray.body, .format = format, .may_be_empty = true}}));
@@ -197,8 +200,9 @@ Result<> promote_gray(Session& session, const GrayOptions& options) {
     const ConfigKey& key = end.gray.key;
     TRYV(session.check_change(client::request_of(contract::kPromoteGrayRelease, end)));
     TRYV(note_other_configs(session, key, options.name));
+    TRY(const http::ClientResponse gray, read_gray_content(session, key, options.name));
     return print_planned_release(session, translated("promote the gray release {} of {}", options.name, options.key),
-                                 {.key = key, .gray = options.name});
+                                 key, gray);
   }
   TRY(const auto promoted, session.call(contract::kPromoteGrayRelease, end));
   note_other_configs(session, promoted.together_with);

@@ -104,7 +104,8 @@ Result<std::string> differences(Session& session, const contract::Imported& outc
     }
     TRY(const ConfigKey key, parse_key(name));
     TRY(const auto before, published(session, key));
-    out += planned_diff(name, before, after->second, secrets.contains(name));
+    TRY(const bool was_secret, before ? before->secret : is_secret(session, key));
+    out += planned_diff(name, before, after->second, was_secret || secrets.contains(name));
   }
   return out;
 }

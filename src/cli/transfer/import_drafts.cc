@@ -49,9 +49,15 @@ Result<std::vector<DraftToSave>> drafts_to_save(Session& session, const ImportOp
     TRY(const auto before, published(session, key));
     progress.advance();
     if (before && before->content == each.content) continue;
+    const ManifestEntry* const listed = tree.listing.find(each.name);
+    if (listed != nullptr && listed->secret && !(before && before->secret)) {
+      return fail(Code::invalid_argument, translated("{} is secret in the source, but its draft would not be: import "
+                                                     "it without --draft, or with --change-request TITLE",
+                                                     key.to_string()));
+    }
     DraftToSave draft{.key = std::move(key), .file = &each, .is_new = !before};
     if (before && !options.force) {
-      TRY(draft.base_version, exported_version(session, draft.key, *before, tree.listing.find(each.name)));
+      TRY(draft.base_version, exported_version(session, draft.key, *before, listed));
     }
     if (!options.force) TRYV(check_draft_is_own(session, draft.key));
     out.push_back(std::move(draft));

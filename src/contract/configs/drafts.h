@@ -34,7 +34,7 @@ struct DraftToRead {
 Record describe(Of<DraftToRead>);
 
 inline constexpr std::string_view kHeadersOfDraft =
-    "ETag X-Config-Revision X-Config-Base-Version X-Config-Format X-Config-Masked X-Config-Md5";
+    "ETag X-Config-Revision X-Config-Base-Version X-Config-Format X-Config-Secret X-Config-Masked X-Config-Md5";
 inline constexpr Success kDraftNotModified{304, "The client has the current draft",
                                            "ETag X-Config-Revision X-Config-Base-Version"};
 

@@ -91,6 +91,7 @@ http::Response no_content_answer(const http::Request& request, std::string_view 
   http::Response response =
       http::Response::error(errors::ConfigWasDeleted{.key = key, .revision = release->revision}, request.request_id);
   response.header("X-Config-Revision", Digits(release->revision)).header("X-Config-Deleted", "true");
+  if (release->secret) response.header("X-Config-Secret", "true");
   return response;
 }
 

@@ -31,9 +31,10 @@ Task<Result<Draft>> read_draft(Context& context, const Call& call, const ConfigK
   CO_TRY(Draft draft, co_await query_state(context, call, Work::query,
                                            [&](const state::Queries& queries) { return queries.draft(key); }));
   CO_TRY(draft, sealing::open_draft(context.keyring.get(), std::move(draft)));
+  draft.secret = is_secret(context, key, draft);
   if (hides_draft(context, call, key, draft)) {
     mask(draft);
-  } else if (draft.author != call.caller->name && is_secret(context, key, draft)) {
+  } else if (draft.author != call.caller->name && draft.secret) {
     record_reveal(context, call, draft.key);
   }
   co_return draft;

@@ -24,6 +24,7 @@ Task<Result<http::Response>> get_draft(service::Context& context, const service:
       .header("X-Config-Revision", revision)
       .header("X-Config-Base-Version", std::to_string(draft.base_version));
   if (known) co_return response;
+  if (draft.secret) response.header("X-Config-Secret", "true");
   mark_user_content(response, media_type(draft.format))
       .header("X-Config-Format", to_string(draft.format))
       .header(draft.md5.empty() ? "X-Config-Masked" : "X-Config-Md5", draft.md5.empty() ? "true" : draft.md5)
