@@ -87,7 +87,12 @@ def test_two_volumes_lost(release):
     with Traffic(release) as traffic:
         pass  # the check at its end shows that the survivor has all changes
     namespace.kubectl("delete", "pvc", "data-config-center-0", "data-config-center-1", "--wait=false")
-    namespace.kubectl("delete", "pod", "config-center-0", "config-center-1")
+    # If one pod returned before the other has stopped, the cluster would keep its majority and repair itself.
+    namespace.kubectl("cordon", "node1")
+    try:
+        namespace.kubectl("delete", "pod", "config-center-0", "config-center-1")
+    finally:
+        namespace.kubectl("uncordon", "node1")
     eventually(lambda: "set raft.recover to" in namespace.logs("config-center-2"), "the survivor says what to do")
     follow("majority", namespace)
     with Traffic(release):
