@@ -85,6 +85,7 @@ class Client:
         self.node, self.token, self.timeout = node, token, timeout * SLOWNESS
         self.contract = contract_of(node) if checked else None
         self._local = threading.local()
+        self.source_address = None  # (host, port) of the next connection
 
     def _connection(self):
         connection = getattr(self._local, "connection", None)
@@ -94,7 +95,7 @@ class Client:
             if not readable.poll(0):
                 return connection
             connection.close()  # the server has closed it
-        connection = http.client.HTTPConnection(self.node.host, self.node.port, timeout=self.timeout)
+        connection = http.client.HTTPConnection(self.node.host, self.node.port, self.timeout, self.source_address)
         connection.connect()
         connection.sock.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         self._local.connection = connection

@@ -67,6 +67,8 @@ class Traffic:
     after a new one, and each pod must have every acknowledged change. Unless `may_fail`, no request may have failed."""
 
     _numbers = itertools.count(1)  # they also grow from one test to the next
+    # An entry of conntrack can outlive a pod, and then sends a new connection from the same port to that pod.
+    _source_ports = itertools.cycle(range(11_000, 30_000))
 
     def __init__(self, release, may_fail=False):
         self.release, self.may_fail, self.token = release, may_fail, release.admin.token
@@ -153,6 +155,7 @@ class Traffic:
         def publish():
             if not keeps_connection:
                 client.close()
+                client.source_address = "", next(self._source_ports)
             number = next(self._numbers)
             next(protocols)(client, key, f"n={number}\n")
             self.acknowledged[key].append((time.monotonic(), number))
