@@ -1,11 +1,14 @@
 #include "store/consensus/storage/log_files.h"
 
+#include <unistd.h>
+
 #include <fstream>
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include "store/consensus/storage/offline_storage.h"
+#include "store/consensus/storage/segment_files.h"
 #include "store/consensus/storage/segment_format.h"
 
 namespace cc::consensus {
@@ -125,6 +128,29 @@ TEST_F(LogFilesTest, KeepsEntriesThatFollowAnInterruptedReplacement) {
     EXPECT_EQ(first, last + ahead + 1);
     last = first;
   }
+}
+
+TEST_F(LogFilesTest, FindsADamagedHeaderInASegmentWhoseClosingWasInterrupted) {
+  const TempDirectory other = TempDirectory::make().value();
+  OpenSegment segment = OpenSegment::allocate(other.path(), 1).value();
+  const Entry entry{.term = 2, .bytes = "sixteen bytes..."};
+  const BlockWrite write = segment.stage(1, {&entry, 1});
+  ASSERT_GT(::pwrite(write.fd, write.bytes.data(), write.bytes.size(), 0), 0);
+  segment.written();
+  const Path obstacle = other.path() / "0000000000000001-0000000000000001";
+  std::filesystem::create_directory(obstacle);
+  ASSERT_FALSE(std::move(segment).close());
+
+  std::string bytes = read_file(other.path() / "open-1").value();
+  bytes[33] ^= 1;  // in the term of the entry
+  EXPECT_TRUE(decode_segment(std::move(bytes)).damaged);
+}
+
+TEST_F(LogFilesTest, ReadsAClosedSegmentThatStillHasItsZeros) {
+  append({2});
+  const auto before = terms();
+  std::filesystem::resize_file(folder.path() / "0000000000000002-0000000000000002", kSegmentSize);
+  EXPECT_EQ(terms(), before);
 }
 
 TEST_F(LogFilesTest, AcceptsAGapOnlyIfTheSnapshotCoversIt) {

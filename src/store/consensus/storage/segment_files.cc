@@ -67,11 +67,14 @@ Result<> remove_segment(const Path& path) {
   return {};
 }
 
-// The sync is for the entries of a process that was killed while it wrote them.
+// The sync is for the entries of a process that was killed while it wrote them. The zeros are cut off last: in a short
+// open segment, a damaged header looks like an interrupted write. In a closed one, bytes after its entries are ignored.
 Result<> close_segment(const Path& path, int fd, std::size_t end, const ClosedSegment& as) {
-  if (::ftruncate(fd, static_cast<off_t>(end)) != 0 || ::fdatasync(fd) != 0)
-    return disk_failure(errors::RaftFileClose{}, path, errno);
-  return move_file(path, as.in(path.parent_path()));
+  const Path closed = as.in(path.parent_path());
+  if (::fdatasync(fd) != 0) return disk_failure(errors::RaftFileClose{}, path, errno);
+  TRYV(move_file(path, closed));
+  if (::ftruncate(fd, static_cast<off_t>(end)) != 0) return disk_failure(errors::RaftFileClose{}, closed, errno);
+  return {};
 }
 
 }  // namespace
