@@ -194,8 +194,7 @@ std::string config_text(const ShownConfig& config) {
   const std::string key = config.key.to_string();
   if (config.version != 0) {
     return translated("{}: version {}\n", key, config.version) +
-           (config.masked ? translated("{}: secret, content not shown\n", key)
-                          : printed_diff(config.diff.value_or("")));
+           (config.masked ? hidden_diff(key) : printed_diff(config.diff.value_or("")));
   }
   std::string text;
   if (config.outdated.value_or(false)) {
@@ -206,7 +205,7 @@ std::string config_text(const ShownConfig& config) {
   }
   const std::string others = changes_besides_text(config);
   text += others;
-  if (config.masked) return text + translated("{}: secret, content not shown\n", key);
+  if (config.masked) return text + hidden_diff(key);
   if (config.diff && !config.diff->empty()) return text + printed_diff(*config.diff);
   return others.empty() ? text + translated("{}: no difference\n", key) : text;
 }

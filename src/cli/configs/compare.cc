@@ -80,8 +80,7 @@ Result<std::string> add_diffs(Session& session, const CompareOptions& options,
   for (std::size_t index = 0; const contract::ComparedConfig& config : found.configs) {
     TRY(const auto diff, diff_of_sides(session, options, config));
     found.json.at("configs").at(index++).as_object()["diff"] = contract::to_json(diff);
-    text += diff ? printed_diff(*diff)
-                 : translated("{}: secret, content not shown\n", config.name.empty() ? options.left : config.name);
+    text += diff ? printed_diff(*diff) : hidden_diff(config.name.empty() ? options.left : config.name);
   }
   return text;
 }

@@ -34,10 +34,6 @@ std::size_t count_sealed_values(std::string_view content) {
   return count;
 }
 
-std::string hidden_diff(const std::string& key) {
-  return translated("{}: secret, content not shown\n", key);
-}
-
 Result<> print_dry_run_diff(Session& session, std::string_view sentence, const std::string& diff) {
   return session.print({{"dry_run", true}, {"would", sentence}, {"diff", diff}}, [&] {
     const std::string shown = diff.empty() ? translated("(the content is the same)\n") : printed_diff(diff);
@@ -116,6 +112,10 @@ Result<> check_draft_revision(std::string_view key, std::string_view is_at, std:
   }
   return fail(Code::conflict,
               translated("the draft of {} has revision {}, but --if-match requires {}", key, is_at, *wanted));
+}
+
+std::string hidden_diff(std::string_view key) {
+  return translated("{}: secret, content not shown\n", key);
 }
 
 std::string printed_diff(std::string unified) {

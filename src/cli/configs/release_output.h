@@ -40,6 +40,8 @@ Error reveal_required(std::string_view key);
 // Returns an error if the draft does not have the wanted revision. `is_at`: its current revision; empty: there is none.
 Result<> check_draft_revision(std::string_view key, std::string_view is_at, std::optional<std::uint64_t> wanted);
 
+// The line that replaces the diff of a secret config.
+std::string hidden_diff(std::string_view key);
 // Formats a unified diff for output. On a terminal it is coloured, and invisible characters are shown.
 std::string printed_diff(std::string unified);
 std::string coloured_diff(std::string_view unified, bool colour);

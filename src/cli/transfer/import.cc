@@ -99,7 +99,7 @@ Result<std::string> differences(Session& session, const contract::Imported& outc
     const std::string& name = each.key;
     const auto after = contents.find(name);
     if (after == contents.end()) {
-      out += translated("{}: secret, content not shown\n", name);
+      out += hidden_diff(name);
       continue;
     }
     TRY(const ConfigKey key, parse_key(name));
