@@ -412,6 +412,13 @@ def test_dry_runs_do_not_print_what_will_be_encrypted(admin, cli, app, with_valu
     assert_hidden(*from_file)
 
 
+def test_the_dry_run_of_a_secret_draft_warns_without_quoting_it(admin, cli, secret):
+    admin.put(draft(secret), b"pin: 01234567\n", expect=200)
+    plan = cli("publish", secret, "--from-draft", "--dry-run")
+    assert "parsers reject this or read it differently" in plan.stderr
+    assert "1234567" not in plan.stdout + plan.stderr
+
+
 def test_an_import_does_not_turn_a_secret_into_a_readable_draft(admin, cli, app, secret, tmp_path):
     cli("export", f"dev/{app}", tmp_path / "out")
     refusal = cli("import", f"prod/{app}", tmp_path / "out", "--draft", "--yes", expect=1)
