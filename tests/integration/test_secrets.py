@@ -400,6 +400,8 @@ def test_dry_runs_do_not_print_what_will_be_encrypted(admin, cli, app, with_valu
     from_file = ("publish", key, "--file", file), ("apply", file.parent, "--to", f"dev/{app}/default")
     file.write_text(cli("get", key).stdout.replace("pool: 20", "pool: 30"))
     assert_hidden(*from_file)
+    file.write_text(f"{file.read_text()}token: {cli('seal', f'dev/{app}', input='another').stdout}")
+    assert_hidden(*from_file)
 
     admin.publish(key, b"token: old\n", secret="true")
     cli("promote", key, "prod", "--take", "token")

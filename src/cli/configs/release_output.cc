@@ -1,5 +1,8 @@
 #include "cli/configs/release_output.h"
 
+#include <algorithm>
+#include <set>
+
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
@@ -26,12 +29,12 @@ std::string_view colour_of(std::string_view line) {
   return "";
 }
 
-std::size_t count_sealed_values(std::string_view content) {
+std::multiset<std::string_view> sealed_values_in(std::string_view content) {
   constexpr std::string_view kBegin = "SEALED(";
-  std::size_t count = 0;
+  std::multiset<std::string_view> values;
   for (auto at = content.find(kBegin); at != std::string_view::npos; at = content.find(kBegin, at + 1))
-    ++count;
-  return count;
+    values.insert(content.substr(at, content.find_first_of("()", at + kBegin.size()) - at));
+  return values;
 }
 
 Result<> print_dry_run_diff(Session& session, std::string_view sentence, const std::string& diff) {
@@ -138,12 +141,15 @@ std::string coloured_diff(std::string_view unified, bool colour) {
   return out;
 }
 
+bool may_reveal(const Published& before, std::string_view content) {
+  return before.secret || !std::ranges::includes(sealed_values_in(content), sealed_values_in(before.content));
+}
+
 std::string planned_diff(const std::string& key, const std::optional<Published>& before, std::string_view content,
                          bool secret) {
   const bool masked = before && before->masked;
   if (!masked && before && before->content == content) return "";
-  // `get` decrypts sealed values, and the server seals them again when they are published.
-  if (before && (before->secret || count_sealed_values(content) < count_sealed_values(before->content))) secret = true;
+  if (before && may_reveal(*before, content)) secret = true;
   if (masked || (secret && !output_is_terminal())) return hidden_diff(key);
   return unified_diff(before ? before->content : "", content,
                       before ? translated("{} (version {})", key, before->version) : translated("(nothing published)"),

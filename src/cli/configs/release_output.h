@@ -46,8 +46,12 @@ std::string hidden_diff(std::string_view key);
 std::string printed_diff(std::string unified);
 std::string coloured_diff(std::string_view unified, bool colour);
 
+// Whether `content` may have a secret of `before` in plain text. That holds as soon as one sealed value is missing:
+// `get` decrypts them, and only the server seals them again.
+bool may_reveal(const Published& before, std::string_view content);
+
 // The difference between the published content and `content`. For secret contents only on a terminal, because other
-// output may be stored, for example by a pipeline. So also for a content that may have sealed values in clear text.
+// output may be stored, for example by a pipeline. So also if may_reveal().
 std::string planned_diff(const std::string& key, const std::optional<Published>& before, std::string_view content,
                          bool secret);
 
