@@ -414,11 +414,40 @@ def test_dry_runs_do_not_print_what_will_be_encrypted(admin, cli, app, with_valu
     assert_hidden(*from_file)
 
 
-def test_the_dry_run_of_a_secret_draft_warns_without_quoting_it(admin, cli, secret):
-    admin.put(draft(secret), b"pin: 01234567\n", expect=200)
-    plan = cli("publish", secret, "--from-draft", "--dry-run")
-    assert "parsers reject this or read it differently" in plan.stderr
-    assert "1234567" not in plan.stdout + plan.stderr
+def test_the_warnings_of_a_dry_run_quote_no_secret(admin, cli, app, secret):
+    content, with_pin = "pin: 01234567\n", f"dev/{app}/default/pin.yaml"
+    admin.put(draft(secret), content.encode(), expect=200)
+    admin.publish(with_pin, f"pin: {cli('seal', f'dev/{app}', input='01234567').stdout}".encode())
+    for words in (
+        ("publish", secret, "--from-draft"),
+        ("publish", secret, "--from-draft", "--not-secret"),
+        ("publish", with_pin, "--file", "-"),
+        ("gray", "start", with_pin, "--name", "canary", "--percent", 1, "--file", "-"),
+    ):
+        plan = cli(*words, "--dry-run", input=content)
+        assert "parsers reject this or read it differently" in plan.stderr, words
+        assert "1234567" not in plan.stdout + plan.stderr, words
+
+
+def test_a_dry_run_checks_the_format_that_would_be_published(admin, cli, secret):
+    no_yaml = "a: [\n"
+    admin.put(draft(secret), no_yaml.encode(), query={"format": "text"}, expect=200)
+    assert "(text, " in cli("publish", secret, "--from-draft", "--dry-run").stdout
+    start = "gray", "start", secret, "--name", "canary", "--percent", 1, "--file", "-", "--dry-run"
+    cli(*start, "--format", "text", input=no_yaml)
+
+
+def test_the_dry_run_of_a_gray_change_compares_with_the_gray_content(admin, cli, with_value):
+    key, sealed = with_value, cli("get", with_value, "--sealed").stdout
+    admin.publish(key, b"pool: 10\n")
+    admin.put(f"/v1/gray/{key}", {"content": sealed, "percent": 1}, query={"gray": "canary"}, expect=201)
+
+    def plan(content):
+        return cli("gray", "change", key, "canary", "--file", "-", "--dry-run", input=content).stdout
+
+    diff = plan(sealed.replace("pool: 20", "pool: 30"))
+    assert f"--- {key} (gray release canary)\n" in diff and "-pool: 20\n+pool: 30\n" in diff
+    assert "secret, content not shown" in plan(cli("get", key, "--gray", "canary").stdout)
 
 
 def test_an_import_does_not_turn_a_secret_into_a_readable_draft(admin, cli, app, secret, tmp_path):

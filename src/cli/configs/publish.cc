@@ -28,6 +28,7 @@ struct PublishOptions {
 Result<> show_only(Session& session, const PublishOptions& options, const contract::ConfigToPublish& config) {
   const ConfigKey& key = config.key;
   std::string content = config.content;
+  std::optional<Format> given_format = config.format;
   bool secret_draft = false;
   if (options.from_draft) {
     TRY(http::ClientResponse draft, session.call(client::request_of(contract::kReadDraft, {key})));
@@ -35,19 +36,21 @@ Result<> show_only(Session& session, const PublishOptions& options, const contra
       TRYV(session.check_change(client::request_of(contract::kPublishConfig, config)));
       return print_planned_release(session, translated("publish the draft of {}", options.key), key, draft);
     }
+    TRY(given_format, parse_format(draft.header("X-Config-Format")));
     secret_draft = !draft.header("X-Config-Secret").empty();
     content = std::move(draft.body);
   }
   TRY(const auto before, published(session, key));
-  const Format format = config.format.value_or(before ? before->format : format_of_name(key.name));
+  const Format format = given_format.value_or(before ? before->format : format_of_name(key.name));
   TRY(const bool was_secret, before ? before->secret : is_secret(session, key));
   const bool secret = config.secret.value_or(was_secret || secret_draft);
-  TRYV(check_content(session, key, format, content, secret));
+  const bool hidden = secret || secret_draft || (before && may_reveal(*before, content));
+  TRYV(check_content(session, key, format, content, hidden));
   TRYV(session.check_change(client::request_of(contract::kPublishConfig, config)));
   const std::string size = format_size(content.size());
   const std::string what = secret ? translated("publish {} ({}, {}, secret)", options.key, to_string(format), size)
                                   : translated("publish {} ({}, {})", options.key, to_string(format), size);
-  return print_planned_release(session, what, key, before, content, secret || secret_draft);
+  return print_planned_release(session, what, key, before, content, hidden);
 }
 
 Result<> propose_config(Session& session, const PublishOptions& options, const contract::ConfigToPublish& config) {

@@ -33,7 +33,7 @@ std::multiset<std::string_view> sealed_values_in(std::string_view content) {
   constexpr std::string_view kBegin = "SEALED(";
   std::multiset<std::string_view> values;
   for (auto at = content.find(kBegin); at != std::string_view::npos; at = content.find(kBegin, at + 1))
-    values.insert(content.substr(at, content.find_first_of("()", at + kBegin.size()) - at));
+    values.insert(content.substr(at, content.find_first_of("() \n", at + kBegin.size()) - at));
   return values;
 }
 
@@ -83,10 +83,15 @@ Result<std::optional<Published>> published(Session& session, const ConfigKey& ke
                              read_consistency)));
   if (answer.status == 404) return std::nullopt;
   if (answer.status >= 400) return fail(session.error_of_answer(answer));
+  return published_of(std::move(answer));
+}
+
+Result<Published> published_of(http::ClientResponse answer) {
   Published config{.content = std::move(answer.body),
                    .format = parse_format(answer.header("X-Config-Format")).value_or(Format::text),
                    .secret = !answer.header("X-Config-Secret").empty(),
-                   .masked = is_masked(answer)};
+                   .masked = is_masked(answer),
+                   .gray = std::string(answer.header("X-Config-Gray"))};
   TRY(config.version, parse_uint(answer.header("X-Config-Version"), "X-Config-Version"));
   TRY(config.revision, parse_uint(answer.header("X-Config-Revision"), "X-Config-Revision"));
   return config;
@@ -151,9 +156,10 @@ std::string planned_diff(const std::string& key, const std::optional<Published>&
   if (!masked && before && before->content == content) return "";
   if (before && may_reveal(*before, content)) secret = true;
   if (masked || (secret && !output_is_terminal())) return hidden_diff(key);
-  return unified_diff(before ? before->content : "", content,
-                      before ? translated("{} (version {})", key, before->version) : translated("(nothing published)"),
-                      key);
+  if (!before) return unified_diff("", content, translated("(nothing published)"), key);
+  const std::string label = before->gray.empty() ? translated("{} (version {})", key, before->version)
+                                                 : translated("{} (gray release {})", key, before->gray);
+  return unified_diff(before->content, content, label, key);
 }
 
 Result<> print_planned_release(Session& session, std::string_view sentence, const ConfigKey& key,

@@ -25,10 +25,13 @@ struct Published {
   Revision revision = 0;
   Format format = Format::text;
   bool secret = false;
-  bool masked = false;  // the caller may not see it, and `content` is only a placeholder
+  bool masked = false;    // the caller may not see it, and `content` is only a placeholder
+  std::string gray = {};  // the name of the gray release that has this content, if any
 };
 Result<std::optional<Published>> published(Session& session, const ConfigKey& key,
                                            const ReadConsistency& read_consistency = {});
+// From a successful response to contract::kReadConfig.
+Result<Published> published_of(http::ClientResponse answer);
 
 // Whether the next release will be secret. A deleted config stays so.
 Result<bool> is_secret(Session& session, const ConfigKey& key);

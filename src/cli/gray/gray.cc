@@ -119,13 +119,21 @@ Result<> check_gray_change(Session& session, const GrayOptions& options, const c
   const std::string content = change.content.value_or("");
   const std::string what = starts ? translated("start the gray release {} of {}", options.name, options.key)
                                   : translated("change the gray release {} of {}", options.name, options.key);
-  TRY(const auto before, published(session, key));
-  const bool secret = before && before->secret;
-  if (before && !content.empty()) TRYV(check_content(session, key, before->format, content, secret));
+  TRY(auto before, published(session, key));
+  bool hidden = before && may_reveal(*before, content);
+  if (before && !content.empty()) {
+    const Format format = change.format.value_or(before->format);
+    if (!starts) {
+      TRY(http::ClientResponse gray, read_gray_content(session, key, options.name));
+      TRY(before, published_of(std::move(gray)));
+      hidden = hidden || may_reveal(*before, content);
+    }
+    TRYV(check_content(session, key, format, content, hidden));
+  }
   TRYV(session.check_change(client::request_of(contract::kPutGrayRelease, change)));
   if (!starts) TRYV(note_other_configs(session, key, options.name));
   return content.empty() ? session.print_dry_run(what)
-                         : print_planned_release(session, what, key, before, content, secret);
+                         : print_planned_release(session, what, key, before, content, hidden);
 }
 
 // A change request has only the content. Its instances are selected when it is published.
