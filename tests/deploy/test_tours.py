@@ -60,7 +60,8 @@ def test_all_tours_work_in_one_shell(home):  # noqa: F811
     assert printed[FIRST].count("warning:") == 1
     assert "redis.host=redis.dev\nredis.timeout=500\n" in printed["docs/users/shared-configs.md"]
     annas, administrators = printed["docs/users/secrets.md"].split(" as admin ")
-    assert "***" in annas and "SEALED(" in annas and "t0ps3cret" not in annas and "correct horse" not in annas
+    assert "permission reveal" in annas and "exit status 1" in annas and "SEALED(" in annas
+    assert "t0ps3cret" not in annas and "correct horse" not in annas
     assert "correct horse" in administrators
     assert re.findall("greeting: (.*)", printed["docs/operators/three-nodes.md"]) == ["hello", *["still here"] * 2]
     assert printed["docs/users/playground.md"].count("postgres1: ready") == 3  # once at the start, and both at the end

@@ -457,11 +457,21 @@ def test_an_import_does_not_turn_a_secret_into_a_readable_draft(admin, cli, app,
     assert admin.items("/v1/drafts", application=app) == []
 
 
-def test_commands_do_not_take_the_mask_for_the_content(node, admin, make_user, secret, tmp_path):
-    publisher = Command(tmp_path / "li", node, CONFIG_CENTER_TOKEN=make_user("publisher").token, EDITOR="true")
+@pytest.fixture
+def publisher(node, make_user, tmp_path):
+    """The command line of a user who may publish, but not see secrets."""
+    return Command(tmp_path / "li", node, CONFIG_CENTER_TOKEN=make_user("publisher").token, EDITOR="true")
+
+
+def assert_requires_reveal(command, *words):
+    refused = command(*words, expect=1)
+    assert "reading its content requires the permission reveal" in refused.stderr and refused.stdout == "", words
+
+
+def test_commands_do_not_take_the_mask_for_the_content(admin, publisher, secret, tmp_path):
     admin.publish(secret, b"password: second\n")
     admin.put(draft(secret), SECRET.encode(), expect=200)
-    assert publisher.json("draft", "show", secret)["masked"]
+    assert publisher.json("get", secret)["masked"] and publisher.json("draft", "show", secret)["masked"]
     admin.put(f"/v1/gray/{secret}", {"content": SECRET, "percent": 1}, query={"gray": "canary"}, expect=201)
     promote = "gray", "promote", secret, "canary"
     for words in (("rollback", secret, 1), promote, ("publish", secret, "--from-draft")):
@@ -476,10 +486,15 @@ def test_commands_do_not_take_the_mask_for_the_content(node, admin, make_user, s
         ("edit", secret, "--draft"),
         ("diff", secret),
         ("diff", secret, "--file", file),
+        ("draft", "show", secret),
+        ("get", secret),
+        ("get", secret, "--version", 1),
+        ("get", secret, "--gray", "canary"),
+        ("get", secret, "--output-file", "-"),
         ("get", secret, "--output-file", file),
         (*promote, "--change-request", "Promote"),
     ):
-        assert "reading its content requires the permission reveal" in publisher(*words, expect=1).stderr
+        assert_requires_reveal(publisher, *words)
     assert file.read_text() == SECRET
 
     other = secret.replace("application.yaml", "other.yaml")

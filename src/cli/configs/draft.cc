@@ -88,6 +88,7 @@ Result<> show_draft(Session& session, const DraftOptions& options) {
   TRY(const ConfigKey key, parse_key(options.key));
   TRY(const http::ClientResponse answer,
       session.call(client::consistent(client::request_of(contract::kReadDraft, {key}), options.read_consistency)));
+  if (is_masked(answer) && session.output == Output::table) return fail(reveal_required(options.key));
   if (is_masked(answer)) session.add_notice(reveal_required(options.key).message);
   return session.print({{"key", options.key},
                         {"format", answer.header("X-Config-Format")},

@@ -112,7 +112,8 @@ Result<> get(Session& session, const GetOptions& options) {
   if (!options.name.empty()) return print_value_of_config(session, options, answer);
   const bool to_file = !options.output_file.empty() && options.output_file != "-";
   const bool secret = !answer.header("X-Config-Secret").empty(), masked = is_masked(answer);
-  if (masked && to_file) return fail(reveal_required(options.key));
+  // Only JSON and YAML can say that the content is a placeholder.
+  if (masked && (to_file || for_person)) return fail(reveal_required(options.key));
   if (masked) fmt::print(stderr, "{}\n", reveal_required(options.key).message);
   if (to_file) {
     TRYV(write_output_file(options.output_file, answer.body, secret ? kForOwner : kForAll));
