@@ -503,6 +503,29 @@ def test_commands_do_not_take_the_mask_for_the_content(admin, publisher, secret,
     assert admin.read(other).body == b"pool: 2\n"
 
 
+def test_diff_does_not_take_the_mask_for_the_base_of_a_draft(admin, publisher, secret):
+    publisher("draft", "save", secret, "--file", "-", input="pool: 1\n")
+    admin.publish(secret, b"pool: 2\n", secret="false")
+    assert publisher("draft", "show", secret).stdout == "pool: 1\n" and publisher("get", secret).stdout == "pool: 2\n"
+    assert_requires_reveal(publisher, "diff", secret)
+
+
+def test_a_proposal_of_the_mask_is_refused_and_not_called_unchanged(publisher, secret):
+    refused = publisher("publish", secret, "--file", "-", "--change-request", "Mask", input=MASK.decode(), expect=1)
+    assert "placeholder for hidden content" in refused.stderr
+
+
+def test_authors_edit_their_own_proposal_for_a_secret_that_they_may_not_see(admin, publisher, secret):
+    proposal = "--change-request", "New password"
+    assert_requires_reveal(publisher, "set", secret, "password=first", *proposal)
+    number = publisher.json("publish", secret, "--file", "-", *proposal, input="password: first\n")["number"]
+    publisher("set", secret, "password=second", *proposal)
+    publisher.variables["EDITOR"] = "sed -i s/second/third/"
+    publisher("edit", secret, *proposal)
+    (proposed,) = admin.get(f"/v1/change-requests/{number}", expect=200).json()["configs"]
+    assert proposed["content"] == "password: third\n"
+
+
 def test_single_value_of_a_readable_config_can_be_secret(admin, viewer, application, node, app, with_value):
     shown = f"pool: 20\npassword: {json.dumps(PASSWORD)}\n".encode()
     assert admin.get(config(with_value), expect=200).body == shown

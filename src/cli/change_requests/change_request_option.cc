@@ -66,7 +66,7 @@ Result<> propose(Session& session, const ChangeRequestOption& option, const std:
   return print_planned_request(session, planned);
 }
 
-Result<std::string> ProposedContents::to_edit(const ConfigKey& key, const std::optional<Published>& published) {
+Result<ContentToEdit> ProposedContents::to_edit(const ConfigKey& key, const std::optional<Published>& published) {
   if (option_.is_given() && !request_) {
     request_.emplace();
     TRY(const auto open, find_own_request(session_, key.environment, option_.title));
@@ -75,12 +75,12 @@ Result<std::string> ProposedContents::to_edit(const ConfigKey& key, const std::o
       request_ = static_cast<const contract::ChangeRequestWithContent&>(request);
     }
   }
-  std::string content = published ? published->content : "";
+  ContentToEdit content{.content = published ? published->content : "", .masked = published && published->masked};
   if (!request_) return content;
   const auto config = std::ranges::find(request_->configs, key, &contract::ShownConfig::key);
   if (config == request_->configs.end()) return content;
   if (config->content && !config->remove && !config->masked && !config->outdated.value_or(false))
-    return *config->content;
+    return ContentToEdit{.content = *config->content};
   session_.add_notice(translated("warning: this replaces the earlier change of {} in change request {}",
                                  key.to_string(), request_->request.number));
   return content;

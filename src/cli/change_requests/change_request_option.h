@@ -30,6 +30,11 @@ CLI::Option* add_change_request(CLI::App& command, ChangeRequestOption& option);
 Result<> propose(Session& session, const ChangeRequestOption& option, const std::string& description,
                  std::vector<contract::WantedConfig> configs, const std::vector<ConfigKey>& unchanged = {});
 
+struct ContentToEdit {
+  std::string content;
+  bool masked = false;  // the caller may not see it, and `content` is only a placeholder
+};
+
 // For commands that edit a content: they continue with what the open change request has, so that a second command with
 // the same title does not undo the first.
 class ProposedContents {
@@ -37,7 +42,7 @@ class ProposedContents {
   ProposedContents(Session& session, const ChangeRequestOption& option) : session_(session), option_(option) {}
 
   // The content in the change request, otherwise the published one; empty if there is neither.
-  Result<std::string> to_edit(const ConfigKey& key, const std::optional<Published>& published);
+  Result<ContentToEdit> to_edit(const ConfigKey& key, const std::optional<Published>& published);
 
  private:
   Session& session_;

@@ -46,11 +46,10 @@ std::string editor() {
 }
 
 Result<Beginning> beginning_of(Session& session, const EditOptions& options, const ConfigKey& key) {
-  Beginning begins;
   TRY(const auto before, published(session, key));
-  TRY(begins.content, ProposedContents(session, options.change_request).to_edit(key, before));
+  TRY(ContentToEdit to_edit, ProposedContents(session, options.change_request).to_edit(key, before));
+  Beginning begins{.content = std::move(to_edit.content), .published_content = {}, .masked = to_edit.masked};
   if (before) {
-    begins.masked = before->masked && begins.content == before->content;  // not the caller's own proposal
     begins.published_content = before->content;
     begins.published = before->revision;
     begins.base_version = before->version;

@@ -72,8 +72,8 @@ Result<> edit_one(Session& session, const SetOptions& options, const std::string
   TRY(auto before, published(session, key));
   if (!before && !named) return {};
   if (!before) return fail(Code::not_found, translated("there is no {}", name));
-  TRY(const std::string content, proposed.to_edit(key, before));
-  const bool masked = before->masked && content == before->content;  // not the caller's own proposal
+  TRY(const ContentToEdit to_edit, proposed.to_edit(key, before));
+  const auto& [content, masked] = to_edit;
   if (masked && named) return fail(reveal_required(name));
   auto after =
       masked ? fail(reveal_required(key.name)) : with_values(before->format, content, values, options.add, named);
