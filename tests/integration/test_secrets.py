@@ -503,6 +503,17 @@ def test_commands_do_not_take_the_mask_for_the_content(admin, publisher, secret,
     assert admin.read(other).body == b"pool: 2\n"
 
 
+def test_export_names_the_files_that_have_only_the_mask(admin, cli, publisher, app, secret, tmp_path):
+    admin.publish(f"dev/{app}/default/stars.txt", MASK)
+    for where, to, name in (
+        (f"dev/{app}", "folder", "default/application.yaml"),
+        (f"dev/{app}/default", "cluster.zip", "application.yaml"),
+    ):
+        assert f"warning: {name} is secret and was exported as ***" in publisher("export", where, tmp_path / to).stderr
+        assert publisher.json("export", where, tmp_path / to)["masked"] == [name]
+    assert cli.json("export", f"dev/{app}", tmp_path / "revealed")["masked"] == []
+
+
 def test_diff_does_not_take_the_mask_for_the_base_of_a_draft(admin, publisher, secret):
     publisher("draft", "save", secret, "--file", "-", input="pool: 1\n")
     admin.publish(secret, b"pool: 2\n", secret="false")

@@ -7,6 +7,7 @@
 #include "base/system/file.h"
 #include "base/text/text.h"
 #include "cli/commands.h"
+#include "cli/configs/release_output.h"
 #include "cli/option_checks.h"
 #include "cli/session.h"
 #include "cli/terminal.h"
@@ -59,9 +60,6 @@ json::object sarif(const std::vector<LintedFile>& files) {
       {"$schema", "https://json.schemastore.org/sarif-2.1.0.json"}, {"version", "2.1.0"}, {"runs", json::array{run}}};
 }
 
-// `export` writes this instead of a secret content if the user has no permission to read it. It has no format.
-constexpr std::string_view kMask = "***";
-
 // Adds violations of the schema, unless the parser already rejects the file.
 void check_schema(const schema::Schema& schema, Format format, std::string_view content, const lint::Readers& readers,
                   std::vector<lint::Problem>& problems) {
@@ -77,7 +75,7 @@ Result<LintedFile> lint_file(const LintOptions& options, const std::string& name
     TRY(format, parse_format(options.format));
   }
   LintedFile file{.name = name};
-  if (trim(content) == kMask) return file;
+  if (trim(content) == kMask) return file;  // an exported secret config
   if (options.fix) {
     lint::Corrected corrected = lint::correct(format, content, chosen);
     if (corrected.changes > 0) {

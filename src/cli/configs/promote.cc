@@ -58,7 +58,7 @@ Result<contract::PromotionRequest> promotion_of(const PromoteOptions& options) {
 // Asks for each missing value in the target. An empty answer is an error.
 Result<> ask_for_missing(const Promotion& planned, contract::PromotionRequest::Values& values) {
   for (const auto& [config, key, in_source] : planned.missing) {
-    const bool is_secret = in_source == "***" || kind_of_value(key, in_source) == ValueKind::secret;
+    const bool is_secret = in_source == kMask || kind_of_value(key, in_source) == ValueKind::secret;
     TRY(const std::string value, ask(translated("{} of {}: ", key, config), is_secret));
     if (value.empty()) {
       return wrong_usage(translated(

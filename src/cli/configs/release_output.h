@@ -18,6 +18,9 @@ Result<> print_release(Session& session, const client::Received<contract::Publis
 // Prints the result of POST /v1/configs.
 Result<> print_commit(Session& session, const client::Received<contract::Committed>& outcome);
 
+// What the server sends instead of a secret that the caller may not see. No secret config can be published with it.
+inline constexpr std::string_view kMask = "***";
+
 // The published content of a config.
 struct Published {
   std::string content;

@@ -8,6 +8,7 @@
 #include "base/text/text.h"
 #include "cli/address.h"
 #include "cli/commands.h"
+#include "cli/configs/release_output.h"
 #include "cli/session.h"
 #include "cli/terminal.h"
 #include "cli/transfer/config_folder.h"
@@ -98,6 +99,15 @@ Result<> check_replaced(const ExportOptions& options, const Tree& tree) {
                                 escape_lines_for_terminal(fmt::format("{}", fmt::join(edited, "\n")))));
 }
 
+std::vector<std::string> masked_files(const Tree& tree) {
+  std::vector<std::string> names;
+  for (const ZipEntry& entry : tree.entries) {
+    const ManifestEntry* const config = tree.listing.find(entry.name);
+    if (config != nullptr && config->secret && entry.content == kMask) names.push_back(entry.name);
+  }
+  return names;
+}
+
 Result<> export_configs(Session& session, const ExportOptions& options) {
   TRY(const Where where, parse_where(options.where));
   if (where.environment.empty() || !where.name_prefix.empty()) {
@@ -117,9 +127,15 @@ Result<> export_configs(Session& session, const ExportOptions& options) {
   TRYV(renew_revisions(session, options.to));
   if (!options.force) TRYV(check_replaced(options, tree));
   TRYV(write_tree(options.to, tree));
+  const std::vector<std::string> masked = masked_files(tree);
+  for (const std::string& name : masked) {
+    fmt::print(stderr, "{}",
+               translated("warning: {} is secret and was exported as ***: its content requires the permission reveal\n",
+                          escape_lines_for_terminal(name)));
+  }
   if (options.to == "-") return {};
   const std::size_t count = tree.entries.size();
-  return session.print({{"to", options.to}, {"configs", count}}, [&] {
+  return session.print({{"to", options.to}, {"configs", count}, {"masked", boost::json::value_from(masked)}}, [&] {
     return translated_plural(count, "exported {} config to {}\n", "exported {} configs to {}\n", count, options.to);
   });
 }
