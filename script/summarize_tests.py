@@ -8,7 +8,7 @@ import re
 import sys
 from xml.etree import ElementTree
 
-MOST_LINES = 40  # of one test of CTest; its complete output is printed when it ends
+MAX_LINES = 40  # of one test of CTest; its complete output is printed when it ends
 LONGEST_LINE = 300
 
 # Each pattern matches one failure, or the name of its case.
@@ -49,8 +49,8 @@ def skipped_cases(tests):
 
 def failed_assertions(output):
     """The first failures. Without one, as after a crash or a timeout, the last lines."""
-    lines = "\n".join(FAILURES.findall(output)).splitlines()[:MOST_LINES]
-    return lines or ["No failed assertion. The output ends with:", *output.strip().splitlines()[-MOST_LINES // 2 :]]
+    lines = "\n".join(FAILURES.findall(output)).splitlines()[:MAX_LINES]
+    return lines or ["No failed assertion. The output ends with:", *output.strip().splitlines()[-MAX_LINES // 2 :]]
 
 
 def main(path):

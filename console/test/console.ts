@@ -14,7 +14,7 @@ import type { ViteDevServer } from "vite";
 
 import { launch, newContext, type View } from "./browser.ts";
 import { addManyApplications, Cluster } from "./cluster.ts";
-import { Node, PATIENCE, type Server } from "./node.ts";
+import { Node, TIMEOUT, type Server } from "./node.ts";
 import { watchRequests } from "./quiet.ts";
 
 export class Console {
@@ -79,7 +79,7 @@ export class Console {
   // On another tab of the same browser.
   async openIn(context: BrowserContext, path: string): Promise<Page> {
     const page = await context.newPage();
-    page.setDefaultTimeout(PATIENCE);
+    page.setDefaultTimeout(TIMEOUT);
     page.on("pageerror", (error) => this.complaints.push(error.stack ?? error.message));
     page.on(
       "console",

@@ -9,7 +9,7 @@ import { join } from "node:path";
 const program = process.env["CONFIG_CENTER_BINARY"] ?? join(import.meta.dirname, "../../build/release/config-center");
 
 // Only ends a hang: tests wait for events.
-export const PATIENCE = Number(process.env["PATIENCE"] ?? 120_000);
+export const TIMEOUT = Number(process.env["TIMEOUT"] ?? 120_000);
 
 const listen = (where: ListenOptions) =>
   new Promise<Server | undefined>((resolve) => {
@@ -38,7 +38,7 @@ export async function freePort(beside = 0): Promise<number> {
 
 export async function eventually<T>(what: string, look: () => Promise<T | undefined | false>): Promise<T> {
   let refusal: unknown;
-  for (const end = Date.now() + PATIENCE; Date.now() < end;) {
+  for (const end = Date.now() + TIMEOUT; Date.now() < end;) {
     const found = await look().catch((error: unknown) => void (refusal = error));
     if (found) return found;
     await new Promise((resolve) => setTimeout(resolve, 50));

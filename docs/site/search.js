@@ -34,7 +34,7 @@ const GUESS = 0.8; // weight of a synonym, a completion or a correction
 const PHRASE = 0.5; // weight of a pair of English words, in addition to the words
 const PART_OF_WORD = 0.2; // weight of Chinese characters that are not a word
 const SAME_PAGE = 0.75; // factor for each better section of the same page
-const MOST_RESULTS = 20;
+const MAX_RESULTS = 20;
 const LOWEST_SCORE = 0.15; // of the best one
 
 const isChinese = (text) => /\p{sc=Han}/u.test(text);
@@ -151,7 +151,7 @@ function search(index, question) {
     factors.set(page, factor * SAME_PAGE);
   }
   const best = hits.sort(bestFirst).filter(({ score }) => score >= hits[0].score * LOWEST_SCORE);
-  return { ids: best.slice(0, MOST_RESULTS).map(({ id }) => id), highlighted };
+  return { ids: best.slice(0, MAX_RESULTS).map(({ id }) => id), highlighted };
 }
 
 // For the dialog: in order, without overlap, and not across tags. `value` is the length that it shows as typed.

@@ -47,9 +47,9 @@ std::string zstd_compress(std::string_view bytes, std::string_view prefix) {
   return frame;
 }
 
-std::optional<std::string> zstd_decompress(std::string_view frame, std::size_t most_bytes, std::string_view prefix) {
+std::optional<std::string> zstd_decompress(std::string_view frame, std::size_t max_bytes, std::string_view prefix) {
   const unsigned long long size = ZSTD_getFrameContentSize(frame.data(), frame.size());
-  if (size == ZSTD_CONTENTSIZE_UNKNOWN || size == ZSTD_CONTENTSIZE_ERROR || size > most_bytes) return std::nullopt;
+  if (size == ZSTD_CONTENTSIZE_UNKNOWN || size == ZSTD_CONTENTSIZE_ERROR || size > max_bytes) return std::nullopt;
   if (ZSTD_findFrameCompressedSize(frame.data(), frame.size()) != frame.size()) return std::nullopt;
 
   thread_local ZstdDecompressor context;

@@ -15,9 +15,9 @@ namespace cc {
 // almost nothing, also if both have megabytes. Throws std::bad_alloc as a string does.
 [[nodiscard]] std::string zstd_compress(std::string_view bytes, std::string_view prefix = {});
 
-// Nothing if `frame` is not exactly one frame that tells its size, or if that size exceeds `most_bytes`.
+// Nothing if `frame` is not exactly one frame that tells its size, or if that size exceeds `max_bytes`.
 // A damaged frame or another prefix can give wrong bytes without an error: check the result against a checksum.
-[[nodiscard]] std::optional<std::string> zstd_decompress(std::string_view frame, std::size_t most_bytes,
+[[nodiscard]] std::optional<std::string> zstd_decompress(std::string_view frame, std::size_t max_bytes,
                                                          std::string_view prefix = {});
 
 }  // namespace cc

@@ -138,11 +138,11 @@ const boost::json::value& member_or_null(const boost::json::value& object, std::
 }
 
 // How often the sentence of {"reason","values"} repeats a field, at most.
-std::size_t most_repeats(const boost::json::value& sentence) {
+std::size_t max_repeats(const boost::json::value& sentence) {
   const boost::json::value& reason = member_or_null(sentence, "reason");
   const CatalogEntry* const entry = reason.is_string() ? find_reason(reason.get_string()) : nullptr;
-  std::size_t most = 1;
-  if (entry == nullptr) return most;
+  std::size_t max = 1;
+  if (entry == nullptr) return max;
   for (const std::string_view name : split(entry->fields, ' ')) {
     if (name.empty()) continue;
     const std::string field = fmt::format("{{{}", name);
@@ -150,10 +150,10 @@ std::size_t most_repeats(const boost::json::value& sentence) {
       std::size_t count = 0;
       for (std::size_t at = text.find(field); at != std::string_view::npos; at = text.find(field, at + 1))
         ++count;
-      most = std::max(most, count);
+      max = std::max(max, count);
     }
   }
-  return most;
+  return max;
 }
 
 // A field can occur several times in a sentence, so each level of causes could multiply its length.
@@ -162,7 +162,7 @@ bool fits_sentence(const boost::json::value& value, std::size_t& room, std::size
   const std::size_t size = repeats * (1 + (value.is_string() ? value.get_string().size() : 0));
   if (depth > kDeepest || size > room) return false;
   room -= size;
-  const std::size_t inner_repeats = repeats * most_repeats(value);
+  const std::size_t inner_repeats = repeats * max_repeats(value);
   const auto fits = [&](const boost::json::value& inner) {
     return fits_sentence(inner, room, inner_repeats, depth + 1);
   };
@@ -176,7 +176,7 @@ Error received_error(Code code, const boost::json::value& message, const boost::
   std::string text = message.is_string() ? std::string(message.get_string()) : std::string();
   const boost::json::value &reason = member_or_null(sentence, "reason"), &values = member_or_null(sentence, "values");
   std::size_t room = 64u << 10;
-  if (!reason.is_string() || !values.is_object() || !fits_sentence(values, room, most_repeats(sentence)))
+  if (!reason.is_string() || !values.is_object() || !fits_sentence(values, room, max_repeats(sentence)))
     return {.code = code, .message = std::move(text)};
   return restore_error(code, reason.get_string(), values.get_object(), std::move(text));
 }

@@ -14,7 +14,7 @@ namespace cc {
 template <class Value>
 class LruCache {
  public:
-  explicit LruCache(std::size_t most_bytes) : most_bytes_(most_bytes) {}
+  explicit LruCache(std::size_t max_bytes) : max_bytes_(max_bytes) {}
 
   // Null if there is none. Valid until the next put().
   Value* find(std::string_view key) {
@@ -27,8 +27,8 @@ class LruCache {
   // `bytes`: the size of the value. A value larger than the cache is not stored.
   void put(std::string_view key, Value value, std::size_t bytes) {
     if (const auto known = by_key_.find(key); known != by_key_.end()) remove(known->second);
-    if (bytes > most_bytes_) return;
-    while (bytes_ + bytes > most_bytes_)
+    if (bytes > max_bytes_) return;
+    while (bytes_ + bytes > max_bytes_)
       remove(std::prev(by_use_.end()));
     by_use_.push_front({.key = std::string(key), .value = std::move(value), .bytes = bytes});
     by_key_.emplace(by_use_.front().key, by_use_.begin());
@@ -51,7 +51,7 @@ class LruCache {
     by_use_.erase(entry);
   }
 
-  std::size_t most_bytes_, bytes_ = 0;
+  std::size_t max_bytes_, bytes_ = 0;
   Entries by_use_;                                                           // most recently used first
   std::unordered_map<std::string_view, typename Entries::iterator> by_key_;  // points into the entries
 };

@@ -70,7 +70,7 @@ class QuietServer {
 
 std::vector<Candidate> config_keys(Session& session, std::string_view typed) {
   QuietServer server(session);
-  const PageRequest all{.limit = PageRequest::kMostItems};
+  const PageRequest all{.limit = PageRequest::kMaxItems};
   if (typed.find('/') == std::string_view::npos) {
     std::vector<std::string> environments = server.names(kEnvironmentNames, all);
     for (std::string& each : environments)
@@ -97,7 +97,7 @@ int print_candidates(const CLI::App& root, Session& session, const std::vector<s
   session.server_option = completion.server;
   session.tls_option = completion.tls;
   const std::string_view typed = completion.typed;
-  const PageRequest all{.limit = PageRequest::kMostItems};
+  const PageRequest all{.limit = PageRequest::kMaxItems};
   std::vector<Candidate> found;
   switch (completion.ask) {
     case Completion::Ask::nothing:

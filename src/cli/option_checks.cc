@@ -31,13 +31,13 @@ Check one_of(std::vector<std::string> allowed) {
   };
 }
 
-Check between(std::uint64_t least, std::uint64_t most) {
-  return [least, most](const std::string& text) {
+Check between(std::uint64_t least, std::uint64_t max) {
+  return [least, max](const std::string& text) {
     const auto number = parse_uint(text, "");
-    if (number && *number >= least && *number <= most) return std::string();
-    return most == std::numeric_limits<std::uint64_t>::max()
+    if (number && *number >= least && *number <= max) return std::string();
+    return max == std::numeric_limits<std::uint64_t>::max()
                ? translated("\"{}\" is not a whole number of at least {}", text, least)
-               : translated("\"{}\" is not a whole number from {} to {}", text, least, most);
+               : translated("\"{}\" is not a whole number from {} to {}", text, least, max);
   };
 }
 

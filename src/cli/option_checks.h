@@ -16,7 +16,7 @@ namespace cc::cli {
 using Check = std::function<std::string(const std::string&)>;
 
 Check one_of(std::vector<std::string> allowed);
-Check between(std::uint64_t least, std::uint64_t most);
+Check between(std::uint64_t least, std::uint64_t max);
 Check positive();
 Check whole_number();  // not negative: CLI11 would convert -1 to a large number
 

@@ -338,7 +338,7 @@ Result<json::array> Session::read_pages(const contract::OperationInfo& operation
                                         const ReadConsistency& consistency) {
   json::array items;
   for (page.cursor = options.cursor;;) {
-    page.limit = std::min(PageRequest::kMostItems, options.limit == 0 ? SIZE_MAX : options.limit - items.size());
+    page.limit = std::min(PageRequest::kMaxItems, options.limit == 0 ? SIZE_MAX : options.limit - items.size());
     auto response = call(client::consistent(client::make_request(operation, request), consistency));
     // Only the server can check a cursor, so its error is a usage error here.
     if (!response && response.error().code == Code::invalid_argument && !page.cursor.empty() &&

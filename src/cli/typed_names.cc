@@ -247,10 +247,10 @@ Error with_meant_name(Session& session, const CLI::App& command, Error error) {
   const bool was_right_once = error.reason == "config_was_deleted" || error.reason == "config_already_deleted";
   if (may_be_about_name && !was_right_once && session.has_asked()) {
     // A command can have thousands of keys, and each costs requests.
-    constexpr std::size_t kMostChecked = 8;
+    constexpr std::size_t kMaxChecked = 8;
     std::size_t checked = 0;
     for (const TypedName& each : typed) {
-      if (meant.empty() && each.kind != NameKind::other && checked++ < kMostChecked)
+      if (meant.empty() && each.kind != NameKind::other && checked++ < kMaxChecked)
         meant = meant_name(session, each, error);
     }
   }

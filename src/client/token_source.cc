@@ -115,7 +115,7 @@ Result<TokenSource> token_of_github_actions(const std::string& audience) {
   constexpr std::size_t kLargestResponse = 64u << 10;
   TRY(http::Client runner,
       http::Client::make(
-          {.url = url.substr(0, path), .bearer = bearer, .timeout = kTimeout, .most_body = kLargestResponse}));
+          {.url = url.substr(0, path), .bearer = bearer, .timeout = kTimeout, .max_body = kLargestResponse}));
   std::string target =
       fmt::format("{}{}audience={}", url.substr(path), url.contains('?') ? '&' : '?', percent_encode(audience));
   return [token = std::make_shared<GitHubToken>(std::move(runner), std::move(target))] { return token->current(); };

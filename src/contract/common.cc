@@ -11,8 +11,8 @@ namespace cc::contract {
 namespace {
 
 Result<> check_page(const PageRequest& page) {
-  if (page.limit >= 1 && page.limit <= PageRequest::kMostItems) return {};
-  return fail(errors::LimitParameterOutOfRange{.limit = page.limit, .most = PageRequest::kMostItems});
+  if (page.limit >= 1 && page.limit <= PageRequest::kMaxItems) return {};
+  return fail(errors::LimitParameterOutOfRange{.limit = page.limit, .max = PageRequest::kMaxItems});
 }
 
 }  // namespace

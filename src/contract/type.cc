@@ -53,7 +53,7 @@ const Type& number_type() {
         *static_cast<Number*>(into) = from.to_number<Number>(wrong);
         if (wrong)
           return fail(errors::MemberOutOfRange{
-              .name = name, .most = json::serialize(json::value(std::numeric_limits<Number>::max()))});
+              .name = name, .max = json::serialize(json::value(std::numeric_limits<Number>::max()))});
         return {};
       },
       .schema =

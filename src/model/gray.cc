@@ -21,15 +21,15 @@ namespace {
 namespace json = boost::json;
 
 constexpr std::uint64_t kGolden = 0x9E3779B97F4A7C15;  // 2^64 / golden ratio
-constexpr std::size_t kMostDigits = 18;                // maximum digits of the number at the end of a name
-constexpr std::size_t kMostLabelsOfInstance = 32, kLongestLabel = 128;
-constexpr std::size_t kMostInRule = 1000;  // labels and addresses
-constexpr std::size_t kMostRules = 64;     // maximum rules in a history: of 20 releases, and one more for each change
+constexpr std::size_t kMaxDigits = 18;                 // maximum digits of the number at the end of a name
+constexpr std::size_t kMaxLabelsOfInstance = 32, kLongestLabel = 128;
+constexpr std::size_t kMaxInRule = 1000;  // labels and addresses
+constexpr std::size_t kMaxRules = 64;     // maximum rules in a history: of 20 releases, and one more for each change
 
 std::uint64_t place_of_name(std::string_view name) {
   const auto is_digit = [](char c) { return c >= '0' && c <= '9'; };
   std::size_t begin = name.size();
-  while (begin > 0 && name.size() - begin < kMostDigits && is_digit(name[begin - 1]))
+  while (begin > 0 && name.size() - begin < kMaxDigits && is_digit(name[begin - 1]))
     --begin;
   std::uint64_t number = 0;
   std::from_chars(name.data() + begin, name.data() + name.size(), number);
@@ -189,7 +189,7 @@ InstanceIdentity identify(std::string_view name, std::string_view labels, std::s
   if (labels.empty()) return who;
   for (const std::string_view each : split(labels, ',')) {
     const std::string_view label = trim(each);
-    if (!label.empty() && who.labels.size() < kMostLabelsOfInstance) who.labels.push_back(hash64(label));
+    if (!label.empty() && who.labels.size() < kMaxLabelsOfInstance) who.labels.push_back(hash64(label));
   }
   return who;
 }
@@ -204,8 +204,8 @@ std::uint32_t GrayRule::share() const {
 }
 
 Result<> check_rule(const GrayRule& rule) {
-  if (rule.labels.size() + rule.addresses.size() > kMostInRule)
-    return fail(errors::GrayRuleTooLarge{.limit = kMostInRule});
+  if (rule.labels.size() + rule.addresses.size() > kMaxInRule)
+    return fail(errors::GrayRuleTooLarge{.limit = kMaxInRule});
   for (const std::string& label : rule.labels) {
     if (label.empty() || label.size() > kLongestLabel || label.contains(',') || trim(label) != label ||
         find_invalid_utf8(label) != std::string_view::npos) {
@@ -284,7 +284,7 @@ Result<GrayHistory> GrayHistory::parse(std::string_view text) {
       }
       history.generations_.push_back(std::move(generation));
     }
-    if (history.generations_.empty() || history.rules_.size() > kMostRules) throw std::out_of_range("history");
+    if (history.generations_.empty() || history.rules_.size() > kMaxRules) throw std::out_of_range("history");
     return history;
   });
 }
@@ -324,7 +324,7 @@ void GrayHistory::add_unchanged(Revision revision) {
 
 void GrayHistory::add(Generation next) {
   generations_.push_back(std::move(next));
-  if (generations_.size() > kMostGenerations) generations_.erase(generations_.begin());
+  if (generations_.size() > kMaxGenerations) generations_.erase(generations_.begin());
   forget_unused_rules();
 }
 
@@ -411,7 +411,7 @@ bool GrayReleases::is_published_now(std::string_view name, Revision content) con
 }
 
 GrayReleases::Choice GrayReleases::choose(const InstanceIdentity& who) const {
-  std::array<signed char, kMostRules> known{};  // 0 if not evaluated yet
+  std::array<signed char, kMaxRules> known{};  // 0 if not evaluated yet
   const auto place_in = [&](const GrayHistory::Generation& generation) {
     std::size_t at = 0;
     for (; at < generation.assignments.size(); ++at) {

@@ -30,7 +30,7 @@
 namespace cc {
 
 inline constexpr std::uint32_t kSlots = 10'000;
-inline constexpr std::size_t kMostGrayReleases = 20;  // per config at the same time
+inline constexpr std::size_t kMaxGrayReleases = 20;  // per config at the same time
 
 // The identity of a client that reads a config.
 struct InstanceIdentity {
@@ -81,7 +81,7 @@ Result<> allot(GrayRule& rule, std::uint32_t share, std::span<const GrayRule> ot
 // revision is known: it then applies to all instances.
 class GrayHistory {
  public:
-  static constexpr std::size_t kMostGenerations = 32;
+  static constexpr std::size_t kMaxGenerations = 32;
 
   // Contents are identified by the revision of the commit that first had them.
   struct Assignment {

@@ -302,18 +302,18 @@ TEST(GrayReleases, ChangeContentAndRevisionTogetherAndNeverDecrease) {
 TEST(GrayReleases, KeepALimitedNumberOfChangesAndThenNotifyAllInstances) {
   Config config(10);
   const auto all = instances(200, "shop-{}");
-  std::size_t told_again = 0;
+  std::size_t selected_again = 0;
   std::vector<ReleasePtr> had(all.size(), config.main());
-  for (std::uint32_t i = 0; i < 2 * GrayHistory::kMostGenerations; ++i) {
+  for (std::uint32_t i = 0; i < 2 * GrayHistory::kMaxGenerations; ++i) {
     config.give("a", i % 2 == 0 ? 10 : 11);
     for (std::size_t at = 0; at < all.size(); ++at) {
       const ReleasePtr has = config.get(all[at]);
       EXPECT_GE(has->revision, had[at]->revision);
-      if (has->content == had[at]->content && has->revision != had[at]->revision) ++told_again;
+      if (has->content == had[at]->content && has->revision != had[at]->revision) ++selected_again;
       had[at] = has;
     }
   }
-  EXPECT_GT(told_again, 0u);
+  EXPECT_GT(selected_again, 0u);
 }
 
 TEST(GrayReleases, WakeClientsThatWaitWithoutLabels) {

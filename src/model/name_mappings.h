@@ -29,7 +29,7 @@ inline constexpr std::string_view kNacosPublicNamespace = "public";
 // The target of the data centers whose keys this installation has.
 inline constexpr std::string_view kLocalDatacenter = "local";
 // For the whole cluster, because each node has all mappings in memory.
-inline constexpr std::uint64_t kMostMappings = 10'000;
+inline constexpr std::uint64_t kMaxMappings = 10'000;
 
 // Spring clients with such a label read the cluster `default` if there is no cluster of that name.
 constexpr bool is_default_branch(std::string_view label) {

@@ -8,8 +8,8 @@
 namespace cc {
 
 struct PageRequest {
-  static constexpr std::size_t kMostItems = 1000;
-  std::size_t limit = 100;  // 1 … kMostItems
+  static constexpr std::size_t kMaxItems = 1000;
+  std::size_t limit = 100;  // 1 … kMaxItems
   std::string cursor;
 };
 

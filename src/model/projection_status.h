@@ -16,7 +16,7 @@ struct ProjectionStatus {
     std::string address;  // host:port
     std::string role;     // "primary", "replica", or "" if it does not respond
     Revision revision = 0;
-    std::string trouble;  // why it does not respond
+    std::string error;  // why it does not respond
   };
 
   struct Connections {
@@ -27,7 +27,7 @@ struct ProjectionStatus {
   Revision revision = 0;  // everything up to this revision is copied
   std::uint64_t lag_revisions = 0;
   std::chrono::milliseconds lag{0};  // age of the oldest change that is not copied yet
-  std::string trouble;               // why the projection is stopped; "" if it is running
+  std::string error;                 // why the projection is stopped; "" if it is running
   std::vector<Endpoint> endpoints;
   // Since this node started.
   std::uint64_t batches = 0, errors = 0, connects = 0, went_back = 0;

@@ -158,8 +158,8 @@ class Client {
     flush();
   }
 
-  std::string md5;           // of its current content
-  Clock::time_point told{};  // time of the notification about the last publish
+  std::string md5;               // of its current content
+  Clock::time_point notified{};  // time of the notification about the last publish
 
  private:
   struct Call {
@@ -324,9 +324,9 @@ class Load {
   }
   void on_push(Client& client, const Answer& push) {
     if (push.type != "ConfigChangeNotifyRequest") return;
-    if (client.told < round_began_) {
-      client.told = Clock::now();
-      told_.push_back(client.told - round_began_);
+    if (client.notified < round_began_) {
+      client.notified = Clock::now();
+      notified_.push_back(client.notified - round_began_);
     }
     unhurried_.emplace_back([this, &client, id = push.text("requestId")] {
       client.send("ConfigChangeNotifyResponse",
@@ -365,18 +365,18 @@ class Load {
       return std::chrono::duration<double, std::milli>(time - round_began_).count();
     };
     for (int round = std::stoi(options_.at("rounds")); round > 0; --round) {
-      told_.clear();
+      notified_.clear();
       round_began_ = Clock::now();
       std::string md5;
       publish(publisher, "listened",
               [&] { query(publisher, "listened", [&](const Answer& answer) { md5 = answer.text("md5"); }); });
       run([&] {
-        return told_.size() == clients_ && !md5.empty() &&
+        return notified_.size() == clients_ && !md5.empty() &&
                std::all_of(all_.begin() + 1, all_.end(), [&](const auto& each) { return each->md5 == md5; });
       });
       fetched.push_back(since(Clock::now()));
-      first.push_back(std::chrono::duration<double, std::milli>(told_.front()).count());
-      last.push_back(std::chrono::duration<double, std::milli>(told_.back()).count());
+      first.push_back(std::chrono::duration<double, std::milli>(notified_.front()).count());
+      last.push_back(std::chrono::duration<double, std::milli>(notified_.back()).count());
       run_for(std::chrono::milliseconds(500));
     }
     const double each = after > before ? static_cast<double>(after - before) / static_cast<double>(clients_) : 0;
@@ -427,7 +427,7 @@ class Load {
   // Runs while there is nothing to receive. Real clients run on other machines, so they would not be delayed by this
   // work.
   std::vector<std::function<void()>> unhurried_;
-  std::vector<Clock::duration> told_;
+  std::vector<Clock::duration> notified_;
   Clock::time_point round_began_ = Clock::time_point::min();
   std::size_t published_ = static_cast<std::size_t>(Clock::now().time_since_epoch().count());
 };

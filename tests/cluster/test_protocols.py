@@ -11,7 +11,7 @@ import pytest
 
 from client import Client
 from followers import APP, Apollo, Consul, Nacos, Spring
-from node import PATIENCE, wait_until
+from node import TIMEOUT_FACTOR, wait_until
 
 CHANGES = 60
 
@@ -26,7 +26,7 @@ def test_clients_never_see_an_old_value_after_a_new_one(make_group, seed, protoc
 
     def ask(path, form=None, headers=None, **query):
         """At any node that answers."""
-        until = time.monotonic() + 60 * PATIENCE
+        until = time.monotonic() + 60 * TIMEOUT_FACTOR
         while True:
             try:
                 client = Client(dice.choice(list(group)), checked=False)
@@ -70,5 +70,5 @@ def test_clients_never_see_an_old_value_after_a_new_one(make_group, seed, protoc
             victim.start()
     wait_until(lambda: seen[-1] == CHANGES, "the last change is heard of", 60)
     stopping.set()
-    reader.join(60 * PATIENCE)
+    reader.join(60 * TIMEOUT_FACTOR)
     assert not wrong, wrong

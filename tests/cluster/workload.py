@@ -10,7 +10,7 @@ import uuid
 
 from client import Client, config, releases
 from history import ABSENT, FAILED, OK, UNKNOWN, Operation, Release, digest
-from node import PATIENCE, SLOWNESS
+from node import TIMEOUT_FACTOR, SLOWNESS
 
 FOLDER = "dev/workload/default/"
 PAUSE = 0.02  # seconds between two calls of one client, on average
@@ -140,7 +140,7 @@ class _Client:
         self._thread.start()
 
     def join(self):
-        self._thread.join(60 * PATIENCE)
+        self._thread.join(60 * TIMEOUT_FACTOR)
         assert not self._thread.is_alive(), f"client {self.number} hangs"
         self.hang_up()
         if self.failure:

@@ -16,7 +16,7 @@ import pytest
 
 from command import Command
 from machine import cannot
-from node import BINARY, PATIENCE, environment, wait_until
+from node import BINARY, TIMEOUT_FACTOR, environment, wait_until
 from terminal import Terminal
 from wire import Listener
 
@@ -74,7 +74,7 @@ class Playground:
 
     def stop(self, how=signal.SIGTERM):
         self.process.send_signal(how)
-        status = self.process.wait(60 * PATIENCE)
+        status = self.process.wait(60 * TIMEOUT_FACTOR)
         assert status == 0, f"exit status {status}:\n{self.said()}"
         assert self.left() == []
 
@@ -92,7 +92,7 @@ class Playground:
             [BINARY, *map(str, arguments)],
             capture_output=True,
             text=True,
-            timeout=60 * PATIENCE,
+            timeout=60 * TIMEOUT_FACTOR,
             env=environment(
                 self.home, CONFIG_CENTER_SERVER=server or self.told["nodes"][0], **trust, **(variables or {})
             ),

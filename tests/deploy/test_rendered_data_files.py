@@ -18,7 +18,7 @@ import postgres
 import redis_servers
 from authority import Authority
 from machine import cannot
-from node import PATIENCE, environment, wait_until
+from node import TIMEOUT_FACTOR, environment, wait_until
 from scratch import Scratch
 
 SETTINGS = "/etc/postgresql/VERSION/main/conf.d/config-center.conf"
@@ -40,7 +40,7 @@ def output_of(*command, cwd="/"):
         stdout=subprocess.PIPE,
         stderr=subprocess.STDOUT,
         text=True,
-        timeout=60 * PATIENCE,
+        timeout=60 * TIMEOUT_FACTOR,
     )
     assert done.returncode == 0, f"{command} ends with status {done.returncode}:\n{done.stdout}"
     return done.stdout
@@ -229,7 +229,7 @@ include '{self.folder}/config-center.conf'
             env=environment(self.folder, PGPASSWORD=password),
             capture_output=True,
             text=True,
-            timeout=60 * PATIENCE,
+            timeout=60 * TIMEOUT_FACTOR,
         )
         return done.stdout.strip() or done.stderr
 
@@ -409,7 +409,7 @@ def test_redis_accepts_writes_with_and_without_its_only_replica(caches):
     replica.start()
     wait_until(lambda: replicates(primary), "the replica follows")
     primary.set("a", "2")
-    assert primary.wait(1, 30_000 * PATIENCE) == 1
+    assert primary.wait(1, 30_000 * TIMEOUT_FACTOR) == 1
     assert replica.client().get("a") == "2"
 
 

@@ -5,7 +5,7 @@ import queue
 import subprocess
 import threading
 
-from node import DIES_WITH_THE_TEST, PATIENCE, environment, wait_until
+from node import DIES_WITH_THE_TEST, TIMEOUT_FACTOR, environment, wait_until
 
 
 def eventually(look, wanted):
@@ -41,7 +41,7 @@ class Program:
         self._lines.put(None)
 
     def line(self):
-        line = self._lines.get(timeout=60 * PATIENCE)
+        line = self._lines.get(timeout=60 * TIMEOUT_FACTOR)
         assert line is not None, "the program has ended"
         return line
 

@@ -11,7 +11,7 @@ import pytest
 
 import public_clients
 from client import log_in
-from node import BINARY, PATIENCE, environment, wait_until
+from node import BINARY, TIMEOUT_FACTOR, environment, wait_until
 
 HERE = pathlib.Path(__file__).resolve().parent
 PAGE = (HERE.parent.parent / "docs/users/feature-flags.md").read_text()
@@ -67,7 +67,7 @@ def test_page(center, start, flagd, python, npm, tmp_path):
             cwd=tmp_path,
             env=variables,
             text=True,
-            timeout=60 * PATIENCE,
+            timeout=60 * TIMEOUT_FACTOR,
         )
         assert done.returncode == expect, done.stdout + done.stderr
         return done.stdout

@@ -19,19 +19,19 @@ namespace cc::fuzz {
 class CostLimit {
  public:
   explicit CostLimit(std::chrono::milliseconds time = std::chrono::seconds(1), std::int64_t mebibytes = 128)
-      : most_time_(time * kSlowdown), most_kib_(mebibytes * 1024 * kMemoryFactor) {}
+      : max_time_(time * kSlowdown), max_kib_(mebibytes * 1024 * kMemoryFactor) {}
   CostLimit(const CostLimit&) = delete;
   CostLimit& operator=(const CostLimit&) = delete;
 
   ~CostLimit() {
     const std::chrono::milliseconds used = processor_time() - time_before_;
-    must(used <= most_time_, "an input takes at most " + std::to_string(most_time_.count()) +
-                                 " ms of processor time, not " + std::to_string(used.count()));
+    must(used <= max_time_, "an input takes at most " + std::to_string(max_time_.count()) +
+                                " ms of processor time, not " + std::to_string(used.count()));
     // The peak is that of the process. If it has not risen, this input needed less than an earlier one.
     const std::int64_t peak = peak_kib();
     const std::int64_t grown = peak > peak_before_ ? peak - resident_before_ : 0;
-    must(grown <= most_kib_,
-         "an input takes at most " + std::to_string(most_kib_) + " KiB of memory, not " + std::to_string(grown));
+    must(grown <= max_kib_,
+         "an input takes at most " + std::to_string(max_kib_) + " KiB of memory, not " + std::to_string(grown));
   }
 
  private:
@@ -59,8 +59,8 @@ class CostLimit {
     return resident_pages * (::sysconf(_SC_PAGESIZE) / 1024);
   }
 
-  const std::chrono::milliseconds most_time_;
-  const std::int64_t most_kib_;
+  const std::chrono::milliseconds max_time_;
+  const std::int64_t max_kib_;
   const std::int64_t resident_before_ = resident_kib(), peak_before_ = peak_kib();
   const std::chrono::milliseconds time_before_ = processor_time();
 };

@@ -75,7 +75,7 @@ class World {
   // The log still works, and everything that has been committed can be applied again.
   void goes_on() {
     publish("prod/shop/default/a.txt", "text");
-    must(node_.context().log.status().trouble.empty(), "the log is in no trouble");
+    must(node_.context().log.status().error.empty(), "the log is in no trouble");
   }
 
  private:

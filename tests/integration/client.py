@@ -10,7 +10,7 @@ import threading
 import urllib.parse
 
 from contract import Contract
-from node import ADMIN_PASSWORD, PATIENCE, SLOWNESS
+from node import ADMIN_PASSWORD, TIMEOUT_FACTOR, SLOWNESS
 from raw import unzstd
 
 _contracts = {}  # by node: the document is fetched once
@@ -190,7 +190,7 @@ class EventStream:
             body = json.dumps(body).encode()
             headers["Content-Type"] = "application/json"
         target = path + ("?" + urllib.parse.urlencode(query) if query else "")
-        self.connection = http.client.HTTPConnection(client.node.host, client.node.port, timeout=30 * PATIENCE)
+        self.connection = http.client.HTTPConnection(client.node.host, client.node.port, timeout=30 * TIMEOUT_FACTOR)
         self.connection.request(method, target, body=body, headers=headers)
         self.response = self.connection.getresponse()
         self.status, self.headers = self.response.status, self.response.headers

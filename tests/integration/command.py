@@ -4,7 +4,7 @@ import json
 import re
 import subprocess
 
-from node import BINARY, PATIENCE, environment
+from node import BINARY, TIMEOUT_FACTOR, environment
 
 
 class Command:
@@ -26,7 +26,7 @@ class Command:
             capture_output=True,
             cwd=cwd or self.home,
             env=self.environment(),
-            timeout=timeout * PATIENCE,
+            timeout=timeout * TIMEOUT_FACTOR,
         )
         assert done.returncode == expect, (
             f"config-center {' '.join(map(str, arguments))}: exit status "

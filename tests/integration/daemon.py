@@ -5,7 +5,7 @@ import os
 import signal
 import subprocess
 
-from node import DIES_WITH_THE_TEST, PATIENCE, environment, wait_until
+from node import DIES_WITH_THE_TEST, TIMEOUT_FACTOR, environment, wait_until
 from ports import Ports
 from proxy import Proxy
 
@@ -67,7 +67,7 @@ class Daemon:
         self._check_running()
         self.process.send_signal(how)
         try:
-            self.process.wait(60 * PATIENCE)
+            self.process.wait(60 * TIMEOUT_FACTOR)
         except subprocess.TimeoutExpired:
             raise AssertionError(f"{self.name} runs on after it was told to stop:\n{self.log()[-4000:]}") from None
         status = self._reap()
@@ -87,7 +87,7 @@ class Daemon:
 
     def wait_end(self):
         """Waits until it has exited, and returns its status."""
-        self.process.wait(60 * PATIENCE)
+        self.process.wait(60 * TIMEOUT_FACTOR)
         return self._reap()
 
     def _reap(self):

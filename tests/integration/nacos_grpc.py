@@ -4,7 +4,7 @@ import json
 import socket
 import struct
 
-from node import PATIENCE
+from node import TIMEOUT_FACTOR
 
 DATA, HEADERS, SETTINGS, WINDOW_UPDATE = 0, 1, 4, 8  # types of frames
 END_STREAM, ACK, END_HEADERS = 1, 1, 4  # their flags
@@ -23,7 +23,7 @@ def field(number, content):
 class NacosGrpc:
     def __init__(self, host, port, token, connection=None, setup=None):
         self.headers, self.stream, self.pushed = {"accessToken": token or ""}, -1, b""
-        self.socket = connection or socket.create_connection((host, port), timeout=30 * PATIENCE)
+        self.socket = connection or socket.create_connection((host, port), timeout=30 * TIMEOUT_FACTOR)
         self.socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         self.received = self.socket.makefile("rb")
         self.socket.sendall(b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n")

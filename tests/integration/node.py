@@ -13,7 +13,7 @@ BINARY = os.path.abspath(
     os.environ.get("CONFIG_CENTER_BINARY") or os.path.join(__file__, "../../../build/release/config-center")
 )
 SANITIZER = os.environ.get("CONFIG_CENTER_SANITIZER", "")  # "", "address" or "thread"
-PATIENCE = 5  # factor of waits that only end a test that hangs: a busy machine is as slow as a sanitizer
+TIMEOUT_FACTOR = 5  # factor of waits that only end a test that hangs: a busy machine is as slow as a sanitizer
 SLOWNESS = (
     5 if SANITIZER else 1
 )  # factor of times that a test may use up: timeouts of nodes and clients, pauses, durations
@@ -62,8 +62,8 @@ def wait_until(true, what, seconds=30):
     began = time.monotonic()
     while not (result := true()):
         waited = time.monotonic() - began
-        if waited > seconds * PATIENCE:
-            raise AssertionError(f"{what}: not within {seconds * PATIENCE} s")
+        if waited > seconds * TIMEOUT_FACTOR:
+            raise AssertionError(f"{what}: not within {seconds * TIMEOUT_FACTOR} s")
         time.sleep(min(0.01 + waited / 10, 0.1))  # many conditions start a process or ask all nodes
     return result
 
@@ -187,9 +187,9 @@ class Node:
 
     def wait_end(self, seconds=30):
         try:
-            self.process.wait(seconds * PATIENCE)
+            self.process.wait(seconds * TIMEOUT_FACTOR)
         except subprocess.TimeoutExpired:
-            raise AssertionError(f"the node runs on after {seconds * PATIENCE} s") from None
+            raise AssertionError(f"the node runs on after {seconds * TIMEOUT_FACTOR} s") from None
         return self._reap()
 
     def _reap(self):

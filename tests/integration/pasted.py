@@ -7,7 +7,7 @@ import signal
 import subprocess
 
 from machine import in_own_network
-from node import BINARY, PATIENCE, environment
+from node import BINARY, TIMEOUT_FACTOR, environment
 
 ROOT = pathlib.Path(__file__).parent.parent.parent
 
@@ -43,7 +43,7 @@ def run(folder, script, *, at, before="", own="", path=""):
         start_new_session=True,
     )
     try:
-        output, _ = session.communicate(timeout=120 * PATIENCE)
+        output, _ = session.communicate(timeout=120 * TIMEOUT_FACTOR)
     except subprocess.TimeoutExpired as late:
         logs = "".join(
             f"\n--- {log}:\n{log.read_text(errors='replace')[-3000:]}" for log in sorted(folder.rglob("*.log"))

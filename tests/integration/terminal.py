@@ -7,7 +7,7 @@ import select
 import subprocess
 import termios
 
-from node import BINARY, PATIENCE, wait_until
+from node import BINARY, TIMEOUT_FACTOR, wait_until
 
 
 class Terminal:
@@ -43,7 +43,7 @@ class Terminal:
         return bool(termios.tcgetattr(self.slave)[3] & termios.ECHO)
 
     def end(self):
-        status = self.process.wait(60 * PATIENCE)
+        status = self.process.wait(60 * TIMEOUT_FACTOR)
         while select.select([self.master], [], [], 0)[0]:
             self.shown += os.read(self.master, 4096).decode(errors="replace")
         os.close(self.slave)
@@ -67,7 +67,7 @@ def on_terminal(cli, *arguments, prompt, answer):
     os.close(slave)
     shown = b""
     try:
-        while select.select([master], [], [], 60 * PATIENCE)[0] and (data := os.read(master, 4096)):
+        while select.select([master], [], [], 60 * TIMEOUT_FACTOR)[0] and (data := os.read(master, 4096)):
             asked_before = prompt in shown.decode(errors="replace")
             shown += data
             if not asked_before and prompt in shown.decode(errors="replace"):
@@ -75,4 +75,4 @@ def on_terminal(cli, *arguments, prompt, answer):
     except OSError:
         pass  # the end of a terminal
     os.close(master)
-    return process.wait(60 * PATIENCE), shown.decode()
+    return process.wait(60 * TIMEOUT_FACTOR), shown.decode()

@@ -16,7 +16,7 @@ from authority import Authority
 from client import Client, config
 from command import Command
 from machine import cannot, fill, mounted_disk
-from node import BINARY, DIES_WITH_THE_TEST, PATIENCE, free_port, wait_until
+from node import BINARY, DIES_WITH_THE_TEST, TIMEOUT_FACTOR, free_port, wait_until
 from ports import Ports
 from zip_files import zipped
 
@@ -64,7 +64,7 @@ class Running:
 
     def end(self, number=signal.SIGTERM):
         self.process.send_signal(number)
-        return self.process.wait(60 * PATIENCE)
+        return self.process.wait(60 * TIMEOUT_FACTOR)
 
     def close(self):
         if self.process.poll() is None:
@@ -337,7 +337,7 @@ class Shell:
 
     def close(self):
         os.close(self.keyboard)
-        self.process.wait(60 * PATIENCE)
+        self.process.wait(60 * TIMEOUT_FACTOR)
 
 
 INTERACTIVE_PROGRAM = """
@@ -751,7 +751,7 @@ print(os.waitpid(worker, 0)[1])
             program.stdout.readline()
             admin.publish(key, b"a: 2\n")
             reader(*write)
-            assert program.communicate(timeout=60 * PATIENCE)[0] == "0\n"
+            assert program.communicate(timeout=60 * TIMEOUT_FACTOR)[0] == "0\n"
         finally:
             program.kill()
 

@@ -13,7 +13,7 @@ import pytest
 from authority import Authority
 from command import Command
 from machine import cannot
-from node import BINARY, PATIENCE, SANITIZER
+from node import BINARY, TIMEOUT_FACTOR, SANITIZER
 
 PROGRAM = pathlib.Path(BINARY).with_name("config-center-agent")
 
@@ -74,7 +74,7 @@ def in_root(tmp_path):
             capture_output=True,
             text=True,
             env=variables,
-            timeout=60 * PATIENCE,
+            timeout=60 * TIMEOUT_FACTOR,
         )
         if "unshare" in done.stderr and "not permitted" in done.stderr:
             cannot(done.stderr)

@@ -11,7 +11,7 @@ import urllib.parse
 import pytest
 
 from client import Client, log_in
-from node import PATIENCE, Node, free_port, wait_until
+from node import TIMEOUT_FACTOR, Node, free_port, wait_until
 
 
 class Apollo:
@@ -82,7 +82,7 @@ def in_background(call):
     thread.start()
 
     def result():
-        thread.join(60 * PATIENCE)
+        thread.join(60 * TIMEOUT_FACTOR)
         assert answers, "no answer"
         return answers[0]
 

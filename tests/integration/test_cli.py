@@ -10,7 +10,7 @@ import pytest
 import yaml
 
 from command import Command, commands_below
-from node import ADMIN_PASSWORD, BINARY, PATIENCE, free_port, wait_until
+from node import ADMIN_PASSWORD, BINARY, TIMEOUT_FACTOR, free_port, wait_until
 
 
 @pytest.fixture(scope="module")
@@ -266,7 +266,7 @@ def test_completion_for_bash(command, tmp_path):
             ["bash", "-c", program],
             capture_output=True,
             text=True,
-            timeout=60 * PATIENCE,
+            timeout=60 * TIMEOUT_FACTOR,
             env={**command.environment(), "PATH": f"{os.path.dirname(BINARY)}:{os.environ['PATH']}"},
         )
         assert done.returncode == 0, done.stderr

@@ -5,7 +5,7 @@ import subprocess
 
 import pytest
 
-from node import BINARY, PATIENCE, SLOWNESS, wait_until
+from node import BINARY, TIMEOUT_FACTOR, SLOWNESS, wait_until
 
 
 @pytest.mark.parametrize(
@@ -41,7 +41,7 @@ def test_cleans_up_when_interrupted(cli, app):
     bench = cli.start("bench", "publish", "--application", app, "--connections", "4", "--duration", "10m")
     wait_until(lambda: len(cli.json("list", "dev", "--search", f"/{app}/")) == 5, "it publishes")
     bench.send_signal(signal.SIGINT)
-    assert bench.wait(60 * PATIENCE) == -signal.SIGINT
+    assert bench.wait(60 * TIMEOUT_FACTOR) == -signal.SIGINT
     assert cli.json("list", "dev", "--search", f"/{app}/") == []
     cli("app", "show", app, expect=1)
 
@@ -56,6 +56,6 @@ def test_raises_the_limit_of_open_files_once_for_all_threads(cli):
         env=cli.environment(),
         capture_output=True,
         text=True,
-        timeout=60 * PATIENCE,
+        timeout=60 * TIMEOUT_FACTOR,
     )
     assert done.returncode == 0, done.stderr

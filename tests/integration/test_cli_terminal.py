@@ -16,7 +16,7 @@ import pytest
 from authority import Authority
 from client import config
 from command import Command
-from node import ADMIN_PASSWORD, BINARY, PATIENCE, wait_until
+from node import ADMIN_PASSWORD, BINARY, TIMEOUT_FACTOR, wait_until
 from terminal import Terminal, on_terminal
 
 
@@ -62,7 +62,7 @@ def test_failed_output_is_an_error(cli, admin, key, app, arguments):
             env=cli.environment(),
             stderr=subprocess.PIPE,
             input=b"a: 3\n",
-            timeout=60 * PATIENCE,
+            timeout=60 * TIMEOUT_FACTOR,
             **more,
         )
 
@@ -99,7 +99,7 @@ def test_output_file_keeps_its_type(cli, admin, key, tmp_path):
     os.mkfifo(pipe)
     with subprocess.Popen(["cat", pipe], stdout=subprocess.PIPE) as reader:
         cli("get", key, "--output-file", pipe)
-        assert reader.communicate(timeout=60 * PATIENCE)[0] == b"secret: 1\n"
+        assert reader.communicate(timeout=60 * TIMEOUT_FACTOR)[0] == b"secret: 1\n"
     assert stat.S_ISFIFO(pipe.stat().st_mode)
     assert cli("get", key, "--output-file", "-").stdout == "secret: 1\n"
     assert not (cli.home / "-").exists()
@@ -111,7 +111,7 @@ def test_new_files_follow_the_umask(cli, admin, key, app, tmp_path):
         f"umask 077; {BINARY} export dev/{app} {tmp_path}/out && {BINARY} export dev/{app} {tmp_path}/out.zip && "
         f"{BINARY} get {key} --output-file {tmp_path}/a && {BINARY} audit --export {tmp_path}/audit"
     )
-    subprocess.run(["sh", "-c", script], env=cli.environment(), check=True, timeout=60 * PATIENCE)
+    subprocess.run(["sh", "-c", script], env=cli.environment(), check=True, timeout=60 * TIMEOUT_FACTOR)
     made = [tmp_path / name for name in ("out", "out/default", "out/default/application.yaml", "out.zip", "a", "audit")]
     assert {path.name: oct(path.stat().st_mode & 0o077) for path in made} == {path.name: "0o0" for path in made}
 
@@ -295,7 +295,7 @@ def test_reports_an_unexpected_response_as_an_error(tmp_path, body):
                 capture_output=True,
                 text=True,
                 input="x",
-                timeout=60 * PATIENCE,
+                timeout=60 * TIMEOUT_FACTOR,
             )
             assert done.returncode == 0 or (done.returncode == 1 and done.stderr), (arguments, done.stderr)
             assert "terminate" not in done.stderr, (arguments, done.stderr)

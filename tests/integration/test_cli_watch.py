@@ -7,7 +7,7 @@ import pytest
 
 from client import config
 from command import Command
-from node import PATIENCE, free_port, wait_until
+from node import TIMEOUT_FACTOR, free_port, wait_until
 
 
 def test_prints_each_change(cli, admin, key):
@@ -21,7 +21,7 @@ def test_prints_each_change(cli, admin, key):
         assert json.loads(watching.stdout.readline())["deleted"] is True
     finally:
         watching.send_signal(signal.SIGINT)
-        watching.communicate(timeout=30 * PATIENCE)
+        watching.communicate(timeout=30 * TIMEOUT_FACTOR)
 
 
 def test_runs_a_command_with_the_content(cli, admin, key, tmp_path):
@@ -78,7 +78,7 @@ def test_interrupted_watch_deletes_the_content_file(cli, admin, key, tmp_path, n
     wait_until(lambda: (tmp_path / "seen").exists(), "the hook runs")
     assert list(temporary.iterdir())
     watching.send_signal(number)
-    assert watching.wait(60 * PATIENCE) == -number
+    assert watching.wait(60 * TIMEOUT_FACTOR) == -number
     watching.communicate()
     assert (tmp_path / "asked").exists()
     assert not list(temporary.iterdir())
@@ -118,4 +118,4 @@ def test_continues_after_a_restart_of_the_server(make_node, tmp_path):
         assert json.loads(watching.stdout.readline())["version"] == 2
     finally:
         watching.send_signal(signal.SIGINT)
-        watching.communicate(timeout=30 * PATIENCE)
+        watching.communicate(timeout=30 * TIMEOUT_FACTOR)

@@ -8,7 +8,7 @@ import pytest
 from client import Client
 from command import Command
 from conftest import log_in
-from node import ADMIN_PASSWORD, PATIENCE, free_port
+from node import ADMIN_PASSWORD, TIMEOUT_FACTOR, free_port
 from proxy import Proxy
 
 KEY = "dev/fresh/default/a"
@@ -33,7 +33,7 @@ def test_read_waits_for_the_revision_of_the_client(node, admin):
     )
     reading.start()
     published = admin.publish(KEY, b"2")["revision"]
-    reading.join(60 * PATIENCE)
+    reading.join(60 * TIMEOUT_FACTOR)
     assert published == has + 1
     assert answers[0].body == b"2" and answers[0].revision == published
 

@@ -9,7 +9,7 @@ import subprocess
 import pytest
 
 from client import log_in
-from node import BINARY, PATIENCE, Node
+from node import BINARY, TIMEOUT_FACTOR, Node
 from ports import Ports
 from public_clients import go, java, need, python, run
 
@@ -193,7 +193,7 @@ def test_dot_net(tmp_path, node, admin, environment, dotnet):
             )
         finally:
             agent.terminate()
-            agent.wait(60 * PATIENCE)
+            agent.wait(60 * TIMEOUT_FACTOR)
 
 
 def test_shell(tmp_path, node, environment):
@@ -218,7 +218,7 @@ def test_files(tmp_path, node, admin, environment):
             )
         finally:
             agent.terminate()
-            agent.wait(60 * PATIENCE)
+            agent.wait(60 * TIMEOUT_FACTOR)
 
 
 def test_curl(tmp_path, node, environment):

@@ -9,7 +9,7 @@ import threading
 import pytest
 
 from client import Client, log_in
-from node import PATIENCE, wait_until
+from node import TIMEOUT_FACTOR, wait_until
 from public_clients import go
 
 CLIENTS = pathlib.Path(__file__).resolve().parent.parent / "consul_clients"
@@ -55,7 +55,7 @@ def in_background(call):
     thread.start()
 
     def result():
-        thread.join(60 * PATIENCE)
+        thread.join(60 * TIMEOUT_FACTOR)
         assert answers, "no answer"
         return answers[0]
 
@@ -169,6 +169,6 @@ def test_go_client_of_consul(tmp_path, node, admin, folder):
         [str(tmp_path / "clients"), f"http://127.0.0.1:{node.port}", admin.token, folder],
         capture_output=True,
         text=True,
-        timeout=300 * PATIENCE,
+        timeout=300 * TIMEOUT_FACTOR,
     )
     assert ran.returncode == 0, ran.stdout + ran.stderr

@@ -11,7 +11,7 @@ import subprocess
 
 import pytest
 
-from node import BINARY, PATIENCE, environment, wait_until
+from node import BINARY, TIMEOUT_FACTOR, environment, wait_until
 
 
 class Demo:
@@ -55,7 +55,7 @@ class Demo:
         return int(pathlib.Path(f"/proc/{self.process.pid}/task/{self.process.pid}/children").read_text())
 
     def status(self):
-        return self.process.wait(60 * PATIENCE)
+        return self.process.wait(60 * TIMEOUT_FACTOR)
 
     def left_behind(self):
         return list(self.temporary.iterdir())

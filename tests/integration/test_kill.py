@@ -11,7 +11,7 @@ import uuid
 
 from client import Client, config, releases
 from conftest import log_in
-from node import PATIENCE, SANITIZER, SLOWNESS
+from node import TIMEOUT_FACTOR, SANITIZER, SLOWNESS
 from zip_files import zipped
 
 ROUNDS = int(os.environ.get("KILL_ROUNDS", "30" if SANITIZER else "100"))
@@ -88,7 +88,7 @@ class Publisher:
         self._thread.start()
 
     def join(self):
-        self._thread.join(60 * PATIENCE)
+        self._thread.join(60 * TIMEOUT_FACTOR)
         assert not self._thread.is_alive(), "a publisher hangs after the server is gone"
         if self.failure:
             raise self.failure

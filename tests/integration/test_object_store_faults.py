@@ -6,7 +6,7 @@ import pytest
 
 from faulty_proxy import FaultyProxy
 from kept_backups import data, keep, stores
-from node import PATIENCE
+from node import TIMEOUT_FACTOR
 
 __all__ = ["data", "keep", "stores"]  # fixtures: pytest finds them by their names
 
@@ -69,7 +69,7 @@ def test_killed_upload_leaves_no_backup(keep):
     kept = keep("s3")
     kept.proxy.fault("slow", path="partNumber=2")
     process = kept.cli.start("backup", "create")
-    assert kept.proxy.held.wait(60 * PATIENCE)
+    assert kept.proxy.held.wait(60 * TIMEOUT_FACTOR)
     process.kill()
     process.communicate()
     kept.proxy.release.set()
@@ -91,11 +91,11 @@ def test_replaces_a_revoked_token(keep):
     kept = keep("gcs")
     kept.proxy.fault("held", path="upload_id=")
     process = kept.cli.start("backup", "create")
-    assert kept.proxy.held.wait(60 * PATIENCE)
+    assert kept.proxy.held.wait(60 * TIMEOUT_FACTOR)
     kept.store.valid.clear()
     given = kept.store.given
     kept.proxy.release.set()
-    output, errors = process.communicate(timeout=60 * PATIENCE)
+    output, errors = process.communicate(timeout=60 * TIMEOUT_FACTOR)
     assert process.returncode == 0, errors
     kept.cli("backup", "verify", kept.list()[0]["name"])
     assert kept.store.given > given
@@ -112,7 +112,7 @@ def test_killed_pruning_continues_later(keep):
     kept.cli.variables["CONFIG_CENTER_BACKUP_RETENTION_MAX_BACKUPS"] = "1"
     kept.proxy.fault("slow", method="DELETE", path=".verified")
     process = kept.cli.start("backup", "prune", "--yes")
-    assert kept.proxy.held.wait(60 * PATIENCE)
+    assert kept.proxy.held.wait(60 * TIMEOUT_FACTOR)
     process.kill()
     process.communicate()
     kept.proxy.release.set()

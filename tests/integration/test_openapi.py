@@ -30,7 +30,7 @@ from client import Answer, Client, contract_of
 from conftest import log_in
 from contract import METHODS
 import machine
-from node import ADMIN_PASSWORD, PATIENCE, free_port, wait_until
+from node import ADMIN_PASSWORD, TIMEOUT_FACTOR, free_port, wait_until
 from raw import Raw, request
 from test_watch import InBackground
 
@@ -259,7 +259,7 @@ class Sweep:
         node = self.make_node(name="full-of-requests", server_transfer_memory="1MiB", server_max_body="1MiB")
         header = b"GET /livez HTTP/1.1\r\nHost: a\r\nX-Large: " + b"x" * 30_000
         clients = {raw.socket: raw for raw in (Raw(node).send(header) for _ in range(100))}
-        refused, _, _ = select.select(list(clients), [], [], 60 * PATIENCE)
+        refused, _, _ = select.select(list(clients), [], [], 60 * TIMEOUT_FACTOR)
         self.contract.check("GET", "/livez", {}, Answer.of(*clients[refused[0]].answer()))
         for raw in clients.values():
             raw.close()

@@ -9,7 +9,7 @@ import pytest
 from client import Client
 from command import Command
 from conftest import log_in
-from node import ADMIN_PASSWORD, PATIENCE
+from node import ADMIN_PASSWORD, TIMEOUT_FACTOR
 
 SOURCE = pathlib.Path(__file__).parent.parent / "data" / "petclinic-config"
 FILES = {path.name: path.read_bytes() for path in SOURCE.glob("*.yml")}
@@ -70,7 +70,7 @@ def test_petclinic(make_node, tmp_path, how):
     assert [r["version"] for r in history] == [3, 2, 1]
     assert history[0]["sha256"] == history[2]["sha256"] != history[1]["sha256"]
     watching.send_signal(signal.SIGINT)
-    watching.communicate(timeout=30 * PATIENCE)
+    watching.communicate(timeout=30 * TIMEOUT_FACTOR)
 
     # and after a kill all of it is still so
     node.kill()

@@ -8,7 +8,7 @@ import pytest
 
 from client import log_in
 from command import Command
-from node import PATIENCE, Node, free_port, wait_until
+from node import TIMEOUT_FACTOR, Node, free_port, wait_until
 from public_clients import TESTS, go, java, need, python, run
 
 
@@ -50,7 +50,7 @@ def hears_a_change(command, folder, change):
                     change()
                     client.stdin.write("\n")
                     client.stdin.flush()
-            status = client.wait(120 * PATIENCE)
+            status = client.wait(120 * TIMEOUT_FACTOR)
         finally:
             client.kill()
         errors.seek(0)

@@ -16,7 +16,7 @@ from authority import Authority
 from conftest import log_in
 from daemon import Daemon
 from machine import cannot
-from node import PATIENCE, StartFailed, wait_until
+from node import TIMEOUT_FACTOR, StartFailed, wait_until
 
 ANN, BOB = "127.0.0.7", "127.0.0.8"
 
@@ -86,7 +86,7 @@ def proxy(tmp_path):
 
 def ask(proxy, source, path, body=None, **headers):
     """(status, body) for a client with this address."""
-    connection = http.client.HTTPConnection("127.0.0.1", proxy.port, source_address=(source, 0), timeout=60 * PATIENCE)
+    connection = http.client.HTTPConnection("127.0.0.1", proxy.port, source_address=(source, 0), timeout=60 * TIMEOUT_FACTOR)
     headers = {name.replace("_", "-"): value for name, value in headers.items()}
     if body is not None:
         headers["Content-Type"] = "application/json"

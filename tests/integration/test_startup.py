@@ -15,7 +15,7 @@ from client import Client
 from command import Command
 from conftest import log_in
 from machine import in_own_network
-from node import BINARY, PATIENCE, StartFailed, environment, free_port, wait_until
+from node import BINARY, TIMEOUT_FACTOR, StartFailed, environment, free_port, wait_until
 
 
 def test_serve_works_without_settings(tmp_path):
@@ -40,7 +40,7 @@ def test_serve_works_without_settings(tmp_path):
         env=environment(tmp_path),
         capture_output=True,
         text=True,
-        timeout=90 * PATIENCE,
+        timeout=90 * TIMEOUT_FACTOR,
     )
     assert done.returncode == 0, done.stderr
     assert done.stdout.count("200") >= 2
@@ -247,7 +247,7 @@ def test_logs_are_text_on_a_terminal(tmp_path):
             pass
     except OSError:
         pass  # the end of a terminal
-    assert process.wait(30 * PATIENCE) == 0
+    assert process.wait(30 * TIMEOUT_FACTOR) == 0
     assert b'{"time"' not in seen
     [shown] = re.findall(rb"password +(\S+) +\(shown once", seen)
     assert shown == (tmp_path / "data" / "admin-password").read_bytes().strip(), (
@@ -261,7 +261,7 @@ def test_notifies_systemd_of_start_and_stop(make_node, tmp_path, abstract):
     name = f"\0config-center-test-{os.getpid()}" if abstract else str(tmp_path / "notify")
     with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as notified:
         notified.bind(name)
-        notified.settimeout(60 * PATIENCE)
+        notified.settimeout(60 * TIMEOUT_FACTOR)
         node = make_node(start=False, variables={"NOTIFY_SOCKET": name.replace("\0", "@")})
         node.start(wait=False)
         assert b"READY=1" in notified.recv(4096)

@@ -6,7 +6,7 @@ import socket
 
 import pytest
 
-from node import PATIENCE, free_port, wait_until
+from node import TIMEOUT_FACTOR, free_port, wait_until
 
 SECRET = "the nodes of one group know this, and nobody else"
 
@@ -65,7 +65,7 @@ def test_waiting_node_is_alive_but_not_ready_and_says_why(waiting):
 def test_waiting_node_stops_on_request(waiting, tmp_path, number):
     with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as notified:
         notified.bind(str(tmp_path / "notify"))
-        notified.settimeout(60 * PATIENCE)
+        notified.settimeout(60 * TIMEOUT_FACTOR)
         node = waiting(variables={"NOTIFY_SOCKET": str(tmp_path / "notify")})
         node.signal(number)
         assert node.wait_end(60) == 0

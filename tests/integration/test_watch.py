@@ -6,7 +6,7 @@ import threading
 import pytest
 
 from client import Client, config
-from node import PATIENCE, SANITIZER, wait_until
+from node import TIMEOUT_FACTOR, SANITIZER, wait_until
 from zip_files import zipped
 
 
@@ -28,7 +28,7 @@ class InBackground:
         return self._thread.is_alive()
 
     def result(self, seconds=60):
-        self._thread.join(seconds * PATIENCE)
+        self._thread.join(seconds * TIMEOUT_FACTOR)
         assert not self._thread.is_alive(), "nothing has come"
         value, error = self._outcome
         if error:
@@ -175,7 +175,7 @@ def test_no_change_is_missed_between_check_and_wait(node, admin, app):
 
             def publish():
                 for n in range(rounds):
-                    assert has.acquire(timeout=60 * PATIENCE), f"the watcher of {key} has not got change {n - 1}"
+                    assert has.acquire(timeout=60 * TIMEOUT_FACTOR), f"the watcher of {key} has not got change {n - 1}"
                     published.append(publisher.publish(key, f"{n}")["revision"])
 
             publishing = InBackground(publish)

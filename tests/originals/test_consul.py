@@ -28,7 +28,7 @@ from node import Node, free_port
 REQUESTS = int(os.environ.get("CC_REQUESTS", 10_000))
 SEED = int(os.environ.get("CC_SEED", random.randrange(1 << 32)))
 PAGE = pathlib.Path(__file__).parents[2] / "docs/users/consul.md"
-MOST_KEYS = 15  # all keys are compared after each write
+MAX_KEYS = 15  # all keys are compared after each write
 SHORT_WAIT = 0.02  # seconds
 TIMEOUT = 120  # seconds; a query with wait=4m that must not wait fails after this time
 
@@ -365,7 +365,7 @@ def read(servers, generator):
 
 
 def write(servers, generator):
-    if len(servers.entries) > MOST_KEYS:
+    if len(servers.entries) > MAX_KEYS:
         servers.write(kv("DELETE", generator.prefix(), recurse=None))
     servers.write(generator.random.choice([*[generator.put] * 3, generator.delete, *[generator.transaction] * 2])())
 

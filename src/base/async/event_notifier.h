@@ -25,11 +25,11 @@ class EventNotifier {
     return count_;
   }
 
-  // Waits until there were more notifications than `heard`, for `at_most`, or until a stop is requested. Returns the
+  // Waits until there were more notifications than `heard`, for `limit`, or until a stop is requested. Returns the
   // number of notifications; pass it to the next call, so that none is missed.
-  std::uint64_t wait(std::uint64_t heard, std::chrono::milliseconds at_most, const std::stop_token& stop) {
+  std::uint64_t wait(std::uint64_t heard, std::chrono::milliseconds limit, const std::stop_token& stop) {
     std::unique_lock lock(mutex_);
-    notified_.wait_for(lock, stop, at_most, [&] { return count_ > heard; });
+    notified_.wait_for(lock, stop, limit, [&] { return count_ > heard; });
     return count_;
   }
 

@@ -62,9 +62,9 @@ Path new_name_beside(const Path& path) {
 
 // Follows symbolic links, also to a file that does not exist yet.
 Path behind_links(Path path) {
-  constexpr int kMostLinks = 40;
+  constexpr int kMaxLinks = 40;
   std::error_code error;
-  for (int i = 0; i < kMostLinks && std::filesystem::is_symlink(path, error); ++i) {
+  for (int i = 0; i < kMaxLinks && std::filesystem::is_symlink(path, error); ++i) {
     const Path target = std::filesystem::read_symlink(path, error);
     if (error) break;
     path = target.is_absolute() ? target : path.parent_path() / target;

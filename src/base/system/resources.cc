@@ -85,10 +85,10 @@ std::uint64_t memory_size() {
 
 // A pod without a CPU limit sees all processors of a large machine, and each I/O thread has its own view and sockets.
 unsigned parallel_threads(const Resources& available) {
-  constexpr std::uint64_t kMost = 64, kMemoryOfAThread = 64u << 20, kFilesOfAThread = 64;
+  constexpr std::uint64_t kMax = 64, kMemoryOfAThread = 64u << 20, kFilesOfAThread = 64;
   const std::uint64_t threads =
       std::min({available.processors, available.memory / kMemoryOfAThread, available.open_files / kFilesOfAThread});
-  return static_cast<unsigned>(std::clamp<std::uint64_t>(threads, 1, kMost));
+  return static_cast<unsigned>(std::clamp<std::uint64_t>(threads, 1, kMax));
 }
 
 unsigned parallel_threads() {
@@ -104,8 +104,8 @@ unsigned parallel_threads() {
 
 std::size_t cache_size(std::size_t wanted) {
   constexpr std::uint64_t kPart = 32;  // share of all memory for one type of cache
-  static const std::uint64_t most = memory_size() / kPart / parallel_threads();
-  return static_cast<std::size_t>(std::min<std::uint64_t>(wanted, most));
+  static const std::uint64_t max = memory_size() / kPart / parallel_threads();
+  return static_cast<std::size_t>(std::min<std::uint64_t>(wanted, max));
 }
 
 }  // namespace cc

@@ -34,7 +34,7 @@ constexpr std::array<Unit, 7> kSizes = {{{"KiB", 1u << 10},
                                          {"GB", 1'000'000'000},
                                          {"B", 1}}};
 
-constexpr std::uint64_t kMost = 1ull << 62;
+constexpr std::uint64_t kMax = 1ull << 62;
 constexpr std::uint64_t kLongestDuration = 36'500ull * 24 * 3600 * 1000;  // 100 years in milliseconds
 
 // The number at the start of `text`, and the rest.
@@ -88,7 +88,7 @@ Result<std::uint64_t> parse_size(std::string_view text) {
   if (parsed) {
     if (parsed->second.empty()) return parsed->first;
     for (const Unit& unit : kSizes) {
-      if (parsed->second == unit.suffix && parsed->first <= kMost / unit.factor) return parsed->first * unit.factor;
+      if (parsed->second == unit.suffix && parsed->first <= kMax / unit.factor) return parsed->first * unit.factor;
     }
   }
   return fail(errors::NotASize{.text = text});

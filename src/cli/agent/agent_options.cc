@@ -48,7 +48,7 @@ void add_agent_options(CLI::App& command, AgentOptions& options) {
 }
 
 Result<agent::ServerOptions> server_options(Session& session, const AgentOptions& options,
-                                            std::chrono::milliseconds patience) {
+                                            std::chrono::milliseconds timeout) {
   TRY(std::vector<std::string> urls, session.servers());
   TRY(const TlsFiles tls, session.tls_files());
   client::TokenSource token;
@@ -64,7 +64,7 @@ Result<agent::ServerOptions> server_options(Session& session, const AgentOptions
                               .cert_file = tls.certificate,
                               .key_file = tls.key,
                               .user_agent = "config-center-agent/" CC_VERSION,
-                              .timeout = std::clamp(patience, kShortestTimeout, kUsualTimeout)};
+                              .timeout = std::clamp(timeout, kShortestTimeout, kUsualTimeout)};
 }
 
 agent::LastCopy last_copy(const AgentOptions& options, const std::vector<std::string>& servers,
@@ -73,13 +73,13 @@ agent::LastCopy last_copy(const AgentOptions& options, const std::vector<std::st
   return {options.copies.empty() ? usual_copies() : Path(options.copies), servers, names};
 }
 
-Result<> use_agent_options(const AgentOptions& options, std::chrono::milliseconds& patience) {
+Result<> use_agent_options(const AgentOptions& options, std::chrono::milliseconds& timeout) {
   if (options.log_format == "text") set_log_style(LogStyle::text);
   if (options.log_format == "json") set_log_style(LogStyle::json);
   if (options.start_timeout.empty()) return {};
   auto given = parse_duration(options.start_timeout);
   if (!given) return wrong_usage(std::move(given).error());
-  patience = *given;
+  timeout = *given;
   return {};
 }
 

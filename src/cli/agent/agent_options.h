@@ -19,12 +19,12 @@ struct AgentOptions {
 void add_agent_options(CLI::App& command, AgentOptions& options);
 
 // Builds the server options of the session. `token_file` has priority over CONFIG_CENTER_TOKEN and logins. The timeout
-// of single requests is derived from `patience`, the maximum waiting time of the caller.
+// of single requests is derived from `timeout`, the maximum waiting time of the caller.
 Result<agent::ServerOptions> server_options(Session& session, const AgentOptions& options,
-                                            std::chrono::milliseconds patience);
+                                            std::chrono::milliseconds timeout);
 agent::LastCopy last_copy(const AgentOptions& options, const std::vector<std::string>& servers,
                           const std::vector<std::string>& names);
-// Applies --log-format, and writes `start_timeout` to `patience` if it is given.
-Result<> use_agent_options(const AgentOptions& options, std::chrono::milliseconds& patience);
+// Applies --log-format, and writes `start_timeout` to `timeout` if it is given.
+Result<> use_agent_options(const AgentOptions& options, std::chrono::milliseconds& timeout);
 
 }  // namespace cc::cli

@@ -158,9 +158,9 @@ bool LoadConnections::receive(std::size_t at, const OnReply& on_reply) {
                                       [&](unsigned status) { on_reply(at, status); });
 }
 
-Result<> LoadConnections::poll(std::chrono::milliseconds most, const OnReply& on_reply, const OnLost& on_lost) {
+Result<> LoadConnections::poll(std::chrono::milliseconds max, const OnReply& on_reply, const OnLost& on_lost) {
   std::array<epoll_event, 256> events;
-  const int count = ::epoll_wait(epoll_, events.data(), events.size(), static_cast<int>(most.count()));
+  const int count = ::epoll_wait(epoll_, events.data(), events.size(), static_cast<int>(max.count()));
   for (int i = 0; i < count; ++i) {
     const epoll_event& event = events.at(static_cast<std::size_t>(i));
     const std::size_t at = event.data.u64;

@@ -43,9 +43,9 @@ class LoadConnections {
 
   using OnReply = std::function<void(std::size_t connection, unsigned status)>;
   using OnLost = std::function<void(std::size_t connection)>;
-  // Waits at most `most` for events and handles them. Reopens a lost connection before it calls `on_lost`; the requests
+  // Waits at most `max` for events and handles them. Reopens a lost connection before it calls `on_lost`; the requests
   // without a response are lost. Returns unavailable if the connection cannot be reopened.
-  Result<> poll(std::chrono::milliseconds most, const OnReply& on_reply, const OnLost& on_lost);
+  Result<> poll(std::chrono::milliseconds max, const OnReply& on_reply, const OnLost& on_lost);
 
  private:
   struct Connection {

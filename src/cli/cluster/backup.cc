@@ -67,19 +67,19 @@ Result<> create_backup(Session& session, const BackupOptions& options) {
           : node::back_up(settings, options.file, !options.unsealed, kSystemClock, progress.teller());
   if (!made) return fail(std::move(made).error());
   const auto& history = made->manifest.history;
-  if (history && !history->trouble.empty())
-    session.notice = translated("warning: cannot get the position of the archive: {}", history->trouble);
-  boost::json::object told = json_of(made->manifest);
-  told["file"] = made->file.where();
-  told["bytes"] = made->bytes;
+  if (history && !history->error.empty())
+    session.notice = translated("warning: cannot get the position of the archive: {}", history->error);
+  boost::json::object output = json_of(made->manifest);
+  output["file"] = made->file.where();
+  output["bytes"] = made->bytes;
   if (const Path key = node::key_kept_here_alone(settings); !options.unsealed && !key.empty()) {
-    told["key_file"] = key.string();
+    output["key_file"] = key.string();
     if (!session.notice.empty()) session.notice += '\n';
     session.notice += translated(
         "warning: the decryption key of this backup is only in {} on this machine: keep a copy of that file elsewhere",
         key.string());
   }
-  return session.print(told, [&] { return backed_up_text(*made, !options.unsealed); });
+  return session.print(output, [&] { return backed_up_text(*made, !options.unsealed); });
 }
 
 // A backup from the command line, and its decryption key.
@@ -140,10 +140,10 @@ Result<> verify(Session& session, const BackupOptions& options) {
   }
   if (has_history && !whole)
     session.notice = translated("warning: the history was not restored, so the backup does not count as verified");
-  boost::json::object told = json_of(manifest);
-  told["verified"] = options.level;
-  if (has_history) told["history_restored"] = whole;
-  return session.print(told, [&] {
+  boost::json::object output = json_of(manifest);
+  output["verified"] = options.level;
+  if (has_history) output["history_restored"] = whole;
+  return session.print(output, [&] {
     const std::string history =
         has_history && whole ? translated("; the history was restored into temporary tables") : "";
     return translated("{} is good: {}\n\n{}", options.file, meaning_of(options.level) + history, text_of(manifest));
@@ -185,7 +185,7 @@ Result<> list_backups(Session& session, const BackupOptions& options) {
     const auto& made = each.manifest;
     table.add(cells(each.file.where(), made ? cell(made->time) : "", made ? cell(made->contents.position.revision) : "",
                     made ? cell(made->contents.configs) : "", format_size(each.bytes), each.verified, each.restored,
-                    each.trouble));
+                    each.error));
   }
   return session.print_table(items, table, translated("no backups; to create one: config-center backup create"));
 }

@@ -22,7 +22,7 @@ boost::json::object json_of(const backup::StoredBackup& kept) {
   out["size"] = kept.bytes;
   out["verified"] = kept.verified ? format_time(*kept.verified) : "";
   out["restored"] = kept.restored ? format_time(*kept.restored) : "";
-  out["trouble"] = kept.trouble;
+  out["trouble"] = kept.error;
   return out;
 }
 
@@ -48,8 +48,8 @@ std::string text_of(const backup::Manifest& manifest) {
   row(translated("state"), translated("{}, schema {}", format_size(manifest.state_bytes), contents.schema));
   if (const auto& history = manifest.history) {
     row(translated("archive"), place_of(*history));
-    if (!history->trouble.empty()) {
-      row(translated("archived"), translated("not known: {}", history->trouble));
+    if (!history->error.empty()) {
+      row(translated("archived"), translated("not known: {}", history->error));
     } else {
       row(translated("archived"), translated("up to revision {}, release {}, audit record {}", history->revision,
                                              history->last_release, history->last_audit));
@@ -92,8 +92,8 @@ std::string unknown_access_warning() {
 backup::Progress StateProgress::teller() {
   return [this](std::uint64_t done, std::uint64_t all) {
     if (!bar_) bar_ = std::make_unique<Progress>(label_, all);
-    bar_->advance(done - told_);
-    told_ = done;
+    bar_->advance(done - last_shown_);
+    last_shown_ = done;
     if (done == all) bar_.reset();
   };
 }

@@ -34,7 +34,7 @@ class StateProgress {
  private:
   std::string label_;
   std::unique_ptr<Progress> bar_;
-  std::uint64_t told_ = 0;
+  std::uint64_t last_shown_ = 0;
 };
 
 }  // namespace cc::cli

@@ -56,8 +56,8 @@ bool has_caught_up(const contract::Member& member) {
   return member.behind == 0u && member.reachable.value_or(false);
 }
 
-Result<> wait_until_caught_up(Session& session, const std::string& node, milliseconds patience) {
-  const auto give_up = std::chrono::steady_clock::now() + patience;
+Result<> wait_until_caught_up(Session& session, const std::string& node, milliseconds timeout) {
+  const auto give_up = std::chrono::steady_clock::now() + timeout;
   const Waiting waiting(translated("waiting for node {} to catch up", node));
   for (;;) {
     auto status = session.call(contract::kReadCluster);
@@ -71,7 +71,7 @@ Result<> wait_until_caught_up(Session& session, const std::string& node, millise
       return fail(Code::timeout,
                   translated("node {} is in the cluster but has not caught up within {}: is it running? It continues "
                              "in the background; for its progress: config-center cluster status",
-                             node, format_duration(patience)));
+                             node, format_duration(timeout)));
     }
     std::this_thread::sleep_for(kLook);
   }
@@ -87,8 +87,8 @@ std::string how_to_start(const NewMember& member) {
 Result<> add_member(Session& session, const ClusterChangesOptions& options) {
   TRY(NewMember member, parse_member(options.member));
   member.observer = options.observer;
-  auto patience = parse_duration(options.wait);
-  if (!patience) return wrong_usage(std::move(patience).error());
+  auto timeout = parse_duration(options.wait);
+  if (!timeout) return wrong_usage(std::move(timeout).error());
   const std::string& node = member.node.text();
   TRY(const auto before, session.call(contract::kReadCluster));
   const bool is_new = find_member(before.group, node) == nullptr;
@@ -109,8 +109,8 @@ Result<> add_member(Session& session, const ClusterChangesOptions& options) {
                                   : translated("added node {} at {} as a voter\n", node, member.address);
     TRYV(write_output(is_new ? added + how_to_start(member) : translated("node {} is already in the cluster\n", node)));
   }
-  if (*patience > milliseconds::zero()) {
-    TRYV(wait_until_caught_up(session, node, *patience));
+  if (*timeout > milliseconds::zero()) {
+    TRYV(wait_until_caught_up(session, node, *timeout));
     if (for_person) return write_output(translated("node {} has caught up\n", node));
     TRY(const auto after, session.call(contract::kReadCluster));
     return session.print(after.json, {});

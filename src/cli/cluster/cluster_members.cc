@@ -70,9 +70,9 @@ bool host_does_not_exist(const std::string& url) {
 class ChangingCluster {
  public:
   static Result<ChangingCluster> make(Session& session, const MembersOptions& options) {
-    auto patience = parse_duration(options.wait);
-    if (!patience) return wrong_usage(std::move(patience).error());
-    ChangingCluster cluster(session, std::chrono::steady_clock::now() + *patience);
+    auto timeout = parse_duration(options.wait);
+    if (!timeout) return wrong_usage(std::move(timeout).error());
+    ChangingCluster cluster(session, std::chrono::steady_clock::now() + *timeout);
     TRY(cluster.urls_, session.servers());
     if (options.as_cluster) {
       TRY(cluster.secret_, secret_for_tokens(*options.node));
@@ -228,7 +228,7 @@ Result<> set_members(Session& session, const MembersOptions& options) {
 // Returns the number of voters. A node that was added but does not run yet has no vote, and is no fault.
 Result<std::size_t> check_voters(ChangingCluster& cluster, const std::vector<contract::NewMember>& listed) {
   TRY(const contract::Group group, cluster.read());
-  if (!group.trouble.empty()) return fail(Code::unavailable, group.trouble);
+  if (!group.error.empty()) return fail(Code::unavailable, group.error);
   std::size_t voters = 0;
   for (const contract::Member& member : group.members) {
     const bool is_meant = listed.empty() || std::ranges::count(listed, member.node, &contract::NewMember::node) > 0;

@@ -71,7 +71,7 @@ std::string status_text(const contract::NodeStatus& node) {
     out += translated(
         "stale     no contact with a leader, or still catching up: the data of this node may be out of date\n");
   }
-  if (!group.trouble.empty()) out += translated("trouble   {}\n", group.trouble);
+  if (!group.error.empty()) out += translated("trouble   {}\n", group.error);
   for (const contract::Member& member : group.members)
     out += clock_text(member);
   std::vector<std::string> counts;

@@ -48,7 +48,7 @@ namespace {
 
 Result<> list_instances(Session& session, const InstancesOptions& options) {
   TRY(contract::InstanceFilter filter, key_or_prefix(options.where));
-  filter.page.limit = PageRequest::kMostItems;
+  filter.page.limit = PageRequest::kMaxItems;
   client::Received<std::vector<contract::Instance>> shown{{}, boost::json::array()};
   // An instance has a row for each of its configs.
   std::set<std::array<std::string, 3>> all, behind;

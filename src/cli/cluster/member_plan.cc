@@ -13,7 +13,7 @@
 namespace cc::cli {
 namespace {
 
-constexpr std::uint64_t kMostEntriesBehind = 1024;
+constexpr std::uint64_t kMaxEntriesBehind = 1024;
 
 bool has_vote(const contract::Member& member) {
   return member.membership == "voter";
@@ -80,7 +80,7 @@ Result<contract::NewMember> parse_member(const std::string& text) {
 
 bool is_in_step(const contract::Member& member) {
   return member.membership != "joining" && member.reachable.value_or(false) && member.match > 0u &&
-         member.behind <= kMostEntriesBehind;
+         member.behind <= kMaxEntriesBehind;
 }
 
 std::string why_not_in_step(const contract::Member& member) {

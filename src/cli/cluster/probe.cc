@@ -82,7 +82,7 @@ Result<> await_copies(ProbedServer& server, std::chrono::milliseconds timeout) {
     if (!wanted) wanted = reading.revision;
     const auto problem_of = [&](const std::optional<ProbeClient::Copy>& copy) -> std::string {
       if (!copy) return "";
-      if (!copy->trouble.empty() || copy->revision >= *wanted) return copy->trouble;
+      if (!copy->error.empty() || copy->revision >= *wanted) return copy->error;
       return fmt::format("it has revision {} of {}", copy->revision, *wanted);
     };
     const std::string archive = problem_of(reading.archive), edge = problem_of(reading.edge);

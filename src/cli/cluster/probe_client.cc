@@ -14,7 +14,7 @@ std::optional<ProbeClient::Copy> copy_in_reading(const boost::json::value& readi
   const boost::json::value* copy = reading.as_object().if_contains(name);
   if (copy == nullptr) return std::nullopt;
   return ProbeClient::Copy{.revision = copy->at("revision").to_number<Revision>(),
-                           .trouble = std::string(copy->at("trouble").as_string())};
+                           .error = std::string(copy->at("trouble").as_string())};
 }
 
 }  // namespace

@@ -24,7 +24,7 @@ class ProbeClient {
   // The archive or the edge copy, as the node sees it.
   struct Copy {
     Revision revision = 0;
-    std::string trouble;  // empty while it is being written
+    std::string error;  // empty while it is being written
   };
   struct Reading {
     bool found = false;   // a node knows its latest 256 probes since it started

@@ -37,7 +37,7 @@ std::string what_restore_means() {
 }
 
 // Whether the archive contains the history that the backup needs, and what to do if it does not.
-struct HistoryTold {
+struct HistoryOutput {
   boost::json::object json;
   std::string text;
 };
@@ -47,8 +47,8 @@ std::string note_of(const node::CurrentHistory& now, const backup::Manifest& man
   const Revision revision = manifest.contents.position.revision;
   const std::string bring =
       included ? translated("; to restore it from the backup: config-center restore FILE --only-archive") : "";
-  if (!now.trouble.empty())
-    return translated("the archive cannot be used yet: {}", now.trouble) + (now.has_rows ? "" : bring);
+  if (!now.error.empty())
+    return translated("the archive cannot be used yet: {}", now.error) + (now.has_rows ? "" : bring);
   if (now.revision >= revision) return {};
   return translated(
              "the archive ends at revision {}, and the backup at {}: the nodes write the missing changes that they "
@@ -57,8 +57,8 @@ std::string note_of(const node::CurrentHistory& now, const backup::Manifest& man
          bring;
 }
 
-HistoryTold told_of(const node::RestoredHistory& history) {
-  HistoryTold out{
+HistoryOutput output_of(const node::RestoredHistory& history) {
+  HistoryOutput out{
       .json = {{"where", history.where}, {"revision", history.revision}, {"set_aside", history.set_aside.name}},
       .text = translated("restored the history to the archive at {}, up to revision {}\n", history.where,
                          history.revision)};
@@ -67,8 +67,8 @@ HistoryTold told_of(const node::RestoredHistory& history) {
   return out;
 }
 
-HistoryTold told_of_history(const node::Settings& settings, const node::Restored& done) {
-  if (done.history) return told_of(*done.history);
+HistoryOutput output_of_history(const node::Settings& settings, const node::Restored& done) {
+  if (done.history) return output_of(*done.history);
   const backup::Manifest& manifest = done.manifest;
   if (settings.database.host.empty()) {
     if (!manifest.history) return {};
@@ -161,10 +161,10 @@ Result<> restore_archive(Session& session, const RestoreOptions& options, const 
   TRYV(session.confirm(what));
   StateProgress progress(translated("reading"));
   TRY(const auto done, node::restore_history(settings, file, options.replace, kClock, progress.teller()));
-  boost::json::object told = json_of(manifest);
-  HistoryTold history = told_of(done);
-  told["history"] = std::move(history.json);
-  return session.print(told, [&] { return history.text; });
+  boost::json::object output = json_of(manifest);
+  HistoryOutput history = output_of(done);
+  output["history"] = std::move(history.json);
+  return session.print(output, [&] { return history.text; });
 }
 
 Result<> restore_node(Session& session, const RestoreOptions& options) {
@@ -181,12 +181,12 @@ Result<> restore_node(Session& session, const RestoreOptions& options) {
   TRYV(session.confirm(what));
   StateProgress progress(translated("restoring"));
   TRY(const node::Restored done, node::restore_data(settings, how, kClock, progress.teller()));
-  boost::json::object told = json_of(done.manifest);
-  told["restored_revision"] = done.position.revision;
-  told["aside"] = done.aside.string();
-  HistoryTold history = told_of_history(settings, done);
-  told["history"] = std::move(history.json);
-  return session.print(told, [&] {
+  boost::json::object output = json_of(done.manifest);
+  output["restored_revision"] = done.position.revision;
+  output["aside"] = done.aside.string();
+  HistoryOutput history = output_of_history(settings, done);
+  output["history"] = std::move(history.json);
+  return session.print(output, [&] {
     return translated("restored {}; the node will be at revision {}", done.manifest.name(), done.position.revision) +
            (done.aside.empty() ? ""
                                : translated(". The previous data are in {}: delete them when you no longer need them",

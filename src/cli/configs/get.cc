@@ -127,20 +127,20 @@ Result<> get(Session& session, const GetOptions& options) {
   const auto number = [&](std::string_view name) {
     return boost::json::value(std::strtoull(std::string(answer.header(name)).c_str(), nullptr, 10));
   };
-  boost::json::object told = {{"key", options.key},
-                              {"version", number("X-Config-Version")},
-                              {"revision", number("X-Config-Revision")},
-                              {"format", answer.header("X-Config-Format")},
-                              {"secret", secret},
-                              {"masked", masked},
-                              {"md5", answer.header("X-Config-Md5")}};
-  if (const std::string_view gray = answer.header("X-Config-Gray"); !gray.empty()) told["gray"] = gray;
+  boost::json::object output = {{"key", options.key},
+                                {"version", number("X-Config-Version")},
+                                {"revision", number("X-Config-Revision")},
+                                {"format", answer.header("X-Config-Format")},
+                                {"secret", secret},
+                                {"masked", masked},
+                                {"md5", answer.header("X-Config-Md5")}};
+  if (const std::string_view gray = answer.header("X-Config-Gray"); !gray.empty()) output["gray"] = gray;
   if (to_file) {
-    told["to"] = options.output_file;
+    output["to"] = options.output_file;
   } else {
-    told["content"] = answer.body;
+    output["content"] = answer.body;
   }
-  return session.print(told, [&] { return for_output(answer.body); });
+  return session.print(output, [&] { return for_output(answer.body); });
 }
 
 }  // namespace

@@ -77,14 +77,14 @@ bool begins_with_mark(std::string_view line) {
 // Escapes the part that differs, between the common beginning and end.
 void tell_apart(ShownLine& removed, ShownLine& added) {
   const std::string_view a = removed.text.substr(1), b = added.text.substr(1);
-  const std::size_t most = std::min(a.size(), b.size());
+  const std::size_t max = std::min(a.size(), b.size());
   std::size_t head = 0;
-  while (head < most && a[head] == b[head])
+  while (head < max && a[head] == b[head])
     ++head;
   while (!begins_character(a, head) || !begins_character(b, head))
     --head;
   std::size_t tail = 0;
-  while (tail < most - head && a[a.size() - 1 - tail] == b[b.size() - 1 - tail])
+  while (tail < max - head && a[a.size() - 1 - tail] == b[b.size() - 1 - tail])
     ++tail;
   while (!begins_character(a, a.size() - tail) || !begins_character(b, b.size() - tail))
     --tail;

@@ -10,7 +10,7 @@
 namespace cc::cli {
 namespace {
 
-constexpr std::size_t kMostTold = 20;
+constexpr std::size_t kMaxListed = 20;
 
 std::string sentence(const contract::Warning& warning) {
   if (const auto& known = warning.sentence)
@@ -28,17 +28,17 @@ class Notices {
   }
 
   void add(const std::string& key, const contract::Warning& warning, const std::string& why) {
-    if (++count_ > kMostTold) return;
+    if (++count_ > kMaxListed) return;
     session_.add_notice(
         translated("warning: {}:{}:{}: {} [{}]", key, warning.line, warning.column, visible(why), warning.code));
     if (!warning.text.empty()) session_.add_notice(fmt::format("{:>5} | {}", warning.line, visible(warning.text)));
   }
 
   void finish() {
-    if (count_ > kMostTold)
+    if (count_ > kMaxListed)
       session_.add_notice(
-          translated_plural(count_ - kMostTold, "and {} warning more; to show all: config-center lint FILE",
-                            "and {} warnings more; to show all: config-center lint FILE", count_ - kMostTold));
+          translated_plural(count_ - kMaxListed, "and {} warning more; to show all: config-center lint FILE",
+                            "and {} warnings more; to show all: config-center lint FILE", count_ - kMaxListed));
   }
 
  private:

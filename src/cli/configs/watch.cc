@@ -38,7 +38,7 @@ using std::chrono::milliseconds;
 constexpr milliseconds kLongPoll = 60s;
 constexpr milliseconds kFirstPause = 500ms;
 constexpr milliseconds kLongestPause = 15s;
-constexpr std::size_t kMostKnownContents = 32u << 20;  // bytes
+constexpr std::size_t kMaxKnownContents = 32u << 20;  // bytes
 
 struct WatchOptions {
   std::vector<std::string> what;
@@ -276,7 +276,7 @@ class Watch {
   const SystemClock clock_;
   std::optional<Mono> until_;
   std::uint64_t revision_ = 0;
-  LruCache<LastRead> last_reads_{kMostKnownContents};  // by key: the server sends differences from them
+  LruCache<LastRead> last_reads_{kMaxKnownContents};  // by key: the server sends differences from them
 };
 
 Result<> watch(Session& session, const WatchOptions& options) {

@@ -61,10 +61,10 @@ Result<> write(Session& session, const std::string& topology_file, const std::st
   TRY(const deploy::Topology topology, topology_of(topology_file));
   TRY(const deploy::LocalFiles local, local_files_of(Path(topology_file).parent_path(), topology));
   TRY(const Written done, write_all(folder, deploy::container_files(topology, CC_VERSION, local), session.dry_run));
-  const boost::json::value told{{"dry_run", session.dry_run},
-                                {"written", boost::json::array(done.written.begin(), done.written.end())},
-                                {"kept", boost::json::array(done.kept.begin(), done.kept.end())}};
-  return session.print(told, [&] {
+  const boost::json::value output{{"dry_run", session.dry_run},
+                                  {"written", boost::json::array(done.written.begin(), done.written.end())},
+                                  {"kept", boost::json::array(done.kept.begin(), done.kept.end())}};
+  return session.print(output, [&] {
     std::string out;
     for (const std::string& each : done.written)
       out += session.dry_run ? translated("would write {}\n", each) : translated("wrote {}\n", each);

@@ -40,7 +40,7 @@ Result<> list_deployments(Session& session, const DeploymentOptions& options) {
 Result<> show_deployment(Session& session, const DeploymentOptions& options) {
   TRY(const Installation installation, open_installation(options.file));
   TRY(const deploy::Record record, installation.records.find(options.number));
-  boost::json::object told = json_of(record);
+  boost::json::object output = json_of(record);
   boost::json::array steps;
   Table table(columns({"HOST", "STEP", "STATE", "SECONDS", "MESSAGE"}));
   for (const deploy::Outcome& each : record.outcomes) {
@@ -50,9 +50,9 @@ Result<> show_deployment(Session& session, const DeploymentOptions& options) {
                translated_message(each.message, each.error)});
     steps.push_back(json_of(each));
   }
-  told["steps"] = std::move(steps);
-  told["topology"] = installation.records.topology_of(record.number).string();
-  return session.print(told, [&] {
+  output["steps"] = std::move(steps);
+  output["topology"] = installation.records.topology_of(record.number).string();
+  return session.print(output, [&] {
     return translated("{} {} of {}, by {}, {}: {}\ntopology: {}\n\n{}", record.operation, record.number, record.release,
                       record.who, format_time(record.began), translated_word("result", record.result),
                       installation.records.topology_of(record.number).string(), table.to_text());

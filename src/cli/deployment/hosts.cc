@@ -41,7 +41,7 @@ Result<int> execute(Session& session, const HostsOptions& options) {
   for (const std::string& word : options.words)
     command += (command.empty() ? "" : " ") + (options.words.size() == 1 ? word : deploy::shell_word(word));
   command += '\n';
-  boost::json::array told;
+  boost::json::array results;
   int status = 0;
   for (const deploy::Host& host : hosts) {
     const auto connection = deploy::connect(installation.topology, host);
@@ -50,15 +50,15 @@ Result<int> execute(Session& session, const HostsOptions& options) {
     if (!finished || !finished->good()) status = 1;
     const std::string output = finished ? finished->output : "",
                       errors = finished ? finished->errors : translated_error(finished.error()) + "\n";
-    told.push_back({{"host", host.name},
-                    {"status", finished ? boost::json::value(finished->status) : boost::json::value()},
-                    {"output", output},
-                    {"errors", errors}});
+    results.push_back({{"host", host.name},
+                       {"status", finished ? boost::json::value(finished->status) : boost::json::value()},
+                       {"output", output},
+                       {"errors", errors}});
     if (session.output != Output::table) continue;
     TRYV(write_output(for_output(fmt::format(
         "== {}{}\n{}{}", host.name, finished && finished->good() ? "" : translated(" (failed)"), output, errors))));
   }
-  if (session.output != Output::table) TRYV(session.print(told, [] { return std::string(); }));
+  if (session.output != Output::table) TRYV(session.print(results, [] { return std::string(); }));
   return status;
 }
 
@@ -134,11 +134,11 @@ Result<> diagnose(Session& session, const HostsOptions& options) {
   TRYV(make_directories(work, 0700));
   const auto with_records = [&]() -> Result<> {
     TRY(const auto records, installation.records.all());
-    std::string told;
+    std::string output;
     for (const deploy::Record& each : records)
-      told += fmt::format("{} {} {} {} by {}: {}\n", each.number, format_time(each.began), each.operation, each.release,
-                          each.who, each.result);
-    TRYV(write_file(work / "deployments.txt", told, 0600));
+      output += fmt::format("{} {} {} {} by {}: {}\n", each.number, format_time(each.began), each.operation,
+                            each.release, each.who, each.result);
+    TRYV(write_file(work / "deployments.txt", output, 0600));
     TRYV(write_file(work / "topology.yaml", deploy::without_secrets(installation.text, installation.topology), 0600));
     Progress progress(translated("asking"), hosts.size());
     for (const deploy::Host& host : hosts) {

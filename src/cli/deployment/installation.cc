@@ -165,10 +165,10 @@ Result<> leave_out_sites(Session& session, Installation& installation, const std
     if (!ran) unreachable.emplace(deploy::site_of(topology, host.name)->name, ran.error());
   });
   for (deploy::Site& site : topology.sites) {
-    const auto trouble = unreachable.find(site.name);
-    site.left_out = trouble != unreachable.end() || deploy::is_among(site.name, skipped);
+    const auto error = unreachable.find(site.name);
+    site.left_out = error != unreachable.end() || deploy::is_among(site.name, skipped);
     if (!site.left_out) continue;
-    if (trouble != unreachable.end()) session.add_notice(translated_error(trouble->second));
+    if (error != unreachable.end()) session.add_notice(translated_error(error->second));
     session.add_notice(translated(
         "the site {} was left out; to bring it up to date, run config-center deploy when it is available", site.name));
   }

@@ -33,7 +33,7 @@ Result<> metrics(Session& session) {
                        {"help", metric.help}});
   }
   for (const monitor::LabelInfo& label : monitor::labels())
-    labels.push_back({{"name", label.name}, {"values", label.values}, {"most", label.most}});
+    labels.push_back({{"name", label.name}, {"values", label.values}, {"most", label.max}});
   return session.print({{"metrics", std::move(metrics)}, {"labels", std::move(labels)}},
                        [] { return monitor::metrics_reference(); });
 }

@@ -48,7 +48,7 @@ Result<> routes(Session& session, Routing options) {
   const SystemClock clock;
   TRY(const std::vector<std::string> receivers,
       deploy::receivers_of(path, options.labels, {clock, clock.now() + kAmtoolTimeout}));
-  boost::json::array told;
+  boost::json::array output;
   Table table(columns({"RECEIVER", "TOLD BY"}));
   for (const std::string& receiver : receivers) {
     TRY(const auto ways, deploy::receiver_types(settings, receiver));
@@ -56,12 +56,12 @@ Result<> routes(Session& session, Routing options) {
     for (const auto& [way, count] : ways)
       names.push_back(way);
     boost::json::array by(names.begin(), names.end());
-    told.push_back({{"receiver", receiver}, {"by", std::move(by)}});
+    output.push_back({{"receiver", receiver}, {"by", std::move(by)}});
     table.add(
         {receiver, names.empty() ? translated("none: alerts are only on Alertmanager's page") : list_text(names)});
   }
   return session.print(
-      {{"labels", boost::json::array(options.labels.begin(), options.labels.end())}, {"receivers", std::move(told)}},
+      {{"labels", boost::json::array(options.labels.begin(), options.labels.end())}, {"receivers", std::move(output)}},
       [&] { return table.to_text(); });
 }
 

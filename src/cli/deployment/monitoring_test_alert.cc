@@ -55,15 +55,15 @@ Result<NotificationCounts> counts_of(MonitoringClient& alertmanager, const Ways&
 Result<> must_be_for(MonitoringClient& alertmanager, const deploy::TestAlert& alert) {
   TRY(const std::string answer,
       alertmanager.get("/api/v2/alerts?filter=" + percent_encode(fmt::format("test=\"{}\"", alert.id))));
-  std::vector<std::string> told;
+  std::vector<std::string> accepted_by;
   for (const auto& each : boost::json::parse(answer).as_array())
     for (const auto& receiver : each.at("receivers").as_array())
-      told.emplace_back(receiver.at("name").as_string());
-  if (told == std::vector{alert.receiver}) return {};
+      accepted_by.emplace_back(receiver.at("name").as_string());
+  if (accepted_by == std::vector{alert.receiver}) return {};
   return fail(Code::conflict,
               translated("the routes of this Alertmanager send the test alert to \"{}\": add a route with the matchers "
                          "alertname=\"{}\" and receiver=\"{}\", as in the output of config-center monitoring render",
-                         list_text(told), deploy::kTestAlert, alert.receiver));
+                         list_text(accepted_by), deploy::kTestAlert, alert.receiver));
 }
 
 // Waits until all integrations have delivered the notification.
@@ -90,8 +90,8 @@ Result<> must_arrive(MonitoringClient& alertmanager, const Ways& ways, const Not
 }
 
 Result<> test_alert(Session& session, const Test& test) {
-  auto patience = parse_duration(test.timeout);
-  if (!patience) return wrong_usage(std::move(patience).error());
+  auto timeout = parse_duration(test.timeout);
+  if (!timeout) return wrong_usage(std::move(timeout).error());
   TRY(const Place place, place_of_test(test));
   TRY(MonitoringClient alertmanager, MonitoringClient::of(session, place.server));
   TRY(const std::string status, alertmanager.get("/api/v2/status"));
@@ -104,7 +104,7 @@ Result<> test_alert(Session& session, const Test& test) {
       .receiver = test.receiver, .installation = place.installation, .id = random_id(), .at = clock.wall()};
   TRYV(alertmanager.post("/api/v2/alerts", deploy::to_json(alert)));
   TRYV(must_be_for(alertmanager, alert));
-  TRYV(must_arrive(alertmanager, ways, before, {clock, clock.now() + *patience}));
+  TRYV(must_arrive(alertmanager, ways, before, {clock, clock.now() + *timeout}));
   boost::json::array by;
   std::vector<std::string> names;
   for (const auto& [way, count] : ways) {

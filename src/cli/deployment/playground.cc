@@ -28,7 +28,7 @@ using namespace std::chrono_literals;
 namespace pg = playground;
 
 constexpr auto kStep = 100ms;
-constexpr unsigned kMostNodes = 9;
+constexpr unsigned kMaxNodes = 9;
 
 // --- addresses ---
 
@@ -149,12 +149,12 @@ Result<> run_until_signal(Session& session, const pg::Site& site, const pg::Fold
   const bool for_program = session.output != Output::table;
   StatusScreen screen(clock, supervisor, for_program);
   boost::json::object where = places(site, folder);
-  bool told = false;
+  bool announced = false;
   while (DeferredSignals::noted() == 0) {
     supervisor.step();
     screen.show();
-    if (!told && supervisor.all_ready()) {
-      told = true;
+    if (!announced && supervisor.all_ready()) {
+      announced = true;
       const double seconds = std::chrono::duration<double>(clock.now() - begin).count();
       where["seconds"] = seconds;
       where["components"] = processes(supervisor);
@@ -178,9 +178,9 @@ Result<> run_until_signal(Session& session, const pg::Site& site, const pg::Fold
 }
 
 Result<> run_playground(Session& session, const PlaygroundOptions& options) {
-  if (options.nodes && (*options.nodes % 2 == 0 || *options.nodes > kMostNodes))
+  if (options.nodes && (*options.nodes % 2 == 0 || *options.nodes > kMaxNodes))
     return wrong_usage(
-        translated("--nodes must be an odd number up to {}: an even number tolerates no more failures", kMostNodes));
+        translated("--nodes must be an odd number up to {}: an even number tolerates no more failures", kMaxNodes));
   const SystemClock clock;
   TRY(const pg::Folder folder,
       options.folder.empty() ? pg::Folder::make_temporary() : pg::Folder::keep(options.folder));

@@ -13,7 +13,7 @@ namespace cc::cli {
 Result<> write_rendered(Session& session, const std::string& folder, const std::string& topology, FilesOfHost files) {
   TRY(const deploy::Topology of, read_topology_file(topology));
   TRY(const deploy::Secrets secrets, keep_secrets_of(Path(topology).parent_path(), of));
-  boost::json::array told;
+  boost::json::array output;
   Table table(columns({"HOST", "FILE", "MODE", "OWNER"}));
   for (const deploy::Host& host : of.hosts) {
     for (const deploy::RenderedFile& file : files(of, secrets, host)) {
@@ -21,13 +21,14 @@ Result<> write_rendered(Session& session, const std::string& folder, const std::
       const std::string mode = fmt::format("{:04o}", file.mode);
       TRYV(make_directories(path.parent_path(), 0700));
       TRYV(write_file(path, file.content, file.mode & 0700));
-      told.push_back({{"host", host.name}, {"file", file.path}, {"mode", mode}, {"owner", file.owner}});
+      output.push_back({{"host", host.name}, {"file", file.path}, {"mode", mode}, {"owner", file.owner}});
       table.add({host.name, file.path, mode, file.owner});
     }
   }
-  return session.print({{"folder", folder}, {"files", told}}, [&] {
+  return session.print({{"folder", folder}, {"files", output}}, [&] {
     return table.to_text() + "\n" +
-           translated_plural(told.size(), "wrote {} file below {}\n", "wrote {} files below {}\n", told.size(), folder);
+           translated_plural(output.size(), "wrote {} file below {}\n", "wrote {} files below {}\n", output.size(),
+                             folder);
   });
 }
 

@@ -44,7 +44,7 @@ StatusScreen::StatusScreen(const Clock& clock, const playground::Supervisor& sup
       supervisor_(supervisor),
       screen_(output_is_terminal() && !lines_aside),
       aside_(lines_aside),
-      told_(supervisor.statuses().size(), playground::State::waiting) {}
+      last_shown_(supervisor.statuses().size(), playground::State::waiting) {}
 
 StatusScreen::~StatusScreen() {
   if (screen_) draw();
@@ -52,10 +52,10 @@ StatusScreen::~StatusScreen() {
 
 void StatusScreen::show() {
   bool changed = false;
-  for (std::size_t at = 0; at < told_.size(); ++at) {
+  for (std::size_t at = 0; at < last_shown_.size(); ++at) {
     const playground::State now = supervisor_.statuses()[at].state;
-    if (now == told_[at]) continue;
-    told_[at] = now;
+    if (now == last_shown_[at]) continue;
+    last_shown_[at] = now;
     changed = true;
     if (!screen_) tell(at);
   }
@@ -78,7 +78,7 @@ void StatusScreen::tell(std::size_t at) const {
 void StatusScreen::draw() {
   drawn_ = clock_.now();
   Table table(columns({"COMPONENT", "STATE", "PORT", "PID", "RESTARTS", "SINCE", ""}));
-  for (std::size_t at = 0; at < told_.size(); ++at) {
+  for (std::size_t at = 0; at < last_shown_.size(); ++at) {
     const playground::Status& status = supervisor_.statuses()[at];
     const playground::Component& component = supervisor_.components()[at];
     table.add({component.name, state_text(status), std::to_string(component.port), or_nothing(status.process),

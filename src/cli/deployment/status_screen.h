@@ -30,7 +30,7 @@ class StatusScreen {
   const Clock& clock_;
   const playground::Supervisor& supervisor_;
   const bool screen_, aside_;
-  std::vector<playground::State> told_;
+  std::vector<playground::State> last_shown_;
   std::string below_;
   Mono drawn_{};
   std::size_t lines_ = 0;  // number of drawn lines

@@ -47,9 +47,9 @@ struct LeftOut {
 
  private:
   static std::string names_text(std::vector<std::string>& names) {
-    constexpr std::size_t kMostNamed = 5;
+    constexpr std::size_t kMaxNamed = 5;
     std::ranges::sort(names);
-    const std::size_t more = names.size() > kMostNamed ? names.size() - kMostNamed : 0;
+    const std::size_t more = names.size() > kMaxNamed ? names.size() - kMaxNamed : 0;
     names.resize(names.size() - more);
     return visible(list_text(names)) + (more > 0 ? translated(" and {} more", more) : "");
   }

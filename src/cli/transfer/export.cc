@@ -20,7 +20,7 @@
 namespace cc::cli {
 namespace {
 
-constexpr std::uint64_t kMostExported = 4ull << 30;
+constexpr std::uint64_t kMaxExported = 4ull << 30;
 
 struct ExportOptions {
   std::string where, to;
@@ -40,7 +40,7 @@ Result<Tree> fetch(Session& session, const std::string& environment, const std::
   }
   TRY(const http::ClientResponse zip, std::move(answer));
   Tree tree;
-  TRY(tree.entries, read_zip(zip.body, kMostExported));
+  TRY(tree.entries, read_zip(zip.body, kMaxExported));
   TRY(tree.listing, extract_manifest(tree.entries));
   return tree;
 }

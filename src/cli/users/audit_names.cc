@@ -164,7 +164,7 @@ Result<std::vector<AuditRecord>> newest_records(Session& session, const AuditFil
 // One member of the newest records.
 Result<std::vector<std::string>> recent_values(Session& session, const AuditFilter& filter,
                                                std::string AuditRecord::* member) {
-  TRY(const auto records, newest_records(session, filter, PageRequest::kMostItems));
+  TRY(const auto records, newest_records(session, filter, PageRequest::kMaxItems));
   std::vector<std::string> values;
   values.reserve(records.size());
   for (const AuditRecord& each : records)

@@ -125,9 +125,9 @@ Result<> reset_user_password(Session& session, const UserOptions& options, const
     TRY(password, password_of(options.password, "", true));
   }
   TRYV(node::reset_password(settings.data_dir, {.user = options.name, .password = password}));
-  boost::json::object told{{"name", options.name}, {"changed", true}};
-  if (!given) told["password"] = password;
-  return session.print(told, [&] {
+  boost::json::object output{{"name", options.name}, {"changed", true}};
+  if (!given) output["password"] = password;
+  return session.print(output, [&] {
     return translated("reset the password of {}; all logins of this user were revoked, and the user is not locked\n",
                       options.name) +
            (given ? "" : translated("password (shown once): {}\n", password)) +

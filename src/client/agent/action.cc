@@ -27,8 +27,8 @@
 namespace cc::agent {
 namespace {
 
-constexpr std::size_t kMostOutput = 2000;  // maximum length of a command's output in a message
-constexpr int kMostSignals = 64;
+constexpr std::size_t kMaxOutput = 2000;  // maximum length of a command's output in a message
+constexpr int kMaxSignals = 64;
 constexpr std::chrono::milliseconds kBetweenLooks{10};  // interval for checking whether a command has exited
 constexpr std::size_t kLargestActionResponse = 1u << 20;
 
@@ -76,13 +76,13 @@ std::string method_of(const Action& action) {
   return action.method.empty() ? "POST" : action.method;
 }
 
-Result<> send_action_request(const Action& action, std::chrono::milliseconds at_most) {
+Result<> send_action_request(const Action& action, std::chrono::milliseconds limit) {
   TRY(const ActionUrl url, parse_action_url(action.url));
   TRY(http::Client client,
-      http::Client::make({.url = url.server, .timeout = at_most, .most_body = kLargestActionResponse}));
+      http::Client::make({.url = url.server, .timeout = limit, .max_body = kLargestActionResponse}));
   TRY(const http::ClientResponse response, client.send({.method = method_of(action), .target = url.target}));
   if (response.status / 100 == 2) return {};
-  return fail(errors::AgentRequestFailed{.status = response.status, .body = printable(response.body, kMostOutput)});
+  return fail(errors::AgentRequestFailed{.status = response.status, .body = printable(response.body, kMaxOutput)});
 }
 
 // Captures the output of a command in a memory file. A pipe would stay open if the command starts a service.
@@ -98,9 +98,9 @@ class CapturedOutput {
   int fd() const { return fd_; }
   // The end of the output, which usually contains the error.
   std::string last() const {
-    std::string text(kMostOutput, '\0');
+    std::string text(kMaxOutput, '\0');
     const off_t size = ::lseek(fd_, 0, SEEK_END);
-    const ssize_t count = ::pread(fd_, text.data(), text.size(), std::max<off_t>(0, size - off_t(kMostOutput)));
+    const ssize_t count = ::pread(fd_, text.data(), text.size(), std::max<off_t>(0, size - off_t(kMaxOutput)));
     text.resize(static_cast<std::size_t>(std::max<ssize_t>(0, count)));
     return std::string(trim(text));
   }
@@ -144,7 +144,7 @@ std::string signal_name(int signal) {
 
 Result<int> parse_signal(std::string_view name) {
   const std::string_view bare = name.starts_with("SIG") ? name.substr(3) : name;
-  for (int signal = 1; signal <= kMostSignals; ++signal) {
+  for (int signal = 1; signal <= kMaxSignals; ++signal) {
     const char* const known = ::sigabbrev_np(signal);
     if ((known != nullptr && bare == known) || name == std::to_string(signal)) return signal;
   }
@@ -172,18 +172,18 @@ std::string Action::text() const {
   return is_shell ? command[2] : fmt::format("{}", fmt::join(command, " "));
 }
 
-Result<> carry_out(const Action& action, std::chrono::milliseconds at_most, const ProcessVariables& variables) {
-  if (!action.url.empty()) return send_action_request(action, at_most);
+Result<> carry_out(const Action& action, std::chrono::milliseconds limit, const ProcessVariables& variables) {
+  if (!action.url.empty()) return send_action_request(action, limit);
   if (action.signal != 0) return action.process.empty() ? signal_by_pid_file(action) : signal_by_name(action);
   const CapturedOutput output;
   TRY(const pid_t child, start_command(action.command, variables, output.fd()));
-  const Mono until = mono_now() + at_most;
+  const Mono until = mono_now() + limit;
   int status = 0;
   while (::waitpid(child, &status, WNOHANG) == 0) {
     if (mono_now() >= until) {
       ::kill(-child, SIGKILL);
       ::waitpid(child, &status, 0);
-      return fail(errors::CommandKilled{.limit = format_duration(at_most)});
+      return fail(errors::CommandKilled{.limit = format_duration(limit)});
     }
     std::this_thread::sleep_for(kBetweenLooks);
   }

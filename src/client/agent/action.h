@@ -35,7 +35,7 @@ Result<int> parse_signal(std::string_view name);
 std::string signal_name(int signal);  // "SIGHUP"
 
 // Runs the action and waits for its end. An error contains the output of the command. timeout: it was killed after
-// `at_most`. errors::AgentProcessNotFound: no process has the name.
-Result<> carry_out(const Action& action, std::chrono::milliseconds at_most, const ProcessVariables& variables = {});
+// `limit`. errors::AgentProcessNotFound: no process has the name.
+Result<> carry_out(const Action& action, std::chrono::milliseconds limit, const ProcessVariables& variables = {});
 
 }  // namespace cc::agent

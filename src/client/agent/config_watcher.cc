@@ -34,12 +34,12 @@ void save(const LastCopy& copy, const Configs& configs) {
 
 }  // namespace
 
-void wait_readable(std::vector<int> fds, std::chrono::milliseconds at_most) {
+void wait_readable(std::vector<int> fds, std::chrono::milliseconds limit) {
   std::vector<pollfd> polled;
   polled.reserve(fds.size());
   for (const int fd : fds)
     polled.push_back({.fd = fd, .events = POLLIN, .revents = 0});
-  ::poll(polled.data(), polled.size(), static_cast<int>(at_most.count()));
+  ::poll(polled.data(), polled.size(), static_cast<int>(limit.count()));
 }
 
 bool is_readable(int fd) {

@@ -48,7 +48,7 @@ class ConfigWatcher {
 };
 
 // Waits until one of the file descriptors is readable, or until the time is over. Ignores -1.
-void wait_readable(std::vector<int> fds, std::chrono::milliseconds at_most);
+void wait_readable(std::vector<int> fds, std::chrono::milliseconds limit);
 bool is_readable(int fd);
 
 }  // namespace cc::agent

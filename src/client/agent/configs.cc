@@ -23,7 +23,7 @@ using std::chrono::milliseconds;
 constexpr milliseconds kLongPoll{60'000};
 constexpr milliseconds kCatchUp{10'000};  // how long a server waits for min_revision
 constexpr std::size_t kShownOfResponse = 80;
-constexpr int kMostRounds = 100;  // maximum rounds if configs change while they are read
+constexpr int kMaxRounds = 100;  // maximum rounds if configs change while they are read
 
 // Of a node that has this revision; 0: any node.
 http::ClientRequest from_revision(http::ClientRequest request, Revision revision) {
@@ -92,7 +92,7 @@ Result<bool> take_changes(ServerPool& servers, std::span<const std::string> name
       }
     }
     configs.revision = std::max(configs.revision, changes.revision);
-    if (changes.changes.empty() || round == kMostRounds) return any;
+    if (changes.changes.empty() || round == kMaxRounds) return any;
     TRY(changes, watch_configs(servers, names, configs.revision, milliseconds(0)));
   }
 }

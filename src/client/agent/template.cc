@@ -22,7 +22,7 @@ namespace json = boost::json;
 namespace mustache = kainjow::mustache;
 using mustache::data;
 
-constexpr std::size_t kMostNestedLevels = 200;
+constexpr std::size_t kMaxNestedLevels = 200;
 // The library does not report whether a name is a variable or a section. So this character is added before the names of
 // sections.
 constexpr char kSection = '\x01';
@@ -68,7 +68,7 @@ Result<data> tree_of(const FlatKeys& keys) {
   for (FlatKey& each : marked)
     each.value.insert(0, 1, '=');
   boost::system::error_code error;
-  const json::value root = json::parse(nested_json(marked), error, {}, {.max_depth = kMostNestedLevels});
+  const json::value root = json::parse(nested_json(marked), error, {}, {.max_depth = kMaxNestedLevels});
   if (error) return fail(errors::TemplateKeysNotNested{.cause = error.message()});
   return data_of(root);
 }

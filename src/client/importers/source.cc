@@ -13,12 +13,12 @@
 namespace cc::importers {
 namespace {
 
-constexpr std::size_t kMostNamed = 10;
+constexpr std::size_t kMaxNamed = 10;
 
 std::string listed(const std::set<std::string>& names) {
   std::vector<std::string> some;
   for (const std::string& name : names) {
-    if (some.size() == kMostNamed) break;
+    if (some.size() == kMaxNamed) break;
     some.push_back(printable(name, 80));
   }
   const std::string more = names.size() > some.size() ? fmt::format(" and {} more", names.size() - some.size()) : "";

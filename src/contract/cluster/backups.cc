@@ -9,7 +9,7 @@ Record describe(Of<KnownBackup> of) {
                 member<&T::outcome>("outcome").schema(R"({"enum": ["verified", "not_verified", "unreadable"]})"),
                 member<&T::verified>("verified", "When all its rows were read for verification"),
                 member<&T::restored>("restored", "When a node was restored from it and responded, as a test"),
-                member<&T::trouble>("trouble", "Why it cannot be read").if_set());
+                member<&T::error>("trouble", "Why it cannot be read").if_set());
 }
 
 Record describe(Of<BackupReport> of) {

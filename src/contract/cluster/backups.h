@@ -17,7 +17,7 @@ struct KnownBackup {
   std::optional<Revision> revision{};
   std::string outcome{};
   std::optional<Wall> verified{}, restored{};
-  std::string trouble;
+  std::string error;
 };
 Record describe(Of<KnownBackup>);
 

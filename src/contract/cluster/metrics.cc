@@ -8,8 +8,8 @@ namespace cc::contract {
 namespace {
 
 Result<> check_minutes(const MetricsRequest& request) {
-  if (request.minutes >= 1 && request.minutes <= MetricsRequest::kMostMinutes) return {};
-  return fail(errors::MetricsMinutesOutOfRange{.minutes = request.minutes, .most = MetricsRequest::kMostMinutes});
+  if (request.minutes >= 1 && request.minutes <= MetricsRequest::kMaxMinutes) return {};
+  return fail(errors::MetricsMinutesOutOfRange{.minutes = request.minutes, .max = MetricsRequest::kMaxMinutes});
 }
 
 json::object metric_series_schema(json::object&) {

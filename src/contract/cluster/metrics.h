@@ -29,8 +29,8 @@ inline constexpr std::array<MetricSeries, 9> kMetricSeries{{
 }};
 
 struct MetricsRequest {
-  static constexpr std::uint64_t kMostMinutes = 60;
-  std::uint64_t minutes = kMostMinutes;
+  static constexpr std::uint64_t kMaxMinutes = 60;
+  std::uint64_t minutes = kMaxMinutes;
   std::optional<NodeId> node{};  // nullopt: all
 };
 Record describe(Of<MetricsRequest>);

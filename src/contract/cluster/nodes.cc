@@ -100,7 +100,7 @@ Record describe(Of<Group> of) {
                                   "The node has no contact with a leader, or is still fetching what it has missed: "
                                   "other nodes may have acknowledged newer changes"),
                 member<&T::members>("members"),
-                member<&T::trouble>("trouble", "Why changes are refused; absent: they are accepted").if_set());
+                member<&T::error>("trouble", "Why changes are refused; absent: they are accepted").if_set());
 }
 
 Record describe(Of<NodeCounts> of) {

@@ -37,7 +37,7 @@ struct Group {
   std::uint64_t term = 0;
   bool stale = false;
   std::vector<Member> members{};
-  std::string trouble;
+  std::string error;
 };
 Record describe(Of<Group>);
 

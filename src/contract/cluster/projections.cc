@@ -21,7 +21,7 @@ Record describe(Of<ProjectionStatus::Endpoint> of) {
   return record(of, {}, member<&T::address>("address"),
                 member<&T::role>("role", "Empty if the server does not respond")
                     .schema(R"({"enum": ["primary", "replica", ""]})"),
-                member<&T::revision>("revision"), member<&T::trouble>("trouble").if_set());
+                member<&T::revision>("revision"), member<&T::error>("trouble").if_set());
 }
 
 Record describe(Of<ProjectionStatus::Connections> of) {
@@ -53,7 +53,7 @@ Record describe(Of<ProjectionStatus> of) {
       member<&T::errors>("errors"), member<&T::connects>("connects"),
       member<&T::went_back>("went_back", "How often the copy was found to have lost data"),
       member<&T::connections>("connections"),
-      member<&T::trouble>("trouble", "Why the copy makes no progress; absent if it does").if_set());
+      member<&T::error>("trouble", "Why the copy makes no progress; absent if it does").if_set());
 }
 
 Record describe(Of<ArchivePosition> of) {

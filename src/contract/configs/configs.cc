@@ -54,7 +54,7 @@ Result<ConfigWrite> write_of_members(const json::object& given) {
 
 Result<> check_writes(const ConfigWrites& writes) {
   if (writes.configs.empty()) return fail(errors::TransactionEmpty{});
-  if (writes.configs.size() > ConfigWrites::kMost) return fail(errors::TransactionTooLong{.most = ConfigWrites::kMost});
+  if (writes.configs.size() > ConfigWrites::kMax) return fail(errors::TransactionTooLong{.max = ConfigWrites::kMax});
   std::set<std::string> keys;
   for (const ConfigWrite& write : writes.configs) {
     const std::string key = write.key.to_string();

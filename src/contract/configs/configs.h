@@ -190,7 +190,7 @@ const Type& type_of(Of<ConfigWrite>);
 
 // Each config at most once.
 struct ConfigWrites {
-  static constexpr std::size_t kMost = 1000;
+  static constexpr std::size_t kMax = 1000;
   std::vector<ConfigWrite> configs;
   std::string comment{};
 };

@@ -14,8 +14,8 @@ namespace {
 
 // Above either limit, the middle of the two texts is treated as one replacement: such a diff is too long to read and
 // too slow to compute.
-constexpr std::int64_t kMostDifferences = 2000;
-constexpr std::int64_t kMostSteps = 20'000'000;
+constexpr std::int64_t kMaxDifferences = 2000;
+constexpr std::int64_t kMaxSteps = 20'000'000;
 
 using Kind = DiffLine::Kind;
 
@@ -41,7 +41,7 @@ Kept longest_common(const std::vector<std::uint32_t>& a, const std::vector<std::
   const auto n = static_cast<std::int64_t>(a.size());
   const auto m = static_cast<std::int64_t>(b.size());
   Kept kept{std::vector<bool>(a.size()), std::vector<bool>(b.size())};
-  const std::int64_t most = std::min(n + m, kMostDifferences);
+  const std::int64_t max = std::min(n + m, kMaxDifferences);
   const auto same = [&](std::int64_t x, std::int64_t y) {
     return a[static_cast<std::size_t>(x)] == b[static_cast<std::size_t>(y)];
   };
@@ -56,7 +56,7 @@ Kept longest_common(const std::vector<std::uint32_t>& a, const std::vector<std::
   };
   std::int64_t steps = 0;
   bool found = false;
-  for (std::int64_t d = 0; d <= most && !found; ++d) {
+  for (std::int64_t d = 0; d <= max && !found; ++d) {
     std::vector<std::int32_t> row(static_cast<std::size_t>(d) + 1);
     for (std::int64_t k = -d; k <= d; k += 2) {
       std::int64_t x = 0;
@@ -73,7 +73,7 @@ Kept longest_common(const std::vector<std::uint32_t>& a, const std::vector<std::
     }
     steps += d;
     reached.push_back(std::move(row));
-    if (steps > kMostSteps) break;
+    if (steps > kMaxSteps) break;
   }
   if (!found) return kept;
 

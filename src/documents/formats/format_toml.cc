@@ -37,7 +37,7 @@ std::size_t skip_string(std::string_view content, std::size_t at) {
 }
 
 // For each table named by a header or a dotted key, toml++ searches all tables before it.
-constexpr std::size_t kMostTables = 20'000;
+constexpr std::size_t kMaxTables = 20'000;
 
 // Finds the first position that is nested deeper than kDeepest, counting the tables of the header and of dotted keys,
 // and brackets. Also reports too many tables. The result is correct for valid documents. After the first syntax error
@@ -107,8 +107,8 @@ SyntaxResult measure(std::string_view content) {
       in_value = true;
     }
     if (header + inside + key - 1 > kDeepest) return SyntaxError{at, too_deep()};
-    if (tables > kMostTables) {
-      return SyntaxError{at, errors::TomlTooManyTables{.limit = kMostTables}};
+    if (tables > kMaxTables) {
+      return SyntaxError{at, errors::TomlTooManyTables{.limit = kMaxTables}};
     }
     if (c != ' ' && c != '\t' && c != '\n' && c != '\r') at_line_start = false;
     ++at;

@@ -26,7 +26,7 @@ constexpr std::size_t kLargestExpansion = 10 * 1024 * 1024;
 
 // Maximum number of items of one flow collection that yaml-cpp may read before it reports the collection. A collection
 // at the position of a key may be a key until it is closed, and each waiting item takes about 280 bytes.
-constexpr std::size_t kMostItemsAhead = 200'000;
+constexpr std::size_t kMaxItemsAhead = 200'000;
 
 // An exception that passes through yaml-cpp, which has no other way to stop.
 struct Stop {
@@ -41,7 +41,7 @@ class Checker : public YAML::EventHandler {
         has_directive_(content.starts_with('%') || content.contains("\n%") || content.contains("\r%")) {}
 
   // The parser has reported everything before this offset.
-  std::size_t told() const { return told_; }
+  std::size_t passed_until() const { return passed_until_; }
 
   void OnDocumentStart(const YAML::Mark& mark) override {
     const std::size_t at = offset(mark);
@@ -154,7 +154,7 @@ class Checker : public YAML::EventHandler {
 
   std::size_t offset(const YAML::Mark& mark) {
     const std::size_t at = std::min(static_cast<std::size_t>(std::max(mark.pos, 0)), content_.size());
-    told_ = std::max(told_, at);
+    passed_until_ = std::max(passed_until_, at);
     return at;
   }
 
@@ -270,7 +270,7 @@ class Checker : public YAML::EventHandler {
   std::string_view content_;
   YamlVisitor* nodes_;
   bool has_directive_;
-  std::size_t told_ = 0;
+  std::size_t passed_until_ = 0;
   std::size_t documents_ = 0;
   std::size_t document_ = 0;  // start of the current document
   std::size_t last_scalar_ = 0;
@@ -291,12 +291,12 @@ class Feed : public std::streambuf {
  protected:
   int_type underflow() override {
     if (at_ >= content_.size()) return traits_type::eof();
-    for (; told_ < checker_.told() / kPiece; ++told_) {
-      items_ -= pieces_[told_].items;
-      brackets_ -= pieces_[told_].brackets;
+    for (; passed_until_ < checker_.passed_until() / kPiece; ++passed_until_) {
+      items_ -= pieces_[passed_until_].items;
+      brackets_ -= pieces_[passed_until_].brackets;
     }
-    if (items_ > kMostItemsAhead && brackets_ > 0) {
-      throw Stop{{checker_.told(), errors::YamlTooManyItems{.limit = kMostItemsAhead}}};
+    if (items_ > kMaxItemsAhead && brackets_ > 0) {
+      throw Stop{{checker_.passed_until(), errors::YamlTooManyItems{.limit = kMaxItemsAhead}}};
     }
     piece_ = content_.substr(at_, kPiece);
     join_halves(piece_, content_, at_);
@@ -327,7 +327,7 @@ class Feed : public std::streambuf {
   std::string piece_;
   std::size_t at_ = 0;
   std::vector<Piece> pieces_;
-  std::size_t told_ = 0;                  // offset up to which pieces were passed
+  std::size_t passed_until_ = 0;          // offset up to which pieces were passed
   std::size_t items_ = 0, brackets_ = 0;  // in the remaining content
 };
 

@@ -90,7 +90,7 @@ TEST(BlockYaml, AgreesWithTheFullParserOrRejects) {
                                            "ff: \"\\\"x\"",
                                            "gg: 'a' # c"};
   std::mt19937 random(7);
-  const auto pick = [&](std::size_t most) { return std::uniform_int_distribution<std::size_t>(0, most - 1)(random); };
+  const auto pick = [&](std::size_t max) { return std::uniform_int_distribution<std::size_t>(0, max - 1)(random); };
   int compared = 0, by_block = 0;
   for (int i = 0; i < 15'000; ++i) {
     std::string content;

@@ -189,7 +189,7 @@ class ProfileExpression {
   }
 
  private:
-  static constexpr int kMostNested = 100;
+  static constexpr int kMaxNested = 100;
 
   char peek() {
     rest_ = trim(rest_);
@@ -210,7 +210,7 @@ class ProfileExpression {
 
   bool one(int depth) {
     const char first = peek();
-    if (first == '\0' || first == ')' || first == '&' || first == '|' || depth > kMostNested) {
+    if (first == '\0' || first == ')' || first == '&' || first == '|' || depth > kMaxNested) {
       broken_ = true;
       return false;
     }

@@ -16,7 +16,7 @@ namespace {
 constexpr std::string_view kDecimal = "0123456789";
 
 // Longer numbers in other bases than 10 are not converted, because the conversion takes quadratic time.
-constexpr std::size_t kMostConvertedDigits = 1000;
+constexpr std::size_t kMaxConvertedDigits = 1000;
 
 bool consists_of(std::string_view text, std::string_view characters) {
   return text.find_first_not_of(characters) == std::string_view::npos;
@@ -166,7 +166,7 @@ std::optional<std::string> yaml_int(std::string_view text) {
   } else if (digits.starts_with('0') && digits.size() > 1) {
     const unsigned base = digits[1] == 'x' ? 16 : digits[1] == 'b' ? 2 : 8;
     digits.remove_prefix(base == 8 ? 1 : 2);
-    if (digits.size() > kMostConvertedDigits) return std::string(text);
+    if (digits.size() > kMaxConvertedDigits) return std::string(text);
     out = to_decimal(digits, base);
   } else {
     out = digits;

@@ -44,8 +44,8 @@ class TreeBuilder : public YAML::EventHandler {
   }
   void OnNull(const YAML::Mark& mark, YAML::anchor_t anchor) override { add(anchor, null_node(place_of(mark))); }
   void OnScalar(const YAML::Mark& mark, const std::string& tag, YAML::anchor_t anchor,
-                const std::string& told) override {
-    const std::string text = scalar_text(told);
+                const std::string& parsed_text) override {
+    const std::string text = scalar_text(parsed_text);
     const bool merges = tag == "?" && text == "<<" && !open_.empty() && open_.back().is_key_next();
     if (merges) open_.back().merge = true;
     add(anchor, tag == "?" ? read_plain_(text, place_of(mark)) : tagged_node(tag, text, place_of(mark)));

@@ -76,10 +76,11 @@ class YamlKeys : public YAML::EventHandler {
   void OnDocumentEnd() override {}
   void OnNull(const YAML::Mark& mark, YAML::anchor_t) override { scalar(mark, "[null]"); }
   void OnAlias(const YAML::Mark& mark, YAML::anchor_t) override { scalar(mark, "[alias]"); }
-  void OnScalar(const YAML::Mark& mark, const std::string& tag, YAML::anchor_t, const std::string& told) override {
+  void OnScalar(const YAML::Mark& mark, const std::string& tag, YAML::anchor_t,
+                const std::string& parsed_text) override {
     if (inside_key_ != 0) return;
     if (!path_.at_key()) return path_.value(line_of(mark));
-    const std::string text = scalar_text(told);
+    const std::string text = scalar_text(parsed_text);
     const bool is_text = tag != "?" || plain_node(text)->kind == TreeKind::text;
     path_.key(is_text ? text : "[" + text + "]", line_of(mark));
   }

@@ -10,7 +10,7 @@
 namespace cc {
 namespace {
 
-constexpr std::size_t kLargestSummarized = 256u << 10, kMostSummarizedBytes = 4u << 20;
+constexpr std::size_t kLargestSummarized = 256u << 10, kMaxSummarizedBytes = 4u << 20;
 constexpr std::size_t kLongestSummaryText = 200;  // bytes
 
 std::string summary_text(const std::string& text) {
@@ -27,7 +27,7 @@ std::size_t bytes_of_changes(const std::vector<ChangedKey>& changes) {
 }  // namespace
 
 void KeySummarizer::add(Format old_format, std::string_view before, Format new_format, std::string_view after) {
-  if (std::max(before.size(), after.size()) > kLargestSummarized || bytes_ > kMostSummarizedBytes) {
+  if (std::max(before.size(), after.size()) > kLargestSummarized || bytes_ > kMaxSummarizedBytes) {
     add_other();
     return;
   }
@@ -38,7 +38,7 @@ void KeySummarizer::add(Format old_format, std::string_view before, Format new_f
   auto changes = changed_keys(format_of(old_format, before), before, format_of(new_format, after), after)
                      .value_or(std::vector<ChangedKey>());
   bytes_ += before.size() + after.size() + bytes_of_changes(changes);
-  if (changes.empty() || bytes_ > kMostSummarizedBytes) {
+  if (changes.empty() || bytes_ > kMaxSummarizedBytes) {
     add_other();
     return;
   }
@@ -46,7 +46,7 @@ void KeySummarizer::add(Format old_format, std::string_view before, Format new_f
     ++configs_[Change(std::move(each.key), std::move(each.before), std::move(each.after))];
 }
 
-KeySummary KeySummarizer::result(std::size_t most_keys) const {
+KeySummary KeySummarizer::result(std::size_t max_keys) const {
   using Counted = std::pair<const Change, std::uint32_t>;
   std::vector<const Counted*> all;
   all.reserve(configs_.size());
@@ -59,7 +59,7 @@ KeySummary KeySummarizer::result(std::size_t most_keys) const {
   std::ranges::sort(all, [&](const Counted* a, const Counted* b) {
     return weight(a) != weight(b) ? weight(a) > weight(b) : a->first < b->first;
   });
-  all.resize(std::min(all.size(), most_keys));
+  all.resize(std::min(all.size(), max_keys));
   KeySummary summary{.more_keys = static_cast<std::uint32_t>(configs_.size() - all.size()),
                      .other_configs = other_configs_};
   for (const Counted* const each : all) {

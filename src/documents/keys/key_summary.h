@@ -23,7 +23,7 @@ class KeySummarizer {
   // A config whose contents are secret or unknown.
   void add_other() { ++other_configs_; }
 
-  KeySummary result(std::size_t most_keys) const;
+  KeySummary result(std::size_t max_keys) const;
 
  private:
   using Change = std::tuple<std::string, std::optional<std::string>, std::optional<std::string>>;  // key, before, after

@@ -18,17 +18,17 @@
 namespace cc {
 namespace {
 
-constexpr std::size_t kMostLevels = 100;
+constexpr std::size_t kMaxLevels = 100;
 constexpr std::size_t kCostOfOne = 64;  // cost of a placeholder, as the number of bytes of text that take the same time
 
 class PlaceholderResolver {
  public:
-  PlaceholderResolver(FindKey find_key, std::size_t most) : find_key_(std::move(find_key)), most_(most) {}
+  PlaceholderResolver(FindKey find_key, std::size_t max) : find_key_(std::move(find_key)), max_(max) {}
 
   std::string resolve(std::string_view text) {
     std::string out;
     size_ += text.size();  // all of it can be a part of the result: also unknown placeholders, and default values
-    while (!text.empty() && size_ <= most_) {
+    while (!text.empty() && size_ <= max_) {
       const std::size_t start = std::min(text.find("${"), text.size());
       const bool is_escaped = start != 0 && start != text.size() && text[start - 1] == '\\';
       out += text.substr(0, is_escaped ? start - 1 : start);
@@ -60,7 +60,7 @@ class PlaceholderResolver {
     return value;
   }
 
-  bool is_too_large() const { return size_ > most_; }
+  bool is_too_large() const { return size_ > max_; }
 
  private:
   // The offset of the brace that closes the placeholder at the start of the text.
@@ -74,7 +74,7 @@ class PlaceholderResolver {
   }
 
   std::optional<std::string> value_of(std::string_view inside) {
-    if (resolving_.size() == kMostLevels) return std::nullopt;
+    if (resolving_.size() == kMaxLevels) return std::nullopt;
     const std::string name = resolved_name(inside);
     if (auto known = find(name)) return known;
     const std::size_t colon = name.find(':');
@@ -99,7 +99,7 @@ class PlaceholderResolver {
   }
 
   FindKey find_key_;
-  std::size_t most_;
+  std::size_t max_;
   std::vector<std::string_view> resolving_;
   std::size_t size_ = 0;
 };
@@ -129,10 +129,10 @@ struct KeyPart {
 };
 
 // "a.b[0].c" becomes a, b, 0, c. A name in brackets that is not a number keeps the brackets. Returns at most
-// kMostLevels + 1 parts, because each one can take time for the rest of the key.
+// kMaxLevels + 1 parts, because each one can take time for the rest of the key.
 std::vector<KeyPart> parts_of_key(std::string_view key) {
   std::vector<KeyPart> parts;
-  while (!key.empty() && parts.size() <= kMostLevels) {
+  while (!key.empty() && parts.size() <= kMaxLevels) {
     if (key.front() == '[' && key.contains(']')) {
       const std::size_t end = key.find(']');
       const std::string_view inside = key.substr(1, end - 1);
@@ -154,7 +154,7 @@ std::vector<KeyPart> parts_of_key(std::string_view key) {
 // Returns false, and changes nothing, if the key conflicts with an existing one.
 bool put_nested(NestedNode& root, const FlatKey& one, std::uint64_t place) {
   const std::vector<KeyPart> parts = parts_of_key(one.key);
-  if (parts.empty() || parts.size() > kMostLevels) return false;
+  if (parts.empty() || parts.size() > kMaxLevels) return false;
   NestedNode* at = &root;
   std::size_t known = 0;
   for (; known < parts.size(); ++known) {
@@ -254,11 +254,11 @@ Result<FlatKeys> resolve_placeholders(const FlatKeys& keys, const FindKey& find)
   return out;
 }
 
-Result<std::string> resolve_placeholders_in(std::string_view text, const FindKey& find, std::size_t most) {
-  PlaceholderResolver resolver(find, most);
+Result<std::string> resolve_placeholders_in(std::string_view text, const FindKey& find, std::size_t max) {
+  PlaceholderResolver resolver(find, max);
   std::string out = resolver.resolve(text);
   if (!resolver.is_too_large()) return out;
-  return fail(errors::ResolvedTextTooLarge{.limit = format_size(most)});
+  return fail(errors::ResolvedTextTooLarge{.limit = format_size(max)});
 }
 
 Result<std::string> resolve_placeholders_in(std::string_view text, const FlatKeys& keys) {

@@ -18,9 +18,9 @@ Result<FlatKeys> resolve_placeholders(const FlatKeys& keys);
 // `find` returns the key for the name in a placeholder, or null.
 using FindKey = std::function<const FlatKey*(std::string_view key)>;
 Result<FlatKeys> resolve_placeholders(const FlatKeys& keys, const FindKey& find);
-// The same for one text. `most`: the limit of the work, in bytes.
+// The same for one text. `max`: the limit of the work, in bytes.
 Result<std::string> resolve_placeholders_in(std::string_view text, const FindKey& find,
-                                            std::size_t most = kLargestFlatKeys);
+                                            std::size_t max = kLargestFlatKeys);
 Result<std::string> resolve_placeholders_in(std::string_view text, const FlatKeys& keys);
 
 // {"server.hosts[0]":"a"}

@@ -8,7 +8,7 @@
 namespace cc {
 namespace {
 
-constexpr std::size_t kMostPatterns = 200, kLongestPattern = 256;
+constexpr std::size_t kMaxPatterns = 200, kLongestPattern = 256;
 
 std::string without_case(std::string_view text) {
   std::string out;
@@ -77,8 +77,8 @@ bool PropertyPatterns::select(std::string_view key) const {
 }
 
 Result<> check_key_patterns(std::span<const std::string> patterns) {
-  if (patterns.size() > kMostPatterns) {
-    return fail(errors::TooManyKeyPatterns{.count = patterns.size(), .limit = kMostPatterns});
+  if (patterns.size() > kMaxPatterns) {
+    return fail(errors::TooManyKeyPatterns{.count = patterns.size(), .limit = kMaxPatterns});
   }
   for (const std::string_view each : patterns) {
     if (without_case(each.substr(each.starts_with('!') ? 1 : 0)).empty() || each.size() > kLongestPattern ||
@@ -99,9 +99,9 @@ std::size_t find_list_index(std::string_view key, std::size_t from) noexcept {
 }
 
 std::vector<std::size_t> list_indexes(std::string_view key) {
-  constexpr std::size_t kMostIndexes = 10;
+  constexpr std::size_t kMaxIndexes = 10;
   std::vector<std::size_t> found;
-  for (std::size_t at = find_list_index(key); at != std::string_view::npos && found.size() < kMostIndexes;
+  for (std::size_t at = find_list_index(key); at != std::string_view::npos && found.size() < kMaxIndexes;
        at = find_list_index(key, at + 1))
     found.push_back(at);
   return found;

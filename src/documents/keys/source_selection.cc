@@ -20,12 +20,12 @@ namespace cc {
 namespace {
 
 // The selection runs on the server's I/O threads, so its work is limited.
-constexpr std::size_t kMostActiveProfiles = 200;
-constexpr std::size_t kMostSearchedConfigs = 10'000;
-constexpr std::size_t kMostSelectedDocuments = 10'000;
+constexpr std::size_t kMaxActiveProfiles = 200;
+constexpr std::size_t kMaxSearchedConfigs = 10'000;
+constexpr std::size_t kMaxSelectedDocuments = 10'000;
 constexpr std::size_t kDeepestImport = 10;
-constexpr std::size_t kLargestDirective = 16u << 10;    // in bytes, with its placeholders replaced
-constexpr std::size_t kMostDirectiveSteps = 2'000'000;  // bytes of directives, and keys compared with placeholders
+constexpr std::size_t kLargestDirective = 16u << 10;   // in bytes, with its placeholders replaced
+constexpr std::size_t kMaxDirectiveSteps = 2'000'000;  // bytes of directives, and keys compared with placeholders
 
 // In Spring Boot's order of precedence.
 constexpr std::array<std::string_view, 5> kSourceEndings{".properties", ".yml", ".yaml", ".json", ".toml"};
@@ -153,7 +153,7 @@ class SourceSelector {
       if (found != nullptr || node.selected.document == nullptr) return;
       for (const std::string& expression : node.selected.document->on_profile)
         steps_ += (expression.size() + 1) * (1 + profiles_.size() / 8);
-      if (steps_ > kMostDirectiveSteps || !is_active(node)) return;
+      if (steps_ > kMaxDirectiveSteps || !is_active(node)) return;
       const FlatKeys& keys = node.selected.document->keys;
       steps_ += keys.size();
       if (const auto at = std::ranges::find(keys, key, &FlatKey::key); at != keys.end()) found = &*at;
@@ -163,11 +163,11 @@ class SourceSelector {
 
   // Adds the names in one key: "a, b" or an item of a list.
   Result<> add_names(Names& names, const SourceNode& node, const FlatKey& one) {
-    const auto find = [this](std::string_view key) { return steps_ > kMostDirectiveSteps ? nullptr : find_key(key); };
+    const auto find = [this](std::string_view key) { return steps_ > kMaxDirectiveSteps ? nullptr : find_key(key); };
     auto value = resolve_placeholders_in(one.value, find, kLargestDirective);
     if (!value) return fail(error_in(node, std::move(value).error().with_context(one.key)));
     steps_ += value->size();
-    if (steps_ > kMostDirectiveSteps) {
+    if (steps_ > kMaxDirectiveSteps) {
       return fail(error_in(node, errors::SpringDirectivesTooLarge{}));
     }
     for (const std::string_view name : split(*value, ',')) {
@@ -219,9 +219,9 @@ class SourceSelector {
       std::string profile = std::move(pending.back());
       pending.pop_back();
       if (!known.insert(profile).second) continue;
-      if (known.size() > kMostActiveProfiles) {
+      if (known.size() > kMaxActiveProfiles) {
         return fail(errors::TooManyActiveProfiles{
-            .limit = kMostActiveProfiles, .include_key = kIncludeKey, .group_key = kGroupKey});
+            .limit = kMaxActiveProfiles, .include_key = kIncludeKey, .group_key = kGroupKey});
       }
       if (profile.contains("${")) {
         return fail(errors::ProfileHasUnknownPlaceholder{.profile = profile});
@@ -248,8 +248,8 @@ class SourceSelector {
 
   // Adds the documents of the config `key`, and its place. Returns whether it exists. `hidden`: only adds the place.
   Result<bool> load_config(std::vector<SourceNode>& into, SourceNode place, bool hidden) {
-    if (++searches_ > kMostSearchedConfigs) {
-      return fail(errors::SpringTooManyPossibleConfigs{.limit = kMostSearchedConfigs});
+    if (++searches_ > kMaxSearchedConfigs) {
+      return fail(errors::SpringTooManyPossibleConfigs{.limit = kMaxSearchedConfigs});
     }
     if (place.selected.config.size() > Limits{}.key()) return false;
     const auto [known, is_new] = exists_.try_emplace(place.selected.config, false);
@@ -257,8 +257,8 @@ class SourceSelector {
     const FlatDocuments* const documents = hidden ? nullptr : find_(place.selected.config);
     known->second = documents != nullptr;
     documents_ += documents == nullptr ? 0 : documents->size();
-    if (documents_ > kMostSelectedDocuments) {
-      return fail(errors::SpringTooManyDocuments{.limit = kMostSelectedDocuments});
+    if (documents_ > kMaxSelectedDocuments) {
+      return fail(errors::SpringTooManyDocuments{.limit = kMaxSelectedDocuments});
     }
     for (std::size_t i = documents == nullptr ? 0 : documents->size(); i-- > 0;) {
       SourceNode& node = into.emplace_back(place);

@@ -89,7 +89,7 @@ std::vector<TextMatch> TextSearch::lines(std::string_view content) const {
   std::vector<TextMatch> found;
   if (wanted_.empty()) return found;
   LineCounter counter(content);
-  for (std::size_t from = 0; found.size() < kMostMatches;) {
+  for (std::size_t from = 0; found.size() < kMaxMatches;) {
     const std::size_t hit = find(content.substr(from), wanted_);
     if (hit == std::string_view::npos) break;
     const std::size_t at = from + hit;
@@ -108,7 +108,7 @@ std::vector<TextMatch> TextSearch::keys(Format format, std::string_view content)
   const auto stands_there = [&](const std::string& part) { return find(content, part) != std::string_view::npos; };
   if (wanted_.empty() || !std::ranges::all_of(parts_, stands_there)) return found;
   each_key(format, content, [&](const KeyPosition& key) {
-    if (found.size() == kMostMatches) return;
+    if (found.size() == kMaxMatches) return;
     // A match that ends before this key's own part was already reported for the parent key.
     const std::size_t from = key.own - std::min(key.own, wanted_.size() - 1);
     if (!is_in(key.path.substr(from))) return;
@@ -130,9 +130,9 @@ std::vector<TextMatch> TextSearch::assignments(Format format, std::string_view c
     return find(line_at(content, match.line), value) != std::string_view::npos;
   };
   const std::vector<TextMatch> candidates = TextSearch(key, exact_).keys(format, content);
-  if (candidates.size() < kMostMatches && std::ranges::none_of(candidates, has_value)) return found;
+  if (candidates.size() < kMaxMatches && std::ranges::none_of(candidates, has_value)) return found;
   for (const FlatDocument& document : flatten_with_lines(format, content).value_or(FlatDocuments())) {
-    for (std::size_t i = 0; i < document.keys.size() && found.size() < kMostMatches; ++i) {
+    for (std::size_t i = 0; i < document.keys.size() && found.size() < kMaxMatches; ++i) {
       const std::string_view name = document.keys[i].key, has = document.keys[i].value;
       const std::size_t from = name.size() - std::min(name.size(), key.size());
       if (find(name.substr(from), key) != 0 || find(has.substr(0, value.size()), value) != 0) continue;

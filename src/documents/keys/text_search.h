@@ -19,7 +19,7 @@ struct TextMatch {
 
 class TextSearch {
  public:
-  static constexpr std::size_t kMostMatches = 20;  // per document
+  static constexpr std::size_t kMaxMatches = 20;  // per document
   static constexpr std::size_t kLongestShown = 200;
 
   // `exact`: case-sensitive. Otherwise the case of ASCII letters is ignored.

@@ -22,7 +22,7 @@ std::vector<std::string> places(Format format, std::string_view content) {
   return out;
 }
 
-std::vector<std::string> told(const std::vector<TextMatch>& matches) {
+std::vector<std::string> described(const std::vector<TextMatch>& matches) {
   std::vector<std::string> out;
   for (const TextMatch& match : matches)
     out.push_back(fmt::format("{}|{}|{}", match.line, match.text, match.key));
@@ -69,14 +69,14 @@ TEST(KeyPlaces, HaveTheNamesOfFlatKeys) {
 }
 
 TEST(TextSearch, ReturnsTheFirstMatchingLines) {
-  EXPECT_THAT(told(TextSearch("PORT").lines(kYaml)), ElementsAre("2|  port: 8080|", "6|spring.port: 1|"));
-  EXPECT_THAT(told(TextSearch("PORT", true).lines(kYaml)), IsEmpty());
+  EXPECT_THAT(described(TextSearch("PORT").lines(kYaml)), ElementsAre("2|  port: 8080|", "6|spring.port: 1|"));
+  EXPECT_THAT(described(TextSearch("PORT", true).lines(kYaml)), IsEmpty());
   EXPECT_THAT(TextSearch("a").lines("a\ra a\r\na\na"), SizeIs(4));
   std::string many;
-  for (std::size_t i = 0; i <= TextSearch::kMostMatches; ++i)
+  for (std::size_t i = 0; i <= TextSearch::kMaxMatches; ++i)
     many += "a\n";
-  EXPECT_THAT(TextSearch("a").lines(many), SizeIs(TextSearch::kMostMatches));
-  EXPECT_THAT(told(TextSearch("b\nc").lines("a\nb\nc")), ElementsAre("2|b|"));
+  EXPECT_THAT(TextSearch("a").lines(many), SizeIs(TextSearch::kMaxMatches));
+  EXPECT_THAT(described(TextSearch("b\nc").lines("a\nb\nc")), ElementsAre("2|b|"));
 }
 
 TEST(TextSearch, ReturnsTheMatchingPartOfALongLine) {
@@ -90,19 +90,21 @@ TEST(TextSearch, ReturnsTheMatchingPartOfALongLine) {
 }
 
 TEST(TextSearch, FindsNestedKeysByTheirFullName) {
-  EXPECT_THAT(told(TextSearch("Server.Port").keys(Format::yaml, kYaml)), ElementsAre("2|  port: 8080|server.port"));
-  EXPECT_THAT(told(TextSearch("server").keys(Format::yaml, kYaml)), ElementsAre("1|server:|server"))
+  EXPECT_THAT(described(TextSearch("Server.Port").keys(Format::yaml, kYaml)),
+              ElementsAre("2|  port: 8080|server.port"));
+  EXPECT_THAT(described(TextSearch("server").keys(Format::yaml, kYaml)), ElementsAre("1|server:|server"))
       << "not each key below it";
-  EXPECT_THAT(told(TextSearch("hosts[1].n").keys(Format::yaml, kYaml)),
+  EXPECT_THAT(described(TextSearch("hosts[1].n").keys(Format::yaml, kYaml)),
               ElementsAre("5|    - name: b|server.hosts[1].name"));
-  EXPECT_THAT(told(TextSearch("8080").keys(Format::yaml, kYaml)), IsEmpty()) << "that is a value";
-  EXPECT_THAT(told(TextSearch("server.nothing").keys(Format::yaml, kYaml)), IsEmpty());
+  EXPECT_THAT(described(TextSearch("8080").keys(Format::yaml, kYaml)), IsEmpty()) << "that is a value";
+  EXPECT_THAT(described(TextSearch("server.nothing").keys(Format::yaml, kYaml)), IsEmpty());
 }
 
 TEST(TextSearch, FindsAKeyWithItsValueInEachFormat) {
   for (const char* wanted : {"server.port=8080", "Server.Port: 80", "port = 8080"})
-    EXPECT_THAT(told(TextSearch(wanted).assignments(Format::yaml, kYaml)), ElementsAre("2|  port: 8080|server.port"));
-  EXPECT_THAT(told(TextSearch("a.b=x").assignments(Format::json, R"({"a": {"b": "x"}})")),
+    EXPECT_THAT(described(TextSearch(wanted).assignments(Format::yaml, kYaml)),
+                ElementsAre("2|  port: 8080|server.port"));
+  EXPECT_THAT(described(TextSearch("a.b=x").assignments(Format::json, R"({"a": {"b": "x"}})")),
               ElementsAre(R"(1|{"a": {"b": "x"}}|a.b)"));
   for (const char* wanted : {"server.port=1", "server.port=080", "server=8080", "=8080", "server.port"})
     EXPECT_THAT(TextSearch(wanted).assignments(Format::yaml, kYaml), IsEmpty()) << wanted;
@@ -111,11 +113,11 @@ TEST(TextSearch, FindsAKeyWithItsValueInEachFormat) {
 TEST(TextSearch, AddsTheKeyToALineIfItIsUnique) {
   auto matches = TextSearch("80").lines(kYaml);
   add_keys(matches, Format::yaml, kYaml);
-  EXPECT_THAT(told(matches), ElementsAre("2|  port: 8080|server.port"));
+  EXPECT_THAT(described(matches), ElementsAre("2|  port: 8080|server.port"));
   const std::string_view small = R"({"a":80,"b":2})";
   matches = TextSearch("80").lines(small);
   add_keys(matches, Format::json, small);
-  EXPECT_THAT(told(matches), ElementsAre(R"(1|{"a":80,"b":2}|)"));
+  EXPECT_THAT(described(matches), ElementsAre(R"(1|{"a":80,"b":2}|)"));
 }
 
 TEST(TextSearch, HandlesDeepAndLongKeysInLinearTime) {

@@ -27,8 +27,8 @@ constexpr std::string_view kFlagdRule = "flagd-rule";
 constexpr std::string_view kFlagdUnchecked = "flagd-unchecked";
 constexpr std::string_view kFlagdVariant = "flagd-variant";
 
-constexpr std::size_t kMostFlagErrors = 100;
-constexpr std::size_t kMostVariantsInMessage = 10;
+constexpr std::size_t kMaxFlagErrors = 100;
+constexpr std::size_t kMaxVariantsInMessage = 10;
 // References and aliases repeat parts of a document, so the work is limited by its size. A step is a node, or
 // kBytesOfFlagStep bytes of its text.
 constexpr std::size_t kLeastFlagSteps = 20'000, kFlagStepsPerByte = 2, kBytesOfFlagStep = 16;
@@ -156,7 +156,7 @@ class FlagdLint {
 
     std::vector<std::string> variants_for_message() const {
       std::vector<std::string> names;
-      for (const std::string_view each : variants | std::views::take(kMostVariantsInMessage))
+      for (const std::string_view each : variants | std::views::take(kMaxVariantsInMessage))
         names.push_back(shortened(each));
       if (variants.size() > names.size()) names.emplace_back("…");
       return names;
@@ -337,7 +337,7 @@ class FlagdLint {
 
   // False if the check has stopped: the verdict is known, or the steps are used up.
   bool spend(const TreeNode& node, std::size_t steps = 1) {
-    if (steps_left_ == 0 || errors_ >= kMostFlagErrors) return false;
+    if (steps_left_ == 0 || errors_ >= kMaxFlagErrors) return false;
     steps_left_ -= std::min(steps_left_, steps + node.text.size() / kBytesOfFlagStep);
     if (steps_left_ == 0) warn(kFlagdUnchecked, node, errors::FlagdTooManyRepetitions{});
     return steps_left_ > 0;

@@ -25,7 +25,7 @@ const Rule kTomlCase{"toml-case",
                      {{"go-toml", "one field of a struct: of two values the last one counts"},
                       {"go-toml-burntsushi", "one field of a struct: of two values either one counts, by chance"}}};
 
-constexpr std::size_t kMostCaseProblems = 100;  // each position in TOML takes a pass over the text
+constexpr std::size_t kMaxCaseProblems = 100;  // each position in TOML takes a pass over the text
 
 class KeyCaseFinder {
  public:
@@ -66,7 +66,7 @@ void lint_key_case(Format format, Problems& problems) {
   for (const TreePtr& document : tree.documents)
     finder.visit(*document);
   std::vector<std::uint64_t> places = finder.take();
-  if (places.size() > kMostCaseProblems) places.resize(kMostCaseProblems);
+  if (places.size() > kMaxCaseProblems) places.resize(kMaxCaseProblems);
   for (const std::uint64_t place : places)
     problems.add(rule, offset_of(format, problems.content(), place));
 }

@@ -13,7 +13,7 @@ namespace cc::lint {
 namespace {
 
 // limits memory; more than a person reads
-constexpr std::size_t kMostProblems = 1000;
+constexpr std::size_t kMaxProblems = 1000;
 
 bool is_about(const Exception& exception, const Reader& reader) {
   return exception.reader == reader.name && reader.version >= exception.since && reader.version < exception.before;
@@ -87,7 +87,7 @@ void Problems::keep(Problem problem) {
 }
 
 bool Problems::is_full(Severity severity, std::string_view code) const {
-  return found_.size() >= kMostProblems && kinds_.contains({severity, code});
+  return found_.size() >= kMaxProblems && kinds_.contains({severity, code});
 }
 
 bool Problems::concerns(const Rule& rule) const {

@@ -26,7 +26,7 @@ const Rule kProfileInclude{"spring-profile-include",
                            "use spring.profiles.group.PROFILE in a document for all profiles",
                            {{"spring-boot"}}};
 
-constexpr std::size_t kMostProfileProblems = 100;  // each position can take a pass over the text
+constexpr std::size_t kMaxProfileProblems = 100;  // each position can take a pass over the text
 
 struct ProfileKey {
   std::uint64_t place = 0;
@@ -64,7 +64,7 @@ void lint_spring_profiles(Format format, Problems& problems) {
   if (!content.contains("spring") || !content.contains("profile") || !problems.concerns(kProfileInclude)) return;
   std::size_t count = 0;
   const auto add = [&](const Rule& rule, const ProfileKey& key) {
-    if (++count <= kMostProfileProblems) problems.add(rule, offset_of(format, content, key.place));
+    if (++count <= kMaxProfileProblems) problems.add(rule, offset_of(format, content, key.place));
   };
   for (const TreePtr& document : read_tree(format, content).documents) {
     const auto old = find_profile_key(*document, "spring.profiles");

@@ -202,11 +202,11 @@ bool is_time(std::string_view text, bool any_digits) {
   const bool has_t = lower(text[0]) == 't';
   if (!has_t && text[0] != ' ' && text[0] != '\t') return false;
   std::size_t at = has_t ? 1 : text.find_first_not_of(" \t");
-  const auto number = [&](std::size_t least, std::size_t most) {
+  const auto number = [&](std::size_t least, std::size_t max) {
     const std::size_t end = std::min(text.find_first_not_of(kDigits, at), text.size());
     const std::size_t size = end - std::min(at, end);
     at = end;
-    return size >= least && size <= most;
+    return size >= least && size <= max;
   };
   const auto skip = [&](char c) {
     const bool is_there = at < text.size() && text[at] == c;

@@ -18,9 +18,9 @@ namespace {
 
 namespace json = boost::json;
 
-constexpr std::size_t kMostSubschemas = 5000;
-constexpr std::size_t kMostPatterns = 100;
-constexpr unsigned kMostInARow = 100;  // nested schemas that are applied to the same value
+constexpr std::size_t kMaxSubschemas = 5000;
+constexpr std::size_t kMaxPatterns = 100;
+constexpr unsigned kMaxInARow = 100;  // nested schemas that are applied to the same value
 
 // Unsupported keywords that restrict documents. If they were ignored, a schema would allow too much.
 struct UnsupportedKeyword {
@@ -71,8 +71,8 @@ class Compiler {
     while (!todo_.empty()) {
       const Todo next = std::move(todo_.back());
       todo_.pop_back();
-      if (out_.size() > kMostSubschemas || patterns_ > kMostPatterns) {
-        return fail(errors::SchemaHasTooManyParts{.schemas = kMostSubschemas, .patterns = kMostPatterns});
+      if (out_.size() > kMaxSubschemas || patterns_ > kMaxPatterns) {
+        return fail(errors::SchemaHasTooManyParts{.schemas = kMaxSubschemas, .patterns = kMaxPatterns});
       }
       if (auto done = fill(next); !done) {
         if (next.place.empty()) return fail(std::move(done).error());
@@ -81,7 +81,7 @@ class Compiler {
       }
     }
     if (!std::ranges::all_of(out_, [&](const Subschema& each) { return ends(each, 0); })) {
-      return fail(errors::SchemaEndless{.limit = kMostInARow});
+      return fail(errors::SchemaEndless{.limit = kMaxInARow});
     }
     return std::move(out_);
   }
@@ -315,9 +315,9 @@ class Compiler {
   // Whether the application of a schema to one value terminates. `row`: number of schemas that have been applied to the
   // same value.
   bool ends(const Subschema& schema, unsigned row) {
-    if (row > kMostInARow) return false;
-    const auto [known, is_new] = heights_.try_emplace(&schema, kMostInARow + 1);
-    if (!is_new) return row + known->second <= kMostInARow;
+    if (row > kMaxInARow) return false;
+    const auto [known, is_new] = heights_.try_emplace(&schema, kMaxInARow + 1);
+    if (!is_new) return row + known->second <= kMaxInARow;
     unsigned height = 0;
     const auto add = [&](const Subschema* next) {
       if (next == nullptr) return true;

@@ -71,14 +71,14 @@ Phrase describe_types(std::uint8_t types) {
 }
 
 Phrase describe_values(const std::vector<std::pair<std::string, std::string>>& values) {
-  constexpr std::size_t kMostTold = 10;
+  constexpr std::size_t kMaxListed = 10;
   if (values.empty()) return errors::DescribedNoValue{};
   if (values.size() == 1) return errors::DescribedLiteral{.text = values.front().second};
-  std::vector<std::string_view> told;
-  for (std::size_t i = 0; i < values.size() && i < kMostTold; ++i)
-    told.emplace_back(values[i].second);
-  if (values.size() <= kMostTold) return errors::DescribedValues{.values = told};
-  return errors::DescribedManyValues{.values = told, .count = values.size() - kMostTold};
+  std::vector<std::string_view> listed;
+  for (std::size_t i = 0; i < values.size() && i < kMaxListed; ++i)
+    listed.emplace_back(values[i].second);
+  if (values.size() <= kMaxListed) return errors::DescribedValues{.values = listed};
+  return errors::DescribedManyValues{.values = listed, .count = values.size() - kMaxListed};
 }
 
 bool is_unknown(std::string_view text) {

@@ -23,10 +23,10 @@ namespace {
 
 constexpr std::uint64_t kStepsPerDeadlineCheck = 100'000;
 constexpr std::uint64_t kBytesOfAStep = 32;  // text that is matched or compared
-constexpr unsigned kMostCalls = 400;         // maximum depth of nested calls
+constexpr unsigned kMaxCalls = 400;          // maximum depth of nested calls
 
 // Limits the suggestions for unknown keys. Comparing so many pairs of characters takes a fifth of a second.
-constexpr std::uint64_t kMostCompared = 100'000'000;
+constexpr std::uint64_t kMaxCompared = 100'000'000;
 
 // Finds members by name, for objects in which several names are looked up.
 class Members {
@@ -62,7 +62,7 @@ class Evaluator : ViolationReport {
   }
 
   std::vector<Violation> violations() const {
-    if (steps_ > kMostSteps) return {{.place = 0, .error = errors::ViolationCheckTooLong{}}};
+    if (steps_ > kMaxSteps) return {{.place = 0, .error = errors::ViolationCheckTooLong{}}};
     if (too_deep_) return {{.place = 0, .error = errors::ViolationTooDeep{}}};
     std::vector<Violation> all;
     all.reserve(own_.size());
@@ -114,11 +114,11 @@ class Evaluator : ViolationReport {
   bool check(const Subschema& schema, const Instance& instance) {
     spend(1);
     if (steps_ >= next_deadline_check_) {
-      if (budget_.until.passed()) spend(kMostSteps);
+      if (budget_.until.passed()) spend(kMaxSteps);
       next_deadline_check_ = steps_ + kStepsPerDeadlineCheck;
     }
-    if (steps_ > kMostSteps || too_deep_) return true;
-    if (calls_ == kMostCalls) return too_deep_ = true;
+    if (steps_ > kMaxSteps || too_deep_) return true;
+    if (calls_ == kMaxCalls) return too_deep_ = true;
     ++calls_;
     const bool good = only_texts_ && instance.node->kind == TreeKind::text && !instance.is_settled
                           ? check_possible_types(schema, instance)
@@ -218,12 +218,12 @@ class Evaluator : ViolationReport {
   // Compares `size` with `limit`: "must have at least 3 characters, not 2"
   template <class TooFew, class TooMany>
   bool check_size(const Instance& instance, std::uint64_t size, const Subschema::Size& least,
-                  const Subschema::Size& most) {
+                  const Subschema::Size& max) {
     const auto wants = [&](Wording words) {
       return tells() && tell_value(instance, std::move(words), {.text = std::to_string(size)});
     };
     if (least && size < *least) return wants(wording<TooFew>(*least));
-    if (most && size > *most) return wants(wording<TooMany>(*most));
+    if (max && size > *max) return wants(wording<TooMany>(*max));
     return true;
   }
 
@@ -281,7 +281,7 @@ class Evaluator : ViolationReport {
     for (std::size_t i = 0; i < items.size(); ++i) {
       std::string value = canonical(*items[i].second);
       spend_text(value);
-      if (steps_ > kMostSteps) return true;
+      if (steps_ > kMaxSteps) return true;
       const auto [first, is_new] = seen.try_emplace(std::move(value), i);
       if (is_new) continue;
       return tells() && tell(std::max(items[i].second->place, instance.key_place),
@@ -327,7 +327,7 @@ class Evaluator : ViolationReport {
 
   bool check_member(const Subschema& schema, std::string_view name, const Instance& value) {
     spend_text(name);
-    if (steps_ > kMostSteps) return true;
+    if (steps_ > kMaxSteps) return true;
     bool good = true, is_known = false;
     const auto check_as = [&](const Subschema& wanted) {
       is_known = true;
@@ -363,7 +363,7 @@ class Evaluator : ViolationReport {
     std::vector<std::string_view> known;
     for (const auto& [property, unused] : schema.properties) {
       budget_.compared += (name.size() + 1) * (property.size() + 1);
-      if (budget_.compared > kMostCompared) return wording<errors::ViolationUnknownKey>();
+      if (budget_.compared > kMaxCompared) return wording<errors::ViolationUnknownKey>();
       known.push_back(property);
     }
     const std::string_view near = closest_match(name, known);

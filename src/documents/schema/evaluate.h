@@ -24,6 +24,6 @@ struct Violation {
 // If the budget is used up, the result is a single violation with this reason.
 std::vector<Violation> evaluate(const Subschemas& schema, const DocumentTree& tree, bool quotes_values, Budget& budget);
 
-inline constexpr std::uint64_t kMostSteps = 10'000'000;  // takes about half a second
+inline constexpr std::uint64_t kMaxSteps = 10'000'000;  // takes about half a second
 
 }  // namespace cc::schema

@@ -22,7 +22,7 @@ namespace {
 
 namespace json = boost::json;
 
-constexpr std::size_t kMostKeys = 5000;
+constexpr std::size_t kMaxKeys = 5000;
 
 constexpr std::array<std::string_view, 7> kLogLevels{"OFF", "FATAL", "ERROR", "WARN", "INFO", "DEBUG", "TRACE"};
 
@@ -54,7 +54,7 @@ class Proposal {
       add(*document, into);
   }
 
-  bool is_too_large() const { return keys_ > kMostKeys; }
+  bool is_too_large() const { return keys_ > kMaxKeys; }
 
   static json::object json_of(const Shape& shape, std::string_view name) {
     json::object out;
@@ -172,7 +172,7 @@ Result<std::string> propose(std::span<const Sample> samples) {
     out[member.key()] = std::move(member.value());
   std::string text = json::serialize(out);
   if (!proposal.is_too_large() && Schema::parse(text)) return text;
-  return fail(errors::SchemaSamplesTooLarge{.keys = kMostKeys, .size = format_size(kLargestSchema)});
+  return fail(errors::SchemaSamplesTooLarge{.keys = kMaxKeys, .size = format_size(kLargestSchema)});
 }
 
 }  // namespace cc::schema

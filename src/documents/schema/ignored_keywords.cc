@@ -13,7 +13,7 @@
 namespace cc::schema {
 namespace {
 
-constexpr std::size_t kMostWarnings = 20;
+constexpr std::size_t kMaxWarnings = 20;
 
 // Others, such as description, default and definitions, are useful next to $ref.
 constexpr std::string_view kRestricting =
@@ -61,7 +61,7 @@ std::vector<lint::Problem> ignored_keywords(std::string_view schema) {
     return problems;
   find_ignored(*tree.documents.front(), problems);
   std::ranges::sort(problems, {}, &lint::Problem::offset);
-  if (problems.size() > kMostWarnings) problems.resize(kMostWarnings);
+  if (problems.size() > kMaxWarnings) problems.resize(kMaxWarnings);
   const std::size_t mark = schema.starts_with(kByteOrderMark) ? kByteOrderMark.size() : 0;
   lint::find_lines(schema.substr(mark), problems);
   for (lint::Problem& problem : problems)

@@ -9,7 +9,7 @@
 namespace cc::schema {
 namespace {
 
-constexpr std::int64_t kMostMemory = 1 << 20;  // memory for one expression
+constexpr std::int64_t kMaxMemory = 1 << 20;  // memory for one expression
 
 // The size of "(?<name>" at the start of the text; 0 if it is not there.
 std::size_t size_of_group_name(std::string_view text) {
@@ -55,7 +55,7 @@ Result<Pattern> Pattern::parse(std::string_view text) {
   re2::RE2::Options options;
   options.set_log_errors(false);
   options.set_never_capture(true);
-  options.set_max_mem(kMostMemory);
+  options.set_max_mem(kMaxMemory);
   auto expression = std::make_unique<re2::RE2>(as_re2(text), options);
   if (expression->ok()) return Pattern(std::string(text), std::move(expression));
   return fail(errors::SchemaPatternInvalid{.pattern = text, .text = expression->error()});

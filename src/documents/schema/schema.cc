@@ -36,7 +36,7 @@ void move_references(json::value& value, const std::string& to) {
   }
 }
 
-constexpr std::size_t kMostProblemsOfAll = 100;
+constexpr std::size_t kMaxProblemsOfAll = 100;
 constexpr std::size_t kBytesMergedInAStep = 8;
 
 // The cost of compiling a schema.
@@ -121,9 +121,9 @@ std::vector<lint::Problem> Schema::check_all(std::span<const std::string_view> t
       add_problems(problems, problems_of_violations(evaluate(*parsed->all_, tree, quotes_values, budget), format,
                                                     content, quotes_values));
       // In both cases there is a problem, so the other schemas cannot change the verdict.
-      if (budget.steps > kMostSteps || problems.size() >= kMostProblemsOfAll) break;
+      if (budget.steps > kMaxSteps || problems.size() >= kMaxProblemsOfAll) break;
     }
-    if (problems.size() > kMostProblemsOfAll) problems.resize(kMostProblemsOfAll);
+    if (problems.size() > kMaxProblemsOfAll) problems.resize(kMaxProblemsOfAll);
     return problems;
   });
 }

@@ -63,7 +63,7 @@ inline Violation violation_of(const Finding& finding) {
 // The base class of the evaluator. Violations are collected only while found_ is set.
 class ViolationReport {
  protected:
-  static constexpr std::size_t kMostViolations = 100;
+  static constexpr std::size_t kMaxViolations = 100;
   // Writing so many bytes of a finding counts as a step. In deeply nested documents, findings have long paths, and
   // those of an alternative are dropped if another one matches.
   static constexpr std::uint64_t kBytesOfFinding = 8;
@@ -118,11 +118,11 @@ class ViolationReport {
     return false;
   }
   // Whether more violations are collected. If not, the caller can stop at the first one.
-  bool tells() const { return found_ != nullptr && found_->size() < kMostViolations; }
+  bool tells() const { return found_ != nullptr && found_->size() < kMaxViolations; }
 
   void add(Findings violations) {
     for (Finding& each : violations) {
-      if (found_->size() < kMostViolations) found_->push_back(std::move(each));
+      if (found_->size() < kMaxViolations) found_->push_back(std::move(each));
     }
   }
 

@@ -21,7 +21,7 @@ namespace cc::curl {
 namespace {
 
 constexpr long kStalledBelow = 1000;  // bytes a second
-constexpr std::size_t kMostHeaderBytes = 256u << 10;
+constexpr std::size_t kMaxHeaderBytes = 256u << 10;
 
 using List = std::unique_ptr<curl_slist, decltype(&curl_slist_free_all)>;
 
@@ -100,7 +100,7 @@ struct Running {
 
   static std::size_t take_body(char* bytes, std::size_t, std::size_t size, void* data) {
     auto& self = *static_cast<Running*>(data);
-    const std::size_t taken = std::min(size, self.options.most_body - self.response.body.size());
+    const std::size_t taken = std::min(size, self.options.max_body - self.response.body.size());
     self.response.body.append(bytes, taken);
     self.too_large = taken < size;
     return taken;
@@ -108,7 +108,7 @@ struct Running {
   static std::size_t take_header(char* bytes, std::size_t, std::size_t size, void* data) {
     auto& self = *static_cast<Running*>(data);
     self.header_bytes += size;
-    if (self.header_bytes > kMostHeaderBytes) return 0;
+    if (self.header_bytes > kMaxHeaderBytes) return 0;
     const std::string_view line(bytes, size);
     if (line.starts_with("HTTP/")) self.response.headers.clear();  // keeps only those of the last response
     if (const std::size_t colon = line.find(':'); colon != std::string_view::npos)
@@ -260,7 +260,7 @@ Result<Response> Client::send(const Request& request, const Options& options) {
     case Failure::timeout:
       return fail(errors::RemoteTimeout{.server = url.origin, .milliseconds = options.timeout.count()});
     case Failure::too_large:
-      return fail(errors::RemoteResponseTooLarge{.server = url.origin, .bytes = options.most_body});
+      return fail(errors::RemoteResponseTooLarge{.server = url.origin, .bytes = options.max_body});
     default:
       return fail(errors::RemoteUnreachable{.server = url.origin, .cause = done.cause});
   }

@@ -69,7 +69,7 @@ struct Options {
   std::optional<std::string> proxy{};
   std::chrono::milliseconds timeout{35'000};
   bool timeout_only_if_stalled = false;  // a transfer may take any time while it makes progress
-  std::size_t most_body = std::numeric_limits<std::size_t>::max();
+  std::size_t max_body = std::numeric_limits<std::size_t>::max();
   bool resolves_dots = false;  // "/a/../b" is sent as "/b"
   std::stop_token stop{};
   std::chrono::milliseconds grace_at_stop{0};  // how long a running request may still take
@@ -87,7 +87,7 @@ struct RefusedRecipient {
 };
 
 struct Transfer {
-  Response response{};  // what has arrived, also after a failure; at most Options::most_body of the body
+  Response response{};  // what has arrived, also after a failure; at most Options::max_body of the body
   Failure failure = Failure::none;
   std::string cause{};                      // in the words of libcurl
   std::vector<RefusedRecipient> refused{};  // of a mail, which fails only if all are refused

@@ -177,7 +177,7 @@ TEST_F(GrpcAttacks, StreamThatIsNotRead) {
 TEST_F(GrpcAttacks, MemoryLimit) {
   options.limits.receive_time = seconds(1000);
   begin();
-  usage.bodies.most = 8'000'000;
+  usage.bodies.max = 8'000'000;
   Client holds(port()), asks(port());
   holds.begin(kCall, framed(std::string(5'000'000, 'm')).substr(0, 700'000), false);
   while (usage.bodies.used < 5'000'000)
@@ -200,7 +200,7 @@ TEST_F(GrpcAttacks, ClosesSilentConnectionsAfterAPing) {
 }
 
 TEST_F(GrpcAttacks, ConnectionLimit) {
-  usage.most_connections = 16;  // two of them are reserved for other clients
+  usage.max_connections = 16;  // two of them are reserved for other clients
   begin();
   std::vector<std::unique_ptr<Client>> listeners;
   for (int i = 0; i < 10; ++i) {

@@ -169,7 +169,7 @@ bool Connection::take(std::string_view bytes) {
     pending_share_.release();
   } else if (pending_.capacity() > kUsualRest) {
     http::MemoryBudget& budget = all_.usage().bodies;
-    if (!pending_share_.grow(budget, pending_.capacity(), budget.most))
+    if (!pending_share_.grow(budget, pending_.capacity(), budget.max))
       http2_.fail(ErrorCode::enhance_your_calm, kNoRoomForRequest);
   }
   if (http2_.has_begun() && (used > 0 || fresh)) {
@@ -240,13 +240,13 @@ void Connection::track_progress(std::size_t moved) {
     moved_ = 0;
   }
   http::MemoryBudget& budget = all_.usage().answers;
-  bool room = unsent_.empty() || unsent_share_.grow(budget, unsent_.capacity(), budget.most);
+  bool room = unsent_.empty() || unsent_share_.grow(budget, unsent_.capacity(), budget.max);
   for (const auto& stream : http2_.streams()) {
     auto& call = static_cast<Call&>(*stream);
     if (call.unsent() == 0) {
       call.waiting.release();
     } else {
-      room = room && call.waiting.grow(budget, call.memory(), budget.most);
+      room = room && call.waiting.grow(budget, call.memory(), budget.max);
     }
   }
   if (!room) abort();
@@ -361,7 +361,7 @@ void Connection::on_request(Stream& stream, const RequestHead& head) {
   }
   call.begun = all_.now();
   http::MemoryBudget& budget = all_.usage().bodies;
-  if (!call.received.grow(budget, kMemoryOfCall, budget.most)) refuse(stream, Status::unavailable, kNoRoomForRequest);
+  if (!call.received.grow(budget, kMemoryOfCall, budget.max)) refuse(stream, Status::unavailable, kNoRoomForRequest);
 }
 
 void Connection::on_data(Stream& stream, std::string_view data) {
@@ -409,8 +409,7 @@ bool Connection::reserve_memory(Call& call) {
     call.admitted = true;
   }
   http::MemoryBudget& budget = all_.usage().bodies;
-  if (size <= kUsualRest || call.received.grow(budget, size, large ? budget.most_for_large() : budget.most))
-    return true;
+  if (size <= kUsualRest || call.received.grow(budget, size, large ? budget.max_for_large() : budget.max)) return true;
   refuse(call, Status::unavailable, kNoRoomForRequest);
   return false;
 }
@@ -465,7 +464,7 @@ void Connection::Answered::operator()(const std::exception_ptr& exception, Resul
 
 void Connection::answer(Call& call, std::string message) {
   http::MemoryBudget& budget = all_.usage().answers;
-  if (message.size() > kSmallAnswer && !call.waiting.grow(budget, message.size(), budget.most_for_large()))
+  if (message.size() > kSmallAnswer && !call.waiting.grow(budget, message.size(), budget.max_for_large()))
     return refuse(call, Status::unavailable, kNoRoomForAnswer);
   http2_.respond(call, all_.head());
   http2_.send(call, framed(message));

@@ -15,7 +15,7 @@ namespace {
 
 constexpr std::chrono::seconds kProxyComplaint{10};
 constexpr std::chrono::milliseconds kFullFor{100};
-constexpr std::size_t kMostAtOnce = 64;  // most connections closed at a time
+constexpr std::size_t kMaxAtOnce = 64;   // most connections closed at a time
 constexpr std::size_t kPartAtOnce = 16;  // closes 1/16 of the connections from one address
 // active streams are closed only when one address has more than 8 times as many connections as another
 constexpr std::size_t kManyTimesMore = 8;
@@ -57,7 +57,7 @@ ConnectionManager::ConnectionManager(asio::io_context& context, Server::Options 
       clock_(clock),
       period_(period_for(options_.limits)),
       ended_(context, Mono::max()),
-      http2_{.most_streams = options_.limits.streams, .text_for_http1 = answer_for_http1()},
+      http2_{.max_streams = options_.limits.streams, .text_for_http1 = answer_for_http1()},
       head_(http2_.encoder.encode({{":status", "200"}, {"content-type", "application/grpc"}})),
       fine_(http2_.encoder.encode({{"grpc-status", "0"}})) {}
 
@@ -72,8 +72,8 @@ std::string ConnectionManager::encode(Status status, std::string_view message, b
 // 1/8 of the connection limit is reserved for the other servers of the process.
 void ConnectionManager::add(http::Socket socket, std::string address) {
   if (stopping_) return;
-  const std::uint64_t most = usage_.most_connections - usage_.most_connections / 8;
-  if (usage_.connections.fetch_add(1, std::memory_order_relaxed) >= most && !evict(address)) {
+  const std::uint64_t max = usage_.max_connections - usage_.max_connections / 8;
+  if (usage_.connections.fetch_add(1, std::memory_order_relaxed) >= max && !evict(address)) {
     usage_.connections.fetch_sub(1, std::memory_order_relaxed);
     return;
   }
@@ -92,7 +92,7 @@ bool ConnectionManager::evict(const std::string& for_address) {
   const std::size_t own = by_network[network_of(for_address)].size();
   auto& theirs = std::ranges::max_element(by_network, {}, [](const auto& one) { return one.second.size(); })->second;
   const bool too_many = theirs.size() > kManyTimesMore * (own + 1);
-  const std::size_t count = std::clamp<std::size_t>(theirs.size() / kPartAtOnce, 1, kMostAtOnce);
+  const std::size_t count = std::clamp<std::size_t>(theirs.size() / kPartAtOnce, 1, kMaxAtOnce);
   std::erase_if(theirs, [&](const Connection* one) { return one->runs() || (one->has_stream() && !too_many); });
   std::ranges::sort(theirs, {}, [](const Connection* one) { return std::pair(one->has_stream(), one->heard()); });
   theirs.resize(std::min(theirs.size(), count));

@@ -21,7 +21,7 @@ std::uint8_t* bytes_of(std::string_view text) {
   return const_cast<std::uint8_t*>(reinterpret_cast<const std::uint8_t*>(text.data()));
 }
 
-HeaderDecoder::Status decode_with(nghttp2_hd_inflater* decoder, std::string_view block, std::size_t most,
+HeaderDecoder::Status decode_with(nghttp2_hd_inflater* decoder, std::string_view block, std::size_t max,
                                   const HeaderDecoder::OnField& on_field) {
   using Status = HeaderDecoder::Status;
   std::size_t size = 0;
@@ -33,7 +33,7 @@ HeaderDecoder::Status decode_with(nghttp2_hd_inflater* decoder, std::string_view
     block.remove_prefix(static_cast<std::size_t>(used));
     if ((flags & NGHTTP2_HD_INFLATE_EMIT) != 0) {
       size += field.namelen + field.valuelen + kFieldOverhead;
-      if (size > most) return Status::too_large;
+      if (size > max) return Status::too_large;
       on_field({reinterpret_cast<const char*>(field.name), field.namelen},
                {reinterpret_cast<const char*>(field.value), field.valuelen});
     }
@@ -87,15 +87,15 @@ nghttp2_hd_inflater* EmptyHeaderTable::decoder() {
   return decoder_.get();
 }
 
-HeaderDecoder::Status HeaderDecoder::decode(std::string_view block, std::size_t most, EmptyHeaderTable& shared,
+HeaderDecoder::Status HeaderDecoder::decode(std::string_view block, std::size_t max, EmptyHeaderTable& shared,
                                             const OnField& on_field) {
   if (empty_) {
-    const Status status = decode_with(shared.decoder(), block, most, on_field);
+    const Status status = decode_with(shared.decoder(), block, max, on_field);
     if (status != Status::whole) shared.reset();
     return status;
   }
   if (!own_) own_ = make_decoder();
-  return decode_with(own_.get(), block, most, on_field);
+  return decode_with(own_.get(), block, max, on_field);
 }
 
 void HeaderDecoder::table_is_empty() {

@@ -47,8 +47,8 @@ class HeaderDecoder {
   enum class Status { whole, too_large, malformed };  // after too_large and malformed no further block can be decoded
   using OnField = std::function<void(std::string_view name, std::string_view value)>;
 
-  // `most`: total size of names and values, with 32 bytes for each field, as defined by RFC 9113.
-  Status decode(std::string_view block, std::size_t most, EmptyHeaderTable& shared, const OnField& on_field);
+  // `max`: total size of names and values, with 32 bytes for each field, as defined by RFC 9113.
+  Status decode(std::string_view block, std::size_t max, EmptyHeaderTable& shared, const OnField& on_field);
   void table_is_empty();
 
  private:

@@ -11,10 +11,10 @@ namespace cc::grpc {
 namespace {
 
 constexpr std::string_view kPreface = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";
-constexpr std::uint32_t kMostOfFrame = 16u << 10;    // default limit of HTTP/2
-constexpr std::uint32_t kMostOfHeaders = 16u << 10;  // names and values
-constexpr std::size_t kMostOfBlock = 32u << 10;      // the same, compressed
-constexpr unsigned kMostContinuations = 16, kMostSettings = 32;
+constexpr std::uint32_t kMaxOfFrame = 16u << 10;    // default limit of HTTP/2
+constexpr std::uint32_t kMaxOfHeaders = 16u << 10;  // names and values
+constexpr std::size_t kMaxOfBlock = 32u << 10;      // the same, compressed
+constexpr unsigned kMaxContinuations = 16, kMaxSettings = 32;
 // Flow control windows. No memory is reserved for them.
 constexpr std::uint32_t kWindow = 4u << 20, kStreamWindow = 1u << 20, kFirstWindow = 65'535;
 constexpr std::int64_t kLargestWindow = std::numeric_limits<std::int32_t>::max();
@@ -94,7 +94,7 @@ std::size_t Http2::receive(std::string_view bytes) {
   while (!over() && bytes.size() - used >= FrameHeader::kSize) {
     const std::string_view rest = bytes.substr(used);
     const FrameHeader header = parse_frame_header(rest);
-    if (header.length > kMostOfFrame) {
+    if (header.length > kMaxOfFrame) {
       fail(ErrorCode::frame_size_error, "a frame is too large");
       break;
     }
@@ -121,9 +121,9 @@ std::size_t Http2::receive_preface(std::string_view bytes) {
   state_ = State::settings;
   append_frame_header(control_, {.length = 4 * 6, .type = FrameType::settings});
   append_setting(control_, Setting::header_table_size, 0);
-  append_setting(control_, Setting::max_concurrent_streams, shared_.most_streams);
+  append_setting(control_, Setting::max_concurrent_streams, shared_.max_streams);
   append_setting(control_, Setting::initial_window_size, kStreamWindow);
-  append_setting(control_, Setting::max_header_list_size, kMostOfHeaders);
+  append_setting(control_, Setting::max_header_list_size, kMaxOfHeaders);
   append_short_frame(control_, FrameType::window_update, 0, kWindow - kFirstWindow);
   return begin.size();
 }
@@ -225,7 +225,7 @@ void Http2::on_headers(const FrameHeader& header, std::string_view payload) {
 
 void Http2::on_continuation(const FrameHeader& header, std::string_view payload) {
   if (!continued_) return fail(ErrorCode::protocol_error, "CONTINUATION without HEADERS");
-  if (++continued_->frames > kMostContinuations || continued_->block.size() + payload.size() > kMostOfBlock)
+  if (++continued_->frames > kMaxContinuations || continued_->block.size() + payload.size() > kMaxOfBlock)
     return fail(ErrorCode::enhance_your_calm, "a header is too large");
   continued_->block += payload;
   if ((header.flags & kEndHeaders) == 0) return;
@@ -236,7 +236,7 @@ void Http2::on_continuation(const FrameHeader& header, std::string_view payload)
 void Http2::on_header_block(std::uint32_t id, std::uint8_t flags, std::string_view block) {
   Stream* known = find(id);
   HeadReader reader(shared_.head, known != nullptr);
-  switch (decoder_.decode(block, kMostOfHeaders, shared_.table,
+  switch (decoder_.decode(block, kMaxOfHeaders, shared_.table,
                           [&](std::string_view name, std::string_view value) { reader.add(name, value); })) {
     case HeaderDecoder::Status::whole:
       break;
@@ -256,7 +256,7 @@ void Http2::on_header_block(std::uint32_t id, std::uint8_t flags, std::string_vi
     if (charge(kCostOfReset)) reset_id(id, ErrorCode::protocol_error);
     return;
   }
-  auto made = going_away_ || streams_.size() >= shared_.most_streams ? nullptr : handler_.make_stream(id);
+  auto made = going_away_ || streams_.size() >= shared_.max_streams ? nullptr : handler_.make_stream(id);
   if (!made) {
     if (charge(kCostOfReset)) reset_id(id, ErrorCode::refused_stream);
     return;
@@ -303,7 +303,7 @@ void Http2::on_settings(const FrameHeader& header, std::string_view payload) {
     return;
   }
   if (payload.size() % 6 != 0) return fail(ErrorCode::frame_size_error, "SETTINGS has a wrong size");
-  if (payload.size() / 6 > kMostSettings) return fail(ErrorCode::enhance_your_calm, "too many settings");
+  if (payload.size() / 6 > kMaxSettings) return fail(ErrorCode::enhance_your_calm, "too many settings");
   if (!charge(kCostOfSettings)) return;
   for (; !payload.empty() && !over(); payload.remove_prefix(6))
     on_setting(static_cast<Setting>(number16(payload)), number32(payload.substr(2)));
@@ -312,7 +312,7 @@ void Http2::on_settings(const FrameHeader& header, std::string_view payload) {
 
 void Http2::on_setting(Setting setting, std::uint32_t value) {
   if (setting == Setting::enable_push && value > 1) fail(ErrorCode::protocol_error, "ENABLE_PUSH is 0 or 1");
-  if (setting == Setting::max_frame_size && (value < kMostOfFrame || value >= 1u << 24u))
+  if (setting == Setting::max_frame_size && (value < kMaxOfFrame || value >= 1u << 24u))
     fail(ErrorCode::protocol_error, "MAX_FRAME_SIZE is out of range");
   if (setting != Setting::initial_window_size) return;
   if (value > kLargestWindow) return fail(ErrorCode::flow_control_error, "INITIAL_WINDOW_SIZE is too large");
@@ -355,7 +355,7 @@ bool Http2::charge(std::int32_t cost) {
 }
 
 void Http2::add_credit(std::int32_t more) {
-  credit_ = std::min(credit_ + more, kMostCredit);
+  credit_ = std::min(credit_ + more, kMaxCredit);
 }
 
 void Http2::fail(ErrorCode code, std::string_view reason) {
@@ -395,7 +395,7 @@ void Http2::reset(Stream& stream, ErrorCode code) {
 }
 
 void Http2::append_headers(std::string& out, std::uint32_t id, std::uint8_t flags, std::string_view block) {
-  const bool first = !std::exchange(told_of_no_table_, true);
+  const bool first = !std::exchange(announced_of_no_table_, true);
   append_frame_header(out, {.length = static_cast<std::uint32_t>(block.size() + (first ? 1 : 0)),
                             .type = FrameType::headers,
                             .flags = static_cast<std::uint8_t>(flags | kEndHeaders),
@@ -444,7 +444,7 @@ bool Http2::has_unsent() const {
 bool Http2::send_some(Stream& stream, std::string& out) {
   if (stream.closed_) return false;
   if (const std::size_t unsent = stream.unsent(); unsent > 0) {
-    const std::int64_t allowed = std::min<std::int64_t>({window_, stream.window_, kMostOfFrame});
+    const std::int64_t allowed = std::min<std::int64_t>({window_, stream.window_, kMaxOfFrame});
     if (allowed <= 0) return false;
     const auto size = static_cast<std::uint32_t>(std::min<std::size_t>(unsent, static_cast<std::size_t>(allowed)));
     append_frame_header(out, {.length = size, .type = FrameType::data, .stream = stream.id_});
@@ -467,7 +467,7 @@ bool Http2::send_some(Stream& stream, std::string& out) {
   return false;
 }
 
-void Http2::take_output(std::string& out, std::size_t most) {
+void Http2::take_output(std::string& out, std::size_t max) {
   if (!control_.empty()) {
     out += control_;
     std::string().swap(control_);
@@ -475,9 +475,9 @@ void Http2::take_output(std::string& out, std::size_t most) {
   // Round robin, beginning with another stream each time.
   const std::size_t count = over() ? 0 : streams_.size();
   const std::size_t first = count > 0 ? turn_++ % count : 0;
-  for (bool more = count > 0; more && out.size() < most;) {
+  for (bool more = count > 0; more && out.size() < max;) {
     more = false;
-    for (std::size_t i = 0; i < count && out.size() < most; ++i)
+    for (std::size_t i = 0; i < count && out.size() < max; ++i)
       more |= send_some(*streams_[(first + i) % count], out);
   }
   if (removes_) remove_closed();

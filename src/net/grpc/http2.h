@@ -48,8 +48,8 @@ struct RequestHead {
 
 class Http2 {
  public:
-  static constexpr std::size_t kMostToSend = 64u << 10;
-  static constexpr std::int32_t kMostCredit = 10'000;  // see add_credit()
+  static constexpr std::size_t kMaxToSend = 64u << 10;
+  static constexpr std::int32_t kMaxCredit = 10'000;  // see add_credit()
 
   // Callbacks for events of the client, called within receive(). A stream is destroyed soon after on_reset().
   class Handler {
@@ -67,7 +67,7 @@ class Http2 {
     HeaderEncoder encoder;
     EmptyHeaderTable table;
     RequestHead head;
-    std::uint32_t most_streams = 100;
+    std::uint32_t max_streams = 100;
     std::string text_for_http1;  // response to a client that uses HTTP/1.1
   };
 
@@ -98,8 +98,8 @@ class Http2 {
   Stream* find(std::uint32_t id);  // null: it has ended
   const std::vector<std::unique_ptr<Stream>>& streams() const { return streams_; }
 
-  // Appends data that may be sent now, about `most` bytes.
-  void take_output(std::string& out, std::size_t most = kMostToSend);
+  // Appends data that may be sent now, about `max` bytes.
+  void take_output(std::string& out, std::size_t max = kMaxToSend);
   bool has_unsent() const;  // includes data blocked by flow control
 
   // Protects against floods of control frames: useless frames cost credit, requests and responses earn it. Without
@@ -149,10 +149,10 @@ class Http2 {
   std::int32_t window_ = 65'535;        // number of bytes that the client accepts for all streams together
   std::int32_t first_window_ = 65'535;  // of a new stream
   std::uint32_t received_ = 0;
-  std::int32_t credit_ = kMostCredit;
+  std::int32_t credit_ = kMaxCredit;
   std::uint8_t resets_ = 0, turn_ = 0;
   State state_ = State::preface;
-  bool going_away_ = false, removes_ = false, told_of_no_table_ = false, knows_settings_ = false;
+  bool going_away_ = false, removes_ = false, announced_of_no_table_ = false, knows_settings_ = false;
 };
 
 }  // namespace cc::grpc

@@ -11,11 +11,11 @@ using namespace std::string_literals;
 struct Http2Test : ::testing::Test, Http2::Handler {
   std::unique_ptr<Stream> make_stream(std::uint32_t id) override { return std::make_unique<Stream>(id); }
   void on_request(Stream& stream, const RequestHead& head) override {
-    told += std::to_string(stream.id()) + " " + head.method + " " + head.path + "\n";
+    events_seen += std::to_string(stream.id()) + " " + head.method + " " + head.path + "\n";
   }
-  void on_data(Stream&, std::string_view data) override { told.append(data).append("\n"); }
-  void on_end(Stream&) override { told += "end\n"; }
-  void on_reset(Stream&) override { told += "reset\n"; }
+  void on_data(Stream&, std::string_view data) override { events_seen.append(data).append("\n"); }
+  void on_end(Stream&) override { events_seen += "end\n"; }
+  void on_reset(Stream&) override { events_seen += "reset\n"; }
 
   static std::string frame(FrameType type, std::uint8_t flags, std::uint32_t stream, std::string_view payload = "") {
     std::string out;
@@ -48,7 +48,7 @@ struct Http2Test : ::testing::Test, Http2::Handler {
   }
 
   Http2::Shared shared;
-  std::string told;
+  std::string events_seen;
 };
 
 TEST_F(Http2Test, ParsesRequestsInAnyFrames) {
@@ -60,7 +60,7 @@ TEST_F(Http2Test, ParsesRequestsInAnyFrames) {
                 frame(FrameType::data, kPadded, 1, "\1data\0"s) + frame(static_cast<FrameType>(77), 3, 1, "?") +
                 frame(FrameType::headers, kEndHeaders | kEndStream, 1, shared.encoder.encode({{"a", "b"}}))),
             "");
-  EXPECT_EQ(told, "1 POST /a\ndata\nend\n");
+  EXPECT_EQ(events_seen, "1 POST /a\ndata\nend\n");
 }
 
 TEST_F(Http2Test, ReportsConnectionErrors) {

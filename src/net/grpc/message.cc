@@ -7,7 +7,7 @@ namespace cc::grpc {
 namespace {
 
 constexpr std::size_t kPrefix = 5;
-constexpr std::size_t kMostOfText = 1000;
+constexpr std::size_t kMaxOfText = 1000;
 constexpr std::size_t kSurelyComes = 64u << 10;  // bytes; then memory for the whole message is allocated
 
 }  // namespace
@@ -42,7 +42,7 @@ Status status_of(Code code) {
 
 std::string percent_encoded(std::string_view text) {
   constexpr std::string_view kDigits = "0123456789ABCDEF";
-  std::size_t end = std::min(text.size(), kMostOfText);
+  std::size_t end = std::min(text.size(), kMaxOfText);
   while (end > 0 && end < text.size() && (static_cast<unsigned char>(text[end]) & 0xc0u) == 0x80)
     --end;  // do not cut within a character
   std::string out;
@@ -66,7 +66,7 @@ std::string framed(std::string_view message) {
   return out.append(prefix.data(), prefix.size()).append(message);
 }
 
-MessageReader::Progress MessageReader::take(std::string_view& data, std::size_t most) {
+MessageReader::Progress MessageReader::take(std::string_view& data, std::size_t max) {
   while (prefix_size_ < kPrefix) {
     if (data.empty()) return Progress::partial;
     prefix_[prefix_size_++] = static_cast<unsigned char>(data.front());
@@ -77,7 +77,7 @@ MessageReader::Progress MessageReader::take(std::string_view& data, std::size_t 
   }
   if (prefix_[0] == 1) return Progress::compressed;
   if (prefix_[0] != 0) return Progress::malformed;
-  if (announced_ > most) return Progress::too_large;
+  if (announced_ > max) return Progress::too_large;
   const std::size_t size = std::min(data.size(), announced_ - message_.size());
   if (message_.size() + size > kSurelyComes) message_.reserve(announced_);
   message_.append(data.substr(0, size));

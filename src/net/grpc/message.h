@@ -40,8 +40,8 @@ class MessageReader {
  public:
   enum class Progress { partial, whole, compressed, too_large, malformed };
 
-  // Consumes bytes of `data` up to the end of the message. too_large: its announced length exceeds `most`.
-  Progress take(std::string_view& data, std::size_t most);
+  // Consumes bytes of `data` up to the end of the message. too_large: its announced length exceeds `max`.
+  Progress take(std::string_view& data, std::size_t max);
   std::string release();  // returns the complete message and resets the reader
   bool begun() const { return prefix_size_ > 0; }
   bool whole() const { return prefix_size_ == prefix_.size() && message_.size() == announced_; }

@@ -113,12 +113,12 @@ struct ServerTest : ::testing::Test {
     server->start();
     thread = std::thread([this] { io.run(); });
   }
-  std::future<void> begin_to_stop(std::chrono::milliseconds patience) {
+  std::future<void> begin_to_stop(std::chrono::milliseconds timeout) {
     stopped = true;
-    return asio::co_spawn(io, server->stop(clock.now() + patience), asio::use_future);
+    return asio::co_spawn(io, server->stop(clock.now() + timeout), asio::use_future);
   }
-  void stop(std::chrono::milliseconds patience) {
-    if (server && !stopped) begin_to_stop(patience).get();
+  void stop(std::chrono::milliseconds timeout) {
+    if (server && !stopped) begin_to_stop(timeout).get();
   }
   std::uint16_t port() const { return server->port(); }
   template <class Work>

@@ -16,7 +16,7 @@ namespace {
 
 constexpr std::chrono::seconds kLingerTime{2};
 // Consecutive requests answered without waiting, before other connections get their turn.
-constexpr unsigned kMostAnswers = 32;
+constexpr unsigned kMaxAnswers = 32;
 
 }  // namespace
 
@@ -182,7 +182,7 @@ Task<> Connection::resume() {
     now = conclude();
     if (is_in_background()) co_return;
     // Otherwise a client that pipelines cheap requests could monopolise the thread.
-    if (++answered_ >= kMostAnswers) {
+    if (++answered_ >= kMaxAnswers) {
       answered_ = 0;
       co_await asio::post(transport_.socket().get_executor(), asio::use_awaitable);
     }

@@ -24,7 +24,7 @@ namespace {
 
 constexpr std::chrono::seconds kProxyComplaint{10};
 constexpr std::size_t kReserved = 64;    // most connections reserved for health checks
-constexpr std::size_t kMostAtOnce = 64;  // most idle connections closed at a time
+constexpr std::size_t kMaxAtOnce = 64;   // most idle connections closed at a time
 constexpr std::size_t kPartAtOnce = 16;  // closes 1/16 of the connections from one address
 
 // Reserved connections of all servers in this process, since each needs a file descriptor.
@@ -75,13 +75,13 @@ ConnectionManager::~ConnectionManager() = default;
 
 void ConnectionManager::add(Socket socket, std::string remote_address) {
   if (stopping_) return;
-  const bool full = usage_.connections.fetch_add(1, std::memory_order_relaxed) >= usage_.most_connections;
+  const bool full = usage_.connections.fetch_add(1, std::memory_order_relaxed) >= usage_.max_connections;
   const bool reserved = full && !evict(false);
   if (reserved) {
     usage_.connections.fetch_sub(1, std::memory_order_relaxed);
-    const auto most = std::clamp<std::size_t>(usage_.most_connections / kPartAtOnce, 4, kReserved);
+    const auto max = std::clamp<std::size_t>(usage_.max_connections / kPartAtOnce, 4, kReserved);
     // If this thread has no reserved connection to close, the new one is accepted anyway.
-    if (reserved_in_all >= most) evict(true);
+    if (reserved_in_all >= max) evict(true);
     if (reserved_in_all >= 4 * kReserved) return;
     ++reserved_in_all;
   }
@@ -152,7 +152,7 @@ bool ConnectionManager::evict(bool reserved) {
   if (by_network.empty()) return false;
   auto& theirs = std::ranges::max_element(by_network, {}, [](const auto& one) { return one.second.size(); })->second;
   const auto order = [](const Connection* one) { return std::pair(one->eviction_priority(), one->deadline()); };
-  const std::size_t count = std::clamp<std::size_t>(theirs.size() / kPartAtOnce, 1, kMostAtOnce);
+  const std::size_t count = std::clamp<std::size_t>(theirs.size() / kPartAtOnce, 1, kMaxAtOnce);
   std::ranges::partial_sort(theirs, theirs.begin() + static_cast<std::ptrdiff_t>(count), {}, order);
   for (std::size_t i = 0; i < count; ++i)
     theirs[i]->evict();

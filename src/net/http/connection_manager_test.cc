@@ -48,7 +48,7 @@ struct HttpConnectionLimit : ServerTest {
 };
 
 TEST_F(HttpConnectionLimit, ClosesTheLongestIdleConnectionForANewOne) {
-  usage.most_connections = 2;
+  usage.max_connections = 2;
   start();
   RawClient first(port()), second(port());
   let_in(first);
@@ -61,7 +61,7 @@ TEST_F(HttpConnectionLimit, ClosesTheLongestIdleConnectionForANewOne) {
 }
 
 TEST_F(HttpConnectionLimit, ClosesConnectionsOfTheAddressWithTheMost) {
-  usage.most_connections = 4;
+  usage.max_connections = 4;
   start();
   RawClient longest(port(), kElsewhere);
   let_in(longest);
@@ -76,7 +76,7 @@ TEST_F(HttpConnectionLimit, ClosesConnectionsOfTheAddressWithTheMost) {
 }
 
 TEST_F(HttpConnectionLimit, AnswersOnlyProbesIfNoConnectionIsIdle) {
-  usage.most_connections = 1;
+  usage.max_connections = 1;
   start();
   RawClient busy(port());
   busy.send(kWaits);
@@ -95,7 +95,7 @@ TEST_F(HttpConnectionLimit, AnswersOnlyProbesIfNoConnectionIsIdle) {
 }
 
 TEST_F(HttpConnectionLimit, KeepsPlacesForProbesDespiteSilentClients) {
-  usage.most_connections = 1;
+  usage.max_connections = 1;
   start();
   RawClient busy(port());
   busy.send(kWaits);
@@ -108,7 +108,7 @@ TEST_F(HttpConnectionLimit, KeepsPlacesForProbesDespiteSilentClients) {
 }
 
 TEST_F(HttpConnectionLimit, LimitsTheMemoryOfUnreceivedResponses) {
-  usage.answers.most = 2 * kLarge;
+  usage.answers.max = 2 * kLarge;
   start();
   {
     RawClient slow(port());
@@ -136,7 +136,7 @@ TEST_F(HttpConnectionLimit, CountsSharedContentForItsLastOwner) {
 }
 
 TEST_F(HttpConnectionLimit, CountsLargeIncompleteHeaders) {
-  usage.bodies.most = 40'000;
+  usage.bodies.max = 40'000;
   start();
   const std::string header = "GET /hello HTTP/1.1\r\nHost: a\r\nX-Large: " + std::string(30'000, 'x');
   {

@@ -89,7 +89,7 @@ void Connection::release_buffer() {
 bool Connection::reserve_header_memory() {
   if (pending_.capacity() <= kUsualHeader) return true;
   MemoryBudget& budget = all_->usage().bodies;
-  return pending_share_.grow(budget, pending_.capacity(), budget.most);
+  return pending_share_.grow(budget, pending_.capacity(), budget.max);
 }
 
 Connection::Received Connection::parse(std::string_view input, std::size_t& used) {
@@ -156,7 +156,7 @@ bool Connection::reserve_body_memory() {
   // A part of the budget is reserved for small bodies, so that a few slow uploads do not block other publishes.
   MemoryBudget& budget = all_->usage().bodies;
   if (request_->body_share.grow(budget, size + (header > kUsualHeader ? header : 0),
-                                large ? budget.most_for_large() : budget.most))
+                                large ? budget.max_for_large() : budget.max))
     return true;
   refuse({503, errors::NoMemoryForRequests{}});
   return false;

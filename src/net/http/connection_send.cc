@@ -15,8 +15,8 @@
 namespace cc::http {
 namespace {
 
-constexpr std::size_t kMuchToSend = 1u << 20;       // bytes with a time limit of their own
-constexpr std::size_t kMostAtOneWrite = 64u << 10;  // bytes of a body; then other connections get their turn
+constexpr std::size_t kMuchToSend = 1u << 20;      // bytes with a time limit of their own
+constexpr std::size_t kMaxAtOneWrite = 64u << 10;  // bytes of a body; then other connections get their turn
 constexpr std::size_t kSmallAnswer = 64u << 10;
 constexpr std::string_view kLastChunk = "0\r\n\r\n";
 
@@ -104,7 +104,7 @@ bool Connection::reserve_response_memory(const Response& response) {
   const std::uint64_t own = response.own_bytes();
   share.shrink(own);
   MemoryBudget& budget = all_->usage().answers;
-  return share.grow(budget, own, budget.most_for_large());
+  return share.grow(budget, own, budget.max_for_large());
 }
 
 // A body that was shared when the response began may now belong to this connection only: the config was replaced, or a
@@ -112,7 +112,7 @@ bool Connection::reserve_response_memory(const Response& response) {
 bool Connection::has_response_memory() {
   if (phase_ != Phase::sending || !unfinished_) return true;
   MemoryBudget& budget = all_->usage().answers;
-  return request_->answer_share.grow(budget, unfinished_->response.own_bytes(), budget.most);
+  return request_->answer_share.grow(budget, unfinished_->response.own_bytes(), budget.max);
 }
 
 // Writes as much as the socket accepts; the rest is kept in unfinished_.
@@ -138,7 +138,7 @@ void Connection::answer(Response response) {
                .until_close = response.stream() && !http11_});
   const bool with_body = request_->method != Method::head && !has_no_body(response.status) && !streams;
   const std::string_view body = with_body ? response.bytes() : std::string_view{};
-  const auto progress = transport_.write(head, body.substr(0, kMostAtOneWrite));
+  const auto progress = transport_.write(head, body.substr(0, kMaxAtOneWrite));
   if (progress.status == Transport::Status::closed) {
     aborted_ = true;
   } else if (streams || progress.bytes < head.size() + body.size()) {
@@ -189,7 +189,7 @@ Task<Result<>> Connection::write_all(std::string head, std::string_view body, Al
   const std::uint64_t reserved = request_->answer_share.bytes();
   std::string_view first = head;
   for (;;) {
-    const auto progress = transport_.write(first, body.substr(0, kMostAtOneWrite));
+    const auto progress = transport_.write(first, body.substr(0, kMaxAtOneWrite));
     const std::size_t of_first = std::min(progress.bytes, first.size());
     first.remove_prefix(of_first);
     body.remove_prefix(progress.bytes - of_first);
@@ -207,7 +207,7 @@ Task<Result<>> Connection::write_all(std::string head, std::string_view body, Al
     if (progress.status == Transport::Status::closed) co_return fail(errors::ClientDisconnected{});
     MemoryBudget& budget = all_->usage().answers;
     const std::uint64_t held = head.capacity() + (body.empty() ? 0 : unfinished_->response.own_bytes());
-    if (!request_->answer_share.grow(budget, held, budget.most)) co_return fail(errors::NoMemoryForResponses{});
+    if (!request_->answer_share.grow(budget, held, budget.max)) co_return fail(errors::NoMemoryForResponses{});
     want_ = progress.status == Transport::Status::done ? Transport::Status::want_write : progress.status;
     co_await wait();
     if (error_) {

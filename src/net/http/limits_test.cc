@@ -288,7 +288,7 @@ TEST_F(HttpLimits, RenewsTheTimeoutForEachPartOfALargeResponse) {
 
 TEST_F(HttpLimits, LimitsTheMemoryOfAllBodies) {
   options.limits.body = 1u << 20;
-  usage.bodies.most = 100'000;
+  usage.bodies.max = 100'000;
   start();
   const auto put = [](std::size_t size, std::size_t sent) {
     return fmt::format("PUT /echo HTTP/1.1\r\nHost: a\r\nContent-Length: {}\r\n\r\n{}", size, std::string(sent, 'x'));

@@ -134,7 +134,7 @@ Task<> Listener::accept(OnAccepted on_accepted) {
 
 // Stays well below the limit of connections: near it, the servers decide about each new one.
 void Listener::empty_backlog() {
-  while (usage_.connections.load(std::memory_order_relaxed) < usage_.most_connections / 4 * 3) {
+  while (usage_.connections.load(std::memory_order_relaxed) < usage_.max_connections / 4 * 3) {
     Socket socket(io_);
     tcp::endpoint peer;
     boost::system::error_code error;

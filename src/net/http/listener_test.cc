@@ -47,7 +47,7 @@ TEST_F(ListenerTest, EmptiesTheBacklogAtOnceAndHandsOverFewAtATimeInOrder) {
 }
 
 TEST_F(ListenerTest, QueuesLessThanTheLimitOfConnections) {
-  usage.most_connections = 40;
+  usage.max_connections = 40;
   run_until_handed_over(1);
   EXPECT_EQ(usage.connections, 30U);
   run_until_handed_over(kClients);

@@ -10,10 +10,10 @@ namespace cc::http {
 // A memory budget in bytes.
 struct MemoryBudget {
   std::atomic<std::uint64_t> used{0};
-  std::uint64_t most = 256u << 20;
+  std::uint64_t max = 256u << 20;
 
   // The rest is reserved for small requests, so that a few large and slow ones do not block them.
-  std::uint64_t most_for_large() const { return most / 4 * 3; }
+  std::uint64_t max_for_large() const { return max / 4 * 3; }
 };
 
 // The part of a budget that a request uses; its destructor returns it.
@@ -31,11 +31,11 @@ class MemoryReservation {
 
   std::uint64_t bytes() const { return bytes_; }
 
-  // Returns false, without a change, when more than `most` would be in use.
-  bool grow(MemoryBudget& budget, std::uint64_t bytes, std::uint64_t most) {
+  // Returns false, without a change, when more than `max` would be in use.
+  bool grow(MemoryBudget& budget, std::uint64_t bytes, std::uint64_t max) {
     if (bytes <= bytes_) return true;
     const std::uint64_t more = bytes - bytes_;
-    if (budget.used.fetch_add(more, std::memory_order_relaxed) + more > most) {
+    if (budget.used.fetch_add(more, std::memory_order_relaxed) + more > max) {
       budget.used.fetch_sub(more, std::memory_order_relaxed);
       return false;
     }
@@ -57,8 +57,8 @@ class MemoryReservation {
 
 struct ResourceUsage {
   std::atomic<std::uint64_t> connections{0};
-  std::uint64_t most_connections = 100'000;  // at the limit, see ConnectionManager::add()
-  MemoryBudget bodies;                       // request bodies; beyond it, requests get 503
+  std::uint64_t max_connections = 100'000;  // at the limit, see ConnectionManager::add()
+  MemoryBudget bodies;                      // request bodies; beyond it, requests get 503
   MemoryBudget answers;  // response bodies that are not shared, until they are sent; beyond it, requests get 503
 };
 

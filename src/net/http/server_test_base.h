@@ -57,9 +57,9 @@ class RawClient {
     }
     address.sin_port = htons(port);
     address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
-    const timeval patience{.tv_sec = 20, .tv_usec = 0};
-    ::setsockopt(socket_, SOL_SOCKET, SO_RCVTIMEO, &patience, sizeof patience);
-    ::setsockopt(socket_, SOL_SOCKET, SO_SNDTIMEO, &patience, sizeof patience);
+    const timeval timeout{.tv_sec = 20, .tv_usec = 0};
+    ::setsockopt(socket_, SOL_SOCKET, SO_RCVTIMEO, &timeout, sizeof timeout);
+    ::setsockopt(socket_, SOL_SOCKET, SO_SNDTIMEO, &timeout, sizeof timeout);
     const int on = 1;
     ::setsockopt(socket_, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
     connected_ = ::connect(socket_, reinterpret_cast<const sockaddr*>(&address), sizeof address) == 0;
@@ -181,13 +181,13 @@ struct ServerTest : ::testing::Test {
     server->start();
     thread = std::thread([this] { io.run(); });
   }
-  std::future<void> begin_to_stop(std::chrono::milliseconds patience) {
-    return asio::co_spawn(io, server->stop(clock.now() + patience), asio::use_future);
+  std::future<void> begin_to_stop(std::chrono::milliseconds timeout) {
+    return asio::co_spawn(io, server->stop(clock.now() + timeout), asio::use_future);
   }
-  void stop(std::chrono::milliseconds patience) {
+  void stop(std::chrono::milliseconds timeout) {
     if (!server || stopped) return;
     stopped = true;
-    begin_to_stop(patience).get();
+    begin_to_stop(timeout).get();
   }
   std::uint16_t port() const { return server->port(); }
   // On the I/O thread.

@@ -129,8 +129,8 @@ Notification Alerts::evaluate(const AlertRule& rule, Known& known, const std::ve
     }
     at = known.alerts.erase(at);
   }
-  if (!changed && now - known.told < rules_.repeat_interval) notification.alerts.clear();
-  if (!notification.alerts.empty()) known.told = now;
+  if (!changed && now - known.last_sent < rules_.repeat_interval) notification.alerts.clear();
+  if (!notification.alerts.empty()) known.last_sent = now;
   return notification;
 }
 

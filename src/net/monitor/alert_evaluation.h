@@ -48,7 +48,7 @@ class Alerts {
   };
   struct Known {
     std::map<LabelMap, State> alerts;  // by the labels of the series
-    Mono told{};
+    Mono last_sent{};
   };
   Notification evaluate(const AlertRule& rule, Known& known, const std::vector<Series>& page, Mono now, Wall time);
 

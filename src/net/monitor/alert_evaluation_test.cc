@@ -46,10 +46,10 @@ rules:
 TEST_F(AlertsTest, FireOnceAfterTheirDuration) {
   EXPECT_THAT(look(0), IsEmpty());
   EXPECT_THAT(look(0, 9s), IsEmpty());
-  const auto told = look(0);
-  ASSERT_THAT(told, SizeIs(1));
-  EXPECT_TRUE(told.front().firing());
-  const Alert& alert = told.front().alerts.front();
+  const auto notifications = look(0);
+  ASSERT_THAT(notifications, SizeIs(1));
+  EXPECT_TRUE(notifications.front().firing());
+  const Alert& alert = notifications.front().alerts.front();
   EXPECT_EQ(alert.labels, (LabelMap{{"alertname", "NoLeader"}, {"severity", "critical"}, {"instance", "node1"}}));
   EXPECT_EQ(alert.annotations.at("summary"), "node1 knows no leader (0, {{.Other}})");
   EXPECT_THAT(look(0), IsEmpty());
@@ -64,10 +64,10 @@ TEST_F(AlertsTest, DoNotFireIfTheyEndBeforeTheirDuration) {
 TEST_F(AlertsTest, ReportTheirEnd) {
   look(0);
   look(0, 10s);
-  const auto told = look(1);
-  ASSERT_THAT(told, SizeIs(1));
-  EXPECT_FALSE(told.front().firing());
-  EXPECT_GT(told.front().alerts.front().ended, told.front().alerts.front().began);
+  const auto notifications = look(1);
+  ASSERT_THAT(notifications, SizeIs(1));
+  EXPECT_FALSE(notifications.front().firing());
+  EXPECT_GT(notifications.front().alerts.front().ended, notifications.front().alerts.front().began);
   EXPECT_THAT(look(1), IsEmpty());
 }
 
@@ -80,9 +80,9 @@ TEST_F(AlertsTest, AreRepeated) {
 }
 
 TEST_F(AlertsTest, AreGroupedByRule) {
-  const auto told = look_at_peers({{"2", 0}, {"3", 0}, {"4", 1}});
-  ASSERT_THAT(told, SizeIs(1));
-  EXPECT_THAT(told.front().alerts, SizeIs(2));
+  const auto notifications = look_at_peers({{"2", 0}, {"3", 0}, {"4", 1}});
+  ASSERT_THAT(notifications, SizeIs(1));
+  EXPECT_THAT(notifications.front().alerts, SizeIs(2));
   // One of two alerts is resolved. Both are in the notification, as in Alertmanager.
   const auto then = look_at_peers({{"2", 1}, {"3", 0}});
   ASSERT_THAT(then, SizeIs(1));
@@ -96,8 +96,8 @@ TEST_F(AlertsTest, EndWhenTheirSeriesDisappears) {
 }
 
 TEST_F(AlertsTest, UseTheFormatOfAlertmanager) {
-  const auto told = look_at_peers({{"2", 0}, {"3", 0}});
-  const auto json = boost::json::parse(to_json(told.at(0), "http://10.0.0.1:8848")).as_object();
+  const auto notifications = look_at_peers({{"2", 0}, {"3", 0}});
+  const auto json = boost::json::parse(to_json(notifications.at(0), "http://10.0.0.1:8848")).as_object();
   for (const char* member : {"version", "groupKey", "truncatedAlerts", "status", "receiver", "groupLabels",
                              "commonLabels", "commonAnnotations", "externalURL", "alerts"})
     EXPECT_TRUE(json.contains(member)) << member;

@@ -45,7 +45,7 @@ const MetricInfo* find_metric(std::string_view name);
 struct LabelInfo {
   std::string_view name;
   std::string_view values;  // description of the values
-  std::size_t most;         // maximum number of values on one node; 0: as many as administrators create
+  std::size_t max;          // maximum number of values on one node; 0: as many as administrators create
 };
 std::span<const LabelInfo> labels();
 

@@ -36,17 +36,17 @@ TEST(Catalog, HasTheUnitOfEachName) {
 }
 
 TEST(Catalog, DescribesTheSourceOfEachLabel) {
-  std::set<std::string_view> used{"le"}, told;
+  std::set<std::string_view> used{"le"}, documented;
   for (const MetricInfo& metric : catalog()) {
     if (metric.labels.empty()) continue;
     for (const std::string_view label : split(metric.labels, ','))
       used.insert(label);
   }
   for (const LabelInfo& label : labels())
-    EXPECT_TRUE(told.insert(label.name).second) << label.name;
-  EXPECT_EQ(used, told);
+    EXPECT_TRUE(documented.insert(label.name).second) << label.name;
+  EXPECT_EQ(used, documented);
   const auto le = std::ranges::find(labels(), "le", &LabelInfo::name);
-  EXPECT_EQ(le->most, Histogram::kBounds.size() + 1);
+  EXPECT_EQ(le->max, Histogram::kBounds.size() + 1);
 }
 
 TEST(Catalog, MatchesTheDocumentation) {

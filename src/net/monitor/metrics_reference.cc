@@ -31,7 +31,7 @@ std::string metrics_reference() {
       "| --- | --- | --- |\n";
   for (const LabelInfo& label : labels()) {
     text += fmt::format("| `{}` | {} | {} |\n", label.name, label.values,
-                        label.most == 0 ? "as many as there are" : std::to_string(label.most));
+                        label.max == 0 ? "as many as there are" : std::to_string(label.max));
   }
   return text;
 }

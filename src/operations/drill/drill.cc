@@ -46,7 +46,7 @@ class Runner {
 
   Result<> wait_until_well(const std::function<Result<std::vector<Alert>>()>& active) {
     clients_.mark();
-    return within(access_.patience, [&]() -> Result<> {
+    return within(access_.timeout, [&]() -> Result<> {
       TRY(const std::vector<Alert> alerts, active());
       if (const auto found = std::ranges::find_if(alerts, means_unhealthy); found != alerts.end())
         return fail(errors::DrillAlertActive{.alert = found->text()});
@@ -61,7 +61,7 @@ class Runner {
 
   Result<FaultReport> run(const std::string& name) {
     TRY(const Fault fault, find_fault(name));
-    TRYV(within(access_.patience, [&]() -> Result<> {
+    TRYV(within(access_.timeout, [&]() -> Result<> {
       TRY(before_, alerts_.active());
       return {};
     }));
@@ -84,7 +84,7 @@ class Runner {
     if (well) {
       seen.well_after = since(repair_began);
     } else {
-      seen.trouble = well.error();
+      seen.error = well.error();
     }
     seen.ended = clock_.wall();
     seen.clients = clients_.take_figures();
@@ -103,7 +103,7 @@ class Runner {
   // The hosts of a fault depend on which node is the leader now.
   Result<Fault> find_fault(const std::string& name) {
     std::string leader;
-    TRYV(within(access_.patience, [&]() -> Result<> {
+    TRYV(within(access_.timeout, [&]() -> Result<> {
       TRY(const auto leaders, alerts_.hosts_with(kLeaders));
       if (leaders.size() != 1 || !access_.node_ids.contains(leaders.front())) return fail(errors::DrillNoLeader{});
       leader = leaders.front();
@@ -116,7 +116,7 @@ class Runner {
   Result<> inject(const Fault& fault) {
     TRYV(target_.inject(fault));
     if (!fault.as_leader) return {};
-    return within(access_.patience, [&] { return clients_.make_leader(access_.node_ids.at(fault.hosts.front())); });
+    return within(access_.timeout, [&] { return clients_.make_leader(access_.node_ids.at(fault.hosts.front())); });
   }
 
   // Returns the active alerts, and records those that have begun to fire.
@@ -148,7 +148,7 @@ class Runner {
       return has_required_alerts(fault, seen.alerts) ? delivered : fail(Code::timeout, "");
     };
     const bool complete =
-        within(fault.delay + alerts_.longest_wait(fault.required) + access_.patience, is_complete).has_value();
+        within(fault.delay + alerts_.longest_wait(fault.required) + access_.timeout, is_complete).has_value();
     if (!delivered) seen.stalled = delivered.error();
     // A wrong alert with the same waiting time can be one scrape later than the required ones.
     const Deadline until(clock_, clock_.now() + access_.interval);

@@ -84,7 +84,7 @@ Access access_to(const deploy::Topology& topology, const deploy::Secrets& secret
                          .login = tls ? fmt::format("{}:{}", deploy::kMonitoringUser, secrets.monitoring) : ""},
           .startup = 0s,
           .interval = interval,
-          .patience = 2min + 2 * interval};
+          .timeout = 2min + 2 * interval};
 }
 
 class InstallationTarget final : public Target {

@@ -34,7 +34,7 @@ Access access_to(const pg::Site& site, std::chrono::seconds wait) {
                                .alertmanager = "http://" + site.address("alertmanager")},
                 .startup = kPlaygroundStart,
                 .interval = 3s,
-                .patience = 4 * wait};
+                .timeout = 4 * wait};
   for (unsigned number = 1; number <= site.layout.nodes; ++number)
     access.node_ids[pg::numbered("node", number)] = number;
   for (const std::string& balancer : access.parts.load_balancers)

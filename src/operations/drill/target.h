@@ -27,7 +27,7 @@ struct Access {
   MonitoringAccess monitoring;
   std::chrono::milliseconds startup;   // for the parts to start before the drill; 0: they are running
   std::chrono::milliseconds interval;  // the longest time from an event until Prometheus has evaluated its rules
-  std::chrono::milliseconds patience;  // for an alert after its waiting time, and for the recovery after a repair
+  std::chrono::milliseconds timeout;   // for an alert after its waiting time, and for the recovery after a repair
 };
 
 // All calls block, and must come from the thread that created the target.

@@ -121,7 +121,7 @@ std::vector<Problem> judge(const Fault& fault, const Observation& seen) {
   if (const std::uint64_t lost = seen.clients.lost.value_or(0); lost > 0)
     problems.push_back({lost_changes, std::to_string(lost)});
   if (seen.stalled) problems.push_back({stalled, seen.stalled->message, *seen.stalled});
-  if (!seen.well_after) problems.push_back({not_well, seen.trouble.message, seen.trouble});
+  if (!seen.well_after) problems.push_back({not_well, seen.error.message, seen.error});
   return problems;
 }
 

@@ -55,7 +55,7 @@ struct Observation {
   std::vector<FiredAlert> alerts;                       // without those that were active before the fault
   std::optional<Error> stalled;                         // what a change did not reach during the fault; empty: nothing
   std::optional<std::chrono::milliseconds> well_after;  // since the repair began; nullopt: not well again
-  Error trouble;                                        // why it is not well again
+  Error error;                                          // why it is not well again
 };
 
 struct Problem {

@@ -70,7 +70,7 @@ TEST_F(DrillVerdict, NeverAcceptsALostChange) {
 TEST_F(DrillVerdict, FailsIfChangesStallOrThePartDoesNotRecover) {
   seen.stalled = Error{.message = "archive"};
   seen.well_after.reset();
-  seen.trouble = Error{.message = "down"};
+  seen.error = Error{.message = "down"};
   EXPECT_THAT(judge(fault, seen), ElementsAre(Problem{stalled, "archive"}, Problem{not_well, "down"}));
 }
 

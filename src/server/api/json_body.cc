@@ -9,7 +9,7 @@ namespace {
 
 // An upper limit for the number of values in a JSON text, without parsing it: one, plus the number of opening brackets
 // and commas.
-std::size_t most_values_in(std::string_view json) {
+std::size_t max_values_in(std::string_view json) {
   std::size_t values = 1;
   bool in_string = false;
   for (std::size_t i = 0; i < json.size(); ++i) {
@@ -31,7 +31,7 @@ Result<> check_cost(std::string_view json, JsonLimits limits) {
     return fail(errors::JsonBodyTooLarge{.bytes = json.size(), .limit = limits.bytes},
                 fmt::format(R"({{"limit_bytes":{}}})", limits.bytes));
   }
-  if (most_values_in(json) > limits.values) {
+  if (max_values_in(json) > limits.values) {
     return fail(errors::JsonBodyTooManyValues{.limit = limits.values});
   }
   return {};

@@ -202,7 +202,7 @@ ProjectionStatus Archive::status(Revision here) const {
   const Projection::Status written = impl_->projection.status();
   const Pool::Use use = impl_->pool.use();
   ProjectionStatus status{.writing = written.running,
-                          .trouble = written.trouble,
+                          .error = written.error,
                           .batches = written.batches,
                           .errors = written.errors,
                           .connects = use.connects,
@@ -218,15 +218,15 @@ ProjectionStatus Archive::status(Revision here) const {
                                         : server.primary ? "primary"
                                                          : "replica",
                                 .revision = revision,
-                                .trouble = server.trouble});
-    looked = looked || server.answers || !server.trouble.empty();
+                                .error = server.error});
+    looked = looked || server.answers || !server.error.empty();
     has_primary = has_primary || (server.answers && server.primary);
   }
   const Impl::Measured measured = impl_->measured();
   if (const auto last = impl_->servers.last_position(); measured.is_ours(last)) status.revision = last->revision;
-  if (written.running && written.trouble.empty() && written.position) status.revision = written.position->revision;
-  if (status.trouble.empty() && looked && !has_primary) status.trouble = "no primary of the archive is reachable";
-  if (status.trouble.empty() && !written.running && measured.stalled) status.trouble = state::kStalledProjection;
+  if (written.running && written.error.empty() && written.position) status.revision = written.position->revision;
+  if (status.error.empty() && looked && !has_primary) status.error = "no primary of the archive is reachable";
+  if (status.error.empty() && !written.running && measured.stalled) status.error = state::kStalledProjection;
   status.lag_revisions = here - std::min(here, status.revision);
   status.lag = measured.lag;
   return status;

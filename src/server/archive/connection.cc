@@ -190,11 +190,11 @@ std::string storable(std::string_view text) {
   return printable(text);
 }
 
-Error no_primary(const std::vector<Error>& troubles) {
+Error no_primary(const std::vector<Error>& errors) {
   Error error =
-      errors::ArchivePrimaryUnreachable{.cause = troubles.empty() ? ErrorValue("") : ErrorValue(troubles.front())};
-  for (std::size_t i = 1; i < troubles.size(); ++i)
-    error = std::move(error).with_advice(errors::AfterSemicolon{.text = troubles[i]});
+      errors::ArchivePrimaryUnreachable{.cause = errors.empty() ? ErrorValue("") : ErrorValue(errors.front())};
+  for (std::size_t i = 1; i < errors.size(); ++i)
+    error = std::move(error).with_advice(errors::AfterSemicolon{.text = errors[i]});
   return error;
 }
 

@@ -102,8 +102,8 @@ struct PoolExhausted : std::runtime_error {
 // Converts an error of PostgreSQL or the network to an Error, with advice.
 Error error_of(const std::exception& exception, const std::string& where);
 
-// `troubles`: why each server is not the primary.
-Error no_primary(const std::vector<Error>& troubles);
+// `errors`: why each server is not the primary.
+Error no_primary(const std::vector<Error>& errors);
 
 // Runs `body`, which returns a Result, and converts exceptions of libpqxx to Errors. `where`: the server.
 template <class Body>

@@ -18,7 +18,7 @@ Result<Primary> Primary::find(const Options& options, const Clock& clock, const 
   out.watchdog_ = std::make_unique<Watchdog>(clock);
   Access access = access_of(options);
   access.connect_timeout = 10;  // a backup runs at idle priority, and may need longer
-  std::vector<Error> troubles;
+  std::vector<Error> errors;
   for (const Server& server : servers) {
     const auto is_one = guarded(server.to_string(), [&]() -> Result<> {
       out.server_ = server;
@@ -33,9 +33,9 @@ Result<Primary> Primary::find(const Options& options, const Clock& clock, const 
     });
     if (is_one) return out;
     if (servers.size() == 1) return fail(is_one.error());
-    troubles.push_back(is_one.error());
+    errors.push_back(is_one.error());
   }
-  return fail(no_primary(troubles));
+  return fail(no_primary(errors));
 }
 
 }  // namespace cc::archive

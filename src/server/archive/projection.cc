@@ -46,7 +46,7 @@ void Projection::run(const std::stop_token& stop) {
   wait_for_cluster(stop);
   change([](Status& status) { status.running = true; });
   Backoff backoff;
-  std::string told;
+  std::string last_logged;
   while (!stop.stop_requested()) {
     const std::uint64_t before = status().batches;
     const auto written = write_all(stop);
@@ -58,18 +58,18 @@ void Projection::run(const std::stop_token& stop) {
     if (written) continue;
     change([&](Status& status) {
       ++status.errors;
-      status.trouble = written.error().message;
+      status.error = written.error().message;
     });
-    if (moved || written.error().message != told) {
-      told = written.error().message;
-      kLog.warn("cannot write the archive; retrying", {{"reason", told}});
+    if (moved || written.error().message != last_logged) {
+      last_logged = written.error().message;
+      kLog.warn("cannot write the archive; retrying", {{"reason", last_logged}});
     }
     // Waits a fixed time: waking on commits would overload a database that is starting.
     backoff.wait(stop);
   }
   change([](Status& status) {
     status.running = false;
-    status.trouble.clear();
+    status.error.clear();
   });
 }
 
@@ -173,10 +173,10 @@ Result<Projection::Step> Projection::write_some(std::size_t server, Position& po
       limits_.bytes = std::max<std::uint64_t>(limits_.bytes / 2, 64 << 10);
       return fail(written.error());
     }
-    const state::FeedLimits most;
-    limits_.releases = std::min(2 * limits_.releases, most.releases);
-    limits_.audits = std::min(2 * limits_.audits, most.audits);
-    limits_.bytes = std::min(2 * limits_.bytes, most.bytes);
+    const state::FeedLimits max;
+    limits_.releases = std::min(2 * limits_.releases, max.releases);
+    limits_.audits = std::min(2 * limits_.audits, max.audits);
+    limits_.bytes = std::min(2 * limits_.bytes, max.bytes);
     if (!*written) return Step::position_changed;
     position = **written;
     hierarchy_written_ = true;
@@ -198,7 +198,7 @@ Result<> Projection::check_history(const Position& position, const state::FeedBa
 // requested.
 Result<bool> Projection::check_server(std::size_t server, const Position& position, const std::stop_token& stop) {
   const ServerState seen = servers_.look(server, stop);
-  if (!seen.answers) return fail(Code::unavailable, seen.trouble);
+  if (!seen.answers) return fail(Code::unavailable, seen.error);
   if (!seen.primary) return fail(errors::DatabaseNoLongerPrimary{.server = pool_.servers()[server].to_string()});
   return seen.position && seen.position->at == position.at;
 }
@@ -208,7 +208,7 @@ void Projection::note(const Position& position) {
   servers_.note(position);
   const std::lock_guard lock(mutex_);
   status_.position = position;
-  status_.trouble.clear();
+  status_.error.clear();
 }
 
 void Projection::note_batch() {

@@ -27,7 +27,7 @@ class Projection {
   // Thread-safe.
   struct Status {
     bool running = false;
-    std::string trouble;
+    std::string error;
     std::optional<Position> position;
     std::uint64_t batches = 0, errors = 0, went_back = 0;
   };

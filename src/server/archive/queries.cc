@@ -58,16 +58,16 @@ std::string literally(std::string_view text) {
 }  // namespace
 
 std::vector<Numbered<ReleaseInfo>> query_history(Connection& connection, const std::string& key, std::uint64_t before,
-                                                 std::size_t at_most) {
+                                                 std::size_t limit) {
   std::vector<Numbered<ReleaseInfo>> found;
   for (const auto& row : connection.run(select_releases("", "key = $1 AND id < $2 ORDER BY id DESC LIMIT $3"),
-                                        {key, std::to_string(before), std::to_string(at_most)}))
+                                        {key, std::to_string(before), std::to_string(limit)}))
     found.push_back({.id = row["id"].as<std::uint64_t>(), .item = info_of(row)});
   return found;
 }
 
 std::vector<AuditRecord> query_audit(Connection& connection, const AuditFilter& filter, std::uint64_t before,
-                                     std::size_t at_most) {
+                                     std::size_t limit) {
   std::string where = "id < $1";
   Values values{std::to_string(before)};
   const auto add = [&](std::string_view condition, std::string value) {
@@ -90,7 +90,7 @@ std::vector<AuditRecord> query_audit(Connection& connection, const AuditFilter& 
   };
   if (filter.from) add_time("time >=", *filter.from);
   if (filter.to) add_time("time <", *filter.to);
-  values.push_back(std::to_string(at_most));
+  values.push_back(std::to_string(limit));
   std::vector<AuditRecord> found;
   for (const auto& row :
        connection.run(select_audits(fmt::format("{} ORDER BY id DESC LIMIT ${}", where, values.size())), values))

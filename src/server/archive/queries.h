@@ -19,11 +19,11 @@ struct Numbered {
   T item;
 };
 
-// Newest first, with numbers less than `before`, at most `at_most`.
+// Newest first, with numbers less than `before`, at most `limit`.
 std::vector<Numbered<ReleaseInfo>> query_history(Connection& connection, const std::string& key, std::uint64_t before,
-                                                 std::size_t at_most);
+                                                 std::size_t limit);
 std::vector<AuditRecord> query_audit(Connection& connection, const AuditFilter& filter, std::uint64_t before,
-                                     std::size_t at_most);
+                                     std::size_t limit);
 // Null if there is none.
 ReleasePtr query_release(Connection& connection, const ConfigKey& key, Version version);
 

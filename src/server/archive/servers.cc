@@ -51,10 +51,10 @@ ServerState Servers::look(std::size_t server, const std::stop_token& stop) {
     const bool replica = connection.run("SELECT pg_is_in_recovery()")[0][0].as<bool>();
     TRY(auto position, read_position(connection));
     connection.commit();
-    return ServerState{.answers = true, .primary = !replica, .position = std::move(position), .trouble = {}};
+    return ServerState{.answers = true, .primary = !replica, .position = std::move(position), .error = {}};
   });
   const bool none_free = !found && found.error().code == Code::exhausted;
-  ServerState state = found ? *std::move(found) : ServerState{.trouble = found.error().message};
+  ServerState state = found ? *std::move(found) : ServerState{.error = found.error().message};
   // A full pool is not an error of the server.
   const std::lock_guard lock(mutex_);
   if (none_free) return states_[server];
@@ -68,15 +68,15 @@ Result<std::size_t> Servers::find_primary(const std::stop_token& stop) {
   std::vector<std::size_t> order(before.size());
   std::iota(order.begin(), order.end(), std::size_t{0});
   std::ranges::partition(order, [&](std::size_t i) { return before[i].answers && before[i].primary; });
-  std::vector<Error> troubles;
+  std::vector<Error> errors;
   for (const std::size_t server : order) {
     if (stop.stop_requested()) break;
     const ServerState state = look(server, stop);
     if (state.primary) return server;
-    troubles.push_back(state.answers ? Error(errors::DatabaseIsReplica{.server = pool_.servers()[server].to_string()})
-                                     : Error{.message = state.trouble});
+    errors.push_back(state.answers ? Error(errors::DatabaseIsReplica{.server = pool_.servers()[server].to_string()})
+                                   : Error{.message = state.error});
   }
-  return fail(no_primary(troubles));
+  return fail(no_primary(errors));
 }
 
 std::vector<std::size_t> Servers::readers(const state::FeedPosition& needed) {
@@ -94,7 +94,7 @@ std::vector<std::size_t> Servers::readers(const state::FeedPosition& needed) {
 void Servers::failed(std::size_t server, const Error& why) {
   const std::lock_guard lock(mutex_);
   states_[server].answers = false;
-  states_[server].trouble = why.message;
+  states_[server].error = why.message;
 }
 
 void Servers::run(const std::stop_token& stop) {

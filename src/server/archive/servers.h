@@ -19,7 +19,7 @@ struct ServerState {
   bool answers = false;
   bool primary = false;
   std::optional<Position> position;  // nothing if there is no archive
-  std::string trouble;               // why it does not answer; "" before the first check
+  std::string error;                 // why it does not answer; "" before the first check
 };
 
 // Thread-safe.

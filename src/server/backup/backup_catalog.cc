@@ -63,7 +63,7 @@ Result<std::vector<StoredBackup>> list(const std::shared_ptr<Storage>& storage, 
       one.manifest = *std::move(manifest);
     } else if (is_of_the_file(manifest.error())) {
       one.foreign = manifest.error().code == Code::invalid_argument;
-      one.trouble = std::move(manifest).error().message;
+      one.error = std::move(manifest).error().message;
     } else {
       return fail(std::move(manifest).error());
     }

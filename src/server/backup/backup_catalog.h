@@ -21,8 +21,8 @@ namespace cc::backup {
 struct StoredBackup {
   File file;
   std::uint64_t bytes = 0;
-  std::optional<Manifest> manifest;  // nothing if it is unreadable; then `trouble` has the reason
-  std::string trouble;
+  std::optional<Manifest> manifest;  // nothing if it is unreadable; then `error` has the reason
+  std::string error;
   bool foreign = false;          // unreadable but not damaged: it has another key or another format
   std::optional<Wall> verified;  // time of the last successful verification of every row
   std::optional<Wall> restored;  // time of the last successful trial restore

@@ -32,7 +32,7 @@ StoredBackup not_verified(int days_ago) {
   return one;
 }
 StoredBackup not_readable(int days_ago) {
-  return {.file = {.name = std::to_string(days_ago)}, .trouble = "damaged"};
+  return {.file = {.name = std::to_string(days_ago)}, .error = "damaged"};
 }
 
 std::vector<std::string> removed(const std::vector<StoredBackup>& all, std::size_t max_backups, int max_days) {
@@ -96,7 +96,7 @@ TEST(Folder, ListsBackupsByNameAndReportsUnreadableOnes) {
   const auto all = list(folder(there.path()), "").value();
   ASSERT_EQ(all.size(), 1u);
   EXPECT_FALSE(all.front().good());
-  EXPECT_FALSE(all.front().trouble.empty());
+  EXPECT_FALSE(all.front().error.empty());
 }
 
 TEST(Folder, RemovesNotesWithoutABackup) {

@@ -249,8 +249,8 @@ TEST_F(BackupTest, RecordsWhereTheArchiveIsAndItsPosition) {
 }
 
 TEST_F(BackupTest, RecordsWhyThePositionOfTheArchiveIsUnknown) {
-  ASSERT_TRUE(backed_up_with({.hosts = "db1", .database = "history", .port = 5432, .trouble = "does not answer"}));
-  EXPECT_EQ(verified(file_).value().history->trouble, "does not answer");
+  ASSERT_TRUE(backed_up_with({.hosts = "db1", .database = "history", .port = 5432, .error = "does not answer"}));
+  EXPECT_EQ(verified(file_).value().history->error, "does not answer");
 }
 
 TEST_F(BackupTest, FailsIfItsArchiveCannotBeDumped) {

@@ -17,7 +17,7 @@ namespace {
 
 struct Field {
   Phrase name;
-  unsigned least, most;
+  unsigned least, max;
   std::vector<std::string_view> names;  // names of the numbers from `least` on
 };
 
@@ -47,7 +47,7 @@ std::optional<unsigned> value_of(const Field& field, std::string_view text) {
     return field.least + static_cast<unsigned>(named - field.names.begin());
   }
   const auto number = parse_uint(text, "");
-  if (!number || *number < field.least || *number > field.most) return std::nullopt;
+  if (!number || *number < field.least || *number > field.max) return std::nullopt;
   return static_cast<unsigned>(*number);
 }
 
@@ -57,18 +57,18 @@ bool add_part(const Field& field, std::string_view text, std::vector<unsigned>& 
   const std::size_t slash = text.find('/');
   if (slash != std::string_view::npos) {
     const auto given = parse_uint(text.substr(slash + 1), "");
-    if (!given || *given == 0 || *given > field.most) return false;
+    if (!given || *given == 0 || *given > field.max) return false;
     step = static_cast<unsigned>(*given);
     text = text.substr(0, slash);
   }
-  unsigned first = field.least, last = field.most;
+  unsigned first = field.least, last = field.max;
   if (text != "*") {
     const std::size_t dash = text.find('-');
     const auto from = value_of(field, text.substr(0, dash));
     const auto to = dash == std::string_view::npos ? from : value_of(field, text.substr(dash + 1));
     if (!from || !to || *from > *to) return false;
     first = *from;
-    last = dash == std::string_view::npos && slash != std::string_view::npos ? field.most : *to;  // "5/10": from 5
+    last = dash == std::string_view::npos && slash != std::string_view::npos ? field.max : *to;  // "5/10": from 5
   }
   for (unsigned value = first; value <= last; value += step)
     values.push_back(value);
@@ -79,7 +79,7 @@ Result<std::vector<unsigned>> values_of(const Field& field, std::string_view tex
   std::vector<unsigned> values;
   for (const std::string_view part : split(text, ',')) {
     if (add_part(field, part, values)) continue;
-    return fail(errors::CronFieldInvalid{.text = part, .field = field.name, .least = field.least, .most = field.most});
+    return fail(errors::CronFieldInvalid{.text = part, .field = field.name, .least = field.least, .max = field.max});
   }
   return values;
 }

@@ -53,24 +53,24 @@ TEST(Cron, ParsesNumbersNamesRangesStepsListsAndShortcuts) {
 }
 
 TEST(Cron, NamesTheInvalidPart) {
-  const auto told = [](std::string_view text) {
+  const auto error_of = [](std::string_view text) {
     const auto checked = check_cron(text);
     return checked ? std::string("accepted") : checked.error().message;
   };
-  EXPECT_THAT(told("nonsense"), HasSubstr("five"));
-  EXPECT_THAT(told(""), HasSubstr("five"));
-  EXPECT_THAT(told("@sometimes"), HasSubstr("five"));
-  EXPECT_THAT(told("0 3 * * * *"), HasSubstr("five"));
-  EXPECT_THAT(told("60 3 * * *"), HasSubstr("minute"));
-  EXPECT_THAT(told("0 24 * * *"), HasSubstr("hour"));
-  EXPECT_THAT(told("0 3 0 * *"), HasSubstr("day of the month"));
-  EXPECT_THAT(told("0 3 * 13 *"), HasSubstr("month"));
-  EXPECT_THAT(told("0 3 * * fry"), HasSubstr("week"));
-  EXPECT_THAT(told("*/0 3 * * *"), HasSubstr("minute"));
-  EXPECT_THAT(told("30-10 3 * * *"), HasSubstr("minute"));
-  EXPECT_THAT(told("1,,2 3 * * *"), HasSubstr("minute"));
-  EXPECT_THAT(told("TZ=Mars/Olympus 0 3 * * *"), HasSubstr("Mars/Olympus"));
-  EXPECT_THAT(told("0 0 31 2 *"), HasSubstr("has no next time"));
+  EXPECT_THAT(error_of("nonsense"), HasSubstr("five"));
+  EXPECT_THAT(error_of(""), HasSubstr("five"));
+  EXPECT_THAT(error_of("@sometimes"), HasSubstr("five"));
+  EXPECT_THAT(error_of("0 3 * * * *"), HasSubstr("five"));
+  EXPECT_THAT(error_of("60 3 * * *"), HasSubstr("minute"));
+  EXPECT_THAT(error_of("0 24 * * *"), HasSubstr("hour"));
+  EXPECT_THAT(error_of("0 3 0 * *"), HasSubstr("day of the month"));
+  EXPECT_THAT(error_of("0 3 * 13 *"), HasSubstr("month"));
+  EXPECT_THAT(error_of("0 3 * * fry"), HasSubstr("week"));
+  EXPECT_THAT(error_of("*/0 3 * * *"), HasSubstr("minute"));
+  EXPECT_THAT(error_of("30-10 3 * * *"), HasSubstr("minute"));
+  EXPECT_THAT(error_of("1,,2 3 * * *"), HasSubstr("minute"));
+  EXPECT_THAT(error_of("TZ=Mars/Olympus 0 3 * * *"), HasSubstr("Mars/Olympus"));
+  EXPECT_THAT(error_of("0 0 31 2 *"), HasSubstr("has no next time"));
 }
 
 TEST(Cron, ComputesTheNextTimes) {
@@ -131,19 +131,19 @@ TEST(Cron, AgreesWithSystemd) {
                                                           {"59 23 31 12 *", "*-12-31 23:59 UTC"},
                                                           {"0 12 * * sun", "Sun *-*-* 12:00 UTC"}});
   for (const auto& [cron, calendar] : pairs) {
-    const auto told = run_process({"env", "TZ=UTC", "systemd-analyze", "calendar", "--iterations=5",
-                                   "--base-time=2026-02-27 12:34:56 UTC", calendar},
-                                  "", {});
-    if (!told || !told->good()) GTEST_SKIP() << "systemd-analyze cannot be asked here";
+    const auto result = run_process({"env", "TZ=UTC", "systemd-analyze", "calendar", "--iterations=5",
+                                     "--base-time=2026-02-27 12:34:56 UTC", calendar},
+                                    "", {});
+    if (!result || !result->good()) GTEST_SKIP() << "systemd-analyze cannot be asked here";
     std::vector<std::string> theirs;
-    for (const std::string_view line : split(told->output, '\n')) {
+    for (const std::string_view line : split(result->output, '\n')) {
       // "Next elapse: Sat 2026-02-28 03:00:00 UTC", "Iter. #2: …" or "Iteration #2: …".
       const bool is_time = line.contains("Next elapse:") || line.contains("Iter");
       const auto year = line.find("20");
       if (is_time && year != std::string_view::npos && line.ends_with("UTC"))
         theirs.push_back(fmt::format("{}T{}", line.substr(year, 10), line.substr(year + 11, 5)));
     }
-    EXPECT_EQ(times(in_utc(cron), "2026-02-27T12:34:56Z", 5), theirs) << told->output;
+    EXPECT_EQ(times(in_utc(cron), "2026-02-27T12:34:56Z", 5), theirs) << result->output;
   }
 }
 

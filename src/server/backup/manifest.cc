@@ -19,8 +19,8 @@ constexpr std::string_view kOwnSum = ",\"manifest_sha256\":\"";
 
 json::object json_of(const History& history) {
   json::object out{{"hosts", history.hosts}, {"port", history.port}, {"database", history.database}};
-  if (!history.trouble.empty()) {
-    out["trouble"] = history.trouble;
+  if (!history.error.empty()) {
+    out["trouble"] = history.error;
     return out;
   }
   out["revision"] = history.revision;
@@ -44,7 +44,7 @@ History history_of(const json::object& object) {
               .database = text_in(object, "database"),
               .port = object.at("port").to_number<std::uint16_t>()};
   if (object.contains("trouble")) {
-    out.trouble = text_in(object, "trouble");
+    out.error = text_in(object, "trouble");
     return out;
   }
   out.revision = number_in(object, "revision");

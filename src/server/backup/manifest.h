@@ -22,7 +22,7 @@ inline constexpr std::int64_t kFirstFormat = 3, kFormat = 3;
 struct History {
   std::string hosts, database;  // as in the settings of the node
   std::uint16_t port = 0;
-  std::string trouble;                             // why its position could not be read; then the position is unknown
+  std::string error;                               // why its position could not be read; then the position is unknown
   Revision revision = 0;                           // the archive was complete up to this revision
   std::uint64_t last_release = 0, last_audit = 0;  // the numbers of the newest rows
   std::uint64_t dump_bytes = 0;

@@ -31,7 +31,7 @@ constexpr std::size_t kSum = 32;
 constexpr std::size_t kTrailer = kSumFrame.size() + kSum;
 
 // Bytes per read. Starts small, since often only the beginning is needed.
-constexpr std::size_t kFirst = 512u << 10, kMostAtOnce = 8u << 20;
+constexpr std::size_t kFirst = 512u << 10, kMaxAtOnce = 8u << 20;
 
 unsigned char* bytes_of(std::string& text) {
   return reinterpret_cast<unsigned char*>(text.data());
@@ -128,7 +128,7 @@ struct Reader::Impl {
         TRY(fetched, file.storage->get(file.name, offset, at_once));
         taken = 0;
         offset += fetched.size();
-        at_once = std::min(2 * at_once, kMostAtOnce);
+        at_once = std::min(2 * at_once, kMaxAtOnce);
         if (fetched.empty()) break;
       }
       const std::size_t more = std::min(size, fetched.size() - taken);

@@ -51,8 +51,8 @@ void Lockout::Entries::forget(const std::string& who) {
   entries_.erase(entry);
 }
 
-void Lockout::Entries::keep(std::size_t at_most) {
-  while (entries_.size() > at_most) {
+void Lockout::Entries::keep(std::size_t limit) {
+  while (entries_.size() > limit) {
     by_who_.erase(entries_.back().who);
     entries_.pop_back();
   }
@@ -88,7 +88,7 @@ void Lockout::failed(std::string_view user, std::string_view address) {
   count(account, Kind::account, 0);
   count(there, Kind::account_there, under_attack && logins_.find(there) == nullptr ? 1 : options_.failures);
   count(of_network(address), Kind::network, options_.many_failures);
-  counts_.keep(options_.remember_at_most);
+  counts_.keep(options_.max_remembered);
 }
 
 // The failures of the network are kept: an attacker may have one valid account.
@@ -107,9 +107,9 @@ void Lockout::mark_known(std::string_view user, std::string_view address) {
 
 void Lockout::remember_login(const std::string& there, std::string_view address) {
   logins_.at(there);
-  logins_.keep(options_.remember_at_most);
+  logins_.keep(options_.max_remembered);
   networks_.at(of_network(address));
-  networks_.keep(options_.remember_at_most);
+  networks_.keep(options_.max_remembered);
 }
 
 bool Lockout::is_known(std::string_view user, std::string_view address) {
@@ -197,7 +197,7 @@ void Lockout::lock(const std::string& who, milliseconds left) {
   const std::lock_guard lock(mutex_);
   Entry& entry = counts_.at(who);
   entry.locked_until = std::max(entry.locked_until, clock_.now() + std::min(left, options_.lock));
-  counts_.keep(options_.remember_at_most);
+  counts_.keep(options_.max_remembered);
 }
 
 }  // namespace cc::identity

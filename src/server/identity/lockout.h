@@ -33,7 +33,7 @@ class Lockout {
     unsigned failures = 5;        // failures of an account in one network before it must wait there
     unsigned many_failures = 50;  // failures of an account in all networks, and of a network with all accounts
     milliseconds lock{std::chrono::minutes(10)};  // the longest wait
-    std::size_t remember_at_most = 10'000;        // counters, and the same number of known logins
+    std::size_t max_remembered = 10'000;          // counters, and the same number of known logins
   };
   explicit Lockout(const Clock& clock) : Lockout(clock, Options{}) {}
   Lockout(const Clock& clock, Options options) : clock_(clock), options_(options) {}
@@ -89,7 +89,7 @@ class Lockout {
     Entry* find(const std::string& who);
     Entry& at(const std::string& who);  // adds it if necessary, and makes it the newest
     void forget(const std::string& who);
-    void keep(std::size_t at_most);
+    void keep(std::size_t limit);
     std::list<Entry>& all() { return entries_; }
 
    private:

@@ -11,7 +11,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr Lockout::Options kOptions{.failures = 3, .many_failures = 20, .lock = 64min, .remember_at_most = 100};
+constexpr Lockout::Options kOptions{.failures = 3, .many_failures = 20, .lock = 64min, .max_remembered = 100};
 
 class LockoutTest : public testing::Test {
  protected:

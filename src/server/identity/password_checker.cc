@@ -43,7 +43,7 @@ Result<PasswordChecker::Outcome> PasswordChecker::check(std::string_view user, s
 
 void PasswordChecker::forget_old() {
   const Mono now = clock_.now();
-  while (!by_age_.empty() && (by_age_.front().until <= now || by_age_.size() > kMostRemembered)) {
+  while (!by_age_.empty() && (by_age_.front().until <= now || by_age_.size() > kMaxRemembered)) {
     correct_.erase(by_age_.front().digest);
     by_age_.pop_front();
   }

@@ -26,7 +26,7 @@ namespace cc::identity {
 class PasswordChecker {
  public:
   static constexpr std::chrono::minutes kRemembered{5};  // from the hash; use does not extend it
-  static constexpr std::size_t kMostRemembered = 10'000;
+  static constexpr std::size_t kMaxRemembered = 10'000;
 
   enum class Outcome : unsigned char { wrong, correct, remembered };
   using Verify = std::function<bool(std::string_view hash, std::string_view password)>;

@@ -63,7 +63,7 @@ TEST_F(PasswordCheckerTest, HashesAndCountsEachWrongPasswordAndThenHidesTheRemem
 
 TEST_F(PasswordCheckerTest, LimitsItsMemory) {
   ASSERT_TRUE(check("right"));
-  for (std::size_t i = 0; i < PasswordChecker::kMostRemembered; ++i)
+  for (std::size_t i = 0; i < PasswordChecker::kMaxRemembered; ++i)
     ASSERT_TRUE(check(std::to_string(i), "hash of " + std::to_string(i)));
   EXPECT_EQ(check("right").value(), Outcome::correct);
 }

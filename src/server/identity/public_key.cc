@@ -47,8 +47,8 @@ std::string_view text_member(const json::object& of, std::string_view name) {
 std::optional<Wall> time_member(const json::object& of, std::string_view name) {
   const json::value* const value = of.if_contains(name);
   const double seconds = value != nullptr && value->is_number() ? value->to_number<double>() : -1;
-  constexpr double kMost = 253'402'300'799;  // the year 9999
-  if (!(seconds >= 0 && seconds <= kMost)) return std::nullopt;
+  constexpr double kMax = 253'402'300'799;  // the year 9999
+  if (!(seconds >= 0 && seconds <= kMax)) return std::nullopt;
   return Wall(std::chrono::milliseconds(static_cast<std::int64_t>(seconds * 1000)));
 }
 

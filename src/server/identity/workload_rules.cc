@@ -16,7 +16,7 @@ namespace cc::identity {
 namespace {
 
 constexpr std::string_view kAllBelow = "/*";
-constexpr std::size_t kMostRuleValues = 100, kLongestRuleText = 512;
+constexpr std::size_t kMaxRuleValues = 100, kLongestRuleText = 512;
 
 // The claims that a stranger cannot choose, the most specific first.
 constexpr std::array<std::string_view, 10> kOwnerClaims{"sub",
@@ -85,7 +85,7 @@ Result<> check_workload_rule(const WorkloadRule& rule) {
       return fail(errors::WorkloadRulePatternInvalid{.value = *wrong});
     count += values.size();
   }
-  if (count > kMostRuleValues) return fail(errors::WorkloadRuleTooLarge{.limit = kMostRuleValues});
+  if (count > kMaxRuleValues) return fail(errors::WorkloadRuleTooLarge{.limit = kMaxRuleValues});
   if (owner_claim_of(rule).empty()) return fail(errors::WorkloadRuleWithoutOwner{.claims = kOwnerClaims});
   return {};
 }

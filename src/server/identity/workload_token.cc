@@ -19,8 +19,8 @@ namespace json = boost::json;
 constexpr std::chrono::minutes kIssuerMayBeAhead{1};  // its clock
 constexpr std::size_t kBytesOfVerifiedTokens = 32u << 20;
 constexpr std::size_t kBytesOfAClaim = 128;  // in addition to its name and value
-constexpr std::size_t kMostUnknownKeys = 4096;
-constexpr unsigned kMostWrongSignatures = 200;  // per second, from one network
+constexpr std::size_t kMaxUnknownKeys = 4096;
+constexpr unsigned kMaxWrongSignatures = 200;  // per second, from one network
 constexpr std::size_t kLongestClaimName = 128, kLongestDescribedValue = 200;
 
 // Of Kubernetes, GitHub and GitLab.
@@ -139,7 +139,7 @@ Result<WorkloadVerifier::Signer> WorkloadVerifier::check_signature(std::string_v
   {
     const std::lock_guard lock(mutex_);
     if (wrong.second != second) wrong = {.second = second};
-    if (wrong.count >= kMostWrongSignatures) return fail(errors::TooManyWrongSignatures{});
+    if (wrong.count >= kMaxWrongSignatures) return fail(errors::TooManyWrongSignatures{});
   }
   for (const Signer& signer : signers) {
     if (signer.key->key.has_signed(token)) return signer;
@@ -177,7 +177,7 @@ Result<std::vector<WorkloadVerifier::Signer>> WorkloadVerifier::find_signers(std
 // Requires: the lock.
 bool WorkloadVerifier::may_be_new(std::size_t issuer, std::string_view key_id) {
   KeysOfIssuer& of = keys_[issuer];
-  if (of.unknown.size() >= kMostUnknownKeys) of.unknown.clear();
+  if (of.unknown.size() >= kMaxUnknownKeys) of.unknown.clear();
   const std::uint64_t first_named = of.unknown.try_emplace(sha256(key_id), of.fetches_begun).first->second;
   ask_for_keys_(issuer);  // also for a key that counts as wrong: it may be published later
   return of.fetches_done <= first_named;

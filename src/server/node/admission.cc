@@ -19,7 +19,7 @@
 namespace cc::node {
 namespace {
 
-constexpr std::size_t kMostAdmittedMembers = 256;
+constexpr std::size_t kMaxAdmittedMembers = 256;
 constexpr std::chrono::milliseconds kLookForApplicants{250};
 constexpr std::chrono::seconds kAdmissionTimeout{5};
 
@@ -49,7 +49,7 @@ Result<consensus::Change> admit(const AdmissionRules& rules, const consensus::St
   }
   if (votes && !applicant.may_vote) return fail(errors::CertificateOfObserverCannotVote{.node = applicant.id.text()});
   TRYV(check_address(applicant.address));
-  if (members >= kMostAdmittedMembers) return fail(errors::TooManyMembersToAdmit{.most = kMostAdmittedMembers});
+  if (members >= kMaxAdmittedMembers) return fail(errors::TooManyMembersToAdmit{.max = kMaxAdmittedMembers});
   return consensus::Change{
       .kind = votes ? Kind::add : Kind::add_observer, .node = applicant.id, .address = applicant.address};
 }

@@ -12,11 +12,11 @@ using namespace std::chrono_literals;
 
 // Waits until this node's state contains everything that any node may have applied.
 bool catch_up(consensus::Log& log) {
-  constexpr auto kPatience = 2s;
+  constexpr auto kTimeout = 2s;
   auto caught_up = std::make_shared<std::promise<bool>>();
   auto done = caught_up->get_future();
-  log.read_barrier(kPatience, [caught_up](const Result<>& reached) { caught_up->set_value(reached.has_value()); });
-  return done.get() && log.flush(kPatience);
+  log.read_barrier(kTimeout, [caught_up](const Result<>& reached) { caught_up->set_value(reached.has_value()); });
+  return done.get() && log.flush(kTimeout);
 }
 
 }  // namespace

@@ -85,7 +85,7 @@ IoThread::IoThread(const Shared& shared)
                view_,
                service::make_user_directory({}, policy_of(shared.settings))},
       nacos_names_(std::make_shared<const api::nacos::NameMapping>(context_)) {
-  context_.flat = service::FlatConfigCache(cache_size(service::FlatConfigCache::kMostBytes));
+  context_.flat = service::FlatConfigCache(cache_size(service::FlatConfigCache::kMaxBytes));
   if (shared.settings.limits.requests_per_user != 0 || shared.settings.limits.requests_per_address != 0)
     context_.sessions.limit(shared.rates);
   api::native::add_all_routes(router_, context_);
@@ -194,7 +194,7 @@ Result<std::uint16_t> IoThread::listen(std::uint16_t port, IoThread& background)
 }
 
 Result<> IoThread::serve_in_background(unsigned threads) {
-  context_.watch_memory.most *= threads;  // all their HTTP clients with many keys wait here
+  context_.watch_memory.max *= threads;  // all their HTTP clients with many keys wait here
   return create_api_servers(std::nullopt);
 }
 

@@ -37,8 +37,7 @@ Result<std::string> get_from_issuer(const IssuerSettings& issuer, const std::str
     TRY(const std::string token, read_file(issuer.token_file));
     request.headers.emplace_back("Authorization", fmt::format("Bearer {}", trim(token)));
   }
-  curl::Options options{
-      .ca_file = issuer.ca_file, .timeout = kIssuerTimeout, .most_body = kLargestKeySet, .stop = stop};
+  curl::Options options{.ca_file = issuer.ca_file, .timeout = kIssuerTimeout, .max_body = kLargestKeySet, .stop = stop};
   if (issuer.is_own_cluster) options.proxy = "";
   TRY(curl::Response response, curl::Client().send(request, options));
   if (response.status != 200) return fail(errors::IssuerAnswered{.url = url, .status = response.status});

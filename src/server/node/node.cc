@@ -243,7 +243,7 @@ Result<> Node::Impl::open(const std::stop_token& stop, bool fetch_state) {
                                  .outvoted = [this](auto index) { outvoted(index); },
                                  .may_restore = events.may_restore}));
   queries = std::make_unique<state::Queries>(state_file, service::Workers::kQueries + service::Workers::kScans,
-                                             [this](auto patience) { return log->flush(patience); });
+                                             [this](auto timeout) { return log->flush(timeout); });
   audit = std::make_unique<service::AuditWriter>(*log, clock);
   if (recovered) {
     audit->record({.time = clock.wall(),
@@ -272,12 +272,12 @@ Result<> Node::Impl::listen() {
                                     settings.server.tls_client_ca_file));
     TRYV(http::allow_plain_http(*tls, settings.server.tls_plain_http_from));
   }
-  usage.most_connections = settings.server.max_connections;
+  usage.max_connections = settings.server.max_connections;
   const std::uint64_t memory = settings.server.transfer_memory;
   // At least enough for the largest permitted body, since three quarters are for large bodies.
-  usage.bodies.most = std::max(memory, 2 * settings.server.max_body);
-  usage.answers.most = std::max(memory, 8 * settings.server.max_content);
-  metrics_usage.most_connections = 32;  // scrapes are rare, and their connections are counted separately
+  usage.bodies.max = std::max(memory, 2 * settings.server.max_body);
+  usage.answers.max = std::max(memory, 8 * settings.server.max_content);
+  metrics_usage.max_connections = 32;  // scrapes are rare, and their connections are counted separately
   backup_list.emplace(settings, backups.get(), clock.own());
   sso = make_sso(settings, clock);
   shared.emplace(

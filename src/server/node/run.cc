@@ -56,10 +56,10 @@ void reserve_file_descriptors(Settings& settings) {
   constexpr std::uint64_t kForNode = 240, kForEachThread = 8;  // its event loop and its listening sockets
   const std::uint64_t reserved = kForNode + kForEachThread * settings.server.workers;
   const std::uint64_t files = raised_file_limit();
-  const std::uint64_t most = files - std::min(reserved, files / 2);
+  const std::uint64_t max = files - std::min(reserved, files / 2);
   std::uint64_t& connections = settings.server.max_connections;
-  if (files == 0 || connections <= most) return;
-  const Logger::Fields fields = {{"connections", most}, {"max_connections", connections}, {"open_files", files}};
+  if (files == 0 || connections <= max) return;
+  const Logger::Fields fields = {{"connections", max}, {"max_connections", connections}, {"open_files", files}};
   constexpr std::string_view kSentence = "the limit of open files allows fewer connections than server.max_connections";
   // The default was not chosen by the operator, so it only gets a note.
   if (settings.origin.at("server.max_connections") == "default") {
@@ -67,7 +67,7 @@ void reserve_file_descriptors(Settings& settings) {
   } else {
     kLog.warn(kSentence, fields);
   }
-  connections = most;
+  connections = max;
 }
 
 void forward_library_logs() {
@@ -448,8 +448,8 @@ Result<int> run_server(const SettingSources& sources, const OnServing& on_servin
     kLog.warn(warning);
   use_batch_scheduling();
   // Locks the folder before any access. A process that was just killed may not have ended yet.
-  constexpr std::chrono::seconds kPatience{3};
-  auto folder = DataFolder::open(settings->data_dir, kPatience);
+  constexpr std::chrono::seconds kTimeout{3};
+  auto folder = DataFolder::open(settings->data_dir, kTimeout);
   if (!folder) return refuse(folder.error());
   if (use_disk_reserve(folder->path(), settings->server.min_free_disk)) {
     kLog.error("the disk is full: the node has released its reserve to start, and serves configs; free some space",

@@ -30,7 +30,7 @@ class SnapshotOfState final : public consensus::StateMachine::Snapshot {
 };
 
 // For a large state. More threads would wait for each other's allocations and for the disk.
-constexpr unsigned kMostThreadsToLoad = 4;
+constexpr unsigned kMaxThreadsToLoad = 4;
 
 Result<view::PackedPtr> pack_in_clear(const sealing::Keyring* keyring, Release& release, std::string_view frame) {
   if (!release.gray && !is_sealed(release.content) && !sealing::has_sealed_values(release.content))
@@ -87,7 +87,7 @@ Result<StateMachine::Releases> StateMachine::read_releases(const sealing::Keyrin
   struct alignas(64) Part {  // each thread writes to its own cache line
     Releases releases;
   };
-  std::vector<Part> parts(std::min(parallel_threads(), kMostThreadsToLoad));
+  std::vector<Part> parts(std::min(parallel_threads(), kMaxThreadsToLoad));
   TRYV(state_.load_releases(parts.size(), [&](std::size_t part, Release& release, std::string_view frame) -> Result<> {
     TRY(parts[part].releases.emplace_back(), pack_in_clear(keyring.get(), release, frame));
     return {};

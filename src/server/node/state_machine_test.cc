@@ -11,7 +11,7 @@ class StateMachineTest : public StateMachineFixture {
  protected:
   void start_serving(StateMachine& machine) {
     EXPECT_TRUE(machine.start_serving([this](const MessagePtr& message, std::move_only_function<void()> then) {
-      told_.push_back(message->cluster_id);
+      delivered_.push_back(message->cluster_id);
       if (then) then();
     }));
   }
@@ -21,7 +21,7 @@ class StateMachineTest : public StateMachineFixture {
   }
 
   // The first message to the I/O threads.
-  std::vector<std::string> contents_told() {
+  std::vector<std::string> contents_delivered() {
     std::vector<std::string> contents;
     EXPECT_TRUE(machine_.start_serving([&](const MessagePtr& message, std::move_only_function<void()>) {
       EXPECT_TRUE(message->everything);
@@ -31,23 +31,23 @@ class StateMachineTest : public StateMachineFixture {
     return contents;
   }
 
-  std::vector<std::string> told_;  // the cluster id of each message
+  std::vector<std::string> delivered_;  // the cluster id of each message
 };
 
 TEST_F(StateMachineTest, TellsIoThreadsOfANewCluster) {
   start_serving(machine_);
-  EXPECT_THAT(told_, testing::ElementsAre(""));
+  EXPECT_THAT(delivered_, testing::ElementsAre(""));
   deliver(commands_.initialize());
-  EXPECT_THAT(told_.back(), commands_.initialize().initialize_cluster().cluster_id());
+  EXPECT_THAT(delivered_.back(), commands_.initialize().initialize_cluster().cluster_id());
   deliver(commands_.put_user("li"));
-  EXPECT_THAT(told_.back(), "") << "they know";
+  EXPECT_THAT(delivered_.back(), "") << "they know";
 }
 
 TEST_F(StateMachineTest, TellsIoThreadsOfAnExistingCluster) {
   deliver(commands_.initialize());
   ASSERT_TRUE(machine_.commit());
   start_serving(machine_);
-  EXPECT_THAT(told_.back(), commands_.initialize().initialize_cluster().cluster_id());
+  EXPECT_THAT(delivered_.back(), commands_.initialize().initialize_cluster().cluster_id());
 }
 
 TEST_F(StateMachineTest, RejectsASecondCluster) {
@@ -56,7 +56,7 @@ TEST_F(StateMachineTest, RejectsASecondCluster) {
   log::Command second = commands_.initialize();
   second.mutable_initialize_cluster()->set_cluster_id("another");
   deliver(second);
-  EXPECT_THAT(told_.back(), "");
+  EXPECT_THAT(delivered_.back(), "");
   ASSERT_TRUE(machine_.commit());
   EXPECT_EQ(machine_.group(), commands_.initialize().initialize_cluster().cluster_id());
 }
@@ -70,9 +70,9 @@ TEST_F(StateMachineTest, TellsIoThreadsOfTheClusterInASnapshot) {
   const auto fresh = state::State::open(folder_.path() / "other.db").value();
   StateMachine other(*fresh, counters_, committed_, {.jwt_secret = "a secret that is long enough for tests"});
   start_serving(other);
-  EXPECT_THAT(told_.back(), "");
+  EXPECT_THAT(delivered_.back(), "");
   ASSERT_TRUE(other.restore(file));
-  EXPECT_EQ(told_.back(), commands_.initialize().initialize_cluster().cluster_id());
+  EXPECT_EQ(delivered_.back(), commands_.initialize().initialize_cluster().cluster_id());
 }
 
 TEST_F(StateMachineTest, UsesDataReadAheadIfUnchanged) {
@@ -81,7 +81,7 @@ TEST_F(StateMachineTest, UsesDataReadAheadIfUnchanged) {
   deliver(commands_.publish("dev/shop/default/a", "2", "text"));
   ASSERT_TRUE(machine_.commit());
   machine_.read_ahead();
-  EXPECT_THAT(contents_told(), testing::ElementsAre("2", "1"));
+  EXPECT_THAT(contents_delivered(), testing::ElementsAre("2", "1"));
 }
 
 TEST_F(StateMachineTest, ReadsDataAgainAfterAChange) {
@@ -90,7 +90,7 @@ TEST_F(StateMachineTest, ReadsDataAgainAfterAChange) {
   ASSERT_TRUE(machine_.commit());
   machine_.read_ahead();
   deliver(commands_.publish("dev/shop/default/a", "new", "text"));
-  EXPECT_THAT(contents_told(), testing::ElementsAre("new"));
+  EXPECT_THAT(contents_delivered(), testing::ElementsAre("new"));
 }
 
 // A client may read the metrics as soon as it has the response to its publish.

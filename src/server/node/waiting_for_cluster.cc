@@ -13,7 +13,7 @@ Task<http::Response> answered(http::Response response) {
 
 Phrase waits_for(const consensus::Status& log, bool joins) {
   if (log.majority_lost) return errors::WaitsForRecovery{.cause = *log.majority_lost};
-  if (!log.trouble.empty()) return errors::WaitsForWritableLog{.cause = log.trouble};
+  if (!log.error.empty()) return errors::WaitsForWritableLog{.cause = log.error};
   if (log.servers.empty()) {
     if (!joins) return errors::WaitsForPeers{.what = log.waits_for};
     return errors::WaitsToBeAdded{.node = log.node_id.text()};

@@ -52,7 +52,7 @@ TEST(WaitsFor, ExplainsHowToAddAJoiningNode) {
 }
 
 TEST(WaitsFor, ReportsErrorsOfTheLog) {
-  EXPECT_THAT(waiting_text({.node_id = 1, .trouble = "no room"}, false), HasSubstr("no room"));
+  EXPECT_THAT(waiting_text({.node_id = 1, .error = "no room"}, false), HasSubstr("no room"));
 }
 
 http::Response ask(const http::Router& router, http::Method method, std::string target) {

@@ -14,7 +14,7 @@
 namespace cc::notifications {
 namespace {
 
-constexpr std::size_t kMostRecipients = 50, kLongestAnswer = 200;
+constexpr std::size_t kMaxRecipients = 50, kLongestAnswer = 200;
 
 // No config can have this key, so encrypted values of configs and subscriptions cannot be exchanged.
 std::string sealing_place(std::string_view subscription, std::string_view what) {
@@ -41,8 +41,8 @@ std::vector<std::string> recipients_in(std::string_view list) {
 Result<> check_recipients(const Options& options, std::string_view list) {
   if (options.mail.url.empty()) return fail(errors::MailServerRequired{});
   const auto recipients = recipients_in(list);
-  if (recipients.empty() || recipients.size() > kMostRecipients)
-    return fail(errors::MailRecipientCount{.most = kMostRecipients});
+  if (recipients.empty() || recipients.size() > kMaxRecipients)
+    return fail(errors::MailRecipientCount{.max = kMaxRecipients});
   for (const std::string& each : recipients)
     TRYV(check_mail_address(each));
   return {};

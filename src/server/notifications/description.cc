@@ -12,7 +12,7 @@
 namespace cc::notifications {
 namespace {
 
-constexpr std::size_t kMostKeys = 8, kMostComparisons = 1000;
+constexpr std::size_t kMaxKeys = 8, kMaxComparisons = 1000;
 constexpr std::size_t kLargestCompared = 256u << 10;  // maximum size in bytes of contents that are compared
 
 void hide_values(ChangedKey& key) {
@@ -44,7 +44,7 @@ ChangedKeys compare_keys(const Release& before, Format format, std::string_view 
   auto changed = changed_keys(before.format, before.content, format, content);
   if (!changed) return keys;
   const bool of_properties = before.format == Format::properties || format == Format::properties;
-  for (ChangedKey& each : *changed | std::views::take(kMostKeys))
+  for (ChangedKey& each : *changed | std::views::take(kMaxKeys))
     keys.first.push_back(harmless_part_of(std::move(each), of_properties));
   keys.more = changed->size() - keys.first.size();
   return keys;
@@ -56,7 +56,7 @@ Result<ChangedKeys> ChangeDescriber::compare_once(Revision revision, const std::
                                                   const std::function<Result<ChangedKeys>()>& compare) const {
   if (const auto known = compared_.find({revision, key}); known != compared_.end()) return known->second;
   TRY(ChangedKeys keys, compare());
-  if (compared_.size() == kMostComparisons) compared_.erase(compared_.begin());
+  if (compared_.size() == kMaxComparisons) compared_.erase(compared_.begin());
   compared_.emplace(std::pair(revision, key), keys);
   return keys;
 }

@@ -42,7 +42,7 @@ curl::Options without_proxy(const OutgoingOptions& options, const std::stop_toke
           .trust = curl::Trust::file_and_system,
           .proxy = "",
           .timeout = options.timeout,
-          .most_body = kLargestAnswer,
+          .max_body = kLargestAnswer,
           .resolves_dots = true,
           .stop = stop,
           .grace_at_stop = kGraceAtStop};
@@ -138,7 +138,7 @@ Result<OutgoingAnswer> Outgoing::get(const std::string& url, const std::stop_tok
 }
 
 Result<OutgoingAnswer> Outgoing::post_to_each(const Post& request, const std::stop_token& stop) {
-  constexpr std::size_t kMostAddresses = 1000;
+  constexpr std::size_t kMaxAddresses = 1000;
   TRYV(check_url(options_, request.url));
   curl::Options how = without_proxy(options_, stop);
   how.own_connection = true;
@@ -153,7 +153,7 @@ Result<OutgoingAnswer> Outgoing::post_to_each(const Post& request, const std::st
     sent = send_to_next();
   }
   Result<OutgoingAnswer> first = answer_of(sent, options_, stop);
-  while (!sent.address.empty() && done.size() + 1 < kMostAddresses) {
+  while (!sent.address.empty() && done.size() + 1 < kMaxAddresses) {
     done.push_back(sent.address);
     sent = send_to_next();
     if (!sent.address.empty() && first && first->good()) first = answer_of(sent, options_, stop);

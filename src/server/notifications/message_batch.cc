@@ -29,13 +29,13 @@ void add_target(Change& change, std::string target) {
 }  // namespace
 
 bool MessageBatch::add(AuditRecord record) {
-  if (most_commits_ == 1 || messages_.empty()) {
+  if (max_commits_ == 1 || messages_.empty()) {
     if (messages_.size() == kWebhooksAtOnce) return false;
     messages_.emplace_back();
   }
   Message& message = messages_.back();
-  if (most_commits_ != 1 && (message.changes.empty() || message.changes.back().record.revision != record.revision)) {
-    if (commits_ == most_commits_) return false;
+  if (max_commits_ != 1 && (message.changes.empty() || message.changes.back().record.revision != record.revision)) {
+    if (commits_ == max_commits_) return false;
     ++commits_;
   }
   message.last = record.id;

@@ -20,14 +20,14 @@ struct Message {
 class MessageBatch {
  public:
   // `commits`: see FormLimits.
-  explicit MessageBatch(std::size_t commits) : most_commits_(commits) {}
+  explicit MessageBatch(std::size_t commits) : max_commits_(commits) {}
 
   // Returns false, and adds nothing, if the record belongs to the next batch. requires: ascending ids
   bool add(AuditRecord record);
   std::vector<Message>& messages() { return messages_; }
 
  private:
-  std::size_t most_commits_;
+  std::size_t max_commits_;
   std::size_t commits_ = 0;
   std::vector<Message> messages_;
 };

@@ -18,19 +18,19 @@ namespace {
 namespace json = boost::json;
 using namespace std::chrono_literals;
 
-// Renders the text in at most `most` bytes. If it is longer, it omits the changed keys, then the comments, then the
+// Renders the text in at most `max` bytes. If it is longer, it omits the changed keys, then the comments, then the
 // links, then entries.
 template <class Render>
-std::string fitted(Text text, std::size_t most, Language language, const Render& render) {
+std::string fitted(Text text, std::size_t max, Language language, const Render& render) {
   std::string out = render(text);
   for (const auto shorten : {+[](Entry& entry) { entry.details.clear(); }, +[](Entry& entry) { entry.comment.clear(); },
                              +[](Entry& entry) { entry.url.clear(); }}) {
-    if (out.size() <= most) return out;
+    if (out.size() <= max) return out;
     std::ranges::for_each(text.entries, shorten);
     out = render(text);
   }
   const std::size_t all = text.entries.size();
-  for (std::size_t kept = all - 1; out.size() > most && kept > 0; --kept) {
+  for (std::size_t kept = all - 1; out.size() > max && kept > 0; --kept) {
     text.entries.resize(kept);
     text.entries.push_back({.sentence = more_text(all - kept, language), .comment = {}, .details = {}, .url = {}});
     out = render(text);
@@ -196,8 +196,8 @@ FormLimits limits_of(MessageForm form) noexcept {
 
 std::string slack_body(const Text& text, Language language) {
   // Slack allows 3000 characters in a section, and refuses messages with more than about 12,000 in all sections.
-  constexpr std::size_t kLongestSection = 2900, kMost = 10'000;
-  return fitted(text, kMost, language, [](const Text& it) {
+  constexpr std::size_t kLongestSection = 2900, kMax = 10'000;
+  return fitted(text, kMax, language, [](const Text& it) {
     json::array blocks;
     for (const Entry& entry : it.entries) {
       std::string lines = fmt::format("*{}*", escaped_for_slack(entry.sentence));
@@ -218,8 +218,8 @@ std::string slack_body(const Text& text, Language language) {
 }
 
 std::string teams_body(const Text& text, Language language) {
-  constexpr std::size_t kMost = 20'000;  // Teams allows 28 KB after its own conversion
-  return fitted(text, kMost, language, [](const Text& it) {
+  constexpr std::size_t kMax = 20'000;  // Teams allows 28 KB after its own conversion
+  return fitted(text, kMax, language, [](const Text& it) {
     const auto run = [](std::string_view words, bool bold) -> json::object {
       // A TextRun shows plain text; a TextBlock would interpret Markdown.
       return {{"type", "RichTextBlock"},
@@ -251,8 +251,8 @@ std::string teams_body(const Text& text, Language language) {
 }
 
 std::string dingtalk_body(const Text& text, Language language) {
-  constexpr std::size_t kMost = 15'000;
-  return fitted(text, kMost, language, [](const Text& it) {
+  constexpr std::size_t kMax = 15'000;
+  return fitted(text, kMax, language, [](const Text& it) {
     const std::string markdown =
         fmt::format("#### {}\n\n{}", plain_in_markdown("config-center"), markdown_of(it, "\n\n"));
     return json::serialize(
@@ -261,16 +261,16 @@ std::string dingtalk_body(const Text& text, Language language) {
 }
 
 std::string wecom_body(const Text& text, Language language) {
-  constexpr std::size_t kMost = 4096;  // of the content
+  constexpr std::size_t kMax = 4096;  // of the content
   const std::string content =
-      fitted(text, kMost, language, [](const Text& it) { return "config-center\n" + markdown_of(it, "\n"); });
+      fitted(text, kMax, language, [](const Text& it) { return "config-center\n" + markdown_of(it, "\n"); });
   return json::serialize(json::object{{"msgtype", "markdown"}, {"markdown", json::object{{"content", content}}}});
 }
 
 // The card has the JSON structure 1.0: clients of Feishu before 7.20 do not show cards with the structure 2.0.
 std::string feishu_body(const Text& text, Language language, const FeishuSignature* signature) {
-  constexpr std::size_t kMost = 18'000;  // 20 KB are allowed
-  return fitted(text, kMost, language, [&](const Text& it) {
+  constexpr std::size_t kMax = 18'000;  // 20 KB are allowed
+  return fitted(text, kMax, language, [&](const Text& it) {
     json::array elements;
     for (const Entry& entry : it.entries) {
       elements.push_back(json::object{{"tag", "div"}, {"text", plain_text(lines_of(entry))}});
@@ -296,8 +296,8 @@ std::string feishu_body(const Text& text, Language language, const FeishuSignatu
 
 std::string mail_text(const Text& text, Language language, const std::string& from, const std::string& to,
                       std::string_view id, Wall now) {
-  constexpr std::size_t kMost = 100'000, kEncodedLine = 76;
-  const std::string body = fitted(text, kMost, language, [](const Text& it) {
+  constexpr std::size_t kMax = 100'000, kEncodedLine = 76;
+  const std::string body = fitted(text, kMax, language, [](const Text& it) {
     std::string lines;
     for (const Entry& entry : it.entries) {
       if (!lines.empty()) lines += "\n\n";

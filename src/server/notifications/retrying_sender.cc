@@ -41,9 +41,9 @@ constexpr milliseconds kFromRecordToRecord = 5s;
 constexpr std::uint64_t kFarBehind = 10'000;
 constexpr milliseconds kLongAgo = 1h;
 // The state keeps so many delivered, and so many failed messages of each subscription. Earlier ones are not recorded.
-constexpr std::size_t kMostRecorded = 300;
+constexpr std::size_t kMaxRecorded = 300;
 // Deliveries in one entry of the log. The results of further subscriptions are in the next one.
-constexpr std::size_t kMostInOneRecord = 3000;
+constexpr std::size_t kMaxInOneRecord = 3000;
 
 std::uint64_t open_files_allowed() {
   rlimit limit{};
@@ -83,7 +83,7 @@ RetryingSender::RetryingSender(Options options, Source source, const Clock& cloc
     : options_(std::move(options)),
       source_(std::move(source)),
       clock_(clock),
-      most_runs_(most_runs_for(open_files_allowed())),
+      max_runs_(max_runs_for(open_files_allowed())),
       feed_(source_.state_file, kFeedConnections) {}
 RetryingSender::~RetryingSender() = default;
 
@@ -246,7 +246,7 @@ void RetryingSender::start_runs(const std::stop_token& stop) {
                          .application = of.subscription.application,
                          .failing = of.subscription.failure.attempts != 0};
   };
-  RunLimit limit(most_runs_ - std::min(most_runs_, leftover_.size()));
+  RunLimit limit(max_runs_ - std::min(max_runs_, leftover_.size()));
   for (const auto& [name, channel] : channels_) {
     if (channel.running.valid()) limit.add(run_of(channel));
   }
@@ -319,7 +319,7 @@ void RetryingSender::drop_surplus(Channel& channel) {
   std::vector<Delivery> kept;
   for (Delivery& each : channel.deliveries | std::views::reverse) {
     std::size_t& count = each.state == Delivery::State::delivered ? delivered : failed;
-    if (each.first <= channel.recorded_position || ++count <= kMostRecorded) kept.push_back(std::move(each));
+    if (each.first <= channel.recorded_position || ++count <= kMaxRecorded) kept.push_back(std::move(each));
   }
   std::ranges::reverse(kept);
   channel.deliveries = std::move(kept);
@@ -350,7 +350,7 @@ void RetryingSender::record(const std::stop_token& stop, bool last) {
   std::vector<Progress> all;
   std::size_t results = 0;
   for (const Channel* const each : worth) {
-    if (results >= kMostInOneRecord) break;
+    if (results >= kMaxInOneRecord) break;
     const Channel& channel = *each;
     results += channel.deliveries.size() + 1;
     const Subscription& it = channel.subscription;
@@ -409,8 +409,8 @@ Result<RetryingSender::Pending> RetryingSender::read_messages(const Subscription
   MessageBatch batch(limits_of(subscription.form).commits);
   Pending pending{.until = after};
   for (bool is_full = false; !is_full && !pending.all;) {
-    const auto at_most = static_cast<std::size_t>(std::min<std::uint64_t>(kRecordsAtOnce, last - pending.until));
-    TRY(auto read, feed_.changes(pending.until, at_most, reading(stop)));
+    const auto limit = static_cast<std::size_t>(std::min<std::uint64_t>(kRecordsAtOnce, last - pending.until));
+    TRY(auto read, feed_.changes(pending.until, limit, reading(stop)));
     for (AuditRecord& each : read.records) {
       const std::uint64_t id = each.id;
       is_full = id <= last && is_wanted(subscription, each) && !batch.add(std::move(each));

@@ -53,8 +53,8 @@ class RetryingSender {
     std::function<Result<>(const std::stop_token& stop)> catch_up;
     std::function<Result<sealing::KeyringPtr>()> keyring;
     std::function<std::string()> cluster_id;  // "" until there is a cluster
-    // Writes the progress to the log; fails after `patience`.
-    std::function<Result<>(const std::vector<Progress>& progress, std::chrono::milliseconds patience,
+    // Writes the progress to the log; fails after `timeout`.
+    std::function<Result<>(const std::vector<Progress>& progress, std::chrono::milliseconds timeout,
                            const std::stop_token& stop)>
         record;
     // Waits until a receiver can read all that the file contains at the other nodes of this site, too.
@@ -141,7 +141,7 @@ class RetryingSender {
   const Options options_;
   const Source source_;
   const Clock& clock_;
-  const std::size_t most_runs_;
+  const std::size_t max_runs_;
   const state::NotificationFeed feed_;
   ChangeDescriber describer_{feed_, source_.keyring};
   std::string cluster_id_;

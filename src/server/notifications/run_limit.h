@@ -13,7 +13,7 @@
 namespace cc::notifications {
 
 // The number of concurrent runs in a process that may open so many files.
-std::size_t most_runs_for(std::uint64_t open_files);
+std::size_t max_runs_for(std::uint64_t open_files);
 
 class RunLimit {
  public:
@@ -22,13 +22,13 @@ class RunLimit {
     std::string_view server, application;
     bool failing;  // the latest attempt has failed
   };
-  explicit RunLimit(std::size_t most) : most_(most) {}
+  explicit RunLimit(std::size_t max) : max_(max) {}
 
   bool allows(const Run& run) const;
   void add(const Run& run);
 
  private:
-  std::size_t most_, all_ = 0, failing_ = 0;
+  std::size_t max_, all_ = 0, failing_ = 0;
   std::map<std::string_view, std::size_t> of_server_, of_application_;
 };
 

@@ -18,7 +18,7 @@ std::size_t fill_with_runs(RunLimit& limit, const RunLimit::Run& run) {
 }
 
 TEST(RunLimits, AllowAThousandFirstAttemptsToOneServer) {
-  RunLimit limit(most_runs_for(524'288));
+  RunLimit limit(max_runs_for(524'288));
   EXPECT_GT(fill_with_runs(limit, {.server = "chat", .application = "", .failing = false}), 1000u);
   EXPECT_TRUE(limit.allows({.server = "other", .application = "shop", .failing = false}));
 }

@@ -35,11 +35,11 @@ void CopyMonitor::run(const std::stop_token& stop) {
   ::pthread_setname_np(::pthread_self(), "cc-edge-watch");
   for (; !stop.stop_requested(); interruptible_sleep(kMonitorInterval, stop)) {
     const auto looked = look(stop);
-    const std::string trouble = looked ? "" : looked.error().message;
+    const std::string error = looked ? "" : looked.error().message;
     if (stop.stop_requested()) return;
-    report_endpoints(trouble);
+    report_endpoints(error);
     if (!looked) primary_.reset();
-    if (status_.set_read_error(trouble) && !looked)
+    if (status_.set_read_error(error) && !looked)
       kLog.debug("cannot check the edge copy", {{"reason", looked.error()}});
   }
 }
@@ -91,12 +91,12 @@ Result<milliseconds> CopyMonitor::lag_behind(const Position& state, const Deadli
   return std::max(clock_.wall() - batch.releases.front().release->time, 0ms);
 }
 
-void CopyMonitor::report_endpoints(const std::string& trouble) {
+void CopyMonitor::report_endpoints(const std::string& error) {
   std::vector<ProjectionStatus::Endpoint> endpoints;
   endpoints.push_back({.address = address_,
                        .role = primary_ ? "primary" : "",
                        .revision = primary_ ? seen_.revision : 0,
-                       .trouble = primary_ ? "" : trouble});
+                       .error = primary_ ? "" : error});
   if (primary_) {
     for (const std::string& replica : primary_->replicas)
       endpoints.push_back({.address = replica, .role = "replica"});

@@ -27,7 +27,7 @@ class CopyMonitor {
   Result<> look(const std::stop_token& stop);
   Result<MaybePosition> look_at_redis(const std::stop_token& stop);
   Result<std::chrono::milliseconds> lag_behind(const Position& state, const Deadline& until);
-  void report_endpoints(const std::string& trouble);
+  void report_endpoints(const std::string& error);
 
   Servers servers_;
   Keys keys_;

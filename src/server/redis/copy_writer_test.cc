@@ -58,14 +58,14 @@ class RedisCopyTest : public state::StateTest {
 
   // The messages that a subscriber receives, up to the one for `last`.
   static std::vector<std::string> messages_until(Redis& subscriber, const std::string& last) {
-    std::vector<std::string> told;
-    while (told.empty() || !told.back().contains(last)) {
+    std::vector<std::string> messages;
+    while (messages.empty() || !messages.back().contains(last)) {
       // While subscribed, messages are mixed with the replies.
       const auto reply = subscriber.ask({"PING"});
       if (!reply) break;
-      if (reply->items.size() == 3 && reply->items[0].text == "message") told.push_back(reply->items[2].text);
+      if (reply->items.size() == 3 && reply->items[0].text == "message") messages.push_back(reply->items[2].text);
     }
-    return told;
+    return messages;
   }
 
   SystemClock clock;
@@ -182,7 +182,7 @@ TEST_F(RedisCopyTest, IsKeptWhileTheStateIsBehindIt) {
   ASSERT_TRUE(redis.exchange());
   Leader& leader = lead();
   ASSERT_TRUE(
-      eventually([&] { return leader.status.read().trouble.contains("does not have all committed changes yet"); }));
+      eventually([&] { return leader.status.read().error.contains("does not have all committed changes yet"); }));
   EXPECT_EQ(content(kKey), "of a leader that knew more");
   caught_up = true;
   settle();
@@ -194,8 +194,8 @@ TEST_F(RedisCopyTest, KeepsTheCopyOfAnotherCluster) {
   add_write_position(redis, keys, {.cluster_id = "another", .release = 1, .release_revision = 1, .revision = 1});
   ASSERT_TRUE(redis.exchange());
   Leader& leader = lead();
-  ASSERT_TRUE(eventually([&] { return !leader.status.read().trouble.empty(); }));
-  EXPECT_THAT(leader.status.read().trouble, HasSubstr("copy of another cluster"));
+  ASSERT_TRUE(eventually([&] { return !leader.status.read().error.empty(); }));
+  EXPECT_THAT(leader.status.read().error, HasSubstr("copy of another cluster"));
   EXPECT_EQ(redis.ask({"DBSIZE"})->number, 1);
 }
 

@@ -23,7 +23,7 @@ constexpr milliseconds kEach = 1s;
 // Each read of a list starts this long before its newest entry, because the clocks of the nodes differ.
 constexpr std::int64_t kOverlapMs = 60'000;
 // The limit for counts and notices while Redis is slow or not available.
-constexpr std::size_t kMostHeld = 10'000;
+constexpr std::size_t kMaxHeld = 10'000;
 
 std::int64_t ms_of(Wall time) {
   return time.time_since_epoch().count();
@@ -49,10 +49,11 @@ SharedCounters::SharedCounters(Servers servers, Keys keys, std::vector<List> lis
 SharedCounters::~SharedCounters() = default;
 
 void SharedCounters::count(const std::string& what, std::uint64_t times, milliseconds keep, bool from_first,
-                           std::function<void(std::uint64_t)> told) {
+                           std::function<void(std::uint64_t)> on_total) {
   const std::lock_guard lock(mutex_);
-  if (counted_.size() >= kMostHeld) return;
-  counted_.push_back({.what = what, .times = times, .keep = keep, .from_first = from_first, .told = std::move(told)});
+  if (counted_.size() >= kMaxHeld) return;
+  counted_.push_back(
+      {.what = what, .times = times, .keep = keep, .from_first = from_first, .on_total = std::move(on_total)});
 }
 
 void SharedCounters::forget(const std::string& what) {
@@ -61,7 +62,7 @@ void SharedCounters::forget(const std::string& what) {
 
 void SharedCounters::announce(Notice notice) {
   const std::lock_guard lock(mutex_);
-  if (announced_.size() < kMostHeld) announced_.push_back(std::move(notice));
+  if (announced_.size() < kMaxHeld) announced_.push_back(std::move(notice));
 }
 
 void SharedCounters::run(const std::stop_token& stop) {
@@ -71,11 +72,11 @@ void SharedCounters::run(const std::stop_token& stop) {
     if (listener_.before) listener_.before();
     const auto exchanged = exchange(stop);
     if (stop.stop_requested()) return;
-    const std::string trouble = exchanged ? "" : exchanged.error().message;
-    if (trouble.empty() && !trouble_.empty()) kLog.info("shared counters work again");
-    if (!trouble.empty() && trouble_.empty())
-      kLog.warn("Redis is not available: each node uses its own counters", {{"reason", trouble}});
-    trouble_ = trouble;
+    const std::string error = exchanged ? "" : exchanged.error().message;
+    if (error.empty() && !error_.empty()) kLog.info("shared counters work again");
+    if (!error.empty() && error_.empty())
+      kLog.warn("Redis is not available: each node uses its own counters", {{"reason", error}});
+    error_ = error;
     if (exchanged) {
       backoff.reset();
     } else {
@@ -112,7 +113,8 @@ Result<> SharedCounters::exchange(const std::stop_token& stop) {
     announced_.erase(announced_.begin(), announced_.begin() + static_cast<std::ptrdiff_t>(announced.size()));
   }
   for (std::size_t i = 0; i < counted.size(); ++i) {
-    if (counted[i].told) counted[i].told(static_cast<std::uint64_t>(std::max<std::int64_t>(replies[2 * i].number, 0)));
+    if (counted[i].on_total)
+      counted[i].on_total(static_cast<std::uint64_t>(std::max<std::int64_t>(replies[2 * i].number, 0)));
   }
   for (std::size_t i = 0; i < lists_.size(); ++i)
     hear(lists_[i], replies[replies.size() - lists_.size() + i]);

@@ -44,9 +44,9 @@ class SharedCounters {
   ~SharedCounters();  // stops soon, and joins the thread
 
   // Adds `times` to a counter. The counter restarts if nothing was added for `keep`, or, with `from_first`, when it
-  // is that old. `told` is called with the new total of all nodes. Thread-safe; does not block.
+  // is that old. `on_total` is called with the new total of all nodes. Thread-safe; does not block.
   void count(const std::string& what, std::uint64_t times, std::chrono::milliseconds keep, bool from_first,
-             std::function<void(std::uint64_t total)> told);
+             std::function<void(std::uint64_t total)> on_total);
   // Resets the counter at the next exchange. Counts of other nodes since this call may be lost.
   void forget(const std::string& what);
   void announce(Notice notice);
@@ -57,7 +57,7 @@ class SharedCounters {
     std::uint64_t times = 0;  // 0 resets the counter
     std::chrono::milliseconds keep{};
     bool from_first = false;
-    std::function<void(std::uint64_t)> told;
+    std::function<void(std::uint64_t)> on_total;
   };
 
   void run(const std::stop_token& stop);
@@ -78,7 +78,7 @@ class SharedCounters {
 
   // Used only by the thread.
   std::optional<Redis> redis_;
-  std::string trouble_;
+  std::string error_;
   struct Heard {
     std::string from = "-inf";      // the time of the first announcement to read
     std::set<std::string> members;  // members at the last exchange

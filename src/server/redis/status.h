@@ -15,18 +15,18 @@ class Status {
   ProjectionStatus read() const {
     const std::lock_guard lock(mutex_);
     ProjectionStatus status = status_;
-    status.trouble = !write_error_.empty() ? write_error_ : read_error_;
+    status.error = !write_error_.empty() ? write_error_ : read_error_;
     return status;
   }
 
-  // Does not set `trouble`: see below.
+  // Does not set `error`: see below.
   void change(const std::function<void(ProjectionStatus&)>& change) {
     const std::lock_guard lock(mutex_);
     change(status_);
   }
   // "" for no error. Returns whether the message has changed, so that each message is logged once.
-  bool set_write_error(std::string trouble) { return replace(write_error_, std::move(trouble)); }
-  bool set_read_error(std::string trouble) { return replace(read_error_, std::move(trouble)); }
+  bool set_write_error(std::string error) { return replace(write_error_, std::move(error)); }
+  bool set_read_error(std::string error) { return replace(read_error_, std::move(error)); }
 
   // Called after a write that is complete up to this revision. Results of a check that began before it are ignored.
   void wrote(Revision revision, std::uint64_t lag_revisions, std::chrono::milliseconds lag) {
@@ -49,10 +49,10 @@ class Status {
   }
 
  private:
-  bool replace(std::string& trouble, std::string by) {
+  bool replace(std::string& error, std::string by) {
     const std::lock_guard lock(mutex_);
-    if (trouble == by) return false;
-    trouble = std::move(by);
+    if (error == by) return false;
+    error = std::move(by);
     return true;
   }
 

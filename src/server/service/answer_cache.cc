@@ -107,7 +107,7 @@ class AnswerCache::Impl {
     bool claimed = false;                      // the caller must create a Claim
   };
 
-  explicit Impl(std::size_t most_bytes) : most_bytes_(most_bytes) {}
+  explicit Impl(std::size_t max_bytes) : max_bytes_(max_bytes) {}
 
   AnswerEntryPtr find(const AnswerKey& key) const {
     const std::lock_guard lock(mutex_);
@@ -133,12 +133,12 @@ class AnswerCache::Impl {
     return readers_.emplace_back();
   }
 
-  std::size_t largest() const { return most_bytes_ / 8; }
-  bool has_too_many_dropped() const { return existing_bytes_->load(std::memory_order_relaxed) > 2 * most_bytes_; }
+  std::size_t largest() const { return max_bytes_ / 8; }
+  bool has_too_many_dropped() const { return existing_bytes_->load(std::memory_order_relaxed) > 2 * max_bytes_; }
 
   Statistics statistics() const {
     const std::lock_guard lock(mutex_);
-    Statistics all{.misses = misses_, .evictions = evictions_, .bytes = bytes_, .most_bytes = most_bytes_};
+    Statistics all{.misses = misses_, .evictions = evictions_, .bytes = bytes_, .max_bytes = max_bytes_};
     for (const Reader& reader : readers_)
       all.hits += reader.hits.load(std::memory_order_relaxed);
     return all;
@@ -191,7 +191,7 @@ class AnswerCache::Impl {
   void insert(std::string_view maker, const AnswerEntryPtr& entry, std::list<AnswerEntryPtr>& removed) {
     if (const auto older = places_.find(entry->key.name()); older != places_.end()) remove(older, removed);
     if (entry->bytes > largest()) return;
-    while (bytes_ + entry->bytes > most_bytes_)
+    while (bytes_ + entry->bytes > max_bytes_)
       evict(removed);
     const auto share = shares_.try_emplace(std::string(maker)).first;
     std::list<AnswerEntryPtr>& entries = share->second.entries;
@@ -201,9 +201,9 @@ class AnswerCache::Impl {
 
   // The CLOCK algorithm within the largest share.
   void evict(std::list<AnswerEntryPtr>& removed) {
-    constexpr int kMostSpared = 1024;  // limits the time with the lock
+    constexpr int kMaxSpared = 1024;  // limits the time with the lock
     std::list<AnswerEntryPtr>& entries = shares_.find(by_size_.rbegin()->second)->second.entries;
-    for (int spared = 0; spared < kMostSpared && entries.front()->used.exchange(false); ++spared)
+    for (int spared = 0; spared < kMaxSpared && entries.front()->used.exchange(false); ++spared)
       entries.splice(entries.end(), entries, entries.begin());
     remove(places_.find(entries.front()->key.name()), removed);
     ++evictions_;
@@ -226,7 +226,7 @@ class AnswerCache::Impl {
     }
   }
 
-  const std::size_t most_bytes_;
+  const std::size_t max_bytes_;
   const Entry::Total existing_bytes_ = std::make_shared<std::atomic<std::size_t>>(0);
   mutable std::mutex mutex_;  // guards the following
   Shares shares_;
@@ -242,7 +242,7 @@ std::size_t AnswerCache::default_size() {
   return std::min<std::uint64_t>(memory_size() / 16, 256u << 20);
 }
 
-AnswerCache::AnswerCache(std::size_t most_bytes) : impl_(std::make_unique<Impl>(most_bytes)) {}
+AnswerCache::AnswerCache(std::size_t max_bytes) : impl_(std::make_unique<Impl>(max_bytes)) {}
 AnswerCache::~AnswerCache() = default;
 
 AnswerCache::Reader& AnswerCache::add_reader() {

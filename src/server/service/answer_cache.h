@@ -66,19 +66,19 @@ class AnswerCache {
 
   struct Statistics {
     std::uint64_t hits = 0, misses = 0, evictions = 0;
-    std::uint64_t bytes = 0, most_bytes = 0;
+    std::uint64_t bytes = 0, max_bytes = 0;
   };
 
   // 1/16 of the memory, and at most 256 MiB.
   static std::size_t default_size();
-  // `most_bytes`: for all answers with their keys.
-  explicit AnswerCache(std::size_t most_bytes = default_size());
+  // `max_bytes`: for all answers with their keys.
+  explicit AnswerCache(std::size_t max_bytes = default_size());
   ~AnswerCache();
 
   Reader& add_reader();  // valid as long as the cache
   // A larger answer is shared only by the requests that wait while it is made.
   std::size_t largest() const;
-  // Whether clients are still receiving more than `most_bytes` of answers that the cache no longer has. Further
+  // Whether clients are still receiving more than `max_bytes` of answers that the cache no longer has. Further
   // responses must then be counted one by one.
   bool has_too_many_dropped() const;
   Statistics statistics() const;

@@ -163,7 +163,7 @@ TEST_F(AnswerCacheTest, EndlessRequestsOfOneCallerReplaceOnlyItsOwnAnswers) {
   for (int i = 0; i < 200; ++i) {
     get("eve", AnswerKey("eve").add(std::to_string(i)), size);
     ASSERT_NE(find_answer(node.context(), AnswerKey("popular")), nullptr);
-    ASSERT_LE(cache().statistics().bytes, cache().statistics().most_bytes);
+    ASSERT_LE(cache().statistics().bytes, cache().statistics().max_bytes);
   }
   EXPECT_GT(cache().statistics().evictions, 150U);
   for (int i = 0; i < 8; ++i)

@@ -10,12 +10,12 @@
 namespace cc::service {
 
 // Checks a permission. Writes an audit record if it is refused, except for a dry run, which attempts no change.
-Result<> authorise(Context& context, const Call& call, Permission permission, std::string_view action,
+Result<> authorize(Context& context, const Call& call, Permission permission, std::string_view action,
                    std::string_view target, std::string_view environment = {}, std::string_view application = {});
-Result<> authorise(Context& context, const Call& call, Permission permission, std::string_view action,
+Result<> authorize(Context& context, const Call& call, Permission permission, std::string_view action,
                    const ConfigKey& key);
 // For lists: refuses only callers who may see nothing at all.
-Result<> authorise_somewhere(Context& context, const Call& call, Permission permission, std::string_view action,
+Result<> authorize_somewhere(Context& context, const Call& call, Permission permission, std::string_view action,
                              std::string_view environment = {}, std::string_view application = {});
 // For an object whose scope is known only after it was looked up: turns a refusal into the error for a missing object,
 // which has the message `missing`. The refusal would show that the object exists, and name its application.

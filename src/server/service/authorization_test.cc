@@ -12,12 +12,12 @@ namespace {
 
 using testing::HasSubstr;
 
-TEST(Authorise, AllowsPermittedRequestsAndRecordsRefusedOnes) {
+TEST(Authorize, AllowsPermittedRequestsAndRecordsRefusedOnes) {
   TestNode node;
   node.user("vera", {{.role = Role::viewer, .scope = {.environment = "dev"}}});
   const Call vera = node.as(node.token("vera"));
-  EXPECT_TRUE(authorise(node.context(), vera, Permission::read, "config.read", "dev/a/b/c", "dev", "a"));
-  const auto refused = authorise(node.context(), vera, Permission::publish, "config.publish", "dev/a/b/c", "dev", "a");
+  EXPECT_TRUE(authorize(node.context(), vera, Permission::read, "config.read", "dev/a/b/c", "dev", "a"));
+  const auto refused = authorize(node.context(), vera, Permission::publish, "config.publish", "dev/a/b/c", "dev", "a");
   ASSERT_FALSE(refused);
   EXPECT_EQ(refused.error().code, Code::permission_denied);
 
@@ -30,30 +30,30 @@ TEST(Authorise, AllowsPermittedRequestsAndRecordsRefusedOnes) {
   EXPECT_EQ(records[0].revision, 0u);
 }
 
-TEST(Authorise, AsksAnonymousCallersToLogIn) {
+TEST(Authorize, AsksAnonymousCallersToLogIn) {
   TestNode node;
-  const auto refused = authorise(node.context(), node.nobody(), Permission::read, "config.read", "dev/a/b/c");
+  const auto refused = authorize(node.context(), node.nobody(), Permission::read, "config.read", "dev/a/b/c");
   ASSERT_FALSE(refused);
   EXPECT_EQ(refused.error().code, Code::unauthenticated);
 }
 
-TEST(Authorise, RecordsInvalidTextSafely) {
+TEST(Authorize, RecordsInvalidTextSafely) {
   TestNode node;
-  EXPECT_FALSE(authorise(node.context(), node.nobody(), Permission::read, "config.read", "\xff", "\xff", "\xff"));
+  EXPECT_FALSE(authorize(node.context(), node.nobody(), Permission::read, "config.read", "\xff", "\xff", "\xff"));
   ASSERT_EQ(node.audited({.action = "config.read"}).size(), 1u);
   log::Command command;
   command.mutable_put_environment()->set_name("test");
   EXPECT_TRUE(node.run(propose(node.context(), node.admin(), std::move(command))));
 }
 
-TEST(Authorise, RefusesAListOnlyIfTheCallerMaySeeNothing) {
+TEST(Authorize, RefusesAListOnlyIfTheCallerMaySeeNothing) {
   TestNode node;
   node.user("vera", {{.role = Role::viewer, .scope = {.environment = "dev", .application = "shop"}}});
   const Call vera = node.as(node.token("vera"));
-  EXPECT_TRUE(authorise_somewhere(node.context(), vera, Permission::read, "config.list"));
-  EXPECT_TRUE(authorise_somewhere(node.context(), vera, Permission::read, "config.list", "dev"));
-  EXPECT_FALSE(authorise_somewhere(node.context(), vera, Permission::read, "config.list", "prod"));
-  EXPECT_FALSE(authorise_somewhere(node.context(), vera, Permission::edit_draft, "draft.list"));
+  EXPECT_TRUE(authorize_somewhere(node.context(), vera, Permission::read, "config.list"));
+  EXPECT_TRUE(authorize_somewhere(node.context(), vera, Permission::read, "config.list", "dev"));
+  EXPECT_FALSE(authorize_somewhere(node.context(), vera, Permission::read, "config.list", "prod"));
+  EXPECT_FALSE(authorize_somewhere(node.context(), vera, Permission::edit_draft, "draft.list"));
 }
 
 }  // namespace

@@ -25,9 +25,9 @@ void take(LogAnswer answer) {
 }
 
 Task<Result<std::string>> await_log(Context& context, Mono deadline, AskLog ask) {
-  const Mono::duration patience = std::max(deadline - context.clock.now(), Mono::duration::zero());
-  const auto pending = std::make_shared<Pending>(context.io, patience + kGrace);
-  ask(std::chrono::ceil<consensus::Log::Timeout>(patience),
+  const Mono::duration timeout = std::max(deadline - context.clock.now(), Mono::duration::zero());
+  const auto pending = std::make_shared<Pending>(context.io, timeout + kGrace);
+  ask(std::chrono::ceil<consensus::Log::Timeout>(timeout),
       [&inbox = *context.answers, to = pending](Result<std::string> answer) mutable {
         inbox.put({.to = std::move(to), .answer = std::move(answer)});
       });

@@ -21,7 +21,7 @@ struct Context;
 // A request to the log. Shared by those who wait for its timer and the callback of the log, since either may be
 // destroyed first. Only the I/O thread accesses it; the log's thread only passes the pointer on.
 struct Pending {
-  Pending(asio::io_context& io, Mono::duration patience) : timer(io, patience) {}
+  Pending(asio::io_context& io, Mono::duration timeout) : timer(io, timeout) {}
   asio::steady_timer timer;
   std::optional<Result<std::string>> answer;
 };
@@ -34,7 +34,7 @@ void take(LogAnswer answer);
 
 // Calls `ask` with a timeout and a callback, and waits for the response of the log. Resumes on this I/O thread. Without
 // a response in time: unavailable when there is no leader, otherwise timeout.
-using AskLog = std::move_only_function<void(consensus::Log::Timeout patience, consensus::Log::Answer answer)>;
+using AskLog = std::move_only_function<void(consensus::Log::Timeout timeout, consensus::Log::Answer answer)>;
 Task<Result<std::string>> await_log(Context& context, Mono deadline, AskLog ask);
 
 }  // namespace cc::service

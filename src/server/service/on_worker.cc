@@ -14,7 +14,7 @@ namespace {
 
 // Queue limits by type, for each I/O thread. A waiting task holds memory: a query some hundred bytes, a document its
 // content.
-constexpr std::array<unsigned, kKindsOfWork> kMost{256, 32, 64, 64, 64, 32, 8, 64};
+constexpr std::array<unsigned, kKindsOfWork> kMax{256, 32, 64, 64, 64, 32, 8, 64};
 
 // A full queue still has room for callers with fewer tasks than this, up to twice its limit.
 constexpr std::size_t kFewTasksOfACaller = 4;
@@ -30,12 +30,12 @@ std::string owner_of_work(const Call& call) {
 Result<WorkerSlot> WorkerSlot::take(Context& context, Work kind, const std::string& caller) {
   const auto index = static_cast<std::size_t>(kind);
   const bool in_reserve =
-      context.working[index] >= kMost[index] && context.workers.tasks_of(kind, caller) < kFewTasksOfACaller;
-  return take(context.working[index], in_reserve ? 2 * kMost[index] : kMost[index]);
+      context.working[index] >= kMax[index] && context.workers.tasks_of(kind, caller) < kFewTasksOfACaller;
+  return take(context.working[index], in_reserve ? 2 * kMax[index] : kMax[index]);
 }
 
-Result<WorkerSlot> WorkerSlot::take(unsigned& taken, unsigned most) {
-  if (taken < most) return WorkerSlot(taken);
+Result<WorkerSlot> WorkerSlot::take(unsigned& taken, unsigned max) {
+  if (taken < max) return WorkerSlot(taken);
   return fail(errors::WorkerQueueFull{}, R"({"retry_after_seconds":1})");
 }
 

@@ -28,8 +28,8 @@ namespace cc::service {
 // One task in the queues of an I/O thread. Its destructor releases the place.
 class WorkerSlot {
  public:
-  // exhausted when `most` places are taken.
-  static Result<WorkerSlot> take(unsigned& taken, unsigned most);
+  // exhausted when `max` places are taken.
+  static Result<WorkerSlot> take(unsigned& taken, unsigned max);
   // For a task of this type. A queue that one caller has filled still has room for the others.
   static Result<WorkerSlot> take(Context& context, Work kind, const std::string& caller);
   WorkerSlot(WorkerSlot&& other) noexcept : taken_(std::exchange(other.taken_, nullptr)) {}

@@ -90,15 +90,15 @@ Task<Result<log::Outcome>> propose(Context& context, const Call& call, log::Comm
   }
   command.Clear();
   co_return outcome_of(co_await await_log(context, call.deadline,
-                                          [&](auto patience, consensus::Log::Answer answer) {
-                                            context.log.propose(std::move(bytes), patience, std::move(answer));
+                                          [&](auto timeout, consensus::Log::Answer answer) {
+                                            context.log.propose(std::move(bytes), timeout, std::move(answer));
                                           }),
                        key);
 }
 
 Task<bool> ProposalRetry::must_retry(Context& context, const Call& call, const Result<log::Outcome>& outcome) {
-  constexpr int kMostAttempts = 5;
-  if (outcome || !outcome.error().is<errors::Outdated>() || ++attempts_ == kMostAttempts) co_return false;
+  constexpr int kMaxAttempts = 5;
+  if (outcome || !outcome.error().is<errors::Outdated>() || ++attempts_ == kMaxAttempts) co_return false;
   co_return (co_await await_consistency(context, call.session, call.deadline, {.strong = true})).has_value();
 }
 

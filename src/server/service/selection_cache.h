@@ -18,7 +18,7 @@ template <class Selection>
 class SelectionCache {
  public:
   using Ptr = std::shared_ptr<const Selection>;
-  static constexpr std::size_t kMostBytes = 16u << 20;
+  static constexpr std::size_t kMaxBytes = 16u << 20;
 
   Ptr find(std::string_view name, std::uint64_t changes) {
     const Kept* const kept = kept_.find(name);
@@ -36,7 +36,7 @@ class SelectionCache {
     std::uint64_t changes;
     Ptr selection;
   };
-  LruCache<Kept> kept_{cache_size(kMostBytes)};
+  LruCache<Kept> kept_{cache_size(kMaxBytes)};
 };
 
 }  // namespace cc::service

@@ -49,14 +49,14 @@ Result<> TestMachine::deliver(std::move_only_function<void()> then) {
     TRY(mappings, state_.mappings());
   }
   const std::lock_guard lock(mutex_);
-  if (!told_) {
+  if (!on_changes_) {
     if (then) then();
     return {};
   }
   std::move_only_function<void()> message = [this, changes = std::move(changes), identity = std::move(identity),
                                              schemas = std::move(schemas), mappings = std::move(mappings),
                                              then = std::move(then)]() mutable {
-    told_(std::move(changes), std::move(identity), std::move(schemas), std::move(mappings));
+    on_changes_(std::move(changes), std::move(identity), std::move(schemas), std::move(mappings));
     if (then) then();
   };
   if (held_) {
@@ -86,13 +86,13 @@ consensus::Status TestGroup::status() const {
   return status;
 }
 
-void TestGroup::read_barrier(consensus::Log::Timeout patience, consensus::Log::Then then) {
+void TestGroup::read_barrier(consensus::Log::Timeout timeout, consensus::Log::Then then) {
   if (hold_barriers) {
     barriers.push_back(std::move(then));
   } else if (without_leader) {
     then(fail(Code::unavailable, "there is no leader"));
   } else {
-    own_->read_barrier(patience, std::move(then));
+    own_->read_barrier(timeout, std::move(then));
   }
 }
 
@@ -108,7 +108,7 @@ TestNode::TestNode() {
   machine_ = std::make_unique<TestMachine>(*state_, io_);
   log_ = consensus::Log::open({.directory = directory_.path() / "raft", .min_free_disk = 0}, *machine_).value();
   queries_ = std::make_unique<state::Queries>(directory_.path() / "state.db", Workers::kQueries + Workers::kScans,
-                                              [this](auto patience) { return log_->flush(patience); });
+                                              [this](auto timeout) { return log_->flush(timeout); });
   audit_ = std::make_unique<AuditWriter>(*log_, clock_, std::chrono::milliseconds(1));
   context_.emplace(Context{{.jwt_secret = kSecret},
                            {.clock = clock_,

@@ -28,14 +28,14 @@ namespace cc::service {
 // Like node::StateMachine, for one I/O thread. It can also be held to simulate a slow disk.
 class TestMachine final : public consensus::StateMachine {
  public:
-  using Told = std::function<void(state::Changes, std::optional<state::Identity>, std::optional<state::Schemas>,
-                                  std::optional<NameMappings>)>;
+  using OnChanges = std::function<void(state::Changes, std::optional<state::Identity>, std::optional<state::Schemas>,
+                                       std::optional<NameMappings>)>;
 
   TestMachine(state::State& state, asio::io_context& io) : state_(state), io_(io) {}
 
-  void go_live(Told told) {
+  void go_live(OnChanges on_changes) {
     const std::lock_guard lock(mutex_);
-    told_ = std::move(told);
+    on_changes_ = std::move(on_changes);
   }
   // While held, delivered commits are neither applied nor answered.
   void hold() {
@@ -64,7 +64,7 @@ class TestMachine final : public consensus::StateMachine {
   state::State& state_;
   asio::io_context& io_;
   std::mutex mutex_;
-  Told told_;                                             // guarded by mutex_; set once
+  OnChanges on_changes_;                                  // guarded by mutex_; set once
   bool held_ = false;                                     // guarded by mutex_
   std::vector<std::move_only_function<void()>> waiting_;  // guarded by mutex_
 };
@@ -89,8 +89,8 @@ class TestGroup final : public RaftGroup {
   bool stale() const noexcept override { return without_leader || own_->stale(); }
   bool alone() const noexcept override { return !of_several && own_->alone(); }
   consensus::Status status() const override;
-  void read_barrier(consensus::Log::Timeout patience, consensus::Log::Then then) override;
-  void change(consensus::Change change, consensus::Log::Timeout patience, consensus::Log::Then then) override;
+  void read_barrier(consensus::Log::Timeout timeout, consensus::Log::Then then) override;
+  void change(consensus::Change change, consensus::Log::Timeout timeout, consensus::Log::Then then) override;
   void call(consensus::PeerQuestion question, consensus::Log::Timeout, consensus::Log::Answer answer) override {
     answer(others(question));
   }

@@ -27,16 +27,16 @@ Result<> check_interest(const view::Interest& interest, const Limits& limits) {
 
 }  // namespace
 
-Result<> authorise_watch(Context& context, const Call& call, std::span<const view::Interest> interests) {
+Result<> authorize_watch(Context& context, const Call& call, std::span<const view::Interest> interests) {
   if (interests.empty()) return fail(errors::NothingToWatch{});
-  if (interests.size() > kMostInterests) {
-    return fail(errors::WatchTooManyItems{.count = interests.size(), .limit = kMostInterests});
+  if (interests.size() > kMaxInterests) {
+    return fail(errors::WatchTooManyItems{.count = interests.size(), .limit = kMaxInterests});
   }
   for (const view::Interest& interest : interests) {
     TRYV(check_interest(interest, context.limits));
     const KeyParts place = parts_of(interest.text);
     if (!is_one_place(interest) && call.caller->may_somewhere(Permission::read, place.environment)) continue;
-    TRYV(authorise(context, call, Permission::read, "config.watch", interest.text, place.environment,
+    TRYV(authorize(context, call, Permission::read, "config.watch", interest.text, place.environment,
                    place.application));
   }
   return {};

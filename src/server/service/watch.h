@@ -24,20 +24,20 @@
 
 namespace cc::service {
 
-constexpr std::size_t kMostInterests = 10'000;
+constexpr std::size_t kMaxInterests = 10'000;
 constexpr std::chrono::minutes kLongestWait{5};
 
 // Checks the permission to read all of them. A prefix within one application requires it; with a shorter prefix the
 // client gets the configs that it may read. Also refuses invalid keys, prefixes that no key can have, and more than
-// kMostInterests.
-Result<> authorise_watch(Context& context, const Call& call, std::span<const view::Interest> interests);
+// kMaxInterests.
+Result<> authorize_watch(Context& context, const Call& call, std::span<const view::Interest> interests);
 
 using WatchTimer = asio::basic_waitable_timer<std::chrono::steady_clock, asio::wait_traits<std::chrono::steady_clock>,
                                               asio::io_context::executor_type>;
 
 class Watch {
  public:
-  // requires: authorise_watch() succeeded.
+  // requires: authorize_watch() succeeded.
   // Reports changes of the releases that `who` gets.
   Watch(Context& context, SessionPtr session, InstanceIdentity who, std::vector<view::Interest> interests);
   ~Watch();

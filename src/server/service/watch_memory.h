@@ -17,7 +17,7 @@ struct WatchMemory {
 
   std::size_t used = 0;
   // For all I/O threads together, about an eighth of the memory.
-  std::size_t most = 4 * cache_size(std::numeric_limits<std::size_t>::max());
+  std::size_t max = 4 * cache_size(std::numeric_limits<std::size_t>::max());
 
   // Approximate memory for one key of a client. The view stores the text, too.
   static constexpr std::size_t of(std::string_view key) {
@@ -26,7 +26,7 @@ struct WatchMemory {
   }
   // unavailable if a client that needs `bytes` in total cannot have `more` of them.
   Result<> check(std::size_t bytes, std::size_t more) const {
-    if (bytes <= kUsual || used + more <= most) return {};
+    if (bytes <= kUsual || used + more <= max) return {};
     return fail(errors::WatchMemoryExhausted{});
   }
 };

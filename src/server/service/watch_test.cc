@@ -96,11 +96,11 @@ TEST_F(WatchTest, SeesAChangeBetweenTheResponseAndTheNextRequest) {
   auto published = publish("dev/shop/default/a", "0");
   for (int i = 1; i <= 20; ++i) {
     ASSERT_FALSE(watch.must_wait(until));
-    const auto told = watch.changes();
-    ASSERT_THAT(told.releases, testing::SizeIs(1));
-    ASSERT_EQ(told.releases[0]->revision, published);
+    const auto received = watch.changes();
+    ASSERT_THAT(received.releases, testing::SizeIs(1));
+    ASSERT_EQ(received.releases[0]->revision, published);
     published = publish("dev/shop/default/" + std::string(i % 2 == 0 ? "a" : "b"), std::to_string(i));
-    watch.advance(told.revision);
+    watch.advance(received.revision);
   }
 }
 
@@ -148,11 +148,11 @@ TEST_F(WatchTest, SkipsManyHiddenConfigsWithoutBlockingTheThread) {
     ++turns;
   }
   EXPECT_GE(turns, 4);
-  const auto told = watch.changes(10);
-  ASSERT_EQ(told.releases.size(), 1u);
-  EXPECT_EQ(told.releases[0]->revision, shown);
-  EXPECT_EQ(told.revision, shown);
-  watch.advance(told.revision);
+  const auto received = watch.changes(10);
+  ASSERT_EQ(received.releases.size(), 1u);
+  EXPECT_EQ(received.releases[0]->revision, shown);
+  EXPECT_EQ(received.revision, shown);
+  watch.advance(received.revision);
   EXPECT_TRUE(watch.must_wait(until));
   EXPECT_EQ(node.view().waiters(), 1u);
 }
@@ -225,7 +225,7 @@ TEST_F(WatchTest, FreesItsMemoryWhenTheClientDisconnects) {
 }
 
 TEST_F(WatchTest, RefusesLongListsWithoutMemory) {
-  node.context().watch_memory.most = 1u << 20;
+  node.context().watch_memory.max = 1u << 20;
   std::vector<view::Interest> many;
   for (int i = 0; i < 2000; ++i)
     many.push_back({.text = "dev/shop/default/" + std::to_string(i), .after = 0});
@@ -378,7 +378,7 @@ TEST_F(WatchTest, RequiresPermission) {
   node.user("vera", {{.role = Role::viewer, .scope = {.environment = "dev", .application = "shop"}}});
   const Call vera = node.as(node.token("vera"));
   const auto allowed = [&](const Call& call, view::Interest interest) {
-    return authorise_watch(node.context(), call, std::vector{std::move(interest)}).has_value();
+    return authorize_watch(node.context(), call, std::vector{std::move(interest)}).has_value();
   };
   EXPECT_TRUE(allowed(vera, {.text = "dev/shop/default/a"}));
   EXPECT_TRUE(allowed(vera, {.text = "dev/shop/", .prefix = true}));
@@ -392,17 +392,17 @@ TEST_F(WatchTest, RequiresPermission) {
 
 TEST_F(WatchTest, RejectsInvalidAndTooManyKeys) {
   const Call admin = node.admin();
-  EXPECT_FALSE(authorise_watch(node.context(), admin, {}));
-  EXPECT_FALSE(authorise_watch(node.context(), admin, std::vector<view::Interest>{{.text = "no-key"}}));
-  std::vector<view::Interest> many(kMostInterests, {.text = "dev/a/b/c"});
-  EXPECT_TRUE(authorise_watch(node.context(), admin, many));
+  EXPECT_FALSE(authorize_watch(node.context(), admin, {}));
+  EXPECT_FALSE(authorize_watch(node.context(), admin, std::vector<view::Interest>{{.text = "no-key"}}));
+  std::vector<view::Interest> many(kMaxInterests, {.text = "dev/a/b/c"});
+  EXPECT_TRUE(authorize_watch(node.context(), admin, many));
   many.push_back({.text = "dev/a/b/c"});
-  EXPECT_FALSE(authorise_watch(node.context(), admin, many));
+  EXPECT_FALSE(authorize_watch(node.context(), admin, many));
 }
 
 TEST_F(WatchTest, RejectsAnImpossiblePrefix) {
   const auto verdict = [&](std::size_t size) {
-    return authorise_watch(node.context(), node.admin(),
+    return authorize_watch(node.context(), node.admin(),
                            std::vector<view::Interest>{{.text = std::string(size, 'x'), .prefix = true}});
   };
   EXPECT_TRUE(verdict(Limits{}.key()));

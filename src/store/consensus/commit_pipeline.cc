@@ -14,8 +14,8 @@ namespace cc::consensus {
 namespace {
 
 // Limits of one transaction of the machine, and so of the replay after a crash.
-constexpr std::size_t kMostUncommitted = 8192;
-constexpr std::size_t kMostBytesUncommitted = 16u << 20;
+constexpr std::size_t kMaxUncommitted = 8192;
+constexpr std::size_t kMaxBytesUncommitted = 16u << 20;
 constexpr auto kLongestTransaction = std::chrono::milliseconds(250);
 
 }  // namespace
@@ -60,7 +60,7 @@ class Pipeline::Deliveries {
 };
 
 Pipeline::Pipeline(Path folder, const SnapshotStore& snapshots, StateMachine& machine, Proposals& proposals,
-                   const Observer& observer)
+                   const LogCallbacks& observer)
     : folder_(std::move(folder)),
       snapshots_(snapshots),
       machine_(machine),
@@ -122,7 +122,7 @@ Result<> Pipeline::committed(Index index, std::string_view command) {
     one.proposal = std::move(in_flight_.front().second);
     in_flight_.pop_front();
   }
-  if (committed_.size() >= kMostUncommitted || committed_bytes_ >= kMostBytesUncommitted) return commit();
+  if (committed_.size() >= kMaxUncommitted || committed_bytes_ >= kMaxBytesUncommitted) return commit();
   return {};
 }
 
@@ -223,7 +223,7 @@ Result<> Pipeline::deliver() {
       return {};
     }
   }
-  struct Told {
+  struct Delivery {
     std::vector<Answered> answers;
     std::vector<Awaiting> awaiting;
   };
@@ -235,26 +235,26 @@ Result<> Pipeline::deliver() {
     bytes += each.proposal.bytes;
   }
   std::vector<Answered> for_peers = extract_if(answered_, [](const Answered& each) { return each.proposal.from_peer; });
-  auto told = std::make_shared<Told>();
-  told->answers = std::exchange(answered_, {});
-  told->awaiting = std::move(due);
+  auto delivery = std::make_shared<Delivery>();
+  delivery->answers = std::exchange(answered_, {});
+  delivery->awaiting = std::move(due);
   // Must precede the answers: a caller that has its answer may propose again, or read its own change.
   proposals_.done(since.size(), bytes);
   delivered_.store(applied_, std::memory_order_release);
-  auto delivered = unless_failed(machine_.deliver([told, deliveries = deliveries_, last = applied_] {
+  auto delivered = unless_failed(machine_.deliver([delivery, deliveries = deliveries_, last = applied_] {
     deliveries->ended(last);
-    for (Answered& each : told->answers)
+    for (Answered& each : delivery->answers)
       each.proposal.answer(std::move(each.outcome), each.index);
-    for (Awaiting& each : told->awaiting)
+    for (Awaiting& each : delivery->awaiting)
       each.then({});
   }));
   if (!delivered) {
-    std::ranges::move(for_peers, std::back_inserter(told->answers));
-    proposals_.failed(told->answers.size());
-    for (Answered& each : told->answers)
+    std::ranges::move(for_peers, std::back_inserter(delivery->answers));
+    proposals_.failed(delivery->answers.size());
+    for (Answered& each : delivery->answers)
       each.proposal.answer(fail(unavailable_because(delivered.error())), 0);
-    awaiting_.insert(awaiting_.end(), std::move_iterator(told->awaiting.begin()),
-                     std::move_iterator(told->awaiting.end()));
+    awaiting_.insert(awaiting_.end(), std::move_iterator(delivery->awaiting.begin()),
+                     std::move_iterator(delivery->awaiting.end()));
     return delivered;
   }
   // Another node waits for its own delivery, so it need not wait for the end of this one. On a busy machine the replies
@@ -282,7 +282,7 @@ Result<> Pipeline::commit() {
 
 bool Pipeline::commit_is_due() const {
   if (uncommitted_ == 0) return false;
-  if (uncommitted_ >= kMostUncommitted || uncommitted_bytes_ >= kMostBytesUncommitted) return true;
+  if (uncommitted_ >= kMaxUncommitted || uncommitted_bytes_ >= kMaxBytesUncommitted) return true;
   const auto now = std::chrono::steady_clock::now();
   const bool quiet = committed_.empty() && now - batch_ended_ >= kQuiet;
   return quiet || now - transaction_began_ >= kLongestTransaction;

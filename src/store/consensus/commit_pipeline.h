@@ -33,7 +33,7 @@ class Pipeline {
  public:
   // `folder` is used in error messages.
   Pipeline(Path folder, const SnapshotStore& snapshots, StateMachine& machine, Proposals& proposals,
-           const Observer& observer);
+           const LogCallbacks& observer);
 
   // --- in flight ---
   void sent(std::vector<Proposal> batch, Index first);  // `first`: the index of the first command
@@ -115,7 +115,7 @@ class Pipeline {
   const SnapshotStore& snapshots_;
   StateMachine& machine_;
   Proposals& proposals_;
-  const Observer& observer_;
+  const LogCallbacks& observer_;
 
   std::deque<std::pair<Index, Proposal>> in_flight_;  // oldest first
   StateComparison comparison_;

@@ -74,7 +74,7 @@ struct Mix {
   std::size_t bytes;  // size of a command
   unsigned snapshot_after;
   int rounds;
-  std::size_t most;  // maximum number of acknowledged commands in a round
+  std::size_t max;  // maximum number of acknowledged commands in a round
   std::uint64_t copied_state = 1u << 30;
 };
 
@@ -130,7 +130,7 @@ TEST_P(CrashTest, LosesAndRepeatsNoAcknowledgedCommand) {
   std::vector<std::uint64_t> acknowledged;
   Index snapshot = 0;
   for (int round = 1; round <= mix.rounds; ++round) {
-    const std::size_t after = std::uniform_int_distribution<std::size_t>(1, mix.most)(random);
+    const std::size_t after = std::uniform_int_distribution<std::size_t>(1, mix.max)(random);
     for (const std::uint64_t id : kill_one(round, after))
       acknowledged.push_back(id);
 
@@ -156,9 +156,9 @@ TEST_P(CrashTest, LosesAndRepeatsNoAcknowledgedCommand) {
 // Small commands with a snapshot every few batches, copied or not; and large ones that fill many segments.
 INSTANTIATE_TEST_SUITE_P(
     Commands, CrashTest,
-    testing::Values(Mix{.bytes = 20, .snapshot_after = 40, .rounds = 20, .most = 400},
-                    Mix{.bytes = 20, .snapshot_after = 40, .rounds = 20, .most = 400, .copied_state = 0},
-                    Mix{.bytes = 100'000, .snapshot_after = 1'000'000, .rounds = 10, .most = 60}));
+    testing::Values(Mix{.bytes = 20, .snapshot_after = 40, .rounds = 20, .max = 400},
+                    Mix{.bytes = 20, .snapshot_after = 40, .rounds = 20, .max = 400, .copied_state = 0},
+                    Mix{.bytes = 100'000, .snapshot_after = 1'000'000, .rounds = 10, .max = 60}));
 
 }  // namespace
 }  // namespace cc::consensus

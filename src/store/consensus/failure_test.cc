@@ -34,14 +34,14 @@ TEST_F(FailureTest, RetriesACommandThatCannotBeApplied) {
   EXPECT_TRUE(ask(*log, "before").get());
   expect_unavailable(ask(*log, "poison").get(), "the moon is full");
   ASSERT_TRUE(eventually([&] { return machine.roll_backs >= 3; }));  // it keeps trying
-  EXPECT_THAT(log->status().trouble, HasSubstr("the moon is full"));
+  EXPECT_THAT(log->status().error, HasSubstr("the moon is full"));
   EXPECT_EQ(log->status().role, Role::unavailable);
   EXPECT_FALSE(log->stale()) << "no other node acknowledges anything";
   expect_unavailable(ask(*log, "meanwhile").get(), "the moon is full");
   broken = false;
   ASSERT_TRUE(accepted_at_last(*log, "after"));
   EXPECT_EQ(texts(machine), (std::vector<std::string>{"before", "poison", "after"}));
-  EXPECT_EQ(log->status().trouble, "");
+  EXPECT_EQ(log->status().error, "");
 }
 
 TEST_F(FailureTest, RetriesABatchThatCannotBeDelivered) {
@@ -146,7 +146,7 @@ TEST_F(FailureTest, RejectsProposalsBeforeTheDiskIsFull) {
   ASSERT_TRUE(log);
   expect_unavailable(ask(*log, "x").get(), "make room");
   EXPECT_EQ(log->status().role, Role::leader);
-  EXPECT_THAT(log->status().trouble, HasSubstr("make room"));
+  EXPECT_THAT(log->status().error, HasSubstr("make room"));
 }
 
 TEST_F(FailureTest, AcceptsEssentialCommandsOnANearlyFullDisk) {
@@ -291,7 +291,7 @@ TEST_F(FullDiskTest, RejectsAndAcceptsProposalsAsFreeSpaceChanges) {
   std::filesystem::remove(disk / "ballast");
   ASSERT_TRUE(accepted_at_last(*log, "after"));
   EXPECT_EQ(texts(machine), (std::vector<std::string>{"before", "after"}));
-  EXPECT_EQ(log->status().trouble, "");
+  EXPECT_EQ(log->status().error, "");
 }
 
 }  // namespace

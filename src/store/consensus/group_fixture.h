@@ -82,12 +82,12 @@ class GroupTest : public LogFixture {
     return 0;
   }
 
-  Result<> barrier(Number id, milliseconds timeout = kPatience) {
+  Result<> barrier(Number id, milliseconds timeout = kTimeout) {
     std::promise<Result<>> done;
     log(id).read_barrier(timeout, [&](Result<> how) { done.set_value(std::move(how)); });
     return done.get_future().get();
   }
-  Result<> change(Number id, Change what, milliseconds timeout = kPatience) {
+  Result<> change(Number id, Change what, milliseconds timeout = kTimeout) {
     std::promise<Result<>> done;
     log(id).change(std::move(what), timeout, [&](Result<> how) { done.set_value(std::move(how)); });
     return done.get_future().get();

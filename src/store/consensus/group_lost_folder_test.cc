@@ -61,16 +61,16 @@ TEST_F(GroupTest, RejectsAReplacedFolderThatReturns) {
   wipe(lost);
   std::filesystem::rename(aside, folder_of_old);
   std::promise<std::string> refused;
-  std::atomic<bool> told = false;
-  Observer observer;
+  std::atomic<bool> notified = false;
+  LogCallbacks observer;
   observer.refused = [&](const Error& why) {
-    if (!told.exchange(true)) refused.set_value(why.message);
+    if (!notified.exchange(true)) refused.set_value(why.message);
   };
   FakeStateMachine machine(folder.path() / "old.state");
   auto again = Log::open(nodes[lost].options, machine, observer);
   ASSERT_TRUE(again);
   auto reason = refused.get_future();
-  ASSERT_EQ(reason.wait_for(kPatience), std::future_status::ready);
+  ASSERT_EQ(reason.wait_for(kTimeout), std::future_status::ready);
   EXPECT_THAT(reason.get(), HasSubstr("remove its data folder"));
 }
 
@@ -100,9 +100,9 @@ TEST_F(GroupTest, NodeRestoredAloneHasNoVote) {
   stop(other);
 
   std::promise<void> refused;
-  Observer observer;
-  observer.refused = [&, told = false](const Error& why) mutable {
-    if (std::exchange(told, true)) return;
+  LogCallbacks observer;
+  observer.refused = [&, notified = false](const Error& why) mutable {
+    if (std::exchange(notified, true)) return;
     EXPECT_THAT(why.message, HasSubstr("remove its data folder"));
     refused.set_value();
   };
@@ -116,7 +116,7 @@ TEST_F(GroupTest, NodeRestoredAloneHasNoVote) {
   EXPECT_FALSE(answer.get_future().get());
 
   start(other);
-  ASSERT_EQ(refused.get_future().wait_for(kPatience), std::future_status::ready);
+  ASSERT_EQ(refused.get_future().wait_for(kTimeout), std::future_status::ready);
   restored->reset();
   wipe(again);
   start(again);
@@ -147,16 +147,16 @@ TEST_F(GroupTest, NodeRestoredAloneFromAnotherBackupIsRejected) {
   restore(again, 1'000'000);
 
   std::promise<void> refused;
-  Observer observer;
-  observer.refused = [&, told = false](const Error& why) mutable {
-    if (std::exchange(told, true)) return;
+  LogCallbacks observer;
+  observer.refused = [&, notified = false](const Error& why) mutable {
+    if (std::exchange(notified, true)) return;
     EXPECT_THAT(why.message, HasSubstr("remove its data folder"));
     refused.set_value();
   };
   FakeStateMachine machine(folder.path() / "again.state");
   auto restored = Log::open(nodes[again].options, machine, observer);
   ASSERT_TRUE(restored);
-  ASSERT_EQ(refused.get_future().wait_for(kPatience), std::future_status::ready);
+  ASSERT_EQ(refused.get_future().wait_for(kTimeout), std::future_status::ready);
   restored->reset();
   wipe(again);
   start(again);

@@ -92,7 +92,7 @@ class GroupTrustTest : public GroupTest {
   Result<std::string> attack(TestNode& attacker, Number voter, const std::vector<std::string>& messages) {
     const Request promotion{.kind = Request::Kind::change,
                             .id = ++requests_,
-                            .timeout = kPatience,
+                            .timeout = kTimeout,
                             .change_to = {.kind = Change::Kind::promote, .node = 4}};
     std::optional<Result<std::string>> outcome;
     const auto answered = [&] {

@@ -15,10 +15,10 @@ namespace {
 constexpr auto kPause = std::chrono::milliseconds(20), kLongestPause = std::chrono::milliseconds(500);
 constexpr auto kReadAgain = std::chrono::milliseconds(100);  // raft-rs does not report lost reads
 constexpr int kHandovers = 3;                                // attempts to transfer leadership
-constexpr std::size_t kMostAsked = 8192;                     // commands sent to the leader without a reply
-constexpr std::size_t kMostInFlight = 4096;                  // commands in the log, not committed
+constexpr std::size_t kMaxAsked = 8192;                      // commands sent to the leader without a reply
+constexpr std::size_t kMaxInFlight = 4096;                   // commands in the log, not committed
 // The network drops messages for a node when many bytes wait, also the answers to heartbeats.
-constexpr std::size_t kMostBytesAsked = 8u << 20;
+constexpr std::size_t kMaxBytesAsked = 8u << 20;
 
 Error no_leader() {
   return errors::NoReachableLeader{};
@@ -108,7 +108,7 @@ void LeaderRequests::lead(RaftNode& raft, bool may_append) {
     if (each.index == 0) begin(raft, each);
     if (each.done) changes_.push_back(std::move(each));
   }
-  if (!may_append || !raft.takes_proposals() || proposals_.empty() || pipeline_.in_flight() >= kMostInFlight) return;
+  if (!may_append || !raft.takes_proposals() || proposals_.empty() || pipeline_.in_flight() >= kMaxInFlight) return;
   std::vector<Proposal> batch = proposals_.take();
   if (const Index first = raft.append(batch); first != 0) {
     pipeline_.sent(std::move(batch), first);
@@ -169,7 +169,7 @@ std::optional<Result<Index>> LeaderRequests::outcome_of(const RaftNode& raft, Ch
 void LeaderRequests::follow(NodeId leader, Mono now) {
   // Rejects proposals from other nodes, because only the leader handles them: those nodes propose them again.
   proposals_.reject_waiting(no_leader(), [](const Proposal& each) { return each.from_peer; });
-  while (asked_.size() < kMostAsked && bytes_asked_ < kMostBytesAsked && !proposals_.empty()) {
+  while (asked_.size() < kMaxAsked && bytes_asked_ < kMaxBytesAsked && !proposals_.empty()) {
     for (Proposal& proposal : proposals_.take()) {
       const Entry entry = proposal.entry;
       const auto command = unframe(entry.bytes);

@@ -39,7 +39,7 @@ std::string_view to_string(Membership membership) noexcept {
 
 Log::Log(std::unique_ptr<LogThread> thread) : thread_(std::move(thread)) {}
 
-Result<std::unique_ptr<Log>> Log::open(Options options, StateMachine& machine, Observer observer) {
+Result<std::unique_ptr<Log>> Log::open(Options options, StateMachine& machine, LogCallbacks observer) {
   if (options.node_id.empty()) return fail(errors::RaftNodeIdNotSet{});
   if (options.heartbeat_interval.count() < 1 || options.heartbeat_interval >= options.election_timeout) {
     return fail(errors::RaftHeartbeatTooLong{.interval = format_duration(options.heartbeat_interval),

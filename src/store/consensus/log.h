@@ -121,7 +121,7 @@ struct Options {
   bool join = false;        // with an empty folder, wait until a group adds this node; do not form one
   // With an empty folder, ask the group to add this node as a voter or an observer: Status::applicants.
   std::optional<Membership> join_as{};
-  // A new group begins with a backup, and is not formed empty: Observer::may_restore. The same on all `peers`.
+  // A new group begins with a backup, and is not formed empty: LogCallbacks::may_restore. The same on all `peers`.
   bool restore = false;
   // If the machine is empty, its state is fetched from another node, and not rebuilt from this node's snapshot, which
   // may be wrong. The only voter then fails to open, with `corruption`.
@@ -187,7 +187,7 @@ struct Status {
   std::uint64_t snapshot_bytes = 0;
   std::uint64_t elections = 0, snapshots_taken = 0, proposals = 0, proposals_failed = 0;
   std::uint64_t pending = 0;
-  std::string trouble;    // the reason why it is unavailable; otherwise empty
+  std::string error;      // the reason why it is unavailable; otherwise empty
   std::string waits_for;  // what a node without a log waits for, as text
   struct Server {
     NodeId id;
@@ -225,7 +225,7 @@ struct Status {
   };
   std::vector<Applicant> applicants{};
   // Set while so many voters have returned with empty folders that no leader can be elected. It names the
-  // Log::recovery_code() of the node with which to continue. Its sentence is also in `trouble`.
+  // Log::recovery_code() of the node with which to continue. Its sentence is also in `error`.
   std::optional<Error> majority_lost{};
 };
 
@@ -234,7 +234,7 @@ inline constexpr std::string_view kNothingChanged = R"({"changed":false})";
 bool nothing_was_done(const Error& error);
 
 // Durations, for metrics: called on the log thread.
-struct Observer {
+struct LogCallbacks {
   // The time from the proposal of a command until its delivery.
   std::function<void(std::chrono::nanoseconds)> committed = [](auto) {};
   // The time to apply and deliver one batch, and its number of commands.
@@ -255,10 +255,10 @@ struct Observer {
 
 // A question to another member: Log::call().
 struct PeerQuestion {
-  static constexpr std::size_t kMostBytes = 256u << 10;  // of a question, and of an answer
+  static constexpr std::size_t kMaxBytes = 256u << 10;  // of a question, and of an answer
   NodeId to;
   std::string bytes;
-  std::size_t most_answer_bytes = 0;  // a longer answer counts as none
+  std::size_t max_answer_bytes = 0;  // a longer answer counts as none
 };
 
 class LogThread;
@@ -274,7 +274,7 @@ class Log {
   //   corruption  the state machine is ahead of the log or of another log; the message says what to do
   //   conflict    the folder belongs to another node id
   //   unavailable no room, no permission
-  static Result<std::unique_ptr<Log>> open(Options options, StateMachine& machine, Observer observer = {});
+  static Result<std::unique_ptr<Log>> open(Options options, StateMachine& machine, LogCallbacks observer = {});
   // Stops the log thread. Pending proposals are answered with `unavailable`.
   ~Log();
 

@@ -28,7 +28,7 @@ TEST_F(LogTest, SingleNodeLeadsWhenOpenReturns) {
   EXPECT_EQ(status.role, Role::leader);
   EXPECT_EQ(status.leader_id, 1);
   EXPECT_EQ(status.elections, 1u);
-  EXPECT_EQ(status.trouble, "");
+  EXPECT_EQ(status.error, "");
   ASSERT_EQ(status.servers.size(), 1u);
   EXPECT_EQ(status.servers[0].membership, Membership::voter);
 }
@@ -41,7 +41,7 @@ TEST_F(LogTest, AppliesAndAnswersInTheOrderOfProposals) {
   std::vector<int> answered;
   std::latch all(1000);
   for (int i = 0; i < 1000; ++i) {
-    log->propose(std::to_string(i), kPatience, [&, i](Result<std::string> result) {
+    log->propose(std::to_string(i), kTimeout, [&, i](Result<std::string> result) {
       EXPECT_TRUE(result);
       const std::lock_guard lock(mutex);
       answered.push_back(i);
@@ -85,7 +85,7 @@ TEST_F(LogTest, CombinesBatchesIntoOneTransactionUnderLoad) {
   std::atomic<int> begun = kInFlight;
   std::latch all(kInFlight);
   std::function<void()> propose = [&] {
-    log->propose("x", kPatience, [&](Result<std::string> result) {
+    log->propose("x", kTimeout, [&](Result<std::string> result) {
       EXPECT_TRUE(result);
       ++begun <= 5000 ? propose() : all.count_down();
     });
@@ -147,7 +147,7 @@ TEST_F(LogTest, BarrierWaitsForRunningDeliveriesWithoutOneOfItsOwn) {
   auto end_delivery = delivery.get_future().get();
   std::promise<Result<>> reached, seen_by_the_log_thread;
   auto barrier = reached.get_future();
-  log->read_barrier(kPatience, [&](Result<> how) { reached.set_value(std::move(how)); });
+  log->read_barrier(kTimeout, [&](Result<> how) { reached.set_value(std::move(how)); });
   log->flush([&](Result<> how) { seen_by_the_log_thread.set_value(std::move(how)); });
   ASSERT_TRUE(seen_by_the_log_thread.get_future().get());
   EXPECT_EQ(barrier.wait_for(std::chrono::seconds(0)), std::future_status::timeout);
@@ -164,7 +164,7 @@ TEST_F(LogTest, AnswersEveryProposalOnceAtShutdown) {
   std::atomic<int> done = 0;
   std::atomic<int> refused = 0;
   for (int i = 0; i < 5000; ++i) {
-    log->propose(std::to_string(i), kPatience, [&](Result<std::string> result) {
+    log->propose(std::to_string(i), kTimeout, [&](Result<std::string> result) {
       ++(result ? done : refused);
       if (!result) EXPECT_EQ(result.error().code, Code::unavailable);
     });
@@ -232,7 +232,7 @@ TEST_F(LogTest, ReportsDurationAndSizeOfCommits) {
   std::size_t committed = 0;
   std::size_t applied = 0;
   std::chrono::nanoseconds written{0};
-  Observer observer;
+  LogCallbacks observer;
   observer.committed = [&](auto) { ++committed; };
   observer.written = [&](auto took) { written += took; };
   observer.applied = [&](auto, std::size_t commands) { applied += commands; };

@@ -152,7 +152,7 @@ void LogThread::turn() {
     uv_timer_stop(&committing_);
     pipeline.notify_flushed({});
   } else if (phase_ != Phase::open) {
-    pipeline.notify_flushed(fail(trouble_));
+    pipeline.notify_flushed(fail(error_));
   } else if (uv_is_active(reinterpret_cast<uv_handle_t*>(&committing_)) == 0) {
     const auto often = static_cast<std::uint64_t>(Pipeline::kQuiet.count());
     uv_timer_start(
@@ -260,7 +260,7 @@ Result<> LogThread::open_raft() {
   TRYV(pipeline.commit());
   failures_ = 0;
   phase_ = Phase::open;
-  trouble_ = {};
+  error_ = {};
   proposals.open();
   check_role();
   check_disk();
@@ -293,7 +293,7 @@ void LogThread::begin_close(Error why) {
   if (role_ == Role::leader) observer.leads(false, raft_->term());
   role_ = Role::unavailable;
   disk_full_ = refuses_ = takes_essential_ = false;
-  trouble_ = unknown;
+  error_ = unknown;
   leader_requests.reject_all(unknown);
   const std::size_t lost = pipeline.roll_back(unknown) + proposals.reject_waiting(unknown);
   if (opened_once_ && !stopping) {
@@ -462,11 +462,11 @@ void LogThread::check_disk() {
   if (full != disk_full_) {
     disk_full_ = full;
     if (full) {
-      trouble_ = errors::DiskNearlyFull{
+      error_ = errors::DiskNearlyFull{
           .free = format_size(*room), .folder = folder.path().string(), .least = format_size(options.min_free_disk)};
       log.error("the disk is nearly full; changes are refused", {{"folder", folder.path().string()}, {"free", *room}});
     } else {
-      trouble_ = {};
+      error_ = {};
       log.info("the disk has enough space again; changes are accepted");
     }
   }
@@ -479,9 +479,9 @@ void LogThread::check_disk() {
   takes_essential_ = takes_essential;
   if (as_before) return;
   if (!refuse) return proposals.open();
-  if (takes_essential) return proposals.close_except_essential(trouble_);
-  proposals.close(trouble_);
-  proposals.reject_waiting(trouble_);
+  if (takes_essential) return proposals.close_except_essential(error_);
+  proposals.close(error_);
+  proposals.reject_waiting(error_);
 }
 
 void LogThread::transfer_for_disk_space() {
@@ -581,9 +581,9 @@ void LogThread::publish() {
   status.elections = elections_;
   status.snapshots_taken = snapshots_taken_;
   status.majority_lost = discovery_.majority_lost();
-  std::string_view trouble = trouble_.message.empty() && phase_ == Phase::open ? raft_->trouble() : trouble_.message;
-  if (status.majority_lost) trouble = status.majority_lost->message;
-  if (status.trouble != trouble) status.trouble = trouble;
+  std::string_view error = error_.message.empty() && phase_ == Phase::open ? raft_->error() : error_.message;
+  if (status.majority_lost) error = status.majority_lost->message;
+  if (status.error != error) status.error = error;
 }
 
 }  // namespace cc::consensus

@@ -34,7 +34,7 @@ namespace cc::consensus {
 
 class LogThread final : public RaftNode::Owner, public Network::Receiver {
  public:
-  LogThread(Options options_, StateMachine& machine_, Observer observer_, LogFolder folder_)
+  LogThread(Options options_, StateMachine& machine_, LogCallbacks observer_, LogFolder folder_)
       : options(std::move(options_)),
         machine(machine_),
         observer(std::move(observer_)),
@@ -59,7 +59,7 @@ class LogThread final : public RaftNode::Owner, public Network::Receiver {
 
   const Options options;
   StateMachine& machine;
-  const Observer observer;
+  const LogCallbacks observer;
   const LogFolder folder;
   Proposals proposals;
   SnapshotFiles snapshots;
@@ -139,8 +139,8 @@ class LogThread final : public RaftNode::Owner, public Network::Receiver {
   void reopen();
   void begin_close(Error why);
   std::chrono::milliseconds reopen_delay() const {
-    constexpr unsigned kMostDoublings = 3;
-    return options.reopen_delay * (1u << std::min(failures_ - 1, kMostDoublings));
+    constexpr unsigned kMaxDoublings = 3;
+    return options.reopen_delay * (1u << std::min(failures_ - 1, kMaxDoublings));
   }
   void tick();
   void check_role();
@@ -194,11 +194,11 @@ class LogThread final : public RaftNode::Owner, public Network::Receiver {
   bool closed_ = false;          // RaftNode::close() has finished
   std::optional<Error> broken_;  // why the group must be closed
   unsigned failures_ = 0;        // since the log was last open
-  Error trouble_;                // why changes are refused; its message is empty if they are not
+  Error error_;                  // why changes are refused; its message is empty if they are not
   Role role_ = Role::unavailable;
   bool only_voter_ = false;      // this node was the only voter when the group was last open
   Index published_members_ = 0;  // log index of the members in `status`
-  bool restoring_ = false;       // Observer::may_restore was called
+  bool restoring_ = false;       // LogCallbacks::may_restore was called
   bool disk_full_ = false;
   bool refuses_ = false;             // proposals are refused because the disk is full
   bool takes_essential_ = false;     // except essential ones

@@ -84,7 +84,7 @@ Result<CallRequest> decode_call_request(BinaryReader in) {
   request.id = in.get<std::uint64_t>();
   request.timeout = Log::Timeout(in.get<std::uint32_t>());
   TRY(request.question.to, NodeId::parse(in.get_bytes(), "a node"));
-  request.question.most_answer_bytes = in.get<std::uint32_t>();
+  request.question.max_answer_bytes = in.get<std::uint32_t>();
   request.question.bytes = in.get_bytes();
   if (!in.at_end()) return not_understood();
   return request;
@@ -177,7 +177,7 @@ std::string encode(const CallRequest& request) {
   out.put(request.id);
   out.put(static_cast<std::uint32_t>(request.timeout.count()));
   out.put(request.question.to.text());
-  out.put(static_cast<std::uint32_t>(request.question.most_answer_bytes));
+  out.put(static_cast<std::uint32_t>(request.question.max_answer_bytes));
   out.put(request.question.bytes);
   return out.take();
 }

@@ -36,9 +36,8 @@ void PeerCalls::answer_with(Log::Responder responder) {
 }
 
 void PeerCalls::add(Call call) {
-  const bool too_large =
-      std::max(call.question.bytes.size(), call.question.most_answer_bytes) > PeerQuestion::kMostBytes;
-  if (too_large || calls_.size() >= kMostOpen) return call.answer(call_not_answered(call.question.to));
+  const bool too_large = std::max(call.question.bytes.size(), call.question.max_answer_bytes) > PeerQuestion::kMaxBytes;
+  if (too_large || calls_.size() >= kMaxOpen) return call.answer(call_not_answered(call.question.to));
   calls_.emplace(next_id_++, std::move(call));
 }
 
@@ -66,7 +65,7 @@ NodeId PeerCalls::route_of(const Call& call, const NodeId& leader, Mono now) con
 PeerCalls::Calls::iterator PeerCalls::finish(Calls::iterator call, std::optional<std::string> answer) {
   Call& done = call->second;
   if (!done.sent_to.empty()) in_flight_[done.sent_to] -= done.bytes();
-  if (answer && answer->size() <= done.question.most_answer_bytes) {
+  if (answer && answer->size() <= done.question.max_answer_bytes) {
     done.answer(*std::move(answer));
   } else {
     done.answer(call_not_answered(done.question.to));
@@ -96,9 +95,9 @@ void PeerCalls::run(const NodeId& leader, Mono now) {
 
 void PeerCalls::handle_request(const NodeId& from, CallRequest request, Mono now) {
   const auto respond = [this, from, id = request.id,
-                        most = request.question.most_answer_bytes](Result<std::string> answer) {
+                        max = request.question.max_answer_bytes](Result<std::string> answer) {
     CallResponse response{.id = id};
-    if (answer && answer->size() <= std::min(most, PeerQuestion::kMostBytes)) response.answer = *std::move(answer);
+    if (answer && answer->size() <= std::min(max, PeerQuestion::kMaxBytes)) response.answer = *std::move(answer);
     send_(from, encode(response));
   };
   const Mono until = now + std::min(request.timeout, kLongestCall);
@@ -110,7 +109,7 @@ void PeerCalls::handle_request(const NodeId& from, CallRequest request, Mono now
     const std::lock_guard lock(mutex_);
     responder = responder_;
   }
-  if (!responder || unanswered_ >= kMostOpen || request.question.bytes.size() > PeerQuestion::kMostBytes)
+  if (!responder || unanswered_ >= kMaxOpen || request.question.bytes.size() > PeerQuestion::kMaxBytes)
     return respond(call_not_answered(self_));
   if (!answering_) answering_ = std::make_unique<boost::asio::thread_pool>(1);
   ++unanswered_;

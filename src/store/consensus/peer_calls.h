@@ -31,7 +31,7 @@ namespace cc::consensus {
 class PeerCalls {
  public:
   static constexpr std::size_t kWindow = 2u << 20;  // bytes of questions and possible answers, for each connection
-  static constexpr std::size_t kMostOpen = 1024;    // calls without an answer; the same for questions to this node
+  static constexpr std::size_t kMaxOpen = 1024;     // calls without an answer; the same for questions to this node
 
   using Send = std::function<void(const NodeId& to, std::string bytes)>;  // any thread
   // `silence`: a node that has sent nothing for this time is not waited for. `first_id`: as for LeaderRequests.
@@ -60,7 +60,7 @@ class PeerCalls {
     Log::Answer answer;
     bool relayed = false;  // for another node: it is not passed on to a further one
     NodeId sent_to{};      // empty: not sent yet
-    std::size_t bytes() const { return question.bytes.size() + question.most_answer_bytes; }
+    std::size_t bytes() const { return question.bytes.size() + question.max_answer_bytes; }
   };
   using Calls = std::map<std::uint64_t, Call>;  // by id, so the oldest comes first
 

@@ -44,9 +44,9 @@ class CallsBetweenNodes : public testing::Test {
     for (auto& [id, node] : nodes)
       node.run(1, now);
   }
-  const Outcome& ask(int from, int to, std::size_t most = 100) {
+  const Outcome& ask(int from, int to, std::size_t max = 100) {
     Outcome& outcome = outcomes.emplace_back();
-    nodes.at(from).call({.to = to, .bytes = "x", .most_answer_bytes = most}, now + kTimeout,
+    nodes.at(from).call({.to = to, .bytes = "x", .max_answer_bytes = max}, now + kTimeout,
                         [&outcome](Result<std::string> answer) { outcome = std::move(answer); });
     run();
     return outcome;
@@ -129,8 +129,8 @@ TEST_F(CallsBetweenNodes, LimitTheBytesOnAConnection) {
   connect(2, 3);
   EXPECT_EQ(wait_for(ask(2, 3, 5)), "failed") << "the answer is longer";
   for (int i = 0; i < 20; ++i)
-    ask(2, 3, PeerQuestion::kMostBytes - 1);
-  EXPECT_EQ(wire.size(), PeerCalls::kWindow / PeerQuestion::kMostBytes);
+    ask(2, 3, PeerQuestion::kMaxBytes - 1);
+  EXPECT_EQ(wire.size(), PeerCalls::kWindow / PeerQuestion::kMaxBytes);
   for (std::size_t i = 1; i < outcomes.size(); ++i)
     EXPECT_EQ(wait_for(outcomes[i]), "3 answers x");
 }

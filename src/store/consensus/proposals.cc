@@ -10,8 +10,8 @@ namespace cc::consensus {
 namespace {
 
 // Large enough that one disk write serves many commands, small enough that the first command does not wait long.
-constexpr std::size_t kMostInABatch = 2048;
-constexpr std::size_t kMostBytesInABatch = 1u << 20;
+constexpr std::size_t kMaxInABatch = 2048;
+constexpr std::size_t kMaxBytesInABatch = 1u << 20;
 
 }  // namespace
 
@@ -39,9 +39,9 @@ bool Proposals::add(std::string_view command, Mono until, bool from_peer, Propos
     const std::lock_guard lock(mutex_);
     if (closed_ && !(takes_essential_ && essential)) {
       refusal = *closed_;
-    } else if (bytes_ + command.size() > most_bytes_) {
+    } else if (bytes_ + command.size() > max_bytes_) {
       refusal = Error(errors::TooManyUncommittedChanges{
-          .waiting = format_size(bytes_), .size = format_size(command.size()), .limit = format_size(most_bytes_)});
+          .waiting = format_size(bytes_), .size = format_size(command.size()), .limit = format_size(max_bytes_)});
     } else {
       const bool first = waiting_.empty();
       bytes_ += command.size();
@@ -66,9 +66,9 @@ std::vector<Proposal> Proposals::take() {
   std::vector<Proposal> batch;
   std::size_t bytes = 0;
   const std::lock_guard lock(mutex_);
-  while (!waiting_.empty() && batch.size() < kMostInABatch) {
+  while (!waiting_.empty() && batch.size() < kMaxInABatch) {
     Proposal& proposal = waiting_.front();
-    if (!batch.empty() && bytes + proposal.entry.bytes.size() > kMostBytesInABatch) break;
+    if (!batch.empty() && bytes + proposal.entry.bytes.size() > kMaxBytesInABatch) break;
     bytes += proposal.entry.bytes.size();
     batch.push_back(std::move(proposal));
     waiting_.pop_front();

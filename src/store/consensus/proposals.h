@@ -43,8 +43,8 @@ class Proposals {
  public:
   using IsEssential = std::function<bool(std::string_view command)>;
   explicit Proposals(
-      std::uint64_t most_bytes, IsEssential essential = [](auto) { return false; })
-      : most_bytes_(most_bytes), is_essential_(std::move(essential)) {}
+      std::uint64_t max_bytes, IsEssential essential = [](auto) { return false; })
+      : max_bytes_(max_bytes), is_essential_(std::move(essential)) {}
 
   // Queues the command, or answers it at once when it is too large, the queue is full, or closed. True: wake the log
   // thread.
@@ -76,7 +76,7 @@ class Proposals {
   Counts counts() const;
 
  private:
-  const std::uint64_t most_bytes_;
+  const std::uint64_t max_bytes_;
   const IsEssential is_essential_;
   mutable std::mutex mutex_;
   std::deque<Proposal> waiting_;

@@ -15,7 +15,7 @@
 namespace cc::consensus {
 namespace {
 
-constexpr std::size_t kMostEntriesAtOnce = 8192;  // maximum number of entries in one write
+constexpr std::size_t kMaxEntriesAtOnce = 8192;  // maximum number of entries in one write
 constexpr int kTicksOfAHeartbeat = 4;
 constexpr std::uint64_t kCandidate = 1;  // cc_status::role: asks for votes, after a majority has given its pre-vote
 constexpr int kTimeoutsOfAnInstallation = 20;  // election timeouts until a snapshot is offered again
@@ -274,7 +274,7 @@ void RaftNode::write() {
   std::vector<Entry> entries;
   std::size_t readies = 0;
   for (const Ready& ready : unwritten_) {
-    if (ready->snapshot.index > 0 || entries.size() >= kMostEntriesAtOnce) break;
+    if (ready->snapshot.index > 0 || entries.size() >= kMaxEntriesAtOnce) break;
     if (ready->entries_n > 0) {
       const Index first = ready->entries[0].index;
       if (first <= on_disk_) {

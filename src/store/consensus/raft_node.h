@@ -155,7 +155,7 @@ class RaftNode final : LogStorage::Owner, SnapshotTaker::Owner {
   // is applied until another node has sent the state.
   bool lacks_state() const { return lacks_state_; }
   // What an operator must do, if this node leads without a state and no other can take over. Otherwise empty.
-  std::string_view trouble() const;
+  std::string_view error() const;
   void fill(Status& status) const;
 
  private:

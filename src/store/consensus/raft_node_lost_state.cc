@@ -102,7 +102,7 @@ void RaftNode::report_no_successor() {
   no_successor_.why = std::move(why);
 }
 
-std::string_view RaftNode::trouble() const {
+std::string_view RaftNode::error() const {
   if (role() != Role::leader || no_successor_.term != term()) return {};
   return no_successor_.why;
 }

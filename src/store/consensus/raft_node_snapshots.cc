@@ -14,7 +14,7 @@ namespace {
 // A disconnected node gets the missing entries, not a copy of a large state, if it returns within this time.
 constexpr auto kKeepEntriesForMembers = std::chrono::minutes(5);
 // Up to here a node that joins a new cluster gets its entries, and needs no snapshot.
-constexpr std::uint64_t kMostBytesHeldAlone = 2u << 20;
+constexpr std::uint64_t kMaxBytesHeldAlone = 2u << 20;
 
 }  // namespace
 
@@ -76,7 +76,7 @@ void RaftNode::compact(const SnapshotReference& reference, Index until) {
 // A single node sends its log to no other node, so applied entries stay on disk only. A node that joins gets a
 // snapshot.
 void RaftNode::forget_entries_if_alone() {
-  if (bytes_held_ < kMostBytesHeldAlone || members_.all.size() != 1 || !runs() || writes_snapshot()) return;
+  if (bytes_held_ < kMaxBytesHeldAlone || members_.all.size() != 1 || !runs() || writes_snapshot()) return;
   bytes_held_ = 0;
   require(cc_raft_forget_applied(raft_.get()));
   process_ready();

@@ -9,7 +9,7 @@ namespace {
 
 // With less, nodes on a busy machine would often not be current.
 constexpr std::chrono::milliseconds kShortestLease{500};
-// A node that hangs delays changes by a lease, which must not exceed the patience of clients.
+// A node that hangs delays changes by a lease, which must not exceed the timeout of clients.
 constexpr std::chrono::milliseconds kLongestLease{2000};
 // The leader's own lease is renewed by the responses to its heartbeats.
 constexpr int kHeartbeatsInALease = 3;
@@ -82,7 +82,7 @@ void Settling::received(const NodeId& from, const ProgressReport& report, Mono n
   const auto link = links_.find(from);
   if (link == links_.end()) return;
   Connection& connection = link->second.connection;
-  if (!connection.heard) connection.told = {};  // earlier reports may have been lost
+  if (!connection.heard) connection.last_sent = {};  // earlier reports may have been lost
   connection.heard = report;
   connection.heard_at = now;
   connection.silent_for = {};
@@ -133,7 +133,7 @@ void Settling::settle(Index delivered, Mono now) {
   }
   if (delivered > (recent_.empty() ? overdue_ : recent_.back().index))
     recent_.push_back({.index = delivered, .at = now});
-  for (; !recent_.empty() && now - recent_.front().at >= patience(); recent_.pop_front())
+  for (; !recent_.empty() && now - recent_.front().at >= timeout(); recent_.pop_front())
     overdue_ = recent_.front().index;
   Index settled = SettledIndex::kAll;
   for (const auto& [same_site, connection] : links_ | std::views::values) {
@@ -150,18 +150,18 @@ void Settling::report(const Situation& situation, Mono now) {
   const bool is_current = now < lease_until_;
   for (auto& [node, link] : links_) {
     if (!link.same_site && !situation.leads && node != leader_) continue;
-    auto& [heard, heard_at, silent_for, told] = link.connection;
+    auto& [heard, heard_at, silent_for, last_sent] = link.connection;
     ProgressReport next{.delivered = situation.delivered,
                         .sent = now,
                         .current = is_current,
                         .waits = link.same_site && now < waits_until_};
     if (situation.leads && is_current && heard) next.sent_after = heard->sent + (now - heard_at);
-    const bool is_awaited = heard && heard->waits && told.delivered < next.delivered;
-    const bool has_news = (next.waits && !told.waits) || (next.current && !told.current) ||
-                          (next.sent_after != Mono{} && told.sent_after == Mono{}) ||
+    const bool is_awaited = heard && heard->waits && last_sent.delivered < next.delivered;
+    const bool has_news = (next.waits && !last_sent.waits) || (next.current && !last_sent.current) ||
+                          (next.sent_after != Mono{} && last_sent.sent_after == Mono{}) ||
                           (has_new_leader && node == leader_);
-    if (!is_awaited && !has_news && now - told.sent < interval()) continue;
-    told = next;
+    if (!is_awaited && !has_news && now - last_sent.sent < interval()) continue;
+    last_sent = next;
     send_(node, next);
   }
 }

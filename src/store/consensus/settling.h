@@ -102,16 +102,16 @@ class Settling {
     std::optional<ProgressReport> heard;  // the last one
     Mono heard_at{};
     Mono::duration silent_for{};  // without the time for which this thread has not run
-    ProgressReport told;          // the last one
+    ProgressReport last_sent;     // the last one
   };
   struct Link {
     bool same_site = false;
     Connection connection;
   };
 
-  bool is_heard(const Connection& connection) const { return connection.heard && connection.silent_for < patience(); }
+  bool is_heard(const Connection& connection) const { return connection.heard && connection.silent_for < timeout(); }
   // Longer than the lease, by the age that a report may have.
-  Mono::duration patience() const { return lease_ + interval(); }
+  Mono::duration timeout() const { return lease_ + interval(); }
   Mono::duration interval() const;
   void renew_lease(const Situation& situation, Mono now);
   void settle(Index delivered, Mono now);

@@ -19,7 +19,7 @@ using namespace std::chrono_literals;
 class TwoSites : public testing::Test {
  protected:
   static constexpr std::size_t kNodes = 5;
-  static constexpr auto kPatience = 600ms;  // of the voters' site
+  static constexpr auto kTimeout = 600ms;  // of the voters' site
 
   struct Simulated {
     std::shared_ptr<SettledIndex> settled = std::make_shared<SettledIndex>([] {});
@@ -95,10 +95,10 @@ class TwoSites : public testing::Test {
     std::chrono::milliseconds took{};
     for (; nodes[node].delivered < index; ++took)
       pass(1ms);
-    bool told = false;
-    nodes[node].settled->when_reached(index, [&] { told = true; });
+    bool acknowledged = false;
+    nodes[node].settled->when_reached(index, [&] { acknowledged = true; });
     const Mono began = clock.now();
-    while (!told)
+    while (!acknowledged)
       pass(1ms);
     return took + std::chrono::ceil<std::chrono::milliseconds>(clock.now() - began);
   }
@@ -131,7 +131,7 @@ TEST_F(TwoSites, TellsASiteWithoutAskingTheLeader) {
 
 TEST_F(TwoSites, WaitsOnceForANodeThatHangs) {
   nodes[2].hangs = true;
-  EXPECT_LE(time_to_tell(0), kPatience + 1ms);
+  EXPECT_LE(time_to_tell(0), kTimeout + 1ms);
   EXPECT_FALSE(current(2));
   EXPECT_TRUE(current(0) && current(1));
   EXPECT_LE(time_to_tell(0), 5ms);
@@ -178,8 +178,8 @@ TEST_F(TwoSites, ReportsEachDeliveryOnlyToNodesThatWait) {
 }
 
 TEST_F(TwoSites, EachCurrentNodeHasWhatItsSiteHasTold) {
-  std::mt19937 random(46);      // NOLINT(cert-msc32-c,cert-msc51-cpp): the test must be repeatable
-  std::array<Index, 2> told{};  // by site
+  std::mt19937 random(46);              // NOLINT(cert-msc32-c,cert-msc51-cpp): the test must be repeatable
+  std::array<Index, 2> acknowledged{};  // by site
   std::array<Index, kNodes> awaited{};
   std::size_t lacked = 0;
   for (int step = 0; step < 20'000; ++step) {
@@ -191,7 +191,7 @@ TEST_F(TwoSites, EachCurrentNodeHasWhatItsSiteHasTold) {
     if (random() % 20 == 0) commit();
     pass(1ms);
     for (std::size_t node = 0; node < kNodes; ++node) {
-      Index& of_site = told[votes(node) ? 0 : 1];
+      Index& of_site = acknowledged[votes(node) ? 0 : 1];
       if (const Index index = nodes[node].delivered; std::exchange(awaited[node], index) < index)
         nodes[node].settled->when_reached(index, [&of_site, index] { of_site = std::max(of_site, index); });
       if (nodes[node].delivered >= of_site) continue;

@@ -187,7 +187,7 @@ TEST_F(SnapshotTest, FailureDoesNotStopTheLog) {
     propose_many(*log, i, 1);
   EXPECT_EQ(tries, 1);  // it is not repeated with each entry
   EXPECT_EQ(log->status().snapshots_taken, 0u);
-  EXPECT_EQ(log->status().trouble, "");
+  EXPECT_EQ(log->status().error, "");
   broken = false;
   log->snapshot_now();
   EXPECT_TRUE(snapshot_taken(*log));
@@ -374,7 +374,7 @@ class LargeStateGroup : public GroupTest {
   bool leader_reports(std::string_view text) {
     return eventually([&] {
       const Number leads = leader();
-      return leads != 0 && log(leads).status().trouble.contains(text);
+      return leads != 0 && log(leads).status().error.contains(text);
     });
   }
   // Waits until these nodes have fetched a state, and expects all commands on all nodes.
@@ -386,7 +386,7 @@ class LargeStateGroup : public GroupTest {
     expect_agreement();
     for (auto& [id, node] : nodes) {
       expect_all(id, count);
-      EXPECT_EQ(log(id).status().trouble, "");
+      EXPECT_EQ(log(id).status().error, "");
     }
   }
   void expect_all(Number id, int count) {

@@ -251,8 +251,8 @@ std::string open_values(const Keyring& keyring, const ConfigKey& place, Format f
 
 Result<> check_values(const Keyring& keyring, const ConfigKey& place, Format format, std::string_view content) {
   const auto all = values_in(content);
-  if (all.size() > kMostValues) {
-    return fail(errors::TooManySealedValues{.count = all.size(), .limit = kMostValues});
+  if (all.size() > kMaxValues) {
+    return fail(errors::TooManySealedValues{.count = all.size(), .limit = kMaxValues});
   }
   if (const std::string_view part = find_cut_off(content); !part.empty())
     return wrong(errors::SealedValueIncomplete{.line = line_of(content, part)});

@@ -17,7 +17,7 @@
 
 namespace cc::sealing {
 
-inline constexpr std::size_t kMostValues = 100;  // per config
+inline constexpr std::size_t kMaxValues = 100;  // per config
 
 // Also true for an incomplete value.
 bool has_sealed_values(std::string_view content);

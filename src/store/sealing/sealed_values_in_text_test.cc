@@ -62,7 +62,7 @@ TEST(SealedValues, AreRejectedByPositionAndNeverByValue) {
     EXPECT_THAT(refused(Format::xml, "<a><![CDATA[" + sealed(value) + "]]></a>"), testing::HasSubstr("CDATA"));
   }
   std::string many;
-  for (std::size_t i = 0; i <= kMostValues; ++i)
+  for (std::size_t i = 0; i <= kMaxValues; ++i)
     many += fmt::format("a{}={}\n", i, sealed("x"));
   EXPECT_THAT(refused(Format::properties, many), testing::HasSubstr("make all of the config secret"));
 }

@@ -84,7 +84,7 @@ struct Options {
   // Outcomes of requests are kept for this time, by a clock that does not jump (store/state/apply/idempotency_keys.h) …
   std::chrono::milliseconds remember_requests = std::chrono::hours(24);
   // … and up to this number, but each at least for this time.
-  std::size_t remember_requests_at_most = 100'000;
+  std::size_t max_remembered_requests = 100'000;
   std::chrono::milliseconds remember_requests_at_least{60'000};
   std::uint64_t keep_versions = 100'000;  // for each config; older releases are deleted
   // Audit records of changes, and of attempts that changed nothing.

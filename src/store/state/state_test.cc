@@ -244,7 +244,7 @@ TEST_P(Deterministic, HasTheSameStateForTheSameLogInAnyBatches) {
   const auto log = random_log(GetParam());
   const TempDirectory directory;
   const Options options{.remember_requests = std::chrono::hours(1),
-                        .remember_requests_at_most = 50,
+                        .max_remembered_requests = 50,
                         .keep_versions = 5,
                         .keep_audited_changes = 100,
                         .keep_audited_attempts = 30,

@@ -48,8 +48,8 @@ constexpr std::size_t kUnpackedCacheSize = 64u << 20;
 constexpr std::size_t kKeptOfUnpacked = 4;
 
 // With a limit, at most so many releases are checked in one call: about a millisecond.
-constexpr std::size_t kMostLookedAt = 4096;
-constexpr std::size_t kMostUnpacked = 4u << 20;  // bytes, for the same reason
+constexpr std::size_t kMaxLookedAt = 4096;
+constexpr std::size_t kMaxUnpacked = 4u << 20;  // bytes, for the same reason
 
 // Counts changes by environment and by application. Names with the same hash share a counter.
 class ChangeCounters {
@@ -383,7 +383,7 @@ Found View::Impl::search(std::span<const Interest> interests, std::size_t limit,
   Revision looked_at = wanted.oldest();
   while (standing.step(filter, found)) {
     ++changes.looked_at;
-    const bool enough = limit != 0 && (recent.size() >= limit || changes.looked_at >= kMostLookedAt);
+    const bool enough = limit != 0 && (recent.size() >= limit || changes.looked_at >= kMaxLookedAt);
     const bool at_end = next == by_revision.end();
     if (at_end || (enough && next->first != looked_at) || (only_oldest && !recent.empty())) {
       if (!at_end) changes.revision = looked_at;
@@ -416,7 +416,7 @@ View::Changes View::changes(std::span<const Interest> interests, std::size_t lim
   Revision last = 0;
   std::size_t unpacked = 0;
   for (const auto& [revision, release] : found) {
-    if (limit != 0 && (changes.releases.size() >= limit || unpacked >= kMostUnpacked) && last != revision) {
+    if (limit != 0 && (changes.releases.size() >= limit || unpacked >= kMaxUnpacked) && last != revision) {
       changes.revision = last;
       break;
     }

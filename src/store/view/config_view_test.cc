@@ -201,7 +201,7 @@ class Costs : public testing::Test {
   // Reads all changes from `after` on, in steps; returns the number of checked releases, in total and for the largest
   // step.
   struct Cost {
-    std::size_t told = 0, pieces = 0, looked_at = 0, at_once = 0;
+    std::size_t received = 0, pieces = 0, looked_at = 0, at_once = 0;
   };
   Cost follow(Interest interest, std::size_t limit, const View::Filter& filter = {}) const {
     Cost cost;
@@ -210,7 +210,7 @@ class Costs : public testing::Test {
       const auto found = view.changes(one, limit, filter);
       EXPECT_GT(found.revision, interest.after);
       interest.after = found.revision;
-      cost.told += found.releases.size();
+      cost.received += found.releases.size();
       cost.looked_at += found.looked_at;
       cost.at_once = std::max(cost.at_once, found.looked_at);
       ++cost.pieces;
@@ -225,7 +225,7 @@ TEST_F(Costs, AreProportionalToTheResultForAnOldRevision) {
   const std::vector<Interest> all{prefix("")};
   EXPECT_LE(view.changes(all, 1).looked_at, 2u);
   const Cost cost = follow(prefix(""), 100);
-  EXPECT_EQ(cost.told, kConfigs);
+  EXPECT_EQ(cost.received, kConfigs);
   EXPECT_EQ(cost.pieces, kConfigs / 100);
   EXPECT_LE(cost.looked_at, kConfigs + 2 * cost.pieces);
   EXPECT_LE(cost.at_once, 102u);
@@ -238,13 +238,13 @@ TEST_F(Costs, AreProportionalToTheChangesForARecentRevision) {
 
 TEST_F(Costs, AreProportionalToTheConfigsBelowAPrefix) {
   const Cost cost = follow(prefix("prod/7/"), 100);
-  EXPECT_EQ(cost.told, kEach);
+  EXPECT_EQ(cost.received, kEach);
   EXPECT_LE(cost.looked_at, kEach + 2);
 }
 
 TEST_F(Costs, OfHiddenConfigsAreDividedIntoManyParts) {
   const Cost cost = follow(prefix(""), 100, [](const PackedRelease& one) { return one.key().starts_with("prod/7/"); });
-  EXPECT_EQ(cost.told, kEach);
+  EXPECT_EQ(cost.received, kEach);
   EXPECT_LE(cost.looked_at, kConfigs + 2 * cost.pieces);
   EXPECT_LE(cost.at_once, 5'000u);
 }
@@ -298,12 +298,12 @@ TEST(View, ReturnsEachChangeOnceInParts) {
       });
       if (wanted && shown(text)) expected.emplace(there->revision, text);
     }
-    std::vector<std::pair<Revision, std::string>> told;
+    std::vector<std::pair<Revision, std::string>> received;
     for (;;) {
       const auto found = view.changes(interests, limit, [&](const PackedRelease& one) { return shown(one.key()); });
       for (const auto& one : found.releases) {
         ASSERT_LE(one->revision, found.revision);
-        told.emplace_back(one->revision, one->key_text);
+        received.emplace_back(one->revision, one->key_text);
       }
       if (found.releases.empty()) {
         ASSERT_EQ(found.revision, view.revision());
@@ -315,7 +315,7 @@ TEST(View, ReturnsEachChangeOnceInParts) {
       for (Interest& one : interests)
         one.after = std::max(one.after, found.revision);
     }
-    ASSERT_EQ(told, std::vector(expected.begin(), expected.end())) << "round " << round;
+    ASSERT_EQ(received, std::vector(expected.begin(), expected.end())) << "round " << round;
   }
 }
 

@@ -20,7 +20,7 @@ namespace {
 // For larger secrets the saved memory is irrelevant, and each I/O thread that reads one would make its own copy.
 constexpr std::size_t kLargestPackedSecret = 4096;
 // The SHA-256 of smaller contents is computed again when unpacking, which takes half a microsecond.
-constexpr std::size_t kMostHashedAgain = 512;
+constexpr std::size_t kMaxHashedAgain = 512;
 constexpr std::size_t kMd5Size = 16, kSha256Size = 32;
 
 // requires: lower-case hex
@@ -97,7 +97,7 @@ PackedPtr PackedRelease::pack_whole(const ReleasePtr& release) {
 PackedPtr PackedRelease::pack_texts(const Release& release, std::optional<SharedContent> shared) {
   const std::string_view content = shared ? std::string_view() : release.content;
   const std::string md5 = from_hex(release.md5);
-  const std::string sha256 = release.content.size() > kMostHashedAgain ? from_hex(release.sha256) : "";
+  const std::string sha256 = release.content.size() > kMaxHashedAgain ? from_hex(release.sha256) : "";
   const std::string from = release.rolled_back_from ? std::to_string(*release.rolled_back_from) : "";
   const std::string details = pack_details(release);
   const std::array<std::string_view, 8> texts{release.key_text, content, release.author, release.comment, from, md5,
@@ -206,7 +206,7 @@ void PackedRelease::unpack_texts(Release& release) const {
     std::from_chars(from.begin(), from.end(), release.rolled_back_from.emplace());
   if (!deleted_) {
     release.md5 = to_hex(next(kMd5Size));
-    release.sha256 = release.size > kMostHashedAgain ? to_hex(next(kSha256Size)) : sha256_hex(release.content);
+    release.sha256 = release.size > kMaxHashedAgain ? to_hex(next(kSha256Size)) : sha256_hex(release.content);
   }
   if (has_details_) {
     PackedDetails head{};

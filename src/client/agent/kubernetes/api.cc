@@ -83,7 +83,7 @@ Result<KubernetesApi> KubernetesApi::of_pod(std::string namespace_name) {
                           .bearer = std::move(token),
                           .ca_file = (folder / "ca.crt").string(),
                           .timeout = kKubernetesTimeout,
-                          .most_body = kLargestKubernetesResponse,
+                          .max_body = kLargestKubernetesResponse,
                           .headers = {{"Accept", "application/json"}, {"User-Agent", "config-center-agent"}}}));
   return KubernetesApi(std::move(client), std::move(namespace_name), std::move(account));
 }

@@ -12,7 +12,7 @@ namespace {
 namespace json = boost::json;
 
 constexpr std::size_t kRandomValueBytes = 32;
-constexpr int kMostSecretAttempts = 5;
+constexpr int kMaxSecretAttempts = 5;
 
 // Returns already_exists if the Secret was created or changed meanwhile.
 Result<std::vector<std::string>> try_to_add_keys(KubernetesApi& api, const Resource& secret,
@@ -45,7 +45,7 @@ Result<std::vector<std::string>> add_random_keys(KubernetesApi& api, const std::
                                                  const std::map<std::string, std::string>& labels) {
   for (int attempt = 1;; ++attempt) {
     auto added = try_to_add_keys(api, {.kind = ResourceKind::secret, .name = name}, keys, labels);
-    if (added || added.error().code != Code::already_exists || attempt == kMostSecretAttempts) return added;
+    if (added || added.error().code != Code::already_exists || attempt == kMaxSecretAttempts) return added;
   }
 }
 

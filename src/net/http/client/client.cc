@@ -331,8 +331,8 @@ Result<ClientResponse> Client::Impl::exchange(Stream& stream, const ClientReques
     // The stream's timeout does not end a read that always receives some bytes.
     if (!error && !on_bytes && Mono::clock::now() >= deadline) error = beast::error::timeout;
     if (error) return fail(failure(error, errors::HttpReceive{}));
-    if (response.body.size() > options.most_body)
-      return fail(errors::ServerResponseTooLarge{.url = options.url, .limit = options.most_body});
+    if (response.body.size() > options.max_body)
+      return fail(errors::ServerResponseTooLarge{.url = options.url, .limit = options.max_body});
   }
   if (!parser.get().keep_alive() || unsent) disconnect();
   return response;

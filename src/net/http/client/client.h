@@ -46,8 +46,8 @@ struct ClientOptions {
   // For each request, in addition to `wait`. Slightly longer than the server's own time limit, whose error message has
   // more details.
   std::chrono::milliseconds timeout{35'000};
-  std::size_t most_body = std::numeric_limits<std::size_t>::max();  // a larger response is an error: unavailable
-  std::vector<std::pair<std::string, std::string>> headers;         // of each request
+  std::size_t max_body = std::numeric_limits<std::size_t>::max();  // a larger response is an error: unavailable
+  std::vector<std::pair<std::string, std::string>> headers;        // of each request
 };
 
 // The headers X-Config-Instance and X-Config-Labels, by which gray releases select instances. Their values are in the

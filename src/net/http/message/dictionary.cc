@@ -30,10 +30,10 @@ std::string encode_dcz(std::string_view bytes, std::string_view dictionary) {
   return dcz_header(dictionary) + zstd_compress(bytes, dictionary);
 }
 
-std::optional<std::string> decode_dcz(std::string_view body, std::string_view dictionary, std::size_t most_bytes) {
+std::optional<std::string> decode_dcz(std::string_view body, std::string_view dictionary, std::size_t max_bytes) {
   const std::string header = dcz_header(dictionary);
   if (!body.starts_with(header)) return std::nullopt;
-  return zstd_decompress(body.substr(header.size()), most_bytes, dictionary);
+  return zstd_decompress(body.substr(header.size()), max_bytes, dictionary);
 }
 
 }  // namespace cc::http

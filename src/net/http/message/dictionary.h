@@ -17,8 +17,8 @@ std::string available_dictionary(std::string_view dictionary);
 std::optional<std::string> parse_available_dictionary(std::string_view value);
 
 std::string encode_dcz(std::string_view bytes, std::string_view dictionary);
-// Nothing if the body is malformed, was made with another dictionary, or has more than `most_bytes`. A damaged body can
+// Nothing if the body is malformed, was made with another dictionary, or has more than `max_bytes`. A damaged body can
 // also give wrong bytes: check them against a checksum.
-std::optional<std::string> decode_dcz(std::string_view body, std::string_view dictionary, std::size_t most_bytes);
+std::optional<std::string> decode_dcz(std::string_view body, std::string_view dictionary, std::size_t max_bytes);
 
 }  // namespace cc::http

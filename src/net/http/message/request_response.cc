@@ -201,7 +201,7 @@ std::optional<std::string> Request::repeated_query() const {
 }
 
 Result<> Request::reserve_answer(std::uint64_t bytes) {
-  if (usage == nullptr || answer_share.grow(usage->answers, bytes, usage->answers.most_for_large())) return {};
+  if (usage == nullptr || answer_share.grow(usage->answers, bytes, usage->answers.max_for_large())) return {};
   return fail(errors::NoMemoryForResponses{});
 }
 

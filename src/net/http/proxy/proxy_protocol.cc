@@ -17,7 +17,7 @@ constexpr std::string_view kText = "PROXY ";  // version 1
 constexpr std::size_t kLongestText = 107;
 constexpr std::string_view kSignature{"\r\n\r\n\0\r\nQUIT\n", 12};  // version 2
 constexpr std::size_t kFixedPart = 16;
-constexpr std::size_t kMostAdditions = 4096;  // bytes; addresses and optional TLV fields
+constexpr std::size_t kMaxAdditions = 4096;  // bytes; addresses and optional TLV fields
 
 bool may_become(std::string_view begin, std::string_view whole) {
   return begin.substr(0, whole.size()) == whole.substr(0, begin.size());
@@ -49,7 +49,7 @@ ProxyHeader parse_binary(std::string_view begin) {
   const auto byte = [&](std::size_t at) { return static_cast<unsigned char>(begin[at]); };
   const unsigned version = byte(12) >> 4u, command = byte(12) & 15u, family = byte(13) >> 4u;
   const std::size_t additions = byte(14) * 256u + byte(15);
-  if (version != 2 || command > 1 || additions > kMostAdditions) return {.kind = Kind::malformed};
+  if (version != 2 || command > 1 || additions > kMaxAdditions) return {.kind = Kind::malformed};
   if (begin.size() < kFixedPart + additions) return {.kind = Kind::partial};
   ProxyHeader header{.kind = Kind::whole, .size = kFixedPart + additions};
   constexpr unsigned kLocal = 0, kIpv4 = 1, kIpv6 = 2;

@@ -158,9 +158,9 @@ TEST(Container, NeedsOnlyTheSecretsOfItsServices) {
 
 TEST(Container, ReservesMemoryOfTheCacheForSaving) {
   Topology topology = everything();
-  for (const auto& [most, limit] :
+  for (const auto& [max, limit] :
        {std::pair("512mb", "1024m"), {"2gb", "4096m"}, {"1048576", "256m"}, {"700m", "1400m"}}) {
-    topology.cache->max_memory = most;
+    topology.cache->max_memory = max;
     EXPECT_THAT(environment_file(topology, "1.2.3"), HasSubstr(std::string("CACHE_MEMORY=") + limit + "\n"));
   }
 }

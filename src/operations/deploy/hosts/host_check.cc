@@ -192,14 +192,14 @@ class HostCheck {
         continue;
       }
       const bool is_near = site_of(topology_, other.name) == site_of(topology_, host_.name);
-      const double most = is_near ? topology_.requirements.hardware.network.latency : 0;
+      const double max = is_near ? topology_.requirements.hardware.network.latency : 0;
       const std::string check = fmt::format("network to {}", other.name);
       const auto found = facts_.latency.find(other.address);
       if (found == facts_.latency.end()) {
         tell(check, Verdict::not_tested, "no response to ping, which may not be installed or allowed there");
       } else {
-        tell(check, most == 0 || found->second <= most ? Verdict::pass : Verdict::fail,
-             fmt::format("{:.3g} ms{}", found->second, most == 0 ? "" : fmt::format(", maximum {:.4g}", most)));
+        tell(check, max == 0 || found->second <= max ? Verdict::pass : Verdict::fail,
+             fmt::format("{:.3g} ms{}", found->second, max == 0 ? "" : fmt::format(", maximum {:.4g}", max)));
       }
     }
   }

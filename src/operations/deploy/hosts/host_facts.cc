@@ -126,9 +126,9 @@ Result<Facts> ask_facts(Connection& connection, const Topology& topology, const 
   const ShellVariables variables{{"kept", std::string(kKept)}, {"data", topology.app.data_dir}, {"others", others}};
   TRY(Facts facts, describe(connection, "describe_host", packages, variables, until));
   const Wall before = clock.wall();
-  TRY(const ProcessResult told, connection.run("date +%s%3N\n", until));
+  TRY(const ProcessResult result, connection.run("date +%s%3N\n", until));
   const Wall after = clock.wall();
-  if (const auto there = parse_uint(trim(told.output), "time")) {
+  if (const auto there = parse_uint(trim(result.output), "time")) {
     // The clock was read at an unknown time between request and answer. An offset within that time counts as none.
     const Wall at{milliseconds(static_cast<std::int64_t>(*there))};
     facts.clock_offset = std::chrono::duration_cast<milliseconds>(at - std::clamp(at, before, after));

@@ -132,9 +132,9 @@ class Measuring {
     std::erase_if(ways,
                   [&](const RequiredConnection& way) { return way.from != name || !network_.asked.contains(way.to); });
     if (ways.empty()) return;
-    const auto told = ask(name, reach_script(hosts_.topology, ways));
-    if (!told) return;
-    for (const std::string_view line : split(*told, '\n')) {
+    const auto output = ask(name, reach_script(hosts_.topology, ways));
+    if (!output) return;
+    for (const std::string_view line : split(*output, '\n')) {
       const auto blank = line.find(' ');
       if (!line.starts_with("reached=") || blank == std::string_view::npos) continue;
       const auto port = parse_uint(trim(line.substr(blank)), "port");
@@ -147,9 +147,9 @@ class Measuring {
   void send(const std::string& from, const std::string& to) {
     const auto free = free_.find(to);
     if (free == free_.end()) return;
-    const auto told = ask(from, bandwidth_script(hosts_.topology.host(to), free->second.front()));
-    if (!told || !told->starts_with("bytes=")) return;
-    const auto bytes = parse_uint(trim(std::string_view(*told).substr(6)), "bytes");
+    const auto output = ask(from, bandwidth_script(hosts_.topology.host(to), free->second.front()));
+    if (!output || !output->starts_with("bytes=")) return;
+    const auto bytes = parse_uint(trim(std::string_view(*output).substr(6)), "bytes");
     if (!bytes) return;
     const std::lock_guard lock(mutex_);
     network_.megabits[{from, to}] = network_.megabits[{to, from}] = static_cast<double>(*bytes) * 8 / 1e6;

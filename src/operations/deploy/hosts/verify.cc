@@ -249,7 +249,7 @@ void merge(std::vector<CheckResult>& findings, const std::vector<Probe>& probes)
 }  // namespace
 
 std::vector<CheckResult> verify(const Hosts& hosts, const std::vector<Probe>& probes,
-                                const std::function<void()>& told) {
+                                const std::function<void()>& on_progress) {
   std::vector<CheckResult> findings(probes.size());
   std::mutex mutex;
   in_parallel(hosts.topology.hosts, hosts.at_once, [&](const Host& host) {
@@ -268,7 +268,7 @@ std::vector<CheckResult> verify(const Hosts& hosts, const std::vector<Probe>& pr
                        .message = "the host cannot be reached"};
       }
       const std::lock_guard lock(mutex);
-      told();
+      on_progress();
     }
   });
   merge(findings, probes);

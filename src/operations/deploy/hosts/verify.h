@@ -26,8 +26,8 @@ std::vector<Probe> probes_of(const Topology& topology, const Secrets& secrets);
 std::vector<Probe> health_gates(const Topology& topology, const Secrets& secrets);
 
 // Runs the probes, one after the other on each host, with a result for each. Probes with on_one_host share one result.
-// An unreachable host fails once. Calls `told` after each result, from several threads, one call at a time.
+// An unreachable host fails once. Calls `on_progress` after each result, from several threads, one call at a time.
 std::vector<CheckResult> verify(
-    const Hosts& hosts, const std::vector<Probe>& probes, const std::function<void()>& told = [] {});
+    const Hosts& hosts, const std::vector<Probe>& probes, const std::function<void()>& on_progress = [] {});
 
 }  // namespace cc::deploy

@@ -80,9 +80,9 @@ Result<> fetch_new(const Hosts& hosts, const KeptBackup& backup, const Path& fil
   return got;
 }
 
-void add_trouble(Error& error, const std::string& host, const ErrorValue& cause) {
+void add_error(Error& error, const std::string& host, const ErrorValue& cause) {
   error =
-      std::move(error).with_advice(errors::OnIndentedLine{.text = errors::TroubleOfHost{.host = host, .cause = cause}});
+      std::move(error).with_advice(errors::OnIndentedLine{.text = errors::ErrorOfHost{.host = host, .cause = cause}});
 }
 
 }  // namespace
@@ -108,13 +108,13 @@ Result<KeptBackup> find_backup(const Hosts& hosts, std::uint64_t run) {
   for (const std::string& host : hosts.topology.app.hosts) {
     const std::string script =
         host_script("backups", "show_backup", backup_variables(hosts.topology, backup_file(hosts.topology, run)));
-    const auto told = ask(hosts, host, script);
-    if (!told || !told->good()) {
-      const std::string_view said = told ? trim(told->errors) : "";
-      add_trouble(none, host, told ? ErrorValue(said.substr(0, said.find('\n'))) : ErrorValue(told.error()));
+    const auto result = ask(hosts, host, script);
+    if (!result || !result->good()) {
+      const std::string_view said = result ? trim(result->errors) : "";
+      add_error(none, host, result ? ErrorValue(said.substr(0, said.find('\n'))) : ErrorValue(result.error()));
       continue;
     }
-    auto found = kept_backup(told->output, host, backup_file(hosts.topology, run));
+    auto found = kept_backup(result->output, host, backup_file(hosts.topology, run));
     if (found && (!best || best->revision < found->revision)) best = std::move(found);
   }
   if (best) return *std::move(best);
@@ -129,33 +129,33 @@ Result<KeptBackup> upload_backup(const Hosts& hosts, const Path& file, std::uint
   const std::string there = fmt::format("{}/given-{}.ccbackup", backups_folder(hosts.topology), run);
   TRYV(connection->put(file, uploaded, until));
   const ShellVariables variables = backup_variables(hosts.topology, there) + ShellVariables{{"uploaded", uploaded}};
-  TRY(const ProcessResult told,
+  TRY(const ProcessResult result,
       connection->run(as_root(host_script("backups", "receive_and_verify_backup", variables)), until));
-  if (!told.good())
-    return fail(errors::BackupRefusedByHost{.file = file.string(), .host = host, .output = trim(told.errors)});
-  if (auto found = kept_backup(told.output, host, there)) return *std::move(found);
-  return fail(errors::UnexpectedBackupOutput{.host = host, .output = told.output});
+  if (!result.good())
+    return fail(errors::BackupRefusedByHost{.file = file.string(), .host = host, .output = trim(result.errors)});
+  if (auto found = kept_backup(result.output, host, there)) return *std::move(found);
+  return fail(errors::UnexpectedBackupOutput{.host = host, .output = result.output});
 }
 
 Result<FetchedBackup> create_and_fetch_backup(const Hosts& hosts, const Path& folder) {
   std::vector<std::string> nodes = hosts.topology.app.hosts;
   const auto leader = std::ranges::find_if(nodes, [&](const std::string& host) {
-    const auto told = ask(hosts, host, leader_check_script(hosts.topology.app));
-    return told && told->good();
+    const auto result = ask(hosts, host, leader_check_script(hosts.topology.app));
+    return result && result->good();
   });
   if (leader != nodes.end()) std::iter_swap(nodes.begin(), leader);
   Error none = errors::NoNodeMadeBackup{};
   for (const std::string& host : nodes) {
     const std::string there = fmt::format("{}/taken-{}.ccbackup", backups_folder(hosts.topology), random_id());
     const ShellVariables variables = backup_variables(hosts.topology, there);
-    const auto told = ask(hosts, host, host_script("backups", "create_backup", variables));
-    if (!told || !told->good()) {
-      add_trouble(none, host, told ? ErrorValue(trim(told->errors)) : ErrorValue(told.error()));
+    const auto result = ask(hosts, host, host_script("backups", "create_backup", variables));
+    if (!result || !result->good()) {
+      add_error(none, host, result ? ErrorValue(trim(result->errors)) : ErrorValue(result.error()));
       continue;
     }
-    auto backup = kept_backup(told->output, host, there);
+    auto backup = kept_backup(result->output, host, there);
     if (!backup) {
-      add_trouble(none, host, errors::UnexpectedNodeOutput{.output = told->output});
+      add_error(none, host, errors::UnexpectedNodeOutput{.output = result->output});
       continue;
     }
     const Path file = folder / (backup->name + ".ccbackup");
@@ -170,9 +170,9 @@ Result<FetchedBackup> create_and_fetch_backup(const Hosts& hosts, const Path& fo
 
 Result<std::string> changed_since(const Hosts& hosts, const KeptBackup& backup) {
   const std::string script = host_script("backups", "show_changes", backup_variables(hosts.topology, backup.file));
-  TRY(const ProcessResult told, ask(hosts, backup.host, script));
-  if (told.good()) return told.output;
-  return fail(errors::ScriptFailedOnHost{.host = backup.host, .output = trim(told.errors)});
+  TRY(const ProcessResult result, ask(hosts, backup.host, script));
+  if (result.good()) return result.output;
+  return fail(errors::ScriptFailedOnHost{.host = backup.host, .output = trim(result.errors)});
 }
 
 RestoreStages stages_to_restore(const Topology& topology, const KeptBackup& backup, const Release& target,
@@ -234,13 +234,13 @@ RestoreStages stages_to_restore(const Topology& topology, const KeptBackup& back
   // all acknowledged changes.
   compare.afterwards = [work, since, hosts = topology.app.hosts]() -> Result<> {
     std::optional<std::string> best;
-    std::uint64_t most = 0;
+    std::uint64_t highest = 0;
     for (const std::string& host : hosts) {
       TRY(std::string said, read_file(work / ("since-" + host + ".json")));
       const auto revision = revision_in(object_of(said));
-      if (!revision || (best && *revision <= most)) continue;
+      if (!revision || (best && *revision <= highest)) continue;
       best = std::move(said);
-      most = *revision;
+      highest = *revision;
     }
     if (!best) return fail(errors::ChangesSinceBackupUnknown{});
     return write_file(since, *best, 0600);

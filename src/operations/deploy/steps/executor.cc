@@ -86,12 +86,12 @@ Result<std::vector<Outcome>> check(Connection& connection, const std::vector<Pla
 }
 
 // One line for each host, in the order of the topology.
-Error error_of_hosts(const Topology& topology, const std::map<std::string, Error>& troubles) {
-  if (troubles.size() == 1) return troubles.begin()->second;
-  Error all = errors::HostsNotChecked{.count = troubles.size(), .total = topology.hosts.size()};
-  all.code = troubles.begin()->second.code;
+Error error_of_hosts(const Topology& topology, const std::map<std::string, Error>& errors) {
+  if (errors.size() == 1) return errors.begin()->second;
+  Error all = errors::HostsNotChecked{.count = errors.size(), .total = topology.hosts.size()};
+  all.code = errors.begin()->second.code;
   for (const Host& host : topology.hosts) {
-    if (const auto found = troubles.find(host.name); found != troubles.end())
+    if (const auto found = errors.find(host.name); found != errors.end())
       all = std::move(all).with_advice(errors::OnIndentedLine{.text = found->second});
   }
   return all;
@@ -293,7 +293,7 @@ Result<std::vector<Outcome>> plan(const Hosts& hosts, const Stages& stages) {
   for (const Stage& stage : stages)
     std::ranges::move(steps_of(stage), std::back_inserter(all));
   std::mutex mutex;
-  std::map<std::string, Error> troubles;
+  std::map<std::string, Error> errors;
   std::map<std::string, std::vector<Outcome>> found;
   in_parallel(by_host(all), hosts.at_once, [&](const OfHost& host) {
     auto of_host = check(*hosts.connect(hosts.topology.host(host.host)), host.steps, hosts.clock);
@@ -302,10 +302,10 @@ Result<std::vector<Outcome>> plan(const Hosts& hosts, const Stages& stages) {
       std::ranges::reverse(*of_host);  // reversed: steps are removed from the end
       found[host.host] = *std::move(of_host);
     } else {
-      troubles.emplace(host.host, std::move(of_host).error());
+      errors.emplace(host.host, std::move(of_host).error());
     }
   });
-  if (!troubles.empty()) return fail(error_of_hosts(hosts.topology, troubles));
+  if (!errors.empty()) return fail(error_of_hosts(hosts.topology, errors));
   std::vector<Outcome> outcomes;
   for (const Planned& each : all) {
     auto& own = found[each.step->host];
@@ -327,7 +327,7 @@ Result<ExecutionResult> carry_out(const Hosts& hosts, const Stages& stages, bool
                                 : ErrorValue(each.step);
     Error error = untouched ? Error(errors::FilesChangedByHand{}) : untouched.error();
     untouched = fail(std::move(error).with_advice(
-        errors::OnIndentedLine{.text = errors::TroubleOfHost{.host = each.host, .cause = step}}));
+        errors::OnIndentedLine{.text = errors::ErrorOfHost{.host = each.host, .cause = step}}));
   }
   TRYV(untouched);
   StageExecutor running(hosts, stop, tell);

@@ -53,7 +53,7 @@ class ExecutorTest : public testing::Test {
     auto carried = carry_out(
         hosts(), stages, undo, [this] { return stop; },
         [this](const Outcome& each) {
-          told.push_back(each.host + " " + each.step + " " + std::string(to_string(each.state)));
+          reported.push_back(each.host + " " + each.step + " " + std::string(to_string(each.state)));
         });
     EXPECT_TRUE(carried) << carried.error().message;
     return carried ? *std::move(carried) : ExecutionResult{.outcomes = {}, .good = false};
@@ -64,7 +64,7 @@ class ExecutorTest : public testing::Test {
   SystemClock clock;
   std::string away;  // an unreachable host
   bool stop = false;
-  std::vector<std::string> told;
+  std::vector<std::string> reported;
 };
 
 TEST_F(ExecutorTest, PlanNamesAllUnreachableHosts) {
@@ -117,11 +117,11 @@ TEST_F(ExecutorTest, IsIdempotent) {
                       {.name = "two", .steps = {make("a", "y")}}};
   EXPECT_TRUE(carry(stages).good);
   EXPECT_TRUE(has("a", "x") && has("b", "x") && has("a", "y"));
-  told.clear();
+  reported.clear();
   const ExecutionResult again = carry(stages);
   EXPECT_TRUE(again.good);
   EXPECT_THAT(again.outcomes, IsEmpty());
-  EXPECT_THAT(told, IsEmpty());
+  EXPECT_THAT(reported, IsEmpty());
 }
 
 TEST_F(ExecutorTest, FailureStopsLaterStagesAndRollsBackInReverseOrder) {
@@ -129,8 +129,8 @@ TEST_F(ExecutorTest, FailureStopsLaterStagesAndRollsBackInReverseOrder) {
                                          {.name = "two", .steps = {make("a", "y"), broken("a"), make("a", "z")}},
                                          {.name = "three", .steps = {make("b", "x")}}});
   EXPECT_FALSE(carried.good);
-  EXPECT_THAT(told, ElementsAre("a x begun", "a x done", "a y begun", "a y done", "a broken begun", "a broken failed",
-                                "a y undone", "a x undone"));
+  EXPECT_THAT(reported, ElementsAre("a x begun", "a x done", "a y begun", "a y done", "a broken begun",
+                                    "a broken failed", "a y undone", "a x undone"));
   EXPECT_THAT(carried.outcomes[2].message, HasSubstr("no room"));
   EXPECT_FALSE(has("a", "x") || has("a", "y") || has("a", "z") || has("b", "x"));
 }
@@ -140,18 +140,18 @@ TEST_F(ExecutorTest, RollsBackARollingStageHostByHost) {
       {{.name = "one", .steps = {make("a", "x"), make("b", "x"), make("c", "x")}},
        {.name = "rolling", .steps = {make("a", "y"), make("b", "y"), broken("c")}, .one_host_after_the_other = true}});
   EXPECT_FALSE(carried.good);
-  ASSERT_EQ(told.size(), 17U);
-  EXPECT_THAT(std::vector(told.begin() + 12, told.begin() + 14), ElementsAre("b y undone", "a y undone"));
-  EXPECT_THAT(std::vector(told.begin() + 14, told.end()),
+  ASSERT_EQ(reported.size(), 17U);
+  EXPECT_THAT(std::vector(reported.begin() + 12, reported.begin() + 14), ElementsAre("b y undone", "a y undone"));
+  EXPECT_THAT(std::vector(reported.begin() + 14, reported.end()),
               UnorderedElementsAre("a x undone", "b x undone", "c x undone"));
 }
 
 TEST_F(ExecutorTest, KeepsCompletedStepsIfRequestedAndContinuesFromThere) {
   EXPECT_FALSE(carry({{.name = "one", .steps = {make("a", "x"), broken("a")}}}, false).good);
   EXPECT_TRUE(has("a", "x"));
-  told.clear();
+  reported.clear();
   EXPECT_TRUE(carry({{.name = "one", .steps = {make("a", "x"), make("a", "y")}}}).good);
-  EXPECT_THAT(told, ElementsAre("a y begun", "a y done"));
+  EXPECT_THAT(reported, ElementsAre("a y begun", "a y done"));
 }
 
 TEST_F(ExecutorTest, RestartsServicesAfterTheirFilesAreRestored) {
@@ -212,7 +212,7 @@ TEST_F(ExecutorTest, RunsHostByHostWithAGivenHostLast) {
                        .one_host_after_the_other = true,
                        .comes_last = "[ -e leads ]\n"}};
   EXPECT_TRUE(carry(stages).good);
-  EXPECT_THAT(told, ElementsAre("b x begun", "b x done", "c x begun", "c x done", "a x begun", "a x done"));
+  EXPECT_THAT(reported, ElementsAre("b x begun", "b x done", "c x begun", "c x done", "a x begun", "a x done"));
 }
 
 TEST_F(ExecutorTest, WritesFilesBeforeTheStepThatNeedsThem) {
@@ -246,7 +246,7 @@ TEST_F(ExecutorTest, FailureOnTheOperatorsMachineRollsBackEarlierSteps) {
   const ExecutionResult carried = carry(
       {{.name = "one", .steps = {make("a", "x")}, .afterwards = refuse}, {.name = "two", .steps = {make("a", "y")}}});
   EXPECT_FALSE(carried.good);
-  EXPECT_THAT(told, testing::Contains("a x failed"));
+  EXPECT_THAT(reported, testing::Contains("a x failed"));
   EXPECT_FALSE(has("a", "x") || has("a", "y"));
 }
 

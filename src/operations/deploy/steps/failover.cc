@@ -82,19 +82,20 @@ Step dump_step(const DesiredState& after, const Topology& before, const Host& su
 Result<std::string> most_advanced_replica(const Hosts& hosts, const Database& database) {
   std::string best;
   Error none = errors::NoReplicaReachable{};
-  std::uint64_t most = 0;
+  std::uint64_t highest = 0;
   for (const std::string& replica : database.replicas) {
     const std::string script = host_script("database", "received_position", database_variables(database));
-    const auto told =
+    const auto result =
         hosts.connect(hosts.topology.host(replica))->run(as_root(script), {hosts.clock, hosts.clock.now() + 30s});
-    const auto at = told && told->good() ? parse_uint(trim(told->output), "position") : parse_uint("", "position");
+    const auto at =
+        result && result->good() ? parse_uint(trim(result->output), "position") : parse_uint("", "position");
     if (!at) {
-      const ErrorValue cause = told ? ErrorValue(trim(told->errors)) : ErrorValue(told.error());
+      const ErrorValue cause = result ? ErrorValue(trim(result->errors)) : ErrorValue(result.error());
       none = std::move(none).with_advice(
-          errors::AfterSemicolon{.text = errors::TroubleOfHost{.host = replica, .cause = cause}});
-    } else if (best.empty() || *at > most) {
+          errors::AfterSemicolon{.text = errors::ErrorOfHost{.host = replica, .cause = cause}});
+    } else if (best.empty() || *at > highest) {
       best = replica;
-      most = *at;
+      highest = *at;
     }
   }
   if (!best.empty()) return best;

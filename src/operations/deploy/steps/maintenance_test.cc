@@ -90,11 +90,11 @@ class HostUpdates : public testing::Test {
 };
 
 TEST_F(HostUpdates, ContainSecurityUpdatesOfItsComponentsAndTheirDependencies) {
-  const std::string told = due();
-  EXPECT_THAT(told, HasSubstr("haproxy [2.6.12-1+deb12u1] (2.6.12-1+deb12u4"));
-  EXPECT_THAT(told, HasSubstr("libssl3"));
-  EXPECT_THAT(told, Not(HasSubstr("vim")));
-  EXPECT_THAT(told, Not(HasSubstr("keepalived")));
+  const std::string output = due();
+  EXPECT_THAT(output, HasSubstr("haproxy [2.6.12-1+deb12u1] (2.6.12-1+deb12u4"));
+  EXPECT_THAT(output, HasSubstr("libssl3"));
+  EXPECT_THAT(output, Not(HasSubstr("vim")));
+  EXPECT_THAT(output, Not(HasSubstr("keepalived")));
 }
 
 TEST_F(HostUpdates, IncludeLibrariesOfANode) {

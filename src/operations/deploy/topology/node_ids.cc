@@ -76,9 +76,9 @@ void NodeIds::apply(NodeService& app, const Topology& topology) {
   for (const Site& site : topology.sites)
     hosts.insert(hosts.end(), site.observers.begin(), site.observers.end());
   const bool first = nodes_.empty();
-  std::uint64_t most = 0;
+  std::uint64_t max = 0;
   for (const auto& [host, node] : nodes_)
-    most = std::max(most, node.number);
+    max = std::max(max, node.number);
   for (auto& [host, node] : nodes_) {
     if (is_among(host, hosts)) continue;
     node.left = true;
@@ -88,7 +88,7 @@ void NodeIds::apply(NodeService& app, const Topology& topology) {
     const bool observer = !is_among(host, app.hosts);
     // A removed node that is added again gets a new number, because its old data and votes are lost.
     if (node.number == 0 || node.left)
-      node = {.number = ++most, .founder = first && !observer, .address = {}, .observer = observer};
+      node = {.number = ++max, .founder = first && !observer, .address = {}, .observer = observer};
     node.address = host_and_port(topology.host(host).address, app.raft_port);
   }
   app.numbers.clear();

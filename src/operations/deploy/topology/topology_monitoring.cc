@@ -37,9 +37,9 @@ std::optional<std::chrono::milliseconds> prometheus_duration(std::string_view te
   if (text == "0") return sum;
   for (const auto& [name, unit] : kTimeUnits) {
     constexpr std::string_view kDigits = "0123456789";
-    constexpr std::size_t kMostDigits = 8;  // the sum cannot overflow
+    constexpr std::size_t kMaxDigits = 8;  // the sum cannot overflow
     const std::size_t digits = text.find_first_not_of(kDigits);
-    if (digits == 0 || digits > kMostDigits) break;
+    if (digits == 0 || digits > kMaxDigits) break;
     const std::size_t end = std::min(text.find_first_of(kDigits, digits), text.size());
     if (text.substr(digits, end - digits) != name) continue;
     std::int64_t count = 0;

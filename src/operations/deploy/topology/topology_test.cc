@@ -199,7 +199,7 @@ components:
 }
 
 TEST(Topology, ReportsEachErrorWithItsLine) {
-  const std::string told = refusal(R"(name: shop
+  const std::string error_text = refusal(R"(name: shop
 hosts:
   a: {address: 10.0.0.1, adress: x}
   b: {address: 10.0.0.2}
@@ -211,10 +211,10 @@ components:
     port: 70000
     raft_port: x
 )");
-  EXPECT_THAT(told, HasSubstr("topology.yaml line 3: unknown key \"hosts.a.adress\"; did you mean \"address\"?"));
-  EXPECT_THAT(told, HasSubstr("topology.yaml line 5: unknown key \"componets\"; did you mean \"components\"?"));
-  EXPECT_THAT(told, HasSubstr("topology.yaml line 10: components.app.port: \"70000\" is not a port"));
-  EXPECT_THAT(told, HasSubstr("topology.yaml line 11: components.app.raft_port: \"x\" is not a port"));
+  EXPECT_THAT(error_text, HasSubstr("topology.yaml line 3: unknown key \"hosts.a.adress\"; did you mean \"address\"?"));
+  EXPECT_THAT(error_text, HasSubstr("topology.yaml line 5: unknown key \"componets\"; did you mean \"components\"?"));
+  EXPECT_THAT(error_text, HasSubstr("topology.yaml line 10: components.app.port: \"70000\" is not a port"));
+  EXPECT_THAT(error_text, HasSubstr("topology.yaml line 11: components.app.raft_port: \"x\" is not a port"));
 }
 
 TEST(Topology, RejectsOtherDocuments) {
@@ -302,22 +302,22 @@ monitoring:
 }
 
 TEST(Topology, ReportsErrorsInItsMonitoringSection) {
-  const auto told = [](std::string_view monitoring) {
+  const auto error_text = [](std::string_view monitoring) {
     const auto read =
         read_topology("name: shop\nhosts: {a: {address: 10.0.0.1}}\ncomponents: {app: {hosts: [a]}}\nmonitoring: " +
                           std::string(monitoring) + "\n",
                       "topology.yaml");
     return read ? std::string("accepted") : read.error().message;
   };
-  EXPECT_THAT(told("{alerts: {receivers: [{name: a, type: pigeon}]}}"),
+  EXPECT_THAT(error_text("{alerts: {receivers: [{name: a, type: pigeon}]}}"),
               HasSubstr("email, slack, webhook or pagerduty"));
-  EXPECT_THAT(told("{alerts: {receivers: [{name: a, type: email, config: {auth_password: x}}]}}"),
+  EXPECT_THAT(error_text("{alerts: {receivers: [{name: a, type: email, config: {auth_password: x}}]}}"),
               HasSubstr("auth_password_file"));
-  EXPECT_THAT(told("{alerts: {routes: [{receiver: unknown}]}}"), HasSubstr("there is no receiver"));
-  EXPECT_THAT(told("{metrics: {targets: [{job: 'a b', targets: [x]}]}}"), HasSubstr("is not a valid name"));
-  EXPECT_THAT(told("{dashboards: {templates: [{name: a, panels: [{title: t, type: pie, query: up}]}]}}"),
+  EXPECT_THAT(error_text("{alerts: {routes: [{receiver: unknown}]}}"), HasSubstr("there is no receiver"));
+  EXPECT_THAT(error_text("{metrics: {targets: [{job: 'a b', targets: [x]}]}}"), HasSubstr("is not a valid name"));
+  EXPECT_THAT(error_text("{dashboards: {templates: [{name: a, panels: [{title: t, type: pie, query: up}]}]}}"),
               HasSubstr("graph, gauge, table or heatmap"));
-  EXPECT_THAT(told("{alarms: {}}"), HasSubstr("alarms"));
+  EXPECT_THAT(error_text("{alarms: {}}"), HasSubstr("alarms"));
 }
 
 TEST(Topology, ConfiguresTheArchiveInItsBackupSection) {

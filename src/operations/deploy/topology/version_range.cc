@@ -44,7 +44,7 @@ std::vector<unsigned long> cut(std::vector<unsigned long> version, std::size_t s
 
 Result<VersionRange> VersionRange::parse(std::string_view text) {
   // Longer operators first.
-  static constexpr std::array<std::pair<std::string_view, Relation>, 5> kRelations{{{"<=", Relation::at_most},
+  static constexpr std::array<std::pair<std::string_view, Relation>, 5> kRelations{{{"<=", Relation::limit},
                                                                                     {">=", Relation::at_least},
                                                                                     {"<", Relation::less},
                                                                                     {">", Relation::greater},
@@ -79,7 +79,7 @@ bool VersionRange::contains(std::string_view version) const {
         return order == 0;
       case Relation::less:
         return order < 0;
-      case Relation::at_most:
+      case Relation::limit:
         return order <= 0;
       case Relation::greater:
         return order > 0;

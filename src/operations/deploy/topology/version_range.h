@@ -25,7 +25,7 @@ class VersionRange {
   const std::string& to_string() const { return text_; }
 
  private:
-  enum class Relation { equal, less, at_most, greater, at_least };
+  enum class Relation { equal, less, limit, greater, at_least };
   struct Condition {
     Relation relation;
     std::vector<unsigned long> version;

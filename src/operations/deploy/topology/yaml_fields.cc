@@ -40,7 +40,7 @@ void YamlErrors::add(int line, const ErrorValue& problem) {
 }
 
 void YamlErrors::add_at(std::string_view place, const ErrorValue& problem) {
-  told_.emplace(place);
+  reported_.emplace(place);
   for (std::string_view at = place;; at = at.substr(0, at.rfind('.'))) {
     if (const auto known = lines_.find(at); known != lines_.end()) return add(known->second, problem);
     if (!at.contains('.')) break;

@@ -25,7 +25,7 @@ class YamlErrors {
   void add(int line, const ErrorValue& problem);
   // Adds an error at the line of the place, or of the nearest parent with a line.
   void add_at(std::string_view place, const ErrorValue& problem);
-  bool has_error_at(std::string_view place) const { return told_.contains(place); }
+  bool has_error_at(std::string_view place) const { return reported_.contains(place); }
   void note(std::string place, int line) { lines_.emplace(std::move(place), line); }
 
   // Returns invalid_argument with one error per line, in the order of the file.
@@ -35,7 +35,7 @@ class YamlErrors {
   std::string file_;
   std::map<std::string, int, std::less<>> lines_;
   std::multimap<int, ErrorValue> found_;
-  std::set<std::string, std::less<>> told_;  // places with an error
+  std::set<std::string, std::less<>> reported_;  // places with an error
 };
 
 // Reads the members of one mapping.

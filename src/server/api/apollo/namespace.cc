@@ -14,7 +14,7 @@ namespace cc::api::apollo {
 namespace {
 
 // Limits of the search without regard to case: spellings of a name, and configs that begin with one of them.
-constexpr std::size_t kMostSpellings = 8, kMostEndings = 32;
+constexpr std::size_t kMaxSpellings = 8, kMaxEndings = 32;
 
 // `folder` followed by `text`, in each upper and lower case with which the key of a config begins. In order of key. The
 // time does not depend on the number of configs in the folder.
@@ -25,7 +25,7 @@ std::vector<std::string> spellings_in(const view::View& view, const std::string&
     const char upper = text[i] >= 'a' && text[i] <= 'z' ? static_cast<char>(text[i] - kToLower) : text[i];
     std::vector<std::string> longer;
     const auto add = [&](std::string prefix) {
-      if (longer.size() < kMostSpellings && !view.list(prefix, {}, 1).empty()) longer.push_back(std::move(prefix));
+      if (longer.size() < kMaxSpellings && !view.list(prefix, {}, 1).empty()) longer.push_back(std::move(prefix));
     };
     for (const std::string& begun : found) {
       add(begun + upper);
@@ -61,7 +61,7 @@ ReleasePtr find_ignoring_case(const view::View& view, const Place& place, std::s
   for (const std::string& cluster : place.clusters) {
     const std::string folder = fmt::format("{}/{}/{}/", place.environment, application, cluster);
     for (const std::string& spelled : spellings_in(view, folder, name.is_text ? name.name : name.name + '.')) {
-      for (const view::PackedPtr& release : view.list(spelled, {}, kMostEndings)) {
+      for (const view::PackedPtr& release : view.list(spelled, {}, kMaxEndings)) {
         const std::string_view there = release->key().substr(folder.size());
         if (std::ranges::any_of(name.configs, [&](std::string_view one) { return equal_ignoring_case(one, there); }))
           return service::find_config(view, place.environment, application, cluster, there, view::kSeesMain);

@@ -144,7 +144,7 @@ Result<Poll> poll_of(service::Context& context, const http::Request& request) {
           {.text = std::move(source.text), .prefix = !one.name.is_text, .after = seen_by(one, newest)});
     }
   }
-  TRYV(service::authorise_watch(context, call, poll.interests));
+  TRYV(service::authorize_watch(context, call, poll.interests));
   return poll;
 }
 

@@ -212,7 +212,7 @@ OpenResult get_namespace(OpenRequest& request) {
 
 OpenResult list_namespaces(OpenRequest& request) {
   // Each item has about 200 bytes of other members.
-  constexpr std::size_t kMostListedBytes = 16u << 20, kBytesOfItem = 200;
+  constexpr std::size_t kMaxListedBytes = 16u << 20, kBytesOfItem = 200;
   CO_TRY(const bool with_items, flag_in_query(request.http, "fillItemDetail", true));
   CO_TRY(std::vector<Namespace> names, co_await namespaces_in(request.context, request.call, request.address));
   json::array all;
@@ -226,7 +226,7 @@ OpenResult list_namespaces(OpenRequest& request) {
     } else if (auto found = co_await read_items(request, address)) {
       for (const FlatKey& item : found->items)
         bytes += kBytesOfItem + item.key.size() + item.value.size();
-      if (bytes > kMostListedBytes)
+      if (bytes > kMaxListedBytes)
         co_return fail(Code::invalid_argument,
                        "the namespaces are too large for one response: add fillItemDetail=false");
       one["items"] = items_json(found->items, found->source);

@@ -78,7 +78,7 @@ Task<Result<std::string>> permitted_environment(service::Context& context, const
   const std::string last = names.back();
   std::erase_if(names, [&](const auto& one) { return !call.caller->may_somewhere(permission, one, application); });
   if (names.empty()) {
-    CO_TRYV(service::authorise(context, call, permission, action, fmt::format("{}/{}", last, application), last,
+    CO_TRYV(service::authorize(context, call, permission, action, fmt::format("{}/{}", last, application), last,
                                application));
   }
   CO_TRY(const auto existing,
@@ -122,7 +122,7 @@ Task<Result<Unreleased>> read_unreleased(service::Context& context, const servic
   if (draft) {
     // Saving a change would make the caller the author of the draft, who can see it.
     if (service::hides_draft(context, call, key, *draft))
-      CO_TRYV(service::authorise(context, call, Permission::reveal, "config.reveal", key));
+      CO_TRYV(service::authorize(context, call, Permission::reveal, "config.reveal", key));
     found.content.format = draft->format;
     found.content.text = std::move(draft->content);
     found.draft = draft->revision;
@@ -146,10 +146,10 @@ Task<Result<Unreleased>> read_unreleased(service::Context& context, const servic
 Task<Result<>> save_item(service::Context& context, const service::Call& call, const NamespaceAddress& address,
                          const ItemChange& change) {
   // In each round, one of the concurrent requests succeeds.
-  constexpr int kMostAttempts = 100;
+  constexpr int kMaxAttempts = 100;
   for (int attempt = 1;; ++attempt) {
     const auto saved = co_await try_to_save_item(context, call, address, change);
-    if (saved || !is_about_changed_draft(saved.error()) || attempt == kMostAttempts) co_return saved;
+    if (saved || !is_about_changed_draft(saved.error()) || attempt == kMaxAttempts) co_return saved;
     CO_TRYV(co_await service::await_consistency(context, call.session, call.deadline, {.strong = true}));
   }
 }
@@ -193,15 +193,15 @@ Task<Result<>> roll_back_release(service::Context& context, const service::Call&
 
 Task<Result<std::vector<Namespace>>> namespaces_in(service::Context& context, const service::Call& call,
                                                    const NamespaceAddress& cluster) {
-  constexpr std::size_t kMostConfigs = 1000;
+  constexpr std::size_t kMaxConfigs = 1000;
   CO_TRYV(check_name(cluster.cluster, "cluster", context.limits.name));
   const state::ConfigFilter filter{
       .environment = cluster.environment, .application = cluster.application, .cluster = cluster.cluster};
-  CO_TRY(const auto configs, co_await service::list_configs(context, call, filter, {.limit = kMostConfigs}));
-  CO_TRY(const auto drafts, co_await service::list_drafts(context, call, filter, {.limit = kMostConfigs}));
+  CO_TRY(const auto configs, co_await service::list_configs(context, call, filter, {.limit = kMaxConfigs}));
+  CO_TRY(const auto drafts, co_await service::list_drafts(context, call, filter, {.limit = kMaxConfigs}));
   if (!configs.next.empty() || !drafts.next.empty()) {
     co_return fail(Code::invalid_argument,
-                   fmt::format("the cluster has more than {} configs: list them with GET /v1/configs", kMostConfigs));
+                   fmt::format("the cluster has more than {} configs: list them with GET /v1/configs", kMaxConfigs));
   }
   std::map<std::string, Namespace> by_name;
   const auto add = [&](const std::string& key) {

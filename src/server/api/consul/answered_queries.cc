@@ -15,8 +15,8 @@ AnsweredQueries::Id AnsweredQueries::id_of(const http::Request& request) {
 }
 
 void AnsweredQueries::add(Id query) {
-  constexpr std::size_t kMostRemembered = 50'000;
-  if (queries_.size() >= kMostRemembered) queries_.clear();
+  constexpr std::size_t kMaxRemembered = 50'000;
+  if (queries_.size() >= kMaxRemembered) queries_.clear();
   queries_.insert(query);
 }
 

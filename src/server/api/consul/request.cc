@@ -104,9 +104,9 @@ Result<Blocking> blocking_of(const http::Request& request) {
 
 Result<Consistency> consistency_of(const http::Request& request) {
   const std::string limit = request.query("max_stale").value_or("");
-  const auto most = limit.empty() ? std::optional(std::chrono::milliseconds(0)) : parse_go_duration(limit);
-  if (!most) return fail(Code::invalid_argument, fmt::format("Invalid max_stale value {}", quote(limit)));
-  const bool limited = most->count() != 0, stale = is_given(request, "stale");
+  const auto max = limit.empty() ? std::optional(std::chrono::milliseconds(0)) : parse_go_duration(limit);
+  if (!max) return fail(Code::invalid_argument, fmt::format("Invalid max_stale value {}", quote(limit)));
+  const bool limited = max->count() != 0, stale = is_given(request, "stale");
   if (!is_given(request, "consistent")) return Consistency::local;
   if (stale || limited)
     return fail(Code::invalid_argument, "Cannot specify ?stale with ?consistent, conflicting semantics.");

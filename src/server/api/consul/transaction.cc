@@ -22,8 +22,8 @@ namespace {
 
 namespace json = boost::json;
 
-constexpr std::size_t kMostOperations = 128;
-constexpr JsonLimits kLimits{.bytes = 2u << 20, .values = 16 * kMostOperations};
+constexpr std::size_t kMaxOperations = 128;
+constexpr JsonLimits kLimits{.bytes = 2u << 20, .values = 16 * kMaxOperations};
 
 // Like Go, ignores the case of names, and takes the last member that matches. Null if there is none.
 const json::value* member_in(const json::object& object, std::string_view name) {
@@ -76,8 +76,8 @@ Result<Operation> operation_of(const json::value& value) {
 // The published configs, with the changes of the previous operations.
 class Planner {
  public:
-  Planner(const view::View& view, const identity::Caller& caller, std::uint64_t most_bytes, const InstanceIdentity& who)
-      : view_(view), caller_(caller), most_bytes_(most_bytes), who_(who) {}
+  Planner(const view::View& view, const identity::Caller& caller, std::uint64_t max_bytes, const InstanceIdentity& who)
+      : view_(view), caller_(caller), max_bytes_(max_bytes), who_(who) {}
 
   Result<> run(const Operation& operation);
   Plan take();
@@ -104,7 +104,7 @@ class Planner {
 
   const view::View& view_;
   const identity::Caller& caller_;
-  const std::uint64_t most_bytes_;
+  const std::uint64_t max_bytes_;
   const InstanceIdentity& who_;
   std::size_t in_trees_ = 0;  // number of configs that get-tree and delete-tree have covered
   std::map<std::string, Entry, std::less<>> changed_;
@@ -133,10 +133,10 @@ Planner::Entry Planner::find(const std::string& key) const {
 
 // Without the changes of the previous operations.
 Result<std::vector<view::PackedPtr>> Planner::published_below(const std::string& prefix) {
-  if (in_trees_ >= kMostConfigsInTrees) {
+  if (in_trees_ >= kMaxConfigsInTrees) {
     return fail(Code::exhausted,
                 fmt::format("the previous operations cover {} keys, and the limit is {}: use several transactions",
-                            in_trees_, kMostConfigsInTrees));
+                            in_trees_, kMaxConfigsInTrees));
   }
   read(prefix, true);
   std::vector<view::PackedPtr> releases = service::list_readable(view_, caller_, prefix);
@@ -169,10 +169,10 @@ Result<> Planner::show(Shown shown, bool with_value) {
   if (shown.value) plan.bytes += shown.value->size();
   if (shown.packed) plan.bytes += shown.packed->content_size();
   if (shown.value && (shown.secret || shown.decrypted)) plan.revealed.insert(shown.key);
-  if (plan.bytes > most_bytes_) {
+  if (plan.bytes > max_bytes_) {
     return fail(Code::exhausted,
                 fmt::format("the operations read more than {}, the limit of a response: use fewer operations",
-                            format_size(most_bytes_)));
+                            format_size(max_bytes_)));
   }
   plan.results.push_back(std::move(shown));
   return {};
@@ -313,9 +313,9 @@ Result<std::vector<Operation>> parse_operations(std::string_view body) {
   TRY(const json::value value, parse_json(body, kLimits));
   if (!value.is_array()) return fail(Code::invalid_argument, "the body must be a JSON array of operations");
   const json::array& all = value.get_array();
-  if (all.size() > kMostOperations) {
+  if (all.size() > kMaxOperations) {
     return fail(Code::exhausted,
-                fmt::format("Transaction contains too many operations ({} > {})", all.size(), kMostOperations),
+                fmt::format("Transaction contains too many operations ({} > {})", all.size(), kMaxOperations),
                 R"({"limit_bytes":0})");
   }
   std::vector<Operation> operations;
@@ -328,8 +328,8 @@ Result<std::vector<Operation>> parse_operations(std::string_view body) {
 }
 
 Plan plan(const std::vector<Operation>& operations, const view::View& view, const identity::Caller& caller,
-          std::uint64_t most_bytes, const InstanceIdentity& who) {
-  Planner planner(view, caller, most_bytes, who);
+          std::uint64_t max_bytes, const InstanceIdentity& who) {
+  Planner planner(view, caller, max_bytes, who);
   for (std::size_t i = 0; i < operations.size(); ++i) {
     if (auto done = planner.run(operations[i]); !done)
       planner.plan.failures.push_back({.operation = i, .what = std::move(done).error().message});

@@ -59,11 +59,11 @@ struct Plan {
 };
 
 // Each operation sees the configs that `who` gets, with the results of the previous operations. An operation that the
-// caller may not do fails before it looks at a config. The values read have at most `most_bytes` in total. After the
-// trees of a transaction have covered kMostConfigsInTrees configs, another get-tree or delete-tree fails.
-inline constexpr std::size_t kMostConfigsInTrees = 10'000;
+// caller may not do fails before it looks at a config. The values read have at most `max_bytes` in total. After the
+// trees of a transaction have covered kMaxConfigsInTrees configs, another get-tree or delete-tree fails.
+inline constexpr std::size_t kMaxConfigsInTrees = 10'000;
 Plan plan(const std::vector<Operation>& operations, const view::View& view, const identity::Caller& caller,
-          std::uint64_t most_bytes, const InstanceIdentity& who = view::kSeesMain);
+          std::uint64_t max_bytes, const InstanceIdentity& who = view::kSeesMain);
 
 // {"Results":[{"KV":…}],"Errors":null}, or only the failures. Any thread.
 std::string results_json(const std::vector<Shown>& results);

@@ -25,7 +25,7 @@
 namespace cc::api::consul {
 namespace {
 
-constexpr int kMostAttempts = 10;
+constexpr int kMaxAttempts = 10;
 
 // Responds whether the change was made; false when the config differed from the expected one.
 Task<Result<http::Response>> write_one(service::Context& context, const service::Call& call, service::Write write) {
@@ -54,7 +54,7 @@ bool may_be_empty(Options options, const http::Request& request) {
 Result<> may_write_below(service::Context& context, const service::Call& call, Permission permission,
                          std::string_view action, std::string_view text) {
   const KeyParts place = parts_of(text);
-  return service::authorise_somewhere(context, call, permission, action, place.environment, place.application);
+  return service::authorize_somewhere(context, call, permission, action, place.environment, place.application);
 }
 
 struct Done {
@@ -72,7 +72,7 @@ void audit_plan(service::Context& context, const service::Call& call, const Plan
                                                                        : "config.publish";
     const KeyParts place = parts_of(target);
     static_cast<void>(
-        service::authorise(context, call, permission, action, target, place.environment, place.application));
+        service::authorize(context, call, permission, action, target, place.environment, place.application));
   }
   if (!planned.failures.empty()) return;
   for (const std::string& key : planned.revealed)
@@ -93,7 +93,7 @@ void note_gray_results(service::Context& context, const service::Call& call, con
 Task<Result<Done>> carry_out(service::Context& context, Options options, service::Call call, http::Request& request,
                              const std::vector<Operation>& operations) {
   // Each role that may change configs may also read them.
-  CO_TRYV(service::authorise_somewhere(context, call, Permission::read, "config.read"));
+  CO_TRYV(service::authorize_somewhere(context, call, Permission::read, "config.read"));
   for (int attempt = 1;; ++attempt) {
     CO_TRYV(co_await service::await_consistency(context, call.session, call.deadline, {.strong = true}));
     Done done{.plan = plan(operations, context.view, *call.caller, context.limits.transfer, call.instance),
@@ -112,10 +112,10 @@ Task<Result<Done>> carry_out(service::Context& context, Options options, service
       co_return done;
     }
     if (change.error().code != Code::conflict) co_return fail(std::move(change).error());
-    if (attempt == kMostAttempts) {
+    if (attempt == kMaxAttempts) {
       co_return fail(Code::unavailable,
                      fmt::format("other clients changed the same keys {} times, and nothing was written: try again",
-                                 kMostAttempts));
+                                 kMaxAttempts));
     }
     call.request_id = random_id();
     if (!call.idempotency_key.empty()) call.idempotency_key += "-again";  // a rejected key stays rejected

@@ -24,7 +24,7 @@ namespace {
 
 namespace json = boost::json;
 
-constexpr std::uint64_t kUsualPageSize = 100, kMostInOneList = 10'000;
+constexpr std::uint64_t kUsualPageSize = 100, kMaxInOneList = 10'000;
 
 json::object summary_json(const Address& address, const Release& release) {
   json::object summary{{"namespaceId", address.tenant.empty() ? "public" : address.tenant},
@@ -87,7 +87,7 @@ Result<Selection> selection_of(const Exchange& exchange) {
 // In order of key.
 Task<Result<std::vector<ListedConfig>>> find_listed(Exchange& exchange) {
   CO_TRY(const Selection selection, selection_of(exchange));
-  CO_TRYV(service::authorise_somewhere(exchange.context, exchange.call, Permission::read, "config.list",
+  CO_TRYV(service::authorize_somewhere(exchange.context, exchange.call, Permission::read, "config.list",
                                        selection.environment(), selection.application()));
   const identity::Caller& caller = *exchange.call.caller;
   const std::string type = exchange.parameters.get("type");
@@ -122,14 +122,14 @@ std::unexpected<Error> list_too_long() {
   return fail(Code::invalid_argument,
               fmt::format("The list has more than {0} configs. Use /nacos/v3/admin/cs/config/list with a pageSize of "
                           "at most {0}",
-                          kMostInOneList));
+                          kMaxInOneList));
 }
 
 Task<Result<http::Response>> list_page(Exchange& exchange) {
   CO_TRY(const std::uint64_t page, page_parameter(exchange.parameters, "pageNo", 1));
   CO_TRY(const std::uint64_t size, page_parameter(exchange.parameters, "pageSize", kUsualPageSize));
   CO_TRY(const auto all, co_await find_listed(exchange));
-  if (std::min<std::uint64_t>(size, all.size()) > kMostInOneList) co_return list_too_long();
+  if (std::min<std::uint64_t>(size, all.size()) > kMaxInOneList) co_return list_too_long();
   co_return data_answer(json::object{{"totalCount", all.size()},
                                      {"pageNumber", page},
                                      {"pagesAvailable", (all.size() + size - 1) / size},
@@ -138,7 +138,7 @@ Task<Result<http::Response>> list_page(Exchange& exchange) {
 
 Task<Result<http::Response>> list_namespace(Exchange& exchange) {
   CO_TRY(const auto all, co_await find_listed(exchange));
-  if (all.size() > kMostInOneList) co_return list_too_long();
+  if (all.size() > kMaxInOneList) co_return list_too_long();
   co_return data_answer(summaries_json(all, 0, all.size()));
 }
 
@@ -175,7 +175,7 @@ json::object beta_json(Version version, const Address& address, const Release& r
 Task<Result<http::Response>> get_beta(Exchange& exchange) {
   auto& [context, names, request, parameters, version, authorization, call] = exchange;
   CO_TRY(const ConfigKey key, exchange.key());
-  CO_TRYV(service::authorise(context, call, Permission::read_draft, "config.read", key));
+  CO_TRYV(service::authorize(context, call, Permission::read_draft, "config.read", key));
   CO_TRY(const auto all, co_await service::list_gray_releases(context, call, key.to_string(), false));
   const auto beta = std::ranges::find(all, kBeta, &GrayRelease::name);
   const ReleasePtr published = context.view.find(key.to_string());

@@ -345,7 +345,7 @@ Task<Result<std::string>> Client::listen(const service::Call& call, const json::
         subscriber_->depend_on_mappings();
         // Only the first refusal of a request is audited.
         if (refused || refused.error().code == Code::invalid_argument)
-          refused = service::authorise(all_.context_, call, Permission::read, "config.watch", key);
+          refused = service::authorize(all_.context_, call, Permission::read, "config.watch", key);
         continue;
       }
       any = true;

@@ -17,7 +17,7 @@ namespace {
 
 constexpr std::string_view kBearerPrefix = "Bearer ";
 constexpr std::chrono::milliseconds kLoginIsReused = std::chrono::minutes(5);
-constexpr std::size_t kMostReusedLogins = 4096;
+constexpr std::size_t kMaxReusedLogins = 4096;
 
 std::string as_bearer(std::string_view token) {
   return std::string(kBearerPrefix).append(token);
@@ -105,7 +105,7 @@ const LoginCache::Login* LoginCache::find_valid(const std::string& client, std::
 }
 
 void LoginCache::remember(const std::string& client, Login login) {
-  if (logins_.size() >= kMostReusedLogins)
+  if (logins_.size() >= kMaxReusedLogins)
     logins_.erase(std::ranges::min_element(logins_, {}, [](const auto& each) { return each.second.reused_until; }));
   logins_.insert_or_assign(client, std::move(login));
 }

@@ -79,7 +79,7 @@ class FuzzyWatches::Watch : public std::enable_shared_from_this<Watch> {
         if (!is_listed_for(*caller, *release)) continue;
         for (const Address& address : selection_.addresses_of(release->key()))
           CO_TRYV(add(group_key_of(address)));
-        if (known_.size() > kMostMatches) co_return false;
+        if (known_.size() > kMaxMatches) co_return false;
       }
       if (some.size() < kConfigsAtOnce) co_return true;
       after = some.back()->key();
@@ -127,7 +127,7 @@ class FuzzyWatches::Watch : public std::enable_shared_from_this<Watch> {
       if (changed->revision > settled) break;
       for (const auto& [name, exists] : news_of(**caller, *context_.view.look_up(changed->key_text))) {
         if (!exists) remove(name);
-        if (exists && (!add(name) || known_.size() > kMostMatches)) return peer_.close();
+        if (exists && (!add(name) || known_.size() > kMaxMatches)) return peer_.close();
         push("ConfigFuzzyWatchChangeNotifyRequest", {{"groupKey", name}, {"changeType", change_type_of(exists)}});
       }
     }
@@ -215,17 +215,17 @@ Task<Result<std::optional<FuzzyWatches::ExceededLimit>>> FuzzyWatches::watch(con
   cancel(request.pattern);
   CO_TRY(const Address patterns, parse_fuzzy_pattern(request.pattern));
   CO_TRY(Selection selection, Selection::of(context_, patterns));
-  CO_TRYV(service::authorise_somewhere(context_, call, Permission::read, "config.watch", selection.environment(),
+  CO_TRYV(service::authorize_somewhere(context_, call, Permission::read, "config.watch", selection.environment(),
                                        selection.application()));
   const auto watch = std::make_shared<Watch>(context_, peer_, call.session, std::move(selection));
   CO_TRY(const bool is_complete, co_await watch->load(call.caller));
-  if (!is_complete || request.known.size() > 2 * kMostMatches) {
+  if (!is_complete || request.known.size() > 2 * kMaxMatches) {
     co_return ExceededLimit{.code = ErrorCode::too_many_matches,
-                            .message = fmt::format("More than {} configs match: use a longer pattern", kMostMatches)};
+                            .message = fmt::format("More than {} configs match: use a longer pattern", kMaxMatches)};
   }
-  if (watches_.size() >= kMostPatterns) {
+  if (watches_.size() >= kMaxPatterns) {
     co_return ExceededLimit{.code = ErrorCode::too_many_patterns,
-                            .message = fmt::format("A client may watch {} patterns", kMostPatterns)};
+                            .message = fmt::format("A client may watch {} patterns", kMaxPatterns)};
   }
   CO_TRYV(watch->synchronise(request, is_certain));
   watches_.insert_or_assign(std::move(request.pattern), watch);

@@ -29,7 +29,7 @@ struct FuzzyWatchRequest {
 // The fuzzy watches of one client.
 class FuzzyWatches {
  public:
-  static constexpr std::size_t kMostPatterns = 100, kMostMatches = 10'000;
+  static constexpr std::size_t kMaxPatterns = 100, kMaxMatches = 10'000;
 
   // Both must outlive it.
   FuzzyWatches(service::Context& context, grpc::Peer& peer) : context_(context), peer_(peer) {}

@@ -95,8 +95,8 @@ Result<std::vector<ListenedConfig>> parse_listened(std::string_view text) {
     text.remove_prefix(end + 1);
     if (fields.size() < 3 || fields.size() > 4) return invalid_list("an entry must have dataId, group, MD5 and tenant");
     if (fields[2].size() > kLongestMd5) return invalid_list("an MD5 has at most 32 digits");
-    if (listened.size() == service::kMostInterests)
-      return invalid_list(fmt::format("it has more than {} entries", service::kMostInterests));
+    if (listened.size() == service::kMaxInterests)
+      return invalid_list(fmt::format("it has more than {} entries", service::kMaxInterests));
     const std::string_view tenant = fields.size() == 4 ? fields[3] : std::string_view();
     listened.push_back(
         {.address = {.tenant = std::string(tenant), .group = std::string(fields[1]), .data_id = std::string(fields[0])},

@@ -101,8 +101,8 @@ Result<> Subscriber::listen(const service::SessionPtr& session, const Address& a
   service::WatchMemory& memory = all_.context_.watch_memory;
   auto listens = memory.check(subscriptions_.size() * bytes, bytes);
   memory.used += bytes;
-  if (subscriptions_.size() > service::kMostInterests)
-    listens = fail(Code::exhausted, fmt::format("a client may listen to {} configs", service::kMostInterests));
+  if (subscriptions_.size() > service::kMaxInterests)
+    listens = fail(Code::exhausted, fmt::format("a client may listen to {} configs", service::kMaxInterests));
   if (!listens) forget(at);
   return listens;
 }
@@ -154,7 +154,7 @@ void Subscriber::fetched(const Address& address) {
 
 void Subscriber::mark(Subscription& subscription) {
   if (due_ == 0) {
-    told_ = all_.context_.clock.now();
+    notified_at_ = all_.context_.clock.now();
     rounds_ = 0;
   }
   if (!std::exchange(subscription.is_due, true)) ++due_;
@@ -307,8 +307,8 @@ void Subscriptions::check_client(Subscriber& one, Mono now) {
     if (!context_.group->alone()) one.send("ConnectResetRequest", kGoElsewhere);
   }
   const auto repeat_after = one.rounds_ < kQuickRounds ? std::chrono::milliseconds(kRepeatAfter) : kRepeatSlowly;
-  if (one.due_ == 0 || silent < kQuiet || now - one.told_ < repeat_after) return;
-  one.told_ = now;
+  if (one.due_ == 0 || silent < kQuiet || now - one.notified_at_ < repeat_after) return;
+  one.notified_at_ = now;
   if (one.rounds_ < kQuickRounds) ++one.rounds_;
   for (const auto& [topic, subscription] : one.subscriptions_) {
     if (subscription.is_due && !one.peer_.send(push_of(*topic))) break;

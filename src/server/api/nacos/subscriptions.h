@@ -75,7 +75,8 @@ class Subscriber : public Link {
   std::map<Topic*, Subscription> subscriptions_;
   service::SessionPtr session_;    // set if there are subscriptions
   identity::CallerPtr permitted_;  // the last caller that was found to have all permissions
-  Mono heard_, told_{}, leaves_;   // `told_`: when the first of the pending changes, or all of them, were pushed
+  Mono heard_, notified_at_{},
+      leaves_;  // `notified_at_`: when the first of the pending changes, or all of them, were pushed
   std::uint32_t due_ = 0;
   std::uint8_t rounds_ = 0;  // pushes repeated without effect
   bool depends_on_mappings_ = false;

@@ -90,7 +90,7 @@ Task<Result<>> catch_up(service::Context& context, const http::Request& request,
   const Mono deadline = context.clock.now() + context.timeout;
   CO_TRYV(co_await service::await_consistency(context, waiting.session, deadline, waiting.fresh));
   CO_TRY(identity::CallerPtr caller, waiting.session->caller(context.directory, context.clock.wall()));
-  co_return service::authorise_watch(context,
+  co_return service::authorize_watch(context,
                                      {.caller = std::move(caller),
                                       .address = request.remote_address,
                                       .request_id = request.request_id,
@@ -118,7 +118,7 @@ bool wants_events(const http::Request& request) {
 Result<std::chrono::milliseconds> parse_wait(std::string_view text) {
   TRY(const std::chrono::milliseconds wait, parse_duration(text));
   if (wait < std::chrono::milliseconds::zero() || wait > service::kLongestWait) {
-    return fail(errors::WaitTooLong{.wait = text, .most = format_duration(service::kLongestWait)});
+    return fail(errors::WaitTooLong{.wait = text, .max = format_duration(service::kLongestWait)});
   }
   return wait;
 }

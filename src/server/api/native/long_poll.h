@@ -20,7 +20,7 @@ Result<std::chrono::milliseconds> parse_wait(std::string_view text);
 // The revision of a Last-Event-ID; 0 without one.
 Result<Revision> last_event_of(const http::Request& request);
 
-// The parameters of a wait. requires: service::authorise_watch() has allowed it.
+// The parameters of a wait. requires: service::authorize_watch() has allowed it.
 struct Waiting {
   service::SessionPtr session;
   InstanceIdentity instance;

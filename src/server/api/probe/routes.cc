@@ -12,24 +12,24 @@
 namespace cc::api::probe {
 namespace {
 
-Result<std::string> authorised_probe_id(const service::Context& context, const http::Request& request) {
-  TRYV(service::authorise_probe(context, request.captures[0], request.header(identity::kProbeSignatureHeader)));
+Result<std::string> authorized_probe_id(const service::Context& context, const http::Request& request) {
+  TRYV(service::authorize_probe(context, request.captures[0], request.header(identity::kProbeSignatureHeader)));
   return request.captures[0];
 }
 
 Task<Result<http::Response>> put_probe(service::Context& context, service::Call call, http::Request& request) {
-  CO_TRY(std::string id, authorised_probe_id(context, request));
+  CO_TRY(std::string id, authorized_probe_id(context, request));
   CO_TRYV(native::only_query(request, {}));
   CO_TRYV(co_await service::write_probe(context, call, std::move(id)));
   co_return http::Response(204);
 }
 
 boost::json::object progress_of_copy(const ProjectionStatus& status) {
-  return {{"revision", status.revision}, {"trouble", status.trouble}};
+  return {{"revision", status.revision}, {"trouble", status.error}};
 }
 
 Task<Result<http::Response>> get_probe(service::Context& context, service::Call call, http::Request& request) {
-  CO_TRY(std::string id, authorised_probe_id(context, request));
+  CO_TRY(std::string id, authorized_probe_id(context, request));
   CO_TRYV(native::only_query(request, {"wait"}));
   CO_TRY(const auto wait, native::parse_wait(request.query("wait").value_or("0s")));
   if (wait.count() > 0) request.begin_to_wait();

@@ -36,7 +36,7 @@ Task<Result<service::Call>> admit_client(service::Context& context, const http::
                                          SourcesRequest& asked) {
   const std::string authorization = authorization_of(request);
   CO_TRY(service::Call call, call_of(context, request, authorization));
-  CO_TRYV(service::authorise_sources(context, call, asked));
+  CO_TRYV(service::authorize_sources(context, call, asked));
   if (asked.cluster.contains(',')) {
     co_return fail(Code::invalid_argument,
                    "Several labels in one request are not supported. Set spring.cloud.config.send-all-labels to false");

@@ -16,9 +16,9 @@ using namespace std::chrono_literals;
 
 constexpr auto kBelieved = 1h;         // how long the provider's metadata is cached
 constexpr auto kBetweenAsking = 1min;  // minimum interval between requests for its keys
-constexpr auto kPatience = 10s;
+constexpr auto kTimeout = 10s;
 constexpr auto kAway = 5s;  // after a failure, other logins fail immediately for this time
-constexpr std::size_t kMostBody = 1u << 20;
+constexpr std::size_t kMaxBody = 1u << 20;
 
 std::string text_in(const json::object& of, std::string_view member) {
   const json::value* const value = of.if_contains(member);
@@ -29,7 +29,7 @@ Result<std::string> ask(const ProviderOptions& options, const std::string& url, 
   request.url = url;
   request.headers.emplace_back("Accept", "application/json");
   TRY(curl::Response answer,
-      curl::Client().send(request, {.ca_file = options.ca_file, .timeout = kPatience, .most_body = kMostBody}));
+      curl::Client().send(request, {.ca_file = options.ca_file, .timeout = kTimeout, .max_body = kMaxBody}));
   if (answer.status == 200) return std::move(answer.body);
   const Code code = answer.status >= 500 ? Code::unavailable : Code::unauthenticated;
   return fail(code,

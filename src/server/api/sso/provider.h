@@ -1,4 +1,4 @@
-// A client for the OpenID provider of single sign-on (OpenID Connect Core 1.0, authorisation code with PKCE).
+// A client for the OpenID provider of single sign-on (OpenID Connect Core 1.0, authorization code with PKCE).
 #pragma once
 
 #include <mutex>

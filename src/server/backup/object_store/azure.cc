@@ -17,7 +17,7 @@ namespace cc::backup {
 namespace {
 
 constexpr const char* kVersion = "2021-06-08";
-constexpr std::uint64_t kMostBlocks = 50'000;
+constexpr std::uint64_t kMaxBlocks = 50'000;
 
 using Query = std::vector<std::pair<std::string, std::string>>;
 
@@ -147,7 +147,7 @@ class Azure final : public Storage {
     // Unique for this upload, so that concurrent uploads of the same name do not interfere.
     const std::string id = to_hex(random_bytes(8));
     std::uint64_t count = 0;
-    TRYV(in_parts(from, part_size(bytes, kMostBlocks), [&](std::uint64_t offset, std::string_view part) -> Result<> {
+    TRYV(in_parts(from, part_size(bytes, kMaxBlocks), [&](std::uint64_t offset, std::string_view part) -> Result<> {
       const std::string block = to_base64(fmt::format("{}-{:08}", id, count++));
       TRYV(put_body(
           name,

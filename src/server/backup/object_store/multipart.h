@@ -16,9 +16,9 @@ namespace cc::backup {
 
 inline constexpr std::uint64_t kPartSize = 8u << 20;
 
-// The part size for a file with at most `most_parts` parts.
-inline std::uint64_t part_size(std::uint64_t bytes, std::uint64_t most_parts) {
-  const std::uint64_t least = (bytes + most_parts - 1) / most_parts;
+// The part size for a file with at most `max_parts` parts.
+inline std::uint64_t part_size(std::uint64_t bytes, std::uint64_t max_parts) {
+  const std::uint64_t least = (bytes + max_parts - 1) / max_parts;
   return std::max(kPartSize, (least + kPartSize - 1) / kPartSize * kPartSize);
 }
 

@@ -14,7 +14,7 @@
 namespace cc::backup {
 namespace {
 
-constexpr std::uint64_t kMostParts = 10'000;
+constexpr std::uint64_t kMaxParts = 10'000;
 constexpr std::chrono::hours kAbandoned{24};
 constexpr std::size_t kMd5Hex = 32;
 
@@ -212,7 +212,7 @@ class S3 final : public Storage {
                      const Progress& progress) {
     std::string parts, sums;
     std::uint64_t count = 0;
-    TRYV(in_parts(from, part_size(bytes, kMostParts), [&](std::uint64_t offset, std::string_view part) -> Result<> {
+    TRYV(in_parts(from, part_size(bytes, kMaxParts), [&](std::uint64_t offset, std::string_view part) -> Result<> {
       const std::string sum = md5(part);
       TRY(const HttpResponse answer,
           send_body({.method = "PUT",

@@ -8,9 +8,8 @@ namespace cc::node {
 namespace {
 
 contract::KnownBackup known(const backup::StoredBackup& kept) {
-  contract::KnownBackup out{
-      .name = kept.file.name, .bytes = kept.bytes, .outcome = "unreadable", .trouble = kept.trouble};
-  if (!kept.manifest || !kept.trouble.empty()) return out;
+  contract::KnownBackup out{.name = kept.file.name, .bytes = kept.bytes, .outcome = "unreadable", .error = kept.error};
+  if (!kept.manifest || !kept.error.empty()) return out;
   out.time = kept.manifest->time;
   out.revision = kept.manifest->contents.position.revision;
   out.outcome = kept.verified ? "verified" : "not_verified";

@@ -44,7 +44,7 @@ Result<backup::File> latest_backup(const std::vector<backup::StoredBackup>& all)
   for (const backup::StoredBackup& each : all) {
     if (!each.manifest || !latest.manifest) {
       if (each.file.name < latest.file.name) continue;  // names begin with the time
-      return fail(errors::LatestBackupUnreadable{.file = each.file.where(), .cause = each.trouble});
+      return fail(errors::LatestBackupUnreadable{.file = each.file.where(), .cause = each.error});
     }
     if (each.manifest->contents.position.cluster_id != latest.manifest->contents.position.cluster_id)
       return fail(errors::BackupsOfSeveralClusters{.first = latest.file.name, .second = each.file.name});

@@ -1,5 +1,5 @@
 // backup.restore_from: a new cluster begins with a backup (decision 0049). The log decides whether the cluster is new,
-// and which node restores: consensus::Observer::may_restore.
+// and which node restores: consensus::LogCallbacks::may_restore.
 #pragma once
 
 #include <stop_token>

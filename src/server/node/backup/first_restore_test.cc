@@ -16,7 +16,7 @@ backup::StoredBackup stored_backup(const std::string& name, Revision revision, c
 }
 
 backup::StoredBackup unreadable_backup(const std::string& name) {
-  return {.file = backup::file_at("/backups/" + name), .trouble = "another key"};
+  return {.file = backup::file_at("/backups/" + name), .error = "another key"};
 }
 
 std::string latest_or_reason(const std::vector<backup::StoredBackup>& all) {

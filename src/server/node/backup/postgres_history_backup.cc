@@ -48,8 +48,8 @@ Result<backup::History> look(const Settings& settings, const Path& copy, const C
   backup::History out = said_of(settings);
   TRY(const auto here, state::ChangeFeed(copy).newest({}));
   const auto extent = archive::extent_of(archive_options(settings), clock);
-  out.trouble = extent ? no_archive_of(here.cluster_id, *extent) : extent.error().message;
-  if (out.trouble.empty()) note(out, *extent);
+  out.error = extent ? no_archive_of(here.cluster_id, *extent) : extent.error().message;
+  if (out.error.empty()) note(out, *extent);
   return out;
 }
 
@@ -147,11 +147,11 @@ CurrentHistory current_history(const Settings& settings, const std::string& clus
   CurrentHistory out{.where = fmt::format("{}/{}", settings.database.host, settings.database.database)};
   const auto extent = archive::extent_of(archive_options(settings), clock);
   if (!extent) {
-    out.trouble = extent.error().message;
+    out.error = extent.error().message;
     return out;
   }
   out.where = where_of(*extent, settings);
-  out.trouble = no_archive_of(cluster_id, *extent);
+  out.error = no_archive_of(cluster_id, *extent);
   out.revision = extent->revision;
   out.has_rows = extent->has_rows;
   return out;

@@ -33,8 +33,8 @@ Result<backup::Manifest> verify_backup(const Settings& settings, const backup::F
 
 // The current position of the archive that belongs to a backup of this cluster.
 struct CurrentHistory {
-  std::string where;    // "10.0.0.11:5432/config_center"
-  std::string trouble;  // why the archive is unreachable or unusable; "" if it is usable
+  std::string where;  // "10.0.0.11:5432/config_center"
+  std::string error;  // why the archive is unreachable or unusable; "" if it is usable
   Revision revision = 0;
   bool has_rows = false;
 };

@@ -198,8 +198,8 @@ Result<> ScheduledBackups::make(const Storage& storage, const std::stop_token& s
   // Otherwise each retry would leave a backup, until the disk is full.
   if (const std::string before = std::exchange(unverified_, made.file.name); !before.empty())
     remove_unless_verified(storage, before);
-  if (const auto& of = made.manifest.history; of && !of->trouble.empty())
-    kBackupLog.warn("cannot read the position of the archive for a backup", {{"reason", of->trouble}});
+  if (const auto& of = made.manifest.history; of && !of->error.empty())
+    kBackupLog.warn("cannot read the position of the archive for a backup", {{"reason", of->error}});
   TRYV(verify_backup(settings_, made.file, key, settings_.temp_dir, clock_, {}, stop));
   TRYV(backup::note_verified(made.file, clock_.wall()));
   unverified_.clear();

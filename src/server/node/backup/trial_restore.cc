@@ -57,7 +57,7 @@ class Started {
   }
   Result<Revision> wait(const std::stop_token& stop) {
     std::unique_lock lock(mutex_);
-    if (told_.wait_for(lock, stop, kTrialRestoreTimeout, [&] { return outcome_.has_value(); })) return *outcome_;
+    if (wakeup_.wait_for(lock, stop, kTrialRestoreTimeout, [&] { return outcome_.has_value(); })) return *outcome_;
     TRYV(check_stop(stop));
     return fail(errors::TrialNodeNotReady{.minutes = kTrialRestoreTimeout.count()});
   }
@@ -66,11 +66,11 @@ class Started {
   void tell(Result<Revision> outcome) {
     const std::lock_guard lock(mutex_);
     if (!outcome_) outcome_ = std::move(outcome);
-    told_.notify_all();
+    wakeup_.notify_all();
   }
 
   std::mutex mutex_;
-  std::condition_variable_any told_;
+  std::condition_variable_any wakeup_;
   std::optional<Result<Revision>> outcome_;  // guarded by mutex_
 };
 

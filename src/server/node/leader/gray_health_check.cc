@@ -16,9 +16,9 @@ namespace json = boost::json;
 using notifications::OutgoingAnswer;
 
 notifications::OutgoingOptions options_for_guards(const notifications::Options& all) {
-  constexpr std::chrono::seconds kPatienceWithGuards{5};
+  constexpr std::chrono::seconds kTimeoutWithGuards{5};
   notifications::OutgoingOptions options = all.outgoing;
-  options.timeout = kPatienceWithGuards;
+  options.timeout = kTimeoutWithGuards;
   // A listed host can be this machine, for example with the Prometheus of a small deployment.
   if (!trim(all.guard_hosts).empty()) options.address_policy = notifications::AddressPolicy::everywhere;
   return options;

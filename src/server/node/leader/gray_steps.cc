@@ -17,8 +17,8 @@ namespace {
 constexpr std::chrono::milliseconds kLookForSteps{500};
 constexpr std::chrono::seconds kAskGuardEvery{10};
 constexpr std::chrono::seconds kNewEnough{2};  // maximum age of a guard's response when a step is due
-constexpr std::chrono::seconds kTryAgainAfter{10}, kPatienceWithSteps{10};
-constexpr std::size_t kMostQuestions = 50;  // at the same time; each has a thread
+constexpr std::chrono::seconds kTryAgainAfter{10}, kTimeoutWithSteps{10};
+constexpr std::size_t kMaxQuestions = 50;  // at the same time; each has a thread
 
 // The same for all gray releases that change together.
 std::string id_of(const GrayRelease& release) {
@@ -93,7 +93,7 @@ void GrayStepper::ask_guards(std::vector<const GrayRelease*> releases) {
   // If there are too many, those that have waited for the longest time are the first.
   std::ranges::sort(releases, {}, [&](const GrayRelease* release) { return watched_.at(id_of(*release)).asked; });
   for (const GrayRelease* const release : releases) {
-    if (questions_.size() >= kMostQuestions) return;
+    if (questions_.size() >= kMaxQuestions) return;
     std::string id = id_of(*release);
     if (questions_.contains(id)) continue;  // the guard has not responded yet
     auto answer = std::async(std::launch::async, [this, asked_for = *release] { return of_.ask_guard(asked_for); });
@@ -179,7 +179,7 @@ Result<> GrayStepper::propose_step(log::Command command) {
   // Checks the command before it is proposed: a freeze time may last for days, and each refused proposal would be a
   // log entry, and some of them an audit record.
   TRYV(of_.queries.check_command(bytes));
-  return propose_and_wait(of_.log, std::move(bytes), kPatienceWithSteps, stop_);
+  return propose_and_wait(of_.log, std::move(bytes), kTimeoutWithSteps, stop_);
 }
 
 void step_gray_releases(const GrayStepping& stepping, const std::stop_token& stop) {

@@ -95,7 +95,7 @@ class GrayStepperTest : public testing::Test {
   StateMachine machine_{*state_, counters_, committed_, {.jwt_secret = "a secret that is long enough for tests"}};
   std::unique_ptr<consensus::Log> log_ =
       consensus::Log::open({.directory = folder_.path() / "raft", .min_free_disk = 0}, machine_).value();
-  state::Queries queries_{folder_.path() / "state.db", 4, [this](auto patience) { return log_->flush(patience); }};
+  state::Queries queries_{folder_.path() / "state.db", 4, [this](auto timeout) { return log_->flush(timeout); }};
   Result<Verdict> verdict_ = Verdict{};
   Result<Revision> checked_ = Revision{0};
   std::atomic<int> asked_ = 0;

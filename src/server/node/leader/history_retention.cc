@@ -88,8 +88,8 @@ Result<bool> forget_some(const Retention& retention, Elapsed& elapsed, const std
 }  // namespace
 
 void forget_history(const Retention& retention, const std::stop_token& stop) {
-  const milliseconds most = kElapsedEvery;
-  Elapsed elapsed(retention.clock, std::clamp(retention.keep.audit / 50, std::min(retention.every, most), most));
+  const milliseconds max = kElapsedEvery;
+  Elapsed elapsed(retention.clock, std::clamp(retention.keep.audit / 50, std::min(retention.every, max), max));
   while (!stop.stop_requested()) {
     const auto more = forget_some(retention, elapsed, stop);
     if (!more && !stop.stop_requested()) kLog.warn("cannot delete old history; retrying", {{"reason", more.error()}});

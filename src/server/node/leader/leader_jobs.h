@@ -35,7 +35,7 @@ class LeaderJobs {
   void add(std::string name, Job job);  // call it before start()
   void start();                         // no job runs before this call; call it once
 
-  // As consensus::Observer::leads. Thread-safe; does not wait for jobs. A job of an earlier term ends before it
+  // As consensus::LogCallbacks::leads. Thread-safe; does not wait for jobs. A job of an earlier term ends before it
   // starts in this term, so a job never runs twice at the same time on a node.
   void lead(bool leads, consensus::Term term);
 

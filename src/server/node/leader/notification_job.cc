@@ -51,11 +51,11 @@ log::Command command_of(const std::vector<notifications::Progress>& progress, Wa
 
 // Waits until this node's state contains everything that earlier leaders have committed.
 Result<> await_earlier_leaders(consensus::Log& log, const std::stop_token& stop) {
-  constexpr milliseconds kPatience{10'000};
+  constexpr milliseconds kTimeout{10'000};
   LogFuture<void> delivered;
-  log.read_barrier(kPatience, delivered.callback());
+  log.read_barrier(kTimeout, delivered.callback());
   TRYV(delivered.get(stop));
-  return log.flush(kPatience);
+  return log.flush(kTimeout);
 }
 
 }  // namespace
@@ -94,11 +94,11 @@ std::unique_ptr<notifications::RetryingSender> make_retrying_sender(const Settin
         return std::make_shared<const sealing::Keyring>(std::move(keyring));
       },
       .cluster_id = std::move(cluster_id),
-      .record = [&log, &clock](const std::vector<notifications::Progress>& progress, milliseconds patience,
+      .record = [&log, &clock](const std::vector<notifications::Progress>& progress, milliseconds timeout,
                                const std::stop_token& stop) -> Result<> {
         LogFuture<std::string> answer;
         std::string command = command_of(progress, clock.wall()).SerializeAsString();
-        log.propose(std::move(command), patience, answer.callback());
+        log.propose(std::move(command), timeout, answer.callback());
         TRYV(answer.get(stop));
         return {};
       },

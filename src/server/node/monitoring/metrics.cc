@@ -89,7 +89,7 @@ void add_log(monitor::Exposition& page, const consensus::Status& status) {
   gauge("config_center_proposals_total", status.proposals);
   gauge("config_center_proposals_failed_total", status.proposals_failed);
   gauge("config_center_proposals_pending", status.pending);
-  gauge("config_center_log_trouble", !status.trouble.empty());
+  gauge("config_center_log_trouble", !status.error.empty());
   gauge("config_center_state_differing_nodes", status.other_states.size());
   gauge("config_center_log_bytes", status.log_bytes);
   gauge("config_center_raft_snapshot_bytes", status.snapshot_bytes);
@@ -125,10 +125,10 @@ void add_group(monitor::Exposition& page, const consensus::Status& status, bool 
 void add_requests(monitor::Exposition& page, const std::vector<std::unique_ptr<IoThread>>& threads) {
   std::map<monitor::RequestCounts::Key, std::uint64_t> counts;
   std::map<std::string, monitor::Histogram::Sample> latencies;
-  monitor::Histogram::Sample told;
+  monitor::Histogram::Sample histogram_sample;
   for (const auto& thread : threads) {
     thread->requests().sample(counts, latencies);
-    told += thread->watch_latency().sample();
+    histogram_sample += thread->watch_latency().sample();
   }
   for (const auto& [key, count] : counts) {
     const auto& [route, method, status] = key;
@@ -137,7 +137,7 @@ void add_requests(monitor::Exposition& page, const std::vector<std::unique_ptr<I
   }
   for (const auto& [route, sample] : latencies)
     page.add("config_center_http_request_duration_seconds", sample, {{"route", route}});
-  page.add("config_center_watch_delay_seconds", told);
+  page.add("config_center_watch_delay_seconds", histogram_sample);
 }
 
 void add_answer_cache(monitor::Exposition& page, const service::AnswerCache::Statistics& cache) {
@@ -145,7 +145,7 @@ void add_answer_cache(monitor::Exposition& page, const service::AnswerCache::Sta
   page.add("config_center_answer_cache_misses_total", static_cast<double>(cache.misses));
   page.add("config_center_answer_cache_evictions_total", static_cast<double>(cache.evictions));
   page.add("config_center_answer_cache_bytes", static_cast<double>(cache.bytes));
-  page.add("config_center_answer_cache_max_bytes", static_cast<double>(cache.most_bytes));
+  page.add("config_center_answer_cache_max_bytes", static_cast<double>(cache.max_bytes));
 }
 
 void add_counters(monitor::Exposition& page, const Counters& counters) {
@@ -186,7 +186,7 @@ void add_projection(monitor::Exposition& page, std::string_view name, const Proj
   const auto add = [&](std::string_view what, auto value) {
     page.add(fmt::format("config_center_{}_{}", name, what), static_cast<double>(value));
   };
-  add("up", status.trouble.empty());
+  add("up", status.error.empty());
   add("revision", status.revision);
   add("lag_revisions", status.lag_revisions);
   add("lag_seconds", std::chrono::duration<double>(status.lag).count());
@@ -277,10 +277,10 @@ std::string page_of(const MetricsSources& sources, std::size_t watchers, const I
   page.add("config_center_config_bytes", static_cast<double>(figures.content_bytes));
   page.add("config_center_revision", static_cast<double>(figures.revision));
   page.add("config_center_http_connections", static_cast<double>(sources.usage.connections.load()));
-  page.add("config_center_http_connections_max", static_cast<double>(sources.usage.most_connections));
+  page.add("config_center_http_connections_max", static_cast<double>(sources.usage.max_connections));
   page.add("config_center_http_body_bytes", static_cast<double>(sources.usage.bodies.used.load()));
   page.add("config_center_http_answer_bytes", static_cast<double>(sources.usage.answers.used.load()));
-  page.add("config_center_http_answer_max_bytes", static_cast<double>(sources.usage.answers.most));
+  page.add("config_center_http_answer_max_bytes", static_cast<double>(sources.usage.answers.max));
   add_answer_cache(page, sources.answer_cache.statistics());
   add_requests(page, sources.threads);
   add_counters(page, sources.counters);

@@ -13,7 +13,7 @@ namespace cc::node {
 namespace {
 
 constexpr std::string_view kOfServer = "server.tls.certificate_file", kOfNodes = "raft.tls.certificate_file";
-constexpr std::size_t kMostLookups = 5;  // maximum number of DNS lookups
+constexpr std::size_t kMaxLookups = 5;  // maximum number of DNS lookups
 
 // The host names and addresses by which clients may reach a node that listens on `host`. Without localhost if it
 // listens for other machines.
@@ -36,7 +36,7 @@ bool leads_to(const std::vector<std::string>& names, const std::vector<std::stri
   std::size_t lookups = 0;
   return std::ranges::any_of(names, [&](const std::string& name) {
     if (name.starts_with("*.")) return true;
-    if (++lookups > kMostLookups) return false;
+    if (++lookups > kMaxLookups) return false;
     const auto addresses = resolve_host(name);
     return std::ranges::find_first_of(addresses, hosts) != addresses.end();
   });

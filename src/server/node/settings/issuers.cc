@@ -19,7 +19,7 @@
 namespace cc::node {
 namespace {
 
-constexpr std::size_t kMostIssuers = 32, kLongestIssuerName = 63;
+constexpr std::size_t kMaxIssuers = 32, kLongestIssuerName = 63;
 
 constexpr std::array<std::pair<std::string_view, std::string IssuerSettings::*>, 6> kIssuerMembers{
     {{"name", &IssuerSettings::name},
@@ -95,7 +95,7 @@ Result<std::vector<IssuerSettings>> parse_issuers(std::string_view text) {
   TRYV(check_format(Format::yaml, list));  // refuses input for which yaml-cpp does not terminate
   try {
     const YAML::Node items = YAML::Load(list);
-    if (!items.IsSequence() || items.size() > kMostIssuers) return fail(errors::IssuerListInvalid{});
+    if (!items.IsSequence() || items.size() > kMaxIssuers) return fail(errors::IssuerListInvalid{});
     for (const auto& item : items) {
       TRY(IssuerSettings issuer, read_issuer(item));
       if (std::ranges::find(issuers, issuer.name, &IssuerSettings::name) != issuers.end())

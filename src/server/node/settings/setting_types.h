@@ -87,12 +87,12 @@ Setting not_empty(Setting setting, const Phrase& advice);
 // Refuses values outside [least, most].
 template <class Access, class T>
 Setting bounded(std::string_view name, std::string_view default_text, std::string_view meaning, Access access, T least,
-                T most) {
+                T max) {
   Setting setting = plain(name, default_text, meaning, access);
-  setting.set = [access, least, most](Settings& s, std::string_view text) -> Result<> {
+  setting.set = [access, least, max](Settings& s, std::string_view text) -> Result<> {
     TRYV(read_value(access(s), text));
-    if (access(s) < least || access(s) > most) {
-      return fail(errors::SettingOutOfRange{.value = text, .least = write_value(least), .most = write_value(most)});
+    if (access(s) < least || access(s) > max) {
+      return fail(errors::SettingOutOfRange{.value = text, .least = write_value(least), .max = write_value(max)});
     }
     return {};
   };

@@ -241,9 +241,9 @@ Result<> complete_join_as(Settings& settings) {
 // The defaults that depend on where the node runs.
 void adapt_defaults(Settings& settings, const SettingSources& sources) {
   // Request bodies and responses each get this. When both are full, half of the memory is left for everything else.
-  constexpr std::uint64_t kLeastMiB = 16, kMostMiB = 256;
+  constexpr std::uint64_t kLeastMiB = 16, kMaxMiB = 256;
   std::uint64_t& memory = settings.server.transfer_memory;
-  if (memory == 0) memory = std::clamp(memory_size() / 8 >> 20, kLeastMiB, kMostMiB) << 20;
+  if (memory == 0) memory = std::clamp(memory_size() / 8 >> 20, kLeastMiB, kMaxMiB) << 20;
   // Kubernetes sends SIGTERM while the proxies of all machines are still removing the pod from its Services.
   if (sources.environment("KUBERNETES_SERVICE_HOST") != nullptr && settings.origin.at("server.drain") == "default")
     settings.server.drain = std::chrono::seconds(5);

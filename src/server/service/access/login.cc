@@ -159,7 +159,7 @@ Task<Result<CommitResult>> set_password(Context& context, const Call& call, std:
                                         std::optional<std::string> current) {
   const bool oneself = call.caller->kind == identity::Caller::Kind::user && call.caller->name == user;
   if (oneself && !current) co_return fail(errors::CurrentPasswordMissing{});
-  if (!oneself) CO_TRYV(authorise(context, call, Permission::manage_users, "user.password", user));
+  if (!oneself) CO_TRYV(authorize(context, call, Permission::manage_users, "user.password", user));
   const User* found = context.directory->find_user(user);
   if (found == nullptr) co_return fail(errors::UserNotFound{.name = user});
   CO_TRYV(identity::check_password(password, user));

@@ -11,7 +11,7 @@
 namespace cc::service {
 namespace {
 
-constexpr int kMostLoginsInATurn = 1000;  // without a hash, they take about as long as one hash
+constexpr int kMaxLoginsInATurn = 1000;  // without a hash, they take about as long as one hash
 
 }  // namespace
 
@@ -23,7 +23,7 @@ void LoginQueue::add(Login login) {
     resize(line, line.bytes + login.bytes);
     line.logins.push_back(++sequence_);
     waiting_.emplace(sequence_, Waiting{.login = std::move(login), .line = &line});
-    while (bytes_ > most_bytes_)
+    while (bytes_ > max_bytes_)
       displaced.push_back(take(by_bytes_.rbegin()->second->logins.back()));
     if (turns_ < threads_ && has_ready()) {
       ++turns_;
@@ -47,7 +47,7 @@ void LoginQueue::run_turn() {
   Line& line = *ready.extract(ready.begin()).mapped();
   line.has_turn = true;
   bool hashed = false;
-  for (int count = 0; !hashed && count < kMostLoginsInATurn && !line.logins.empty(); ++count) {
+  for (int count = 0; !hashed && count < kMaxLoginsInATurn && !line.logins.empty(); ++count) {
     Login login = take(line.logins.front());
     lock.unlock();
     if (login.deadline.passed()) {

@@ -41,8 +41,8 @@ class LoginQueue {
 
   // Uses up to `threads` threads of `workers`, which must be joined before this is destroyed.
   LoginQueue(identity::Lockout& lockout, boost::asio::any_io_executor workers, std::size_t threads,
-             std::size_t most_bytes = std::size_t{128} << 20)
-      : lockout_(lockout), workers_(std::move(workers)), threads_(threads), most_bytes_(most_bytes) {}
+             std::size_t max_bytes = std::size_t{128} << 20)
+      : lockout_(lockout), workers_(std::move(workers)), threads_(threads), max_bytes_(max_bytes) {}
 
   void add(Login login);
 
@@ -75,7 +75,7 @@ class LoginQueue {
 
   identity::Lockout& lockout_;
   const boost::asio::any_io_executor workers_;
-  const std::size_t threads_, most_bytes_;
+  const std::size_t threads_, max_bytes_;
 
   std::mutex mutex_;                          // guards all that follows
   std::uint64_t sequence_ = 0;                // numbers logins and turns

@@ -22,7 +22,7 @@
 namespace cc::service {
 namespace {
 
-constexpr std::size_t kMostAddresses = 100, kMostKeyApplications = 100;
+constexpr std::size_t kMaxAddresses = 100, kMaxKeyApplications = 100;
 
 const AccessKey* find_key(const Context& context, std::string_view id) {
   const auto& keys = context.directory->keys();
@@ -52,15 +52,14 @@ Result<> check(const contract::KeyRequest& request, Role role, const Limits& lim
   if (role == Role::secrets || role == Role::keys) return fail(errors::AccessKeyRoleOfUsers{.role = to_string(role)});
   if (role != Role::viewer && request.secrets.value_or(false)) return fail(errors::AccessKeySecretsNeedViewer{});
   if (request.applications.empty() && request.environment.empty()) return fail(errors::AccessKeyScopeMissing{});
-  if (request.applications.size() > kMostKeyApplications) {
-    return fail(errors::AccessKeyTooManyApplications{.limit = kMostKeyApplications});
+  if (request.applications.size() > kMaxKeyApplications) {
+    return fail(errors::AccessKeyTooManyApplications{.limit = kMaxKeyApplications});
   }
   for (const std::string& application : request.applications)
     TRYV(check_new_name(application, "application", limits.name));
   if (!request.environment.empty()) TRYV(check_new_name(request.environment, "environment", limits.name));
   TRYV(check_text(limits, request.description, "description"));
-  if (request.addresses.size() > kMostAddresses)
-    return fail(errors::AccessKeyTooManyAddresses{.limit = kMostAddresses});
+  if (request.addresses.size() > kMaxAddresses) return fail(errors::AccessKeyTooManyAddresses{.limit = kMaxAddresses});
   for (const std::string& range : request.addresses)
     TRYV(identity::check_address_range(range));
   if (request.expires && *request.expires <= now) return fail(errors::AccessKeyExpiryInPast{});
@@ -80,10 +79,10 @@ Result<identity::NewAccessKey> make_workload_key(const Context& context, const W
 }
 
 // The caller needs all permissions that the key gets.
-Result<> authorise_role(Context& context, const Call& call, Role role, bool secrets, const Scope& scope) {
+Result<> authorize_role(Context& context, const Call& call, Role role, bool secrets, const Scope& scope) {
   for (const Permission permission : permissions_to_create_key(role, secrets)) {
     if (call.caller->may_throughout(permission, scope)) continue;
-    TRYV(authorise(context, call, permission, "key.create", scope.application, scope.environment, scope.application));
+    TRYV(authorize(context, call, permission, "key.create", scope.application, scope.environment, scope.application));
     return fail(errors::AccessKeyRoleNotHeld{.role = to_string(role), .scope = scope_phrase(scope)});
   }
   return {};
@@ -93,7 +92,7 @@ Result<> authorise_role(Context& context, const Call& call, Role role, bool secr
 
 Result<Page<AccessKey>> list_keys(Context& context, const Call& call, const PageRequest& page) {
   if (!call.caller->may_somewhere(Permission::manage_keys))
-    TRYV(authorise(context, call, Permission::manage_keys, "key.list", ""));
+    TRYV(authorize(context, call, Permission::manage_keys, "key.list", ""));
   return page_by_name(
       context.directory->keys(), page, [](const AccessKey& key) -> const std::string& { return key.id; },
       [&](const AccessKey& key) { return may_manage_key(*call.caller, key); });
@@ -106,14 +105,14 @@ Task<Result<contract::CreatedKey>> create_key(Context& context, const Call& call
   request.applications.erase(std::ranges::unique(request.applications).begin(), request.applications.end());
   const std::vector<Scope> scopes = scopes_of_key(request.environment, request.applications);
   for (const Scope& scope : scopes) {
-    CO_TRYV(authorise(context, call, Permission::manage_keys, "key.create", scope.application, scope.environment,
+    CO_TRYV(authorize(context, call, Permission::manage_keys, "key.create", scope.application, scope.environment,
                       scope.application));
   }
   CO_TRYV(check(request, role, context.limits, context.clock.wall()));
   const bool secrets =
       role == Role::viewer && request.secrets.value_or(may_in_all(*call.caller, Permission::reveal, scopes));
   for (const Scope& scope : scopes)
-    CO_TRYV(authorise_role(context, call, role, secrets, scope));
+    CO_TRYV(authorize_role(context, call, role, secrets, scope));
   identity::NewAccessKey made;
   if (request.workload) {
     CO_TRY(made, make_workload_key(context, *request.workload));
@@ -156,7 +155,7 @@ Task<Result<PutResult<contract::ShownKey>>> revoke_key(Context& context, const C
   const AccessKey* key = find_key(context, id);
   // The refusal is the same as for a key that does not exist, and does not name its application.
   if (key == nullptr || !may_manage_key(*call.caller, *key)) {
-    CO_TRYV(authorise(context, call, Permission::manage_keys, "key.revoke", id));
+    CO_TRYV(authorize(context, call, Permission::manage_keys, "key.revoke", id));
     co_return fail(errors::UnknownAccessKey{.id = id});
   }
   AccessKey revoked = *key;

@@ -108,7 +108,7 @@ void Sessions::revoke(const identity::RevokedTokens& tokens, Wall now) {
   if (revoked_since_.size() >= forget_revoked_at_) {
     // Expired tokens are refused anyway.
     std::erase_if(revoked_since_, [&](const auto& token) { return token.second <= now; });
-    forget_revoked_at_ = std::max(remember_at_most_, 2 * revoked_since_.size());
+    forget_revoked_at_ = std::max(max_remembered_, 2 * revoked_since_.size());
   }
   revoked_since_.insert(tokens.begin(), tokens.end());
   for (const auto& [shown, session] : sessions_) {
@@ -135,7 +135,7 @@ void Sessions::wake_all() const {
 void Sessions::forget_unused() {
   std::erase_if(sessions_, [](const auto& item) { return item.second.use_count() == 1; });
   // The remaining sessions are in use: the next cleanup is at twice their number.
-  forget_at_ = std::max(remember_at_most_, 2 * sessions_.size());
+  forget_at_ = std::max(max_remembered_, 2 * sessions_.size());
 }
 
 }  // namespace cc::service

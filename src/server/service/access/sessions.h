@@ -65,8 +65,8 @@ Mono::duration until_expiry(const identity::Caller& caller, Wall now, Mono::dura
 
 class Sessions {
  public:
-  explicit Sessions(std::size_t remember_at_most = 1024)
-      : remember_at_most_(remember_at_most), forget_at_(remember_at_most), forget_revoked_at_(remember_at_most) {}
+  explicit Sessions(std::size_t max_remembered = 1024)
+      : max_remembered_(max_remembered), forget_at_(max_remembered), forget_revoked_at_(max_remembered) {}
 
   // Applies rate limits to sessions opened from now on. `rates` must outlive this.
   void limit(RateLimiters& rates) { rates_ = &rates; }
@@ -107,7 +107,7 @@ class Sessions {
   std::unordered_map<Shown, SessionPtr, HashShown> sessions_;  // keys refer to strings of the values
   identity::RevokedTokens revoked_since_;                      // tokens revoked since the directory was created
   RateLimiters* rates_ = nullptr;                              // null: no rate limits
-  std::size_t remember_at_most_;
+  std::size_t max_remembered_;
   // Number of entries at which unused ones are removed.
   std::size_t forget_at_, forget_revoked_at_;
 };

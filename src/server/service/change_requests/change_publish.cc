@@ -26,11 +26,11 @@ namespace {
 // expect it.
 constexpr std::chrono::milliseconds kPublishedLate = std::chrono::hours(1);
 
-Result<> authorise_publishing(Context& context, const Call& call, const ChangeRequest& request) {
+Result<> authorize_publishing(Context& context, const Call& call, const ChangeRequest& request) {
   for (const ProposedConfig& config : request.configs) {
-    TRYV(authorise(context, call, config.remove ? Permission::remove : Permission::publish, "change_request.publish",
+    TRYV(authorize(context, call, config.remove ? Permission::remove : Permission::publish, "change_request.publish",
                    config.key));
-    TRYV(authorise_secrecy(context, call, config.key, config.secret));
+    TRYV(authorize_secrecy(context, call, config.key, config.secret));
   }
   return {};
 }
@@ -46,7 +46,7 @@ Task<Result<ChangeRequest>> load_change_request(Context& context, const Call& ca
 // `seen`: the revision of the contents that the user has seen.
 Task<Result<ChangeRequest>> request_to_publish(Context& context, const Call& call, std::uint64_t number,
                                                std::optional<Revision> seen) {
-  CO_TRYV(authorise_somewhere(context, call, Permission::read_draft, "change_request.publish"));
+  CO_TRYV(authorize_somewhere(context, call, Permission::read_draft, "change_request.publish"));
   CO_TRY(ChangeRequest request, co_await load_change_request(context, call, number));
   if (seen.value_or(0) > request.revision) {  // on another node, which is ahead of this one
     // Without a leader, the proposal fails, too.
@@ -54,7 +54,7 @@ Task<Result<ChangeRequest>> request_to_publish(Context& context, const Call& cal
     CO_TRY(request, co_await load_change_request(context, call, number));
   }
   CO_TRYV(require_visible(context, call, "change_request.publish", request));
-  CO_TRYV(authorise_publishing(context, call, request));
+  CO_TRYV(authorize_publishing(context, call, request));
   co_return request;
 }
 
@@ -133,7 +133,7 @@ Task<Result<>> publish_as_scheduled(Context& context, const ChangeRequest& reque
   }
   Call call = system_call(context);
   call.caller = std::move(caller);
-  CO_TRYV(authorise_publishing(context, call, request));  // the recorded failure names the missing permission
+  CO_TRYV(authorize_publishing(context, call, request));  // the recorded failure names the missing permission
   call.idempotency_key = fmt::format("change-request-{}-{}", request.number, due.time_since_epoch().count());
   CO_TRYV(co_await publish_change_request(context, call,
                                           {.number = request.number, .comment = {}, .revision = request.revision}));

@@ -29,9 +29,9 @@ namespace cc::service {
 namespace {
 
 constexpr std::size_t kLongestTitle = 200;  // bytes
-constexpr std::size_t kMostProposed = 1000;
-constexpr std::size_t kMostReviewers = 20, kLongestReviewerName = 256, kMostPossibleApprovers = 200;
-constexpr std::size_t kMostSummarizedKeys = 50;
+constexpr std::size_t kMaxProposed = 1000;
+constexpr std::size_t kMaxReviewers = 20, kLongestReviewerName = 256, kMaxPossibleApprovers = 200;
+constexpr std::size_t kMaxSummarizedKeys = 50;
 
 Result<> check_title(const std::string& title) {
   if (trim(title).empty()) return fail(errors::ChangeRequestTitleMissing{});
@@ -45,17 +45,17 @@ bool no_content(const ConfigKey&) {
   return false;
 }
 
-Result<> authorise_all(Context& context, const Call& call, Permission permission, std::string_view action,
+Result<> authorize_all(Context& context, const Call& call, Permission permission, std::string_view action,
                        const ChangeRequest& request) {
   for (const ProposedConfig& config : request.configs)
-    TRYV(authorise(context, call, permission, action, config.key));
+    TRYV(authorize(context, call, permission, action, config.key));
   return {};
 }
 
 // Reads only the contents that `with_content` selects.
 Task<Result<ChangeRequest>> find_request(Context& context, const Call& call, std::uint64_t number,
                                          state::Visible with_content = no_content) {
-  CO_TRYV(authorise_somewhere(context, call, Permission::read_draft, "change_request.read"));
+  CO_TRYV(authorize_somewhere(context, call, Permission::read_draft, "change_request.read"));
   CO_TRY(ChangeRequest request, co_await query_state(context, call, Work::query, [&](const state::Queries& queries) {
            return queries.change_request(number, with_content);
          }));
@@ -72,7 +72,7 @@ Task<Result<>> take_draft(Context& context, const Call& call, WantedConfig& want
   }
   // A secret draft becomes a secret config, also with a change request.
   if (draft.secret && !wanted.secret.value_or(true))
-    CO_TRYV(authorise(context, call, Permission::reveal, "change_request.open", wanted.key));
+    CO_TRYV(authorize(context, call, Permission::reveal, "change_request.open", wanted.key));
   if (draft.secret && !wanted.secret) wanted.secret = true;
   hidden = hides_draft(context, call, wanted.key, draft);
   author = draft.author;
@@ -124,19 +124,19 @@ Task<Result<log::ChangeItem>> item_of(Context& context, const Call& call, Wanted
 }
 
 Result<> check_wanted(Context& context, const Call& call, const ChangeRequestChange& change, std::string_view action) {
-  if (change.configs.size() > kMostProposed) {
-    return fail(errors::ChangeRequestTooManyConfigs{.limit = kMostProposed});
+  if (change.configs.size() > kMaxProposed) {
+    return fail(errors::ChangeRequestTooManyConfigs{.limit = kMaxProposed});
   }
   for (const WantedConfig& wanted : change.configs) {
-    TRYV(authorise(context, call, Permission::edit_draft, action, wanted.key));
-    TRYV(authorise_secrecy(context, call, wanted.key, wanted.secret));
+    TRYV(authorize(context, call, Permission::edit_draft, action, wanted.key));
+    TRYV(authorize_secrecy(context, call, wanted.key, wanted.secret));
   }
   return {};
 }
 
 // The state decides who can be a reviewer.
 Result<> check_reviewer_names(const std::vector<std::string>& names) {
-  if (names.size() > kMostReviewers) return fail(errors::TooManyReviewers{.limit = kMostReviewers});
+  if (names.size() > kMaxReviewers) return fail(errors::TooManyReviewers{.limit = kMaxReviewers});
   for (const std::string& name : names) {
     if (name.size() > kLongestReviewerName)
       return fail(errors::ReviewerCannotApprove{.user = printable(name, kLongestReviewerName)});
@@ -231,7 +231,7 @@ KeySummary summary_of_open(const std::vector<contract::ShownConfig>& configs, co
                      config.format.value_or(Format::text), *config.content);
     }
   }
-  return summarizer.result(kMostSummarizedKeys);
+  return summarizer.result(kMaxSummarizedKeys);
 }
 
 // The releases before and after a published change; an empty one where there was none.
@@ -283,7 +283,7 @@ void put_published_changes(const Call& call, const HistorySource& source, const 
         config.base_version == 0 ? "(nothing published)" : fmt::format("{} (version {})", name, config.base_version),
         config.remove ? "(deleted)" : fmt::format("{} (version {})", name, config.version));
   }
-  shown.summary = summarizer.result(kMostSummarizedKeys);
+  shown.summary = summarizer.result(kMaxSummarizedKeys);
 }
 
 std::uint32_t needed_in(const std::vector<Environment>& environments, const std::string& name) {
@@ -294,7 +294,7 @@ std::uint32_t needed_in(const std::vector<Environment>& environments, const std:
 }  // namespace
 
 Result<> require_visible(Context& context, const Call& call, std::string_view action, const ChangeRequest& request) {
-  return hide_refusal(authorise_all(context, call, Permission::read_draft, action, request),
+  return hide_refusal(authorize_all(context, call, Permission::read_draft, action, request),
                       errors::ChangeRequestNotFound{.number = request.number});
 }
 
@@ -311,7 +311,7 @@ Task<Result<ChangeRequestDone>> put_change_request(Context& context, const Call&
   ChangeRequest there;
   if (!is_new) {
     CO_TRY(there, co_await find_request(context, call, change.number));
-    CO_TRYV(authorise_all(context, call, Permission::edit_draft, action, there));
+    CO_TRYV(authorize_all(context, call, Permission::edit_draft, action, there));
   }
   const std::uint64_t kept = kept_size(change.configs, there);
   Result<log::Outcome> outcome;
@@ -341,7 +341,7 @@ Task<Result<ChangeRequestDone>> review_change_request(Context& context, const Ca
   CO_TRY(const ChangeRequest request, co_await find_request(context, call, number, has_comment));
   const bool own = request.author == call.caller->name;
   if (review.verdict == "approve" || review.verdict == "send_back" || (review.verdict == "withdraw" && !own)) {
-    CO_TRYV(authorise_all(context, call, Permission::publish, action, request));
+    CO_TRYV(authorize_all(context, call, Permission::publish, action, request));
   } else if (review.verdict != "comment" && review.verdict != "withdraw" && review.verdict != "resolve" &&
              review.verdict != "unresolve") {
     co_return fail(errors::UnknownReviewVerdict{.verdict = review.verdict});
@@ -366,7 +366,7 @@ Task<Result<Page<contract::ShownChangeRequest>>> list_change_requests(Context& c
                                                                       contract::ChangeRequestQuery query) {
   query.filter.caller = call.caller->name;
   const ChangeRequestFilter& filter = query.filter;
-  CO_TRYV(authorise_somewhere(context, call, Permission::read_draft, "change_request.list", filter.environment,
+  CO_TRYV(authorize_somewhere(context, call, Permission::read_draft, "change_request.list", filter.environment,
                               filter.application));
   using Found = std::pair<Page<ChangeRequest>, std::vector<Environment>>;
   CO_TRY(Found found,
@@ -418,7 +418,7 @@ Task<Result<contract::ChangeRequestWithContent>> read_change_request_with_conten
               show_config(call, keyring.get(), request.configs[i], published[i], masked[i], request.is_closed()));
         }
         if (!request.is_closed()) shown.summary = summary_of_open(shown.configs, secret);
-        TRY(shown.possible_approvers, queries.possible_approvers(number, kMostPossibleApprovers));
+        TRY(shown.possible_approvers, queries.possible_approvers(number, kMaxPossibleApprovers));
         open_comments(keyring.get(), request.events);
         return {};
       }));

@@ -15,9 +15,9 @@ namespace cc::service {
 namespace {
 
 constexpr std::string_view kAll = "all";
-constexpr std::size_t kMostTold = 100;  // maximum number of problems in a response; editors do not show more
-constexpr std::size_t kMostKept = 20;   // maximum number of warnings that are stored with a release
-constexpr std::size_t kMostInMessage = 3;
+constexpr std::size_t kMaxListed = 100;  // maximum number of problems in a response; editors do not show more
+constexpr std::size_t kMaxKept = 20;     // maximum number of warnings that are stored with a release
+constexpr std::size_t kMaxInMessage = 3;
 
 lint::Readers parse_all(const auto& names) {
   lint::Readers all;
@@ -46,14 +46,14 @@ void refuse(const ContentPolicy& policy, std::vector<lint::Problem>& problems) {
 void limit_problems(std::vector<lint::Problem>& problems) {
   const auto is_error = [](const lint::Problem& each) { return each.severity == lint::Severity::error; };
   const auto errors = static_cast<std::size_t>(std::ranges::count_if(problems, is_error));
-  std::size_t others = kMostTold - std::min(kMostTold, errors);
+  std::size_t others = kMaxListed - std::min(kMaxListed, errors);
   std::erase_if(problems, [&](const lint::Problem& each) {
     if (is_error(each)) return false;
     if (others == 0) return true;
     --others;
     return false;
   });
-  if (problems.size() > kMostTold) problems.resize(kMostTold);
+  if (problems.size() > kMaxListed) problems.resize(kMaxListed);
 }
 
 void hide_values(lint::Problem& problem) {
@@ -80,7 +80,7 @@ Error error_of_problems(const ContentPolicy& policy, const std::vector<lint::Pro
       error = errors::SyntaxError{.line = problem.line, .column = problem.column, .problem = text};
     } else if (all.empty()) {
       error = errors::ContentRefused{.line = problem.line, .column = problem.column, .problem = text};
-    } else if (all.size() < kMostInMessage) {
+    } else if (all.size() < kMaxInMessage) {
       error = std::move(error).with_advice(
           errors::FurtherContentProblem{.line = problem.line, .column = problem.column, .problem = text});
     }
@@ -88,8 +88,8 @@ Error error_of_problems(const ContentPolicy& policy, const std::vector<lint::Pro
         boost::json::object{{"line", problem.line}, {"column", problem.column}, {"reason", sentence(problem)}});
   }
   boost::json::object details = all.front().get_object();
-  if (all.size() > kMostInMessage)
-    error = std::move(error).with_advice(errors::MoreContentProblems{.count = all.size() - kMostInMessage});
+  if (all.size() > kMaxInMessage)
+    error = std::move(error).with_advice(errors::MoreContentProblems{.count = all.size() - kMaxInMessage});
   if (all.size() > 1) details["problems"] = std::move(all);
   error.details = boost::json::serialize(details);
   return error;
@@ -261,7 +261,7 @@ Result<std::vector<lint::Problem>> warnings_in(const ContentPolicy& policy, Form
 std::string warnings_text(const std::vector<lint::Problem>& warnings) {
   boost::json::array kept;
   for (const lint::Problem& warning : warnings) {
-    if (kept.size() == kMostKept) break;
+    if (kept.size() == kMaxKept) break;
     kept.push_back(boost::json::object{{"code", warning.code}, {"line", warning.line}, {"column", warning.column}});
   }
   return kept.empty() ? "" : boost::json::serialize(kept);

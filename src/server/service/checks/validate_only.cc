@@ -39,11 +39,11 @@ std::vector<contract::Problem> all_problems(const ContentPolicy& policy, Format 
 }
 
 std::vector<contract::PlainSecret> plain_secrets_in(Format format, std::string_view content) {
-  constexpr std::size_t kMostPlainSecrets = 100;
+  constexpr std::size_t kMaxPlainSecrets = 100;
   std::vector<contract::PlainSecret> found;
   if (!has_flat_keys(format) || !check_format(format, content)) return found;
   for (const FlatDocument& document : flatten_with_lines(format, content).value_or(FlatDocuments())) {
-    for (std::size_t i = 0; i < document.keys.size() && found.size() < kMostPlainSecrets; ++i) {
+    for (std::size_t i = 0; i < document.keys.size() && found.size() < kMaxPlainSecrets; ++i) {
       const FlatKey& one = document.keys[i];
       if (is_plain_secret(one.key, one.value)) found.push_back({.key = one.key, .line = document.lines[i]});
     }
@@ -63,7 +63,7 @@ Task<Result<bool>> has_place(Context& context, const Call& call, const ConfigKey
 
 Task<Result<contract::Checked>> check_config(Context& context, const Call& call, contract::ContentToCheck wanted) {
   const ConfigKey& key = wanted.key;
-  CO_TRYV(authorise(context, call, Permission::edit_draft, "config.check", key));
+  CO_TRYV(authorize(context, call, Permission::edit_draft, "config.check", key));
   contract::Checked checked{.format = wanted.format.value_or(format_of(context, key)), .problems = {}};
   if (auto size = check_size(context.limits, wanted.content, key.name); !size) {
     checked.problems.push_back(problem_of(size.error()));

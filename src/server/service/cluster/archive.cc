@@ -24,14 +24,14 @@ Task<Result<ProjectionStatus>> archive_status(Context& context, const Call& call
 }
 
 Task<Result<archive::Archive::Verified>> verify_archive(Context& context, const Call& call, state::FeedPosition after) {
-  CO_TRYV(authorise(context, call, Permission::operate, "archive.verify", "archive"));
+  CO_TRYV(authorize(context, call, Permission::operate, "archive.verify", "archive"));
   CO_TRYV(require_archive(context));
   co_return co_await on_worker(context, call, Work::archive_query,
                                [&](const Deadline& until) { return context.archive->verify(after, until); });
 }
 
 Task<Result<CommitResult>> rebuild_archive(Context& context, const Call& call) {
-  CO_TRYV(authorise(context, call, Permission::operate, "archive.rebuild", "archive"));
+  CO_TRYV(authorize(context, call, Permission::operate, "archive.rebuild", "archive"));
   CO_TRYV(require_archive(context));
   // A node that is behind would take newer rows of the archive for those of another history, and delete them. The other
   // nodes may no longer have them.

@@ -22,11 +22,11 @@ namespace {
 
 const Logger kLog{"service"};
 
-constexpr std::chrono::seconds kPatience{5};       // timeout for one response of the log
-constexpr std::chrono::seconds kFlushPatience{6};  // timeout of flush(); longer than kPatience
+constexpr std::chrono::seconds kLogTimeout{5};    // timeout for one response of the log
+constexpr std::chrono::seconds kFlushTimeout{6};  // timeout of flush(); longer than kLogTimeout
 constexpr std::chrono::milliseconds kRetry{500};
-constexpr std::size_t kMostRefusalsOfActor = 100;                                // with their own target, in one batch
-constexpr std::size_t kMostSingleLogins = 100, kMostLoginsWithAddress = 10'000;  // of one user, in one batch
+constexpr std::size_t kMaxRefusalsOfActor = 100;                               // with their own target, in one batch
+constexpr std::size_t kMaxSingleLogins = 100, kMaxLoginsWithAddress = 10'000;  // of one user, in one batch
 constexpr std::size_t kLongestText = 1024;
 static_assert(kLongestText > Limits{}.key(), "a record must have space for a whole key");
 
@@ -67,12 +67,12 @@ std::string refusal_of(const AuditRecord& record) {
 
 }  // namespace
 
-AuditWriter::AuditWriter(consensus::Log& log, const Clock& clock, std::chrono::milliseconds every, std::size_t at_most)
+AuditWriter::AuditWriter(consensus::Log& log, const Clock& clock, std::chrono::milliseconds every, std::size_t limit)
     : log_(log),
       clock_(clock),
       every_(every),
-      at_most_(at_most),
-      most_of_anonymous_(std::max<std::size_t>(at_most / 20, 1)),
+      limit_(limit),
+      max_of_anonymous_(std::max<std::size_t>(limit / 20, 1)),
       thread_([this] { run(); }) {}
 
 AuditWriter::~AuditWriter() {
@@ -95,7 +95,7 @@ void AuditWriter::record(AuditRecord record) {
     if (!refused && record.action == "login" && combine_login(record)) return;
     if (refused) {
       // One caller must not fill the batch.
-      if (!is_strangers(record) && batch_.of_actor[record.actor] >= kMostRefusalsOfActor &&
+      if (!is_strangers(record) && batch_.of_actor[record.actor] >= kMaxRefusalsOfActor &&
           !batch_.refusals.contains(refusal_of(record))) {
         record.target.clear();
         record.address.clear();
@@ -108,12 +108,12 @@ void AuditWriter::record(AuditRecord record) {
       }
     }
     if (is_strangers(record)) {
-      if (batch_.of_anonymous >= most_of_anonymous_) {
+      if (batch_.of_anonymous >= max_of_anonymous_) {
         ++batch_.dropped_of_anonymous;
         return;
       }
       ++batch_.of_anonymous;
-    } else if (refused && batch_.records.size() - batch_.of_anonymous >= at_most_) {
+    } else if (refused && batch_.records.size() - batch_.of_anonymous >= limit_) {
       ++batch_.dropped;
       return;
     }
@@ -128,8 +128,8 @@ void AuditWriter::record(AuditRecord record) {
 // True if an earlier record now counts the login. Otherwise the caller must append it. requires: the lock
 bool AuditWriter::combine_login(AuditRecord& login) {
   std::size_t& records = batch_.logins_of_actor[login.actor];
-  if (records >= kMostLoginsWithAddress) login.address.clear();
-  if (records >= kMostSingleLogins) {
+  if (records >= kMaxLoginsWithAddress) login.address.clear();
+  if (records >= kMaxSingleLogins) {
     const auto [at, is_new] =
         batch_.logins.try_emplace(fmt::format("{}\n{}", login.actor, login.address), batch_.records.size());
     if (!is_new) {
@@ -150,7 +150,7 @@ void AuditWriter::flush() {
   std::unique_lock lock(mutex_);
   const std::uint64_t mine = ++asked_;
   changed_.notify_all();
-  changed_.wait_for(lock, kFlushPatience, [&] { return answered_ >= mine; });
+  changed_.wait_for(lock, kFlushTimeout, [&] { return answered_ >= mine; });
 }
 
 void AuditWriter::run() {
@@ -217,8 +217,8 @@ std::string AuditWriter::encode(const std::string& request_id, const Batch& batc
 Result<> AuditWriter::propose(const std::string& command) {
   const auto answer = std::make_shared<std::promise<Result<std::string>>>();
   auto answered = answer->get_future();
-  log_.propose(command, kPatience, [answer](Result<std::string> result) { answer->set_value(std::move(result)); });
-  if (answered.wait_for(kPatience) != std::future_status::ready) {
+  log_.propose(command, kLogTimeout, [answer](Result<std::string> result) { answer->set_value(std::move(result)); });
+  if (answered.wait_for(kLogTimeout) != std::future_status::ready) {
     return fail(errors::AuditLogTimeout{});
   }
   TRY(const std::string bytes, answered.get());

@@ -1,7 +1,7 @@
 // Writes audit records of events that do not change the state: logins and refused requests. They are collected from all
 // I/O threads and proposed in batches, a few per second, so that a flood of refused requests does not flood the log. In
 // a batch, equal refusals are one record with a count. After 100 records of one caller, its refusals with different
-// targets are combined, too. Beyond `at_most` records only their number is kept ("… and 2300 more"). Unauthenticated
+// targets are combined, too. Beyond `limit` records only their number is kept ("… and 2300 more"). Unauthenticated
 // clients get 1/20 of that in addition, and one record for each address that sends wrong credentials. When the log does
 // not accept a batch, it is proposed again with the same request id.
 //
@@ -34,7 +34,7 @@ struct Context;
 class AuditWriter {
  public:
   AuditWriter(consensus::Log& log, const Clock& clock, std::chrono::milliseconds every = std::chrono::milliseconds(200),
-              std::size_t at_most = 500);
+              std::size_t limit = 500);
   ~AuditWriter();  // proposes the remaining records; waits a limited time
 
   void record(AuditRecord record);  // thread-safe; does not block
@@ -65,7 +65,7 @@ class AuditWriter {
   consensus::Log& log_;
   const Clock& clock_;
   std::chrono::milliseconds every_;
-  std::size_t at_most_, most_of_anonymous_;
+  std::size_t limit_, max_of_anonymous_;
   mutable std::mutex mutex_;
   std::condition_variable changed_;
   Batch batch_;                 // guarded by mutex_

@@ -39,10 +39,10 @@ auto& newest_record(Records&& records) {
 
 // --- lists ---
 
-std::string instances_question(const InstanceRange& range, std::size_t limit, std::size_t most_bytes) {
+std::string instances_question(const InstanceRange& range, std::size_t limit, std::size_t max_bytes) {
   BinaryWriter out = question_about(Topic::instances);
   out.put(static_cast<std::uint32_t>(limit));
-  out.put(static_cast<std::uint32_t>(most_bytes));
+  out.put(static_cast<std::uint32_t>(max_bytes));
   out.put(range.key);
   out.put(static_cast<std::uint8_t>(range.is_prefix));
   out.put(range.after);
@@ -98,7 +98,7 @@ std::string merge_round(Survey& survey, const InstanceRange& range, std::size_t 
   std::map<std::string, std::vector<LocatedInstance>> records;  // by position
   std::string complete_to;
   for (const Survey::Answer& answer :
-       survey.ask([&](const NodeId&, std::size_t most) { return instances_question(range, wanted, most); })) {
+       survey.ask([&](const NodeId&, std::size_t max) { return instances_question(range, wanted, max); })) {
     BinaryReader in(answer.bytes);
     const std::string_view more_after = in.get_bytes();
     while (in.has_more()) {
@@ -136,7 +136,7 @@ InstanceListing survey_instances(Survey& survey, InstanceRange range, std::size_
 // each.
 
 constexpr std::size_t kBytesOfFingerprint = sizeof(std::uint64_t) + sizeof(std::uint32_t);
-constexpr std::size_t kMostCounted = 2'500'000;  // records for one request: the full tables of 25 nodes
+constexpr std::size_t kMaxCounted = 2'500'000;  // records for one request: the full tables of 25 nodes
 
 struct HeldContent {
   std::string key, gray;
@@ -152,9 +152,9 @@ struct Fingerprint {
   InstanceCount* count = nullptr;  // where it is counted, if it is the newest record
 };
 
-std::string counts_question(const std::vector<std::string>& keys, std::string_view after, std::size_t most_bytes) {
+std::string counts_question(const std::vector<std::string>& keys, std::string_view after, std::size_t max_bytes) {
   BinaryWriter out = question_about(Topic::instance_counts);
-  out.put(static_cast<std::uint32_t>(most_bytes));
+  out.put(static_cast<std::uint32_t>(max_bytes));
   out.put(after);
   for (const std::string& key : keys)
     out.put(key);
@@ -190,13 +190,13 @@ SurveyedCounts survey_counts(Survey& survey, const std::vector<std::string>& key
   std::map<NodeId, std::string> after;
   while (survey.has_remaining()) {
     for (const Survey::Answer& answer :
-         survey.ask([&](const NodeId& node, std::size_t most) { return counts_question(keys, after[node], most); })) {
+         survey.ask([&](const NodeId& node, std::size_t max) { return counts_question(keys, after[node], max); })) {
       BinaryReader in(answer.bytes);
       const std::string_view more_after = in.get_bytes();
       read_fingerprints(in, answer.received, counts, records);
       if (in.whole() && more_after.empty()) {
         survey.finished(answer.node);
-      } else if (!in.whole() || more_after <= after[answer.node] || records.size() > kMostCounted) {
+      } else if (!in.whole() || more_after <= after[answer.node] || records.size() > kMaxCounted) {
         survey.give_up(answer.node);
       }
       after[answer.node] = more_after;
@@ -282,7 +282,7 @@ Call with_short_deadline(const Context& context, Call call) {
 
 Result<std::string> answer_about_instances(const SurveySources& sources, BinaryReader in) {
   std::size_t wanted = in.get<std::uint32_t>();
-  const std::size_t most = std::min<std::size_t>(in.get<std::uint32_t>(), consensus::PeerQuestion::kMostBytes);
+  const std::size_t max = std::min<std::size_t>(in.get<std::uint32_t>(), consensus::PeerQuestion::kMaxBytes);
   InstanceRange range{.key = std::string(in.get_bytes()),
                       .is_prefix = in.get<std::uint8_t>() != 0,
                       .after = std::string(in.get_bytes()),
@@ -298,7 +298,7 @@ Result<std::string> answer_about_instances(const SurveySources& sources, BinaryR
   if (sources.instances != nullptr) {
     more_after = sources.instances->visit(range, now, [&](std::string_view, const Instance& each) {
       records += encode_instance(each, now);
-      return --wanted > 0 && records.size() + 2 * kRoomForPosition < most;  // for it, and for a further record
+      return --wanted > 0 && records.size() + 2 * kRoomForPosition < max;  // for it, and for a further record
     });
   }
   BinaryWriter out;
@@ -307,7 +307,7 @@ Result<std::string> answer_about_instances(const SurveySources& sources, BinaryR
 }
 
 Result<std::string> answer_about_instance_counts(const SurveySources& sources, BinaryReader in) {
-  const std::size_t most = std::min<std::size_t>(in.get<std::uint32_t>(), consensus::PeerQuestion::kMostBytes);
+  const std::size_t max = std::min<std::size_t>(in.get<std::uint32_t>(), consensus::PeerQuestion::kMaxBytes);
   InstanceRange range{.key = {}, .after = std::string(in.get_bytes())};
   const Wall now = sources.clock.wall();
   std::map<HeldContent, BinaryWriter> fingerprints;
@@ -322,7 +322,7 @@ Result<std::string> answer_about_instance_counts(const SurveySources& sources, B
     at->second.put(age_in_ms(each.seen, now));
     constexpr std::size_t kNumbersOfContent = 36;  // three lengths, version and two revisions
     bytes += kBytesOfFingerprint + (is_new ? kNumbersOfContent + each.key.size() + each.gray.size() : 0);
-    return bytes < most;
+    return bytes < max;
   };
   std::string more_after;
   while (sources.instances != nullptr && more_after.empty() && in.has_more()) {

@@ -23,9 +23,9 @@ float combine_measurements(contract::MetricSeries::Combined how, float a, float 
   return how == sum ? a + b : how == highest ? std::max(a, b) : std::min(a, b);
 }
 
-ClusterMetrics survey_metrics(Survey& survey, std::size_t most_samples) {
+ClusterMetrics survey_metrics(Survey& survey, std::size_t max_samples) {
   consensus::BinaryWriter writer = question_about(Topic::metrics);
-  writer.put(static_cast<std::uint32_t>(most_samples));
+  writer.put(static_cast<std::uint32_t>(max_samples));
   const std::string question = writer.take();
 
   ClusterMetrics out;
@@ -35,7 +35,7 @@ ClusterMetrics survey_metrics(Survey& survey, std::size_t most_samples) {
     consensus::BinaryReader in(answer.bytes);
     const std::chrono::milliseconds age(in.get<std::uint32_t>());
     if (in.has_more()) newest = std::max(newest, answer.received - age);
-    for (std::size_t at = 0; at < most_samples && in.has_more(); ++at) {
+    for (std::size_t at = 0; at < max_samples && in.has_more(); ++at) {
       if (at == samples.size()) samples.emplace_back().fill(std::numeric_limits<float>::quiet_NaN());
       for (std::size_t i = 0; i < contract::kMetricSeries.size(); ++i) {
         samples[at].at(i) = combine_measurements(contract::kMetricSeries.at(i).combined, samples[at].at(i),
@@ -58,7 +58,7 @@ ClusterMetrics survey_metrics(Survey& survey, std::size_t most_samples) {
 }  // namespace
 
 Task<Result<ClusterMetrics>> cluster_metrics(Context& context, const Call& call, NodeId node, std::size_t samples) {
-  CO_TRYV(authorise(context, call, Permission::operate, "metrics.read", "metrics"));
+  CO_TRYV(authorize(context, call, Permission::operate, "metrics.read", "metrics"));
   co_return co_await on_worker(context, call, Work::survey, [&](const Deadline& until) -> Result<ClusterMetrics> {
     Survey survey(context, until, node);
     if (!survey.has_remaining()) return fail(errors::MetricsOfUnknownNode{.node = node.text()});
@@ -68,9 +68,9 @@ Task<Result<ClusterMetrics>> cluster_metrics(Context& context, const Call& call,
 
 // The age of the newest sample, then the samples, newest first.
 Result<std::string> answer_about_metrics(const SurveySources& sources, consensus::BinaryReader in) {
-  const auto most = in.get<std::uint32_t>();
+  const auto max = in.get<std::uint32_t>();
   if (!in.at_end()) return consensus::not_understood();
-  const auto recent = sources.metrics == nullptr ? RecentMetrics::Recent() : sources.metrics->read(most);
+  const auto recent = sources.metrics == nullptr ? RecentMetrics::Recent() : sources.metrics->read(max);
   const Wall newest = recent.start + RecentMetrics::kStep * (std::ssize(recent.samples) - 1);
   const auto age = sources.clock.wall() - newest;
   consensus::BinaryWriter out;

@@ -71,7 +71,7 @@ void Instances::note(Instance instance, std::string_view owner) {
   entry.of_owner = owned.insert(owned.end(), &at->first);
   entry.of_all = by_age_.insert(by_age_.end(), &at->first);
   shares_.emplace(owned.size(), entry.owner->first);
-  if (instances_.size() > most_) forget(*owners_.at(shares_.rbegin()->second).front());
+  if (instances_.size() > max_) forget(*owners_.at(shares_.rbegin()->second).front());
 }
 
 void Instances::forget(const std::string& position) {

@@ -58,8 +58,8 @@ struct InstanceRange {
 // Shared by all I/O threads of a node. Thread-safe.
 class Instances {
  public:
-  // `most`: maximum number of instances. A further one replaces the oldest instance of the owner that has most.
-  explicit Instances(std::size_t most = 100'000) : most_(most) {}
+  // `max`: maximum number of instances. A further one replaces the oldest instance of the owner that has most.
+  explicit Instances(std::size_t max = 100'000) : max_(max) {}
 
   static constexpr std::chrono::minutes kForgottenAfter{15};  // time without a request
 
@@ -84,7 +84,7 @@ class Instances {
   };
   void forget(const std::string& position);  // requires: mutex_ is held
 
-  const std::size_t most_;
+  const std::size_t max_;
   mutable std::mutex mutex_;
   std::map<std::string, Entry, std::less<>> instances_;   // guarded by mutex_; by position_of()
   Positions by_age_;                                      // guarded by mutex_

@@ -73,8 +73,8 @@ bool is_so(const consensus::Status& status, const GroupChange& change) {
 }
 
 Task<Result<>> ask_group(Context& context, const Call& call, const GroupChange& change) {
-  auto done = co_await await_log(context, call.deadline, [&](auto patience, consensus::Log::Answer answer) {
-    context.group->change(change, patience, [answer = std::move(answer)](Result<> how) mutable {
+  auto done = co_await await_log(context, call.deadline, [&](auto timeout, consensus::Log::Answer answer) {
+    context.group->change(change, timeout, [answer = std::move(answer)](Result<> how) mutable {
       how ? answer(std::string()) : answer(fail(std::move(how).error()));
     });
   });
@@ -91,7 +91,7 @@ Task<Result<>> ask_group(Context& context, const Call& call, const GroupChange& 
 Task<Result<>> change_group(Context& context, const Call& call, consensus::Change change) {
   const std::string_view action = action_of(change.kind);
   const std::string target = target_of(change);
-  CO_TRYV(authorise(context, call, Permission::operate, action, target));
+  CO_TRYV(authorize(context, call, Permission::operate, action, target));
   CO_TRYV(check(change));
   auto done = co_await ask_group(context, call, change);
   record_audit(context, call, call.caller->name, action, target, done ? nullptr : &done.error());

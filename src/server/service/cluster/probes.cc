@@ -16,9 +16,9 @@
 namespace cc::service {
 
 void RecentProbes::add(std::span<const std::string> ids) {
-  constexpr std::size_t kMostProbes = 256;
+  constexpr std::size_t kMaxProbes = 256;
   for (const std::string& id : ids) {
-    if (ids_.size() == kMostProbes) ids_.pop_front();
+    if (ids_.size() == kMaxProbes) ids_.pop_front();
     ids_.push_back(id);
   }
   wake_all();
@@ -38,7 +38,7 @@ void RecentProbes::wake_all() {
     if (const auto wake = each.lock()) (*wake)();
 }
 
-Result<> authorise_probe(const Context& context, std::string_view id, std::string_view signature) {
+Result<> authorize_probe(const Context& context, std::string_view id, std::string_view signature) {
   for (const std::string* secret : {&context.jwt_secret, &context.previous_jwt_secret}) {
     if (!secret->empty() && equal_in_constant_time(signature, identity::probe_signature(*secret, id))) return {};
   }

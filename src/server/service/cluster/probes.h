@@ -38,9 +38,9 @@ class RecentProbes {
 };
 
 // unauthenticated unless `signature` is identity::probe_signature() of the id.
-Result<> authorise_probe(const Context& context, std::string_view id, std::string_view signature);
+Result<> authorize_probe(const Context& context, std::string_view id, std::string_view signature);
 
-// Returns when the probe is committed, and all I/O threads of this node have it. requires: authorise_probe().
+// Returns when the probe is committed, and all I/O threads of this node have it. requires: authorize_probe().
 Task<Result<>> write_probe(Context& context, const Call& call, std::string id);
 
 struct ProbeReading {
@@ -49,7 +49,7 @@ struct ProbeReading {
   Revision revision = 0;
   std::optional<ProjectionStatus> archive{}, edge{};  // absent if the node has none
 };
-// Waits for the probe until `until`, or until the node stops. requires: authorise_probe().
+// Waits for the probe until `until`, or until the node stops. requires: authorize_probe().
 Task<ProbeReading> read_probe(Context& context, std::string id, Mono until);
 
 }  // namespace cc::service

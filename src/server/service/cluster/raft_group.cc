@@ -12,15 +12,14 @@ class GroupOfLog final : public RaftGroup {
   bool stale() const noexcept override { return log_.stale(); }
   bool alone() const noexcept override { return log_.alone(); }
   consensus::Status status() const override { return log_.status(); }
-  void read_barrier(consensus::Log::Timeout patience, consensus::Log::Then then) override {
-    log_.read_barrier(patience, std::move(then));
+  void read_barrier(consensus::Log::Timeout timeout, consensus::Log::Then then) override {
+    log_.read_barrier(timeout, std::move(then));
   }
-  void change(consensus::Change change, consensus::Log::Timeout patience, consensus::Log::Then then) override {
-    log_.change(std::move(change), patience, std::move(then));
+  void change(consensus::Change change, consensus::Log::Timeout timeout, consensus::Log::Then then) override {
+    log_.change(std::move(change), timeout, std::move(then));
   }
-  void call(consensus::PeerQuestion question, consensus::Log::Timeout patience,
-            consensus::Log::Answer answer) override {
-    log_.call(std::move(question), patience, std::move(answer));
+  void call(consensus::PeerQuestion question, consensus::Log::Timeout timeout, consensus::Log::Answer answer) override {
+    log_.call(std::move(question), timeout, std::move(answer));
   }
 
  private:
@@ -35,7 +34,7 @@ std::unique_ptr<RaftGroup> group_of(consensus::Log& log) {
 
 bool takes_changes(const consensus::Status& status) {
   return status.role != consensus::Role::unavailable && !status.leader_id.empty() && !status.stale &&
-         status.trouble.empty();
+         status.error.empty();
 }
 
 }  // namespace cc::service

@@ -15,9 +15,9 @@ class RaftGroup {
   virtual bool stale() const noexcept = 0;
   virtual bool alone() const noexcept = 0;
   virtual consensus::Status status() const = 0;
-  virtual void read_barrier(consensus::Log::Timeout patience, consensus::Log::Then then) = 0;
-  virtual void change(consensus::Change change, consensus::Log::Timeout patience, consensus::Log::Then then) = 0;
-  virtual void call(consensus::PeerQuestion question, consensus::Log::Timeout patience,
+  virtual void read_barrier(consensus::Log::Timeout timeout, consensus::Log::Then then) = 0;
+  virtual void change(consensus::Change change, consensus::Log::Timeout timeout, consensus::Log::Then then) = 0;
+  virtual void call(consensus::PeerQuestion question, consensus::Log::Timeout timeout,
                     consensus::Log::Answer answer) = 0;
 };
 

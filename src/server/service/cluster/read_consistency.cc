@@ -60,8 +60,8 @@ Task<Result<>> await_revision(Context& context, SessionPtr session, Mono deadlin
 }  // namespace
 
 Task<Result<>> await_what_is_acknowledged(Context& context, Mono deadline) {
-  CO_TRYV(co_await await_log(context, deadline, [&](auto patience, consensus::Log::Answer answer) {
-    context.group->read_barrier(patience, [answer = std::move(answer)](Result<> done) mutable {
+  CO_TRYV(co_await await_log(context, deadline, [&](auto timeout, consensus::Log::Answer answer) {
+    context.group->read_barrier(timeout, [answer = std::move(answer)](Result<> done) mutable {
       done ? answer(std::string()) : answer(fail(std::move(done).error()));
     });
   }));

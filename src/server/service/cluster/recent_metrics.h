@@ -16,7 +16,7 @@ namespace cc::service {
 class RecentMetrics {
  public:
   static constexpr std::chrono::seconds kStep{10};
-  static constexpr std::size_t kMost = 360;  // number of samples: one hour
+  static constexpr std::size_t kMax = 360;  // number of samples: one hour
   // In the order of contract::kMetricSeries. NaN: not measured, such as the latency without requests.
   using Sample = std::array<float, contract::kMetricSeries.size()>;
 
@@ -27,13 +27,13 @@ class RecentMetrics {
     Wall start{};                 // time of the first sample; the others follow at intervals of kStep
     std::vector<Sample> samples;  // oldest first
   };
-  // The newest samples, `most` at most.
-  Recent read(std::size_t most) const;
+  // The newest samples, `max` at most.
+  Recent read(std::size_t max) const;
 
  private:
   mutable std::mutex mutex_;
-  std::array<Sample, kMost> ring_{};  // guarded by mutex_, like all members below
-  std::size_t count_ = 0;             // number of samples that were added
+  std::array<Sample, kMax> ring_{};  // guarded by mutex_, like all members below
+  std::size_t count_ = 0;            // number of samples that were added
   Wall newest_{};
 };
 

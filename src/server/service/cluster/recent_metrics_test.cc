@@ -19,12 +19,12 @@ TEST(RecentMetrics, KeepsTheLastHour) {
   RecentMetrics metrics;
   EXPECT_THAT(metrics.read(10).samples, IsEmpty());
   const Wall begin(std::chrono::hours(1));
-  for (std::size_t i = 0; i < RecentMetrics::kMost + 5; ++i)
+  for (std::size_t i = 0; i < RecentMetrics::kMax + 5; ++i)
     metrics.add(begin + i * RecentMetrics::kStep, {static_cast<float>(i)});
   EXPECT_THAT(first_series(metrics.read(2)), ElementsAre(363, 364));
   EXPECT_EQ(metrics.read(2).start, begin + 363 * RecentMetrics::kStep);
   const auto all = metrics.read(1000);
-  EXPECT_EQ(all.samples.size(), RecentMetrics::kMost);
+  EXPECT_EQ(all.samples.size(), RecentMetrics::kMax);
   EXPECT_EQ(first_series(all).front(), 5);
   EXPECT_EQ(all.start, begin + 5 * RecentMetrics::kStep);
 }

@@ -35,12 +35,12 @@ contract::Member member_status(const consensus::Status& log, const consensus::St
 // Adds what only the leader knows, if it answers.
 Task<> ask_leader_about_members(Context& context, const Call& call, contract::Group& group) {
   constexpr std::chrono::seconds kLongestWaitForLeader{1};
-  constexpr std::size_t kMostBytes = 16u << 10;
+  constexpr std::size_t kMaxBytes = 16u << 10;
   const Mono deadline = std::min(call.deadline, context.clock.now() + kLongestWaitForLeader);
-  const auto answer = co_await await_log(context, deadline, [&](auto patience, consensus::Log::Answer then) {
+  const auto answer = co_await await_log(context, deadline, [&](auto timeout, consensus::Log::Answer then) {
     context.group->call(
-        {.to = group.leader_id, .bytes = question_about(Topic::members).take(), .most_answer_bytes = kMostBytes},
-        patience, std::move(then));
+        {.to = group.leader_id, .bytes = question_about(Topic::members).take(), .max_answer_bytes = kMaxBytes}, timeout,
+        std::move(then));
   });
   if (!answer) co_return;
   for (consensus::BinaryReader in(*answer); in.has_more();) {
@@ -76,7 +76,7 @@ contract::Group group_status(const consensus::Status& log) {
                         .leader_id = log.leader_id,
                         .term = log.term,
                         .stale = log.stale,
-                        .trouble = log.trouble};
+                        .error = log.error};
   for (const auto& server : log.servers)
     group.members.push_back(member_status(log, server));
   return group;
@@ -112,7 +112,7 @@ Task<Result<contract::NodeStatus>> node_status(Context& context, const Call& cal
     if (!member.reachable.has_value()) status.missing_nodes.push_back(member.node);
   }
   if (!request.checksum) co_return status;
-  CO_TRYV(authorise(context, call, Permission::operate, "cluster.checksum", "state"));
+  CO_TRYV(authorize(context, call, Permission::operate, "cluster.checksum", "state"));
   CO_TRY(const auto sum, co_await query_state(context, call, Work::scan,
                                               [](const state::Queries& queries) { return queries.checksum(); }));
   status.checksum = contract::NodeChecksum{.revision = sum.revision, .applied = sum.applied, .sha256 = sum.sha256};
@@ -135,10 +135,10 @@ Health health(const Context& context) {
         : log.removed ? "this node was removed from the cluster and receives no more changes: stop it"
                       : "this node does not have the latest changes of the cluster yet: use another one until then");
   // The health check is public: details require a login.
-  const std::string why = log.majority_lost ? "most voters have lost their data (see \"trouble\" of GET /v1/cluster)"
-                          : !log.trouble.empty() ? "the log cannot be written (reason: \"trouble\" of GET /v1/cluster)"
-                          : log.catching_up      ? "this node does not have the latest changes yet"
-                                                 : "there is no leader";
+  const std::string why = log.majority_lost    ? "most voters have lost their data (see \"trouble\" of GET /v1/cluster)"
+                          : !log.error.empty() ? "the log cannot be written (reason: \"trouble\" of GET /v1/cluster)"
+                          : log.catching_up    ? "this node does not have the latest changes yet"
+                                               : "there is no leader";
   check("writes", takes_changes(log), "there is a leader, and changes are accepted",
         why + "; reads are served, changes are rejected until this is resolved");
   check("freshness", !context.group->stale(), "connected to the leader",
@@ -148,12 +148,12 @@ Health health(const Context& context) {
               "changes wait for a leader");
   if (context.archive != nullptr) {
     const ProjectionStatus archive = context.archive->status(context.view.revision());
-    check("archive", archive.trouble.empty(), "the archive in PostgreSQL is reachable",
+    check("archive", archive.error.empty(), "the archive in PostgreSQL is reachable",
           "the archive is not reachable or not written (reason: GET /v1/archive); reads, watches and changes continue, "
           "and the archive catches up later");
   }
   if (context.edge != nullptr) {
-    check("edge", context.edge->status().trouble.empty(), "the edge copy in Redis is being updated",
+    check("edge", context.edge->status().error.empty(), "the edge copy in Redis is being updated",
           "the edge copy in Redis is not being updated (reason: \"trouble\" of GET /v1/edge); its readers get outdated "
           "configs, other clients are not affected");
   }

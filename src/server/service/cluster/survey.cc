@@ -47,10 +47,10 @@ Survey::Survey(const Context& context, Deadline until, const NodeId& only)
 
 std::vector<Survey::Answer> Survey::ask(const QuestionFor& question_for) {
   constexpr std::size_t kLeastBytes = 16u << 10;
-  const std::size_t most = std::clamp(kBytesOfRound / std::max<std::size_t>(remaining_.size(), 1), kLeastBytes,
-                                      consensus::PeerQuestion::kMostBytes);
-  const auto patience = std::min<std::chrono::milliseconds>(kPatience, until_.left());
-  const Mono end = std::chrono::steady_clock::now() + patience;
+  const std::size_t max = std::clamp(kBytesOfRound / std::max<std::size_t>(remaining_.size(), 1), kLeastBytes,
+                                     consensus::PeerQuestion::kMaxBytes);
+  const auto timeout = std::min<std::chrono::milliseconds>(kTimeout, until_.left());
+  const Mono end = std::chrono::steady_clock::now() + timeout;
 
   std::vector<std::pair<NodeId, std::future<std::optional<Answer>>>> asked;
   for (const consensus::Status::Server& server : remaining_) {
@@ -61,12 +61,11 @@ std::vector<Survey::Answer> Survey::ask(const QuestionFor& question_for) {
       if (!bytes) return promise.set_value(std::nullopt);
       promise.set_value(Answer{.node = node, .site = site, .bytes = *std::move(bytes), .received = clock.wall()});
     };
-    std::string question = question_for(server.id, most);
+    std::string question = question_for(server.id, max);
     if (server.id == self_) {
       keep(answer_question(own_, question));
     } else {
-      group_.call({.to = server.id, .bytes = std::move(question), .most_answer_bytes = most}, patience,
-                  std::move(keep));
+      group_.call({.to = server.id, .bytes = std::move(question), .max_answer_bytes = max}, timeout, std::move(keep));
     }
   }
 

@@ -39,7 +39,7 @@ Result<std::string> answer_question(const SurveySources& sources, std::string_vi
 // The questions of one request, in one or more rounds. It blocks: use it on a worker for Work::survey.
 class Survey {
  public:
-  static constexpr std::chrono::seconds kPatience{2};     // for one round
+  static constexpr std::chrono::seconds kTimeout{2};      // for one round
   static constexpr std::size_t kBytesOfRound = 1u << 20;  // the answers of all nodes together
 
   // Of all members, or of `only` this one.
@@ -51,8 +51,8 @@ class Survey {
     std::string bytes{};
     Wall received{};  // by this node's clock. Answers contain ages instead of times, because clocks differ
   };
-  // `most_bytes`: the share of this node's answer.
-  using QuestionFor = std::function<std::string(const NodeId& node, std::size_t most_bytes)>;
+  // `max_bytes`: the share of this node's answer.
+  using QuestionFor = std::function<std::string(const NodeId& node, std::size_t max_bytes)>;
   // Asks the remaining nodes at the same time, this one too. A node that does not answer becomes missing.
   std::vector<Answer> ask(const QuestionFor& question_for);
 

@@ -40,7 +40,7 @@ class SurveyOfThree : public testing::Test {
           answer_question(
               {.clock = clock_of(id), .group = node.group(), .instances = &tables.at(id), .metrics = &metrics.at(id)},
               question.bytes));
-      EXPECT_LE(answer.size(), question.most_answer_bytes);
+      EXPECT_LE(answer.size(), question.max_answer_bytes);
       sent += answer;
       return answer;
     };

@@ -104,7 +104,7 @@ class HistoryWalker {
 
  private:
   // In bytes that are parsed in the same time. The limit allows about 1,000 small releases, or 8 of 1 MiB.
-  static constexpr std::size_t kMostWork = 20u << 20, kCostOfRelease = 16u << 10, kCostOfEntry = 1u << 10;
+  static constexpr std::size_t kMaxWork = 20u << 20, kCostOfRelease = 16u << 10, kCostOfEntry = 1u << 10;
 
   bool is_first(const LastChange& change) const {
     return change.gray.empty() && (change.version == 1 || change.revision == rules_.created);
@@ -112,7 +112,7 @@ class HistoryWalker {
 
   bool spend(std::size_t work) {
     work_ += work;
-    return work_ <= kMostWork;
+    return work_ <= kMaxWork;
   }
 
   std::optional<FlatConfig> parse(const ReleasePtr& release) {
@@ -303,8 +303,8 @@ class LineBlamer {
 
 Task<Result<contract::Blame>> blame_config(Context& context, const Call& call, contract::ConfigToBlame wanted) {
   const ConfigKey& key = wanted.key;
-  CO_TRYV(authorise(context, call, Permission::read, "config.history", key));
-  if (is_secret(context, key)) CO_TRYV(authorise(context, call, Permission::reveal, "config.history", key));
+  CO_TRYV(authorize(context, call, Permission::read, "config.history", key));
+  if (is_secret(context, key)) CO_TRYV(authorize(context, call, Permission::reveal, "config.history", key));
   ReleasePtr release = context.view.find(key.to_string());
   if (wanted.version) {
     CO_TRY(auto found, co_await query_history(context, call, Work::query, [&](const HistorySource& source) {
@@ -313,7 +313,7 @@ Task<Result<contract::Blame>> blame_config(Context& context, const Call& call, c
     release = std::move(found.value);
   }
   if (!release || release->deleted) co_return fail(errors::BlamedConfigNotPublished{.key = key.to_string()});
-  if (release->secret) CO_TRYV(authorise(context, call, Permission::reveal, "config.history", key));
+  if (release->secret) CO_TRYV(authorize(context, call, Permission::reveal, "config.history", key));
   const WalkRules rules = walk_rules(context, call, key);
   co_return co_await query_history(
       context, call, Work::scan, [&](const HistorySource& source) -> Result<contract::Blame> {

@@ -62,9 +62,9 @@ Result<> check_freeze(Context& context, Freeze& freeze) {
 }
 
 Result<> check_approvals_and_freezes(Context& context, EnvironmentChange& change) {
-  constexpr std::uint64_t kMostApprovals = 10;
-  if (change.approvals > kMostApprovals)
-    return fail(errors::InvalidApprovalCount{.approvals = *change.approvals, .limit = kMostApprovals});
+  constexpr std::uint64_t kMaxApprovals = 10;
+  if (change.approvals > kMaxApprovals)
+    return fail(errors::InvalidApprovalCount{.approvals = *change.approvals, .limit = kMaxApprovals});
   if (change.freezes) {
     for (Freeze& freeze : *change.freezes)
       TRYV(check_freeze(context, freeze));
@@ -122,7 +122,7 @@ Task<Result<bool>> has_history(Context& context, const Call& call, const std::st
 
 // For a caller without permission for the application. With the permission for its new department, the caller may
 // create it, but not change an existing one, and not get access to the history of a deleted one.
-Task<Result<>> authorise_new_application(Context& context, const Call& call, const log::PutApplication& what) {
+Task<Result<>> authorize_new_application(Context& context, const Call& call, const log::PutApplication& what) {
   bool was_deleted = false;
   if (call.caller->may_throughout(Permission::manage_applications,
                                   {.environment = {}, .application = what.name(), .department = what.department()})) {
@@ -134,33 +134,33 @@ Task<Result<>> authorise_new_application(Context& context, const Call& call, con
     }
   }
   auto refused =
-      authorise(context, call, Permission::manage_applications, "application.put", what.name(), "", what.name());
+      authorize(context, call, Permission::manage_applications, "application.put", what.name(), "", what.name());
   if (!was_deleted) co_return refused;
   co_return fail(errors::ApplicationNameHasHistory{.name = what.name()});
 }
 
 // All applications read the shared one, and the administrators of its department may publish there. So creating it in a
 // department, or changing its department, requires the permission for all applications.
-Result<> authorise_shared_application(Context& context, const Call& call, const ApplicationChange& change) {
+Result<> authorize_shared_application(Context& context, const Call& call, const ApplicationChange& change) {
   if (change.name != context.directory->policy().shared_application) return {};
   const identity::Departments& departments = *context.directory->departments();
   const auto at = departments.find(change.name);
   const std::string department = at == departments.end() ? std::string() : at->second;
   if (change.department.value_or(department) == department) return {};
-  return authorise(context, call, Permission::manage_applications, "application.put", change.name);
+  return authorize(context, call, Permission::manage_applications, "application.put", change.name);
 }
 
 // Every logged-in user may list them: the result contains only items that the caller may read. Anonymous callers need
 // the permission to read.
-Result<> authorise_list(Context& context, const Call& call, std::string_view action) {
+Result<> authorize_list(Context& context, const Call& call, std::string_view action) {
   if (call.caller->kind != identity::Caller::Kind::anonymous || call.caller->may(Permission::read)) return {};
-  return authorise(context, call, Permission::read, action, "");
+  return authorize(context, call, Permission::read, action, "");
 }
 
 }  // namespace
 
 Task<Result<Page<Environment>>> list_environments(Context& context, const Call& call, PageRequest page) {
-  CO_TRYV(authorise_list(context, call, "environment.list"));
+  CO_TRYV(authorize_list(context, call, "environment.list"));
   CO_TRY(auto all, co_await environments_of(context, call));
   std::ranges::sort(all, {}, place_in_list);
   co_return page_by_name(all, page, place_in_list, [&](const Environment& one) {
@@ -170,7 +170,7 @@ Task<Result<Page<Environment>>> list_environments(Context& context, const Call& 
 
 Task<Result<Environment>> read_environment(Context& context, const Call& call, std::string name) {
   if (!call.caller->may_somewhere(Permission::read, name))
-    CO_TRYV(authorise(context, call, Permission::read, "environment.read", name, name));
+    CO_TRYV(authorize(context, call, Permission::read, "environment.read", name, name));
   CO_TRY(const auto found, co_await find_environment(context, call, name));
   if (!found) co_return fail(errors::UnknownEnvironment{.name = name});
   co_return *found;
@@ -180,7 +180,7 @@ Task<Result<Environment>> read_environment(Context& context, const Call& call, s
 // they return the given values, because the change was successful.
 
 Task<Result<PutResult<Environment>>> put_environment(Context& context, const Call& call, EnvironmentChange change) {
-  CO_TRYV(authorise(context, call, Permission::manage_environments, "environment.put", change.name, change.name));
+  CO_TRYV(authorize(context, call, Permission::manage_environments, "environment.put", change.name, change.name));
   CO_TRYV(check_new_name(change.name, "environment", context.limits.name));
   if (change.description) CO_TRYV(check_text(context.limits, *change.description, "description"));
   CO_TRYV(check_look(change));
@@ -198,7 +198,7 @@ Task<Result<PutResult<Environment>>> put_environment(Context& context, const Cal
 }
 
 Task<Result<CommitResult>> delete_environment(Context& context, const Call& call, std::string name) {
-  CO_TRYV(authorise(context, call, Permission::manage_environments, "environment.delete", name, name));
+  CO_TRYV(authorize(context, call, Permission::manage_environments, "environment.delete", name, name));
   CO_TRYV(check_name(name, "environment", context.limits.name));
   log::Command command;
   command.mutable_delete_environment()->set_name(name);
@@ -206,7 +206,7 @@ Task<Result<CommitResult>> delete_environment(Context& context, const Call& call
 }
 
 Task<Result<Page<Application>>> list_applications(Context& context, const Call& call, PageRequest page) {
-  CO_TRYV(authorise_list(context, call, "application.list"));
+  CO_TRYV(authorize_list(context, call, "application.list"));
   // Filtered before the page is cut: its cursor contains the last name.
   const auto visible = [&](const std::string& name) { return call.caller->may_somewhere(Permission::read, "", name); };
   co_return co_await query_state(
@@ -226,7 +226,7 @@ Task<Result<Page<Application>>> list_applications(Context& context, const Call& 
 
 Task<Result<Application>> read_application(Context& context, const Call& call, std::string name) {
   if (!call.caller->may_somewhere(Permission::read, "", name))
-    CO_TRYV(authorise(context, call, Permission::read, "application.read", name, "", name));
+    CO_TRYV(authorize(context, call, Permission::read, "application.read", name, "", name));
   CO_TRY(const auto found, co_await find_application(context, call, name));
   if (!found) co_return fail(errors::UnknownApplication{.name = name});
   co_return *found;
@@ -239,9 +239,9 @@ Task<Result<PutResult<Application>>> put_application(Context& context, const Cal
   if (change.department) what.set_department(*change.department);
   if (change.owner) what.set_owner(*change.owner);
   if (change.description) what.set_description(*change.description);
-  CO_TRYV(authorise_shared_application(context, call, change));
+  CO_TRYV(authorize_shared_application(context, call, change));
   if (!call.caller->may(Permission::manage_applications, "", change.name)) {
-    CO_TRYV(co_await authorise_new_application(context, call, what));
+    CO_TRYV(co_await authorize_new_application(context, call, what));
     what.set_create_only(true);  // another user may create it before this is committed
   }
   CO_TRYV(check_new_name(change.name, "application", context.limits.name));
@@ -267,7 +267,7 @@ Task<Result<PutResult<Application>>> put_application(Context& context, const Cal
 }
 
 Task<Result<CommitResult>> delete_application(Context& context, const Call& call, std::string name) {
-  CO_TRYV(authorise(context, call, Permission::manage_applications, "application.delete", name, "", name));
+  CO_TRYV(authorize(context, call, Permission::manage_applications, "application.delete", name, "", name));
   CO_TRYV(check_name(name, "application", context.limits.name));
   log::Command command;
   command.mutable_delete_application()->set_name(name);
@@ -276,7 +276,7 @@ Task<Result<CommitResult>> delete_application(Context& context, const Call& call
 
 Task<Result<Page<Cluster>>> list_clusters(Context& context, const Call& call, std::string environment,
                                           std::string application, PageRequest page) {
-  CO_TRYV(authorise_list(context, call, "cluster.list"));
+  CO_TRYV(authorize_list(context, call, "cluster.list"));
   CO_TRY(auto all, co_await query_state(context, call, Work::scan, [&](const state::Queries& queries) {
            return queries.clusters(environment, application);
          }));
@@ -289,7 +289,7 @@ Task<Result<Page<Cluster>>> list_clusters(Context& context, const Call& call, st
 
 Task<Result<PutResult<Cluster>>> put_cluster(Context& context, const Call& call, ClusterName cluster,
                                              std::optional<std::string> description) {
-  CO_TRYV(authorise(context, call, Permission::manage_applications, "cluster.put", path_of(cluster),
+  CO_TRYV(authorize(context, call, Permission::manage_applications, "cluster.put", path_of(cluster),
                     cluster.environment, cluster.application));
   CO_TRYV(check_cluster(cluster, context.limits));
   CO_TRYV(check_nfc(path_of(cluster), "cluster"));
@@ -312,7 +312,7 @@ Task<Result<PutResult<Cluster>>> put_cluster(Context& context, const Call& call,
 }
 
 Task<Result<CommitResult>> delete_cluster(Context& context, const Call& call, ClusterName cluster) {
-  CO_TRYV(authorise(context, call, Permission::manage_applications, "cluster.delete", path_of(cluster),
+  CO_TRYV(authorize(context, call, Permission::manage_applications, "cluster.delete", path_of(cluster),
                     cluster.environment, cluster.application));
   CO_TRYV(check_cluster(cluster, context.limits));
   log::Command command;

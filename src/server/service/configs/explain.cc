@@ -30,7 +30,7 @@ struct IdentifiedInstance {
 // People know the name or the address of an instance, but rarely all that it sends. So its latest request is preferred.
 Task<Result<IdentifiedInstance>> identify_instance(Context& context, const Call& call,
                                                    const contract::KeyToExplain& wanted) {
-  constexpr std::size_t kMostRecords = 20'000;
+  constexpr std::size_t kMaxRecords = 20'000;
   if (!wanted.address.empty() && !parse_ip(wanted.address))
     co_return fail(errors::ExplainAddressInvalid{.address = wanted.address});
   const IdentifiedInstance assumed{
@@ -40,7 +40,7 @@ Task<Result<IdentifiedInstance>> identify_instance(Context& context, const Call&
   if (wanted.instance.empty()) co_return IdentifiedInstance{};
 
   InstanceRange range{.key = wanted.environment + "/" + wanted.application + "/", .is_prefix = true};
-  CO_TRY(const InstanceListing listing, co_await list_instances(context, call, std::move(range), kMostRecords));
+  CO_TRY(const InstanceListing listing, co_await list_instances(context, call, std::move(range), kMaxRecords));
   const auto address = parse_ip(wanted.instance);
   const Instance* latest = nullptr;
   for (const Instance& each : listing.items) {
@@ -109,13 +109,13 @@ std::string relaxed_key_name(std::string_view key) {
 
 // The key that is nearest to a mistyped one, if there is one. The limits keep the work small.
 std::vector<std::string> keys_with_other_spelling(std::string_view key, const FlatKeys& merged) {
-  constexpr std::size_t kLongestKey = 100, kMostCompared = 1000, kMostMistakes = 2;
+  constexpr std::size_t kLongestKey = 100, kMaxCompared = 1000, kMaxMistakes = 2;
   if (key.size() > kLongestKey) return {};
   std::vector<std::string_view> candidates;
   for (const FlatKey& one : merged) {
-    if (one.key != key && one.key.size() <= key.size() + kMostMistakes && key.size() <= one.key.size() + kMostMistakes)
+    if (one.key != key && one.key.size() <= key.size() + kMaxMistakes && key.size() <= one.key.size() + kMaxMistakes)
       candidates.push_back(one.key);
-    if (candidates.size() == kMostCompared) break;
+    if (candidates.size() == kMaxCompared) break;
   }
   const std::string_view near = closest_match(key, candidates);
   if (near.empty()) return {};
@@ -123,13 +123,13 @@ std::vector<std::string> keys_with_other_spelling(std::string_view key, const Fl
 }
 
 std::vector<std::string> keys_similar_to(std::string_view key, const FlatKeys& merged, bool also_containing) {
-  constexpr std::size_t kMostSimilar = 20;
+  constexpr std::size_t kMaxSimilar = 20;
   const std::string wanted = relaxed_key_name(key);
   std::vector<std::string> similar;
   for (const FlatKey& one : merged) {
     const std::string name = relaxed_key_name(one.key);
     if (one.key != key && (also_containing ? name.contains(wanted) : name == wanted)) similar.push_back(one.key);
-    if (similar.size() == kMostSimilar) break;
+    if (similar.size() == kMaxSimilar) break;
   }
   if (similar.empty() && also_containing) return keys_with_other_spelling(key, merged);
   return similar;
@@ -222,7 +222,7 @@ Task<Result<ClientSources>> select_merged_sources(Context& context, const Call& 
       .environment = wanted.environment, .applications = {wanted.application}, .cluster = wanted.cluster};
   if (wanted.profiles) request.profiles = source_names_in(*wanted.profiles);
   if (wanted.configs) request.configs = source_names_in(*wanted.configs);
-  CO_TRYV(authorise_sources(context, call, request));
+  CO_TRYV(authorize_sources(context, call, request));
   CO_TRY(PropertySources sources, co_await inspect_sources(context, call, request));
   const std::string& shared = context.directory->policy().shared_application;
   ClientSources found{
@@ -237,7 +237,7 @@ Task<Result<contract::Explanation>> explain_key(Context& context, Call call, con
   CO_TRYV(check_name(wanted.environment, "environment", context.limits.name));
   CO_TRYV(check_name(wanted.application, "application", context.limits.name));
   CO_TRYV(check_name(wanted.cluster, "cluster", context.limits.name));
-  CO_TRYV(authorise(context, call, Permission::read, "config.read", wanted.environment + "/" + wanted.application,
+  CO_TRYV(authorize(context, call, Permission::read, "config.read", wanted.environment + "/" + wanted.application,
                     wanted.environment, wanted.application));
   CO_TRY(IdentifiedInstance instance, co_await identify_instance(context, call, wanted));
   call.instance = std::move(instance.who);

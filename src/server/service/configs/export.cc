@@ -50,10 +50,10 @@ Export::Export(std::vector<view::PackedPtr> releases, std::string place, const s
       listing_{.origin = {.cluster_id = cluster_id, .place = place_.substr(0, place_.size() - 1)}, .configs = {}} {}
 
 std::uint64_t Export::largest() const {
-  std::uint64_t most = 0;
+  std::uint64_t max = 0;
   for (const view::PackedPtr& release : releases_)
-    most = std::max(most, release->content_size());
-  return most;
+    max = std::max(max, release->content_size());
+  return max;
 }
 
 Result<> Export::add(const Release& release) {
@@ -88,7 +88,7 @@ Task<Result<ExportPtr>> export_configs(Context& context, const Call& call, const
   std::vector<view::PackedPtr> releases = list_readable(context.view, *call.caller, prefix);
   show_all(context, call, releases);
   if (releases.empty()) {
-    CO_TRYV(authorise(context, call, Permission::read, "config.export", prefix, environment, application));
+    CO_TRYV(authorize(context, call, Permission::read, "config.export", prefix, environment, application));
     CO_TRYV(co_await query_state(context, call, Work::query, [&](const state::Queries& queries) {
       return must_exist(queries, environment, application);
     }));

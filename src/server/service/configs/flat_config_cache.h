@@ -29,9 +29,9 @@ using FlatConfigPtr = std::shared_ptr<const FlatConfig>;
 
 class FlatConfigCache {
  public:
-  static constexpr std::size_t kMostBytes = 32u << 20;
+  static constexpr std::size_t kMaxBytes = 32u << 20;
 
-  explicit FlatConfigCache(std::size_t most_bytes = kMostBytes) : configs_(most_bytes) {}
+  explicit FlatConfigCache(std::size_t max_bytes = kMaxBytes) : configs_(max_bytes) {}
 
   // Parses a large config on a worker thread, once for all concurrent requests. exhausted when its keys are too large:
   // see flatten(). requires: the release is published, and the caller may read it.

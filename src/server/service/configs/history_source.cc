@@ -20,7 +20,7 @@ Result<Version> HistorySource::version_at(const ConfigKey& key, const contract::
     if (then != nullptr && at == contract::Moment(then->revision)) return {};
     return fail(errors::HistoryLostByRestore{.key = key.to_string(), .revision = later->revision});
   };
-  for (PageRequest page{.limit = 4, .cursor = {}};; page.limit = PageRequest::kMostItems) {
+  for (PageRequest page{.limit = 4, .cursor = {}};; page.limit = PageRequest::kMaxItems) {
     TRY(const auto found, history(key, page));
     for (const ReleaseInfo& info : found.value.items) {
       if (was_published_at(info, at)) {

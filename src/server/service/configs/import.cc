@@ -31,7 +31,7 @@ namespace {
 
 namespace json = boost::json;
 
-constexpr std::size_t kMostFaultsTold = 100;
+constexpr std::size_t kMaxListedFaults = 100;
 constexpr std::size_t kQuotedOfComment = 80;  // bytes
 // For one I/O thread. Each import may hold Limits::transfer in memory until it is committed.
 constexpr unsigned kImportsAtOnce = 2;
@@ -65,7 +65,7 @@ struct File {
 class Faults {
  public:
   void add(std::string_view file, const Error& error) {
-    if (++count_ > kMostFaultsTold) return;
+    if (++count_ > kMaxListedFaults) return;
     json::object fault{{"name", printable(file)}};
     for (const auto& member : problem_json(error))
       fault[member.key()] = member.value();
@@ -314,14 +314,14 @@ Permission needed_for(const Call& call, Permission change) {
   return call.dry_run ? Permission::edit_draft : change;
 }
 
-Result<> authorise_import(Context& context, const Call& call, const Import& import, const std::vector<File>& files) {
+Result<> authorize_import(Context& context, const Call& call, const Import& import, const std::vector<File>& files) {
   std::set<std::string> applications;
   for (const File& file : files) {
     if (!file.key.application.empty()) applications.insert(file.key.application);
-    if (file.removed) TRYV(authorise(context, call, needed_for(call, Permission::remove), "config.import", file.key));
+    if (file.removed) TRYV(authorize(context, call, needed_for(call, Permission::remove), "config.import", file.key));
   }
   for (const std::string& application : applications) {
-    TRYV(authorise(context, call, needed_for(call, Permission::publish), "config.import",
+    TRYV(authorize(context, call, needed_for(call, Permission::publish), "config.import",
                    prefix_of(import.environment, application), import.environment, application));
   }
   return {};
@@ -408,7 +408,7 @@ Task<Result<Imported>> import_configs(Context& context, const Call& request, Imp
   // Checked before unpacking: without the permission, nothing in the zip is read.
   const Permission needed = needed_for(call, Permission::publish);
   if (!import.application.empty() || !call.caller->may_somewhere(needed, import.environment))
-    CO_TRYV(authorise(context, call, needed, "config.import", prefix, import.environment, import.application));
+    CO_TRYV(authorize(context, call, needed, "config.import", prefix, import.environment, import.application));
   CO_TRYV(check_text(context.limits, import.comment, "comment"));
 
   CO_TRY(const WorkerSlot place, WorkerSlot::take(context.imports, kImportsAtOnce));
@@ -437,7 +437,7 @@ Task<Result<Imported>> import_configs(Context& context, const Call& request, Imp
   import.zip = {};
   add_removed(context, prefix, listing, files);
   if (files.empty()) co_return fail(errors::ImportWithoutFiles{});
-  CO_TRYV(authorise_import(context, call, import, files));
+  CO_TRYV(authorize_import(context, call, import, files));
   const Origin here{.cluster_id = context.cluster_id, .place = prefix.substr(0, prefix.size() - 1)};
   imported.compared = !here.cluster_id.empty() && listing.origin == here;
   if (imported.compared && newest_in(listing) > context.view.revision()) {  // the export came from another node

@@ -14,9 +14,9 @@ namespace {
 // The last release that changed each key. The first release of a config changes nothing.
 std::map<std::string, ReleaseInfo> last_changes_of_keys(const HistorySource& history, ReleasePtr newer, bool reveals,
                                                         Revision after, std::uint64_t& budget) {
-  constexpr int kMostReleases = 20;
+  constexpr int kMaxReleases = 20;
   std::map<std::string, ReleaseInfo> changes;
-  for (int i = 0; i < kMostReleases && newer->version > 1 && newer->revision > after; ++i) {
+  for (int i = 0; i < kMaxReleases && newer->version > 1 && newer->revision > after; ++i) {
     if (budget < newer->content.size() || history.until().passed()) break;
     budget -= newer->content.size();
     const auto older = history.release(newer->key, newer->version - 1);

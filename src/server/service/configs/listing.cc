@@ -10,7 +10,7 @@
 namespace cc::service {
 namespace {
 
-constexpr std::size_t kMostListedQuickly = 16'384;  // a few milliseconds, once after each change
+constexpr std::size_t kMaxListedQuickly = 16'384;  // a few milliseconds, once after each change
 
 // Equal for callers who may read the same configs below the prefix.
 AnswerKey name_of_listing(const Context& context, const identity::Caller& caller, std::string_view prefix) {
@@ -105,8 +105,8 @@ bool is_slow_to_list(Context& context, const Call& call, std::string_view prefix
   const AnswerKey name = name_of_listing(context, *call.caller, prefix);
   ListingPtr listing = context.listings.find(name.name(), changes);
   if (!listing) {
-    auto all = list_readable(context.view, *call.caller, prefix, "", kMostListedQuickly, view::Tombstones::include);
-    if (all.size() < kMostListedQuickly) {
+    auto all = list_readable(context.view, *call.caller, prefix, "", kMaxListedQuickly, view::Tombstones::include);
+    if (all.size() < kMaxListedQuickly) {
       listing = make_listing(context, call, prefix, std::move(all));
     } else {
       auto unfinished = std::make_shared<Listing>();
@@ -115,7 +115,7 @@ bool is_slow_to_list(Context& context, const Call& call, std::string_view prefix
     }
     context.listings.put(name.name(), changes, listing, bytes_of_listing(*listing));
   }
-  return listing->too_many || listing->count >= kMostListedQuickly;
+  return listing->too_many || listing->count >= kMaxListedQuickly;
 }
 
 ListingPtr find_listing(Context& context, const Call& call, std::string_view prefix) {

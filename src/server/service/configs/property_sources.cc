@@ -20,9 +20,9 @@
 namespace cc::service {
 namespace {
 
-constexpr std::size_t kMostNames = 100;         // maximum number of applications, profiles and configs in one request
-constexpr std::size_t kMostCombinations = 250;  // of these names; each is looked up in all formats
-constexpr std::size_t kMostQuickCombinations = 32;  // more than applications use; less than a millisecond
+constexpr std::size_t kMaxNames = 100;         // maximum number of applications, profiles and configs in one request
+constexpr std::size_t kMaxCombinations = 250;  // of these names; each is looked up in all formats
+constexpr std::size_t kMaxQuickCombinations = 32;  // more than applications use; less than a millisecond
 
 std::size_t combinations_of(const SourcesRequest& request) {
   return request.applications.size() * request.profiles.size() * request.configs.size();
@@ -185,23 +185,23 @@ std::vector<std::string> source_names_in(std::string_view list) {
 }
 
 bool is_slow_to_select(const SourcesRequest& request) {
-  return combinations_of(request) > kMostQuickCombinations;
+  return combinations_of(request) > kMaxQuickCombinations;
 }
 
-Result<> authorise_sources(Context& context, const Call& call, const SourcesRequest& request) {
+Result<> authorize_sources(Context& context, const Call& call, const SourcesRequest& request) {
   if (request.applications.empty() || request.profiles.empty() || request.configs.empty() ||
-      request.applications.size() + request.profiles.size() + request.configs.size() > kMostNames) {
-    return fail(errors::MergeNamesOutOfRange{.limit = kMostNames});
+      request.applications.size() + request.profiles.size() + request.configs.size() > kMaxNames) {
+    return fail(errors::MergeNamesOutOfRange{.limit = kMaxNames});
   }
   const std::size_t combinations = combinations_of(request);
-  if (combinations > kMostCombinations) {
-    return fail(errors::MergeTooManyCombinations{.count = combinations, .limit = kMostCombinations});
+  if (combinations > kMaxCombinations) {
+    return fail(errors::MergeTooManyCombinations{.count = combinations, .limit = kMaxCombinations});
   }
   TRYV(check_name(request.environment, "environment", context.limits.name));
   for (const std::string& application : request.applications) {
     TRYV(check_name(application, "application", context.limits.name));
     if (call.caller->may(Permission::read, request.environment, application)) continue;
-    TRYV(authorise(context, call, Permission::read, "config.read", request.environment + "/" + application,
+    TRYV(authorize(context, call, Permission::read, "config.read", request.environment + "/" + application,
                    request.environment, application));
   }
   return {};

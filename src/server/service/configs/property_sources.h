@@ -47,7 +47,7 @@ bool is_slow_to_select(const SourcesRequest& request);
 
 // Requires the permission to read all of the applications; a refusal is audited. Also refuses invalid names, and more
 // names than allowed in one request.
-Result<> authorise_sources(Context& context, const Call& call, const SourcesRequest& request);
+Result<> authorize_sources(Context& context, const Call& call, const SourcesRequest& request);
 
 struct SelectedSources {
   PropertySources sources;
@@ -62,14 +62,14 @@ struct SelectedSources {
 };
 using SelectedSourcesPtr = std::shared_ptr<const SelectedSources>;
 // Fails if the caller may not see a secret config among them, because an application must not start without it.
-// requires: authorise_sources()
+// requires: authorize_sources()
 Task<Result<SelectedSourcesPtr>> find_sources(Context& context, const Call& call, const SourcesRequest& request);
 
 // A release as keys, for a person who looks at what a client gets. It is not recorded as a read, and encrypted values
 // stay encrypted. A secret config that the caller may not see is masked (is_masked()), and has one empty document.
 // requires: the caller may read the config
 Task<Result<FlatConfigPtr>> inspect_config(Context& context, const Call& call, ReleasePtr release);
-// The sources of find_sources(), as inspect_config() returns them. requires: authorise_sources()
+// The sources of find_sources(), as inspect_config() returns them. requires: authorize_sources()
 Task<Result<PropertySources>> inspect_sources(Context& context, const Call& call, const SourcesRequest& request);
 
 // The work of merging the sources, for shared_answer(). `resolves`: placeholders will be replaced.

@@ -19,7 +19,7 @@ class PropertySourcesTest : public testing::Test {
         publish(node.context(), node.admin(), {.key = ConfigKey::parse(key).value(), .content = std::move(content)})));
   }
   PropertySources sources(const SourcesRequest& request) {
-    EXPECT_TRUE(authorise_sources(node.context(), node.admin(), request));
+    EXPECT_TRUE(authorize_sources(node.context(), node.admin(), request));
     return node.run(find_sources(node.context(), node.admin(), request)).value()->sources;
   }
   static std::vector<std::string> names(const PropertySources& sources) {
@@ -80,7 +80,7 @@ TEST_F(PropertySourcesTest, MergeListsAsAWhole) {
 
 TEST_F(PropertySourcesTest, ValidateNames) {
   const auto code = [&](const SourcesRequest& request) {
-    return authorise_sources(node.context(), node.admin(), request).error().code;
+    return authorize_sources(node.context(), node.admin(), request).error().code;
   };
   EXPECT_EQ(code({.environment = "dev", .applications = {}}), Code::invalid_argument);
   EXPECT_EQ(code({.environment = "dev/shop", .applications = {"a"}}), Code::invalid_argument);

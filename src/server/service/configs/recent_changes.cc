@@ -18,7 +18,7 @@
 namespace cc::service {
 namespace {
 
-constexpr std::size_t kMostRecentChanges = 100, kListedPlaces = 10, kKeysOfRecentChange = 5;
+constexpr std::size_t kMaxRecentChanges = 100, kListedPlaces = 10, kKeysOfRecentChange = 5;
 constexpr std::size_t kLongestSummaryText = 200;  // bytes
 
 state::ChangeFilter change_filter(const identity::Caller& caller, const contract::RecentChangesQuery& query) {
@@ -99,13 +99,13 @@ contract::ConfigSummary summary_of_versions(std::string key, Version before, Ver
   return summary;
 }
 
-void summarize_keys(const Release& before, const Release& after, bool is_secret, std::size_t most_keys,
+void summarize_keys(const Release& before, const Release& after, bool is_secret, std::size_t max_keys,
                     contract::ConfigSummary& into) {
   auto keys = compare_keys(before.format, before.content, after.format, after.content, is_secret);
   if (!keys) return;
   into.difference = keys->empty() ? contract::Difference::text : contract::Difference::keys;
-  into.more_keys = keys->size() - std::min(keys->size(), most_keys);
-  for (ComparedKey& key : *keys | std::views::take(most_keys)) {
+  into.more_keys = keys->size() - std::min(keys->size(), max_keys);
+  for (ComparedKey& key : *keys | std::views::take(max_keys)) {
     const bool is_encrypted =
         sealing::has_sealed_values(key.left.value_or("")) || sealing::has_sealed_values(key.right.value_or(""));
     key.key = printable(key.key, kLongestSummaryText);
@@ -119,8 +119,8 @@ void summarize_keys(const Release& before, const Release& after, bool is_secret,
 Task<Result<Page<contract::RecentChange>>> list_recent_changes(Context& context, const Call& call,
                                                                contract::RecentChangesQuery query) {
   using Shown = Page<contract::RecentChange>;
-  CO_TRYV(authorise_somewhere(context, call, Permission::read, "revision.list", query.environment, query.application));
-  if (query.page.limit <= PageRequest::kMostItems) query.page.limit = std::min(query.page.limit, kMostRecentChanges);
+  CO_TRYV(authorize_somewhere(context, call, Permission::read, "revision.list", query.environment, query.application));
+  if (query.page.limit <= PageRequest::kMaxItems) query.page.limit = std::min(query.page.limit, kMaxRecentChanges);
   const Work work = query.author.empty() && !query.until ? Work::query : Work::scan;  // these two have no index
   const auto read = [&, keyring = context.keyring](const state::Queries& queries) -> Result<Shown> {
     TRY(const auto found, queries.recent_changes(change_filter(*call.caller, query), query.page));

@@ -98,7 +98,7 @@ Result<> require_readable(Context& context, const Call& call, Revision revision,
   const auto hidden = std::ranges::find_if_not(changes, is_readable);
   if (hidden == changes.end()) return {};
   const auto refused =
-      authorise(context, call, Permission::publish, kRollbackAction, ConfigKey::of(parts_of(hidden->after.key_text)));
+      authorize(context, call, Permission::publish, kRollbackAction, ConfigKey::of(parts_of(hidden->after.key_text)));
   if (std::ranges::none_of(changes, is_readable))
     TRYV(hide_refusal(refused, errors::RevisionWithoutVisibleChange{.revision = revision}));
   return fail(errors::RevisionHasHiddenConfigs{.revision = revision});
@@ -192,12 +192,12 @@ Task<Result<RollbackPlan>> plan_rollback(Context& context, const Call& call, con
       (target.version != 0 && !names_config(target)))
     co_return fail(errors::RollbackTargetInvalid{});
   if (target.place.empty()) {
-    CO_TRYV(authorise_somewhere(context, call, Permission::read, kRollbackAction));
+    CO_TRYV(authorize_somewhere(context, call, Permission::read, kRollbackAction));
   } else {
     CO_TRYV(check_place(target.place, context.limits));
     const std::string prefix = rollback_prefix(target);
     const KeyParts place = parts_of(prefix);
-    CO_TRYV(authorise(context, call, Permission::read, kRollbackAction, target.place, place.environment,
+    CO_TRYV(authorize(context, call, Permission::read, kRollbackAction, target.place, place.environment,
                       place.application));
   }
   if (previewed)
@@ -245,7 +245,7 @@ Task<Result<log::Outcome>> propose_rollback(Context& context, const Call& call, 
   std::vector<ContentPolicy> policies;  // copies, since the view may only be used on this thread
   for (const Reversal& reversal : plan.configs) {
     const ConfigKey& key = reversal.now->key;
-    CO_TRYV(authorise(context, call, reversal.then ? Permission::publish : Permission::remove, kRollbackAction, key));
+    CO_TRYV(authorize(context, call, reversal.then ? Permission::publish : Permission::remove, kRollbackAction, key));
     policies.push_back(content_policy(context, key, reversal.is_secret()));
     policies.back().hidden = reversal.is_hidden_from(*call.caller);
     if (target.revision != 0 && wanted.previewed) require_unchanged(reversal.now->key_text, false);
@@ -307,7 +307,7 @@ Task<Result<Change>> roll_back_configs(Context& context, const Call& call, contr
   const std::string prefix = rollback_prefix(wanted.target);
   const KeyParts place = parts_of(prefix);
   CO_TRYV(
-      authorise_somewhere(context, call, Permission::publish, kRollbackAction, place.environment, place.application));
+      authorize_somewhere(context, call, Permission::publish, kRollbackAction, place.environment, place.application));
   CO_TRYV(check_text(context.limits, wanted.comment, "comment"));
   Result<log::Outcome> outcome;
   ProposalRetry retry;
@@ -322,7 +322,7 @@ Task<Result<Change>> roll_back_configs(Context& context, const Call& call, contr
 Task<Result<ChangeRequestDone>> open_rollback_request(Context& context, const Call& call,
                                                       contract::RollbackRequest wanted) {
   constexpr std::string_view kAction = "change_request.open";
-  CO_TRYV(authorise_somewhere(context, call, Permission::edit_draft, kAction));
+  CO_TRYV(authorize_somewhere(context, call, Permission::edit_draft, kAction));
   CO_TRY(const RollbackPlan plan, co_await plan_rollback(context, call, wanted.target, wanted.previewed));
   ChangeRequestChange change{.title = std::move(wanted.title), .description = std::move(wanted.description)};
   if (!wanted.reviewers.empty()) change.reviewers = std::move(wanted.reviewers);
@@ -335,7 +335,7 @@ Task<Result<ChangeRequestDone>> open_rollback_request(Context& context, const Ca
         WantedConfig{.key = reversal.now->key, .remove = !then, .expected = reversal.expected, .may_be_empty = true});
     if (!then) continue;
     // The author of a change request sees its contents.
-    if (reversal.is_secret()) CO_TRYV(authorise(context, call, Permission::reveal, kAction, config.key));
+    if (reversal.is_secret()) CO_TRYV(authorize(context, call, Permission::reveal, kAction, config.key));
     config.content = then->content;
     config.format = then->format;
     config.rolled_back_from = then->version;

@@ -12,9 +12,9 @@
 namespace cc::service {
 namespace {
 
-Result<> authorise_write(Context& context, const Call& call, const Write& write) {
-  return write.remove ? authorise(context, call, Permission::remove, "config.delete", write.key)
-                      : authorise(context, call, Permission::publish, "config.publish", write.key);
+Result<> authorize_write(Context& context, const Call& call, const Write& write) {
+  return write.remove ? authorize(context, call, Permission::remove, "config.delete", write.key)
+                      : authorize(context, call, Permission::publish, "config.publish", write.key);
 }
 
 Task<Result<log::Command>> command_of(Context& context, const Call& call, const Transaction& transaction,
@@ -66,7 +66,7 @@ Task<Result<log::Command>> command_of(Context& context, const Call& call, const 
 
 Task<Result<Change>> write_configs(Context& context, const Call& call, Transaction transaction) {
   for (Write& write : transaction.writes) {
-    CO_TRYV(authorise_write(context, call, write));
+    CO_TRYV(authorize_write(context, call, write));
     CO_TRYV(take_as_published(context, call, write.key, write.expected));
   }
   CO_TRYV(check_text(context.limits, transaction.comment, "comment"));

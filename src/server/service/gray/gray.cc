@@ -33,10 +33,10 @@ ReleasePtr find_gray(const Context& context, const ConfigKey& key, std::string_v
 }
 
 Result<> check_steps(const GraySteps& steps, const Limits& limits) {
-  constexpr std::size_t kMostSteps = 50;
+  constexpr std::size_t kMaxSteps = 50;
   constexpr std::chrono::milliseconds kShortest = std::chrono::seconds(1), kLongest = std::chrono::hours(24 * 90);
   if (steps == GraySteps()) return {};
-  if (steps.shares.size() > kMostSteps) return fail(errors::GrayTooManySteps{.limit = kMostSteps});
+  if (steps.shares.size() > kMaxSteps) return fail(errors::GrayTooManySteps{.limit = kMaxSteps});
   if (std::ranges::adjacent_find(steps.shares, std::ranges::greater_equal()) != steps.shares.end())
     return fail(errors::GrayStepsNotIncreasing{});
   if (steps.shares.empty() && !steps.promote) return fail(errors::GrayStepsMissing{});
@@ -163,12 +163,12 @@ Task<Result<GrayRelease>> stored_gray_release(Context& context, const Call& call
 
 // Returns the other configs whose gray releases change together with this one. The caller needs the permission to
 // publish for all of them.
-Result<std::vector<ConfigKey>> authorise_others(Context& context, const Call& call, std::string_view action,
+Result<std::vector<ConfigKey>> authorize_others(Context& context, const Call& call, std::string_view action,
                                                 const GrayRelease& gray) {
   std::vector<ConfigKey> others;
   for (const std::string& other : gray.together_with) {
     others.push_back(ConfigKey::of(parts_of(other)));
-    TRYV(authorise(context, call, Permission::publish, action, others.back()));
+    TRYV(authorize(context, call, Permission::publish, action, others.back()));
   }
   return others;
 }
@@ -200,7 +200,7 @@ Task<Result<log::Outcome>> propose_end(Context& context, const Call& call, const
   ProposalRetry retry;
   do {
     CO_TRY(const GrayRelease gray, co_await stored_gray_release(context, call, key, end.name()));
-    CO_TRY(std::vector<ConfigKey> keys, authorise_others(context, call, action, gray));
+    CO_TRY(std::vector<ConfigKey> keys, authorize_others(context, call, action, gray));
     log::Command command;
     log::EndGrayRelease& what = *command.mutable_end_gray_release();
     what = end;
@@ -237,7 +237,7 @@ void show_sums(const Context& context, const identity::Caller& caller, GrayRelea
 
 Task<Result<ChangedGray>> put_gray_release(Context& context, const Call& call, GrayChange change) {
   const ConfigKey& key = change.key;
-  CO_TRYV(authorise(context, call, Permission::publish, "gray.change", key));
+  CO_TRYV(authorize(context, call, Permission::publish, "gray.change", key));
   CO_TRYV(check_gray_name(change.name));
   CO_TRYV(check_text(context.limits, change.comment.value_or(""), "comment"));
   if (change.content) CO_TRYV(check_size(context.limits, *change.content, key.name));
@@ -253,7 +253,7 @@ Task<Result<ChangedGray>> put_gray_release(Context& context, const Call& call, G
     CO_TRYV(co_await check_resumed_steps(context, call, change, gray));
     CO_TRY(log::Command command, co_await command_of(context, call, change, changed.warnings));
     log::PutGrayRelease& what = *command.mutable_put_gray_release();
-    CO_TRY(std::vector<ConfigKey> keys, authorise_others(context, call, "gray.change", gray));
+    CO_TRY(std::vector<ConfigKey> keys, authorize_others(context, call, "gray.change", gray));
     for (const ConfigKey& other : keys)
       put(other, *what.add_others());
     if (change.rule || change.share.value_or(0) > gray.rule.share()) {
@@ -275,15 +275,15 @@ Task<Result<ChangedGray>> put_gray_release(Context& context, const Call& call, G
 }
 
 Task<bool> selects_no_instance(Context& context, const Call& call, std::vector<std::string> keys, std::string name) {
-  constexpr int kMostPages = 100;
+  constexpr int kMaxPages = 100;
   const Call brief = with_short_deadline(context, call);
   int pages = 0;
   bool knows_any = false;
   for (const std::string& key : keys) {
     InstanceRange range{.key = key};
     do {
-      const auto page = co_await list_instances(context, brief, range, PageRequest::kMostItems);
-      if (!page || !page->missing_nodes.empty() || ++pages > kMostPages) co_return false;
+      const auto page = co_await list_instances(context, brief, range, PageRequest::kMaxItems);
+      if (!page || !page->missing_nodes.empty() || ++pages > kMaxPages) co_return false;
       for (const Instance& each : page->items) {
         const ReleasePtr given = context.view.find(key, each.who);
         if (given && given->gray_name == name) co_return false;
@@ -297,7 +297,7 @@ Task<bool> selects_no_instance(Context& context, const Call& call, std::vector<s
 
 Task<Result<Change>> promote_gray_release(Context& context, const Call& call, const ConfigKey& key, std::string name,
                                           std::string comment, std::optional<Expected> expected) {
-  CO_TRYV(authorise(context, call, Permission::publish, "gray.promote", key));
+  CO_TRYV(authorize(context, call, Permission::publish, "gray.promote", key));
   CO_TRYV(check_text(context.limits, comment, "comment"));
   Warnings warnings;
   const log::EndGrayRelease end = end_of(key, std::move(name), std::move(comment), expected, true);
@@ -310,7 +310,7 @@ Task<Result<Change>> promote_gray_release(Context& context, const Call& call, co
 
 Task<Result<Change>> abandon_gray_release(Context& context, const Call& call, const ConfigKey& key, std::string name,
                                           std::string comment, std::optional<Expected> expected) {
-  CO_TRYV(authorise(context, call, Permission::publish, "gray.abandon", key));
+  CO_TRYV(authorize(context, call, Permission::publish, "gray.abandon", key));
   CO_TRYV(check_text(context.limits, comment, "comment"));
   Warnings none;
   const log::EndGrayRelease end = end_of(key, std::move(name), std::move(comment), expected, false);
@@ -339,7 +339,7 @@ Task<Result<Revision>> check_gray_step(Context& context, std::string key, std::s
 Task<Result<std::vector<GrayRelease>>> list_gray_releases(Context& context, const Call& call, std::string key,
                                                           bool prefix) {
   const KeyParts place = parts_of(key);
-  CO_TRYV(authorise_somewhere(context, call, Permission::read, "gray.list", place.environment, place.application));
+  CO_TRYV(authorize_somewhere(context, call, Permission::read, "gray.list", place.environment, place.application));
   CO_TRY(auto found, co_await query_state(context, call, Work::query, [&](const state::Queries& queries) {
            return queries.gray_releases(key, prefix, visible_to(call, Permission::read));
          }));
@@ -355,7 +355,7 @@ Task<Result<std::vector<GrayRelease>>> list_gray_releases(Context& context, cons
 
 Result<ReleasePtr> read_gray_release(Context& context, const Call& call, const ConfigKey& key, std::string_view name,
                                      Values values) {
-  TRYV(authorise(context, call, name == "main" ? Permission::read : Permission::read_draft, "config.read", key));
+  TRYV(authorize(context, call, name == "main" ? Permission::read : Permission::read_draft, "config.read", key));
   ReleasePtr release = name == "main" ? context.view.find(key.to_string()) : find_gray(context, key, name);
   if (!release && name != "main") return no_gray_release(key, name);
   if (values == Values::sealed && release && !release->secret) return release;

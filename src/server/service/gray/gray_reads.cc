@@ -12,13 +12,13 @@
 namespace cc::service {
 
 void GrayReads::note_gray(consensus::Log& log, const Clock& clock, const Release& release) {
-  constexpr std::size_t kMostRemembered = 10'000;
+  constexpr std::size_t kMaxRemembered = 10'000;
   constexpr std::chrono::seconds kRetryAfter{10}, kTimeout{60};
   if (!is_given(release)) return;  // a user looks at the gray release, or the instance gets only a mask
   const Mono now = clock.now();
   const auto known = proposed_.find(std::tie(release.revision, release.key_text, release.gray_name));
   if (known != proposed_.end() && (!known->second.failed->load() || now - known->second.time < kRetryAfter)) return;
-  if (proposed_.size() >= kMostRemembered) proposed_.clear();
+  if (proposed_.size() >= kMaxRemembered) proposed_.clear();
   const auto failed = std::make_shared<std::atomic<bool>>(false);
   proposed_[std::make_tuple(release.revision, release.key_text, release.gray_name)] =
       Proposal{.time = now, .failed = failed};

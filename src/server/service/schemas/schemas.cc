@@ -27,16 +27,16 @@
 namespace cc::service {
 namespace {
 
-constexpr std::size_t kMostConfigsTold = 100, kMostProblemsTold = 10;
-constexpr std::size_t kMostSamples = 100;
+constexpr std::size_t kMaxListedConfigs = 100, kMaxListedProblems = 10;
+constexpr std::size_t kMaxSamples = 100;
 
 // "" (any) if this part of the pattern contains a `*`.
 std::string place_in(const std::string& part) {
   return part.contains('*') ? "" : part;
 }
 
-Result<> authorise_schema(Context& context, const Call& call, std::string_view action, const ConfigKey& pattern) {
-  return authorise(context, call, Permission::manage_applications, action, pattern.to_string(),
+Result<> authorize_schema(Context& context, const Call& call, std::string_view action, const ConfigKey& pattern) {
+  return authorize(context, call, Permission::manage_applications, action, pattern.to_string(),
                    place_in(pattern.environment), place_in(pattern.application));
 }
 
@@ -80,8 +80,8 @@ Result<> check_published(const schema::Schema& schema, const std::vector<view::P
     if (!schema::has_schema(release->format) && !schema::has_schema(format_of_name(release->key.name))) continue;
     ++into.checked;
     std::vector<lint::Problem> problems = problems_of_release(schema, *release, rules);
-    if (problems.empty() || ++into.unsatisfied > kMostConfigsTold) continue;
-    if (problems.size() > kMostProblemsTold) problems.resize(kMostProblemsTold);
+    if (problems.empty() || ++into.unsatisfied > kMaxListedConfigs) continue;
+    if (problems.size() > kMaxListedProblems) problems.resize(kMaxListedProblems);
     into.configs.push_back({.key = release->key_text, .version = release->version, .problems = {}});
     for (const lint::Problem& problem : problems)
       into.configs.back().problems.push_back({problem.line, problem.column, lint::sentence(problem)});
@@ -99,7 +99,7 @@ const state::Schema* find_schema(const Context& context, const std::string& patt
 
 Task<Result<SavedSchema>> put_schema(Context& context, const Call& call, NewSchema wanted) {
   const std::string pattern = wanted.pattern.to_string();
-  CO_TRYV(authorise_schema(context, call, "schema.put", wanted.pattern));
+  CO_TRYV(authorize_schema(context, call, "schema.put", wanted.pattern));
   CO_TRYV(check(wanted.pattern));
   CO_TRYV(check_nfc(pattern, "pattern"));
   if (format_of_name(wanted.pattern.name) == Format::xml) co_return fail(errors::SchemaNotForXml{});
@@ -126,7 +126,7 @@ Task<Result<SavedSchema>> put_schema(Context& context, const Call& call, NewSche
 
 Task<Result<CommitResult>> delete_schema(Context& context, const Call& call, const ConfigKey& pattern,
                                          std::optional<Expected> expected) {
-  CO_TRYV(authorise_schema(context, call, "schema.delete", pattern));
+  CO_TRYV(authorize_schema(context, call, "schema.delete", pattern));
   log::Command command;
   command.mutable_delete_schema()->set_pattern(pattern.to_string());
   if (expected) put(*expected, *command.mutable_delete_schema()->mutable_expected());
@@ -134,7 +134,7 @@ Task<Result<CommitResult>> delete_schema(Context& context, const Call& call, con
 }
 
 Result<Page<SchemaInfo>> list_schemas(Context& context, const Call& call, const PageRequest& page) {
-  TRYV(authorise_somewhere(context, call, Permission::read, "schema.list"));
+  TRYV(authorize_somewhere(context, call, Permission::read, "schema.list"));
   std::vector<SchemaInfo> all;
   for (const state::Schema& each : context.schemas->all) {
     if (!may_see_schema(*call.caller, each)) continue;
@@ -150,7 +150,7 @@ Result<Page<SchemaInfo>> list_schemas(Context& context, const Call& call, const 
 
 Result<state::Schema> read_schema(Context& context, const Call& call, const ConfigKey& pattern) {
   const std::string text = pattern.to_string();
-  TRYV(authorise_somewhere(context, call, Permission::read, "schema.read", place_in(pattern.environment),
+  TRYV(authorize_somewhere(context, call, Permission::read, "schema.read", place_in(pattern.environment),
                            place_in(pattern.application)));
   const state::Schema* const found = find_schema(context, text);
   if (found == nullptr) return fail(errors::NoSchemaApplies{.key = text});
@@ -158,7 +158,7 @@ Result<state::Schema> read_schema(Context& context, const Call& call, const Conf
 }
 
 Result<EffectiveSchema> read_effective_schema(Context& context, const Call& call, const ConfigKey& key) {
-  TRYV(authorise(context, call, Permission::read, "schema.read", key));
+  TRYV(authorize(context, call, Permission::read, "schema.read", key));
   const std::string text = key.to_string();
   std::vector<std::string_view> contents;
   std::vector<Revision> revisions;
@@ -175,19 +175,19 @@ Task<Result<std::string>> generate_schema(Context& context, const Call& call, st
   std::vector<view::PackedPtr> configs;
   for (const std::string& pattern : patterns) {
     CO_TRY(const ConfigKey place, ConfigKey::parse(pattern));
-    CO_TRYV(authorise_somewhere(context, call, Permission::read, "schema.propose", place_in(place.environment),
+    CO_TRYV(authorize_somewhere(context, call, Permission::read, "schema.propose", place_in(place.environment),
                                 place_in(place.application)));
     const auto found = published_configs(context, call, pattern);
     if (found.empty()) {
       co_return fail(errors::SchemaSampleNotFound{.pattern = pattern});
     }
     configs.insert(configs.end(), found.begin(), found.end());
-    if (configs.size() > kMostSamples) break;
+    if (configs.size() > kMaxSamples) break;
     // Each pattern may visit all configs of the caller: other requests run in between.
     co_await asio::post(context.io, asio::use_awaitable);
   }
-  if (configs.size() > kMostSamples) {
-    co_return fail(errors::SchemaTooManySamples{.count = configs.size(), .limit = kMostSamples});
+  if (configs.size() > kMaxSamples) {
+    co_return fail(errors::SchemaTooManySamples{.count = configs.size(), .limit = kMaxSamples});
   }
   const auto directory = context.directory;  // the context is not for workers
   co_return co_await on_worker(context, call, Work::parse, [&](const Deadline&) -> Result<std::string> {

@@ -32,13 +32,13 @@ Error no_encryption_yet() {
 }
 
 Task<Result<contract::EncryptionStatus>> encryption_status(Context& context, const Call& call) {
-  CO_TRYV(authorise(context, call, Permission::operate, "encryption.status", ""));
+  CO_TRYV(authorize(context, call, Permission::operate, "encryption.status", ""));
   CO_TRY(const state::Sealing now, co_await read_sealing(context, call));
   co_return status_of(context, now);
 }
 
 Task<Result<PutResult<contract::EncryptionStatus>>> rotate_encryption(Context& context, const Call& call) {
-  CO_TRYV(authorise(context, call, Permission::operate, "encryption.rotate", ""));
+  CO_TRYV(authorize(context, call, Permission::operate, "encryption.rotate", ""));
   CO_TRY(const state::Sealing now, co_await read_sealing(context, call));
   if (!context.keyring) {
     co_return fail(no_encryption_yet());

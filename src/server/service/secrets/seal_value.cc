@@ -23,7 +23,7 @@ Result<std::string> seal_value(Context& context, const Call& call, const std::st
   const std::string place = environment + "/" + application;
   TRYV(check_name(environment, "environment", context.limits.name));
   TRYV(check_name(application, "application", context.limits.name));
-  TRYV(authorise(context, call, Permission::edit_draft, "value.seal", place, environment, application));
+  TRYV(authorize(context, call, Permission::edit_draft, "value.seal", place, environment, application));
   if (value.empty()) return fail(errors::SealValueEmpty{});
   if (value.size() > kLongestValue) {
     return fail(errors::SealValueTooLarge{.limit = format_size(kLongestValue)},
@@ -43,7 +43,7 @@ Result<std::string> unseal_value(Context& context, const Call& call, const std::
   const std::string place = environment + "/" + application;
   TRYV(check_name(environment, "environment", context.limits.name));
   TRYV(check_name(application, "application", context.limits.name));
-  TRYV(authorise(context, call, Permission::reveal, "config.reveal", place, environment, application));
+  TRYV(authorize(context, call, Permission::reveal, "config.reveal", place, environment, application));
   if (!context.keyring) return fail(no_encryption_yet());
   const ConfigKey scope{.environment = environment, .application = application, .cluster = {}, .name = {}};
   const bool is_too_long = sealed.size() > 2 * kLongestValue;

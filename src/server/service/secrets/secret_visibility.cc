@@ -69,7 +69,7 @@ Result<ReleasePtr> show(Context& context, const Call& call, ReleasePtr release) 
 
 Result<ReleasePtr> reveal(Context& context, const Call& call, ReleasePtr release) {
   if (!release || !(release->secret || release->with_values) || release->deleted) return release;
-  if (release->secret) TRYV(authorise(context, call, Permission::reveal, "config.reveal", release->key));
+  if (release->secret) TRYV(authorize(context, call, Permission::reveal, "config.reveal", release->key));
   if (may_reveal(*call.caller, release->key)) record_reveal(context, call, release->key_text);
   return with_values_for(*call.caller, std::move(release));
 }
@@ -84,9 +84,9 @@ bool is_secret(const Context& context, const ConfigKey& key) {
   return newest != nullptr && newest->secret();
 }
 
-Result<> authorise_secrecy(Context& context, const Call& call, const ConfigKey& key, std::optional<bool> secret) {
+Result<> authorize_secrecy(Context& context, const Call& call, const ConfigKey& key, std::optional<bool> secret) {
   if (secret.value_or(true) || !is_secret(context, key)) return {};
-  return authorise(context, call, Permission::reveal, "config.publish", key);
+  return authorize(context, call, Permission::reveal, "config.publish", key);
 }
 
 bool may_skip_unchanged(const Context& context, const Call& call, const ConfigKey& key) {

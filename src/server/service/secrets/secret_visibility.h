@@ -41,7 +41,7 @@ void record_reveal(const Context& context, const Call& call, const std::string& 
 // Whether the config is secret, or was secret when it was deleted.
 bool is_secret(const Context& context, const ConfigKey& key);
 // secret=false makes the content of drafts visible: it requires the permission `reveal`.
-Result<> authorise_secrecy(Context& context, const Call& call, const ConfigKey& key, std::optional<bool> secret);
+Result<> authorize_secrecy(Context& context, const Call& call, const ConfigKey& key, std::optional<bool> secret);
 // Whether publishing unchanged content may be skipped. Not allowed for a caller who may not see it, because the result
 // would confirm a guess.
 bool may_skip_unchanged(const Context& context, const Call& call, const ConfigKey& key);

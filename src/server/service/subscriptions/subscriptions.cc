@@ -29,10 +29,10 @@ bool may_manage(const identity::Caller& caller, const Subscription& subscription
 }
 
 // The messages contain all changes in the scope, so the permission is required for the whole scope.
-Result<> authorise_subscription(Context& context, const Call& call, const Subscription& subscription,
+Result<> authorize_subscription(Context& context, const Call& call, const Subscription& subscription,
                                 std::string_view action) {
   if (may_manage(*call.caller, subscription)) return {};
-  TRYV(authorise(context, call, Permission::manage_applications, action, subscription.name, subscription.environment,
+  TRYV(authorize(context, call, Permission::manage_applications, action, subscription.name, subscription.environment,
                  subscription.application));
   return fail(errors::SubscriptionScopeNotManaged{.scope = scope_of(subscription).to_string()});
 }
@@ -66,11 +66,11 @@ Task<Result<std::optional<Subscription>>> find_subscription(Context& context, co
 // A subscription that the caller may manage. The error does not show whether another one exists.
 Task<Result<Subscription>> require_subscription(Context& context, const Call& call, const std::string& name,
                                                 std::string_view action) {
-  CO_TRYV(authorise_somewhere(context, call, Permission::manage_applications, action));
+  CO_TRYV(authorize_somewhere(context, call, Permission::manage_applications, action));
   CO_TRY(auto found, co_await find_subscription(context, call, name));
   if (!found) co_return fail(errors::UnknownSubscription{.name = name});
   CO_TRYV(
-      hide_refusal(authorise_subscription(context, call, *found, action), errors::UnknownSubscription{.name = name}));
+      hide_refusal(authorize_subscription(context, call, *found, action), errors::UnknownSubscription{.name = name}));
   co_return *std::move(found);
 }
 
@@ -156,7 +156,7 @@ Task<> repeat_failing(Context& context, Call call, const Subscription& subscript
 
 Task<Result<Page<contract::ShownSubscription>>> list_subscriptions(Context& context, const Call& call,
                                                                    PageRequest page) {
-  CO_TRYV(authorise_somewhere(context, call, Permission::manage_applications, "subscription.list"));
+  CO_TRYV(authorize_somewhere(context, call, Permission::manage_applications, "subscription.list"));
   CO_TRY(const auto all, co_await query_state(context, call, Work::query,
                                               [](const state::Queries& queries) { return queries.subscriptions(); }));
   CO_TRY(auto found, page_by_name(
@@ -175,7 +175,7 @@ Task<Result<contract::ShownSubscription>> read_subscription(Context& context, co
 
 Task<Result<PutResult<contract::ChangedSubscription>>> put_subscription(Context& context, const Call& call,
                                                                         contract::SubscriptionChange change) {
-  CO_TRYV(authorise_somewhere(context, call, Permission::manage_applications, "subscription.put"));
+  CO_TRYV(authorize_somewhere(context, call, Permission::manage_applications, "subscription.put"));
   if (!context.keyring) co_return fail(no_encryption_yet());
   Result<log::Outcome> outcome;
   ProposalRetry retry;
@@ -185,8 +185,8 @@ Task<Result<PutResult<contract::ChangedSubscription>>> put_subscription(Context&
     const bool is_hidden = before && !may_manage(*call.caller, *before);
     CO_TRY(const Planned planned,
            plan_subscription(context, change, is_hidden ? std::optional<Subscription>() : before));
-    CO_TRYV(authorise_subscription(context, call, planned.subscription, "subscription.put"));
-    if (is_hidden && !authorise_subscription(context, call, *before, "subscription.put")) {
+    CO_TRYV(authorize_subscription(context, call, planned.subscription, "subscription.put"));
+    if (is_hidden && !authorize_subscription(context, call, *before, "subscription.put")) {
       co_return fail(errors::SubscriptionNameTaken{.name = change.name});
     }
     outcome = co_await propose(context, call, put_command(*context.keyring, planned));
@@ -207,7 +207,7 @@ Task<Result<PutResult<contract::ChangedSubscription>>> put_subscription(Context&
 }
 
 Task<Result<CommitResult>> delete_subscription(Context& context, const Call& call, std::string name) {
-  CO_TRYV(authorise_somewhere(context, call, Permission::manage_applications, "subscription.delete"));
+  CO_TRYV(authorize_somewhere(context, call, Permission::manage_applications, "subscription.delete"));
   log::Command command;
   command.mutable_delete_subscription()->set_name(name);
   Call dry = call;
@@ -217,7 +217,7 @@ Task<Result<CommitResult>> delete_subscription(Context& context, const Call& cal
   // Accepted although there is no such subscription: the request is repeated, and the log has its first result.
   if (!found && !accepted) co_return fail(errors::UnknownSubscription{.name = name});
   if (found)
-    CO_TRYV(hide_refusal(authorise_subscription(context, call, *found, "subscription.delete"),
+    CO_TRYV(hide_refusal(authorize_subscription(context, call, *found, "subscription.delete"),
                          errors::UnknownSubscription{.name = name}));
   co_return co_await propose_done(context, call, std::move(command));
 }

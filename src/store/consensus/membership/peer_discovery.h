@@ -60,7 +60,7 @@ class PeerDiscovery {
   bool removed() const { return removed_; }                                     // Status::removed
   std::vector<Status::Applicant> applicants(const Members& members) const;      // Status::applicants
   const std::optional<Error>& majority_lost() const { return majority_lost_; }  // Status::majority_lost
-  bool may_restore() const { return may_restore_; }  // Observer::may_restore, as of the last form_or_join()
+  bool may_restore() const { return may_restore_; }  // LogCallbacks::may_restore, as of the last form_or_join()
   void clear_waits_for() { waits_for_.clear(); }
 
  private:

@@ -34,16 +34,16 @@ class BrokenRule : public testing::Test {
 
   // Simulates clusters until one violates a guarantee.
   static void expect_violation(const Scenario& scenario, Rule rule, const StorageRules& storage_rules) {
-    constexpr std::uint64_t kMostClusters = 20'000;
+    constexpr std::uint64_t kMaxClusters = 20'000;
     cc_raft_break_rule(static_cast<std::uint32_t>(rule));
     Counters counters;
-    for (std::uint64_t seed = 1; seed <= kMostClusters; ++seed) {
+    for (std::uint64_t seed = 1; seed <= kMaxClusters; ++seed) {
       const auto violation = simulate(scenario, seed, storage_rules, counters);
       if (!violation) continue;
       std::cout << "noticed by cluster " << seed << ": " << violation->substr(0, violation->find('\n')) << std::endl;
       return;
     }
-    ADD_FAILURE() << kMostClusters << " clusters did not notice";
+    ADD_FAILURE() << kMaxClusters << " clusters did not notice";
   }
 };
 

@@ -76,7 +76,7 @@ class Process final : RaftNode::Owner {
   const Options& options_;
   Disk& disk_;
   Network& network_;
-  const Observer observer_{};
+  const LogCallbacks observer_{};
   SimulatedMachine machine_;
   SimulatedSnapshots snapshots_;
   Proposals proposals_;

@@ -219,7 +219,7 @@ void Schedule::lose_states_except(Node& kept) {
 // The leader reports that it cannot get a state, and that is true: no voter with a state can catch up from the log of
 // any voter.
 bool Schedule::needs_operator(const RaftNode& leader) const {
-  if (leader.trouble().empty()) return false;
+  if (leader.error().empty()) return false;
   Index first = leader.first();
   std::optional<Index> newest_state;
   for (const Member& member : leader.members().all) {
@@ -342,7 +342,7 @@ void Schedule::recover() {
   start_all();
   const Index committed = cluster_.history.newest();
   const std::uint64_t began = world_.step, elections = cluster_.history.counters.elections;
-  for (std::uint64_t last_without_trouble = began; !has_recovered(committed); cluster_.run(20)) {
+  for (std::uint64_t last_without_error = began; !has_recovered(committed); cluster_.run(20)) {
     if (world_.step - began > kRecoverySteps) throw Violation{"no recovery after the faults ended"};
     if (cluster_.history.counters.elections - elections > kRecoveryElections)
       throw Violation{"leadership moves from node to node after the faults ended"};
@@ -350,8 +350,8 @@ void Schedule::recover() {
     if (leader != nullptr && leader->raft()->takes_proposals()) propose(*leader);
     const bool does_not_start = std::ranges::any_of(
         cluster_.nodes, [](const auto& node) { return node->process && node->process->needs_its_state(); });
-    if (leader == nullptr || !needs_operator(*leader->raft())) last_without_trouble = world_.step;
-    if (does_not_start || world_.step - last_without_trouble > kStepsUntilOperatorActs) put_states_back();
+    if (leader == nullptr || !needs_operator(*leader->raft())) last_without_error = world_.step;
+    if (does_not_start || world_.step - last_without_error > kStepsUntilOperatorActs) put_states_back();
   }
   cluster_.held = held;
 }
@@ -364,7 +364,7 @@ std::string Schedule::describe() const {
     out += fmt::format(
         "\n  node {}: {} in term {}, log {} to {}, commit {}, applied {}, snapshot {}{}{}; members at {}:", node->id(),
         to_string(raft->role()), raft->term(), raft->first(), raft->last(), raft->commit(), raft->applied(),
-        raft->snapshot(), raft->lacks_state() ? ", no state " : "", raft->trouble(), raft->members_index());
+        raft->snapshot(), raft->lacks_state() ? ", no state " : "", raft->error(), raft->members_index());
     for (const Member& member : raft->members().all) {
       const bool same_folder = cluster_.node(member.node).disk.member == member.id;
       out += fmt::format(" {} ({}{})", member.node, to_string(member.membership), same_folder ? "" : ", other folder");
@@ -383,7 +383,7 @@ void Schedule::run() {
       cluster_.run(world_.random(6 * kStepsOfATimeout));
       // Otherwise the rest of the schedule would commit nothing.
       const Node* const leader = cluster_.leader();
-      if (leader == nullptr || !leader->raft()->trouble().empty()) recover();
+      if (leader == nullptr || !leader->raft()->error().empty()) recover();
     }
     inject_fault();
   }

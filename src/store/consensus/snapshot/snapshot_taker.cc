@@ -8,11 +8,11 @@
 namespace cc::consensus {
 namespace {
 
-constexpr std::uint64_t kBytesOfAnEntry = 64;       // overhead of an entry beside its content
-constexpr std::uint64_t kMostBytesKept = 8u << 20;  // entries in memory that a snapshot also contains
-constexpr std::uint64_t kRarelyAtMost = 4;          // maximum factor between snapshots of a large state
-constexpr std::uint64_t kTimesApart = 8;            // each node delays its snapshots by this part of the interval
-constexpr std::uint64_t kMostKeptForMembers = 8;    // so many times snapshot_after_bytes
+constexpr std::uint64_t kBytesOfAnEntry = 64;      // overhead of an entry beside its content
+constexpr std::uint64_t kMaxBytesKept = 8u << 20;  // entries in memory that a snapshot also contains
+constexpr std::uint64_t kRarelyAtMost = 4;         // maximum factor between snapshots of a large state
+constexpr std::uint64_t kTimesApart = 8;           // each node delays its snapshots by this part of the interval
+constexpr std::uint64_t kMaxKeptForMembers = 8;    // so many times snapshot_after_bytes
 
 // A snapshot without a copy.
 Result<SnapshotReference> leave_in_place(StateMachine::Snapshot& snapshot) {
@@ -72,8 +72,8 @@ bool SnapshotTaker::copy_is_due(Index applied) const {
 // Keeps entries for a member that installs a copy or was disconnected, if they are not too many: without them it would
 // need another copy.
 bool SnapshotTaker::others_need_entries() const {
-  const std::uint64_t most = kMostKeptForMembers * options_.snapshot_after_bytes;
-  return bytes_applied_ - bytes_at_snapshot_ < most && owner_.member_is_behind(newest_.index);
+  const std::uint64_t max = kMaxKeptForMembers * options_.snapshot_after_bytes;
+  return bytes_applied_ - bytes_at_snapshot_ < max && owner_.member_is_behind(newest_.index);
 }
 
 bool SnapshotTaker::is_due(Index applied, const Members& members, bool requested) const {
@@ -81,9 +81,9 @@ bool SnapshotTaker::is_due(Index applied, const Members& members, bool requested
   if (copy_is_due(applied)) return entries > 0 || in_place_;
   if (entries == 0) return false;
   if (requested) return true;
-  const unsigned most = options_.snapshot_after_entries;
+  const unsigned max = options_.snapshot_after_entries;
   const bool due =
-      (most != 0 && entries >= most) || bytes_applied_ - bytes_at_snapshot_ >= bytes_between_snapshots(members);
+      (max != 0 && entries >= max) || bytes_applied_ - bytes_at_snapshot_ >= bytes_between_snapshots(members);
   return due && (is_copied(size_) || !others_need_entries());
 }
 
@@ -139,11 +139,11 @@ std::optional<SnapshotTaker::Taken> SnapshotTaker::end(Result<> how) {
   return Taken{.reference = reference, .until = newest_.index - std::min<Index>(taken->keep, newest_.index)};
 }
 
-// The number of newest entries in memory that fit into kMostBytesKept.
+// The number of newest entries in memory that fit into kMaxBytesKept.
 unsigned SnapshotTaker::entries_worth_keeping() const {
   unsigned count = 0;
   std::size_t bytes = 0;
-  for (auto size = entry_sizes_.rbegin(); size != entry_sizes_.rend() && bytes + *size <= kMostBytesKept; ++size) {
+  for (auto size = entry_sizes_.rbegin(); size != entry_sizes_.rend() && bytes + *size <= kMaxBytesKept; ++size) {
     bytes += *size;
     ++count;
   }

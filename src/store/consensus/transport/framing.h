@@ -60,10 +60,10 @@ struct Hello {
   bool wanted = false;           // this node was configured to connect to the other one
   std::optional<Error> refusal;  // this node has read the other's hello, and rejects it
   NodeId to{};                   // the node for which the connection is meant; empty: unknown
-  // The IP addresses at which this node is connected to nodes that have host names; kMostReportedAddresses at most.
+  // The IP addresses at which this node is connected to nodes that have host names; kMaxReportedAddresses at most.
   std::map<NodeId, std::string> addresses{};
 };
-inline constexpr std::size_t kMostReportedAddresses = 32;  // so that a hello fits into a record
+inline constexpr std::size_t kMaxReportedAddresses = 32;  // so that a hello fits into a record
 
 std::string encode(const Hello& hello);
 Result<Hello> decode_hello(std::string_view text);

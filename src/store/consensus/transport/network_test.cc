@@ -276,13 +276,13 @@ TEST_F(NetworkTest, CanShutDownAtAnyTime) {
     if (i % 2 == 0) EXPECT_TRUE(two->until([&] { return two->mets[1] > 0; }));
     for (int j = 0; j < i; ++j)
       (*two)->send(1, std::string(1u << 20, 'x'));
-    std::atomic<int> told = 0;
+    std::atomic<int> notified = 0;
     (*two)->fetch(one->peer(), "1", folder.path() / "into", [&](Result<> how) {
       EXPECT_FALSE(how);
-      ++told;
+      ++notified;
     });
     two->stop();
-    EXPECT_EQ(told, 1);
+    EXPECT_EQ(notified, 1);
   }
 }
 

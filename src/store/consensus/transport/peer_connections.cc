@@ -21,10 +21,10 @@ constexpr std::chrono::seconds kLongestCloseTimeout{2};
 constexpr std::chrono::minutes kComplaint{1};
 // DNS keeps the first answer for the name of a Service, so that should be asked only when it has the new pods.
 constexpr std::chrono::seconds kBeforeServiceSearch{3};
-constexpr std::size_t kMostGuesses = 4;  // each wrong one can take the whole timeout
-constexpr int kRedialTime = 8;           // part of the timeout in which a running node accepts a new connection
-constexpr int kPings = 4;                // within the timeout
-constexpr int kSilence = 4;              // multiple of the timeout after which a silent node is disconnected
+constexpr std::size_t kMaxGuesses = 4;  // each wrong one can take the whole timeout
+constexpr int kRedialTime = 8;          // part of the timeout in which a running node accepts a new connection
+constexpr int kPings = 4;               // within the timeout
+constexpr int kSilence = 4;             // multiple of the timeout after which a silent node is disconnected
 
 Task<> wait_for(asio::steady_timer& timer) {
   boost::system::error_code ignored;
@@ -180,7 +180,7 @@ Hello PeerConnections::hello_to(const NodeId& node) const {
               .refusal = std::nullopt,
               .to = node};
   for (const auto& [other, each] : outgoing_) {
-    if (other == node || !each->connection || hello.addresses.size() == kMostReportedAddresses) continue;
+    if (other == node || !each->connection || hello.addresses.size() == kMaxReportedAddresses) continue;
     if (const auto address = known_.of(each->dialed.peer)) hello.addresses[other] = address->to_string();
   }
   return hello;
@@ -305,7 +305,7 @@ std::optional<asio::ip::address> PeerConnections::source_of(const Peer& peer) co
 IpAddresses PeerConnections::guesses_for(const Peer& peer) const {
   IpAddresses guesses;
   const auto add = [&](const std::optional<asio::ip::address>& address) {
-    if (address && guesses.size() < kMostGuesses && std::ranges::count(guesses, *address) == 0)
+    if (address && guesses.size() < kMaxGuesses && std::ranges::count(guesses, *address) == 0)
       guesses.push_back(*address);
   };
   add(source_of(peer));

@@ -9,7 +9,7 @@ bool SendQueues::put(const NodeId& to, std::string message) {
   const auto found = queues_.find(to);
   if (found == queues_.end()) return false;
   SendQueue& queue = *found->second;
-  if (queue.bytes >= kMostBytes || queue.messages >= kMostMessages) return false;
+  if (queue.bytes >= kMaxBytes || queue.messages >= kMaxMessages) return false;
   queue.bytes += message.size();
   ++queue.messages;
   queue.waiting.push_back(std::move(message));

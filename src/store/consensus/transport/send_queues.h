@@ -15,7 +15,7 @@ namespace cc::consensus {
 class SendQueues {
  public:
   // Limits for each node. A message is accepted below them, whatever its size.
-  static constexpr std::size_t kMostBytes = 64u << 20, kMostMessages = 65536;
+  static constexpr std::size_t kMaxBytes = 64u << 20, kMaxMessages = 65536;
 
   // The queue of one connection.
   class SendQueue {

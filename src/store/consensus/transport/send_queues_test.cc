@@ -39,9 +39,9 @@ TEST_F(SendQueuesTest, DropsMessagesWithoutAReceiver) {
 
 TEST_F(SendQueuesTest, AcceptsMessagesAgainAfterSending) {
   const auto queue = queues.open(1);
-  for (std::size_t i = 0; i < SendQueues::kMostMessages + 5; ++i)
+  for (std::size_t i = 0; i < SendQueues::kMaxMessages + 5; ++i)
     queues.put(1, "x");
-  EXPECT_EQ(taken(*queue).size(), SendQueues::kMostMessages);
+  EXPECT_EQ(taken(*queue).size(), SendQueues::kMaxMessages);
   queues.put(1, "x");
   EXPECT_TRUE(taken(*queue).empty());  // the taken messages are not sent yet
   queues.sent(*queue, 1, 1);
@@ -51,8 +51,8 @@ TEST_F(SendQueuesTest, AcceptsMessagesAgainAfterSending) {
 
 TEST_F(SendQueuesTest, LimitsBytes) {
   const auto queue = queues.open(1);
-  queues.put(1, std::string(SendQueues::kMostBytes - 1, 'x'));
-  queues.put(1, std::string(SendQueues::kMostBytes, 'x'));
+  queues.put(1, std::string(SendQueues::kMaxBytes - 1, 'x'));
+  queues.put(1, std::string(SendQueues::kMaxBytes, 'x'));
   queues.put(1, "does not fit");
   EXPECT_EQ(taken(*queue).size(), 2u);
 }

@@ -93,18 +93,18 @@ Task<Result<>> offer_file(SecureChannel& channel, const Path& folder, asio::thre
   CO_TRY(const Record wanted, co_await channel.next());
   if (wanted.type != RecordType::name) co_return fail(errors::PeerSentNoFileName{});
   auto file = co_await offload(workers, [&] { return open_offered(folder, wanted.content); });
-  std::optional<Error> trouble;
+  std::optional<Error> error;
   if (file) {
     Sending sending(*std::move(file));
-    while (!sending.at_end() && !trouble) {
+    while (!sending.at_end() && !error) {
       const auto record = co_await offload(workers, [&] { return sending.next(); });
       if (record) CO_TRYV(co_await channel.node_socket().write(*record));
-      if (!record) trouble = record.error();
+      if (!record) error = record.error();
     }
   } else {
-    trouble = std::move(file).error();
+    error = std::move(file).error();
   }
-  if (trouble) CO_TRYV(co_await channel.say(RecordType::refusal, encode(*trouble)));
+  if (error) CO_TRYV(co_await channel.say(RecordType::refusal, encode(*error)));
   co_return Result<>{};
 }
 

@@ -16,7 +16,7 @@ namespace cc::consensus {
 
 class UnauthenticatedConnections {
  public:
-  static constexpr std::size_t kMost = 64;
+  static constexpr std::size_t kMax = 64;
 
   // The place of one connection, until this is destroyed.
   class Place {

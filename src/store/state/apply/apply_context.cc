@@ -18,25 +18,24 @@ using namespace std::string_view_literals;
 // Audit records. Deleting those of a whole transaction at its end would delay many responses.
 constexpr std::uint64_t kDeleteEvery = 256;
 
-// Removes the oldest rows until `at_most` are left, but none with an id greater than `until`. `sql` removes a number of
+// Removes the oldest rows until `limit` are left, but none with an id greater than `until`. `sql` removes a number of
 // rows, up to an id.
 template <std::size_t N>
-void delete_oldest(Database& db, RowNumbers& numbers, std::uint64_t at_most, std::uint64_t until,
-                   const char (&sql)[N]) {
-  if (numbers.count() <= at_most) return;
-  numbers.first += static_cast<std::uint64_t>(db.run(sql, numbers.count() - at_most, until));
+void delete_oldest(Database& db, RowNumbers& numbers, std::uint64_t limit, std::uint64_t until, const char (&sql)[N]) {
+  if (numbers.count() <= limit) return;
+  numbers.first += static_cast<std::uint64_t>(db.run(sql, numbers.count() - limit, until));
 }
 
-// Removes the oldest rows of the actor who has most, until `at_most` are left, but none with an id greater than
+// Removes the oldest rows of the actor who has most, until `limit` are left, but none with an id greater than
 // `until`. So one caller cannot push out the records of the others.
-void delete_attempts_of_largest_actor(Database& db, AttemptRows& rows, bool is_access, std::uint64_t at_most,
+void delete_attempts_of_largest_actor(Database& db, AttemptRows& rows, bool is_access, std::uint64_t limit,
                                       std::uint64_t until) {
-  while (rows.count > at_most) {
+  while (rows.count > limit) {
     const auto largest =
         std::ranges::max_element(rows.by_actor, {}, [](const auto& each) { return each.second.count(); });
     RowNumbers& numbers = largest->second;
     // After an outage of the archive the excess is large. It is then taken in steps, from several actors.
-    const std::uint64_t wanted = std::min<std::uint64_t>(rows.count - at_most, numbers.count() / 16 + 1);
+    const std::uint64_t wanted = std::min<std::uint64_t>(rows.count - limit, numbers.count() / 16 + 1);
     const auto deleted = static_cast<std::uint64_t>(
         db.run("DELETE FROM attempt WHERE is_access = ? AND actor = ? AND number < ? AND +id <= ?", is_access,
                largest->first, numbers.first + wanted, until));

@@ -163,8 +163,8 @@ Result<std::vector<Freeze>> changed_freezes(const ApplyContext& context, const l
   for (const log::Freeze& each : what.add_freezes())
     freezes.push_back(freeze_of(each));
   std::erase_if(freezes, [&](const Freeze& each) { return !each.weekly && each.until <= context.now(); });
-  constexpr std::size_t kMostFreezes = 100;
-  if (freezes.size() > kMostFreezes) return fail(errors::TooManyFreezeTimes{.limit = kMostFreezes});
+  constexpr std::size_t kMaxFreezes = 100;
+  if (freezes.size() > kMaxFreezes) return fail(errors::TooManyFreezeTimes{.limit = kMaxFreezes});
   return freezes;
 }
 

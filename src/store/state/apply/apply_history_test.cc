@@ -46,8 +46,8 @@ class HistoryRetention : public StateTest {
     return found;
   }
   Queries::Forgettable forgettable(std::uint64_t versions, std::chrono::milliseconds audit = 100h,
-                                   std::size_t at_most = 1000) {
-    return Queries(file).forgettable({.versions = versions, .audit = audit}, Wall(), at_most).value();
+                                   std::size_t limit = 1000) {
+    return Queries(file).forgettable({.versions = versions, .audit = audit}, Wall(), limit).value();
   }
   log::Command at(std::chrono::milliseconds elapsed) {
     log::Command command = forget({});

@@ -74,14 +74,14 @@ std::uint64_t count_revoked(ApplyContext& context, const std::string& user) {
 
 // All nodes keep all keys in memory, so users who are not administrators have a limit.
 Result<> check_room_for_delegated_key(ApplyContext& context) {
-  constexpr std::uint64_t kMostDelegatedKeys = 1000;
+  constexpr std::uint64_t kMaxDelegatedKeys = 1000;
   const std::string& user = context.command.actor();
   TRYV(require_user(context, user));  // if it has just been deleted, nothing would end the key
   Rows rows = context.db.query(
       "SELECT count(*) FROM access_key WHERE created_by = ? AND revoked = 0 AND (expires IS NULL OR expires > ?)", user,
       context.command.time_ms());
-  if (!rows.next() || rows.number(0) < kMostDelegatedKeys) return {};
-  return fail(errors::TooManyKeysOfUser{.user = user, .limit = kMostDelegatedKeys});
+  if (!rows.next() || rows.number(0) < kMaxDelegatedKeys) return {};
+  return fail(errors::TooManyKeysOfUser{.user = user, .limit = kMaxDelegatedKeys});
 }
 
 std::string describe(const std::string& display_name, bool disabled, bool password_changed) {

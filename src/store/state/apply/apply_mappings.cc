@@ -84,8 +84,8 @@ Result<> apply(ApplyContext& context, const log::PutMapping& what) {
     context.audit_unchanged();
     return {};
   }
-  if (!before && context.db.number("SELECT count(*) FROM name_mapping") >= kMostMappings)
-    return fail(errors::TooManyMappings{.limit = kMostMappings});
+  if (!before && context.db.number("SELECT count(*) FROM name_mapping") >= kMaxMappings)
+    return fail(errors::TooManyMappings{.limit = kMaxMappings});
   TRYV(check_rules_for_mapping(context, kind, before.value_or(what.name()), what.target()));
   store_mapping(context, what);
   context.outcome.set_created(!before);

@@ -42,7 +42,7 @@ void replace_content_row(Database& db, const ContentRow& row) {
 // the publish that replaces it.
 std::uint64_t turn_into_difference(Database& db, std::uint64_t id, std::uint64_t base, std::string_view of_base) {
   const auto row = find_content_row(db, id);
-  if (!row || row->dependents >= kMostDifferences) return 0;
+  if (!row || row->dependents >= kMaxDifferences) return 0;
   const auto content = zstd_decompress(row->frame, kLargestDecompressed);
   if (!content) return 0;
   std::string difference = zstd_compress(*content, of_base);
@@ -90,7 +90,7 @@ const std::string* CompressedContents::read(std::uint64_t id) {
   std::uint64_t next = id;
   while (next != 0 && !(last_ && next == last_id_)) {
     auto row = find_content_row(db_, next);
-    if (!row || frames.size() > kMostDifferences) return nullptr;
+    if (!row || frames.size() > kMaxDifferences) return nullptr;
     frames.push_back(std::move(row->frame));
     next = row->base;
   }

@@ -15,7 +15,7 @@
 namespace cc::state {
 
 // To read any content takes one frame and at most so many differences.
-constexpr std::uint64_t kMostDifferences = 31;
+constexpr std::uint64_t kMaxDifferences = 31;
 
 // Whether its content belongs into this table. A secret is never compressed: the size would tell something about it.
 bool is_stored_compressed(std::uint64_t size, bool secret);

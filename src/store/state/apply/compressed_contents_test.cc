@@ -49,11 +49,11 @@ class StoredHistory : public StateTest {
 };
 
 TEST_F(StoredHistory, CostsWhatChangedAndHasAWholeContentWithinReach) {
-  publish_versions(3 * (kMostDifferences + 1));
+  publish_versions(3 * (kMaxDifferences + 1));
   EXPECT_EQ(number("SELECT count(*) FROM compressed_content WHERE base = 0"), 3u);
   EXPECT_LT(number("SELECT max(length(frame)) FROM compressed_content WHERE base <> 0"), 60u);
   EXPECT_EQ(number("SELECT sum(length(content)) FROM release"), 0u);
-  for (Version version = 1; version <= 3 * (kMostDifferences + 1); ++version)
+  for (Version version = 1; version <= 3 * (kMaxDifferences + 1); ++version)
     ASSERT_EQ(read(version), content_of(version));
 }
 

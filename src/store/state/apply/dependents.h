@@ -1,7 +1,7 @@
 // What happens to everything that depends on a user or an access key when that ends:
 //
 //                                   deleted, revoked    disabled    the role for it is revoked
-//   logins, watches, streams        ended               ended       (each read is authorised)
+//   logins, watches, streams        ended               ended       (each read is authorized)
 //   keys for pipelines              ended               paused      paused
 //   delegated keys (role keys)      ended               paused      paused
 //   other keys of applications      kept                kept        kept

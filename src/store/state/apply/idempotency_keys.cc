@@ -121,7 +121,7 @@ IdempotencyKeys::Clock IdempotencyKeys::clock_at(const log::Command& command) co
 
 bool IdempotencyKeys::forgotten(std::uint64_t sequence, Clock answered, Clock now, const Options& options) const {
   if (answered + options.remember_requests < now) return true;
-  const bool too_many = sequence + options.remember_requests_at_most <= last_;
+  const bool too_many = sequence + options.max_remembered_requests <= last_;
   return too_many && answered + options.remember_requests_at_least < now;
 }
 

@@ -137,7 +137,7 @@ class LimitedIdempotencyTest : public IdempotencyTest {
 
   LimitedIdempotencyTest()
       : IdempotencyTest(
-            {.remember_requests_at_most = 3, .remember_requests_at_least = std::chrono::milliseconds(kShort)}) {}
+            {.max_remembered_requests = 3, .remember_requests_at_least = std::chrono::milliseconds(kShort)}) {}
 
   log::Command publish(std::int64_t after_ms) {
     log::Command command = commands.publish(kKey, "a: 1\n");

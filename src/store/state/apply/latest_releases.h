@@ -32,12 +32,12 @@ class LatestReleaseCache {
     return at == all_.end() ? nullptr : &at->second;
   }
   void put(const std::string& key, LatestRelease current) {
-    if (all_.size() >= kMost) all_.clear();
+    if (all_.size() >= kMax) all_.clear();
     all_.insert_or_assign(key, std::move(current));
   }
 
  private:
-  static constexpr std::size_t kMost = 2048;
+  static constexpr std::size_t kMax = 2048;
   boost::unordered_flat_map<std::string, LatestRelease> all_;
 };
 

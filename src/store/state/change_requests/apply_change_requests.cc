@@ -26,9 +26,9 @@ namespace cc::state {
 namespace {
 
 constexpr std::uint64_t kKeptRequests = 10'000;  // the newest closed change requests
-constexpr int kMostComments = 1000;              // for each change request; a comment has up to 4 KiB
+constexpr int kMaxComments = 1000;               // for each change request; a comment has up to 4 KiB
 // For the change requests of one author that are not closed.
-constexpr std::uint64_t kMostOpenRequests = 200, kMostOpenBytes = 128u << 20;
+constexpr std::uint64_t kMaxOpenRequests = 200, kMaxOpenBytes = 128u << 20;
 
 constexpr std::string_view kOpen = "open", kSentBack = "sent_back", kPublished = "published", kWithdrawn = "withdrawn";
 
@@ -149,17 +149,17 @@ Result<> check_room_of_author(ApplyContext& context, const StoredChangeRequest& 
       "WHERE r.author = ? AND r.status IN ('open', 'sent_back') AND r.number <> ?",
       request.author, request.number);
   others.next();
-  if (request.number == 0 && others.number(0) >= kMostOpenRequests) {
-    return fail(errors::TooManyOpenChangeRequests{.author = request.author, .limit = kMostOpenRequests});
+  if (request.number == 0 && others.number(0) >= kMaxOpenRequests) {
+    return fail(errors::TooManyOpenChangeRequests{.author = request.author, .limit = kMaxOpenRequests});
   }
   std::uint64_t bytes = others.number(1);
   for (const log::ChangeItem& item : items) {
     bytes +=
         item.keep() ? proposed_size(context.db, request.number, key_of(item.key()).to_string()) : item.content().size();
   }
-  if (bytes <= kMostOpenBytes) return {};
-  return fail(errors::OpenChangeRequestsTooLarge{.author = request.author, .limit = format_size(kMostOpenBytes)},
-              json_text({{"limit_bytes", kMostOpenBytes}}));
+  if (bytes <= kMaxOpenBytes) return {};
+  return fail(errors::OpenChangeRequestsTooLarge{.author = request.author, .limit = format_size(kMaxOpenBytes)},
+              json_text({{"limit_bytes", kMaxOpenBytes}}));
 }
 
 // Replaces the stored contents of the change request, as it was before, by those of `items`. Kept ones are not touched.
@@ -364,8 +364,8 @@ Result<> check_room_for_event(ApplyContext& context, const StoredChangeRequest& 
   if (verdict != "comment") return {};
   Rows comments =
       context.db.query("SELECT count(*) FROM change_event WHERE request = ? AND what = 'comment'", request.number);
-  if (comments.next() && comments.integer(0) < kMostComments) return {};
-  return fail(errors::TooManyComments{.number = request.number, .limit = kMostComments});
+  if (comments.next() && comments.integer(0) < kMaxComments) return {};
+  return fail(errors::TooManyComments{.number = request.number, .limit = kMaxComments});
 }
 
 // Publishes the contents for some instances first. requires: context.reviewed

@@ -39,7 +39,7 @@ bool can_approve(Database& database, const std::string& user, const log::ChangeR
 }
 
 std::vector<std::string> find_possible_approvers(Database& database, const log::ChangeRequest& request,
-                                                 std::size_t at_most) {
+                                                 std::size_t limit) {
   // Most users are ruled out by the first config.
   const log::Key& first = request.items(0).key();
   std::set<std::string> publishers;
@@ -52,7 +52,7 @@ std::vector<std::string> find_possible_approvers(Database& database, const log::
   }
   std::vector<std::string> users;
   for (const std::string& user : publishers) {
-    if (users.size() == at_most) break;
+    if (users.size() == limit) break;
     if (can_approve(database, user, request)) users.push_back(user);
   }
   return users;

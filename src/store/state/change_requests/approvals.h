@@ -23,7 +23,7 @@ Reviewer find_reviewer(Database& database, const std::string& user, const log::C
 bool can_approve(Database& database, const std::string& user, const log::ChangeRequest& request);
 // The first users, by name, who can.
 std::vector<std::string> find_possible_approvers(Database& database, const log::ChangeRequest& request,
-                                                 std::size_t at_most);
+                                                 std::size_t limit);
 // Whether it is the user's turn. A request that was sent back waits for its authors. An open one waits for its named
 // reviewers until they have approved. Without such reviewers, it waits for all who can approve, until it has the
 // approvals that its environment needs, and at least one. requires: `request` comes from put_review()

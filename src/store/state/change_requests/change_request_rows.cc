@@ -12,7 +12,7 @@
 namespace cc::state {
 namespace {
 
-constexpr int kMostKeptEvents = 2000;  // for each change request
+constexpr int kMaxKeptEvents = 2000;  // for each change request
 
 template <class Message>
 void parse_body(std::string_view bytes, Message& into) {
@@ -68,7 +68,7 @@ void store_new_events(Database& database, StoredChangeRequest& request) {
         "DELETE FROM change_event WHERE request = ?1 AND sequence = CASE "
         "WHEN (SELECT count(*) FROM change_event WHERE request = ?1) >= ?2 THEN "
         "(SELECT min(sequence) FROM change_event WHERE request = ?1 AND sequence > 1 AND what <> 'comment') END",
-        request.number, kMostKeptEvents);
+        request.number, kMaxKeptEvents);
     database.run(
         "INSERT INTO change_event SELECT ?1, coalesce(max(sequence), 0) + 1, ?2, ?3 FROM change_event "
         "WHERE request = ?1",

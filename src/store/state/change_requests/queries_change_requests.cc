@@ -68,11 +68,11 @@ Result<ChangeRequest> Queries::change_request(std::uint64_t number, const Visibl
   });
 }
 
-Result<std::vector<std::string>> Queries::possible_approvers(std::uint64_t number, std::size_t at_most) const {
+Result<std::vector<std::string>> Queries::possible_approvers(std::uint64_t number, std::size_t limit) const {
   return query([&](Database& db) -> Result<std::vector<std::string>> {
     const auto request = find_change_request_body(db, number);
     if (!request || request->is_closed()) return std::vector<std::string>();
-    return find_possible_approvers(db, request->body, at_most);
+    return find_possible_approvers(db, request->body, limit);
   });
 }
 

@@ -12,7 +12,7 @@
 namespace cc::state {
 
 struct NotificationFeed::Impl {
-  Impl(Path file, std::size_t at_most) : connections(std::move(file), at_most) {}
+  Impl(Path file, std::size_t limit) : connections(std::move(file), limit) {}
 
   template <class Question>
   auto query(const Deadline& until, const Question& question) -> decltype(question(std::declval<Database&>())) {
@@ -59,15 +59,15 @@ Result<std::vector<Delivery>> NotificationFeed::waiting(const std::string& subsc
   });
 }
 
-Result<NotificationFeed::Changes> NotificationFeed::changes(std::uint64_t after, std::size_t at_most,
+Result<NotificationFeed::Changes> NotificationFeed::changes(std::uint64_t after, std::size_t limit,
                                                             const Deadline& until) const {
   return impl_->query(until, [&](Database& db) -> Result<Changes> {
     Changes changes{.until = after};
-    Rows rows = db.query("SELECT " CC_AUDIT_COLUMNS " FROM audit WHERE id > ? ORDER BY id LIMIT ?", after, at_most);
+    Rows rows = db.query("SELECT " CC_AUDIT_COLUMNS " FROM audit WHERE id > ? ORDER BY id LIMIT ?", after, limit);
     while (rows.next())
       changes.records.push_back(kAuditTable.read(rows));
     if (!changes.records.empty()) changes.until = changes.records.back().id;
-    changes.all = changes.records.size() < at_most;
+    changes.all = changes.records.size() < limit;
     return changes;
   });
 }

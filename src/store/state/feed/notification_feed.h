@@ -42,7 +42,7 @@ class NotificationFeed {
     std::uint64_t until = 0;  // all records up to this id have been read
     bool all = true;          // there are no further records
   };
-  Result<Changes> changes(std::uint64_t after, std::size_t at_most, const Deadline& until) const;
+  Result<Changes> changes(std::uint64_t after, std::size_t limit, const Deadline& until) const;
   Result<std::uint64_t> newest(const Deadline& until) const;  // id of an audit record
 
   // The highest id of audit records that are older than `age`, by the clock of the cluster

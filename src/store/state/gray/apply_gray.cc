@@ -137,7 +137,7 @@ Result<PlannedGrayRelease> plan_gray_release(ApplyContext& context, const log::P
   TRYV(check_steps_allowed(context, what, environment));
   if (what.has_expected()) TRYV(check_expected_gray(what.expected(), of, what.name()));
   if (starts && content == nullptr) return fail(errors::GrayReleaseNeedsContent{.key = of.key, .name = what.name()});
-  if (starts && of.all.size() >= kMostGrayReleases) {
+  if (starts && of.all.size() >= kMaxGrayReleases) {
     return fail(errors::TooManyGrayReleases{.key = of.key, .limit = of.all.size()});
   }
   PlannedGrayRelease planned{.before = of.named,

@@ -7,7 +7,7 @@
 namespace cc::state {
 namespace {
 
-constexpr std::size_t kMostItems = 1000;
+constexpr std::size_t kMaxItems = 1000;
 
 std::unexpected<Error> unknown_cursor() {
   return fail(errors::CursorInvalid{});
@@ -16,8 +16,8 @@ std::unexpected<Error> unknown_cursor() {
 }  // namespace
 
 Result<std::string> decode_cursor(const PageRequest& page, char kind) {
-  if (page.limit == 0 || page.limit > kMostItems)
-    return fail(errors::PageLimitOutOfRange{.limit = page.limit, .most = kMostItems});
+  if (page.limit == 0 || page.limit > kMaxItems)
+    return fail(errors::PageLimitOutOfRange{.limit = page.limit, .max = kMaxItems});
   if (page.cursor.empty()) return std::string();
   const auto text = from_base64url(page.cursor);
   if (!text || text->size() < 2 || text->front() != kind) return unknown_cursor();

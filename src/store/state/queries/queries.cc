@@ -10,7 +10,7 @@ namespace cc::state {
 namespace {
 
 // flush() cannot be cancelled: it is called repeatedly with this limit.
-constexpr std::chrono::milliseconds kSearchPatience = std::chrono::seconds(1);
+constexpr std::chrono::milliseconds kSearchTimeout = std::chrono::seconds(1);
 
 }  // namespace
 
@@ -21,7 +21,7 @@ Queries::~Queries() = default;
 
 Result<> Queries::Impl::flushed(const Deadline& until) const {
   for (;;) {
-    auto done = flush(std::min(until.left(), kSearchPatience));
+    auto done = flush(std::min(until.left(), kSearchTimeout));
     if (done || done.error().code != Code::timeout) return done;
     if (until.passed()) {
       return fail(errors::StateNotWrittenInTime{});

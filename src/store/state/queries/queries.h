@@ -118,7 +118,7 @@ class Queries {
   // With the contents that `with_content` selects, in their stored form; by default with all.
   Result<ChangeRequest> change_request(std::uint64_t number, const Visible& with_content = {}) const;
   // The first users, by name, whose approval of it would count; none if it is closed.
-  Result<std::vector<std::string>> possible_approvers(std::uint64_t number, std::size_t at_most) const;
+  Result<std::vector<std::string>> possible_approvers(std::uint64_t number, std::size_t limit) const;
   // From the last commit, because it is called every second.
   Result<std::vector<DueChangeRequest>> due_change_requests(Wall now) const;
   // The gray releases of one config, or of all configs whose keys begin with `key`; by key, and in the order in which
@@ -149,7 +149,7 @@ class Queries {
 
   // The addresses of successful logins from the stored audit records, newest first, without duplicates. From the last
   // commit.
-  Result<std::vector<LoginAddress>> recent_logins(std::size_t at_most) const;
+  Result<std::vector<LoginAddress>> recent_logins(std::size_t limit) const;
 
   // Retention rules. Ages are measured by the cluster's clock (store/state/cluster_clock.h).
   struct Keep {
@@ -167,7 +167,7 @@ class Queries {
     ArchiveProgress archived;              // as last reported to the state
     std::chrono::milliseconds elapsed{0};  // the time of the cluster's clock
   };
-  Result<Forgettable> forgettable(const Keep& keep, Wall now, std::size_t at_most) const;
+  Result<Forgettable> forgettable(const Keep& keep, Wall now, std::size_t limit) const;
 
   // By name.
   Result<std::vector<Subscription>> subscriptions() const;

@@ -45,13 +45,13 @@ Result<Page<AuditRecord>> Queries::audit(const AuditFilter& filter, const PageRe
   });
 }
 
-Result<std::vector<LoginAddress>> Queries::recent_logins(std::size_t at_most) const {
+Result<std::vector<LoginAddress>> Queries::recent_logins(std::size_t limit) const {
   return query_committed([&](Database& db) -> Result<std::vector<LoginAddress>> {
     std::vector<LoginAddress> logins;
     Rows rows = db.query(
         "SELECT actor, address FROM attempt WHERE action = 'login' AND outcome = 'done' GROUP BY actor, address "
         "ORDER BY max(id) DESC LIMIT ?",
-        at_most);
+        limit);
     while (rows.next())
       logins.push_back({.user = rows.text(0), .address = rows.text(1)});
     return logins;

@@ -59,7 +59,7 @@ class ContentSearch {
       const auto at = std::ranges::lower_bound(matches, match.line, {}, &TextMatch::line);
       if (at == matches.end() || at->line != match.line) matches.insert(at, std::move(match));
     }
-    matches.resize(std::min(matches.size(), TextSearch::kMostMatches));
+    matches.resize(std::min(matches.size(), TextSearch::kMaxMatches));
   }
 
   // Optional information: only for contents that can be parsed quickly.

@@ -12,14 +12,14 @@ namespace {
 constexpr std::chrono::hours kKeptForSubscribers{24 * 30};
 
 // All subscriptions have processed the audit records up to this id.
-std::uint64_t told_until(Database& db) {
+std::uint64_t notified_until(Database& db) {
   Rows rows = db.query("SELECT min(position) FROM subscription");
   return rows.next() && !rows.null(0) ? rows.number(0) : ArchiveProgress::kAll;
 }
 
 }  // namespace
 
-Result<Queries::Forgettable> Queries::forgettable(const Keep& keep, Wall now, std::size_t at_most) const {
+Result<Queries::Forgettable> Queries::forgettable(const Keep& keep, Wall now, std::size_t limit) const {
   return query_committed([&](Database& db) -> Result<Forgettable> {
     const ClusterClock ages = read_cluster_clock(db);
     Forgettable found{.archived = read_archive_progress(db), .elapsed = ages.now()};
@@ -32,7 +32,7 @@ Result<Queries::Forgettable> Queries::forgettable(const Keep& keep, Wall now, st
           "GROUP BY version ORDER BY version DESC LIMIT 1 OFFSET ?1) WHERE c.version > ?1 "
           "AND EXISTS (SELECT 1 FROM release WHERE config = c.number AND version <= c.version - ?1) "
           "AND r.id <> c.release AND r.id <= ?2 LIMIT ?3",
-          keep.versions, found.archived.forgettable_release(), at_most);
+          keep.versions, found.archived.forgettable_release(), limit);
       while (rows.next())
         found.releases.push_back(rows.number(0));
     }
@@ -43,15 +43,15 @@ Result<Queries::Forgettable> Queries::forgettable(const Keep& keep, Wall now, st
           "SELECT id FROM stranger_attempt WHERE id <= ?1 AND id < (SELECT max(id) FROM stranger_attempt) "
           "ORDER BY id LIMIT ?2",
           std::min({found.archived.forgettable_audit(), ages.audit_older_than(keep.audit),
-                    std::max(told_until(db), ages.audit_older_than(keep.audit + kKeptForSubscribers))}),
-          at_most);
+                    std::max(notified_until(db), ages.audit_older_than(keep.audit + kKeptForSubscribers))}),
+          limit);
       while (rows.next())
         found.audit_until = rows.number(0);
     }
     // Expiry is checked by this node's clock, the age by the cluster's clock.
     {
       Rows rows = db.query("SELECT id, revision FROM revoked_token WHERE expires < ? ORDER BY revision LIMIT ?",
-                           milliseconds(now), at_most);
+                           milliseconds(now), limit);
       while (rows.next()) {
         if (ages.age_of(rows.number(1)) > keep.tokens) found.tokens.push_back(rows.text(0));
       }
@@ -59,7 +59,7 @@ Result<Queries::Forgettable> Queries::forgettable(const Keep& keep, Wall now, st
     Rows rows = db.query(
         "SELECT id, revision, revoked, expires - created FROM access_key WHERE revoked = 1 OR expires <= ? "
         "ORDER BY revision DESC, id LIMIT ? OFFSET ?",
-        milliseconds(now), at_most, keep.ended_keys);
+        milliseconds(now), limit, keep.ended_keys);
     while (rows.next()) {
       const bool lived =
           rows.flag(2) || ages.age_of(rows.number(1)).count() >= static_cast<std::int64_t>(rows.number(3));

@@ -9,8 +9,7 @@
 namespace cc::state {
 
 struct Queries::Impl {
-  Impl(Path file, std::size_t at_most, Flush settle_)
-      : connections(std::move(file), at_most), flush(std::move(settle_)) {}
+  Impl(Path file, std::size_t limit, Flush settle_) : connections(std::move(file), limit), flush(std::move(settle_)) {}
 
   Result<> flushed(const Deadline& until) const;
 

@@ -354,9 +354,9 @@ TEST_F(Deadlines, EndTheWaitForAConnection) {
 
 TEST_F(Deadlines, EndTheWaitForACommit) {
   int waits = 0;
-  std::chrono::milliseconds patience{};
+  std::chrono::milliseconds timeout{};
   const Queries waiting(file, 1, [&](std::chrono::milliseconds given) -> Result<> {
-    patience = given;
+    timeout = given;
     clock.advance(given);
     if (++waits == 3) return {};
     return fail(Code::timeout, "not yet");
@@ -366,7 +366,7 @@ TEST_F(Deadlines, EndTheWaitForACommit) {
   waits = 0;
   EXPECT_EQ(waiting.until(in(std::chrono::milliseconds(1200))).environments().error().code, Code::timeout);
   EXPECT_EQ(waits, 2);
-  EXPECT_EQ(patience, std::chrono::milliseconds(200));
+  EXPECT_EQ(timeout, std::chrono::milliseconds(200));
 }
 
 TEST_F(Deadlines, PassImmediatelyAfterAStopRequest) {

@@ -49,8 +49,8 @@ Result<> check_room(ApplyContext& context, const std::string& pattern, std::uint
   Rows rows = context.db.query(
       "SELECT count(*), ifnull(sum(length(CAST(content AS BLOB))), 0) FROM json_schema WHERE pattern <> ?", pattern);
   rows.next();
-  if (rows.number(0) < kMostSchemas && rows.number(1) + size <= kLargestSchemas) return {};
-  return fail(errors::TooManySchemas{.limit = kMostSchemas, .size = format_size(kLargestSchemas)});
+  if (rows.number(0) < kMaxSchemas && rows.number(1) + size <= kLargestSchemas) return {};
+  return fail(errors::TooManySchemas{.limit = kMaxSchemas, .size = format_size(kLargestSchemas)});
 }
 
 void schemas_have_changed(ApplyContext& context) {

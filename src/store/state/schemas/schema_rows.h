@@ -24,7 +24,7 @@ struct Schemas {
 };
 
 // Limits for the whole cluster, because each node has all schemas in memory.
-inline constexpr std::uint64_t kMostSchemas = 1000;
+inline constexpr std::uint64_t kMaxSchemas = 1000;
 inline constexpr std::uint64_t kLargestSchemas = 16u << 20;  // total size in bytes
 
 Schemas load_schemas(Database& database);

@@ -17,7 +17,7 @@ namespace {
 const Logger kLog{"state"};
 
 // A long-running reader of an old state prevents the reuse of the log, whichever thread copies.
-constexpr auto kCheckpointPatience = std::chrono::milliseconds(100);
+constexpr auto kCheckpointTimeout = std::chrono::milliseconds(100);
 constexpr int kTransactions = 6;  // for which the write-ahead log has room
 
 }  // namespace
@@ -52,7 +52,7 @@ void Checkpoints::committed() {
   if (frames_ - wanted_at_ < limits_.copied_from && !nearly) return;
   wanted_at_ = frames_;
   if (frames_ >= too_many) {
-    if (const std::unique_lock alone(copying_, kCheckpointPatience); alone) copy(writer_.handle());
+    if (const std::unique_lock alone(copying_, kCheckpointTimeout); alone) copy(writer_.handle());
     return;
   }
   {

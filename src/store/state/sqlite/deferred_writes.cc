@@ -14,7 +14,7 @@ namespace {
 // Longer statements are hardly faster, and leave more rows for single statements.
 constexpr std::size_t kRowsPerInsert = 8;
 // Limits for each table. Writing that much takes about a millisecond.
-constexpr std::size_t kMostRows = 256, kMostBytes = 256u << 10;
+constexpr std::size_t kMaxRows = 256, kMaxBytes = 256u << 10;
 
 }  // namespace
 
@@ -32,7 +32,7 @@ void DeferredWrites::insert(std::string_view table, std::initializer_list<Column
                                .number = is_integer ? value.integer : std::ssize(inserts->bytes)});
     if (!value.bytes.empty()) inserts->bytes += value.bytes;
   }
-  if (inserts->values.size() >= kMostRows * inserts->columns || inserts->bytes.size() >= kMostBytes) write(*inserts);
+  if (inserts->values.size() >= kMaxRows * inserts->columns || inserts->bytes.size() >= kMaxBytes) write(*inserts);
 }
 
 void DeferredWrites::update(std::string_view table, std::string_view sql, const std::string& key,
@@ -40,7 +40,7 @@ void DeferredWrites::update(std::string_view table, std::string_view sql, const 
   auto updates = std::ranges::find(updates_, table, &Updates::table);
   if (updates == updates_.end()) updates = updates_.insert(updates, {.table = table, .statement = prepare(sql)});
   updates->by_key[key] = numbers;
-  if (updates->by_key.size() >= kMostRows) write(*updates);
+  if (updates->by_key.size() >= kMaxRows) write(*updates);
 }
 
 void DeferredWrites::write_before(std::string_view sql) {
@@ -116,7 +116,7 @@ void DeferredWrites::write(Inserts& inserts) {
   }
   inserts.values.clear();
   inserts.bytes.clear();
-  if (inserts.bytes.capacity() > 2 * kMostBytes) inserts.bytes.shrink_to_fit();  // after a large content
+  if (inserts.bytes.capacity() > 2 * kMaxBytes) inserts.bytes.shrink_to_fit();  // after a large content
 }
 
 void DeferredWrites::write(Updates& updates) {

@@ -50,7 +50,7 @@ struct ReaderPool::Connection {
   std::unique_ptr<Database> database;
 };
 
-ReaderPool::ReaderPool(Path file, std::size_t at_most) : file_(std::move(file)), at_most_(at_most == 0 ? 1 : at_most) {}
+ReaderPool::ReaderPool(Path file, std::size_t limit) : file_(std::move(file)), limit_(limit == 0 ? 1 : limit) {}
 
 ReaderPool::~ReaderPool() = default;
 
@@ -66,7 +66,7 @@ ReaderPool::Lease ReaderPool::take(const Deadline& until) {
   std::unique_ptr<Connection> connection;
   {
     std::unique_lock lock(mutex_);
-    if (!given_back_.wait_for(lock, until.left(), [&] { return taken_ < at_most_; }))
+    if (!given_back_.wait_for(lock, until.left(), [&] { return taken_ < limit_; }))
       throw SQLite::Exception("interrupted", SQLITE_INTERRUPT);
     ++taken_;
     if (!idle_.empty()) {

@@ -24,7 +24,7 @@ std::unique_ptr<Database> open_reader(const Path& file);
 // A small pool of read-only connections. Thread-safe.
 class ReaderPool {
  public:
-  ReaderPool(Path file, std::size_t at_most);
+  ReaderPool(Path file, std::size_t limit);
   ~ReaderPool();
 
   const Path& file() const { return file_; }
@@ -42,7 +42,7 @@ class ReaderPool {
   void give_back(std::unique_ptr<Connection> connection);
 
   Path file_;
-  std::size_t at_most_;
+  std::size_t limit_;
   std::mutex mutex_;
   std::condition_variable given_back_;
   std::vector<std::unique_ptr<Connection>> idle_;  // guarded by mutex_

@@ -25,7 +25,7 @@ namespace {
 constexpr std::uint64_t kVersionsFarAbove = 1'000'000;
 // Refused requests and logins have audit records, but no revision. So many of them can follow a comparison, and the
 // archive has them: their ids must not be reused.
-constexpr std::uint64_t kMostAttemptsSince = 1'000'000;
+constexpr std::uint64_t kMaxAttemptsSince = 1'000'000;
 // Rounded, so that it is the same on all nodes, although they may have applied a different number of entries.
 std::uint64_t far_above(Index applied, Index above) {
   return above < applied ? kFarAbove : ((above - applied) / kFarAbove + 1) * kFarAbove;
@@ -176,7 +176,7 @@ Result<> restore(Database& database, ApplyCursor& cursor, const RestoreOptions& 
   ApplyContext context(database, cursor, options, command);
   cursor.position.revision = since.revision;
   cursor.last_release = since.last_release;
-  cursor.last_audit = since.last_audit + kMostAttemptsSince;
+  cursor.last_audit = since.last_audit + kMaxAttemptsSince;
   raise_number_floors(database, cursor, since);
   if (how.seen != RestoreOptions::Seen::unknown) TRYV(limit_access_to(context, since.access));
   context.set_action("cluster.restore", how.what);

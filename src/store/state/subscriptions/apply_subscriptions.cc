@@ -69,12 +69,12 @@ Result<> check(ApplyContext& context, const log::PutSubscription& what) {
 
 // Each scope has its own limit, so its administrators can use up only their own places.
 Result<> check_room_for_subscription(ApplyContext& context, const log::PutSubscription& what) {
-  const std::uint64_t most = what.application().empty() ? 1000 : 250;
+  const std::uint64_t max = what.application().empty() ? 1000 : 250;
   Rows rows = context.db.query(
       "SELECT count(*) FROM subscription WHERE environment = ? AND application = ? AND name <> ? AND until = 0",
       what.environment(), what.application(), what.name());
-  if (!rows.next() || rows.number(0) < most) return {};
-  return fail(errors::TooManySubscriptions{.limit = most});
+  if (!rows.next() || rows.number(0) < max) return {};
+  return fail(errors::TooManySubscriptions{.limit = max});
 }
 
 void remove_subscription(Database& db, const std::string& name) {

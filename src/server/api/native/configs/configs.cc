@@ -105,7 +105,7 @@ Result<Waiting> waiting_in_query(service::Context& context, const http::Request&
                   .until = context.clock.now() + wait,
                   .fresh = fresh};
   waiting.interests.push_back({.text = key.to_string(), .prefix = false, .after = after});
-  TRYV(service::authorise_watch(context, call, waiting.interests));
+  TRYV(service::authorize_watch(context, call, waiting.interests));
   const ReleasePtr release = context.view.find(key.to_string(), call.instance);
   if (release && !release->deleted && release->revision <= after)
     record_client(context, request, *waiting.session, *release, kNativeProtocol, &call.instance);

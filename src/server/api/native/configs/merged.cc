@@ -62,7 +62,7 @@ Task<Result<http::Response>> read_merged(service::Context& context, const servic
   if (wanted.configs) asked.configs = service::source_names_in(*wanted.configs);
   if (service::is_slow_to_select(asked) && request.defer()) co_return http::Response();
   CO_TRYV(check_name(asked.cluster, "cluster", context.limits.name));
-  CO_TRYV(service::authorise_sources(context, call, asked));
+  CO_TRYV(service::authorize_sources(context, call, asked));
   CO_TRY(const service::SelectedSourcesPtr found, co_await service::find_sources(context, call, asked));
   SharedBody body{.key = service::AnswerKey("merged"),
                   .maker = call.caller->name,

@@ -8,7 +8,7 @@
 namespace cc::api::native {
 namespace {
 
-constexpr std::size_t kMostPromotedValues = 15'000;
+constexpr std::size_t kMaxPromotedValues = 15'000;
 
 Task<Result<Reply<contract::Promotion>>> promote(service::Context& context, service::Call& call,
                                                  contract::PromotionRequest wanted) {
@@ -22,7 +22,7 @@ Task<Result<Reply<contract::Promotion>>> promote(service::Context& context, serv
 
 void add_promote_routes(Routes& routes) {
   routes.serve(contract::kPromote, promote,
-               {.limits = {.bytes = routes.context().limits.transfer, .values = kMostPromotedValues}});
+               {.limits = {.bytes = routes.context().limits.transfer, .values = kMaxPromotedValues}});
   routes.serve(contract::kReadEnvironmentKeys,
                [](service::Context& context, const service::Call& call, contract::Nothing) {
                  return service::read_environment_keys(context, call);

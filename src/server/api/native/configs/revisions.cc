@@ -54,8 +54,8 @@ Result<AwaitedRevision> revision_in_query(service::Context& context, const http:
   awaited.after = wanted.after.value_or(0);
   if (wanted.wait) {
     if (!wanted.after) return fail(errors::WaitWithoutAfter{});
-    TRY(const auto patience, parse_wait(*wanted.wait));
-    awaited.until += patience;
+    TRY(const auto timeout, parse_wait(*wanted.wait));
+    awaited.until += timeout;
   }
   TRY(awaited.fresh, consistency_of(request));
   return awaited;

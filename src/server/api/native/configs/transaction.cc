@@ -36,7 +36,7 @@ Task<Result<Reply<contract::Committed>>> write_all(service::Context& context, co
 
 void add_transaction_routes(Routes& routes) {
   routes.serve(contract::kWriteConfigs, write_all,
-               {.limits = {.bytes = routes.context().limits.transfer, .values = 10 * contract::ConfigWrites::kMost}});
+               {.limits = {.bytes = routes.context().limits.transfer, .values = 10 * contract::ConfigWrites::kMax}});
 }
 
 }  // namespace cc::api::native

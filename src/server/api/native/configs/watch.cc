@@ -14,10 +14,10 @@ namespace cc::api::native {
 namespace {
 
 constexpr std::size_t kChangesPerAnswer = 1000;
-constexpr std::size_t kMostUnsharedChanges = 3;  // more are worth compressing
+constexpr std::size_t kMaxUnsharedChanges = 3;  // more are worth compressing
 // Each item has three values: itself, its key, its revision. Larger requests get a better error for each item.
 constexpr JsonLimits kWatchLimits{.bytes = std::numeric_limits<std::size_t>::max(),
-                                  .values = 4 * service::kMostInterests};
+                                  .values = 4 * service::kMaxInterests};
 
 Result<Waiting> waiting_in_body(service::Context& context, const http::Request& request) {
   TRY(service::Call call, call_of(context, request));
@@ -39,7 +39,7 @@ Result<Waiting> waiting_in_body(service::Context& context, const http::Request& 
                                  .prefix = item.prefix.has_value(),
                                  .after = std::max(item.revision, wanted.last_event)});
   }
-  TRYV(service::authorise_watch(context, call, waiting.interests));
+  TRYV(service::authorize_watch(context, call, waiting.interests));
   return waiting;
 }
 
@@ -64,7 +64,7 @@ service::AnswerKey key_of_changes(const service::Watch::Changes& found) {
 
 Task<http::Response> changes_answer(service::Context& context, http::Request& request, service::Watch& watch) {
   const auto found = watch.changes(kChangesPerAnswer);
-  if (found.releases.size() <= kMostUnsharedChanges) co_return http::Response::json(200, changes_json(found));
+  if (found.releases.size() <= kMaxUnsharedChanges) co_return http::Response::json(200, changes_json(found));
   const identity::CallerPtr caller = watch.caller();
   auto response = co_await shared_response(context, request, http::Response::json(200, {}),
                                            {.key = key_of_changes(found),

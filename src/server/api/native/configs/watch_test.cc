@@ -271,7 +271,7 @@ TEST_F(Watch, FreesTheRequestBodyWhileWaiting) {
     for (const auto& [name, value] : headers)
       request.add_header(name, value);
     request.body = R"({"wait":"30s","items":[{"prefix":"dev/none/"}]})";
-    ASSERT_TRUE(request.body_share.grow(usage.bodies, request.body.size(), usage.bodies.most));
+    ASSERT_TRUE(request.body_share.grow(usage.bodies, request.body.size(), usage.bodies.max));
     auto answer = api.start(request);
     EXPECT_EQ(answer->done(), !headers.empty()) << "a stream's head is sent at once";
     EXPECT_EQ(request.body, "");
