@@ -74,7 +74,7 @@ def main():
                 problems.add(f"{path}: {function} of {file}.sh needs the variable {name}")
         # The files for containers do not run on hosts.
         if str(path).startswith(
-            ("src/operations/deploy/", "src/cli/deployment/", "src/operations/drill/")
+            ("src/operations/deploy/", "src/cli/servers/deploy/", "src/operations/drill/")
         ) and "container" not in str(path):
             for number, line in enumerate((ROOT / path).read_text().splitlines(), 1):
                 if SHELL.search(line.split("// ")[0]) and path.name != "shell_script.cc":

@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-#include "cli/users/credentials.h"
+#include "cli/administration/credentials.h"
 #include "model/types.h"
 
 namespace CLI {

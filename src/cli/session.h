@@ -13,8 +13,8 @@
 
 #include "base/result.h"
 #include "base/text/table.h"
+#include "cli/administration/credentials.h"
 #include "cli/table_output.h"
-#include "cli/users/credentials.h"
 #include "client/call.h"
 #include "client/token_source.h"
 #include "contract/common.h"

@@ -287,7 +287,7 @@ def test_right_names_still_get_an_empty_answer(run):
 def test_audit_knows_the_actions_that_the_console_knows():
     root = pathlib.Path(__file__).parents[2]
     english = (root / "console/src/pages/audit/actionNames.ts").read_text().partition("export const en")[0]
-    ours = re.search(r"kAuditActions\[\] = \{(.*?)\}", (root / "src/cli/users/audit_names.cc").read_text(), re.S)[1]
+    ours = re.search(r"kAuditActions\[\] = \{(.*?)\}", (root / "src/cli/administration/audit_names.cc").read_text(), re.S)[1]
     assert set(re.findall(r'"(.+?)"', ours)) == set(re.findall(r'^  "?([\w.-]+)"?: "', english, re.M))
 
 

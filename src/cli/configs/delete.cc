@@ -1,8 +1,8 @@
 #include <CLI/CLI.hpp>
 
 #include "cli/address.h"
-#include "cli/change_requests/change_request_option.h"
 #include "cli/commands.h"
+#include "cli/releases/change_request_option.h"
 #include "cli/session.h"
 #include "cli/translated.h"
 

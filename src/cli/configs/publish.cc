@@ -2,7 +2,6 @@
 
 #include "base/text/text.h"
 #include "cli/address.h"
-#include "cli/change_requests/change_request_option.h"
 #include "cli/commands.h"
 #include "cli/configs/config_name_patterns.h"
 #include "cli/configs/confirm_new_application.h"
@@ -10,6 +9,7 @@
 #include "cli/configs/release_output.h"
 #include "cli/configs/warnings_output.h"
 #include "cli/option_checks.h"
+#include "cli/releases/change_request_option.h"
 #include "cli/session.h"
 #include "cli/terminal.h"
 #include "cli/translated.h"

@@ -5,8 +5,8 @@
 #include <boost/json.hpp>
 
 #include "base/text/text.h"
-#include "cli/change_requests/open_change_request.h"
 #include "cli/configs/key_summary_text.h"
+#include "cli/releases/open_change_request.h"
 #include "cli/translated.h"
 #include "cli/typed_names.h"
 #include "contract/gray/gray.h"

@@ -9,8 +9,6 @@
 
 #include "base/text/text.h"
 #include "cli/address.h"
-#include "cli/change_requests/change_request_option.h"
-#include "cli/change_requests/open_change_request.h"
 #include "cli/commands.h"
 #include "cli/configs/conflict_checks.h"
 #include "cli/configs/recent_changes.h"
@@ -18,6 +16,8 @@
 #include "cli/configs/time_option.h"
 #include "cli/configs/warnings_output.h"
 #include "cli/option_checks.h"
+#include "cli/releases/change_request_option.h"
+#include "cli/releases/open_change_request.h"
 #include "cli/session.h"
 #include "cli/terminal.h"
 #include "cli/translated.h"

@@ -5,11 +5,11 @@
 #include <fmt/format.h>
 
 #include "cli/address.h"
-#include "cli/change_requests/change_request_option.h"
 #include "cli/commands.h"
 #include "cli/configs/config_name_patterns.h"
 #include "cli/configs/content_option.h"
 #include "cli/configs/release_output.h"
+#include "cli/releases/change_request_option.h"
 #include "cli/session.h"
 #include "cli/suggestion.h"
 #include "cli/translated.h"

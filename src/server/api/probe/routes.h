@@ -1,5 +1,6 @@
-// PUT and GET /probes/{id}: server/service/cluster/probes.h over HTTP. Only for cli/cluster/probe_client.h of the same
-// release, so it is not part of /v1. Rate limits do not apply, and refusals are not audited, as for the health checks.
+// PUT and GET /probes/{id}: server/service/cluster/probes.h over HTTP. Only for cli/servers/cluster/probe_client.h of
+// the same release, so it is not part of /v1. Rate limits do not apply, and refusals are not audited, as for the health
+// checks.
 #pragma once
 
 #include "net/http/router.h"

@@ -1,0 +1,212 @@
+#include "cli/administration/audit_names.h"
+
+#include <algorithm>
+
+#include "cli/session.h"
+#include "cli/suggestion.h"
+#include "cli/translated.h"
+#include "cli/typed_names.h"
+#include "contract/identity/audit.h"
+#include "contract/identity/login.h"
+
+namespace cc::cli {
+namespace {
+
+// The most common ones first, because the first near one is suggested. tests/integration/test_cli_rules.py compares
+// them with those of the console, whose test compares them with the source of the node.
+constexpr std::string_view kAuditActions[] = {"config.publish",
+                                              "config.rollback",
+                                              "config.delete",
+                                              "config.import",
+                                              "config.restore",
+                                              "config.reveal",
+                                              "draft.save",
+                                              "draft.discard",
+                                              "draft.promote",
+                                              "change_request.open",
+                                              "change_request.update",
+                                              "change_request.comment",
+                                              "change_request.resolve",
+                                              "change_request.unresolve",
+                                              "change_request.approve",
+                                              "change_request.send_back",
+                                              "change_request.withdraw",
+                                              "change_request.schedule",
+                                              "change_request.unschedule",
+                                              "change_request.fail",
+                                              "change_request.gray",
+                                              "change_request.publish",
+                                              "change_request.gray_hold",
+                                              "change_request.gray_abandon",
+                                              "gray.wait",
+                                              "gray.start",
+                                              "gray.change",
+                                              "gray.promote",
+                                              "gray.abandon",
+                                              "schema.put",
+                                              "schema.delete",
+                                              "mapping.put",
+                                              "mapping.delete",
+                                              "environment_keys.update",
+                                              "subscription.create",
+                                              "subscription.update",
+                                              "subscription.delete",
+                                              "subscription.test",
+                                              "subscription.retry",
+                                              "application.create",
+                                              "application.update",
+                                              "application.delete",
+                                              "cluster.create",
+                                              "cluster.update",
+                                              "cluster.delete",
+                                              "environment.create",
+                                              "environment.update",
+                                              "environment.delete",
+                                              "login",
+                                              "token.revoke",
+                                              "authenticate",
+                                              "user.create",
+                                              "user.update",
+                                              "user.delete",
+                                              "user.password",
+                                              "user.reset-password",
+                                              "user.unlock",
+                                              "grant.add",
+                                              "grant.revoke",
+                                              "key.create",
+                                              "key.revoke",
+                                              "node.add",
+                                              "node.remove",
+                                              "node.promote",
+                                              "node.demote",
+                                              "node.transfer",
+                                              "node.recover",
+                                              "initialize",
+                                              "cluster.restore",
+                                              "archive.rebuild",
+                                              "encryption.begin",
+                                              "encryption.rotate",
+                                              "config.read",
+                                              "config.list",
+                                              "config.history",
+                                              "config.diff",
+                                              "config.compare",
+                                              "config.check",
+                                              "config.promote",
+                                              "config.emergency",
+                                              "config.watch",
+                                              "config.export",
+                                              "release.read",
+                                              "revision.read",
+                                              "revision.watch",
+                                              "draft.read",
+                                              "draft.list",
+                                              "change_request.read",
+                                              "change_request.list",
+                                              "gray.list",
+                                              "schema.read",
+                                              "schema.list",
+                                              "schema.propose",
+                                              "value.seal",
+                                              "mapping.list",
+                                              "environment_keys.list",
+                                              "subscription.put",
+                                              "subscription.read",
+                                              "subscription.list",
+                                              "application.put",
+                                              "application.read",
+                                              "application.list",
+                                              "cluster.put",
+                                              "cluster.list",
+                                              "environment.put",
+                                              "environment.read",
+                                              "environment.list",
+                                              "login.renew",
+                                              "logout",
+                                              "user.list",
+                                              "user.read",
+                                              "role.list",
+                                              "key.list",
+                                              "instances.list",
+                                              "cluster.status",
+                                              "cluster.checksum",
+                                              "archive.status",
+                                              "archive.verify",
+                                              "edge.status",
+                                              "encryption.status",
+                                              "backup.list",
+                                              "metrics.read",
+                                              "revision.list",
+                                              "audit.read",
+                                              "audit.record",
+                                              "audit.overflow",
+                                              "request"};
+
+std::vector<std::string> audit_outcomes() {
+  std::vector<std::string> all{"done"};
+  for (int code = 0; code <= static_cast<int>(Code::internal); ++code)
+    all.emplace_back(to_string(static_cast<Code>(code)));
+  return all;
+}
+
+Result<> check_audit_word(std::string_view option, const std::string& word, const std::vector<std::string>& known) {
+  if (word.empty() || std::ranges::find(known, word) != known.end()) return {};
+  const std::string meant = word == "emergency" ? "--emergency" : near_miss(word, known);
+  return wrong_usage(translated("{}: unknown value \"{}\"", option, word) +
+                     (meant.empty() ? translated("; there are: {}", list_text(known)) : did_you_mean(meant)));
+}
+
+Result<std::vector<AuditRecord>> newest_records(Session& session, const AuditFilter& filter, std::size_t count) {
+  TRY(auto page, session.call(contract::kReadAudit, {filter, {.limit = count}}));
+  return std::move(page.items);
+}
+
+// One member of the newest records.
+Result<std::vector<std::string>> recent_values(Session& session, const AuditFilter& filter,
+                                               std::string AuditRecord::* member) {
+  TRY(const auto records, newest_records(session, filter, PageRequest::kMaxItems));
+  std::vector<std::string> values;
+  values.reserve(records.size());
+  for (const AuditRecord& each : records)
+    values.push_back(each.*member);
+  return values;
+}
+
+Result<> check_audit_target(Session& session, const std::string& target) {
+  TRY(const auto own, newest_records(session, {.target = target}, 1));
+  if (!own.empty()) return {};
+  if (target.contains('/')) return check_place(session, target);
+  if (check_place(session, target)) return {};  // an environment
+  TRY(std::vector<std::string> targets, recent_values(session, {}, &AuditRecord::target));
+  for (std::string& each : targets)
+    each = each.substr(0, each.find('/'));
+  return fail(Code::not_found,
+              translated("no audit record has the target \"{}\"", target) + did_you_mean(near_miss(target, targets)));
+}
+
+Result<> check_audit_actor(Session& session, const AuditFilter& filter) {
+  const std::string& actor = filter.actor;
+  if (actor == "system" || actor == "anonymous") return {};
+  // Other callers may read only the records of the target.
+  TRY(const auto caller, session.call(contract::kWhoAmI));
+  const bool reads_all = std::ranges::any_of(caller.grants, [](const Grant& grant) {
+    return allows(grant.role, Permission::read_audit) && grant.scope == Scope{};
+  });
+  const std::string target = reads_all ? "" : filter.target;
+  TRY(const auto own, newest_records(session, {.actor = actor, .target = target}, 1));
+  if (!own.empty()) return {};
+  TRY(std::vector<std::string> actors, recent_values(session, {.target = target}, &AuditRecord::actor));
+  return check_user(session, actor, std::move(actors));
+}
+
+}  // namespace
+
+Result<> check_audit_names(Session& session, const AuditFilter& filter) {
+  TRYV(check_audit_word("--action", filter.action, {std::begin(kAuditActions), std::end(kAuditActions)}));
+  TRYV(check_audit_word("--outcome", filter.outcome, audit_outcomes()));
+  if (!filter.target.empty()) TRYV(check_audit_target(session, filter.target));
+  if (!filter.actor.empty()) TRYV(check_audit_actor(session, filter));
+  return {};
+}
+
+}  // namespace cc::cli

@@ -1,0 +1,77 @@
+#include "contract/identity/login.h"
+
+#include <CLI/CLI.hpp>
+#include <boost/json.hpp>
+
+#include "base/text/text.h"
+#include "cli/administration/password_option.h"
+#include "cli/commands.h"
+#include "cli/session.h"
+#include "cli/table_output.h"
+#include "cli/terminal.h"
+#include "cli/translated.h"
+
+namespace cc::cli {
+namespace {
+
+struct LoginOptions {
+  std::string username;
+  PasswordOption password;
+};
+
+TlsFiles with_absolute_paths(TlsFiles files) {
+  for (std::string* file : {&files.ca, &files.certificate, &files.key})
+    if (!file->empty()) *file = std::filesystem::absolute(*file).string();
+  return files;
+}
+
+Result<> login(Session& session, LoginOptions options) {
+  TRY(const std::string url, session.server());
+  TRY(const TlsFiles files, session.tls_files());
+  // First of all, because asking for a password is useless if the token cannot be saved.
+  TRY(CredentialsContent kept, session.credentials().load());
+  if (options.username.empty()) {
+    auto answer = ask(translated("Username for {}: ", url), false);
+    if (!answer || answer->empty()) return wrong_usage(translated("give your user name with --username"));
+    options.username = *std::move(answer);
+  }
+  TRY(const std::string password,
+      password_of(options.password, translated("Password of {} for {}: ", options.username, url), false));
+  // Without the saved token, which may have expired.
+  TRY(const http::ClientResponse answer,
+      session.send_as("", client::request_of(contract::kLogIn, {options.username, password})));
+  if (answer.status >= 400) return fail(http::error_of(answer));
+  const auto issued = client::response_of(contract::kLogIn, answer);
+  if (!issued || issued->token.empty() || issued->expires == Wall{}) {
+    return fail(Code::corruption,
+                translated("the response of {} contains no token; is it a config-center server?", url));
+  }
+  const std::string expires = format_time(issued->expires);
+  TRY(const std::string answered, session.server());
+  kept.current = answered;
+  kept.servers[answered] = {
+      .username = options.username, .token = issued->token, .expires_at = expires, .tls = with_absolute_paths(files)};
+  TRYV(session.credentials().save(kept));
+  session.warn_of_overridden_login();
+  return session.print({{"server", answered}, {"username", options.username}, {"expires_at", expires}}, [&] {
+    return translated("logged in to {} as {} until {}\n", answered, options.username, time_text(expires));
+  });
+}
+
+}  // namespace
+
+void add_login(CLI::App& root, Session& session) {
+  auto options = std::make_shared<LoginOptions>();
+  CLI::App* command = add_command(root, "login", "Log in to a server, which becomes the default server");
+  command->add_option("-u,--username", options->username, "User name; default: asks for it")->type_name("NAME");
+  add_password_options(*command, options->password);
+  command->footer(examples({
+      "config-center login --username admin",
+      "config-center --server https://config.example login --username lilei --ca-file ca.pem",
+      "config-center login --username admin --password-file config-center-data/admin-password",
+      "printf %s \"$PASSWORD\" | config-center login --username ci --password-stdin",
+  }));
+  on_run(*command, session, [&session, options] { return login(session, *options); });
+}
+
+}  // namespace cc::cli

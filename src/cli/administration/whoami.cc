@@ -1,0 +1,32 @@
+#include <CLI/CLI.hpp>
+
+#include "base/text/text.h"
+#include "cli/administration/grants_output.h"
+#include "cli/commands.h"
+#include "cli/session.h"
+#include "cli/translated.h"
+#include "contract/identity/login.h"
+
+namespace cc::cli {
+namespace {
+
+Result<> whoami(Session& session) {
+  TRY(const std::string url, session.server());
+  TRY(const auto who, session.call(contract::kWhoAmI));
+  return session.print(who.json, [&] {
+    return translated("server   {}\nname     {} ({})\ngrants   {}\nexpires  {}\n", url, who.name,
+                      translated_word("caller", who.kind), grants_text(who.grants),
+                      who.expires == Wall{} ? translated("never") : format_time(who.expires)) +
+           (who.workload.empty() ? "" : translated("workload {}\n", who.workload));
+  });
+}
+
+}  // namespace
+
+void add_whoami(CLI::App& root, Session& session) {
+  CLI::App* command = add_command(root, "whoami", "Show the current user and permissions");
+  command->footer(examples({"config-center whoami", "CONFIG_CENTER_TOKEN=ck_... config-center whoami -o json"}));
+  on_run(*command, session, [&session] { return whoami(session); });
+}
+
+}  // namespace cc::cli

@@ -1,0 +1,86 @@
+#include "cli/clients/agent_options.h"
+
+#include <algorithm>
+#include <cstdlib>
+
+#include <CLI/CLI.hpp>
+
+#include "base/log.h"
+#include "base/system/file.h"
+#include "base/text/text.h"
+#include "cli/option_checks.h"
+#include "client/token_source.h"
+
+namespace cc::cli {
+namespace {
+
+constexpr std::chrono::milliseconds kShortestTimeout{1'000}, kUsualTimeout{5'000};  // for a single request
+
+// $XDG_CACHE_HOME/config-center, or ~/.cache/config-center.
+Path usual_copies() {
+  const char* cache = std::getenv("XDG_CACHE_HOME");
+  const Path base = cache != nullptr && *cache != '\0' ? Path(cache) : home() / ".cache";
+  return base / "config-center";
+}
+
+}  // namespace
+
+void add_agent_options(CLI::App& command, AgentOptions& options) {
+  command
+      .add_option("--token-file", options.token_file,
+                  "File with the access key or the token of the pod, which is read for each request (default: "
+                  "CONFIG_CENTER_TOKEN, CONFIG_CENTER_TOKEN_FILE, or a login)")
+      ->type_name("FILE");
+  command
+      .add_option("--start-timeout", options.start_timeout,
+                  "How long to try all servers at the start before using the last copy (default: 10s)")
+      ->type_name("DURATION");
+  command
+      .add_option(
+          "--copies", options.copies,
+          "Folder for the last copy of the configs, readable only by its owner (default: ~/.cache/config-center)")
+      ->type_name("FOLDER");
+  command.add_flag("--no-copy", options.no_copy,
+                   "Do not save a copy of the configs: the program then cannot start without a server");
+  command.add_option("--log-format", options.log_format, "text, json, or automatic: text on a terminal")
+      ->check(one_of({"automatic", "text", "json"}))
+      ->type_name("FORM");
+}
+
+Result<agent::ServerOptions> server_options(Session& session, const AgentOptions& options,
+                                            std::chrono::milliseconds timeout) {
+  TRY(std::vector<std::string> urls, session.servers());
+  TRY(const TlsFiles tls, session.tls_files());
+  client::TokenSource token;
+  if (options.token_file.empty()) {
+    TRY(token, session.token_source());
+  } else {
+    token = client::token_in_file(options.token_file, urls);
+    if (auto readable = token(); !readable) return wrong_usage(std::move(readable).error());
+  }
+  return agent::ServerOptions{.urls = std::move(urls),
+                              .token = std::move(token),
+                              .ca_file = tls.ca,
+                              .cert_file = tls.certificate,
+                              .key_file = tls.key,
+                              .user_agent = "config-center-agent/" CC_VERSION,
+                              .timeout = std::clamp(timeout, kShortestTimeout, kUsualTimeout)};
+}
+
+agent::LastCopy last_copy(const AgentOptions& options, const std::vector<std::string>& servers,
+                          const std::vector<std::string>& names) {
+  if (options.no_copy) return {};
+  return {options.copies.empty() ? usual_copies() : Path(options.copies), servers, names};
+}
+
+Result<> use_agent_options(const AgentOptions& options, std::chrono::milliseconds& timeout) {
+  if (options.log_format == "text") set_log_style(LogStyle::text);
+  if (options.log_format == "json") set_log_style(LogStyle::json);
+  if (options.start_timeout.empty()) return {};
+  auto given = parse_duration(options.start_timeout);
+  if (!given) return wrong_usage(std::move(given).error());
+  timeout = *given;
+  return {};
+}
+
+}  // namespace cc::cli

@@ -1,0 +1,105 @@
+#include <CLI/CLI.hpp>
+
+#include "base/text/text.h"
+#include "cli/clients/agent_options.h"
+#include "cli/commands.h"
+#include "cli/session.h"
+#include "client/agent/action.h"
+#include "client/agent/program.h"
+
+namespace cc::cli {
+namespace {
+
+struct RunOptions {
+  agent::ProgramSettings program;
+  AgentOptions agent;
+  bool restart = false;
+  std::string signal, stop_signal, stop_timeout, splay;
+};
+
+Result<> read_signal(const std::string& text, int& into) {
+  if (text.empty()) return {};
+  auto signal = agent::parse_signal(text);
+  if (!signal) return wrong_usage(std::move(signal).error());
+  into = *signal;
+  return {};
+}
+
+Result<> read_duration(const std::string& text, std::chrono::milliseconds& into) {
+  if (text.empty()) return {};
+  auto duration = parse_duration(text);
+  if (!duration) return wrong_usage(std::move(duration).error());
+  into = *duration;
+  return {};
+}
+
+Result<int> run_with_configs(Session& session, RunOptions& options) {
+  agent::ProgramSettings& program = options.program;
+  for (const std::string& name : program.configs)
+    if (auto right = agent::check_name_of_configs(name); !right) return wrong_usage(std::move(right).error());
+  if (options.restart) program.on_change = agent::OnChange::restart;
+  if (!options.signal.empty()) program.on_change = agent::OnChange::signal;
+  TRYV(read_signal(options.signal, program.change_signal));
+  TRYV(read_signal(options.stop_signal, program.stop_signal));
+  TRYV(read_duration(options.stop_timeout, program.stop_timeout));
+  TRYV(read_duration(options.splay, program.splay));
+  TRYV(use_agent_options(options.agent, program.start_timeout));
+  TRY(agent::ServerOptions asked, server_options(session, options.agent, program.start_timeout));
+  agent::ServerPool servers(std::move(asked));
+  return agent::run_program(program, servers, last_copy(options.agent, servers.urls(), program.configs));
+}
+
+}  // namespace
+
+void add_run(CLI::App& root, Session& session) {
+  auto options = std::make_shared<RunOptions>();
+  CLI::App* command = add_command(root, "run", "Start a program with configs as environment variables");
+  command
+      ->add_option("--key,--prefix", options->program.configs,
+                   "Config key, or key prefix that ends in '/'; may be repeated: later configs have priority")
+      ->required()
+      ->allow_extra_args(false)
+      ->type_name("KEY|PREFIX/");
+  command->add_option("command", options->program.command, "The program and its arguments, after --")
+      ->required()
+      ->type_name("COMMAND");
+  command->add_option("--variable-prefix", options->program.prefix, "Prefix for the names of the variables")
+      ->type_name("TEXT");
+  command->add_flag("--override", options->program.replace_set,
+                    "Replace variables that are already set; default: keep them");
+  command
+      ->add_option("--profile", options->program.profiles,
+                   "Spring profile, which selects configs below a prefix, and documents")
+      ->allow_extra_args(false)
+      ->type_name("NAME");
+  CLI::Option* restart =
+      command->add_flag("--restart", options->restart, "Restart the program when its variables change");
+  command->add_option("--signal", options->signal, "Send this signal instead: HUP, USR1")
+      ->type_name("SIGNAL")
+      ->excludes(restart);
+  command
+      ->add_option("--splay", options->splay,
+                   "Apply a change after a random delay up to this time (default: immediately)")
+      ->type_name("DURATION");
+  command
+      ->add_option("--stop-signal", options->stop_signal,
+                   "Signal that stops the program before a restart (default: TERM)")
+      ->type_name("SIGNAL");
+  command
+      ->add_option("--stop-timeout", options->stop_timeout,
+                   "Kill the program if it has not exited after this time (default: 30s)")
+      ->type_name("DURATION");
+  add_agent_options(*command, options->agent);
+  command->footer(
+      "\n"
+      "The key server.max-threads becomes SERVER_MAXTHREADS, hosts[0].name becomes HOSTS_0_NAME.\n"
+      "Exit status: that of the program; 128 + N if signal N ended it; 127 if the program does not exist.\n" +
+      examples({
+          "config-center run --key prod/shop/default/application.yaml -- java -jar shop.jar",
+          "config-center run --prefix prod/shop/default/ --restart --splay 10s -- ./shop --port 80",
+          "config-center run --key dev/shop/default/shop.properties -- env",
+      }));
+  on_run(*command, session, [&session, options] { return run_with_configs(session, *options); });
+}
+
+}  // namespace cc::cli

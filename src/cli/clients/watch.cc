@@ -1,0 +1,319 @@
+#include "contract/configs/watch.h"
+
+#include <chrono>
+#include <optional>
+#include <set>
+#include <thread>
+
+#include <CLI/CLI.hpp>
+#include <boost/json.hpp>
+#include <fmt/format.h>
+
+#include "base/crypto/crypto.h"
+#include "base/lru_cache.h"
+#include "base/text/text.h"
+#include "cli/address.h"
+#include "cli/clients/hook.h"
+#include "cli/commands.h"
+#include "cli/configs/release_output.h"
+#include "cli/option_checks.h"
+#include "cli/session.h"
+#include "cli/signals.h"
+#include "cli/table_output.h"
+#include "cli/terminal.h"
+#include "cli/translated.h"
+#include "cli/typed_names.h"
+#include "cli/yaml.h"
+#include "client/difference.h"
+#include "contract/cluster/health.h"
+#include "contract/places/environments.h"
+
+namespace cc::cli {
+namespace {
+
+namespace json = boost::json;
+using namespace std::chrono_literals;
+using std::chrono::milliseconds;
+
+constexpr milliseconds kLongPoll = 60s;
+constexpr milliseconds kFirstPause = 500ms;
+constexpr milliseconds kLongestPause = 15s;
+constexpr std::size_t kMaxKnownContents = 32u << 20;  // bytes
+
+struct WatchOptions {
+  std::vector<std::string> what;
+  std::string command, timeout;
+  std::optional<std::uint64_t> after;
+  bool initial = false, once = false;
+};
+
+// A complete key selects one config. A shorter one, or one that ends in '/', selects all configs with this prefix.
+bool is_prefix(std::string_view text) {
+  return text.ends_with('/') || std::ranges::count(text, '/') < 3;
+}
+
+Result<std::vector<contract::WatchItem>> items_of(const WatchOptions& options) {
+  std::vector<contract::WatchItem> items;
+  for (const std::string& each : options.what) {
+    if (is_prefix(each)) {
+      TRY(const Where where, parse_where(each));
+      if (where.environment.empty()) {
+        return wrong_usage(
+            translated("give configs to watch: a config key, or a prefix such as dev, dev/shop or dev/shop/default/"));
+      }
+      items.push_back({.prefix = each.ends_with('/') ? each : each + "/"});
+    } else {
+      TRY(const ConfigKey key, parse_key(each));
+      items.push_back({.key = key.to_string()});
+    }
+  }
+  return items;
+}
+
+// Whether a retry is useful: the server is unreachable, busy or restarting.
+bool is_passing(const Error& error) {
+  return error.code == Code::unavailable || error.code == Code::timeout || error.code == Code::exhausted ||
+         error.code == Code::internal;
+}
+
+class Watch {
+ public:
+  Watch(Session& session, const WatchOptions& options, std::vector<contract::WatchItem> items)
+      : session_(session), options_(options), items_(std::move(items)) {}
+
+  Result<> run() {
+    if (!options_.timeout.empty()) {
+      auto timeout = parse_duration(options_.timeout);
+      if (!timeout) return wrong_usage(std::move(timeout).error());
+      until_ = clock_.now() + *timeout;
+    }
+    TRYV(start());
+    for (bool begins_with_all = options_.initial;;) {
+      auto answer = persistently([&] { return wait_once(); });
+      if (!answer) return fail(std::move(answer).error());
+      bool seen = false;
+      for (std::size_t i = 0; i < answer->changes.size(); ++i) {
+        const contract::Change& change = answer->changes[i];
+        if (begins_with_all && change.deleted) continue;  // currently not published
+        seen = true;
+        TRYV(print(change, answer->json.at("changes").at(i)));
+        if (!options_.command.empty()) TRYV(run_command(change));
+      }
+      begins_with_all = false;
+      revision_ = answer->revision;
+      if (options_.once && seen) return {};
+      if (until_ && clock_.now() >= *until_) {
+        if (!options_.once) return {};
+        return fail(Code::timeout, translated("no changes within {}", options_.timeout));
+      }
+    }
+  }
+
+ private:
+  struct LastRead {
+    Version version = 0;
+    std::string content;
+  };
+
+  // Starts at a given revision, at the beginning, or now.
+  Result<> start() {
+    TRYV(find_environments());
+    if (options_.after) revision_ = *options_.after;
+    if (options_.after || options_.initial) return {};
+    TRY(const auto health, persistently([&] { return session_.call(contract::kReadHealth); }));
+    revision_ = health.revision;
+    return {};
+  }
+
+  // Returns an error for an unknown environment. Environments are created explicitly, so the name is probably mistyped.
+  // Users without permission to list environments can still watch.
+  Result<> find_environments() {
+    std::set<std::string> names;
+    for (const std::string& each : options_.what)
+      names.insert(each.substr(0, each.find('/')));
+    for (const std::string& name : names) {
+      TRY(const http::ClientResponse answer,
+          persistently([&] { return session_.send(client::request_of(contract::kReadEnvironment, {name})); }));
+      if (answer.status == 404) return fail(session_.error_of_answer(answer));
+    }
+    return tell_of_missing();
+  }
+
+  // Prints a note about missing configs. They may be created later, but the name may also be mistyped.
+  Result<> tell_of_missing() {
+    for (const std::string& each : options_.what) {
+      if (!is_prefix(each)) {
+        TRY(const ConfigKey key, parse_key(each));
+        TRY(const http::ClientResponse answer,
+            persistently([&] { return session_.send(client::request_of(contract::kReadConfigHead, {key})); }));
+        if (answer.status != 404) continue;
+        fmt::print(stderr, "{}", translated("{} does not exist; waiting for it\n", key.to_string()));
+      }
+      if (const auto known = check_place(session_, each); !known)
+        fmt::print(stderr, "{}\n", translated("warning: {}", translated_error(known.error())));
+    }
+    return {};
+  }
+
+  Result<client::Received<contract::Changes>> wait_once() {
+    milliseconds wait = kLongPoll;
+    if (until_) {
+      wait = std::clamp(std::chrono::duration_cast<milliseconds>(*until_ - clock_.now()), milliseconds(0), kLongPoll);
+    }
+    for (contract::WatchItem& item : items_)
+      item.revision = revision_;
+    http::ClientRequest request = client::request_of(contract::kWatch, {format_duration(wait), items_});
+    request.wait = wait;
+    TRY(const http::ClientResponse response, session_.call(std::move(request)));
+    return client::response_of(contract::kWatch, response);
+  }
+
+  // Retries temporary failures with growing pauses. No change is missed: the next request waits for changes after the
+  // last received revision.
+  template <class Call>
+  std::invoke_result_t<Call&> persistently(Call call) {
+    milliseconds pause = kFirstPause;
+    for (bool complained = false;; complained = true) {
+      auto answer = call();
+      if (answer && complained) fmt::print(stderr, "{}", translated("watching again, after revision {}\n", revision_));
+      if (answer || !is_passing(answer.error())) return answer;
+      if (until_ && clock_.now() >= *until_) return answer;
+      // A random time between half and all of the pause, so that many watchers do not reconnect at the same time.
+      const auto share = static_cast<unsigned char>(random_bytes(1).front());
+      const milliseconds jittered = pause / 2 + pause / 2 * share / 255;
+      const std::string message = translated_error(answer.error());
+      fmt::print(stderr, "{}",
+                 translated("{}; retrying in {:.1f}s\n", message.substr(0, message.find('\n')),
+                            static_cast<double>(jittered.count()) / 1000));
+      std::this_thread::sleep_for(jittered);
+      pause = std::min(pause * 2, kLongestPause);
+    }
+  }
+
+  Result<> print(const contract::Change& change, const json::value& as_sent) {
+    if (session_.output == Output::json) return write_output(escape_json_for_terminal(json::serialize(as_sent)) + "\n");
+    if (session_.output == Output::yaml) return write_output("---\n" + to_yaml(as_sent));
+    return write_output(fmt::format("{}  {}  {}  {}\n", time_text(clock_.wall()),
+                                    change.deleted ? translated("deleted  ") : translated("published"), change.key,
+                                    translated("version {}  revision {}", change.version, change.revision)));
+  }
+
+  // The published content, as applications get it: with decrypted values, and that of a gray release if this instance
+  // has one. It can be newer than the change. `version` would select a release of the history, which has neither.
+  Result<http::ClientResponse> read_config(const contract::Change& change) {
+    TRY(const ConfigKey key, parse_key(change.key));
+    // The request may go to a node that does not have this revision yet.
+    const ReadConsistency fresh{.consistency = "", .min_revision = std::to_string(change.revision)};
+    const auto send = [&](const http::ClientRequest& request) {
+      return persistently([&] { return session_.call(request); });
+    };
+    const LastRead* const last = last_reads_.find(change.key);
+    TRY(http::ClientResponse answer,
+        client::read_with_difference(send, client::consistent(client::request_of(contract::kReadConfig, {key}), fresh),
+                                     last != nullptr
+                                         ? client::KnownContent{.version = last->version, .content = last->content}
+                                         : client::KnownContent{}));
+    if (answer.header("X-Config-Secret") == "true") return answer;
+    const Version version = parse_uint(answer.header("X-Config-Version"), "version").value_or(0);
+    last_reads_.put(change.key, {.version = version, .content = answer.body}, change.key.size() + answer.body.size());
+    return answer;
+  }
+
+  // What the command gets. Nothing if there is nothing to run it with; then the reason was printed.
+  Result<std::optional<http::ClientResponse>> content_for_command(const contract::Change& change) {
+    const std::string& key = change.key;
+    auto answer = read_config(change);
+    if (!answer && answer.error().code == Code::not_found) {
+      fmt::print(stderr, "{}", translated("{} was deleted meanwhile; the deletion follows\n", key));
+      return std::nullopt;
+    }
+    if (!answer) return fail(std::move(answer).error());
+    if (!is_masked(*answer)) return *std::move(answer);
+    // The command could write the mask to the file of a program.
+    if (options_.once) return fail(reveal_required(key));
+    fmt::print(stderr, "{}\n", reveal_required(key).message);
+    return std::nullopt;
+  }
+
+  Result<> run_command(const contract::Change& change) {
+    const bool deleted = change.deleted;
+    std::map<std::string, std::string> variables = {
+        {"CONFIG_CENTER_KEY", change.key},
+        {"CONFIG_CENTER_REVISION", std::to_string(change.revision)},
+        {"CONFIG_CENTER_VERSION", std::to_string(change.version)},
+        {"CONFIG_CENTER_DELETED", deleted ? "true" : "false"},
+        {"CONFIG_CENTER_FILE", ""},
+    };
+    std::string content;
+    if (!deleted) {
+      TRY(auto answer, content_for_command(change));
+      if (!answer) return {};
+      variables["CONFIG_CENTER_REVISION"] = answer->header("X-Config-Revision");
+      variables["CONFIG_CENTER_VERSION"] = answer->header("X-Config-Version");
+      content = std::move(answer->body);
+    }
+    // Signals are deferred until the folder is deleted, because it contains configs.
+    DeferredSignals signals;
+    TRY(const TempDirectory folder, TempDirectory::make());
+    Path input = "/dev/null";
+    if (!deleted) {
+      const std::string& key = change.key;
+      input = folder.path() / key.substr(key.rfind('/') + 1);
+      TRYV(write_file(input, content, 0600));
+      variables["CONFIG_CENTER_FILE"] = input.string();
+    }
+    TRY(const int status, run_hook(options_.command, variables, input, signals));
+    if (status == 0 || DeferredSignals::noted() != 0) return {};
+    const std::string message = translated("the command failed with status {} for {}", status, change.key);
+    if (options_.once) return fail(Code::internal, message);
+    fmt::print(stderr, "{}", translated("{}; watching on\n", message));
+    return {};
+  }
+
+  Session& session_;
+  const WatchOptions& options_;
+  std::vector<contract::WatchItem> items_;
+  const SystemClock clock_;
+  std::optional<Mono> until_;
+  std::uint64_t revision_ = 0;
+  LruCache<LastRead> last_reads_{kMaxKnownContents};  // by key: the server sends differences from them
+};
+
+Result<> watch(Session& session, const WatchOptions& options) {
+  TRY(auto items, items_of(options));
+  return Watch(session, options, std::move(items)).run();
+}
+
+}  // namespace
+
+void add_watch(CLI::App& root, Session& session) {
+  auto options = std::make_shared<WatchOptions>();
+  CLI::App* command =
+      add_command(root, "watch", "Print the latest content of configs whenever it changes, or run a command with it");
+  command->add_option("what", options->what, "Config keys or prefixes: dev, dev/shop, dev/shop/default/conf.d/")
+      ->required()
+      ->type_name("KEY|PREFIX");
+  command
+      ->add_option("--exec", options->command,
+                   "Command to run with sh after each change. The content is on standard input and in "
+                   "$CONFIG_CENTER_FILE; other variables: $CONFIG_CENTER_KEY, _REVISION, _VERSION, _DELETED")
+      ->type_name("COMMAND");
+  command->add_flag("--once", options->once, "Exit after the first change");
+  command->add_option("--timeout", options->timeout, "Exit after this time: 30s, 5m; with --once that is a failure")
+      ->type_name("DURATION");
+  CLI::Option* initial = command->add_flag("--initial", options->initial, "Print the published content first");
+  command->add_option("--after", options->after, "Start after this revision instead of now")
+      ->check(whole_number())
+      ->type_name("REVISION")
+      ->excludes(initial);
+  command->footer(examples({
+      "config-center watch dev/shop/default/application.yaml",
+      "config-center watch prod/shop prod/mail -o json",
+      "config-center watch dev/shop/default/nginx.conf --initial --exec 'cat > /etc/nginx/nginx.conf && nginx -s "
+      "reload'",
+      "config-center watch dev/shop/default/application.yaml --once --timeout 1m",
+  }));
+  on_run(*command, session, [&session, options] { return watch(session, *options); });
+}
+
+}  // namespace cc::cli

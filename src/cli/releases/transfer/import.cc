@@ -1,0 +1,461 @@
+#include <algorithm>
+#include <array>
+#include <filesystem>
+#include <map>
+#include <set>
+
+#include <CLI/CLI.hpp>
+#include <boost/json.hpp>
+#include <fmt/format.h>
+
+#include "base/system/zip.h"
+#include "base/text/table.h"
+#include "base/text/text.h"
+#include "cli/address.h"
+#include "cli/commands.h"
+#include "cli/configs/confirm_new_application.h"
+#include "cli/configs/release_output.h"
+#include "cli/configs/warnings_output.h"
+#include "cli/releases/open_change_request.h"
+#include "cli/releases/transfer/config_folder.h"
+#include "cli/releases/transfer/folder_manifest.h"
+#include "cli/releases/transfer/folder_revisions.h"
+#include "cli/releases/transfer/import_betas.h"
+#include "cli/releases/transfer/import_drafts.h"
+#include "cli/releases/transfer/import_options.h"
+#include "cli/releases/transfer/import_request.h"
+#include "cli/releases/transfer/import_source.h"
+#include "cli/releases/transfer/import_target.h"
+#include "cli/releases/transfer/verify_import.h"
+#include "cli/session.h"
+#include "cli/terminal.h"
+#include "cli/translated.h"
+
+namespace cc::cli {
+namespace {
+
+bool is_zip(const std::string& from) {
+  return from == "-" || from.ends_with(".zip");
+}
+
+// --format 'templates/*=text'
+Result<> name_formats(const ImportOptions& options, Tree& tree) {
+  for (const std::string& each : options.formats) {
+    const std::size_t equals = each.rfind('=');
+    if (equals == std::string::npos)
+      return wrong_usage(translated("--format {}: use 'PATTERN=FORMAT', such as '*.tmpl.yaml=text'", each));
+    auto format = parse_format(std::string_view(each).substr(equals + 1));
+    if (!format) return wrong_usage(std::move(format).error());
+    const std::vector<std::string> pattern{each.substr(0, equals)};
+    std::size_t matched = 0;
+    for (const ZipEntry& entry : tree.entries) {
+      if (!matches_any_pattern(entry.name, pattern)) continue;
+      tree.listing.configs[entry.name].format = *format;
+      ++matched;
+    }
+    if (matched == 0) return wrong_usage(translated("--format {}: no file matches", each));
+  }
+  return {};
+}
+
+Result<Tree> read_tree(const ImportOptions& options, const ImportTarget& target) {
+  Tree tree;
+  if (is_zip(options.from)) {
+    TRY(const std::string zip, read_file_or_input(options.from));
+    TRY(tree, read_zip_tree(zip, options.selection, target));
+  } else {
+    TRY(tree, read_folder(options.from, options.selection, target));
+  }
+  std::erase_if(tree.entries,
+                [&](const ZipEntry& each) { return matches_any_pattern(each.name, options.source.exclude); });
+  TRYV(name_formats(options, tree));
+  return tree;
+}
+
+Tree in_folder(const std::string& folder, Tree tree) {
+  Tree out{.entries = {}, .listing = prefix_manifest(folder, std::move(tree.listing)), .left_out = {}};
+  for (ZipEntry& each : tree.entries)
+    out.entries.push_back({fmt::format("{}/{}", folder, each.name), std::move(each.content)});
+  return out;
+}
+
+void tell_what_was_read(const Tree& tree) {
+  if (!tree.exported_by.empty()) fmt::print(stderr, "{}", translated("detected an export of {}\n", tree.exported_by));
+  for (const std::string& each : tree.left_out)
+    fmt::print(stderr, "{}\n", translated("left out, {}", each));
+}
+
+std::string change_text(const contract::ImportedConfig& config) {
+  return config.unchanged ? translated("unchanged") : config.version == 1 ? translated("new") : translated("changed");
+}
+
+// The differences between the files and the published configs, in the format of `diff`.
+Result<std::string> differences(Session& session, const contract::Imported& outcome,
+                                const std::map<std::string, std::string>& contents,
+                                const std::set<std::string>& secrets) {
+  std::string out;
+  for (const contract::ImportedConfig& each : outcome.published) {
+    if (each.unchanged) continue;
+    const std::string& name = each.key;
+    const auto after = contents.find(name);
+    if (after == contents.end()) {
+      out += hidden_diff(name);
+      continue;
+    }
+    TRY(const ConfigKey key, parse_key(name));
+    TRY(const auto before, published(session, key));
+    TRY(const bool was_secret, before ? before->secret : is_secret(session, key));
+    out += planned_diff(name, before, after->second, was_secret || secrets.contains(name));
+  }
+  return out;
+}
+
+// The name of the config in the other product; null if it has none.
+const std::string* source_of(const contract::ImportedConfig& config, const std::string& where, const Sources& sources) {
+  const auto source = sources.find(config.key.substr(where.size() + 1));
+  return source != sources.end() ? &source->second : nullptr;
+}
+
+// Names the configs that were not imported as they are.
+void tell_exceptions(const contract::Imported& outcome) {
+  for (const std::string& key : outcome.as_text)
+    fmt::print(stderr, "{}", translated("imported as text, because they are JSON with comments: {}\n", visible(key)));
+  if (!outcome.kept) return;
+  for (const std::string& key : *outcome.kept)
+    fmt::print(stderr, "{}",
+               translated("not imported, because changed here since the last import: {}\n", visible(key)));
+}
+
+void warn_of_imported(Session& session, const contract::Imported& outcome) {
+  std::vector<contract::Published> configs;
+  configs.reserve(outcome.published.size());
+  for (const contract::ImportedConfig& each : outcome.published)
+    configs.push_back({.key = each.key, .warnings = each.warnings, .gray_releases = each.gray_releases});
+  print_warnings(session, configs);
+}
+
+Result<> print_outcome(Session& session, ImportOutcome outcome, const ImportOptions& options, const Sources& sources,
+                       const std::string& diff, const std::string& verification = {}) {
+  for (std::size_t index = 0; index < outcome.published.size(); ++index) {
+    if (const std::string* const source = source_of(outcome.published[index], options.where, sources))
+      outcome.json.at("published").at(index).as_object()["source"] = *source;
+  }
+  if (options.diff) outcome.json.as_object()["diff"] = diff;
+  warn_of_imported(session, outcome);
+  return session.print(outcome.json, [&] {
+    std::array<std::size_t, 2> counts{};  // changed, unchanged
+    const bool foreign = !options.source.kind.empty();
+    Table table(foreign ? columns({"SOURCE", "KEY", "FORMAT", "CHANGE"}) : columns({"CHANGE", "VERSION", "KEY"}));
+    for (const contract::ImportedConfig& each : outcome.published) {
+      ++counts.at(each.unchanged ? 1 : 0);
+      if (foreign) {
+        const std::string* const source = source_of(each, options.where, sources);
+        table.add({source != nullptr ? *source : "", each.key, each.format, change_text(each)});
+      } else {
+        table.add(cells(change_text(each), each.version, each.key));
+      }
+    }
+    for (const std::string& key : outcome.deleted)
+      table.add({translated("deleted"), "", key});
+    const auto [changed, unchanged] = counts;
+    if (!session.dry_run) {
+      return table.to_text() +
+             translated_plural(changed, "published {} config from {}; {} unchanged; revision {}\n",
+                               "published {} configs from {}; {} unchanged; revision {}\n", changed, options.from,
+                               unchanged, outcome.revision) +
+             verification;
+    }
+    const std::string would =
+        !options.change_request.is_given()
+            ? translated_plural(changed, "would publish {} config from {}; {} unchanged; nothing was changed\n",
+                                "would publish {} configs from {}; {} unchanged; nothing was changed\n", changed,
+                                options.from, unchanged)
+            : translated_plural(
+                  changed, "would open a change request for {} config from {}; {} unchanged; nothing was changed\n",
+                  "would open a change request for {} configs from {}; {} unchanged; nothing was changed\n", changed,
+                  options.from, unchanged);
+    return printed_diff(diff) + table.to_text() + would;
+  });
+}
+
+// The import stays, whatever the verification finds.
+Result<> print_verified(Session& session, ImportOutcome outcome, const ImportOptions& options, const Sources& sources,
+                        const ThirdPartySource& source) {
+  Result<Verification> verification = verify_import(session, options.source, source);
+  if (verification) outcome.json.as_object()["verification"] = verification->json;
+  TRYV(print_outcome(session, std::move(outcome), options, sources, "", verification ? verification->text : ""));
+  if (!verification)
+    return fail(std::move(verification).error().with_context(translated("imported, but not verified")));
+  if (verification->equal) return {};
+  return fail(Code::conflict, translated("imported, but applications may notice the move: see the differences"));
+}
+
+// Without configs that are encrypted in the other product.
+std::map<std::string, std::string> contents_by_key(const ImportOptions& options, const Tree& tree) {
+  std::map<std::string, std::string> out;
+  for (const ZipEntry& each : tree.entries) {
+    const ManifestEntry* const listed = tree.listing.find(each.name);
+    if (!options.source.kind.empty() && listed != nullptr && listed->secret) continue;
+    out.emplace(fmt::format("{}/{}", options.where, each.name), each.content);
+  }
+  return out;
+}
+
+// --- configs that are no longer in the folder ---
+
+// Whether the folder contains the file, but it was not read.
+bool is_unread(const Tree& tree, std::string_view name) {
+  return std::ranges::any_of(tree.unread, [&](const std::string& unread) {
+    return name.starts_with(unread) && (name.size() == unread.size() || name[unread.size()] == '/');
+  });
+}
+
+// Adds deleted files with the revisions of their export. So a config that another user has created since then is not
+// deleted.
+Result<> find_removed(Session& session, const ImportOptions& options, const Where& where, Tree& tree) {
+  std::set<std::string_view> files;
+  for (const ZipEntry& each : tree.entries)
+    files.insert(each.name);
+  TRY(const auto there, session.list(contract::kListConfigs, {where}));
+  std::size_t count = 0;
+  for (const contract::Config& each : there) {
+    const std::string name = each.key.substr(options.where.size() + 1);
+    if (files.contains(name) || is_unread(tree, name) || matches_any_pattern(name, options.source.exclude)) continue;
+    // Skips hidden files, except for exported ones.
+    if (!options.selection.hidden && is_hidden(name) && tree.listing.find(name) == nullptr) continue;
+    tree.listing.configs[name].removed = true;
+    const std::string key = fmt::format("{}/{}", options.where, visible(name));
+    fmt::print(stderr, "{}",
+               session.dry_run ? translated("would be deleted: {}\n", key) : translated("to be deleted: {}\n", key));
+    ++count;
+  }
+  if (count == 0) return {};
+  return session.confirm(translated_plural(count, "delete {} config that is not in {}",
+                                           "delete {} configs that are not in {}", count, options.from));
+}
+
+Result<> check_options(Session& session, const ImportOptions& options, const Where& where) {
+  const bool foreign = !options.source.kind.empty();
+  if (!foreign && is_server_url(options.from))
+    return wrong_usage(translated("give the product of this server: --from apollo, consul, nacos or spring"));
+  if (foreign && options.prune) return wrong_usage(translated("--prune cannot be used with --from"));
+  if (options.from.empty()) return wrong_usage(translated("give the source: a folder, a file that ends in .zip, or -"));
+  if (options.by_application && !where.application.empty())
+    return wrong_usage(translated("--by-application requires a whole environment"));
+  if (options.prune && (options.drafts || options.by_application || !options.selection.include.empty()))
+    return wrong_usage(translated("--prune cannot be used with --draft, --include and --by-application"));
+  if (options.verify) TRYV(check_verifiable(options.source, options.from));
+  if (session.dry_run) TRYV(session.call(contract::kReadEnvironment, {where.environment}));
+  return {};
+}
+
+// The differences that a dry run has found, for a change request.
+Result<Proposal> proposal_of(const ImportOptions& options, const contract::Imported& outcome,
+                             const std::map<std::string, std::string>& contents, const std::set<std::string>& secrets) {
+  Proposal proposal{
+      .environment = options.where.substr(0, options.where.find('/')),
+      .title = options.change_request.title,
+      .description = options.message,
+      .reviewers = options.change_request.reviewers,
+      .compares = [place = options.where + "/"](const std::string& key) { return key.starts_with(place); }};
+  for (const contract::ImportedConfig& each : outcome.published) {
+    const std::string& key = each.key;
+    const auto content = contents.find(key);
+    if (each.unchanged || content == contents.end()) continue;
+    contract::WantedConfig config{.key = {}, .content = content->second, .may_be_empty = options.force};
+    TRY(config.key, parse_key(key));
+    TRY(config.format, parse_format(each.format));
+    if (secrets.contains(key)) config.secret = true;
+    proposal.configs.push_back(std::move(config));
+  }
+  for (const std::string& key : outcome.deleted) {
+    TRY(ConfigKey deleted, parse_key(key));
+    proposal.configs.push_back({.key = std::move(deleted), .remove = true});
+  }
+  return proposal;
+}
+
+void tell_not_noted(Session& session, const Result<>& noted) {
+  if (!noted)
+    session.notice =
+        translated("{}: export again before you import this folder again", translated_error(noted.error()));
+}
+
+// Opens or updates a change request instead of publishing.
+Result<> propose_import(Session& session, const ImportOptions& options, const ProposedRequest& request,
+                        const contract::Imported& outcome) {
+  TRYV(
+      put_request(session, request,
+                  translated("{} is already equal to {}; no change request is needed\n", options.where, options.from)));
+  if (options.source.kind.empty()) tell_not_noted(session, note_proposal(options.from, options.where, outcome));
+  return {};
+}
+
+Result<> import_configs(Session& session, ImportOptions options) {
+  while (options.where.ends_with('/'))
+    options.where.pop_back();
+  const bool proposes = options.change_request.is_given(), only_checks = session.dry_run;
+  session.dry_run = session.dry_run || options.diff || proposes;
+  TRY(Where where, parse_import_where(options.where));
+  TRYV(check_options(session, options, where));
+  if (!where.application.empty())
+    TRYV(confirm_new_application(session, {where.environment, where.application, where.cluster, ""}));
+  Tree tree;
+  Sources sources;
+  std::optional<Betas> betas;
+  ThirdPartySource source;
+  if (options.source.kind.empty()) {
+    TRYV(renew_revisions(session, options.from));
+    TRY(tree, read_tree(options, import_target_of(session, where)));
+    tell_what_was_read(tree);
+  } else {
+    TRY(source,
+        read_third_party(options.source, options.from, options.selection.include, import_target_of(session, where)));
+    TRY(ThirdPartyConfigs foreign, configs_to_import(source));
+    tree = std::move(foreign.tree);
+    sources = std::move(foreign.sources);
+    betas = std::move(foreign.betas);
+    TRYV(name_formats(options, tree));
+    where = {.environment = where.environment, .application = {}, .cluster = {}, .name_prefix = {}};
+    options.where = where.environment;
+  }
+  if (tree.entries.empty()) return fail(Code::not_found, translated("there is nothing to import in {}", options.from));
+  if (options.drafts && betas && !betas->empty())
+    session.add_notice(translated("beta releases are not imported with --draft"));
+  if (proposes && betas && !betas->empty()) {
+    session.add_notice(translated("beta releases are not imported with --change-request"));
+    betas.reset();
+  }
+  if (options.drafts) return save_drafts(session, options, tree, sources);
+
+  const auto contents =
+      options.diff || proposes ? contents_by_key(options, tree) : std::map<std::string, std::string>();
+  std::set<std::string> secrets;
+  for (const auto& [name, config] : tree.listing.configs) {
+    if (config.secret) secrets.insert(fmt::format("{}/{}", options.where, name));
+  }
+  if (options.prune) TRYV(find_removed(session, options, where, tree));
+  if (!where.cluster.empty()) tree = in_folder(where.cluster, std::move(tree));
+  TRY(ImportOutcome outcome, options.by_application
+                                 ? send_by_application(session, options, where.environment, std::move(tree))
+                                 : send_tree(session, options, where.environment, where.application, std::move(tree)));
+  tell_exceptions(outcome);
+  ProposedRequest request;
+  if (proposes) {
+    TRY(Proposal proposal, proposal_of(options, outcome, contents, secrets));
+    TRY(request, plan_request(session, std::move(proposal)));
+    if (!only_checks) return propose_import(session, options, request, outcome);
+  }
+  if (!session.dry_run && options.source.kind.empty())
+    tell_not_noted(session, note_revisions(options.from, options.where, outcome));
+  std::string diff;
+  if (options.diff) {
+    TRY(diff, differences(session, outcome, contents, secrets));
+  }
+  const Result<> with_betas = betas ? import_betas(session, where.environment, *betas, outcome) : Result<>();
+  const Result<> refusal = proposes                         ? check_request(session, request)
+                           : only_checks && outcome.refusal ? fail(*outcome.refusal)
+                                                            : Result<>();
+  if (options.verify && with_betas) return print_verified(session, std::move(outcome), options, sources, source);
+  TRYV(print_outcome(session, std::move(outcome), options, sources, diff));
+  return refusal ? with_betas : refusal;
+}
+
+// Makes an environment equal to a folder, for example one in Git.
+Result<> apply_folder(Session& session, ImportOptions options) {
+  if (options.where.empty()) {
+    TRY(const ExportManifest listing, read_folder_listing(options.from));
+    options.where = listing.origin.place;
+  }
+  if (options.where.empty())
+    options.where = std::filesystem::weakly_canonical(std::filesystem::absolute(options.from)).filename().string();
+  options.diff = session.dry_run;
+  return import_configs(session, std::move(options));
+}
+
+void add_file_options(CLI::App& command, ImportOptions& options) {
+  command.add_flag("--hidden", options.selection.hidden, "Include hidden files; exported ones are always included");
+  command.add_option("--format", options.formats, "Format of files whose names match; may be repeated")
+      ->type_name("'*.tmpl=text'");
+}
+
+}  // namespace
+
+void add_apply(CLI::App& root, Session& session) {
+  auto options = std::make_shared<ImportOptions>();
+  CLI::App* command =
+      add_command(root, "apply", "Publish the configs of a folder in Git to an environment or an application");
+  command->add_option("folder", options->from, "Folder with files application/cluster/name, or an export")
+      ->required()
+      ->check(CLI::ExistingDirectory)
+      ->type_name("FOLDER");
+  command
+      ->add_option("--to", options->where,
+                   "environment[/application[/cluster]]; default: the origin of the export, or the name of the folder")
+      ->type_name("WHERE");
+  command->add_option("-m,--message", options->message, "Reason, for the history, such as the commit")
+      ->type_name("TEXT");
+  command->add_flag("--prune", options->prune, "Delete configs that are not in the folder; asks for confirmation");
+  command->add_flag("--force", options->force, "Also overwrite changes since the export");
+  add_file_options(*command, *options);
+  command->add_option("--exclude", options->source.exclude, "Exclude this name in the source; may be repeated")
+      ->type_name("'*.md'");
+  add_emergency(*command, session);
+  add_change_request(*command, options->change_request);
+  add_yes(*command, session);
+  add_dry_run(*command, session);
+  command->footer(examples({
+      "config-center apply ./prod --dry-run                       shows the differences",
+      "config-center apply ./prod --prune --yes -m \"$(git log -1 --format=%s)\"",
+      "config-center apply deploy/config --to prod/shop",
+      "config-center apply ./prod --prune --change-request \"Release 2.1\"",
+  }));
+  on_run(*command, session, [&session, options] { return apply_folder(session, *options); });
+}
+
+void add_import(CLI::App& root, Session& session) {
+  auto options = std::make_shared<ImportOptions>();
+  CLI::App* command =
+      add_command(root, "import", "Publish a folder or a zip file of configs: all in one revision, or none");
+  command->add_option("where", options->where, "environment[/application[/cluster]]")->required()->type_name("WHERE");
+  command
+      ->add_option("source", options->from,
+                   "Folder, file that ends in .zip, or - for a zip on standard input; also exports of Nacos and "
+                   "Apollo. With --from also the URL of a running server")
+      ->required()
+      ->type_name("DIR|ZIP|URL");
+  command->add_option("-m,--message", options->message, "Reason, for the history")->type_name("TEXT");
+  command->add_option("--include", options->selection.include, "Only files whose names match")->type_name("'*.yml'");
+  add_file_options(*command, *options);
+  command->add_flag("--force", options->force,
+                    "Also overwrite changes since the export, and replace content with empty files");
+  command->add_flag("--prune", options->prune,
+                    "Delete configs that are not in the folder or zip; asks for confirmation");
+  command->add_flag("--draft", options->drafts, "Save drafts instead of publishing");
+  command->add_flag("--diff", options->diff, "Show the differences without publishing");
+  command->add_flag("--by-application", options->by_application,
+                    "Use one revision for each application instead of one for all, if the import is too large");
+  command->add_flag("--in-parts", options->in_parts,
+                    "Divide an import that is too large into several requests, each with its own revision");
+  add_source_options(*command, options->source);
+  add_emergency(*command, session);
+  command->get_option("--emergency")->excludes("--draft");
+  add_change_request(*command, options->change_request)
+      ->excludes("--draft", "--diff", "--by-application", "--in-parts");
+  add_yes(*command, session);
+  add_dry_run(*command, session);
+  command->add_flag("--verify", options->verify, "Then compare what applications read, as verify-import does")
+      ->needs("--from")
+      ->excludes("--draft", "--diff", "--dry-run", "--change-request");
+  command->footer(examples({
+      "config-center import dev ./dev                                  files application/cluster/name",
+      "config-center import dev/shop shop.zip -m \"from the old center\"   files cluster/name",
+      "config-center import dev/petclinic/default ./petclinic-config --include '*.yml' --dry-run",
+      "config-center import prod/shop/default ./shop --diff             what would change",
+      "config-center import prod/shop/default ./shop --prune --yes      a folder in Git, mirrored",
+      "config-center import prod http://nacos:8848 --from nacos --user nacos --dry-run",
+  }));
+  on_run(*command, session, [&session, options] { return import_configs(session, *options); });
+}
+
+}  // namespace cc::cli

@@ -1,0 +1,14 @@
+// import --draft: saves the configs of a tree as drafts instead of publishing them.
+#pragma once
+
+#include "base/result.h"
+#include "cli/releases/transfer/import_options.h"
+#include "cli/session.h"
+
+namespace cc::cli {
+
+// Saves and prints only configs whose content differs from the published one. Returns conflict, before anything is
+// saved, if another user has a draft of one of them, unless ImportOptions::force is set.
+Result<> save_drafts(Session& session, const ImportOptions& options, const Tree& tree, const Sources& sources);
+
+}  // namespace cc::cli

@@ -1,0 +1,25 @@
+// Sends a tree of configs to the server, which imports it in one revision, or in several if the options allow it.
+#pragma once
+
+#include <string>
+
+#include "base/result.h"
+#include "cli/releases/transfer/import_options.h"
+#include "cli/session.h"
+#include "contract/configs/transfer.h"
+
+namespace cc::cli {
+
+using ImportOutcome = client::Received<contract::Imported>;
+
+// Imports everything or nothing, in one revision. With ImportOptions::in_parts, a tree that is too large for one
+// request is sent in several, each with its own revision. If `application` is "", the folders of the tree are
+// applications. Returns the response of the server; for several requests, their combined responses.
+Result<ImportOutcome> send_tree(Session& session, const ImportOptions& options, const std::string& environment,
+                                const std::string& application, Tree tree);
+
+// One revision for each application.
+Result<ImportOutcome> send_by_application(Session& session, const ImportOptions& options,
+                                          const std::string& environment, Tree tree);
+
+}  // namespace cc::cli

@@ -1,0 +1,22 @@
+// The programs and the colleague that act while the demo runs. They are ordinary clients of the API.
+#pragma once
+
+#include <functional>
+#include <string>
+#include <thread>
+#include <vector>
+
+#include "base/result.h"
+#include "cli/servers/demo/example.h"
+
+namespace cc::cli::demo {
+
+// Gets a translated sentence about what an actor has done. Called from their threads.
+using Report = std::function<void(const std::string& sentence)>;
+
+// Starts the instances, which watch and read all that their access keys permit, and the reviewer, who approves the
+// change requests of kVisitor. Returns when each instance has its configs. Destroying a thread stops its actor.
+Result<std::vector<std::jthread>> start_actors(const std::string& url, const LoadedExample& example,
+                                               const Report& report);
+
+}  // namespace cc::cli::demo

@@ -1,0 +1,113 @@
+#include <poll.h>
+
+#include <array>
+#include <cerrno>
+#include <cstdint>
+#include <memory>
+#include <mutex>
+#include <optional>
+#include <string>
+
+#include <CLI/CLI.hpp>
+#include <boost/json.hpp>
+#include <fmt/format.h>
+
+#include "base/crypto/crypto.h"
+#include "base/text/table.h"
+#include "cli/commands.h"
+#include "cli/servers/demo/actors.h"
+#include "cli/servers/demo/example.h"
+#include "cli/servers/demo/temporary_node.h"
+#include "cli/session.h"
+#include "cli/signals.h"
+#include "cli/terminal.h"
+#include "cli/translated.h"
+#include "operations/deploy/steps/shell_script.h"
+
+namespace cc::cli {
+namespace demo {
+namespace {
+
+// The usual port is preferred, because the examples of the documentation name it.
+Result<std::unique_ptr<TemporaryNode>> start_node(std::optional<std::uint16_t> port, const std::string& password) {
+  constexpr std::uint16_t kUsualPort = 8848;
+  auto started = TemporaryNode::start(port.value_or(kUsualPort), password);
+  if (started || port || DeferredSignals::noted() != 0) return started;
+  return TemporaryNode::start(0, password);
+}
+
+std::string welcome_text(const std::string& console, const Path& variables) {
+  return translated("PetClinic runs in dev, staging and prod. Open the console:") + "\n\n  " + console + "\n\n" +
+         translated(
+             "Things to try:\n"
+             "  1. Review and publish the change request that waits for you.\n"
+             "  2. Promote or abandon the gray release of petclinic-gateway.\n"
+             "  3. Roll back one of the recent changes.") +
+         "\n\n" + translated("To use the command line, in another terminal:") +
+         fmt::format("\n  source {}\n  config-center list prod\n\n", deploy::shell_word(variables.string())) +
+         translated("Ctrl-C ends the demo and deletes its data. Until then, the instances report here what they get.") +
+         "\n";
+}
+
+// Returns an error if the node ends before a signal arrives.
+Result<> wait_for_signal(const DeferredSignals& signals, const TemporaryNode& running) {
+  std::array<pollfd, 2> ends{{{.fd = signals.readable_when_noted(), .events = POLLIN, .revents = 0},
+                              {.fd = running.readable_when_ended(), .events = POLLIN, .revents = 0}}};
+  while (::poll(ends.data(), ends.size(), -1) < 0 && errno == EINTR) {
+  }
+  if (DeferredSignals::noted() != 0) return {};
+  return fail(Code::unavailable, translated("the node has ended"));
+}
+
+Result<> run_until_signal(Session& session, std::optional<std::uint16_t> port, const DeferredSignals& signals) {
+  // Other users of this machine can reach the port, so the password is a real one.
+  const std::string password = random_password(20);
+  TRY(const auto running, start_node(port, password));
+  const std::string& url = running->url();
+  TRY(const LoadedExample example, load_example(url, password));
+  const Path variables = std::filesystem::absolute(running->folder() / "env");
+  TRYV(write_file(variables,
+                  fmt::format("export CONFIG_CENTER_SERVER={} CONFIG_CENTER_TOKEN={}\n", url, example.visitor_token),
+                  0600));
+
+  std::mutex output;
+  const Report report = [&](const std::string& sentence) {
+    const std::lock_guard lock(output);
+    if (session.output == Output::table) (void)write_output("  " + escape_lines_for_terminal(sentence) + "\n");
+  };
+  TRY(const auto actors, start_actors(url, example, report));
+
+  // Browsers do not send a fragment to the server. console/src/api/session.ts logs in with it.
+  const std::string console = fmt::format("{}/#demo={}", url, password);
+  TRYV(session.print({{"console", console},
+                      {"server", url},
+                      {"username", kVisitor},
+                      {"password", password},
+                      {"env_file", variables.string()},
+                      {"folder", variables.parent_path().string()}},
+                     [&] { return welcome_text(console, variables); }));
+  return wait_for_signal(signals, *running);
+}
+
+}  // namespace
+}  // namespace demo
+
+void add_demo(CLI::App& root, Session& session) {
+  auto port = std::make_shared<std::optional<std::uint16_t>>();
+  CLI::App* command = add_command(root, "demo", "Try config-center: a temporary node with an example");
+  command->add_option("--port", *port, "Port on 127.0.0.1; 0: a free one. Default: 8848, or a free one if it is taken")
+      ->type_name("PORT");
+  command->footer(examples({
+      "config-center demo                    prints the address of the console; Ctrl-C deletes all its data",
+      "config-center demo --port 0 -o json   for scripts: prints the address and the password when it is ready",
+  }));
+  on_run(*command, session, [&session, port]() -> Result<> {
+    DeferredSignals signals;
+    Result<> ended = demo::run_until_signal(session, *port, signals);
+    if (DeferredSignals::noted() == 0) return ended;
+    signals.forget();  // it is the usual way to end, also during the start
+    return {};
+  });
+}
+
+}  // namespace cc::cli

@@ -1,0 +1,44 @@
+#include "operations/deploy/hosts/monitoring_check.h"
+
+#include <algorithm>
+
+#include <CLI/CLI.hpp>
+
+#include "base/clock.h"
+#include "cli/commands.h"
+#include "cli/servers/deploy/installation.h"
+#include "cli/servers/deploy/topology_file.h"
+#include "cli/session.h"
+#include "cli/translated.h"
+
+namespace cc::cli {
+namespace {
+
+using namespace std::chrono_literals;
+
+constexpr auto kProgramsTimeout = 2min;  // for all programs
+
+Result<> check_monitoring(Session& session, const std::string& file) {
+  TRY(const deploy::Topology topology, read_topology_file(file));
+  TRY(const TempDirectory work, TempDirectory::make());
+  const SystemClock clock;
+  TRY(const std::vector<deploy::CheckResult> findings,
+      deploy::check_monitoring(topology, work.path(), {clock, clock.now() + kProgramsTimeout}));
+  if (findings.empty()) return wrong_usage(translated("{} has neither Prometheus nor Alertmanager nor Grafana", file));
+  TRYV(print_findings(session, findings, true));
+  const auto untested = std::ranges::find(findings, deploy::Verdict::not_tested, &deploy::CheckResult::verdict);
+  if (untested != findings.end()) return fail(untested->error);
+  return {};
+}
+
+}  // namespace
+
+void add_monitoring_check(CLI::App& group, Session& session) {
+  auto file = std::make_shared<std::string>("topology.yaml");
+  CLI::App* command = add_command(group, "check", "Validate the files of monitoring with promtool and amtool");
+  add_topology_option(*command, *file);
+  command->footer(examples({"config-center monitoring check", "config-center monitoring check -t prod.yaml -o json"}));
+  on_run(*command, session, [&session, file] { return check_monitoring(session, *file); });
+}
+
+}  // namespace cc::cli

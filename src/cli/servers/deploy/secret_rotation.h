@@ -1,0 +1,23 @@
+// `deploy --rotate`: leads the secrets of the nodes through the phases of deploy::SecretRotation.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "cli/servers/deploy/installation.h"
+
+namespace cc::cli {
+
+struct Rotation {
+  std::vector<std::string> secrets;  // to begin with: "raft", "jwt"
+  bool end_sessions = false;         // do not wait until the tokens of the old jwt secret have expired
+};
+
+// Generates the new secrets, or none if one of them cannot be changed now. `installation` is outdated afterwards.
+Result<> begin_rotation(const Installation& installation, const Rotation& rotation);
+
+// Call it after `deployed` was deployed with success. Goes to the next phase of each rotation that is under way, and
+// returns whether the installation must be opened and deployed again.
+Result<bool> advance_rotation(Session& session, const Installation& deployed, const Rotation& rotation);
+
+}  // namespace cc::cli

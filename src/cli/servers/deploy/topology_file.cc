@@ -1,0 +1,105 @@
+#include "cli/servers/deploy/topology_file.h"
+
+#include <algorithm>
+#include <array>
+#include <map>
+
+#include <CLI/CLI.hpp>
+
+#include "base/text/text.h"
+#include "cli/session.h"
+#include "cli/translated.h"
+#include "operations/deploy/topology/sites.h"
+#include "server/node/settings/settings.h"
+
+namespace cc::cli {
+namespace {
+
+// Returns an error for unknown settings of nodes, and for those that are computed from the topology.
+Result<> check_settings(const std::string& file, const std::map<std::string, std::string>& settings) {
+  constexpr std::array<std::string_view, 6> kOurs{
+      "raft.node_id", "raft.address", "raft.peers", "server.port", "monitoring.prometheus_port", "data_dir"};
+  std::vector<std::string> names;
+  for (const node::Setting& setting : node::all_settings()) {
+    names.emplace_back(setting.name);
+    if (setting.secret) names.push_back(std::string(setting.name) + "_file");
+  }
+  const std::vector<std::string_view> known(names.begin(), names.end());
+  for (const auto& [name, value] : settings) {
+    if (std::ranges::find(kOurs, name) != kOurs.end()) {
+      return wrong_usage(translated("{}: {} is computed from components.app and its hosts: omit it", file, name));
+    }
+    const auto& all = node::all_settings();
+    if (const auto setting = std::ranges::find(all, name, &node::Setting::name); setting != all.end()) {
+      node::Settings unused{};
+      if (auto valid = setting->set(unused, value); !valid)
+        return wrong_usage(std::move(valid).error().with_context(file + ": " + name));
+    }
+    if (std::ranges::find(known, name) != known.end()) continue;
+    const std::string_view near = closest_match(name, known);
+    return wrong_usage(
+        near.empty() ? translated("{}: unknown setting \"{}\" of a node; to list all: config-center config reference",
+                                  file, name)
+                     : translated("{}: unknown setting \"{}\" of a node; did you mean \"{}\"?", file, name, near));
+  }
+  return {};
+}
+
+}  // namespace
+
+void add_topology_option(CLI::App& command, std::string& file) {
+  command.add_option("-t,--topology", file, "The file")->capture_default_str()->type_name("FILE");
+}
+
+Result<deploy::Topology> read_topology_file(const std::string& file) {
+  auto text = read_file(file);
+  if (!text && text.error().code == Code::not_found) {
+    return wrong_usage(
+        translated("there is no {}: create one with config-center topology init, or give yours with -t", file));
+  }
+  if (!text) return wrong_usage(std::move(text).error());
+  auto topology = deploy::read_topology(*text, file);
+  if (!topology) return wrong_usage(std::move(topology).error());
+  TRYV(check_settings(file, topology->app.settings));
+  for (const auto& [host, settings] : topology->app.host_settings)
+    TRYV(check_settings(file, settings));
+  for (const deploy::Site& site : topology->sites) {
+    TRYV(check_settings(file, site.settings));
+    TRYV(check_settings(file, {{"raft.site", site.name}}));
+  }
+  return topology;
+}
+
+Path secrets_folder(const std::string& file, const deploy::Topology& topology) {
+  return Path(file).parent_path() / topology.security.secrets_dir;
+}
+
+Result<deploy::LocalFiles> local_files_of(const Path& folder, const deploy::Topology& topology) {
+  deploy::LocalFiles all;
+  for (const deploy::Topology& site : deploy::topologies_by_site(topology)) {
+    auto files = deploy::read_local_files(site.app, folder);
+    if (!files) return wrong_usage(std::move(files).error());
+    all.merge(*files);
+  }
+  return all;
+}
+
+Result<> must_not_be_external(const deploy::Topology& topology, std::string_view component) {
+  const bool database = component == "database" && deploy::has_external_database(topology);
+  const bool cache = (component == "cache" || component == "sentinel") && deploy::has_external_cache(topology);
+  if (!database && !cache) return {};
+  return wrong_usage(
+      translated("{} is external, so config-center does not manage it: use its own tools. The nodes reconnect "
+                 "automatically",
+                 database ? "PostgreSQL" : "Redis"));
+}
+
+Result<deploy::Secrets> keep_secrets_of(const Path& folder, const deploy::Topology& topology) {
+  const Path secrets_dir = folder / topology.security.secrets_dir;
+  TRY(deploy::Secrets secrets, deploy::keep_secrets(secrets_dir));
+  TRY(secrets.certificates, deploy::keep_certificates(secrets_dir / "tls", topology, folder, SystemClock().wall()));
+  TRY(secrets.local_files, local_files_of(folder, topology));
+  return secrets;
+}
+
+}  // namespace cc::cli
