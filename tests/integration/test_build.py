@@ -1,4 +1,4 @@
-"""Building without Node.js: only the web console needs it."""
+"""The build works in any folder, and without Node.js: only the web console needs it."""
 
 import os
 import pathlib
@@ -45,3 +45,19 @@ def test_build_with_the_console_rejects_an_old_node_js(configure):
     assert (
         "Node.js 20.19 or later (found: 18.20.4)" in told and "script/bootstrap" in told and "-DCC_CONSOLE=OFF" in told
     )
+
+
+@pytest.mark.parametrize("clone", ["/src", "/home/a b/c++"])
+def test_compiler_gets_relative_paths_in_a_clone_at_any_place(tmp_path, clone):
+    ccache = tmp_path / "ccache"
+    ccache.write_text('#!/bin/sh\nprintf "%s\\n" "$@"\n')
+    ccache.chmod(0o755)
+    unchanged = ["clang++", f'-DFOLDER="{clone}/tests"', "-I/usr/src/x", "-o", "config-center.dir/src/main.cc.o"]
+    paths = [f"-I{clone}/src", f"-I{tmp_path}/generated", f"{clone}/src/main.cc"]
+    output = subprocess.check_output(
+        [ROOT / "cmake/ccache_launcher", clone, "../../", *unchanged, *paths],
+        cwd=tmp_path,
+        env={**os.environ, "PATH": f"{tmp_path}:{os.environ['PATH']}"},
+        text=True,
+    )
+    assert output.splitlines() == [*unchanged, "-I../../src", "-Igenerated", "../../src/main.cc"]
