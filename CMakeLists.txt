@@ -82,12 +82,8 @@ endforeach()
 
 add_executable(config-center src/main.cc ${CC_SANITIZER_OBJECT})
 target_link_libraries(config-center PRIVATE cc_cli cc_warnings)
-# Of a template that several folders instantiate, the linker keeps the first copy. It must be one with full inlining.
-if(NOT CC_SANITIZE)
-  foreach(folder IN LISTS CC_HOT_FOLDERS)
-    target_sources(config-center PRIVATE $<TARGET_OBJECTS:cc_${folder}>)
-  endforeach()
-endif()
+list(TRANSFORM CC_FOLDERS REPLACE ".*/" "" OUTPUT_VARIABLE libraries)
+cc_link_optimized_first(config-center ${libraries})
 # Most memory of a publish is freed by another thread, which is slow with the system's malloc: jemalloc allows a quarter
 # more publishes. Sanitizers have their own malloc.
 if(NOT CC_SANITIZE)

@@ -6,9 +6,10 @@
 # beside them becomes <folder>_test, every test_*.cc a library for the tests, cc_<folder>_testing. It links all folders that cmake/Layers.cmake
 # allows it, and no other.
 #
-# Every *_large_test.cc becomes <folder>_large_test instead: tests of the time and memory that large inputs take. CI runs
-# them in the release build. With sanitizers they take fifty times as long, and measure the sanitizer.
+# Every *_large_test.cc becomes <folder>_large_test instead: tests of the time and memory that large inputs take. They are
+# optimized, and run only in the release build: with sanitizers they would measure the sanitizer.
 include(${CMAKE_CURRENT_LIST_DIR}/Layers.cmake)
+include(Optimization)
 include(Together)
 include(UnitTests)
 
@@ -16,11 +17,6 @@ if(CC_SANITIZE)
   add_library(cc_sanitizer OBJECT ${PROJECT_SOURCE_DIR}/cmake/sanitizer.cc)
   set(CC_SANITIZER_OBJECT $<TARGET_OBJECTS:cc_sanitizer>)
 endif()
-
-# For code in which a request spends little time. Inlining only small functions saves a third of the compile time.
-add_library(cc_less_inlining INTERFACE)
-target_compile_options(cc_less_inlining INTERFACE "SHELL:-mllvm -inline-threshold=25" "SHELL:-mllvm -inlinehint-threshold=50")
-set(CC_HOT_FOLDERS base model documents view state consensus identity service http grpc api)
 
 function(cc_check_layer folder)
   list(TRANSFORM CC_FOLDERS REPLACE ".*/" "" OUTPUT_VARIABLE names)
@@ -41,12 +37,19 @@ set(CC_PRECOMPILED <boost/asio/awaitable.hpp> <boost/asio/co_spawn.hpp> <boost/a
   <boost/asio/use_awaitable.hpp> <boost/json.hpp> <fmt/format.h> <chrono> <expected> <functional> <map> <memory>
   <optional> <span> <string> <string_view> <unordered_map> <variant> <vector>)
 
+# A program of GoogleTest. Its own files are not optimized, unless it is OPTIMIZED because its speed matters.
 function(cc_test_program target folder)
-  cmake_parse_arguments(PARSE_ARGV 2 arg "" "" "FILES;EXTERNAL")
+  cmake_parse_arguments(PARSE_ARGV 2 arg "OPTIMIZED" "" "FILES;EXTERNAL")
   cc_together(arg_FILES ${target})
   add_executable(${target} ${arg_FILES} ${CC_SANITIZER_OBJECT})
   target_link_libraries(${target} PRIVATE cc_${folder} $<TARGET_NAME_IF_EXISTS:cc_${folder}_testing> cc_warnings
-    cc_less_inlining ${arg_EXTERNAL} GTest::gmock GTest::gtest_main)
+    ${arg_EXTERNAL} GTest::gmock GTest::gtest_main)
+  if(arg_OPTIMIZED)
+    target_compile_options(${target} PRIVATE ${CC_LESS_INLINING})
+    cc_link_optimized_first(${target} ${CC_LAYER_${folder}} ${folder})
+  else()
+    target_compile_options(${target} PRIVATE ${CC_UNOPTIMIZED})
+  endif()
   target_precompile_headers(${target} REUSE_FROM cc_test_headers)
 endfunction()
 
@@ -71,16 +74,13 @@ function(cc_library folder)
   list(FILTER tests EXCLUDE REGEX "_large_test\\.cc$")
   list(FILTER large_tests INCLUDE REGEX "_large_test\\.cc$")
 
-  cc_together(sources ${folder})
+  cc_group_by_optimization(sources ${folder})
   add_library(cc_${folder} STATIC ${sources})
   target_include_directories(cc_${folder} PUBLIC ${PROJECT_SOURCE_DIR}/src)
   foreach(used IN LISTS CC_LAYER_${folder})
     target_link_libraries(cc_${folder} PUBLIC cc_${used})
   endforeach()
   target_link_libraries(cc_${folder} PRIVATE cc_warnings ${arg_EXTERNAL})
-  if(NOT folder IN_LIST CC_HOT_FOLDERS)
-    target_link_libraries(cc_${folder} PRIVATE cc_less_inlining)
-  endif()
   if(arg_PRECOMPILED OR folder STREQUAL "base")
     target_precompile_headers(cc_${folder} PRIVATE ${CC_PRECOMPILED} ${arg_PRECOMPILED})
   else()
@@ -88,8 +88,10 @@ function(cc_library folder)
   endif()
 
   if(BUILD_TESTING AND testing)
+    cc_together(testing ${folder}_testing)
     add_library(cc_${folder}_testing STATIC ${testing})
-    target_link_libraries(cc_${folder}_testing PUBLIC cc_${folder} GTest::gtest PRIVATE cc_warnings cc_less_inlining)
+    target_link_libraries(cc_${folder}_testing PUBLIC cc_${folder} GTest::gtest PRIVATE cc_warnings)
+    target_compile_options(cc_${folder}_testing PRIVATE ${CC_UNOPTIMIZED})
     target_precompile_headers(cc_${folder}_testing REUSE_FROM cc_base)
   endif()
   if(BUILD_TESTING AND folder STREQUAL "base")
@@ -104,7 +106,7 @@ function(cc_library folder)
     cc_unit_tests(${folder}_test ${folder} TIMEOUT 2400 FILES ${tests})
   endif()
   if(BUILD_TESTING AND large_tests)
-    cc_test_program(${folder}_large_test ${folder} FILES ${large_tests} EXTERNAL ${arg_EXTERNAL})
+    cc_test_program(${folder}_large_test ${folder} OPTIMIZED FILES ${large_tests} EXTERNAL ${arg_EXTERNAL})
     add_dependencies(large_tests ${folder}_large_test)
     cc_unit_tests(${folder}_large_test ${folder}/large TIMEOUT 2400 LABELS program FILES ${large_tests})
   endif()

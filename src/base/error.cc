@@ -177,11 +177,20 @@ Error received_error(Code code, const boost::json::value& message, const boost::
   const boost::json::value &reason = member_or_null(sentence, "reason"), &values = member_or_null(sentence, "values");
   std::size_t room = 64u << 10;
   if (!reason.is_string() || !values.is_object() || !fits_sentence(values, room, max_repeats(sentence)))
-    return {.code = code, .message = std::move(text)};
+    return {code, std::move(text)};
   return restore_error(code, reason.get_string(), values.get_object(), std::move(text));
 }
 
 }  // namespace
+
+Error::Error() noexcept = default;
+Error::Error(Code of_code, std::string with_message, std::string with_details) noexcept
+    : code(of_code), message(std::move(with_message)), details(std::move(with_details)) {}
+Error::Error(const Error& other) = default;
+Error::Error(Error&& other) noexcept = default;
+Error& Error::operator=(const Error& other) = default;
+Error& Error::operator=(Error&& other) noexcept = default;
+Error::~Error() = default;
 
 std::string_view to_string(Code code) noexcept {
   return kCodeNames.at(static_cast<std::size_t>(code));
@@ -228,8 +237,12 @@ Error restore_error(Code code, std::string_view reason, boost::json::object valu
                   .value_or(fmt::format("{} {}", reason, boost::json::serialize(values)));
   }
   const CatalogEntry* const entry = find_reason(reason);
-  if (entry == nullptr) return {.code = code, .message = std::move(message)};
-  return {.code = code, .message = std::move(message), .reason = entry->reason, .values = std::move(values)};
+  Error error{code, std::move(message)};
+  if (entry != nullptr) {
+    error.reason = entry->reason;
+    error.values = std::move(values);
+  }
+  return error;
 }
 
 boost::json::object object_in(std::string_view text) {

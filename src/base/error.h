@@ -60,6 +60,15 @@ struct Phrase {
 };
 
 struct Error {
+  // Defined in error.cc: if they were inline, each TRY would expand them. Only a failure pays for the call.
+  Error() noexcept;
+  Error(Code of_code, std::string with_message, std::string with_details = {}) noexcept;
+  Error(const Error& other);
+  Error(Error&& other) noexcept;
+  Error& operator=(const Error& other);
+  Error& operator=(Error&& other) noexcept;
+  ~Error();
+
   Code code = Code::internal;
   // The sentence in English, for logs and for clients that do not know the reason: what failed, why, and what to do.
   // Change it only by with_context() and with_advice(), which keep the values in step.

@@ -72,7 +72,7 @@ TEST_F(Chinese, SaysAnErrorByItsReasonWithTheWordsOfTheSystem) {
   const Error error = read_file("/no/such/file").error();
   EXPECT_THAT(translated_error(error), testing::StartsWith("无法读取 /no/such/file："));
   EXPECT_THAT(translated_error(error), testing::Not(testing::HasSubstr("No such file")));
-  EXPECT_EQ(translated_error({.message = "of a newer server"}), "of a newer server");
+  EXPECT_EQ(translated_error({Code::internal, "of a newer server"}), "of a newer server");
 }
 
 TEST_F(Chinese, KeepsUntranslatedTextsInEnglish) {

@@ -68,9 +68,9 @@ TEST_F(DrillVerdict, NeverAcceptsALostChange) {
 }
 
 TEST_F(DrillVerdict, FailsIfChangesStallOrThePartDoesNotRecover) {
-  seen.stalled = Error{.message = "archive"};
+  seen.stalled = Error{Code::internal, "archive"};
   seen.well_after.reset();
-  seen.error = Error{.message = "down"};
+  seen.error = Error{Code::internal, "down"};
   EXPECT_THAT(judge(fault, seen), ElementsAre(Problem{stalled, "archive"}, Problem{not_well, "down"}));
 }
 

@@ -74,7 +74,7 @@ Result<std::size_t> Servers::find_primary(const std::stop_token& stop) {
     const ServerState state = look(server, stop);
     if (state.primary) return server;
     errors.push_back(state.answers ? Error(errors::DatabaseIsReplica{.server = pool_.servers()[server].to_string()})
-                                   : Error{.message = state.error});
+                                   : Error{Code::internal, state.error});
   }
   return fail(no_primary(errors));
 }

@@ -29,7 +29,7 @@ Error openssl_reason() {
   if (code == 0) return errors::RedisConnectionClosed{};
   if (ERR_GET_REASON(code) == SSL_R_WRONG_VERSION_NUMBER) return errors::RedisWithoutTls{};
   ERR_error_string_n(code, reason.data(), reason.size());
-  return {.code = Code::unavailable, .message = reason.data()};
+  return {Code::unavailable, reason.data()};
 }
 
 std::unexpected<Error> unreadable(std::string_view setting, const std::string& file) {

@@ -39,7 +39,7 @@ Result<std::string> edited_text(const NamespaceContent& content, const ItemChang
 }  // namespace
 
 Error no_item(std::string_view key) {
-  return {.code = Code::not_found, .message = fmt::format("there is no item {} in this namespace", quote(key))};
+  return {Code::not_found, fmt::format("there is no item {} in this namespace", quote(key))};
 }
 
 Result<FlatKeys> items_of(const NamespaceContent& content) {

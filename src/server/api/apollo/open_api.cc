@@ -314,11 +314,10 @@ Task<http::Response> answer_open_route(service::Context& context, const OpenRout
 http::Response refuse_open_route(const service::Context& context, const http::Request& request) {
   return spring_error(
       context,
-      {.code = Code::invalid_argument,
-       .message =
-           "config-center serves only items, releases and reading namespaces of Apollo's Open API; the first item "
-           "creates its namespace. For the rest, use the commands config-center app, env, gray, instances, key "
-           "and delete, or their requests below /v1"},
+      {Code::invalid_argument,
+       "config-center serves only items, releases and reading namespaces of Apollo's Open API; the first item "
+       "creates its namespace. For the rest, use the commands config-center app, env, gray, instances, key "
+       "and delete, or their requests below /v1"},
       request);
 }
 

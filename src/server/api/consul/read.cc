@@ -121,10 +121,10 @@ Task<http::Response> many_answer(service::Context& context, service::Call call, 
   const service::ListingPtr listing = service::find_listing(context, call, prefix);
   if (!show.keys && listing->content_bytes > context.limits.transfer) {
     co_return error_answer(
-        {.code = Code::exhausted,
-         .message = fmt::format("There are {} below this prefix, and a response has at most {}: use a longer prefix",
-                                format_size(listing->content_bytes), format_size(context.limits.transfer)),
-         .details = fmt::format(R"({{"limit_bytes":{}}})", context.limits.transfer)});
+        {Code::exhausted,
+         fmt::format("There are {} below this prefix, and a response has at most {}: use a longer prefix",
+                     format_size(listing->content_bytes), format_size(context.limits.transfer)),
+         fmt::format(R"({{"limit_bytes":{}}})", context.limits.transfer)});
   }
   const bool none = listing->count == 0 && !(show.keys && prefix.empty());
   http::Response response = read_answer(context, none ? 404 : 200, index);

@@ -301,7 +301,7 @@ Result<std::vector<ZipEntry>> unpack(const Limits& limits, std::string_view zip)
   Error error = std::move(entries).error();
   // The message may contain a file name. If that cannot be printed, the values are dropped with it.
   if (std::string shown = printable(error.message); shown != error.message)
-    error = {.code = error.code, .message = std::move(shown), .details = std::move(error.details)};
+    error = {error.code, std::move(shown), std::move(error.details)};
   if (error.code == Code::exhausted) {
     error = std::move(error).with_advice(errors::ImportLimitAdvice{});
     error.details = fmt::format(R"({{"limit_bytes":{}}})", limits.transfer);

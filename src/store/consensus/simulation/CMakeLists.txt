@@ -4,9 +4,10 @@ list(TRANSFORM files PREPEND ${CMAKE_CURRENT_SOURCE_DIR}/)
 cc_together(files simulation)
 add_library(cc_simulation STATIC ${files})
 target_link_libraries(cc_simulation PUBLIC cc_consensus PRIVATE cc_warnings)
+target_compile_options(cc_simulation PRIVATE ${CC_LESS_INLINING})
 target_precompile_headers(cc_simulation REUSE_FROM cc_base)
 
-cc_test_program(simulation_test consensus FILES ${CMAKE_CURRENT_SOURCE_DIR}/simulation_test.cc EXTERNAL cc_simulation)
+cc_test_program(simulation_test consensus OPTIMIZED FILES ${CMAKE_CURRENT_SOURCE_DIR}/simulation_test.cc EXTERNAL cc_simulation)
 # Under a sanitizer fewer clusters are simulated.
 target_compile_definitions(simulation_test PRIVATE CC_CLUSTERS=$<IF:$<BOOL:${CC_SANITIZE}>,2,10>)
 cc_unit_tests(simulation_test consensus/simulation TIMEOUT 2400 LABELS program FILES simulation_test.cc)

@@ -28,17 +28,19 @@ std::unexpected<Error> not_understood(const Phrase& what) {
 
 // Must fit into a control record.
 json::object to_json(const Error& error) {
-  const std::string message = printable(error.message, kLongestReason);
-  if (json::serialize(error.values).size() > kLongestReason)
-    return error_json({.code = error.code, .message = message});
-  return error_json({.code = error.code, .message = message, .reason = error.reason, .values = error.values});
+  Error shortened{error.code, printable(error.message, kLongestReason)};
+  if (json::serialize(error.values).size() <= kLongestReason) {
+    shortened.reason = error.reason;
+    shortened.values = error.values;
+  }
+  return error_json(shortened);
 }
 
 // Throws an exception of the standard library.
 Error error_from(const json::value& value) {
   Error error = error_from_json(value).value();
   std::string message = printable(error.message, kLongestReason);
-  if (message != error.message) return {.code = error.code, .message = std::move(message)};
+  if (message != error.message) return {error.code, std::move(message)};
   return error;
 }
 

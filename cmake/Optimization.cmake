@@ -1,0 +1,99 @@
+# How much each file is optimized. Optimizing takes half of the compile time, and most files do not need it.
+#
+#            script/server   script/package (CC_OPTIMIZE_ALL)
+#   hot      -O2             -O2                  each read, watch or publish runs it
+#   warm     -O2, less inlining                   its work grows with the size of a document or of the state
+#   cold     -O0             as warm              all other files
+#
+# The lists come from profiles: docs/developers/development.md#optimization. Paths are below src/, without ".cc".
+option(CC_OPTIMIZE_ALL "Optimize all files, as in the packages" OFF)
+
+set(CC_HOT_FILES
+  base/* model/*
+  documents/formats/*
+  net/http/beast_impl net/http/connection* net/http/router net/http/server net/http/message/* net/http/transport/*
+  net/grpc/*
+  store/view/*
+  store/state/state store/state/cluster_clock store/state/apply/apply store/state/apply/apply_configs
+  store/state/apply/apply_context store/state/apply/apply_cursor store/state/apply/change_log
+  store/state/apply/change_rules store/state/apply/compressed_contents store/state/apply/conflicts
+  store/state/apply/idempotency_keys store/state/apply/release_rows store/state/sqlite/database
+  store/state/sqlite/checksum store/state/sqlite/deferred_writes store/state/sqlite/page_checksums
+  store/state/sqlite/startup_load
+  store/consensus/commit_pipeline store/consensus/leader_requests store/consensus/log store/consensus/log_thread
+  store/consensus/messages store/consensus/proposals store/consensus/raft_entry store/consensus/raft_node
+  store/consensus/settling store/consensus/storage/disk_io store/consensus/storage/entry_frame
+  store/consensus/storage/log_files store/consensus/storage/segment_format store/consensus/transport/framing
+  store/consensus/transport/peer_connection store/consensus/transport/secure_channel
+  store/consensus/transport/send_queues store/consensus/transport/tcp_network
+  server/identity/address server/identity/allowed_hosts server/identity/caller server/identity/token
+  server/identity/user_directory
+  server/service/access/rate_limits server/service/access/sessions server/service/answer_* server/service/authorization
+  server/service/await_log server/service/checks/content_check server/service/checks/lint_and_schema_policy
+  server/service/cluster/instances server/service/cluster/settled server/service/configs/command_conversion
+  server/service/configs/config_lookup server/service/configs/configs server/service/configs/property_sources
+  server/service/context server/service/propose server/service/watch
+  server/api/authentication server/api/request_fingerprint server/api/shared_response server/api/native/handler
+  server/api/native/responses server/api/native/configs/configs server/api/native/configs/merged
+  server/api/native/configs/watch server/api/apollo/configs server/api/consul/read server/api/nacos/payload)
+
+set(CC_WARM_FILES
+  documents/diff/* documents/keys/* documents/lint/* documents/schema/*
+  contract/operation contract/record contract/type
+  server/node/admission server/node/io_thread server/node/state_machine
+  cli/*bench/latencies cli/*bench/load* cli/*bench/reply_reader)
+
+foreach(level HOT WARM)
+  set(CC_${level}_SOURCES "")
+  foreach(pattern IN LISTS CC_${level}_FILES)
+    file(GLOB_RECURSE found ${PROJECT_SOURCE_DIR}/src/${pattern}.cc)
+    if(NOT found)
+      message(FATAL_ERROR "cmake/Optimization.cmake lists src/${pattern}.cc, which does not exist. Correct the list")
+    endif()
+    list(APPEND CC_${level}_SOURCES ${found})
+  endforeach()
+endforeach()
+
+# Inlining only small functions saves a third of the compile time.
+set(CC_LESS_INLINING -mllvm=-inline-threshold=25 -mllvm=-inlinehint-threshold=50)
+set(CC_UNOPTIMIZED "")
+if(CMAKE_BUILD_TYPE STREQUAL "RelWithDebInfo")
+  # Clang would refuse a header that was precompiled with -O2, because of the macro __OPTIMIZE__. Ninja and
+  # script/bootstrap keep that header current.
+  set(CC_UNOPTIMIZED -O0 -g0 -Xclang=-fno-validate-pch)
+endif()
+
+# cc_group_by_optimization(<variable> <name>): as cc_together(), with the files of each level in groups of their own.
+function(cc_group_by_optimization variable name)
+  set(hot "")
+  set(warm "")
+  set(cold "")
+  foreach(file IN LISTS ${variable})
+    if(CC_UNOPTIMIZED AND file IN_LIST CC_HOT_SOURCES)
+      list(APPEND hot ${file})
+    elseif(NOT CC_UNOPTIMIZED OR CC_OPTIMIZE_ALL OR file IN_LIST CC_WARM_SOURCES)
+      list(APPEND warm ${file})
+    else()
+      list(APPEND cold ${file})
+    endif()
+  endforeach()
+  foreach(level hot warm cold)
+    cc_together(${level} ${name}_${level})
+  endforeach()
+  set_source_files_properties(${warm} PROPERTIES COMPILE_OPTIONS "${CC_LESS_INLINING}")
+  set_source_files_properties(${cold} PROPERTIES COMPILE_OPTIONS "${CC_UNOPTIMIZED}")
+  set(${variable} ${hot} ${warm} ${cold} PARENT_SCOPE)
+endfunction()
+
+# cc_link_optimized_first(<program> <library>...): of a template or inline function that several files have, the linker
+# keeps the first copy. This makes it the fastest one.
+function(cc_link_optimized_first program)
+  if(NOT CC_UNOPTIMIZED)
+    return()
+  endif()
+  foreach(level hot warm)
+    foreach(library IN LISTS ARGN)
+      target_sources(${program} PRIVATE "$<FILTER:$<TARGET_OBJECTS:cc_${library}>,INCLUDE,/together/${library}_${level}_>")
+    endforeach()
+  endforeach()
+endfunction()
