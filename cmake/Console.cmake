@@ -18,15 +18,12 @@ function(cc_add_console program)
       "installs them; -DCC_CONSOLE=OFF builds without the console.")
   endif()
 
-  set(packages ${console}/node_modules/.package-lock.json)
-  add_custom_command(OUTPUT ${packages}
-    COMMAND ${npm} ci --silent
-    COMMAND ${CMAKE_COMMAND} -E touch ${packages}
-    DEPENDS ${console}/package.json ${console}/package-lock.json
-    WORKING_DIRECTORY ${console} COMMENT "Installing the packages of the web console" VERBATIM)
+  set(packages ${console}/node_modules/.for-build)
+  add_custom_command(OUTPUT ${packages} COMMAND ${console}/install DEPENDS ${console}/package-lock.json
+    COMMENT "Installing the packages of the web console" VERBATIM)
 
   file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${console}/src/* ${console}/public/* ${PROJECT_SOURCE_DIR}/examples/petclinic/*)
-  list(FILTER sources EXCLUDE REGEX "/src/api/schema\\.d\\.ts$")  # generated from openapi.json by the build
+  list(FILTER sources EXCLUDE REGEX "/src/api/schema\\.d\\.ts$")  # generated from openapi.json by script/lint
   file(GLOB settings CONFIGURE_DEPENDS ${console}/*.html ${console}/*.json ${console}/*.mjs ${console}/*.ts)
   file(GLOB_RECURSE errors CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/src/errors.toml)
   set(out ${PROJECT_BINARY_DIR}/console)

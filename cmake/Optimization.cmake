@@ -41,7 +41,7 @@ set(CC_WARM_FILES
   documents/diff/* documents/keys/* documents/lint/* documents/schema/*
   contract/operation contract/record contract/type
   server/node/admission server/node/io_thread server/node/state_machine
-  cli/*bench/latencies cli/*bench/load* cli/*bench/reply_reader)
+  cli/servers/latencies cli/servers/load* cli/servers/reply_reader)
 
 foreach(level HOT WARM)
   set(CC_${level}_SOURCES "")

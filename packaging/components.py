@@ -101,7 +101,7 @@ def crates(program):
 def npm_packages():
     lock = json.loads((ROOT / "console/package-lock.json").read_text())
     for path, entry in lock["packages"].items():
-        if path and not entry.get("dev") and not entry.get("devOptional"):
+        if "node_modules/" in path and not entry.keys() & {"dev", "devOptional", "link"}:
             name, version = path.rpartition("node_modules/")[2], entry["version"]
             notices = license_files(ROOT / "console" / path)
             yield Component(name, version, purl("npm", name, version), entry.get("license"), notices)
