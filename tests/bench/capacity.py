@@ -219,7 +219,7 @@ def measure_snapshot(folder, options):
         assert "fetching a snapshot" in observer.log()
         remark = (
             f"leader {used['leader'][0]:.2f} s and {used['leader'][1] / 1e6:.0f} MB; "
-            f"observer {processor_seconds(observer.process.pid):.2f} s, {observer.resident() / 2**20:.0f} MiB resident"
+            f"observer {processor_seconds(observer.process.pid):.2f} s, {observer.resident() / 2**20:.0f} MiB of memory"
         )
         return [figure(f"a new observer is ready with {configs:,} configs, by snapshot", took, "s", remark)]
 

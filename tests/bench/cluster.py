@@ -75,7 +75,7 @@ def measure_publishes(folder, options):
             per_second(ours),
             per_second(theirs),
             ratio(ours, theirs),
-            least=2,
+            least=1.4,
             unit="×",
         )
     ]

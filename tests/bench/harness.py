@@ -1,4 +1,4 @@
-"""Shared by the benchmarks: the targets, the other servers, the loads."""
+"""Shared by the benchmarks: the bars, the other servers, the loads."""
 
 import contextlib
 import io
@@ -31,7 +31,7 @@ CONTENT = b"x" * (SIZE - 1) + b"\n"
 
 
 class Bar:
-    """One line of the table: the results of both servers (or only of ours), and the target, if there is one."""
+    """One line of the table: the results of both servers (or only of ours), and the bar, if there is one."""
 
     def __init__(self, what, ours, theirs, figure, least=None, most=None, unit=""):
         self.what, self.ours, self.theirs, self.figure = what, ours, theirs, figure

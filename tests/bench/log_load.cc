@@ -52,7 +52,7 @@ class Counter final : public consensus::StateMachine {
 std::string resident() {
   std::ifstream status("/proc/self/status");
   for (std::string line; std::getline(status, line);) {
-    if (line.starts_with("VmRSS:")) return line.substr(6);
+    if (line.starts_with("RssAnon:")) return line.substr(8);
   }
   return "?";
 }

@@ -91,7 +91,7 @@ def measure_listeners(folder, options):
     last = [statistics.median(told[name]["last_told_ms"]) for name in ("ours", "theirs")]
     return [
         Bar(
-            f"{LISTENERS:,} gRPC clients of Nacos listen: resident memory of each, against r-nacos",
+            f"{LISTENERS:,} gRPC clients of Nacos listen: anonymous memory of each, against r-nacos",
             f"{each[0]:.1f} KiB",
             f"{each[1]:.1f} KiB",
             each[0] / each[1],

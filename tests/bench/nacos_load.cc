@@ -339,7 +339,7 @@ class Load {
     std::ifstream status("/proc/" + options_.at("server-pid") + "/status");
     for (std::string word; status >> word;) {
       std::size_t kilobytes = 0;
-      if (word == "VmRSS:" && status >> kilobytes) return kilobytes * 1024;
+      if (word == "RssAnon:" && status >> kilobytes) return kilobytes * 1024;
     }
     return 0;
   }

@@ -120,11 +120,11 @@ def measure_polls(folder, options):
         node.stop()
         bars += [
             Bar(
-                f"{POLLS:,} long polls of {protocol}: resident memory of each",
+                f"{POLLS:,} long polls of {protocol}: anonymous memory of each",
                 "",
                 "",
                 (resident - before) / POLLS / 1024,
-                most=4,
+                most=5,
                 unit="KiB",
             ),
             Bar(

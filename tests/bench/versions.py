@@ -2,7 +2,6 @@
 how long three nodes are without a leader; how long documents are checked; how fast a node with many configs starts."""
 
 import json
-import os
 import statistics
 
 from bed import Loopback
@@ -67,8 +66,7 @@ class Side:
 
     def memory(self):
         """MiB of all its nodes."""
-        pages = sum(int(open(f"/proc/{each.process.pid}/statm").read().split()[1]) for each in self.nodes)
-        return pages * os.sysconf("SC_PAGE_SIZE") / 2**20
+        return sum(each.resident() for each in self.nodes) / 2**20
 
     def stop(self):
         for each in self.nodes:
@@ -241,7 +239,7 @@ def compare_start(folder, options):
             unit="×",
         ),
         Bar(
-            f"{what}: resident memory when it is",
+            f"{what}: anonymous memory when it is",
             *(f"{statistics.median(side):.0f} MiB" for side in memory),
             ratio(*memory),
             most=1.1,
