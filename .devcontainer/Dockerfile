@@ -2,7 +2,7 @@ FROM debian:13
 
 # The same packages as on any other machine.
 COPY script/bootstrap /opt/config-center/script/bootstrap
-RUN /opt/config-center/script/bootstrap editor
+RUN /opt/config-center/script/bootstrap test lint sanitizers services faults console operations clients editor
 
 # The clone is mounted, and belongs to a user of the host.
 RUN git config --system --add safe.directory '*'

@@ -1,4 +1,4 @@
-# cc_unit_tests(<target> <name> TIMEOUT <seconds> [LABELS <more>...] FILES <test sources>...)
+# cc_unit_tests(<target> <name> TIMEOUT <seconds> FILES <test sources>...)
 #
 # Registers the GoogleTest program <target> as the tests <name>/1, <name>/2 …: GoogleTest distributes its tests among
 # these processes. With a sanitizer a process takes 0.25 s to start, which is longer than most tests run.
@@ -7,7 +7,7 @@
 set(CC_TESTS_OF_A_PROCESS 30)
 
 function(cc_unit_tests target name)
-  cmake_parse_arguments(PARSE_ARGV 2 arg "" "TIMEOUT" "FILES;LABELS")
+  cmake_parse_arguments(PARSE_ARGV 2 arg "" "TIMEOUT" "FILES")
   set(count 0)
   foreach(file IN LISTS arg_FILES)
     file(STRINGS ${file} tests REGEX "^TEST")
@@ -18,7 +18,7 @@ function(cc_unit_tests target name)
   foreach(number RANGE 1 ${processes})
     math(EXPR index "${number} - 1")
     add_test(NAME ${name}/${number} COMMAND ${target} --gtest_brief=1)
-    set_tests_properties(${name}/${number} PROPERTIES LABELS "unit;${arg_LABELS}" TIMEOUT ${arg_TIMEOUT}
+    set_tests_properties(${name}/${number} PROPERTIES LABELS unit TIMEOUT ${arg_TIMEOUT}
       ENVIRONMENT "GTEST_TOTAL_SHARDS=${processes};GTEST_SHARD_INDEX=${index}")
   endforeach()
 endfunction()

@@ -110,7 +110,7 @@ def npm_packages():
 def documentation_packages():
     pins = dict(re.findall(r"^(\S+)==(\S+)", (ROOT / "docs/site/requirements.txt").read_text(), re.M))
     for name in IN_THE_DOCUMENTATION:
-        installed = ROOT / f"build/release/documentation/packages/{name.replace('-', '_')}-{pins[name]}.dist-info"
+        installed = next(ROOT.glob(f"build/*/documentation/packages/{name.replace('-', '_')}-{pins[name]}.dist-info"))
         yield Component(name, pins[name], purl("pypi", name, pins[name]), "MIT", license_files(installed / "licenses"))
 
 

@@ -25,7 +25,7 @@ FOR_DEVELOPERS = {
     ROOT / "docs/developers/development.md": (*PRODUCT, "script", "tests", "console/src", "po"),
     **dict.fromkeys(sorted(SRC.rglob("README.md")), PRODUCT),
 }
-CODE = (".h", ".cc", ".rs", ".proto", ".sql", ".cmake", ".py", ".sh", ".ts", ".tsx", ".po")
+CODE = (".h", ".cc", ".rs", ".proto", ".sql", ".cmake", ".py", ".sh", ".ts", ".tsx", ".po", ".toml")
 FILE_NAME = re.compile(rf"[\w.*/-]*({'|'.join(map(re.escape, CODE))}|\.md|\.json|\.toml|\.txt)")
 STRING_OR_COMMENT = re.compile(r'("(?:[^"\\\n]|\\.)*")|//.*')
 

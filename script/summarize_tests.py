@@ -1,9 +1,10 @@
-"""The end of a run of script/test, from a file of ctest's --output-junit: what was skipped, then the failed assertions.
+"""The end of a run of script/test, from a file of ctest's --output-junit: what was left out or skipped, then the failed assertions.
 
 One test of CTest runs many cases, and its output ends with the log of the last one. So the assertions are picked out.
 """
 
 import collections
+import os
 import re
 import sys
 from xml.etree import ElementTree
@@ -33,6 +34,8 @@ FAILURES = re.compile(
 )
 PYTEST_SKIPS = re.compile(r"^SKIPPED \[(\d+)\] \S+ (.*)$", re.MULTILINE)
 GOOGLETEST_SKIPS = re.compile(r"^\[  SKIPPED \] (\d+) tests?\.$", re.MULTILINE)
+NODE_SKIPS = re.compile(r"^[#ℹ] (?:skipped|todo) ([1-9]\d*)$", re.MULTILINE)
+LEFT_OUT = re.compile(r"^LEFT OUT \(.*$", re.MULTILINE)  # tests/conftest.py
 
 
 def skipped_cases(tests):
@@ -42,8 +45,8 @@ def skipped_cases(tests):
         output = test.findtext("system-out", "")
         for count, reason in PYTEST_SKIPS.findall(output):
             counts[reason] += int(count)
-        for count in GOOGLETEST_SKIPS.findall(output):
-            counts[f"unit tests of {test.get('name').split('/')[0]}"] += int(count)
+        for count in GOOGLETEST_SKIPS.findall(output) + NODE_SKIPS.findall(output):
+            counts[f"cases of {test.get('name')}"] += int(count)
     return counts
 
 
@@ -53,10 +56,14 @@ def failed_assertions(output):
     return lines or ["No failed assertion. The output ends with:", *output.strip().splitlines()[-MAX_LINES // 2 :]]
 
 
-def main(path):
+def summarize(path):
+    """Prints the summary. Returns False if a case was skipped, and the caller has not allowed that."""
     tests = list(ElementTree.parse(path).iter("testcase"))
+    if left_out := [line for test in tests for line in LEFT_OUT.findall(test.findtext("system-out", ""))]:
+        print("", *left_out, sep="\n")
+    allowed = os.environ.get("CONFIG_CENTER_ALLOW_SKIPS") == "1"
     if skipped := skipped_cases(tests):
-        print(f"\nSkipped cases: {skipped.total()}")
+        print(f"\nSkipped cases: {skipped.total()}" + ("" if allowed else ". They fail the run, unless --allow-skips"))
         for reason, count in skipped.most_common():
             print(f"{count:5}  {reason[:LONGEST_LINE]}")
     for test in tests:
@@ -64,7 +71,8 @@ def main(path):
             print(f"\n===== {test.get('name')} failed after {float(test.get('time')):.0f} s =====")
             for line in failed_assertions(test.findtext("system-out", "")):
                 print(line[:LONGEST_LINE])
+    return allowed or not skipped
 
 
 if __name__ == "__main__":
-    main(sys.argv[1])
+    sys.exit(0 if summarize(sys.argv[1]) else 1)

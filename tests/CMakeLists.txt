@@ -1,16 +1,10 @@
-# Integration tests and fuzz targets. Unit tests are beside their source.
-#
-# The label `program` marks tests that need the release build: `script/test program` builds and runs only these, and
-# `script/test sanitized` the others, except those with the label `clients`: `script/test --clients`.
+# Integration tests and fuzz targets. Unit tests are beside their source. tests/suites.toml sorts all of them into suites.
 add_test(NAME layers COMMAND /usr/bin/python3 ${PROJECT_SOURCE_DIR}/script/check_layers.py)
 add_test(NAME docs COMMAND /usr/bin/python3 ${PROJECT_SOURCE_DIR}/script/check_docs.py)
-add_test(NAME host_scripts COMMAND /usr/bin/python3 ${PROJECT_SOURCE_DIR}/script/check_host_scripts.py)
-set_tests_properties(layers docs host_scripts PROPERTIES LABELS unit)
 add_subdirectory(bench)
 add_subdirectory(fuzz)
 
-# One test per file, long ones first. Integration tests also run with sanitizers, except those that test less with one:
-# they need the release build.
+# One test per file, long ones first. Those with the label `release` test less with a sanitizer, and do not run with one.
 function(cc_python_tests folder)
   file(GLOB files CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/${folder}/test_*.py)
   foreach(file IN LISTS files)
@@ -18,9 +12,9 @@ function(cc_python_tests folder)
     string(REGEX REPLACE "^test_" "${folder}/" name ${name})
     add_test(NAME ${name} COMMAND /usr/bin/python3 -m pytest -q -rfEs -p no:cacheprovider --durations=5 ${file})
     set(labels ${folder})
-    file(STRINGS ${file} does_less REGEX "SANITIZER" LIMIT_COUNT 1)
-    if(does_less OR NOT folder STREQUAL "integration")
-      list(APPEND labels program)
+    file(STRINGS ${file} does_less REGEX "SANITIZER|mark\\.release" LIMIT_COUNT 1)
+    if(does_less)
+      list(APPEND labels release)
     endif()
     set_tests_properties(${name} PROPERTIES LABELS "${labels}" TIMEOUT 2400
       ENVIRONMENT "CONFIG_CENTER_BINARY=$<TARGET_FILE:config-center>;CONFIG_CENTER_SANITIZER=${CC_SANITIZE};CONFIG_CENTER_TEST_CLOCK=$<TARGET_FILE:shifted_clock>;PYTEST_DISABLE_PLUGIN_AUTOLOAD=1")
@@ -35,8 +29,8 @@ set_tests_properties(integration/kill integration/recovery integration/wrong_clo
 # Started last, these would leave a processor idle at the end.
 set_tests_properties(integration/servers integration/three_nodes integration/transfer
   integration/secrets integration/startup integration/cli integration/notifications PROPERTIES COST 100)
-# Public clients of other products. They take long to start, and a sanitizer finds nothing more in a node with them.
-set_tests_properties(integration/protocol_clients integration/nacos_clients integration/connect integration/sso PROPERTIES LABELS clients COST 900)
+# Public clients of other products. They take long to start.
+set_tests_properties(integration/protocol_clients integration/nacos_clients integration/connect integration/sso PROPERTIES COST 900)
 
 # The web console, in a real browser against real nodes.
 if(CC_CONSOLE)
@@ -44,7 +38,7 @@ if(CC_CONSOLE)
   foreach(file IN LISTS files)
     get_filename_component(name ${file} NAME_WE)
     add_test(NAME console/${name} COMMAND node --import tsx --test --test-force-exit ${file} WORKING_DIRECTORY ${PROJECT_SOURCE_DIR}/console)
-    set_tests_properties(console/${name} PROPERTIES LABELS "console;program" TIMEOUT 2400 COST 800
+    set_tests_properties(console/${name} PROPERTIES LABELS console TIMEOUT 2400 COST 800
       ENVIRONMENT "CONFIG_CENTER_BINARY=$<TARGET_FILE:config-center>")
   endforeach()
 endif()
@@ -59,12 +53,11 @@ endforeach()
 cc_python_tests(cluster)
 # A short round of each kind; docs/developers/reliability.md. script/soak --linearizability runs many longer ones.
 add_test(NAME cluster/linearizability COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/linearizability/run -rounds 2 -seconds 12)
-set_tests_properties(cluster/linearizability PROPERTIES LABELS "cluster;program" TIMEOUT 2400
+set_tests_properties(cluster/linearizability PROPERTIES LABELS cluster TIMEOUT 2400
   ENVIRONMENT "CONFIG_CENTER_BINARY=$<TARGET_FILE:config-center>;CONFIG_CENTER_DISK_FAULTS=$<TARGET_FILE:disk_faults>")
 get_property(tests DIRECTORY PROPERTY TESTS)
 list(FILTER tests INCLUDE REGEX ^cluster/)
 set_tests_properties(${tests} PROPERTIES COST 500)
-set_tests_properties(cluster/protocol_clients_failover PROPERTIES LABELS clients)
 
 # The log writes to a disk in another way than to memory (O_DIRECT). script/test puts the files of all others in memory.
 set_tests_properties(integration/kill integration/recovery cluster/alone cluster/leader_dies cluster/linearizability
@@ -76,7 +69,3 @@ cc_python_tests(deploy)
 # Rules and dashboards in monitoring/.
 cc_python_tests(monitoring)
 set_tests_properties(deploy/small_topology deploy/tours monitoring/rules PROPERTIES COST 100)  # too long to start last
-
-add_custom_target(program_tests DEPENDS config-center config-center-agent shifted_clock disk_faults fuzz_replays engine_test
-  simulation_test large_tests)
-add_custom_target(sanitized_tests DEPENDS config-center unit_tests shifted_clock)

@@ -1,4 +1,4 @@
-# Lint and each test once, on both supported releases of Debian.
+# Lint, the suites that a change concerns, and the public clients, on both supported releases of Debian.
 name: CI
 
 on:

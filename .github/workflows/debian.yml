@@ -26,7 +26,7 @@ jobs:
     timeout-minutes: 300
     container:
       image: debian:${{ inputs.release }}
-      # --privileged: tests create namespaces, mounts and firewall rules. With CI set, they fail if they cannot.
+      # --privileged: tests create namespaces, mounts and firewall rules.
       # --init: tests kill servers and wait until their child processes are gone, so process 1 must reap these.
       # --tmpfs: script/test uses /dev/shm if it has 4 GiB and permits programs. Docker's has 64 MiB and does not.
       # --volume: the hosts of script/test --deploy are overlays, which cannot be stored on the container's own overlay.
@@ -34,6 +34,7 @@ jobs:
     env:
       CCACHE_DIR: /var/cache/ccache
       CCACHE_MAXSIZE: 1G
+      CI_BASE: ${{ github.event.pull_request.base.sha || github.event.before }}
     steps:
       # Without git, the checkout is an archive without history. A cache is found only with the compression that saved
       # it, so zstd is installed first. The clone belongs to the user of the runner, not to root.
@@ -45,7 +46,7 @@ jobs:
 
       - uses: actions/checkout@v6
         with:
-          fetch-depth: 0 # script/lint selects the files for clang-tidy by the history
+          fetch-depth: 0 # script/lint and script/test choose by the history
           persist-credentials: false
 
       # With it, script/bootstrap installs Helm and Kubernetes, which Debian does not have.

@@ -1,4 +1,4 @@
-# The suites that take too long for each commit. They also run on request, before a release: docs/developers/releasing.md.
+# Each suite of tests/suites.toml that CI does not always run. Also on request, before a release.
 name: Long suites
 
 on:
@@ -11,23 +11,15 @@ permissions:
 
 jobs:
   suite:
-    name: ${{ matrix.command }}
+    name: ${{ matrix.suite }}
     strategy:
       fail-fast: false
       matrix:
-        include:
-          # Packages are built on Debian 12, for hosts of both releases.
-          - { release: 12, command: script/test --deploy 12 }
-          - { release: 12, command: script/test --deploy 13 }
-          - { release: 12, command: script/test --drill }
-          - { release: 12, command: script/test --kubernetes }
-          - { release: 13, command: script/test --fresh 12 }
-          - { release: 13, command: script/test --fresh 13 }
-          - { release: 12, command: script/test --under-load }
-          - { release: 12, command: script/test tsan }
-          - { release: 12, command: script/soak }
-          - { release: 12, command: script/lint --all }
+        suite:
+          [sanitized-integration, faults, services, console, operations, fuzz, frameworks, originals, stack, bit-flips,
+           drill, containers, image-from-source, kubernetes, deploy, deploy-13, fresh,
+           under-load, tsan, soak, simulation, tidy, bench]
     uses: ./.github/workflows/debian.yml
     with:
-      release: ${{ matrix.release }}
-      command: ${{ matrix.command }}
+      release: ${{ matrix.suite == 'fresh' && 13 || 12 }} # packages are built on Debian 12, for hosts of both releases
+      command: script/test --${{ matrix.suite }}

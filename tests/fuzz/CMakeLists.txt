@@ -29,7 +29,7 @@ function(cc_fuzz name)
   target_precompile_headers(${name}_replay REUSE_FROM cc_base)
   add_dependencies(fuzz_replays ${name}_replay)
   add_test(NAME fuzz/${name} COMMAND ${name}_replay ${CMAKE_CURRENT_SOURCE_DIR}/corpus/${name} ${arg_MUTATIONS})
-  set_tests_properties(fuzz/${name} PROPERTIES LABELS "fuzz;program" TIMEOUT 2400)
+  set_tests_properties(fuzz/${name} PROPERTIES LABELS fuzz TIMEOUT 2400)
 endfunction()
 
 cc_fuzz(fuzz_format LINK cc_lint)
@@ -44,11 +44,11 @@ cc_fuzz(fuzz_nacos LINK cc_api)
 cc_fuzz(fuzz_api MUTATIONS 2000 LINK cc_api cc_service_testing OpenSSL::SSL)
 
 add_test(NAME fuzz/seeds_of_api COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/seeds_of_api.py --check)
-set_tests_properties(fuzz/seeds_of_api PROPERTIES LABELS "fuzz;program")
+set_tests_properties(fuzz/seeds_of_api PROPERTIES LABELS fuzz)
 
 add_executable(dies_replay dies.cc)
 target_link_libraries(dies_replay PRIVATE fuzz_replay_main cc_warnings)
 add_dependencies(fuzz_replays dies_replay)
 add_test(NAME fuzz/replay COMMAND /usr/bin/python3 -m pytest -q -p no:cacheprovider ${CMAKE_CURRENT_SOURCE_DIR}/test_replay.py)
-set_tests_properties(fuzz/replay PROPERTIES LABELS "fuzz;program" TIMEOUT 2400
+set_tests_properties(fuzz/replay PROPERTIES LABELS fuzz TIMEOUT 2400
   ENVIRONMENT "DIES_REPLAY=$<TARGET_FILE:dies_replay>;CONFIG_CENTER_SANITIZER=${CC_SANITIZE}")

@@ -1,6 +1,7 @@
 """A red run of script/test ends with the failed assertion, and every run says what it skipped."""
 
 import json
+import os
 import pathlib
 import subprocess
 import sys
@@ -16,7 +17,7 @@ LONG_LOG = f"{RECORD}\n" * 20000  # CTest keeps 300 kB by default
 def summary_of(tmp_path):
     """summary_of(*command) → the summary of a run of CTest with that one test, and with the settings of our presets."""
 
-    def run(*command):
+    def run(*command, allow_skips="", status=0):
         presets = json.loads((ROOT / "CMakePresets.json").read_text())
         output = next(preset for preset in presets["testPresets"] if preset["name"] == "base")["output"]
         words = " ".join(f"[=[{word}]=]" for word in command)
@@ -25,7 +26,10 @@ def summary_of(tmp_path):
         limits += ["--test-output-size-passed", str(output["maxPassedTestOutputSize"])]
         subprocess.run(["ctest", "--quiet", "--output-junit", "tests.xml", *limits], cwd=tmp_path, capture_output=True)
         summary = [sys.executable, ROOT / "script/summarize_tests.py", tmp_path / "tests.xml"]
-        return subprocess.run(summary, check=True, capture_output=True, text=True).stdout
+        environment = os.environ | {"CONFIG_CENTER_ALLOW_SKIPS": allow_skips}
+        done = subprocess.run(summary, env=environment, capture_output=True, text=True)
+        assert (done.returncode, done.stderr) == (status, "")
+        return done.stdout
 
     return run
 
@@ -60,9 +64,19 @@ def test_last_lines_of_a_test_that_crashed(summary_of):
     assert "No failed assertion" in summary and summary.endswith("999\n1000\n") and "\n1\n" not in summary
 
 
-def test_skipped_cases_of_a_green_run(summary_of, tmp_path):
-    (tmp_path / "test_disk.py").write_text("import pytest\ndef test_disk():\n    pytest.skip('needs root')\n")
-    assert (
-        summary_of(sys.executable, "-m", "pytest", "-q", "-rs", "test_disk.py")
-        == "\nSkipped cases: 1\n    1  needs root\n"
-    )
+def test_skipped_case_fails_the_run_unless_it_is_allowed(summary_of, tmp_path):
+    (tmp_path / "test_disk.py").write_text("import pytest\ndef test_disk():\n    pytest.skip('no disk')\n")
+    command = [sys.executable, "-m", "pytest", "-q", "-rs", "test_disk.py"]
+    assert "--allow-skips\n    1  no disk\n" in summary_of(*command, status=1)
+    assert summary_of(*command, allow_skips="1") == "\nSkipped cases: 1\n    1  no disk\n"
+
+
+def test_skips_of_googletest_and_node_js_fail_the_run_too(summary_of, tmp_path):
+    assert "    2  cases of subject/1" in summary_of("echo", "[  SKIPPED ] 2 tests.", status=1)
+    (tmp_path / "page.test.mjs").write_text("import test from 'node:test'\ntest('page', {skip: true}, () => {})\n")
+    assert "    1  cases of subject/1" in summary_of("node", "--test", "page.test.mjs", status=1)
+
+
+def test_cases_that_were_left_out_are_named(summary_of):
+    line = "LEFT OUT (needs root): test_disk.py::test_full"
+    assert summary_of("echo", line) == f"\n{line}\n"
