@@ -24,7 +24,8 @@ using namespace std::chrono_literals;
 const Logger kMaintenanceLog{"maintenance"};
 
 constexpr std::chrono::milliseconds kBeforeItMakesRoomAgain = 1min;
-constexpr auto kCutOff = 24h;  // no backup or restore runs longer than this
+constexpr auto kDiskCheckInterval = 20s;  // the check may open the state
+constexpr auto kCutOff = 24h;             // no backup or restore runs longer than this
 
 std::optional<Wall> changed_at(const Path& path) {
   struct stat found{};
@@ -122,8 +123,14 @@ void Maintenance::run(const std::stop_token& stop) {
   const auto cron = backup::Cron::parse(settings_.maintenance.cron);
   if (!cron) return kMaintenanceLog.error("maintenance is disabled: invalid schedule", {{"reason", cron.error()}});
   Wall since = clock_.wall();
+  Mono next_disk_check = clock_.now();
+  const auto disk_is_tight = [&] {
+    if (clock_.now() < next_disk_check) return false;
+    next_disk_check = clock_.now() + kDiskCheckInterval;
+    return must_make_room(settings_);
+  };
   while (!stop.stop_requested()) {
-    const auto due = sleep_until_due(*cron, since, clock_, stop, [&] { return must_make_room(settings_); });
+    const auto due = sleep_until_due(*cron, since, clock_, stop, disk_is_tight);
     if (!due)
       return kMaintenanceLog.error("maintenance is disabled: the schedule has no next time", {{"reason", due.error()}});
     if (stop.stop_requested()) return;

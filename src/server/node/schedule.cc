@@ -8,7 +8,7 @@ namespace cc::node {
 
 Result<> sleep_until_due(const backup::Cron& cron, Wall since, const Clock& clock, const std::stop_token& stop,
                          const std::function<bool()>& early) {
-  constexpr std::chrono::milliseconds kLookAgain = std::chrono::seconds(20);  // the clock may be changed meanwhile
+  constexpr std::chrono::milliseconds kLookAgain = std::chrono::seconds(1);  // the clock may be changed meanwhile
   while (!stop.stop_requested()) {
     const Wall now = clock.wall();
     since = std::min(since, now);

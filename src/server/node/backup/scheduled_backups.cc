@@ -247,7 +247,9 @@ void ScheduledBackups::run(const std::stop_token& stop) {
         const std::lock_guard lock(mutex_);
         ++status_.failures;
       }
-      interruptible_sleep(retry, stop);
+      // The delay ends at the next scheduled time at the latest. The next iteration reports an error of the schedule.
+      const Mono retry_at = clock_.now() + retry;
+      static_cast<void>(sleep_until_due(*cron, clock_.wall(), clock_, stop, [&] { return clock_.now() >= retry_at; }));
       retry = std::min(2 * retry, kLastRetry);
       continue;
     }

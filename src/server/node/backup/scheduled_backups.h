@@ -39,7 +39,8 @@ class ScheduledBackups {
 
   // A job of the leader. Creates the scheduled backups, verifies them (verify_backup()), regularly starts a node that
   // is restored from one, and deletes backups by the retention settings. Several missed backups are made up for by one.
-  // A backup that becomes due while another is running is skipped and logged. Failures are retried.
+  // A backup that becomes due while another is running is skipped and logged. Failures are retried, at the next
+  // scheduled time at the latest.
   void run(const std::stop_token& stop);
 
   // Counts since the node's start, and figures of the backups in the storage. Thread-safe.
