@@ -10,7 +10,7 @@ import os
 import re
 import subprocess
 
-from machine import LOOPBACK_UP, cannot
+from machine import LOOPBACK_UP, installed
 from ports import Ports
 
 CLONE_NEWNET = 0x40000000  # linux/sched.h
@@ -54,7 +54,7 @@ class Bed:
         self._name = f"{PREFIX}{os.getpid()}-{next(self._numbers)}"
 
     def __enter__(self):
-        require_privileges()
+        installed("ip"), installed("nft")
         remove_left_behind()
         self._before = os.open("/proc/thread-self/ns/net", os.O_RDONLY | os.O_CLOEXEC)
         try:
@@ -152,11 +152,6 @@ class Bed:
 
 
 PREFIX = "config-center-test-"  # then the process of the test, the number of the bed, and the node
-
-
-def require_privileges():
-    if os.getuid() != 0 or run("nft", "list", "ruleset", check=False).returncode != 0:
-        cannot("cutting networks needs root and nftables")
 
 
 def run(*command, check=True, **more):

@@ -43,7 +43,7 @@ def loopback():
 
 @pytest.fixture
 def bed():
-    """Each node in a network of its own that can be partitioned."""
+    """Each node in a network of its own that can be partitioned. For tests with the marker `root`."""
     with Bed() as bed:
         yield bed
 

@@ -8,11 +8,11 @@ import signal
 
 from client import Client, log_in
 from machine import mounted_disk
-from node import ADMIN_PASSWORD, BINARY, SLOWNESS, Node, wait_until
+from node import ADMIN_PASSWORD, SLOWNESS, Node, wait_until
 from proxy import Proxy
+from shifted_clock import ShiftedClock
 
 ELECTION_TIMEOUT = 300 * SLOWNESS  # milliseconds
-CLOCK = os.environ.get("CONFIG_CENTER_TEST_CLOCK") or os.path.join(os.path.dirname(BINARY), "tests/libshifted_clock.so")
 SECRETS = {
     "raft_secret": "the secret of the nodes of one group, in tests",
     "security_jwt_secret": "signs the tokens of one group, in tests",
@@ -24,10 +24,8 @@ SECRETS = {
 class Member(Node):
     """A node of a cluster. It keeps its ports, and can have its own disk, clock and slow network."""
 
-    def __init__(self, folder, number, host, port, inside, variables, **settings):
-        super().__init__(
-            folder, variables=variables, server_host=host, server_port=port, raft_node_id=number, **settings
-        )
+    def __init__(self, folder, number, host, port, inside, **settings):
+        super().__init__(folder, server_host=host, server_port=port, raft_node_id=number, **settings)
         self.number, self.host, self.port, self._inside = number, host, port, inside
         self.proxy = self.clock = self.disk = None
         self.paused = False
@@ -97,8 +95,7 @@ class Member(Node):
 
     def set_clock(self, seconds):
         """Sets the offset of its wall clock."""
-        with open(self.clock, "r+b" if self.clock.exists() else "wb") as file:
-            file.write(seconds.to_bytes(8, "little", signed=True))
+        self.clock.set(seconds)
 
 
 class Group:
@@ -152,22 +149,17 @@ class Group:
             host,
             self.place.port(number, "http"),
             self.place.inside(number),
-            self._variables(folder),
             **settings,
         )
         if self._clocks:
-            assert os.path.exists(CLOCK), f"{CLOCK} is not built"
-            node.clock = folder / "clock"
-            node.set_clock(0)
+            node.clock = ShiftedClock(folder / "clock")
+            node.variables.update(node.clock.environment)
         if self._disks:
             node.disk = self._disks_mounted.enter_context(mounted_disk(node.data, self._disks))
         if behind:
             node.proxy = Proxy(address, behind, self.place.inside(number), self._recorded)
         self.nodes[number] = node
         return node
-
-    def _variables(self, folder):
-        return {"LD_PRELOAD": CLOCK, "SHIFTED_CLOCK": str(folder / "clock")} if self._clocks else {}
 
     # --- start and stop ---
 

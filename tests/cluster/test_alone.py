@@ -2,6 +2,8 @@
 
 import datetime
 
+import pytest
+
 import faults
 from client import config, releases
 from nemesis import disturb, plan
@@ -12,6 +14,7 @@ from publishing import KEY, publish
 KINDS = [faults.Kill, faults.Restart, faults.Pause, faults.Clock, faults.FullDisk]
 
 
+@pytest.mark.root
 def test_single_node_under_load(make_group, seed):
     group = make_group(1, clocks=True, disks="112m", raft_snapshot_entries=500)
     verdict = disturb(group, seed, plan(seed, group, FAULTS["a node alone"], KINDS))

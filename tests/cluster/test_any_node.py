@@ -1,5 +1,7 @@
 """Any node answers for the cluster: instances, the counts of gray releases, members and metrics."""
 
+import pytest
+
 from client import Client, config
 from command import Command
 from node import wait_until
@@ -80,6 +82,7 @@ def test_each_node_answers_for_all_and_names_those_that_are_missing(make_group, 
         assert "incomplete: node" in cli(follower, *command).stderr
 
 
+@pytest.mark.root
 def test_nodes_that_cannot_reach_each_other_ask_through_the_leader(make_group, bed):
     group = make_group(place=bed)
     publish(group, b"a: 1\n")

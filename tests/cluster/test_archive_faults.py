@@ -95,6 +95,7 @@ def test_database_is_unreachable(archived, how):
     it.check()
 
 
+@pytest.mark.root
 def test_disk_of_the_database_is_full(archived):
     it = archived(disk="192m", settings=FORGETFUL)
     with it.load():

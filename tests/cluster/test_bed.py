@@ -9,7 +9,7 @@ import time
 
 import pytest
 
-from bed import PREFIX, Bed, require_privileges, run
+from bed import PREFIX, Bed, run
 from node import free_port, wait_until
 from proxy import Proxy
 
@@ -51,6 +51,7 @@ def three(bed):
     return bed
 
 
+@pytest.mark.root
 def test_partition_blocks_both_directions_and_ends(three):
     assert arrived(three, 1, 2, 20) == 20
     three.isolate([1])
@@ -59,19 +60,21 @@ def test_partition_blocks_both_directions_and_ends(three):
     assert [arrived(three, *way, 20) for way in ((1, 2), (2, 1), (1, 3))] == [20, 20, 20]
 
 
+@pytest.mark.root
 def test_loss_in_one_direction_does_not_affect_the_other(three):
     three.lose([1], [2, 3])
     assert [arrived(three, *way, 20) for way in ((1, 2), (1, 3), (2, 1), (3, 1), (2, 3))] == [0, 0, 20, 20, 20]
 
 
+@pytest.mark.root
 def test_loses_some_packets(three):
     three.lose([1], [2], 30)
     assert 100 < arrived(three, 1, 2, 200) < 180  # the receiver would lose more than its buffer holds
     assert arrived(three, 2, 1, 100) == 100
 
 
+@pytest.mark.root
 def test_does_not_change_the_networks_of_the_machine():
-    require_privileges()
     with subprocess.Popen(["cat"], stdin=subprocess.PIPE) as outside, socket.create_server(("127.0.0.1", 0)) as server:
         # -brief: without the lifetime of addresses
         links = ["nsenter", f"--net=/proc/{outside.pid}/ns/net", "--", "ip", "-brief", "address"]
@@ -86,8 +89,8 @@ def test_does_not_change_the_networks_of_the_machine():
         run(*command, "true")
 
 
+@pytest.mark.root
 def test_cleans_up_after_a_killed_test():
-    require_privileges()
     gone = subprocess.Popen(["true"])
     gone.wait()
     left = f"{PREFIX}{gone.pid}-0-1"

@@ -110,6 +110,7 @@ def test_rate_limit_applies_to_the_cluster(make_counting_group):
     assert admitted < 2 * alone, f"{admitted}, of {alone:.0f} on each node"
 
 
+@pytest.mark.root
 def test_node_without_the_leader_learns_of_a_logout(make_group, make_redis, bed):
     group = make_group(place=bed, **make_redis(host=bed.host_outside).settings())
     leader = group.wait_leader()

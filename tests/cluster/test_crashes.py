@@ -1,5 +1,7 @@
 """Random schedules of nodes that fail, hang, or have a wrong clock, a full disk, a damaged log or no data."""
 
+import pytest
+
 import faults
 from nemesis import disturb, plan
 from promised import FAULTS
@@ -16,6 +18,7 @@ KINDS = [
 ]
 
 
+@pytest.mark.root
 def test_three_nodes_with_one_fault_at_a_time(make_group, seed):
     group = make_group(clocks=True, disks="320m", raft_snapshot_entries=500)
     verdict = disturb(group, seed, plan(seed, group, FAULTS["crashes"], KINDS))
@@ -23,6 +26,7 @@ def test_three_nodes_with_one_fault_at_a_time(make_group, seed):
     assert verdict.faults.total() == FAULTS["crashes"]
 
 
+@pytest.mark.root
 def test_three_nodes_with_any_number_of_faults(make_group, seed):
     """Changes may stop, but none is lost."""
     group = make_group(clocks=True, disks="320m", raft_snapshot_entries=500)

@@ -1,5 +1,7 @@
 """Random schedules of partitioned, lossy and slow networks, with failing nodes."""
 
+import pytest
+
 import faults
 from nemesis import disturb, plan
 from promised import FAULTS
@@ -7,6 +9,7 @@ from promised import FAULTS
 KINDS = [faults.Partition, faults.Deaf, faults.Mute, faults.Loss, faults.Kill, faults.Pause]
 
 
+@pytest.mark.root
 def test_three_nodes_with_one_partitioned(make_group, bed, seed):
     group = make_group(place=bed, raft_snapshot_entries=500)
     verdict = disturb(group, seed, plan(seed, group, FAULTS["cuts"], KINDS))
@@ -14,6 +17,7 @@ def test_three_nodes_with_one_partitioned(make_group, bed, seed):
     assert verdict.faults.total() == FAULTS["cuts"]
 
 
+@pytest.mark.root
 def test_three_nodes_in_a_slow_network(make_group, bed, seed):
     group = make_group(place=bed, delayed=True, raft_snapshot_entries=500)
     kinds = [faults.Delay, faults.Loss, faults.Partition, faults.Kill]

@@ -1,10 +1,13 @@
 """Random schedules of everything that can happen to a group of five, in which two may be hit at once; some hit more."""
 
+import pytest
+
 import faults
 from nemesis import disturb, plan
 from promised import FAULTS
 
 
+@pytest.mark.root
 def test_five_nodes(make_group, bed, seed):
     group = make_group(5, place=bed, delayed=True, clocks=True, disks="112m", raft_snapshot_entries=500)
     verdict = disturb(group, seed, plan(seed, group, FAULTS["everything"], widely=0.1))

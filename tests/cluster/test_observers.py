@@ -2,6 +2,8 @@
 
 from concurrent.futures import ThreadPoolExecutor
 
+import pytest
+
 from authority import Authority
 from client import Client, config, log_in
 from node import wait_until
@@ -20,6 +22,7 @@ def add_observer(group, number, **settings):
     return node
 
 
+@pytest.mark.root
 def test_site_that_is_cut_off_serves_and_catches_up(make_group, bed):
     group = make_group(1, place=bed, start=False, raft_snapshot_entries=50)
     secret = {"raft_secret": "the secret of a voter and its observer, in tests"}

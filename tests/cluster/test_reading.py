@@ -130,6 +130,7 @@ def test_node_that_returns_lets_clients_wait_for_what_it_has_missed(make_group):
     assert first.revision == missed or time.monotonic() - began >= 2  # on a busy machine, it gives up waiting
 
 
+@pytest.mark.root
 def test_without_a_majority_reads_continue_and_are_marked_as_stale(group):
     leader = group.wait_leader()
     revision = publish(group, leader, "before")
@@ -267,6 +268,7 @@ def test_returning_node_is_ready_and_unmarked_only_with_what_it_missed(make_grou
     wait_until(is_ready, "it is ready", 60)
 
 
+@pytest.mark.root
 def test_partitioned_leader_acknowledges_nothing_and_rejects_strong_reads(group):
     old = group.wait_leader()
     revision = publish(group, old, "before")
@@ -292,6 +294,7 @@ def test_partitioned_leader_acknowledges_nothing_and_rejects_strong_reads(group)
     assert [release["revision"] for release in history] == [newer, revision]
 
 
+@pytest.mark.root
 def test_client_that_changes_nodes_never_sees_older_data(group):
     """With min_revision, a node that is behind waits until it has caught up, or returns an error."""
     leader = group.wait_leader()

@@ -1,13 +1,12 @@
 """Restarts one node after the other behind a load balancer without any failed request."""
 
 import collections
-import shutil
 import subprocess
 
 import pytest
 
 from client import Client
-from machine import cannot
+from machine import installed
 from nemesis import judge, wait_for_changes
 from node import wait_until
 from promised import FAULTS
@@ -41,9 +40,7 @@ class Balancer:
     starts = None  # the responding node is unknown
 
     def __init__(self, group, folder):
-        program = shutil.which("haproxy") or "/usr/sbin/haproxy"
-        if shutil.which(program) is None:
-            cannot("haproxy is not installed: script/bootstrap")
+        program = installed("haproxy")
         self.port = group.place.port(None, "balancer")
         self.nodes, self.token = {0: self}, group.token
         servers = "\n".join(f"  server node{node.number} {node.host}:{node.port}" for node in group)

@@ -94,10 +94,9 @@ def test_lists_of_components_are_valid_cyclonedx(packages, tmp_path):
     assert not is_valid({**agent, "components": [{"name": "without a type"}]})
 
 
-def test_is_built_from_the_source(request, tmp_path_factory):
+@pytest.mark.on_request("--from-source")
+def test_is_built_from_the_source(tmp_path_factory):
     """On a new Debian with this machine's mirror and CA certificates, instead of a base image from a registry."""
-    if not request.config.getoption("--from-source"):
-        pytest.skip("compiles everything: script/test --containers --from-source")
     base = tmp_path_factory.mktemp("base")
     mirror = subprocess.check_output([ROOT / "script/debian_mirror"], text=True).split()
     subprocess.run(["debootstrap", "--variant=minbase", "bookworm", base, *mirror], check=True)

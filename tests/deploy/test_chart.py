@@ -13,7 +13,6 @@ import yaml
 
 from authority import Authority
 from conda_packages import FOLDER
-from machine import cannot
 from node import BINARY, environment
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent.parent
@@ -67,8 +66,7 @@ each_example = pytest.mark.parametrize("example", VALUES)
 
 def helm(*arguments, values=None):
     program = shutil.which("helm") or max(FOLDER.glob("kubernetes-helm-*/bin/helm"), default=None)
-    if not program:
-        cannot("Helm is not installed: install it, or install micromamba and run script/bootstrap")
+    assert program, "Helm is not installed: install micromamba, and run script/bootstrap"
     command = [program, *arguments, "--namespace=space", "--kube-version=1.34.0", "--values=-"]
     return subprocess.run(command, input=json.dumps(values or {}), capture_output=True, text=True)
 

@@ -12,7 +12,7 @@ import pytest
 import yaml
 
 import golden
-from machine import cannot
+from machine import installed
 
 HERE = pathlib.Path(__file__).parent
 GOLDEN = HERE / "golden/container"
@@ -171,9 +171,7 @@ def test_haproxy_accepts_its_file(tmp_path):
             (GOLDEN / "full/config/haproxy/haproxy.cfg").read_text(), golden.certificate(tmp_path / "tls")
         )
     )
-    done = subprocess.run(
-        [shutil.which("haproxy") or "/usr/sbin/haproxy", "-c", "-f", file], capture_output=True, text=True
-    )
+    done = subprocess.run([installed("haproxy"), "-c", "-f", file], capture_output=True, text=True)
     assert done.returncode == 0, done.stdout + done.stderr
 
 
@@ -186,8 +184,7 @@ def test_prometheus_and_alertmanager_accept_their_files(tmp_path):
         ("promtool", "check", "config", settings),
         ("amtool", "check-config", GOLDEN / "full/config/alertmanager/alertmanager.yml"),
     ):
-        found = shutil.which(program) or cannot(f"{program} is not installed (script/bootstrap)")
-        done = subprocess.run([found, *arguments], capture_output=True, text=True)
+        done = subprocess.run([installed(program), *arguments], capture_output=True, text=True)
         assert done.returncode == 0, done.stdout + done.stderr
     on_hosts = GOLDEN.parent / "monitor1/etc/prometheus/rules"
 

@@ -15,7 +15,6 @@ import urllib.request
 import pytest
 
 from command import Command
-from machine import cannot
 from node import BINARY, TIMEOUT_FACTOR, environment, wait_until
 from terminal import Terminal
 from wire import Listener
@@ -189,6 +188,7 @@ def test_rejects_a_folder_of_another_kind(play, home):
     assert done.returncode == 2 and "with other options" in done.stderr
 
 
+@pytest.mark.root
 def test_names_the_package_of_a_missing_program(home):
     empty = home / "empty"
     empty.mkdir()
@@ -198,8 +198,6 @@ def test_names_the_package_of_a_missing_program(home):
         text=True,
         env=environment(home),
     )
-    if "mount" in hidden.stderr or "unshare" in hidden.stderr:
-        cannot("a folder cannot be hidden here")
     assert hidden.returncode == 1 and "haproxy, package haproxy" in hidden.stderr, hidden.stderr
 
 
@@ -245,6 +243,7 @@ def words_in(file, words):
     return {word for word in words if word.encode() in content}
 
 
+@pytest.mark.root
 def test_secrets_are_not_in_files_logs_databases_or_network_traffic(play, home):
     with Listener() as wire:
         full = play("--full")

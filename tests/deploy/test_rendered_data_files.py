@@ -17,14 +17,13 @@ import pasted
 import postgres
 import redis_servers
 from authority import Authority
-from machine import cannot
+from machine import installed
 from node import TIMEOUT_FACTOR, environment, wait_until
 from scratch import Scratch
 
 SETTINGS = "/etc/postgresql/VERSION/main/conf.d/config-center.conf"
 ACCESS = "/etc/postgresql/VERSION/main/pg_hba.conf"
 PASSWORDS = "/var/lib/postgresql/config-center.pgpass"
-PROGRAMS = {"promtool": "prometheus", "amtool": "prometheus-alertmanager"}
 
 
 def file_of(host, path):
@@ -49,7 +48,7 @@ def output_of(*command, cwd="/"):
 def need(program):
     if program.startswith("/usr/lib/postgresql/"):
         return postgres.program(os.path.basename(program))  # of this machine's release of Debian
-    return shutil.which(program) or cannot(f"{PROGRAMS[program]} is not installed: script/bootstrap")
+    return installed(program)
 
 
 def checked(component):
@@ -361,13 +360,13 @@ class RenderedRedis(redis_servers._Program):
         return super().client(ssl=True, ssl_ca_certs=str(self.authority), **more)
 
     def _command(self):
-        return [redis_servers.program("redis-server"), str(self.file), *(["--sentinel"] if self.sentinel else [])]
+        return [installed("redis-server"), str(self.file), *(["--sentinel"] if self.sentinel else [])]
 
 
 @pytest.fixture
 def caches(tmp_path):
     """The primary, its replica and the Sentinels by host; none is started."""
-    redis_servers.program("redis-server")
+    installed("redis-server")
     scratch = Scratch("rendered-redis")
     authority = Authority(tmp_path / "authority")
     servers = {host: RenderedRedis(host, scratch.path / host, authority) for host in ("cache1", "cache2")}

@@ -10,16 +10,12 @@ import pytest
 
 import golden
 import pasted
-from machine import cannot
+from command import Command
+from machine import installed, needs_namespaces
 from node import BINARY, environment
 
 UNIT = "/etc/systemd/system/config-center.service"
 INSTALLED = "/opt/config-center/current/bin/config-center"
-
-
-def need(program):
-    found = shutil.which(program, path=f"{os.environ['PATH']}:/usr/sbin:/sbin")
-    return found or cannot(f"{program} is not installed (script/bootstrap)")
 
 
 def output_of(*command, **more):
@@ -61,16 +57,15 @@ def test_files_with_secrets_are_readable_by_one_user(file):
 def test_haproxy_accepts_its_configuration_without_warnings(file, certificate, tmp_path):
     there = tmp_path / "haproxy.cfg"
     there.write_text(golden.with_certificate(file.here.read_text(), certificate))
-    output = output_of(need("haproxy"), *file.validator.replace("{}", str(there)).split()[1:])
+    output = output_of(installed("haproxy"), *file.validator.replace("{}", str(there)).split()[1:])
     assert "WARNING" not in output, output
 
 
 @pytest.mark.parametrize("file", golden.named("/etc/keepalived/keepalived.conf"), ids=str)
+@pytest.mark.root
 def test_keepalived_accepts_its_configuration(file, tmp_path):
-    """With the interface that it names, and the check script at its place, which it looks at."""
-    need("keepalived")
-    if os.geteuid() != 0:
-        cannot("keepalived accepts only scripts in folders of root")
+    """With the interface that it names, and the check script at its place, which it accepts only in folders of root."""
+    installed("keepalived")
     script = next(each for each in golden.files("load_balancer", file.host) if each.path.endswith("/check_haproxy"))
     status, output = pasted.run(
         tmp_path,
@@ -87,23 +82,13 @@ END
         at=tmp_path,
         path="/usr/sbin:/sbin:",
     )
-    if "not permitted" in output or "permission denied" in output:
-        cannot(f"a network and mounts of its own are not permitted here: {output.strip()}")
     assert status == 0 and "warn" not in output.lower() and "disabl" not in output.lower(), output
 
 
 @pytest.mark.parametrize("name", ["haproxy", "keepalived"])
 def test_systemd_accepts_additions_to_packaged_services(name, tmp_path):
-    need(name), need("systemd-analyze")
-    service = next(
-        (
-            path
-            for folder in ("/lib/systemd/system", "/usr/lib/systemd/system")
-            if (path := pathlib.Path(folder, f"{name}.service")).exists()
-        ),
-        None,
-    ) or cannot(f"no {name}.service")
-    shutil.copy(service, tmp_path)
+    installed(name), installed("systemd-analyze")
+    shutil.copy(f"/lib/systemd/system/{name}.service", tmp_path)
     for file in golden.named(f"/etc/systemd/system/{name}.service.d/config-center.conf")[:1]:
         (tmp_path / f"{name}.service.d").mkdir()
         shutil.copy(file.here, tmp_path / f"{name}.service.d")
@@ -123,7 +108,7 @@ def test_systemd_accepts_additions_to_packaged_services(name, tmp_path):
 @pytest.fixture
 def unit(tmp_path):
     """The unit, with a binary that is there."""
-    need("systemd-analyze")
+    installed("systemd-analyze")
     file = golden.named(UNIT)[0]
     unit = tmp_path / pathlib.Path(file.path).name
     assert INSTALLED in file.here.read_text()
@@ -164,13 +149,32 @@ def test_every_secret_setting_of_a_node_is_marked_as_secret():
     assert known == secret
 
 
+def test_installation_runs_maintenance_by_a_systemd_timer(tmp_path):
+    cli = Command(tmp_path / "home")
+    file = tmp_path / "topology.yaml"
+    file.write_text("name: shop\nhosts: {a: {address: 127.0.0.1, local: true}}\ncomponents: {app: {hosts: [a]}}\n")
+    written = tmp_path / "units"
+    told = cli("maintenance", "schedule", "-t", file, "--calendar", "Mon 02:30", "--to", written).stdout
+    assert "config-center-maintenance-shop.timer" in told
+    verified = subprocess.run(
+        [installed("systemd-analyze"), "verify", *written.iterdir()], capture_output=True, text=True
+    )
+    assert verified.returncode == 0, verified.stderr
+    assert "OnCalendar=Mon 02:30" in (written / "config-center-maintenance-shop.timer").read_text()
+    assert f"maintenance run --yes --topology {file}" in cli("maintenance", "schedule", "-t", file).stdout
+    assert "no earlier deployment" in cli("maintenance", "run", "-t", file, expect=1).stderr
+    assert "no earlier deployment" in cli("maintenance", "status", "-t", file, expect=1).stderr
+    cli("maintenance", "status", "-t", file, "--only", "nonsense", expect=2)
+
+
 # --- both together ---
 
 
+@needs_namespaces
 def test_three_nodes_and_a_load_balancer_run_with_their_files(tmp_path, certificate):
     """Runs all of them on one machine, which has all addresses. The nodes also work without database and cache."""
     haproxy_cfg = golden.named("/etc/haproxy/haproxy.cfg")[0]
-    need("haproxy")
+    installed("haproxy")
     text = golden.with_certificate(haproxy_cfg.here.read_text(), certificate).replace(
         "/run/haproxy/admin.sock", f"{tmp_path}/admin.sock"
     )
@@ -272,7 +276,5 @@ bash check_haproxy     # healthy without nodes
         at=tmp_path,
         path="/usr/sbin:/sbin:",
     )
-    if "ip: " in output or "RTNETLINK" in output:
-        cannot(f"a network with addresses of its own is not permitted here: {output.strip()}")
     logs = "\n".join(f"{log}:\n{log.read_text()[-2000:]}" for log in sorted(tmp_path.glob("*.log")))
     assert status == 0, f"it ends with status {status}:\n{output[-6000:]}\n{logs}"

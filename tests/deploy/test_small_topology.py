@@ -11,8 +11,8 @@ import sys
 
 import pytest
 
-from machine import LOOPBACK_UP, cannot
-from node import BINARY, SANITIZER, wait_until
+from machine import LOOPBACK_UP
+from node import BINARY, wait_until
 
 HERE = pathlib.Path(__file__).parent
 ROOT = HERE.parent.parent
@@ -23,7 +23,7 @@ components:
   app: {hosts: [here]}
 """
 
-pytestmark = pytest.mark.skipif(bool(SANITIZER), reason="a program with sanitizers is not what is packed")
+pytestmark = pytest.mark.release  # a program with sanitizers is not what is packed
 
 # A private view of the file system in which a deployment can write: a copy of /etc, and empty folders.
 PRIVATE = """set -e
@@ -45,12 +45,10 @@ exec "$@"
 """
 
 
+@pytest.mark.root
 def test_small_topology(tmp_path):
     """Runs the following code in separate namespaces: files, network, processes."""
     namespaces = ["unshare", "--mount", "--net", "--pid", "--fork", "--mount-proc", "--kill-child"]
-    tried = subprocess.run([*namespaces, "mount", "-t", "tmpfs", "none", "/opt"], capture_output=True, text=True)
-    if os.geteuid() != 0 or tried.returncode != 0:
-        cannot(f"it deploys to this machine, as root in namespaces of its own: {tried.stderr.strip()}")
     private = tmp_path / "private"
     private.mkdir()
     done = subprocess.run(

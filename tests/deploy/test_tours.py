@@ -5,6 +5,7 @@ one. The Chinese pages have the same blocks (script/check_docs.py)."""
 import re
 
 import pasted
+from machine import needs_namespaces
 from test_playground import home  # noqa: F401 (a fixture)
 
 FIRST = "docs/users/tour.md"
@@ -44,6 +45,7 @@ def first_tour():
     return "".join(block or wait.format(line) for block, line in steps)
 
 
+@needs_namespaces
 def test_all_tours_work_in_one_shell(home):  # noqa: F811
     tours = [
         (FIRST, first_tour()),

@@ -7,8 +7,9 @@ import shutil
 import pytest
 
 from center import SHOP
+from machine import installed
 from node import free_port, wait_until
-from public_clients import need, run
+from public_clients import run
 
 HERE = pathlib.Path(__file__).resolve().parent
 TEXT = "greeting=你好 & 100% + more\n"
@@ -17,7 +18,7 @@ TEXT = "greeting=你好 & 100% + more\n"
 @pytest.fixture(scope="session")
 def rust():
     """It is built in build/, since that takes minutes."""
-    need("cargo")
+    installed("cargo")
     folder = HERE.parent.parent / "build/frameworks/rust"
     shutil.copytree(HERE / "rust", folder, dirs_exist_ok=True)
     run("cargo", "build", "--quiet", cwd=folder)

@@ -10,6 +10,7 @@ import pytest
 import public_clients
 from center import SHOP
 from conda_packages import programs_of
+from machine import installed
 from node import free_port
 from programs import eventually
 
@@ -80,7 +81,7 @@ def test_traefik_follows_a_document_by_url(center, traefik):
 
 
 def test_prometheus_follows_targets_by_url(center, start, tmp_path):
-    public_clients.need("prometheus")
+    installed("prometheus")
     discovery = {
         "url": f"{center.url}/v1/configs/{SHOP}targets.json",
         "refresh_interval": "1s",

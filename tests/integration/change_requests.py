@@ -1,29 +1,18 @@
 """Change requests in tests: an environment that requires approvals, on a node whose clock can be changed."""
 
-import os
-import struct
-
 import pytest
 
-from node import BINARY, Node
+from node import Node
+from shifted_clock import ShiftedClock
 
-CLOCK = os.environ.get("CONFIG_CENTER_TEST_CLOCK") or os.path.join(os.path.dirname(BINARY), "tests/libshifted_clock.so")
 REQUESTS = "/v1/change-requests"
 ENVIRONMENT = "guarded"
 
 
 @pytest.fixture(scope="module")
 def clock(tmp_path_factory):
-    """set(seconds): sets the clock of the node forward."""
-    file = tmp_path_factory.mktemp("clock") / "clock"
-    file.write_bytes(struct.pack("q", 0))
-
-    def set_clock(seconds):
-        with open(file, "r+b") as opened:
-            opened.write(struct.pack("q", seconds))
-
-    set_clock.file = file
-    return set_clock
+    """The clock of the node."""
+    return ShiftedClock(tmp_path_factory.mktemp("clock") / "clock")
 
 
 @pytest.fixture(scope="module")
@@ -31,7 +20,7 @@ def node(tmp_path_factory, clock):
     node = Node(
         tmp_path_factory.mktemp("guarded"),
         protocols_nacos="true",
-        variables={"LD_PRELOAD": CLOCK, "SHIFTED_CLOCK": str(clock.file)},
+        variables=clock.environment,
     ).start()
     yield node
     node.stop()
@@ -51,7 +40,7 @@ def guarded(admin, key, clock):
     admin.publish(key, b"a: 1\n")
     admin.put(f"/v1/environments/{ENVIRONMENT}", {"approvals": 1}, expect=200)
     yield key
-    clock(0)
+    clock.set(0)
 
 
 def open_request(client, key, content="a: 2\n", **more):

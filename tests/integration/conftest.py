@@ -9,6 +9,7 @@ from command import Command
 from node import ADMIN_PASSWORD, Node
 from reports import pytest_runtest_makereport  # noqa: F401 (a hook)
 from servers import make_postgres, make_redis  # noqa: F401 (fixtures)
+from shifted_clock import ShiftedClock
 
 _numbers = itertools.count(1)
 
@@ -45,6 +46,12 @@ def admin(node):
 @pytest.fixture
 def anyone(node):
     return Client(node)
+
+
+@pytest.fixture
+def clock(tmp_path):
+    """A clock for the nodes and commands that get its `environment`."""
+    return ShiftedClock(tmp_path / "clock")
 
 
 @pytest.fixture

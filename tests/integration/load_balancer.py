@@ -1,14 +1,12 @@
 """The load balancer of examples/three-nodes."""
 
 import contextlib
-import os
 import pathlib
 import re
-import shutil
 
 from client import Client
 from daemon import Daemon
-from machine import cannot
+from machine import installed
 
 
 class LoadBalancer(Daemon):
@@ -16,9 +14,7 @@ class LoadBalancer(Daemon):
 
     def __init__(self, folder, nodes):
         super().__init__("HAProxy", folder)
-        self._program = shutil.which("haproxy", path=f"{os.environ['PATH']}:/usr/sbin")
-        if self._program is None:
-            cannot("haproxy is not installed")
+        self._program = installed("haproxy")
         ports = {"8800": self.port, "8801": self._ports.take(), **dict(zip(("8858", "8868", "8878"), nodes))}
         example = (pathlib.Path(__file__).parents[2] / "examples/three-nodes/haproxy.cfg").read_text()
         (folder / "haproxy.cfg").write_text(

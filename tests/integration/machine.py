@@ -1,8 +1,10 @@
-"""Privileges that tests need, and how they are skipped without them."""
+"""Programs and privileges that tests need of the machine."""
 
 import contextlib
 import errno
+import functools
 import os
+import shutil
 import subprocess
 
 import pytest
@@ -11,35 +13,37 @@ import pytest
 LOOPBACK_UP = "import fcntl, socket, struct; fcntl.ioctl(socket.socket(), 0x8914, struct.pack('16sh', b'lo', 1))"
 
 
-def cannot(reason):
-    """Skips the test. In CI it fails instead, because a skipped test would remain unnoticed there."""
-    if os.environ.get("CI"):
-        pytest.fail(f"a test that must run in CI cannot run here: {reason}")
-    pytest.skip(reason)
+def installed(*names):
+    """The path of the first of these programs that is installed. The test fails without one."""
+    for name in names:
+        if found := shutil.which(name, path=f"{os.environ['PATH']}:/usr/sbin:/sbin"):
+            return found
+    pytest.fail(f"{names[0]} is not installed: run script/bootstrap")
 
 
-def in_own_network(*command):
-    """Runs the command in a separate network, in which every port is free."""
+@functools.cache
+def _unshare_network():
     # As root, or as any user if the kernel permits it. That user must not look like root, who can become other users.
     for unshare in (["unshare", "--net"], ["unshare", "--net", "--map-current-user", "--keep-caps"]):
         if subprocess.run([*unshare, "true"], capture_output=True).returncode == 0:
-            return [*unshare, "sh", "-c", f'/usr/bin/python3 -c "{LOOPBACK_UP}" && exec "$@"', "sh", *command]
-    cannot(
-        "this machine does not permit a network of its own (unshare --user --net), and the ports of the test may be taken"
-    )
+            return unshare
+    return None
+
+
+needs_namespaces = pytest.mark.needs("root, or user namespaces", _unshare_network)
+
+
+def in_own_network(*command):
+    """Runs the command in a separate network, in which every port is free. For tests with `needs_namespaces`."""
+    assert _unshare_network(), "the test lacks the marker needs_namespaces"
+    return [*_unshare_network(), "sh", "-c", f'/usr/bin/python3 -c "{LOOPBACK_UP}" && exec "$@"', "sh", *command]
 
 
 @contextlib.contextmanager
 def mounted_disk(folder, size):
-    """Mounts a file system in memory at a new folder."""
-    if os.geteuid() != 0:
-        cannot("mounting a small disk needs root")
+    """Mounts a file system in memory at a new folder. For tests with the marker `root`."""
     folder.mkdir(parents=True)
-    mounted = subprocess.run(
-        ["mount", "-t", "tmpfs", "-o", f"size={size}", "none", str(folder)], capture_output=True, text=True
-    )
-    if mounted.returncode != 0:
-        cannot(f"mounting a small disk is not permitted here: {mounted.stderr.strip()}")
+    subprocess.run(["mount", "-t", "tmpfs", "-o", f"size={size}", "none", str(folder)], check=True)
     try:
         yield folder
     finally:

@@ -17,7 +17,7 @@ import signal
 import subprocess
 
 from daemon import Daemon
-from machine import cannot, fill, mounted_disk
+from machine import fill, mounted_disk
 from node import DIES_WITH_THE_TEST, SLOWNESS, environment, wait_until
 from scratch import Scratch
 
@@ -381,8 +381,7 @@ def program(name, folder=None):
     if folder:
         return str(folder / name)
     folders = sorted(pathlib.Path("/usr/lib/postgresql").glob("*/bin/initdb"), key=lambda path: int(path.parts[-3]))
-    if not folders:
-        cannot("PostgreSQL is not installed: script/bootstrap")
+    assert folders, "PostgreSQL is not installed: run script/bootstrap"
     return str(folders[-1].parent / name)
 
 

@@ -4,23 +4,16 @@ import fcntl
 import functools
 import os
 import pathlib
-import shutil
 import subprocess
 import sys
 import tempfile
 
-from machine import cannot
+from machine import installed
 
 TESTS = pathlib.Path(__file__).resolve().parent.parent
 # Clients run for a few seconds. The optimizing compiler and parallel garbage collection would take longer than they
 # save.
 FOR_SHORT_RUNS = ["-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"]
-
-
-def need(*programs):
-    for program in programs:
-        if shutil.which(program) is None:
-            cannot(f"{program} is not installed")
 
 
 def run(*command, **more):
@@ -33,7 +26,7 @@ def run(*command, **more):
 def go(source, program, package="."):
     """Builds a package of the module in the folder `source` as the file `program`. Libraries are not optimized, except
     the standard library, which all builds share: the lock prevents that two tests compile it at the same time."""
-    need("go")
+    installed("go")
     cache = pathlib.Path(run("go", "env", "GOCACHE").splitlines()[-1])
     cache.mkdir(parents=True, exist_ok=True)
     with open(cache / "config-center.lock", "w") as lock:
@@ -98,7 +91,8 @@ def java(folder, clients, source, *properties):
 
 def java_with_pom(folder, pom, sources, *properties):
     """Like java(), for any pom.xml and several files."""
-    need("javac", "mvn")
+    installed("javac")
+    installed("mvn")
     libraries = class_path(pom, *properties)
     run(
         "javac",

@@ -14,7 +14,7 @@ from redis.backoff import NoBackoff
 from redis.retry import Retry
 
 from daemon import Daemon
-from machine import cannot
+from machine import installed
 from node import SLOWNESS, wait_until
 from scratch import Scratch
 
@@ -269,7 +269,7 @@ class Server(_Program):
         return seen and {"master": "primary", "slave": "replica"}[seen["role"]]
 
     def _command(self):
-        return [self.program or program("redis-server", "valkey-server"), str(self._file)]
+        return [self.program or installed("redis-server", "valkey-server"), str(self._file)]
 
 
 class Sentinel(_Program):
@@ -303,9 +303,4 @@ class Sentinel(_Program):
         return self
 
     def _command(self):
-        return [self.program or program("redis-server", "valkey-server"), str(self._file), "--sentinel"]
-
-
-def program(*names):
-    found = next((path for name in names if (path := shutil.which(name))), None)
-    return found or cannot("Redis is not installed: script/bootstrap")
+        return [self.program or installed("redis-server", "valkey-server"), str(self._file), "--sentinel"]

@@ -5,7 +5,6 @@ import contextlib
 import pytest
 
 from postgres import Postgres
-from redis_servers import Redis
 
 
 @pytest.fixture
@@ -17,6 +16,8 @@ def make_postgres():
 @pytest.fixture
 def make_redis():
     """make_redis(replica=True, sentinels=True, **settings) → Redis that runs, as redis_servers.Redis has it."""
+    from redis_servers import Redis  # here, so that other tests run without python3-redis
+
     yield from _maker(Redis)
 
 

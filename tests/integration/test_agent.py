@@ -15,7 +15,7 @@ import pytest
 from authority import Authority
 from client import Client, config
 from command import Command
-from machine import cannot, fill, mounted_disk
+from machine import fill, mounted_disk
 from node import BINARY, DIES_WITH_THE_TEST, TIMEOUT_FACTOR, free_port, wait_until
 from ports import Ports
 from zip_files import zipped
@@ -630,6 +630,7 @@ def test_agent_waits_for_a_server_without_a_copy(start, node, admin, key, tmp_pa
     running.wait_for(lambda: (tmp_path / "a").exists(), "the file is there")
 
 
+@pytest.mark.root
 def test_agent_keeps_old_files_on_a_full_disk_and_in_a_missing_folder(start, admin, key, tmp_path):
     with mounted_disk(tmp_path / "disk", "1m") as disk:
         admin.publish(key, b"a: 1\n")
@@ -692,14 +693,12 @@ def test_agent_repeats_a_failed_command_also_with_other_settings(start, admin, k
 # --- agent as a sidecar ---
 
 
+@pytest.mark.root
 def test_new_file_gets_the_group_of_a_set_group_id_folder(reader, admin, key, tmp_path):
     admin.publish(key, b"password: 1\n", secret="true")
     shared = tmp_path / "shared"
     shared.mkdir()
-    try:
-        os.chown(shared, -1, 2000)
-    except OSError:
-        cannot("giving a folder another group needs root")
+    os.chown(shared, -1, 2000)
     shared.chmod(0o2775)
     reader("agent", "--once", "--file", f"{key}={shared}/a", "--mode", "0640")
     assert ((shared / "a").stat().st_gid, (shared / "a").stat().st_mode & 0o7777) == (2000, 0o640)

@@ -12,12 +12,12 @@ import pytest
 
 from authority import Authority
 from command import Command
-from machine import cannot
-from node import BINARY, TIMEOUT_FACTOR, SANITIZER
+from node import BINARY, TIMEOUT_FACTOR
 
 PROGRAM = pathlib.Path(BINARY).with_name("config-center-agent")
 
-pytestmark = pytest.mark.skipif(bool(SANITIZER), reason="sanitizers need their libraries")
+# Sanitizers need their libraries. Another root folder and port 53 need root.
+pytestmark = [pytest.mark.release, pytest.mark.root]
 
 
 class NameServer:
@@ -27,10 +27,7 @@ class NameServer:
         self.address = f"127.{os.getpid() % 200 + 20}.{os.getpid() // 200 % 250}.7"
         self.asked = []
         self.socket = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
-        try:
-            self.socket.bind((self.address, 53))
-        except PermissionError:
-            cannot("a name server needs port 53, which is not permitted here")
+        self.socket.bind((self.address, 53))
         self.thread = threading.Thread(target=self.serve, daemon=True)
         self.thread.start()
 
@@ -76,8 +73,6 @@ def in_root(tmp_path):
             env=variables,
             timeout=60 * TIMEOUT_FACTOR,
         )
-        if "unshare" in done.stderr and "not permitted" in done.stderr:
-            cannot(done.stderr)
         assert done.returncode == expect, f"{done.returncode}\n{done.stdout}\n{done.stderr}"
         return done
 

@@ -5,6 +5,7 @@ import json
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
+import yaml
 
 from client import config, log_in, releases
 from command import Command
@@ -558,3 +559,26 @@ def test_rejects_invalid_hosts(make_node):
     with contextlib.suppress(Exception):
         node.start()
     assert "a host between two commas is empty" in node.log()
+
+
+def test_postgresql_gets_only_encrypted_contents(make_postgres, make_node):
+    postgres = make_postgres()
+    admin = log_in(make_node(**postgres.settings()))
+    for content in (b"correct-horse-1", b"correct-horse-2"):
+        admin.publish("dev/shop/default/password.txt", content, secret="true")
+    archived(admin)
+    assert postgres.sql("SELECT count(*) FROM config_center.release") == [("2",)]
+    assert not postgres.rows(
+        "SELECT id FROM config_center.release WHERE position('correct-horse' in encode(content, 'escape')) > 0"
+    )
+
+
+def test_connect_tests_the_login_at_postgresql(command, make_postgres, tmp_path):
+    assert "database.host" in command("config", "connect", expect=2).stderr
+    database = {name.removeprefix("database_"): value for name, value in make_postgres().settings().items()}
+    settings = tmp_path / "config.yaml"
+    settings.write_text(yaml.safe_dump({"database": database}))
+    command("config", "connect", settings)
+    settings.write_text(yaml.safe_dump({"database": {**database, "password": "wrong"}}))
+    refused = command("config", "connect", settings, expect=1)
+    assert "password" in refused.stdout + refused.stderr

@@ -5,8 +5,7 @@ import json
 import threading
 
 from accounts import kept_files, login, make_key
-from client import Client, config, draft, releases
-from conftest import log_in
+from client import Client, config, draft, log_in, releases
 from node import ADMIN_PASSWORD, wait_until
 from zip_files import zipped_one
 

@@ -7,8 +7,7 @@ import time
 import pytest
 
 from accounts import kept_files, make_key
-from client import Client, config, draft, releases
-from conftest import log_in
+from client import Client, config, draft, log_in, releases
 from node import SLOWNESS, wait_until
 from zip_files import zipped_one
 

@@ -1,7 +1,6 @@
 """Backups of a node, and nodes restored from backups, with the commands and a real server."""
 
 import contextlib
-import datetime
 import json
 import random
 import subprocess
@@ -13,6 +12,7 @@ from client import Client, log_in
 from command import Command
 from node import SANITIZER, free_port, wait_until
 from receivers import Hook
+from shifted_clock import DAY
 from test_recovery import publish_some
 from test_watch import poll
 from state_file import edited_state
@@ -377,18 +377,14 @@ def backups_in(cli, node):
     return cli.json("backup", "list", "--data-dir", node.data)
 
 
-def test_creates_and_verifies_backups_by_schedule(cli, make_node):
+def test_creates_and_verifies_backups_by_schedule(cli, make_node, clock, tmp_path):
     """The time of the latest backup determines the next one. Missed backups are made up for once."""
-    node = make_node(backup_schedule_cron="* * * * *", backup_schedule_enabled="false")
+    node = make_node(backup_schedule_enabled="false")
     publish_some(log_in(node), 5)
-    old = cli.json("backup", "create", "--data-dir", node.data)
+    clock.set(-3 * DAY)
+    old = Command(tmp_path / "past", **clock.environment).json("backup", "create", "--data-dir", node.data)
     cli("backup", "verify", old["file"], "--data-dir", node.data)
     node.stop()
-    wait_until(
-        lambda: time.time() // 60 > int(datetime.datetime.fromisoformat(old["time"]).timestamp()) // 60,
-        "a minute has passed",
-        90,
-    )
     node.settings["backup_schedule_enabled"] = "true"
     node.start()
     newest = wait_until(
@@ -410,8 +406,8 @@ def test_creates_and_verifies_backups_by_schedule(cli, make_node):
     ]
 
 
-def test_keeps_only_the_latest_backup_that_cannot_be_verified(cli, make_node):
-    node = make_node(backup_schedule_cron="* * * * *", backup_schedule_enabled="false")
+def test_keeps_only_the_latest_backup_that_cannot_be_verified(cli, make_node, clock):
+    node = make_node(variables=clock.environment, backup_schedule_cron="* * * * *", backup_schedule_enabled="false")
     for content in (b"old", b"new"):
         log_in(node).publish("dev/shop/default/a", content)
     node.stop()
@@ -419,17 +415,18 @@ def test_keeps_only_the_latest_backup_that_cannot_be_verified(cli, make_node):
         assert state.execute("UPDATE release SET content = ? WHERE content = ?", (b"bad", b"old")).rowcount == 1
     node.settings["backup_schedule_enabled"] = "true"
     node.start()
-    wait_until(lambda: node.metrics()["config_center_backup_failures_total"] >= 2, "it was tried again", 150)
-    assert len(backups_in(cli, node)) == 1
+    clock.pass_minutes_until(lambda: node.metrics()["config_center_backup_failures_total"] >= 2, "it was tried again")
+    # A third attempt may be between its new backup and the deletion of the previous one.
+    wait_until(lambda: len(backups_in(cli, node)) == 1, "one is left")
 
 
-def test_keeps_manual_backups_beside_scheduled_ones(cli, make_node):
-    node = make_node(backup_schedule_cron="* * * * *", backup_schedule_enabled="false")
+def test_keeps_manual_backups_beside_scheduled_ones(cli, make_node, clock):
+    node = make_node(variables=clock.environment, backup_schedule_cron="* * * * *", backup_schedule_enabled="false")
     publish_some(log_in(node), 1)
     by_hand = cli.json("backup", "create", "--data-dir", node.data)["file"]
     node.restart(backup_schedule_enabled="true")  # only now: two backups of the same second would have the same name
     # The storage is read again after the removal.
-    wait_until(lambda: node.metrics()["config_center_backup_success_total"] == 2, "two were made", 150)
+    clock.pass_minutes_until(lambda: node.metrics()["config_center_backup_success_total"] >= 2, "two were made")
     assert by_hand in [each["file"] for each in backups_in(cli, node)]
 
 

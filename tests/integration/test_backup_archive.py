@@ -433,9 +433,12 @@ def test_restores_from_an_object_store(place, command_of, keep, tmp_path):
     assert Rows.of(postgres) == then
 
 
-def test_scheduled_backup_is_retried_until_it_contains_the_archive(place, command_of):
+def test_scheduled_backup_is_retried_until_it_contains_the_archive(place, command_of, clock):
     postgres, node, admin = place(
-        backup_archive="included", backup_schedule_cron="* * * * *", backup_schedule_enabled="false"
+        variables=clock.environment,
+        backup_archive="included",
+        backup_schedule_cron="* * * * *",
+        backup_schedule_enabled="false",
     )
     publish(admin, 1)
     archived(admin)
@@ -443,12 +446,12 @@ def test_scheduled_backup_is_retried_until_it_contains_the_archive(place, comman
     postgres.primary.stop()
     node.settings["backup_schedule_enabled"] = "true"
     node.start()
-    wait_until(lambda: node.metrics()["config_center_backup_failures_total"] >= 1, "one has failed", 90)
+    clock.pass_minutes_until(lambda: node.metrics()["config_center_backup_failures_total"] >= 1, "one has failed")
     failed = [record for record in node.records() if record["message"] == "a backup failed and will be retried"]
     assert "cannot include the history of the archive in the backup (backup.archive)" in failed[0]["reason"]
     assert node.metrics()["config_center_backup_success_total"] == 0
     postgres.primary.start()
-    wait_until(lambda: node.metrics()["config_center_backup_success_total"] >= 1, "one was made", 90)
+    clock.pass_minutes_until(lambda: node.metrics()["config_center_backup_success_total"] >= 1, "one was made")
     first = command_of(node).json("backup", "list")[-1]  # the next minute may have begun another one
     assert first["verified"] and first["archive"]["dump_bytes"] > 0
 

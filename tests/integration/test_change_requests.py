@@ -341,7 +341,7 @@ def test_is_published_at_its_scheduled_time(admin, make_user, guarded, clock):
     assert li.post(path, {"at": at}, expect=202).json()["scheduled_by"] == li.name
     assert "publish_at" not in li.delete(path, expect=200).json()
     li.post(path, {"at": at}, expect=202)
-    clock(3601)
+    clock.set(3601)
     wait_until(lambda: admin.get(config(guarded)).body == b"a: 2\n", "it is published")
     assert admin.items(releases(guarded))[0]["author"] == li.name
 
@@ -352,7 +352,7 @@ def test_remains_open_with_a_reason_if_it_cannot_be_published_at_its_time(admin,
     review(admin, request)
     li.post(f"{REQUESTS}/{request['number']}/publish", {"at": in_an_hour()}, expect=202)
     admin.put(config(guarded), b"a: 7\n", headers={"X-Config-Emergency": "hotfix"}, expect=200)
-    clock(3601)
+    clock.set(3601)
     assert "published version" in wait_failed(admin, request)
     now = read(admin, request)
     assert now["status"] == "open" and "publish_at" not in now
@@ -377,7 +377,7 @@ def test_scheduled_request_obeys_the_rules_of_its_time(admin, make_user, guarded
     review(admin, request)
     li.post(f"{REQUESTS}/{request['number']}/publish", {"at": in_an_hour()}, expect=202)
     admin.put(f"/v1/environments/{ENVIRONMENT}", rules, expect=200)
-    clock(3601)
+    clock.set(3601)
     assert reason in wait_failed(admin, request)
     now = read(admin, request)
     assert now["status"] == "open" and "publish_at" not in now

@@ -10,6 +10,7 @@ import pytest
 import yaml
 
 from command import Command, commands_below
+from machine import installed
 from node import ADMIN_PASSWORD, BINARY, TIMEOUT_FACTOR, free_port, wait_until
 
 
@@ -285,10 +286,8 @@ def test_completion_for_zsh_is_valid(command, tmp_path):
     script = command("completion", "zsh").stdout
     assert script.startswith("#compdef config-center")
     assert "publish" in script
-    if subprocess.run(["sh", "-c", "command -v zsh"], capture_output=True).returncode != 0:
-        pytest.skip("zsh is not installed on this machine")
     (tmp_path / "script").write_text(script)
-    checked = subprocess.run(["zsh", "-n", tmp_path / "script"], capture_output=True, text=True)
+    checked = subprocess.run([installed("zsh"), "-n", tmp_path / "script"], capture_output=True, text=True)
     assert checked.returncode == 0, checked.stderr
     command("completion", "fish", expect=2)
 

@@ -21,20 +21,6 @@ def test_playground_rejects_an_even_number_of_nodes(command):
     assert "odd number" in command("playground", "--nodes", "2", expect=2).stderr
 
 
-# --- the operator's servers; more in tests/hosts ---
-
-
-def test_connect_tests_the_login_at_postgresql(command, make_postgres, tmp_path):
-    assert "database.host" in command("config", "connect", expect=2).stderr
-    database = {name.removeprefix("database_"): value for name, value in make_postgres().settings().items()}
-    settings = tmp_path / "config.yaml"
-    settings.write_text(yaml.safe_dump({"database": database}))
-    command("config", "connect", settings)
-    settings.write_text(yaml.safe_dump({"database": {**database, "password": "wrong"}}))
-    refused = command("config", "connect", settings, expect=1)
-    assert "password" in refused.stdout + refused.stderr
-
-
 # --- drill; more in tests/drill ---
 
 

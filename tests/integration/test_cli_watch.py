@@ -5,7 +5,7 @@ import signal
 
 import pytest
 
-from client import config
+from client import config, log_in
 from command import Command
 from node import TIMEOUT_FACTOR, free_port, wait_until
 
@@ -102,8 +102,6 @@ def test_ends_at_its_timeout(cli, admin, key):
 
 
 def test_continues_after_a_restart_of_the_server(make_node, tmp_path):
-    from conftest import log_in
-
     node = make_node(server_port=free_port())
     admin = log_in(node)
     key = "dev/shop/default/a.txt"

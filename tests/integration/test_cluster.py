@@ -5,9 +5,8 @@ import threading
 
 import pytest
 
-from client import Client
+from client import Client, log_in
 from command import Command
-from conftest import log_in
 from node import ADMIN_PASSWORD, TIMEOUT_FACTOR, free_port
 from proxy import Proxy
 

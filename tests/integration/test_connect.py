@@ -9,9 +9,10 @@ import subprocess
 import pytest
 
 from client import log_in
+from machine import installed
 from node import BINARY, TIMEOUT_FACTOR, Node
 from ports import Ports
-from public_clients import go, java, need, python, run
+from public_clients import go, java, python, run
 
 ROOT = pathlib.Path(__file__).parents[2]
 PAGE = (ROOT / "docs/users/connect.md").read_text()
@@ -135,7 +136,7 @@ def test_python(tmp_path, node, admin, environment):
 
 
 def test_node_js(tmp_path, node, admin, environment):
-    need("npm")
+    installed("npm")
     run("npm", "install", "--prefix", tmp_path, "--silent", "--no-audit", "--no-fund", "consul@2.0.1")
     (tmp_path / "main.js").write_text(pasted(node, "js", "Node.js"))
     follows(admin, ["node", "main.js"], tmp_path, environment)
@@ -145,7 +146,7 @@ def test_node_js(tmp_path, node, admin, environment):
 def dotnet(tmp_path):
     if shutil.which("dotnet"):
         return "dotnet"
-    need("micromamba")
+    installed("micromamba")
     run(
         "micromamba",
         "create",

@@ -6,7 +6,6 @@ import re
 import pytest
 
 from client import Client
-from node import SANITIZER
 
 POLICY = {
     "default-src": "'none'",
@@ -25,7 +24,7 @@ def browser(node):
     return Client(node, checked=False)
 
 
-pytestmark = pytest.mark.skipif(bool(SANITIZER), reason="built without the console")
+pytestmark = pytest.mark.release  # built without the console
 
 
 def nonce_of(page):

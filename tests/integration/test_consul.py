@@ -1,18 +1,13 @@
-"""Consul's KV API as its clients use it, and Consul's own Go client."""
+"""Consul's KV API as its clients use it. Its own Go client: test_protocol_clients.py."""
 
 import base64
 import json
-import pathlib
-import subprocess
 import threading
 
 import pytest
 
 from client import Client, log_in
 from node import TIMEOUT_FACTOR, wait_until
-from public_clients import go
-
-CLIENTS = pathlib.Path(__file__).resolve().parent.parent / "consul_clients"
 
 
 class Consul:
@@ -161,14 +156,3 @@ def test_accepts_a_large_value_with_the_token_header_of_consul(consul, folder):
 def test_can_be_disabled(make_node):
     node = make_node(protocols_consul="false")
     Consul(node, log_in(node).token).get("dev/?keys", expect=404)
-
-
-def test_go_client_of_consul(tmp_path, node, admin, folder):
-    go(CLIENTS, tmp_path / "clients")
-    ran = subprocess.run(
-        [str(tmp_path / "clients"), f"http://127.0.0.1:{node.port}", admin.token, folder],
-        capture_output=True,
-        text=True,
-        timeout=300 * TIMEOUT_FACTOR,
-    )
-    assert ran.returncode == 0, ran.stdout + ran.stderr

@@ -8,9 +8,8 @@ import threading
 import pytest
 from redis.exceptions import ResponseError
 
-from client import config
+from client import config, log_in
 from command import Command
-from conftest import log_in
 from edge_copy import PREFIX, Copy, next_message
 from node import DIES_WITH_THE_TEST, wait_until
 

@@ -166,14 +166,14 @@ def test_freeze_times_follow_the_clock_of_the_cluster(admin, guarded, clock):
         expect=200,
     )
     admin.publish(guarded, b"a: 2\n")
-    clock(11 * 86400)
+    clock.set(11 * 86400)
     admin = log_in(admin.node)
     assert "Christmas" in admin.put(config(guarded), b"a: 3\n", expect=403).error[1]
     frozen = admin.get(f"/v1/environments/{ENVIRONMENT}").json()
     assert (
         frozen["frozen_until"].startswith(ends.strftime("%Y-%m-%dT%H:%M:%S")) and frozen["frozen_reason"] == "Christmas"
     )
-    clock(13 * 86400)
+    clock.set(13 * 86400)
     admin = log_in(admin.node)
     admin.publish(guarded, b"a: 3\n")
     admin.put(

@@ -6,8 +6,7 @@ import threading
 
 import pytest
 
-from client import Client, config
-from conftest import log_in
+from client import Client, config, log_in
 from node import SLOWNESS, wait_until
 from raw import Closed, Raw, request
 

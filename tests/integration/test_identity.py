@@ -10,9 +10,8 @@ import time
 import pytest
 
 from accounts import kept_files, login, make_key
-from client import Client
+from client import Client, log_in
 from command import Command
-from conftest import log_in
 from node import ADMIN_PASSWORD, StartFailed, wait_until
 
 
@@ -203,13 +202,13 @@ def test_failed_logins_delay_only_that_user(make_node, tmp_path):
 
 
 def test_delay_after_failed_logins_ends(make_node):
-    node = make_node(security_login_failures=2, security_login_lock="10m")  # at first 9 seconds
+    node = make_node(security_login_failures=2, security_login_lock="4m")  # at first 3.75 seconds
     anyone = Client(node)
     begun = time.monotonic()
     for _ in range(2):
         login(anyone, "admin", "wrong password")
     wait_until(lambda: login(anyone, "admin", ADMIN_PASSWORD).status == 200, "the wait ends")
-    assert time.monotonic() > begun + 9, "there was none"
+    assert time.monotonic() > begun + 3.5, "there was none"
 
 
 @pytest.mark.parametrize(

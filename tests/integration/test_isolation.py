@@ -38,7 +38,7 @@ def processor_time(node):
     return used
 
 
-# CI runs this file without a SANITIZER, which would make it take minutes.
+@pytest.mark.release  # with a sanitizer it takes minutes
 @pytest.mark.parametrize("name", sorted(expensive_requests().keys() - CHEAP))
 def test_io_thread_does_little_of_the_work(node, access_key, name):
     responses = responses_to(expensive_requests()[name], node.port, access_key)

@@ -9,8 +9,7 @@ import threading
 import uuid
 
 
-from client import Client, config, releases
-from conftest import log_in
+from client import Client, config, log_in, releases
 from node import TIMEOUT_FACTOR, SANITIZER, SLOWNESS
 from zip_files import zipped
 

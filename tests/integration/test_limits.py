@@ -1,7 +1,6 @@
 """Rate limits: limits.requests_per_user, limits.requests_per_address."""
 
-from client import Client
-from conftest import log_in
+from client import Client, log_in
 from node import wait_until
 
 LIMIT = 5

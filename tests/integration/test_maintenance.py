@@ -1,7 +1,6 @@
 """Maintenance of a node's data folder, scheduled and on request."""
 
 import os
-import subprocess
 import time
 
 import pytest
@@ -9,9 +8,8 @@ import pytest
 from client import log_in
 from command import Command
 from node import wait_until
+from shifted_clock import DAY
 from state_file import edited_state
-
-DAY = 24 * 3600
 
 
 @pytest.fixture
@@ -64,10 +62,10 @@ def test_deletes_remains_of_restores_and_crashes_after_a_while(cli, make_node):
     assert "there is no state" in cli("maintenance", "run", "--data-dir", node.data / "nothing", expect=1).stderr
 
 
-def test_node_runs_it_by_schedule(make_node):
-    node = make_node(maintenance_schedule_cron="* * * * *")
+def test_node_runs_it_by_schedule(make_node, clock):
+    node = make_node(variables=clock.environment, maintenance_schedule_cron="* * * * *")
     old, set_aside = left(node.data / "tmp" / "config-center-backup-1", 31), left(node.data / "before-restore-old", 31)
-    wait_until(lambda: not old.exists(), "it was removed", 90)
+    clock.pass_minutes_until(lambda: not old.exists(), "it was removed")
     wait_until(lambda: node.metrics()["config_center_maintenance_success_total"] >= 1, "it was counted", 10)
     assert set_aside.exists(), "that it is old says the clock of this machine alone"
     assert node.metrics()["config_center_maintenance_last_success_timestamp_seconds"] > 0
@@ -87,18 +85,3 @@ def test_node_stops_while_it_makes_room(make_node):
     node.settings["server_min_free_disk"] = "1000000GiB"
     node.start()
     node.stop()
-
-
-def test_installation_runs_it_by_a_systemd_timer(cli, tmp_path):
-    file = tmp_path / "topology.yaml"
-    file.write_text("name: shop\nhosts: {a: {address: 127.0.0.1, local: true}}\ncomponents: {app: {hosts: [a]}}\n")
-    written = tmp_path / "units"
-    told = cli("maintenance", "schedule", "-t", file, "--calendar", "Mon 02:30", "--to", written).stdout
-    assert "config-center-maintenance-shop.timer" in told
-    verified = subprocess.run(["systemd-analyze", "verify", *written.iterdir()], capture_output=True, text=True)
-    assert verified.returncode == 0, verified.stderr
-    assert "OnCalendar=Mon 02:30" in (written / "config-center-maintenance-shop.timer").read_text()
-    assert f"maintenance run --yes --topology {file}" in cli("maintenance", "schedule", "-t", file).stdout
-    assert "no earlier deployment" in cli("maintenance", "run", "-t", file, expect=1).stderr
-    assert "no earlier deployment" in cli("maintenance", "status", "-t", file, expect=1).stderr
-    cli("maintenance", "status", "-t", file, "--only", "nonsense", expect=2)

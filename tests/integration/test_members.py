@@ -3,8 +3,7 @@ response is checked against the OpenAPI document."""
 
 import pytest
 
-from client import config
-from conftest import log_in
+from client import config, log_in
 from node import free_port, wait_until
 
 SECRET = "the nodes of one group know this, and nobody else"

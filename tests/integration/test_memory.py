@@ -6,14 +6,13 @@ import socket
 
 import pytest
 
-from client import Client, config
-from conftest import log_in
-from node import SANITIZER, wait_until
+from client import Client, config, log_in
+from node import wait_until
 from raw import request
 
 KEY = "dev/http/default/a.yaml"
 
-pytestmark = pytest.mark.skipif(bool(SANITIZER), reason="sanitizers keep freed memory")
+pytestmark = pytest.mark.release  # sanitizers keep freed memory
 
 
 def test_empty_node_needs_little_memory(make_node):
@@ -23,10 +22,9 @@ def test_empty_node_needs_little_memory(make_node):
     assert int(own.split()[1]) < 16 << 10, own
 
 
+@pytest.mark.needs("ulimit -Hn 10500", lambda: resource.getrlimit(resource.RLIMIT_NOFILE)[1] >= 10_500)
 def test_serves_others_during_ten_thousand_idle_connections(make_node):
     hard = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
-    if hard < 10_500:
-        pytest.skip(f"this machine allows {hard} open files, 10,500 are needed")
     resource.setrlimit(resource.RLIMIT_NOFILE, (hard, hard))
     node = make_node()
     admin = log_in(node)

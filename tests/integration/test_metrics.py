@@ -10,8 +10,7 @@ import threading
 import pytest
 
 from authority import Authority
-from client import Client, config
-from conftest import log_in
+from client import Client, config, log_in
 from node import BINARY, wait_until
 from test_watch import poll, wait_for_watchers
 

@@ -1,8 +1,6 @@
 """Backups in object stores, by the commands and by the clock."""
 
-import os
 import pathlib
-import struct
 
 import pytest
 
@@ -11,12 +9,11 @@ from client import log_in
 from command import Command
 from faulty_proxy import FaultyProxy
 from kept_backups import content, data, keep, stores
-from node import BINARY, wait_until
+from node import wait_until
 from object_stores import BUCKET, Azure, Google, Swift
+from shifted_clock import DAY, ShiftedClock
 
 __all__ = ["data", "keep", "stores"]  # fixtures: pytest finds them by their names
-
-CLOCK = os.environ.get("CONFIG_CENTER_TEST_CLOCK") or os.path.join(os.path.dirname(BINARY), "tests/libshifted_clock.so")
 
 
 @pytest.mark.parametrize("name", ("s3", "azure", "azure with a signature", "gcs", "gcs with a key"))
@@ -137,12 +134,6 @@ def test_rejects_an_unusable_storage(keep, tmp_path):
         assert why in told and "backup.storage" in told
 
 
-def shifted(tmp_path, seconds):
-    """The environment of a process with a clock offset."""
-    (tmp_path / "clock").write_bytes(struct.pack("q", seconds))
-    return {"LD_PRELOAD": CLOCK, "SHIFTED_CLOCK": str(tmp_path / "clock")}
-
-
 @pytest.mark.parametrize("name", ("s3", "azure"))
 def test_stores_verifies_and_prunes_scheduled_backups(keep, make_node, tmp_path, name):
     """One backup is also restored into a temporary node, which is recorded before the old backup is deleted."""
@@ -156,9 +147,8 @@ def test_stores_verifies_and_prunes_scheduled_backups(keep, make_node, tmp_path,
     admin = log_in(node)
     admin.publish("dev/shop/default/a", b"a: 1\n")
     past = Command(tmp_path / "past", DATA_DIR=str(node.data), **kept.variables)
-    here = Command(tmp_path / "local", DATA_DIR=str(node.data), **shifted(tmp_path, -3 * 86400)).json(
-        "backup", "create"
-    )
+    three_days_ago = ShiftedClock(tmp_path / "clock", -3 * DAY)
+    here = Command(tmp_path / "local", DATA_DIR=str(node.data), **three_days_ago.environment).json("backup", "create")
     kept.store.put(f"{kept.prefix}/{here['name']}.ccbackup", pathlib.Path(here["file"]).read_bytes())
     past("backup", "verify", here["name"])
     node.stop()

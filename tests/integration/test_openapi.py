@@ -1,11 +1,9 @@
 """Tests every operation and every status of the OpenAPI document, and checks each response against it (contract.py does
 that for every request of all these tests)."""
 
-import os
 import pathlib
 import re
 import select
-import tempfile
 
 import jsonschema
 import pytest
@@ -26,19 +24,48 @@ from api_operations import (
     open_change,
     start_gray_release,
 )
-from client import Answer, Client, contract_of
-from conftest import log_in
+from client import Answer, Client, contract_of, log_in
 from contract import METHODS
 import machine
 from node import ADMIN_PASSWORD, TIMEOUT_FACTOR, free_port, wait_until
 from raw import Raw, request
+from state_file import edited_state
 from test_watch import InBackground
 
-# Statuses that cannot be caused from outside of a healthy node, and why.
-OUT_OF_REACH = {
-    "500": "a mistake of ours",
-    "504": "the log or a search would have to take longer than server.timeout",
-    "429": "requests are not limited there, and very many would have to wait; login is the exception",
+ROOT = pathlib.Path(__file__).parents[2]
+LOGINS = {("POST", "/v1/login"), ("POST", "/v1/session")}
+
+# No code of an operation chooses these statuses, so each is tested once.
+OF_ALL_OPERATIONS = ("500", "504")
+
+MEMBERS, ARCHIVE = "tests/integration/test_members.py", "tests/integration/test_archive.py"
+IDENTITY = "src/store/state/apply/apply_identity_test.cc"
+# Statuses that a single node does not return on demand, by the file and name of the test that covers them.
+TESTED_ELSEWHERE = {
+    # These need a cluster.
+    (
+        MEMBERS,
+        "test_repeated_addition_succeeds_and_a_contradictory_one_returns_409",
+    ): "POST /v1/cluster/members 200 409",
+    (MEMBERS, "test_promotes_and_demotes_only_the_named_node"): "PUT /v1/cluster/members/{node} 200 404",
+    (MEMBERS, "test_removed_node_is_not_listed"): "DELETE /v1/cluster/members/{node} 200 404",
+    (MEMBERS, "test_transfers_leadership_only_to_voters"): "POST /v1/cluster/transfer 200 404",
+    # These need PostgreSQL or Redis.
+    (ARCHIVE, "test_uses_another_server_if_one_is_down"): "GET /v1/archive 200",
+    (ARCHIVE, "test_contains_all_releases_and_audit_records"): "GET /v1/archive/verify 200",
+    (ARCHIVE, "test_rebuild_keeps_what_only_the_archive_has"): "POST /v1/archive/rebuild 202",
+    ("tests/integration/test_edge.py", "test_does_not_write_to_a_replica"): "GET /v1/edge 200",
+    # These need a coincidence. Unit tests check the code of the error, which determines the status.
+    (IDENTITY, "AreCreatedWithTheirLimits"): "POST /v1/keys 409",
+    (IDENTITY, "RejectAPasswordChangeBasedOnAnOldPassword"): "PUT /v1/users/{name}/password 412",
+    (
+        "src/server/service/access/manage_access_keys_test.cc",
+        "RejectsARepeatedRequestIfItsKeyIsGone",
+    ): "POST /v1/keys 412",
+    (
+        "src/server/service/configs/environments_test.cc",
+        "DoesNotChangeAnApplicationThatIsCreatedMeanwhile",
+    ): "PUT /v1/applications/{app} 409",
 }
 
 
@@ -67,11 +94,6 @@ class Sweep:
         self.count += 1
         return self.count
 
-    def send(self, client, method, operation, **changed):
-        n = self.number()
-        prepared = operation.prepare(self.admin, n)
-        return client.send(method, **{**operation.kwargs(n, prepared), **changed})
-
     def run(self):
         self.admin.put("/v1/environments/used", {}, headers={"Idempotency-Key": USED}, expect=201)
         for (method, template), operation in DOES.items():
@@ -85,21 +107,27 @@ class Sweep:
                 assert first.status < 300, (method, template, first)
                 if first.status == 201 and "200" in responses:
                     assert self.admin.send(method, **operation.kwargs(n, prepared)).status == 200, (method, template)
+            n = self.number()
+            valid = operation.kwargs(n, operation.prepare(self.admin, n))  # the following requests do not use it up
+
+            def send(client, **changed):
+                return client.send(method, **{**valid, **changed})
+
             if any(p["name"] == "dry_run" for p in self.contract.parameters[method, template]) and "204" in responses:
                 query = {**(operation.query or {}), "dry_run": "true"}
-                assert self.send(self.admin, method, operation, query=query).status == 204, (method, template)
-            if "401" in responses and (method, template) not in {("POST", "/v1/login"), ("POST", "/v1/session")}:
-                assert self.send(self.anyone, method, operation).status == 401, (method, template)
+                assert send(self.admin, query=query).status == 204, (method, template)
+            if "401" in responses and (method, template) not in LOGINS:
+                assert send(self.anyone).status == 401, (method, template)
             if "422" in responses:
-                answer = self.send(self.admin, method, operation, headers={"Idempotency-Key": USED})
+                answer = send(self.admin, headers={"Idempotency-Key": USED})
                 assert answer.status == 422, (method, template, answer)
             if "403" in responses:
                 if (method, template) not in ENDS_THE_LOGIN:
-                    self.send(self.stranger, method, operation)  # lists return 200 without items
+                    send(self.stranger)  # lists return 200 without items
                 if method not in ("GET", "HEAD"):
-                    answer = self.send(self.anyone, method, operation, headers={"Cookie": self.cookie})
+                    answer = send(self.anyone, headers={"Cookie": self.cookie})
                     assert answer.status == 403, (method, template, answer)
-            self.send(self.admin, method, operation, query={"nonsense": "1"})
+            send(self.admin, query={"nonsense": "1"})
             if operation.absent:
                 absent = operation.absent if isinstance(operation.absent, dict) else {"path": operation.absent}
                 answer = self.admin.send(method, **{**operation.kwargs(n), **absent})
@@ -113,8 +141,7 @@ class Sweep:
         self.slow_bodies()
         self.without_a_connection()
         self.without_a_cluster()
-        if os.geteuid() == 0:
-            self.without_room()
+        self.over_the_rate_limit()
         return self.contract.seen
 
     def raw(self, method, template, operation, head, expect, query="", node=None, token=None):
@@ -192,6 +219,10 @@ class Sweep:
         )
         for path in ("/v1/environments/dev", "/v1/applications/particular", "/v1/clusters/dev/particular/default"):
             admin.delete(path, expect=412)
+        creation = {"body": {"password": "a good password"}, "headers": {"Idempotency-Key": "creates-a-deleted-user"}}
+        admin.put("/v1/users/deleted", **creation, expect=201)
+        admin.delete("/v1/users/deleted", expect=200)
+        admin.put("/v1/users/deleted", **creation, expect=404)
         admin.delete("/v1/users/admin", expect=412)
         admin.put("/v1/users/admin", {"disabled": True}, expect=412)
         admin.send("DELETE", "/v1/users/admin/grants", {"role": "admin"}, expect=412)
@@ -206,6 +237,10 @@ class Sweep:
         for _ in range(10):
             answer = self.anyone.post("/v1/login", {"username": "nobody", "password": "wrong password"})
         assert answer.status == 429
+        wait_until(
+            lambda: self.anyone.post("/v1/session", {"username": "nobody", "password": "wrong password"}).status == 429,
+            "the same limit applies",
+        )
 
     def slow_bodies(self):
         """408: the body never arrives."""
@@ -264,34 +299,19 @@ class Sweep:
         for raw in clients.values():
             raw.close()
 
-    def without_room(self):
-        """503 of changes: no disk space, not even for changes that would free some."""
-        with (
-            tempfile.TemporaryDirectory() as folder,
-            machine.mounted_disk(pathlib.Path(folder) / "disk", "128m") as disk,
-        ):
-            node = self.make_node(name="full", variables={"DATA_DIR": str(disk / "data")})
-            admin = log_in(node, checked=False)
-            prepared = {}
-            for at, operation in DOES.items():
-                n = self.number()
-                prepared[at] = n, operation.prepare(admin, n)
-            node.restart(server_min_free_disk="64MiB")
-            (disk / "data/reserve-for-deletions").unlink(missing_ok=True)  # as if it had been used already
-            machine.fill(disk, leave=4 << 20)
-            client = Client(node, admin.token, checked=False)
-            for (method, template), operation in DOES.items():
-                if (
-                    method in ("GET", "HEAD")
-                    or template in ONLY_ANSWERS
-                    or (method, template) in CHANGES_THE_GROUP | NEED_A_DATABASE | ONLY_A_COOKIE
-                ):
-                    continue
-                kwargs = operation.kwargs(*prepared[method, template])
-                answer = client.send(method, **kwargs)
-                assert answer.status == 503, (method, template, answer)
+    def over_the_rate_limit(self):
+        """429. The few requests that the limit admits change nothing, because their token is invalid. Logins have
+        their own limit: particular()."""
+        client = Client(self.make_node(name="limited", limits_requests_per_address=1), "no token", checked=False)
+        for (method, template), operation in DOES.items():
+            if "429" in self.contract.operations[method, template]["responses"] and (method, template) not in LOGINS:
+                kwargs = operation.kwargs(self.number())
+                answer = wait_until(
+                    lambda: (sent := client.send(method, **kwargs)).status == 429 and sent,
+                    f"{method} {template}: 429",
+                    3,
+                )
                 self.contract.check(method, kwargs["path"], kwargs["query"], answer)
-            node.close()
 
 
 @pytest.fixture(scope="module")
@@ -382,32 +402,71 @@ def documented():
     ]
 
 
-COINCIDENCES = {
-    ("POST", "/v1/keys", "409"),
-    ("POST", "/v1/keys", "412"),  # a random id that was given before
-    ("PUT", "/v1/applications/{app}", "409"),  # created by another user at the same time, in another department
-    ("PUT", "/v1/users/{name}/password", "412"),  # changed by another user during the check of the current one
-    # deleted by another user between the change and its response
-    ("PUT", "/v1/environments/{env}", "412"),
-    ("PUT", "/v1/applications/{app}", "412"),
-    ("PUT", "/v1/clusters/{env}/{app}/{cluster}", "412"),
-    ("PUT", "/v1/users/{name}", "404"),
-}
+def covered_elsewhere():
+    return {
+        (method, template, status)
+        for method, template, *statuses in map(str.split, TESTED_ELSEWHERE.values())
+        for status in statuses
+    }
 
 
-@pytest.mark.parametrize("method,template,status", documented())
+@pytest.mark.parametrize(
+    "method,template,status",
+    sorted({each for each in documented() if each[2] not in OF_ALL_OPERATIONS} - covered_elsewhere()),
+)
 def test_server_returns_each_documented_status(seen, method, template, status):
-    if (method, template, status) in COINCIDENCES:
-        pytest.skip("needs a coincidence that cannot be arranged from outside")
-    if (method, template) in CHANGES_THE_GROUP and status in ("200", "404", "409", "412"):
-        pytest.skip("needs a group of several nodes")
-    if (method, template) in NEED_A_DATABASE and status in ("200", "202"):
-        pytest.skip("needs a database or a Redis: test_archive.py, test_edge.py")
-    if status in OUT_OF_REACH and not (status == "429" and template == "/v1/login"):
-        pytest.skip(OUT_OF_REACH[status])
-    if status == "503" and os.geteuid() != 0 and (method, template, 503) not in seen:
-        machine.cannot("mounting a small disk needs root")
     assert (method, template, int(status)) in seen
+
+
+def test_other_statuses_are_documented_and_their_tests_exist():
+    assert covered_elsewhere() <= set(documented())
+    for file, name in TESTED_ELSEWHERE:
+        assert re.search(rf"^(def {name}\(|TEST_F\(\w+, {name}\))", (ROOT / file).read_text(), re.M), (file, name)
+
+
+@pytest.mark.parametrize("status", OF_ALL_OPERATIONS)
+def test_all_operations_share_one_response(status):
+    responses = [DOCUMENT["paths"][template][method.lower()]["responses"] for method, template in OPERATIONS]
+    assert len({each[status]["$ref"] for each in responses if status in each}) == 1
+
+
+def test_returns_500_for_an_internal_error(make_node):
+    node = make_node()
+    for content in (b"old", b"new"):
+        log_in(node).publish("dev/shop/default/a", content)
+    node.stop()
+    with edited_state(node) as state:
+        assert state.execute("UPDATE release SET content = ? WHERE content = ?", (b"bad", b"old")).rowcount == 1
+    log_in(node.start()).get("/v1/configs/dev/shop/default/a", query={"version": 1}, expect=500)
+
+
+def test_returns_504_after_the_timeout(make_node):
+    node = make_node()
+    admin = log_in(node)
+    node.restart(server_timeout="300ms")  # only now: a login may take longer
+    admin.get("/v1/configs", query={"min_revision": 1000}, expect=504)
+
+
+@pytest.mark.root
+def test_each_change_returns_503_without_disk_space(make_node, tmp_path):
+    """Also changes that would free some."""
+    with machine.mounted_disk(tmp_path / "disk", "128m") as disk:
+        node = make_node(variables={"DATA_DIR": str(disk / "data")})
+        admin = log_in(node, checked=False)
+        changes = [
+            (method, operation.kwargs(n, operation.prepare(admin, n)))
+            for n, ((method, template), operation) in enumerate(DOES.items())
+            if method not in ("GET", "HEAD")
+            and template not in ONLY_ANSWERS
+            and (method, template) not in CHANGES_THE_GROUP | NEED_A_DATABASE | ONLY_A_COOKIE
+        ]
+        node.restart(server_min_free_disk="64MiB")
+        (disk / "data/reserve-for-deletions").unlink(missing_ok=True)  # as if it had been used already
+        machine.fill(disk, leave=4 << 20)
+        client = Client(node, admin.token)
+        for method, kwargs in changes:
+            client.send(method, **kwargs, expect=503)
+        node.close()
 
 
 REPEATABLE = [(method, template) for method, template, status in documented() if status == "422"]

@@ -15,8 +15,8 @@ import zipfile
 
 import pytest
 
-from machine import cannot
-from node import ADMIN_PASSWORD, BINARY, SANITIZER, Node
+import machine
+from node import ADMIN_PASSWORD, BINARY, Node
 
 ROOT = pathlib.Path(__file__).parent.parent.parent
 VERSION = (ROOT / "VERSION").read_text().split()[0]
@@ -25,7 +25,7 @@ TRUSTED = {"GIT_CONFIG_COUNT": "1", "GIT_CONFIG_KEY_0": "safe.directory", "GIT_C
 AGENT = pathlib.Path(BINARY).with_name("config-center-agent")
 PROGRAM, UNIT = "usr/bin/config-center", "lib/systemd/system/config-center.service"
 
-pytestmark = pytest.mark.skipif(bool(SANITIZER), reason="a program with sanitizers is not what is packed")
+pytestmark = pytest.mark.release  # a program with sanitizers is not what is packed
 
 
 def run(*arguments, **more):
@@ -193,11 +193,10 @@ def empty_root(unpacked, tmp_path):
     (root / "links").mkdir()
     (root / "links/cc").symlink_to("../a folder/bin/config-center")
     unshare = [shutil.which("unshare"), *([] if os.geteuid() == 0 else ["--map-root-user"])]
-    if subprocess.run([*unshare, "--root=/", "true"], capture_output=True).returncode != 0:
-        cannot("this machine does not permit another root folder")
     return ["env", "PATH=/links", *unshare, f"--root={root}", "cc"]
 
 
+@machine.needs_namespaces
 def test_node_and_command_line_run_in_an_empty_root(empty_root, tmp_path):
     root, key = tmp_path / "root", "dev/shop/default/配置.txt"
     node = Node(tmp_path / "node", variables={"DATA_DIR": "/data"})
@@ -331,8 +330,7 @@ def test_unit_is_valid_and_restricted(installed, unpacked, tmp_path):
         == (unpacked / "share/config-center/config-center.service").read_bytes()
         == unit.read_bytes()
     )
-    if not shutil.which("systemd-analyze"):
-        pytest.skip("there is no systemd-analyze (Debian's package systemd); the unit is not checked")
+    machine.installed("systemd-analyze")
     copy = tmp_path / "config-center.service"  # with the program where it is here
     copy.write_text(unit.read_text().replace("/usr/bin/config-center", str(installed / PROGRAM)))
     done = subprocess.run(

@@ -6,9 +6,8 @@ import signal
 
 import pytest
 
-from client import Client
+from client import Client, log_in
 from command import Command
-from conftest import log_in
 from node import ADMIN_PASSWORD, TIMEOUT_FACTOR
 
 SOURCE = pathlib.Path(__file__).parent.parent / "data" / "petclinic-config"

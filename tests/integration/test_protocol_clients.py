@@ -1,4 +1,4 @@
-"""The public clients of Apollo and Spring Cloud Config, in pinned versions, against a node."""
+"""The public clients of Apollo, Consul and Spring Cloud Config, in pinned versions, against a node."""
 
 import os
 import shutil
@@ -8,8 +8,9 @@ import pytest
 
 from client import log_in
 from command import Command
+from machine import installed
 from node import TIMEOUT_FACTOR, Node, free_port, wait_until
-from public_clients import TESTS, go, java, need, python, run
+from public_clients import TESTS, go, java, python, run
 
 
 @pytest.fixture(scope="module")
@@ -110,7 +111,7 @@ def test_apollo_client_for_python(tmp_path, node, app, secret, change):
 
 
 def test_ctrip_apollo_for_node(tmp_path, node, app, change):
-    need("npm")
+    installed("npm")
     run("npm", "install", "--prefix", str(tmp_path), "--silent", "--no-audit", "--no-fund", "ctrip-apollo@4.5.1")
     shutil.copy(TESTS / "apollo_clients" / "client.js", tmp_path)
     hears_a_change(["node", "client.js", f"{node.url}/apollo/dev", app], tmp_path, change)
@@ -222,3 +223,15 @@ def test_client_generated_from_the_openapi_document_has_all_operations(tmp_path,
     run(interpreter, "-m", "openapi_python_client", "generate", *options, cwd=tmp_path)
     run(interpreter, "-c", GENERATED_CLIENT, node.url, admin.token, *key.split("/"), cwd=tmp_path)
     assert admin.read(key).text == "a: 你好\n"
+
+
+def test_go_client_of_consul(tmp_path, make_node, app):
+    node, folder = make_node(), f"dev/{app}/default/"
+    go(TESTS / "consul_clients", tmp_path / "clients")
+    ran = subprocess.run(
+        [str(tmp_path / "clients"), f"http://127.0.0.1:{node.port}", log_in(node).token, folder],
+        capture_output=True,
+        text=True,
+        timeout=300 * TIMEOUT_FACTOR,
+    )
+    assert ran.returncode == 0, ran.stdout + ran.stderr

@@ -6,16 +6,14 @@ import csv
 import http.client
 import io
 import json
-import os
-import shutil
 import socket
 
 import pytest
 
 from authority import Authority
-from conftest import log_in
+from client import log_in
 from daemon import Daemon
-from machine import cannot
+from machine import installed
 from node import TIMEOUT_FACTOR, StartFailed, wait_until
 
 ANN, BOB = "127.0.0.7", "127.0.0.8"
@@ -43,9 +41,7 @@ backend nodes
 class HAProxy(Daemon):
     def __init__(self, folder, node, mode="http", option="", server=""):
         super().__init__("HAProxy", folder)
-        self._program = shutil.which("haproxy", path=f"{os.environ['PATH']}:/usr/sbin")
-        if self._program is None:
-            cannot("haproxy is not installed")
+        self._program = installed("haproxy")
         self._stats = self._ports.take()
         (folder / "haproxy.cfg").write_text(
             CONFIGURATION.format(
@@ -86,7 +82,9 @@ def proxy(tmp_path):
 
 def ask(proxy, source, path, body=None, **headers):
     """(status, body) for a client with this address."""
-    connection = http.client.HTTPConnection("127.0.0.1", proxy.port, source_address=(source, 0), timeout=60 * TIMEOUT_FACTOR)
+    connection = http.client.HTTPConnection(
+        "127.0.0.1", proxy.port, source_address=(source, 0), timeout=60 * TIMEOUT_FACTOR
+    )
     headers = {name.replace("_", "-"): value for name, value in headers.items()}
     if body is not None:
         headers["Content-Type"] = "application/json"

@@ -3,8 +3,7 @@
 import pathlib
 import sqlite3
 
-from client import config, releases
-from conftest import log_in
+from client import config, log_in, releases
 from node import wait_until
 
 

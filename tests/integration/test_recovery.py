@@ -9,9 +9,8 @@ import uuid
 
 import pytest
 
-from client import Client, config, releases
+from client import Client, config, log_in, releases
 from command import Command
-from conftest import log_in
 from machine import fill, mounted_disk
 from node import SANITIZER, SLOWNESS, StartFailed, wait_until
 from test_watch import poll
@@ -335,6 +334,7 @@ def small_disk(tmp_path):
 
 
 @pytest.mark.parametrize("guard", ["16MiB", "0"], ids=["the guard refuses", "the disk refuses"])
+@pytest.mark.root
 def test_full_disk_allows_reads_and_explains_rejected_writes(make_node, small_disk, guard):
     node = make_node(
         start=False,
@@ -395,6 +395,7 @@ def test_full_disk_allows_reads_and_explains_rejected_writes(make_node, small_di
 
 
 @pytest.mark.parametrize("end", ["stop", "kill"])
+@pytest.mark.root
 def test_node_starts_on_a_full_disk_and_serves_configs(make_node, small_disk, end):
     node = make_node(start=False, server_min_free_disk="1MiB", variables={"DATA_DIR": str(small_disk / "data")})
     node.data = small_disk / "data"
@@ -422,6 +423,7 @@ def test_node_starts_on_a_full_disk_and_serves_configs(make_node, small_disk, en
     assert_there(node, admin.token, made)
 
 
+@pytest.mark.root
 def test_deletions_work_without_any_disk_space(make_node, tmp_path):
     with mounted_disk(tmp_path / "disk", "192m") as folder:
         node = make_node(start=False, server_min_free_disk="64MiB", variables={"DATA_DIR": str(folder / "data")})
@@ -472,7 +474,7 @@ def test_names_a_data_folder_that_cannot_be_created(make_node, tmp_path):
 
 
 def test_names_a_data_folder_that_cannot_be_written(make_node, tmp_path):
-    if os.getuid() != 0 or shutil.which("setpriv") is None:
+    if os.getuid() != 0:
         wrapper = []
     else:
         wrapper = ["setpriv", "--reuid=65534", "--regid=65534", "--clear-groups"]

@@ -5,8 +5,7 @@ import itertools
 import pytest
 
 from api_operations import DOES, ENDS_THE_LOGIN, OPERATIONS, SUBSCRIPTION
-from client import Client
-from conftest import log_in
+from client import Client, log_in
 
 # `key` belongs to the requested application, `elsewhere` to another one; users without `elsewhere` have their role
 # everywhere.

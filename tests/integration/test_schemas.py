@@ -5,7 +5,6 @@ import json
 import pytest
 
 from client import Client, config, log_in
-from node import SANITIZER
 from zip_files import zipped
 
 SCHEMA = {
@@ -190,7 +189,7 @@ def test_rejects_invalid_schemas(admin, app, schema, reason):
     assert reason in answer.error[1]
 
 
-@pytest.mark.skipif(bool(SANITIZER), reason="the steps until the limit take minutes with a sanitizer")
+@pytest.mark.release  # the steps until the limit take minutes with a sanitizer
 def test_hostile_schema_does_not_delay_others(admin, app):
     """Each level applies the next one twice, which would take 2^40 steps."""
     defs = {f"s{i}": {"allOf": [{"$ref": f"#/$defs/s{i + 1}"}] * 2} for i in range(40)}

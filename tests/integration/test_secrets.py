@@ -13,7 +13,6 @@ import pytest
 from client import Client, config, draft, log_in, releases
 from command import Command
 from node import BINARY, Node, wait_until
-from test_archive import archived
 
 SECRET = "password: correct-horse-battery\n"
 MASK = b"***"
@@ -321,18 +320,6 @@ def test_unchanged_content_creates_no_release(admin, secret):
     once = {"Idempotency-Key": "once-for-a-secret"}
     first = admin.publish(secret, b"password: new\n", headers=once)
     assert admin.publish(secret, b"password: new\n", headers=once) == first
-
-
-def test_postgresql_gets_only_encrypted_contents(make_postgres, make_node):
-    postgres = make_postgres()
-    admin = log_in(make_node(**postgres.settings()))
-    for content in (b"correct-horse-1", b"correct-horse-2"):
-        admin.publish("dev/shop/default/password.txt", content, secret="true")
-    archived(admin)
-    assert postgres.sql("SELECT count(*) FROM config_center.release") == [("2",)]
-    assert not postgres.rows(
-        "SELECT id FROM config_center.release WHERE position('correct-horse' in encode(content, 'escape')) > 0"
-    )
 
 
 def test_encryption_key_can_be_changed_while_the_node_runs(make_node, tmp_path):

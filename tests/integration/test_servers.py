@@ -118,6 +118,7 @@ def test_network_of_the_database_is_cut_closed_and_restored(make_postgres, table
     assert rows(server) == [1, 2]
 
 
+@pytest.mark.root
 def test_disk_of_the_database_is_full_and_has_space_again(make_postgres, table):
     server = table(make_postgres(disk="96m")).primary
     insert(server, 1)
@@ -131,6 +132,7 @@ def test_disk_of_the_database_is_full_and_has_space_again(make_postgres, table):
     assert rows(server) == [1, 2]
 
 
+@pytest.mark.root
 def test_write_ahead_log_has_its_own_disk(make_postgres, table):
     """It runs until its next checkpoint, and rejects changes that need space."""
     server = table(make_postgres(disk="96m", log_apart=True)).primary

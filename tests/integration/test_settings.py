@@ -10,7 +10,7 @@ import yaml
 
 from authority import Authority
 from command import Command
-from conftest import log_in
+from client import log_in
 from node import BINARY, StartFailed, environment, free_port, wait_until
 
 DOCS = pathlib.Path(__file__).parents[2] / "docs"

@@ -8,8 +8,7 @@ import zipfile
 
 import pytest
 
-from client import Client, config, releases
-from conftest import log_in
+from client import Client, config, log_in, releases
 from node import SANITIZER, wait_until
 from raw import Closed, Raw, request
 

@@ -11,13 +11,13 @@ import subprocess
 
 import pytest
 
-from client import Client
+from client import Client, log_in
 from command import Command
-from conftest import log_in
-from machine import in_own_network
+from machine import in_own_network, needs_namespaces
 from node import BINARY, TIMEOUT_FACTOR, StartFailed, environment, free_port, wait_until
 
 
+@needs_namespaces
 def test_serve_works_without_settings(tmp_path):
     """In its own folder and on the default ports, in a separate network."""
     script = (
@@ -116,12 +116,16 @@ def test_address_of_another_machine_is_reported_as_server_host(make_node):
     assert "server.host" in failed.value.output and "server.port" not in failed.value.output
 
 
+def has_ipv6():
+    try:
+        socket.create_server(("::1", 0), family=socket.AF_INET6).close()
+    except OSError:
+        return False
+    return True
+
+
+@pytest.mark.needs("the address ::1", has_ipv6)
 def test_welcome_shows_an_ipv6_address_in_brackets(make_node):
-    with socket.socket(socket.AF_INET6) as probe:
-        try:
-            probe.bind(("::1", 0))
-        except OSError:
-            pytest.skip("this machine has no IPv6")
     node = make_node(start=False, server_host="::1", admin_password=None)
     node.start(wait=False)
     wait_until(lambda: "http://[::1]:" in node.output(), "it greets")

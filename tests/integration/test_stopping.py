@@ -7,8 +7,7 @@ import threading
 
 import pytest
 
-from client import Client, config
-from conftest import log_in
+from client import Client, config, log_in
 from node import free_port, wait_until
 from raw import Closed, Raw, request
 from test_watch import InBackground, poll, wait_for_watchers

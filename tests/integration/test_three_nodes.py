@@ -4,9 +4,7 @@ where the ports of the example are free."""
 import contextlib
 import http.client
 import http.server
-import os
 import re
-import shutil
 import threading
 import time
 
@@ -14,7 +12,7 @@ import time
 import pasted
 from client import Client
 from load_balancer import LoadBalancer
-from machine import cannot
+from machine import installed, needs_namespaces
 
 
 def run(script, folder):
@@ -24,9 +22,9 @@ def run(script, folder):
     return output
 
 
+@needs_namespaces
 def test_load_balancer_example_is_valid_and_a_rolling_restart_fails_no_request(tmp_path):
-    if shutil.which("haproxy", path=f"{os.environ['PATH']}:/usr/sbin") is None:
-        cannot("haproxy is not installed")
+    installed("haproxy")
     start, publish = pasted.blocks("docs/operators/three-nodes.md", "tour")[:2]
     output = run(
         start

@@ -7,7 +7,7 @@ import zipfile
 import pytest
 
 from command import Command
-from conftest import log_in
+from client import log_in
 
 CONTENT = {
     "properties": "键=值\r\n",

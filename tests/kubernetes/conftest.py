@@ -17,6 +17,10 @@ from kube import Namespace
 from node import BINARY
 
 
+def pytest_addoption(parser):
+    parser.addoption("--token-renewal", action="store_true", help="also wait ten minutes until a token is renewed")
+
+
 @pytest.fixture(scope="session", autouse=True)
 def in_the_test_bed():
     """These tests delete pods and volumes, so they must never reach another cluster."""

@@ -2,7 +2,6 @@
 
 import contextlib
 import json
-import os
 import re
 import time
 
@@ -93,10 +92,7 @@ def test_a_node_outside_of_the_cluster_uses_a_file_with_its_keys(namespace, tmp_
         assert answer_with_keys(Client(node, token)).status == 200
 
 
-@pytest.mark.skipif(
-    "CONFIG_CENTER_TEST_TOKEN_RENEWAL" not in os.environ,
-    reason="the shortest token lives for ten minutes; set CONFIG_CENTER_TEST_TOKEN_RENEWAL=1",
-)
+@pytest.mark.on_request("--token-renewal")
 def test_the_agent_goes_on_with_the_token_that_the_kubelet_renews(release, namespace, images, key_id):
     start_pod_of_the_page(namespace, release, images)
     first = Client(release, in_pod(namespace, "/var/run/secrets/config-center/token"), checked=False)

@@ -3,20 +3,15 @@ topology."""
 
 import json
 import re
-import shutil
 import subprocess
 import urllib.parse
 import urllib.request
 
 from daemon import Daemon
-from machine import cannot
+from machine import installed
 from node import BINARY, environment
 
 PLACE = "/etc/prometheus/"
-
-
-def need(program):
-    return shutil.which(program) or cannot(f"{program} is not installed (script/bootstrap)")
 
 
 def fetch(url, **arguments):
@@ -38,7 +33,7 @@ class Program(Daemon):
         self.url = f"http://{self.address}"
 
     def _command(self):
-        return [need(self.name), f"--web.listen-address={self.address}", *self._arguments]
+        return [installed(self.name), f"--web.listen-address={self.address}", *self._arguments]
 
     def _ready(self):
         try:

@@ -5,7 +5,6 @@ import functools
 import os
 import re
 import shlex
-import shutil
 import subprocess
 
 import pytest
@@ -13,7 +12,7 @@ import yaml
 
 import rules
 import runbooks
-from machine import cannot
+from machine import installed
 from node import BINARY
 from promql import named_in
 
@@ -22,9 +21,8 @@ BOOKS = rules.ROOT / "docs/runbooks"
 
 
 def promtool(*arguments, **more):
-    program = shutil.which("promtool") or cannot("promtool is not installed (script/bootstrap)")
     done = subprocess.run(
-        [program, *map(str, arguments)],
+        [installed("promtool"), *map(str, arguments)],
         stdout=subprocess.PIPE,
         stderr=subprocess.STDOUT,
         text=True,

@@ -23,8 +23,9 @@ import pytest
 import yaml
 
 from client import Client, log_in
+from machine import installed
 from node import Node, free_port, wait_until
-from public_clients import FOR_SHORT_RUNS, class_path, need
+from public_clients import FOR_SHORT_RUNS, class_path
 from spring_repositories import APPLICATIONS, Repository
 
 REQUESTS = int(os.environ.get("CONFIG_CENTER_TEST_REQUESTS", "10000"))
@@ -77,7 +78,8 @@ class Servers:
 
 @pytest.fixture(scope="module")
 def servers(tmp_path_factory):
-    need("java", "mvn")
+    installed("java")
+    installed("mvn")
     folder = tmp_path_factory.mktemp("spring")
     port = free_port()
     settings = {

@@ -1,4 +1,4 @@
-"""config-center monitoring: the files for a topology, and the routes of alerts. With the real programs: tests/monitoring."""
+"""config-center monitoring: the files for a topology, and the routes of alerts."""
 
 import http.server
 import json
@@ -8,7 +8,7 @@ import pytest
 import yaml
 
 from command import Command
-from machine import cannot
+from machine import installed
 from node import free_port
 
 TOPOLOGY = """
@@ -70,14 +70,13 @@ def test_check_names_missing_programs_and_their_packages(command):
 
 
 def test_check_finds_errors(command, tmp_path):
+    installed("promtool"), installed("amtool")
     file = tmp_path / "topology.yaml"
     file.write_text(
         file.read_text() + "    rules: [{name: Slow, expr: 'sum(x', duration: 5m}]\n"
         "    routes: [{receiver: operators, matchers: ['severity']}]\n"
     )
     done = command("monitoring", "check", expect=1)
-    if "is not installed here" in done.stdout:
-        cannot("promtool or amtool is not installed (script/bootstrap)")
     wrong = {line.split()[1]: line for line in done.stdout.splitlines() if " fail " in line}
     assert wrong.keys() == {
         "/etc/prometheus/rules/topology.rules.yml",
