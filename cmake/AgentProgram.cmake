@@ -6,9 +6,9 @@ set(names_base asio_impl async/deadline clock compression
   crypto/certificate crypto/crypto error log system/file system/host_port
   text/table text/text)
 set(names_model noun quote types)
-set(names_documents formats/format_check formats/format_yaml formats/yaml_cpp_workarounds keys/flat_json keys/flat_keys
+set(names_documents formats/format formats/format_check formats/format_yaml formats/yaml_cpp_workarounds keys/flat_json keys/flat_keys
   keys/flat_properties keys/flat_scalar keys/flat_toml keys/flat_yaml keys/nested_keys keys/properties_text
-  keys/document_tree keys/merged_document keys/source_selection)
+  keys/document_tree keys/merged_document keys/source_selection settings/yaml_fields)
 set(names_contract common configs/configs configs/published configs/watch operation record type)
 set(names_cli address administration/credentials cli clients/agent clients/agent_options clients/run complete completion
   help_format option_checks session signals suggestion table_output terminal translated usage_errors verbs version yaml)

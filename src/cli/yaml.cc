@@ -1,40 +1,18 @@
 #include "cli/yaml.h"
 
-#include <algorithm>
-#include <array>
-
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
 #include "base/text/table.h"
+#include "documents/keys/nested_keys.h"
 
 namespace cc::cli {
 namespace {
 
 namespace json = boost::json;
 
-// Words that YAML 1.1 or 1.2 parsers do not read as text.
-constexpr std::array<std::string_view, 12> kReserved = {"null", "true", "false", "yes",  "no",   "on",
-                                                        "off",  "y",    "n",     ".inf", ".nan", "~"};
-
-bool is_plain(std::string_view text) {
-  if (text.empty()) return false;
-  std::string lower(text);
-  std::ranges::transform(lower, lower.begin(), [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
-  if (std::ranges::find(kReserved, lower) != kReserved.end()) return false;
-  const auto first = static_cast<unsigned char>(text.front());
-  // A text that starts with a digit or a sign may be parsed as a number, a date or a base-60 number.
-  if (!(std::isalpha(first) != 0 || first == '/' || first == '_' || first >= 0x80)) return false;
-  if (text.back() == ' ' || text.back() == ':') return false;
-  if (text.find(": ") != std::string_view::npos || text.find(" #") != std::string_view::npos) return false;
-  return visible(text) == text;
-}
-
 std::string scalar(const json::value& value) {
-  if (value.is_string()) {
-    const std::string_view text = value.get_string();
-    return is_plain(text) ? std::string(text) : json::serialize(value);
-  }
+  if (value.is_string()) return yaml_string(value.get_string());
   if (value.is_object()) return "{}";
   if (value.is_array()) return "[]";
   // 1.5, not 1.5E0.

@@ -35,9 +35,9 @@ TEST(Yaml, QuotesTextThatParsersWouldReadAsAnotherType) {
   }
 }
 
-TEST(Yaml, KeepsOrdinaryTextUnquoted) {
-  for (const char* text : {"prod/order-service/default/application.yaml", "raise pool size", "中文", "a:b", "x#y"})
-    EXPECT_EQ(to_yaml(json::value(text)), std::string(text) + "\n");
+TEST(Yaml, KeepsNamesUnquotedAndOtherTextReadable) {
+  EXPECT_EQ(to_yaml(json::value("prod/order-service/default/a.yaml")), "prod/order-service/default/a.yaml\n");
+  EXPECT_EQ(to_yaml(json::value("raise 中文")), "\"raise 中文\"\n");
 }
 
 TEST(Yaml, KeepsNumbersAndBooleans) {

@@ -113,9 +113,9 @@ def test_needs_no_metrics_port(make_alerting, endpoint):
 @pytest.mark.parametrize(
     "text, said",
     [
-        ("webhooks: ['http://a']\nrules: [{name: A, expr: 'nothing > 1'}]", "line 2: nodes have no metric"),
+        ("webhooks: ['http://a']\nrules: [{name: A, expr: 'nothing > 1'}]", "line 2: rules.1.expr: nodes have no metric"),
         ("webhooks: ['http://a:b']\nrules: []", "alerts.yml"),
-        ("webhooks: http://a\nrules: []", "webhooks must be a list of URLs"),
+        ("webhooks: {a: b}\nrules: []", "line 1: webhooks: must be a list"),
     ],
 )
 def test_rejects_an_invalid_file_with_the_line(make_node, tmp_path, text, said):

@@ -1,1 +1,1 @@
-cc_library(agent EXTERNAL yaml-cpp)
+cc_library(agent)

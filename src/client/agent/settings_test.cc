@@ -52,8 +52,8 @@ files:
 TEST(AgentSettings, ReportsTheLineOfEachError) {
   EXPECT_THAT(mistakes_in("severs: [x]\nfiles:\n- path: /a\n  config: dev/shop/default/a\n  mode: 0999\n"),
               AllOf(HasSubstr("agent.yaml line 1: unknown key \"severs\"; did you mean \"servers\"?"),
-                    HasSubstr("agent.yaml line 5: mode: \"0999\" is not a valid mode")));
-  EXPECT_THAT(mistakes_in("files: [\n"), HasSubstr("agent.yaml line"));
+                    HasSubstr("agent.yaml line 5: files.1.mode: \"0999\" is not a valid mode")));
+  EXPECT_THAT(mistakes_in("files: [\n"), HasSubstr("agent.yaml, line"));
   EXPECT_THAT(mistakes_in(""), HasSubstr("agent.yaml line 1"));
 }
 

@@ -1,6 +1,7 @@
 #include "documents/formats/format.h"
 
 #include <algorithm>
+#include <functional>
 
 #include <boost/json/object.hpp>
 #include <boost/json/serialize.hpp>
@@ -14,12 +15,12 @@
 namespace cc {
 namespace {
 
-SyntaxResult check(Format format, std::string_view content, YamlVisitor* nodes) {
+SyntaxResult check_syntax(Format format, std::string_view content) {
   switch (format) {
     case Format::properties:
       return check_properties(content);
     case Format::yaml:
-      return check_yaml(content, nodes);
+      return check_yaml(content);
     case Format::json:
       return check_json(content);
     case Format::toml:
@@ -48,7 +49,8 @@ bool is_json_with_comments(std::string_view content) {
 
 namespace {
 
-Result<> check_content(Format format, std::string_view content, YamlVisitor* nodes) {
+// The checker is a parameter, so that config-center-agent links only that of YAML.
+Result<> check_content(std::string_view content, const std::function<SyntaxResult(std::string_view)>& check_body) {
   const std::size_t mark = content.starts_with(kByteOrderMark) ? kByteOrderMark.size() : 0;
   const std::string_view body = content.substr(mark);
   SyntaxResult verdict;
@@ -56,7 +58,7 @@ Result<> check_content(Format format, std::string_view content, YamlVisitor* nod
     const std::string byte = fmt::format("{:02X}", static_cast<unsigned char>(body[at]));
     verdict = SyntaxError{at, errors::SyntaxNotUtf8{.byte = byte, .offset = mark + at}};
   } else {
-    verdict = check(format, body, nodes);
+    verdict = check_body(body);
   }
   if (!verdict) return {};
   const Position position = position_of(body, verdict->offset);
@@ -69,11 +71,11 @@ Result<> check_content(Format format, std::string_view content, YamlVisitor* nod
 }  // namespace
 
 Result<> check_format(Format format, std::string_view content) {
-  return check_content(format, content, nullptr);
+  return check_content(content, [&](std::string_view body) { return check_syntax(format, body); });
 }
 
 Result<> visit_yaml(std::string_view content, YamlVisitor& nodes) {
-  return check_content(Format::yaml, content, &nodes);
+  return check_content(content, [&](std::string_view body) { return check_yaml(body, &nodes); });
 }
 
 }  // namespace cc

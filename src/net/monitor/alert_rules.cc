@@ -2,72 +2,46 @@
 
 #include <algorithm>
 
+#include "documents/settings/yaml_fields.h"
 #include "net/monitor/errors.h"
-#include "net/monitor/yaml_reader.h"
 
 namespace cc::monitor {
 namespace {
 
-Result<AlertRule> rule_of(const YAML::Node& node) {
-  TRYV(check_keys(node, {"name", "expr", "duration", "labels", "annotations"}));
-  AlertRule rule;
-  std::string expression;
-  TRYV(read_needed(node, "name", rule.name));
-  TRYV(read_needed(node, "expr", expression));
-  auto condition = parse_condition(expression);
-  if (!condition) return error_at(node["expr"], condition.error());
-  rule.condition = *std::move(condition);
-  TRYV(read(node, "duration", rule.duration));
-  TRYV(read(node, "labels", rule.labels));
-  TRYV(read(node, "annotations", rule.annotations));
-  return rule;
+void read_rule(YamlFields& fields, std::vector<AlertRule>& rules) {
+  AlertRule& rule = rules.emplace_back();
+  fields.read_required("name", rule.name, "NoLeader");
+  if (!rule.name.empty() && std::ranges::count(rules, rule.name, &AlertRule::name) > 1)
+    fields.wrong("name", errors::AlertRuleNameTwice{.name = rule.name});
+  fields.require("expr", "config_center_raft_has_leader == 0");
+  fields.parse<Condition>("expr", rule.condition, parse_condition);
+  fields.read("duration", rule.duration);
+  fields.read("labels", rule.labels);
+  fields.read("annotations", rule.annotations);
 }
 
-Result<std::vector<AlertRule>> list_of(const YAML::Node& rules) {
-  std::vector<AlertRule> all;
-  for (const YAML::Node& each : rules) {
-    TRY(AlertRule rule, rule_of(each));
-    if (std::ranges::find(all, rule.name, &AlertRule::name) != all.end())
-      return error_at(each, errors::AlertRuleNameTwice{.name = rule.name});
-    all.push_back(std::move(rule));
-  }
-  return all;
-}
-
-Result<AlertRules> rules_of(const YAML::Node& root) {
-  AlertRules all;
-  if (root.IsSequence()) {
-    TRY(all.rules, list_of(root));
-    return all;
-  }
-  TRYV(check_keys(root, {"interval", "repeat_interval", "webhooks", "webhooks_file", "rules"}));
-  TRYV(read(root, "interval", all.interval));
-  TRYV(read(root, "repeat_interval", all.repeat_interval));
-  if (all.interval < std::chrono::seconds(1)) return error_at(root["interval"], errors::AlertIntervalTooShort{});
-  const YAML::Node webhooks = root["webhooks"], rules = root["rules"];
-  if (const YAML::Node from = root["webhooks_file"]) {
-    if (!from.IsScalar() || from.Scalar().empty()) return error_at(from, errors::AlertWebhooksFileInvalid{});
-    all.webhooks_file = from.Scalar();
-  }
-  if (webhooks && !webhooks.IsSequence()) return error_at(webhooks, errors::AlertWebhooksNotAList{});
-  for (const YAML::Node& each : webhooks) {
-    if (!each.IsScalar() || !(each.Scalar().starts_with("http://") || each.Scalar().starts_with("https://")))
-      return error_at(each, errors::AlertWebhookNotAUrl{});
-    all.webhooks.push_back(each.Scalar());
-  }
-  if (!rules || !rules.IsSequence()) return error_at(root, errors::AlertRulesNotAList{});
-  TRY(all.rules, list_of(rules));
-  return all;
+void read_rules(YamlFields& root, AlertRules& all) {
+  root.read("interval", all.interval);
+  if (all.interval < std::chrono::seconds(1)) root.wrong("interval", errors::AlertIntervalTooShort{});
+  root.read("repeat_interval", all.repeat_interval);
+  root.read("webhooks", all.webhooks);
+  const auto is_url = [](const std::string& text) {
+    return text.starts_with("http://") || text.starts_with("https://");
+  };
+  if (!std::ranges::all_of(all.webhooks, is_url)) root.wrong("webhooks", errors::AlertWebhookNotAUrl{});
+  if (root.has("webhooks_file")) root.read_required("webhooks_file", all.webhooks_file, "/etc/config-center/webhooks");
+  root.require("rules", "[{name: NoLeader, expr: config_center_raft_has_leader == 0}]");
+  root.list("rules", [&](YamlFields& fields) { read_rule(fields, all.rules); });
 }
 
 }  // namespace
 
-Result<AlertRules> parse_alert_rules(std::string_view yaml) {
-  try {
-    return rules_of(YAML::Load(std::string(yaml)));
-  } catch (const YAML::Exception& e) {
-    return fail(errors::AlertRulesInvalidYaml{.cause = e.what()});
-  }
+Result<AlertRules> parse_alert_rules(std::string_view yaml, std::string_view file) {
+  AlertRules all;
+  YamlErrors found(file);
+  TRYV(YamlFields::read_file(yaml, found, {.key_of_list = "rules"}, [&](YamlFields& root) { read_rules(root, all); }));
+  TRYV(found.verdict());
+  return all;
 }
 
 }  // namespace cc::monitor

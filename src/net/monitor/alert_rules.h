@@ -38,7 +38,7 @@ struct AlertRules {
   std::string webhooks_file;  // "": none; the caller reads the file
   std::vector<AlertRule> rules;
 };
-// Returns invalid_argument with the line number.
-Result<AlertRules> parse_alert_rules(std::string_view yaml);
+// Returns invalid_argument with the place of each error, and with its line if the text is that of a `file`.
+Result<AlertRules> parse_alert_rules(std::string_view yaml, std::string_view file = {});
 
 }  // namespace cc::monitor

@@ -18,7 +18,7 @@ std::string complaint(std::string_view condition) {
   return parsed ? "none" : parsed.error().message;
 }
 std::string complaint_about_file(std::string_view yaml) {
-  const auto parsed = parse_alert_rules(yaml);
+  const auto parsed = parse_alert_rules(yaml, "alerts.yml");
   return parsed ? "none" : parsed.error().message;
 }
 
@@ -120,14 +120,20 @@ TEST(AlertRules, CanBeAList) {
 }
 
 TEST(AlertRules, ReportTheLineOfAnError) {
-  EXPECT_THAT(complaint_about_file("webhooks: http://a\nrules: []"), HasSubstr("must be a list of URLs"));
-  EXPECT_THAT(complaint_about_file("webhooks: [10.0.0.9]\nrules: []"), HasSubstr("line 1: a webhook must be a URL"));
+  EXPECT_THAT(complaint_about_file("webhooks: {a: b}\nrules: []"), HasSubstr("webhooks: must be a list"));
+  EXPECT_THAT(complaint_about_file("webhooks: [10.0.0.9]\nrules: []"),
+              HasSubstr("line 1: webhooks: a webhook must be a URL"));
   EXPECT_THAT(complaint_about_file("webhooks: [http://a]\nrules:\n  - name: A\n    expr: nothing > 1\n"),
-              HasSubstr("line 4: nodes have no metric \"nothing\""));
+              HasSubstr("line 4: rules.1.expr: nodes have no metric \"nothing\""));
   EXPECT_THAT(complaint_about_file("webhooks: [http://a]\nruels: []"), HasSubstr("did you mean \"rules\"?"));
   EXPECT_THAT(complaint_about_file("webhooks: [http://a]\nrules:\n  - {name: A, expr: up}"), HasSubstr("line 3"));
   EXPECT_THAT(complaint_about_file("interval: 5\nwebhooks: [http://a]\nrules: []"), HasSubstr("line 1: interval"));
   EXPECT_THAT(complaint_about_file("{"), HasSubstr("invalid YAML"));
+}
+
+TEST(AlertRules, InASettingReportOnlyThePlaceOfAnError) {
+  EXPECT_THAT(parse_alert_rules("[{name: A, expr: nothing > 1}]").error().message,
+              testing::StartsWith("rules.1.expr: nodes have no metric"));
 }
 
 TEST(MetricsPage, IsParsedIntoSeries) {

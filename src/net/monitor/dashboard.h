@@ -31,6 +31,10 @@
 
 #include "base/result.h"
 
+namespace cc {
+class YamlFields;
+}
+
 namespace cc::monitor {
 
 enum class PanelType { graph, gauge, table, heatmap };
@@ -56,8 +60,11 @@ struct Dashboard {
   std::vector<Panel> panels;
 };
 
-// Returns invalid_argument with the line number if a key is unknown, missing or not applicable.
-Result<Dashboard> parse_dashboard(std::string_view yaml);
+// Returns invalid_argument with the line of each key that is unknown, missing or not applicable.
+Result<Dashboard> parse_dashboard(std::string_view yaml, std::string_view file);
+// The same for a mapping in another file. What it does not set keeps its value.
+void read_dashboard(YamlFields& fields, Dashboard& dashboard);
+Result<std::chrono::milliseconds> parse_refresh(std::string_view text);  // a duration above 0
 
 // The dashboard as Grafana's JSON. `uid` (at most 40 characters) must never change, because links contain it.
 std::string render_dashboard(const Dashboard& dashboard, std::string_view uid);

@@ -2,9 +2,10 @@
 #include <array>
 
 #include "base/text/text.h"
+#include "documents/settings/errors.h"
+#include "documents/settings/yaml_fields.h"
 #include "net/monitor/dashboard.h"
 #include "net/monitor/errors.h"
-#include "net/monitor/yaml_reader.h"
 
 namespace cc::monitor {
 namespace {
@@ -14,88 +15,66 @@ constexpr std::array<std::pair<std::string_view, PanelType>, 4> kTypes{{{"graph"
                                                                         {"table", PanelType::table},
                                                                         {"heatmap", PanelType::heatmap}}};
 
-Result<std::vector<Query>> queries_of(const YAML::Node& panel) {
-  if (!panel["queries"]) {
-    Query one;
-    TRYV(read_needed(panel, "query", one.text));
-    TRYV(read(panel, "legend", one.legend));
-    return std::vector{one};
-  }
-  if (panel["query"] || panel["legend"]) return error_at(panel, errors::PanelQueriesAndQuery{});
-  if (!panel["queries"].IsSequence() || panel["queries"].size() == 0)
-    return error_at(panel["queries"], errors::PanelQueriesNotAList{});
-  std::vector<Query> queries;
-  for (const YAML::Node& each : panel["queries"]) {
-    TRYV(check_keys(each, {"query", "legend"}));
-    Query& query = queries.emplace_back();
-    TRYV(read_needed(each, "query", query.text));
-    TRYV(read(each, "legend", query.legend));
-  }
-  return queries;
+Result<PanelType> parse_panel_type(std::string_view text) {
+  const auto known = std::ranges::find(kTypes, text, [](const auto& each) { return each.first; });
+  if (known == kTypes.end()) return fail(errors::PanelTypeUnknown{.type = text});
+  return known->second;
 }
 
-Result<std::optional<std::chrono::milliseconds>> refresh_in(const YAML::Node& node) {
-  std::string text;
-  TRYV(read(node, "refresh", text));
-  if (text.empty()) return std::nullopt;
-  const auto interval = parse_duration(text);
-  if (!interval || interval->count() <= 0) return error_at(node["refresh"], errors::DashboardRefreshInvalid{});
-  return *interval;
+void read_query(YamlFields& fields, Query& query) {
+  fields.read_required("query", query.text, "config_center_watchers{$on}");
+  fields.read("legend", query.legend);
 }
 
-Result<Panel> panel_of(const YAML::Node& node) {
-  TRYV(check_keys(node, {"title", "description", "type", "query", "queries", "unit", "legend", "refresh", "max",
-                         "warning", "critical", "width"}));
-  Panel panel;
-  std::string type;
-  TRYV(read_needed(node, "title", panel.title));
-  TRYV(read(node, "description", panel.description));
-  TRYV(read_needed(node, "type", type));
-  const auto known = std::ranges::find(kTypes, type, [](const auto& each) { return each.first; });
-  if (known == kTypes.end()) {
-    return error_at(node["type"], errors::PanelTypeUnknown{.type = type});
-  }
-  panel.type = known->second;
-  TRY(panel.queries, queries_of(node));
-  TRYV(read(node, "unit", panel.unit));
-  TRY(panel.refresh, refresh_in(node));
-  TRYV(read(node, "max", panel.max));
-  TRYV(read(node, "warning", panel.warning));
-  TRYV(read(node, "critical", panel.critical));
+void read_queries(YamlFields& panel, std::vector<Query>& queries) {
+  if (!panel.has("queries")) return read_query(panel, queries.emplace_back());
+  const bool has_query = panel.has("query"), has_legend = panel.has("legend");
+  if (has_query || has_legend) panel.wrong(errors::PanelQueriesAndQuery{});
+  panel.list("queries", [&](YamlFields& fields) { read_query(fields, queries.emplace_back()); });
+  if (queries.empty() && panel.is_list("queries")) panel.wrong("queries", errors::FieldEmpty{});
+}
+
+void read_panel(YamlFields& fields, Panel& panel) {
+  fields.read_required("title", panel.title, "Watchers");
+  fields.read("description", panel.description);
+  fields.require("type", "graph");
+  fields.parse<PanelType>("type", panel.type, parse_panel_type);
+  read_queries(fields, panel.queries);
+  fields.read("unit", panel.unit);
+  if (fields.has("refresh")) fields.parse<std::chrono::milliseconds>("refresh", panel.refresh.emplace(), parse_refresh);
+  fields.read("max", panel.max);
+  fields.read("warning", panel.warning);
+  fields.read("critical", panel.critical);
   std::optional<double> width;
-  TRYV(read(node, "width", width));
-  if (width && (*width < 1 || *width > 24)) return error_at(node["width"], errors::PanelWidthInvalid{});
+  fields.read("width", width);
+  if (width && (*width < 1 || *width > 24)) return fields.wrong("width", errors::PanelWidthInvalid{});
   panel.width = static_cast<int>(width.value_or(0));
-  return panel;
-}
-
-Result<Dashboard> dashboard_of(const YAML::Node& root) {
-  TRYV(check_keys(root, {"name", "description", "jobs", "refresh", "panels"}));
-  Dashboard dashboard;
-  TRYV(read_needed(root, "name", dashboard.name));
-  TRYV(read(root, "description", dashboard.description));
-  TRYV(read(root, "jobs", dashboard.jobs));
-  TRY(const auto refresh, refresh_in(root));
-  dashboard.refresh = refresh.value_or(dashboard.refresh);
-  if (!root["panels"] || !root["panels"].IsSequence() || root["panels"].size() == 0)
-    return error_at(root, errors::DashboardPanelsNotAList{});
-  for (const YAML::Node& each : root["panels"]) {
-    TRY(Panel panel, panel_of(each));
-    dashboard.panels.push_back(std::move(panel));
-  }
-  return dashboard;
 }
 
 }  // namespace
 
-Result<Dashboard> parse_dashboard(std::string_view yaml) {
-  try {
-    auto dashboard = dashboard_of(YAML::Load(std::string(yaml)));
-    if (!dashboard) return fail(std::move(dashboard).error().with_context(errors::InTheDashboard{}));
-    return dashboard;
-  } catch (const YAML::Exception& e) {
-    return fail(errors::DashboardInvalidYaml{.cause = e.what()});
-  }
+Result<std::chrono::milliseconds> parse_refresh(std::string_view text) {
+  const auto interval = parse_duration(text);
+  if (!interval || interval->count() <= 0) return fail(errors::DashboardRefreshInvalid{});
+  return *interval;
+}
+
+void read_dashboard(YamlFields& fields, Dashboard& dashboard) {
+  fields.read_required("name", dashboard.name, "Shop");
+  fields.read("description", dashboard.description);
+  fields.read("jobs", dashboard.jobs);
+  fields.parse<std::chrono::milliseconds>("refresh", dashboard.refresh, parse_refresh);
+  fields.require("panels", "[{title: Up, type: graph, query: up}]");
+  fields.list("panels", [&](YamlFields& panel) { read_panel(panel, dashboard.panels.emplace_back()); });
+  if (dashboard.panels.empty() && fields.is_list("panels")) fields.wrong("panels", errors::FieldEmpty{});
+}
+
+Result<Dashboard> parse_dashboard(std::string_view yaml, std::string_view file) {
+  Dashboard dashboard;
+  YamlErrors found(file);
+  TRYV(YamlFields::read_file(yaml, found, {}, [&](YamlFields& root) { read_dashboard(root, dashboard); }));
+  TRYV(found.verdict());
+  return dashboard;
 }
 
 }  // namespace cc::monitor

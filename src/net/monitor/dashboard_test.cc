@@ -31,7 +31,7 @@ panels:
 )";
 
 json::value rendered(std::string_view yaml) {
-  const auto dashboard = parse_dashboard(yaml);
+  const auto dashboard = parse_dashboard(yaml, "a.yml");
   EXPECT_TRUE(dashboard) << dashboard.error().message;
   return dashboard ? json::parse(render_dashboard(*dashboard, "config-center-nodes")) : json::value();
 }
@@ -116,27 +116,28 @@ TEST(Dashboard, ArrangesPanelsInRows) {
 
 TEST(DashboardTemplate, ReportsErrorsWithTheirPosition) {
   const auto complaint = [](std::string_view yaml) {
-    const auto read = parse_dashboard(yaml);
+    const auto read = parse_dashboard(yaml, "a.yml");
     return read ? std::string() : read.error().message;
   };
   EXPECT_THAT(complaint("name: a\npanels:\n  - {titel: x}\n"), HasSubstr("line 3"));
   EXPECT_THAT(complaint("name: a\npanels:\n  - {titel: x}\n"), HasSubstr("did you mean \"title\"?"));
   EXPECT_THAT(complaint("panels: []\n"), HasSubstr("name is missing"));
-  EXPECT_THAT(complaint("name: a\npanels: []\n"), HasSubstr("panels is missing"));
+  EXPECT_THAT(complaint("name: a\npanels: []\n"), HasSubstr("line 2: panels: is empty"));
   EXPECT_THAT(complaint("name: a\npanels: [{title: x, type: pie, query: y}]\n"),
               HasSubstr("unknown type of panel \"pie\""));
   EXPECT_THAT(complaint("name: a\npanels: [{title: x, type: graph}]\n"), HasSubstr("query is missing"));
   EXPECT_THAT(complaint("name: a\npanels: [{title: x, type: graph, query: y, queries: [{query: z}]}]\n"),
               HasSubstr("cannot be combined"));
   EXPECT_THAT(complaint("name: a\npanels: [{title: x, type: graph, queries: []}]\n"),
-              HasSubstr("queries must be a list"));
+              HasSubstr("panels.1.queries: is empty"));
   EXPECT_THAT(complaint("name: a\npanels: [{title: x, type: graph, query: y, refresh: soon}]\n"),
-              HasSubstr("refresh must be a duration"));
+              HasSubstr("refresh: must be a duration"));
   EXPECT_THAT(complaint("name: a\nrefresh: soon\npanels: [{title: x, type: graph, query: y}]\n"),
-              HasSubstr("refresh must be a duration"));
+              HasSubstr("refresh: must be a duration"));
   EXPECT_THAT(complaint("name: a\npanels: [{title: x, type: graph, query: y, width: 30}]\n"), HasSubstr("1 to 24"));
   EXPECT_THAT(complaint("name: a\npanels: [{title: x, type: graph, query: y, max: much}]\n"), HasSubstr("a number"));
-  EXPECT_THAT(complaint("name: [a]\npanels: [{title: x, type: graph, query: y}]\n"), HasSubstr("name is a text"));
+  EXPECT_THAT(complaint("name: [a]\npanels: [{title: x, type: graph, query: y}]\n"),
+              HasSubstr("name: must be a single value"));
   EXPECT_THAT(complaint("a: [\n"), HasSubstr("invalid YAML"));
   EXPECT_THAT(complaint("- a\n"), HasSubstr("keys with values"));
 }

@@ -128,7 +128,7 @@ std::vector<NamedText> dashboard_texts(const Monitoring& monitoring) {
   all.reserve(embedded::dashboards.size() + monitoring.dashboards.size());
   for (const auto& [name, text] : embedded::dashboards) {
     const std::string_view stem = name.substr(0, name.rfind('.'));
-    const auto dashboard = monitor::parse_dashboard(text);
+    const auto dashboard = monitor::parse_dashboard(text, name);
     if (!dashboard) continue;
     all.push_back({.name = fmt::format("{}.json", stem),
                    .text = monitor::render_dashboard(*dashboard, fmt::format("config-center-{}", stem))});

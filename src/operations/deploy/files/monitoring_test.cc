@@ -79,7 +79,8 @@ TEST(MonitoringFiles, MatchTheGoldenFilesWithAdditionsOfTheTopology) {
                         .repeat_interval = "1h",
                         .routes = {{.receiver = "chat", .group_by = {"host"}, .matchers = {"host=\"app1\""}}}}};
   monitoring.dashboards = {
-      monitor::parse_dashboard("name: The shop\npanels: [{title: Requests, type: graph, query: up}]").value()};
+      monitor::parse_dashboard("name: The shop\npanels: [{title: Requests, type: graph, query: up}]", "shop.yml")
+          .value()};
   expect_golden_monitoring(topology, "monitor2");
 }
 

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "base/text/text.h"
+#include "documents/settings/errors.h"
 #include "operations/deploy/files/cache.h"
 #include "operations/deploy/files/database.h"
 #include "operations/deploy/files/node_files.h"
@@ -58,7 +59,7 @@ class Check {
   // Adds an error, unless reading this value has already failed.
   void wrong(std::string_view place, const ErrorValue& problem) {
     if (unread_.has_error_at(place)) return;
-    errors_.add_at(place, errors::TopologyPlace{.place = place, .problem = problem});
+    errors_.wrong(place, problem);
   }
 
   // These names are used in file names and in YAML.
@@ -79,7 +80,7 @@ class Check {
   }
 
   void hosts() {
-    if (topology_.hosts.empty()) wrong("hosts", errors::TopologyEmpty{});
+    if (topology_.hosts.empty()) wrong("hosts", errors::FieldEmpty{});
     std::map<std::string, std::string> by_address;
     for (const Host& host : topology_.hosts) {
       const std::string place = "hosts." + host.name;
@@ -137,7 +138,7 @@ class Check {
 
   void counts() {
     const std::size_t nodes = topology_.app.hosts.size();
-    if (nodes == 0) wrong("components.app.hosts", errors::TopologyEmpty{});
+    if (nodes == 0) wrong("components.app.hosts", errors::FieldEmpty{});
     if (nodes > 0 && nodes % 2 == 0) {
       wrong("components.app.hosts", errors::TopologyEvenNodes{.nodes = nodes, .fewer = nodes - 1});
     }
@@ -247,7 +248,7 @@ class Check {
 
   void load_balancer(const std::string& place, const LoadBalancer& balancer) {
     members(place + ".hosts", balancer.hosts);
-    if (balancer.hosts.empty()) wrong(place + ".hosts", errors::TopologyEmpty{});
+    if (balancer.hosts.empty()) wrong(place + ".hosts", errors::FieldEmpty{});
     if (!balancer.interface.empty() && !is_plain_name(balancer.interface))
       wrong(place + ".interface", errors::TopologyNotInterface{.text = balancer.interface});
     if (!balancer.virtual_address.empty()) virtual_address(place, balancer);
@@ -290,7 +291,7 @@ class Check {
     const std::string place = "sites." + site.name;
     if (!is_plain_name(site.name)) wrong(place, errors::TopologyNotName{.text = site.name});
     members(place + ".observers", site.observers);
-    if (site.observers.empty()) wrong(place + ".observers", errors::TopologyEmpty{});
+    if (site.observers.empty()) wrong(place + ".observers", errors::FieldEmpty{});
     if (site.load_balancer) load_balancer(place + ".load_balancer", *site.load_balancer);
     for (const std::string& host : hosts_of(site)) {
       if (has_component(host)) wrong(place, errors::TopologySiteHostHasComponent{.host = host});

@@ -1,8 +1,8 @@
 // Checks that the parts of a topology fit together. For src/operations/deploy only, after the file was read.
 #pragma once
 
+#include "documents/settings/yaml_fields.h"
 #include "operations/deploy/topology/topology.h"
-#include "operations/deploy/topology/yaml_fields.h"
 
 namespace cc::deploy {
 

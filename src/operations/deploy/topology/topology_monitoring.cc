@@ -139,31 +139,14 @@ void read_alerts(YamlFields& fields, Monitoring& monitoring) {
 }
 
 void read_dashboards(YamlFields& fields, Monitoring& monitoring) {
-  std::string refresh;
-  fields.read("refresh_interval", refresh);
+  monitor::Dashboard defaults;
+  fields.parse<std::chrono::milliseconds>("refresh_interval", defaults.refresh, monitor::parse_refresh);
   fields.list("templates", [&](YamlFields& at) {
-    std::string name;
-    at.require("name", "Shop");
-    at.read("name", name);
-    std::string description, jobs, own_refresh = refresh;
-    at.read("description", description);
-    at.read("jobs", jobs);
-    at.read("refresh", own_refresh);
-    YAML::Node whole;
-    for (const auto& [member, text] : {std::pair("name", &name), std::pair("description", &description),
-                                       std::pair("jobs", &jobs), std::pair("refresh", &own_refresh)}) {
-      if (!text->empty()) whole[member] = *text;
-    }
-    whole["panels"] = YAML::Load(at.yaml("panels"));
-    auto dashboard = monitor::parse_dashboard(YAML::Dump(whole));
-    if (dashboard) {
-      for (const monitor::Panel& panel : dashboard->panels)
-        for (const monitor::Query& query : panel.queries)
-          check_ranges(at, "panels", query.text, monitoring);
-      monitoring.dashboards.push_back(*std::move(dashboard));
-    } else {
-      at.wrong("panels", dashboard.error());
-    }
+    monitor::Dashboard& dashboard = monitoring.dashboards.emplace_back(defaults);
+    monitor::read_dashboard(at, dashboard);
+    for (const monitor::Panel& panel : dashboard.panels)
+      for (const monitor::Query& query : panel.queries)
+        check_ranges(at, "panels", query.text, monitoring);
   });
 }
 

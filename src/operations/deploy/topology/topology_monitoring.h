@@ -1,8 +1,8 @@
 // The section `monitoring` of a topology. Inside src/operations/deploy.
 #pragma once
 
+#include "documents/settings/yaml_fields.h"
 #include "operations/deploy/topology/topology.h"
-#include "operations/deploy/topology/yaml_fields.h"
 
 namespace cc::deploy {
 

@@ -5,6 +5,7 @@
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
+#include "documents/settings/errors.h"
 #include "operations/deploy/topology/errors.h"
 
 namespace cc::deploy {
@@ -35,7 +36,7 @@ void read_as_settings(YamlFields& fields, std::string_view section, std::initial
     join_credentials(found);
     for (const auto& each : found) {
       if (each.first != name) {
-        fields.wrong(key, errors::TopologyNotSingle{});
+        fields.wrong(key, errors::FieldNotSingle{});
         break;
       }
       if (!into.insert(each).second) fields.wrong(key, errors::TopologySettingTwice{});
@@ -74,7 +75,7 @@ void read_external_cache(YamlFields& fields, GivenSettings& settings) {
 
 void read_node_settings(YamlFields& fields, std::string_view name, std::map<std::string, std::string>& into) {
   fields.read_settings(name, "", into);
-  if (into.erase("") > 0) fields.wrong(name, errors::TopologyNotMapping{});
+  if (into.erase("") > 0) fields.wrong(name, errors::FieldNotMapping{});
   join_credentials(into);
 }
 

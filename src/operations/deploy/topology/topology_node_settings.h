@@ -5,8 +5,8 @@
 #include <string>
 #include <string_view>
 
+#include "documents/settings/yaml_fields.h"
 #include "operations/deploy/topology/topology.h"
-#include "operations/deploy/topology/yaml_fields.h"
 
 namespace cc::deploy {
 

@@ -1,17 +1,14 @@
 // Reads topology.yaml, section by section. topology_check.cc checks that the sections fit together.
 #include <algorithm>
 
-#include <yaml-cpp/yaml.h>
-
 #include "base/text/text.h"
-#include "documents/formats/format.h"
+#include "documents/settings/yaml_fields.h"
 #include "operations/deploy/files/node_files.h"
 #include "operations/deploy/topology/errors.h"
 #include "operations/deploy/topology/topology.h"
 #include "operations/deploy/topology/topology_check.h"
 #include "operations/deploy/topology/topology_monitoring.h"
 #include "operations/deploy/topology/topology_node_settings.h"
-#include "operations/deploy/topology/yaml_fields.h"
 
 namespace cc::deploy {
 namespace {
@@ -325,21 +322,10 @@ bool has_edge_copy(const Topology& topology) {
 }
 
 Result<Topology> read_topology(std::string_view text, std::string_view file) {
-  // Checked first, because yaml-cpp does not terminate for some invalid input.
-  if (const auto checked = check_format(Format::yaml, text); !checked)
-    return fail(errors::TopologyNotYaml{.file = file, .cause = checked.error()});
   Topology topology;
-  YamlErrors found{std::string(file)};
-  try {
-    const YAML::Node root = YAML::Load(std::string(text));
-    if (!root.IsMap()) {
-      return fail(errors::TopologyWithoutSections{.file = file});
-    }
-    YamlFields fields(found, root, "");
-    read_all(fields, topology);
-  } catch (const YAML::Exception& e) {
-    return fail(errors::InvalidTopology{.file = file, .line = e.mark.line + 1, .problem = e.msg});
-  }
+  YamlErrors found(file);
+  TRYV(YamlFields::read_file(text, found, {.expected = errors::TopologyWithoutSections{}},
+                             [&](YamlFields& root) { read_all(root, topology); }));
   check(topology, found);
   TRYV(found.verdict());
   return topology;

@@ -122,7 +122,6 @@ TEST(Topology, HasEveryKeyInTheFullTemplate) {
   for (const std::string_view line : split(errors, '\n')) {
     if (!line.contains(kBefore)) continue;
     ASSERT_THAT(std::string(line), HasSubstr(std::string(kUnknownKey))) << "the template has a wrong key";
-    if (!line.contains(kAfter)) continue;  // a panel, whose keys are those of a dashboard template
     const std::size_t begin = line.find(kBefore) + kBefore.size();
     const std::string above(line.substr(begin, line.find(kUnknownKey) - begin));
     if (above == "components.app.host_settings.") continue;  // the names of hosts

@@ -11,7 +11,6 @@
 #include "base/system/host_port.h"
 #include "base/system/local_addresses.h"
 #include "base/text/text.h"
-#include "net/monitor/errors.h"
 #include "net/monitor/runbooks.h"
 #include "server/notifications/http_and_mail_client.h"
 
@@ -63,15 +62,6 @@ std::string reason_of(const WebhookAnswer& answer) {
   return answer ? fmt::format("the response has status {}", answer->status) : answer.error().message;
 }
 
-// A list was joined into one line, which is not the line in the settings file.
-Error without_first_line(Error error) {
-  boost::json::value* const context = error.values.if_contains("context");
-  if (context == nullptr || context->as_array().back() != ErrorValue(errors::MonitoringLine{.line = 1}).json())
-    return error;
-  context->as_array().pop_back();
-  return restore_error(error.code, error.reason, std::move(error.values));
-}
-
 }  // namespace
 
 Result<std::optional<monitor::AlertRules>> alert_rules_of(const Settings& settings) {
@@ -81,11 +71,8 @@ Result<std::optional<monitor::AlertRules>> alert_rules_of(const Settings& settin
   const std::string origin = is_list ? "monitoring.alert_rules" : "monitoring.alert_rules: " + given;
   auto content = is_list ? Result<std::string>(given) : read_file(given);
   if (!content) return fail(Code::invalid_argument, std::move(content).error().with_context("monitoring.alert_rules"));
-  auto rules = monitor::parse_alert_rules(*content);
-  if (!rules) {
-    Error error = std::move(rules).error();
-    return fail((is_list ? without_first_line(std::move(error)) : std::move(error)).with_context(origin));
-  }
+  auto rules = monitor::parse_alert_rules(*content, is_list ? "" : given);
+  if (!rules) return fail(std::move(rules).error().with_context("monitoring.alert_rules"));
   std::string addresses = settings.monitoring.alert_webhooks;
   std::ranges::replace(addresses, ',', '\n');
   if (!rules->webhooks_file.empty()) {

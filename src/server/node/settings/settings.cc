@@ -13,7 +13,7 @@
 #include "base/log.h"
 #include "base/system/resources.h"
 #include "base/text/text.h"
-#include "documents/formats/format.h"
+#include "documents/settings/yaml_fields.h"
 #include "server/node/settings/errors.h"
 #include "server/node/settings/peers.h"
 #include "server/node/settings/secret_strength.h"
@@ -55,120 +55,100 @@ Error unknown_setting(std::string_view name) {
       .name = name, .suggestion = near.empty() ? ErrorValue("") : ErrorValue(errors::DidYouMean{.name = near})};
 }
 
-// `where`: the origin as errors name it.
-Result<> set_one(Settings& settings, std::string_view name, std::string_view text, const std::string& origin,
-                 const ErrorValue& where) {
-  const auto at_origin = [&](Error error) { return fail(std::move(error).with_context(name).with_context(where)); };
+Result<> set_one(Settings& settings, std::string_view name, std::string_view text, const std::string& origin) {
+  const auto named = [&](Error error) { return fail(std::move(error).with_context(name)); };
   if (const Setting* setting = find_setting(name)) {
-    if (auto done = setting->set(settings, text); !done) return at_origin(std::move(done).error());
+    if (auto done = setting->set(settings, text); !done) return named(std::move(done).error());
     settings.origin[std::string(setting->name)] = origin;
     return {};
   }
   if (const Setting* setting = find_secret_by_file(name)) {
     auto content = read_file(Path(text));
-    if (!content) return at_origin(fail(Code::invalid_argument, std::move(content).error()).error());
-    if (auto done = setting->set(settings, trim(*content)); !done) return at_origin(std::move(done).error());
+    if (!content) return named(fail(Code::invalid_argument, std::move(content).error()).error());
+    if (auto done = setting->set(settings, trim(*content)); !done) return named(std::move(done).error());
     settings.origin[std::string(setting->name)] = fmt::format("{} ({})", origin, text);
     settings.secret_files.push_back({.setting = std::string(name), .file = Path(text)});
     return {};
   }
-  return fail(unknown_setting(name).with_context(where));
+  return fail(unknown_setting(name));
 }
 
-// A list is converted to its members, joined by commas (peers, hosts), and a mapping to a JSON object (credentials).
-Result<std::string> text_of(const YAML::Node& node) {
-  if (node.IsNull()) return "";
-  if (node.IsScalar()) return node.Scalar();
-  if (node.IsMap()) {
-    boost::json::object object;
-    for (const auto& each : node) {
-      if (!each.first.IsScalar() || !each.second.IsScalar()) return fail(errors::SettingMappingNotPlain{});
-      object[each.first.Scalar()] = each.second.Scalar();
-    }
-    return boost::json::serialize(object);
-  }
-  std::vector<std::string> members;
-  for (const YAML::Node& each : node) {
-    if (!each.IsScalar()) return fail(errors::SettingListNotPlain{});
-    members.push_back(each.Scalar());
-  }
-  return fmt::format("{}", fmt::join(members, ","));
+// Like set_one(), but an error names the origin.
+Result<> set_from(Settings& settings, std::string_view name, std::string_view text, const std::string& origin) {
+  auto done = set_one(settings, name, text, origin);
+  if (!done) return fail(std::move(done).error().with_context(origin));
+  return {};
 }
 
-// A list of mappings on one line, as it can also be given in a flag or a variable.
-Result<std::string> flow_text_of(YAML::Node list) {
-  list.SetStyle(YAML::EmitterStyle::Flow);
-  return list.size() == 0 ? "" : YAML::Dump(list);
+// The value as a flag has it: a list with commas (peers, hosts), and a mapping as a JSON object (credentials).
+std::string text_of_setting(YamlFields& section, const std::string& key) {
+  std::string text;
+  if (const std::string name = section.place_of(key); section.is_mapping(key)) {
+    boost::json::object members;
+    section.section(key, [&](YamlFields& mapping) {
+      for (const YamlFields::Key& each : mapping.keys()) {
+        std::string value;
+        mapping.read(each.name, value);
+        members[each.name] = value;
+      }
+    });
+    text = boost::json::serialize(members);
+  } else if (name == "monitoring.alert_rules" || name == "workloads.issuers") {  // their items can be mappings
+    section.read_as_line(key, text);
+  } else {
+    std::vector<std::string> items;
+    section.read(key, items);
+    text = fmt::to_string(fmt::join(items, ","));
+  }
+  return text;
 }
 
 // Reads one settings file. A setting may be written as "server: {port: 1}" or as "server.port: 1", but only once.
 class SettingsFile {
  public:
-  SettingsFile(Settings& settings, const std::string& path) : settings_(settings), path_(path) {}
+  SettingsFile(Settings& settings, const std::string& path) : settings_(settings), path_(path), errors_(path) {}
 
-  Result<> read(const YAML::Node& section, const std::string& above = "") {
-    std::set<std::string> here;
-    for (const auto& member : section) {
-      if (!member.first.IsScalar()) return wrong(member.first, errors::SettingNameNotPlain{});
-      const std::string name = above.empty() ? member.first.Scalar() : above + "." + member.first.Scalar();
-      if (!here.insert(name).second) return wrong(member.first, errors::SettingGivenTwice{.name = name});
-      TRYV(read_member(member.first, name, member.second));
-    }
-    return {};
-  }
-
-  std::unexpected<Error> wrong(const YAML::Node& at, Error error) const {
-    return fail(std::move(error).with_context(line_of(at)));
+  Result<> read(std::string_view text) {
+    TRYV(YamlFields::read_file(text, errors_, {.may_be_empty = true, .expected = errors::SettingsFileHasNoSections{}},
+                               [&](YamlFields& root) { read_section(root); }));
+    return errors_.verdict();
   }
 
  private:
-  std::string origin(const YAML::Node& at) const { return fmt::format("{} line {}", path_, at.Mark().line + 1); }
-  Phrase line_of(const YAML::Node& at) const {
-    return errors::SettingsFileLine{.file = path_, .line = at.Mark().line + 1};
+  void read_section(YamlFields& section) {
+    for (const YamlFields::Key& key : section.keys())
+      if (const auto done = read_member(section, key); !done) errors_.add(key.line, done.error());
   }
 
-  Result<> read_member(const YAML::Node& at, const std::string& name, const YAML::Node& value) {
+  Result<> read_member(YamlFields& section, const YamlFields::Key& key) {
+    const std::string name = section.place_of(key.name);
+    const bool is_mapping = section.is_mapping(key.name);
     if (is_section(name)) {
-      if (value.IsMap()) return read(value, name);
-      if (value.IsNull()) return {};
-      return wrong(at, errors::SettingIsASection{.name = name});
+      if (!is_mapping && section.has(key.name)) return fail(errors::SettingIsASection{.name = name});
+      section.section(key.name, [&](YamlFields& inner) { read_section(inner); });
+      return {};
     }
-    if (value.IsMap() && name != "backup.storage.credentials") {
-      if (find_setting(name) == nullptr) return wrong(at, unknown_setting(name));
-      return wrong(at, errors::SettingTakesNoMapping{.name = name});
-    }
-    if (!given_.insert(name).second) return wrong(at, errors::SettingGivenTwice{.name = name});
-    const bool has_mappings = name == "monitoring.alert_rules" || name == "workloads.issuers";
-    auto text = has_mappings && value.IsSequence() ? flow_text_of(value) : text_of(value);
-    if (!text) return wrong(at, std::move(text).error().with_context(name));
     const Setting* const setting = find_setting(name);
-    if (setting != nullptr && setting->secret && !text->empty())
+    if (is_mapping && name != "backup.storage.credentials")
+      return fail(setting == nullptr ? unknown_setting(name) : Error(errors::SettingTakesNoMapping{.name = name}));
+    if (!given_.insert(name).second) return fail(errors::SettingGivenTwice{.name = name});
+    const std::string text = text_of_setting(section, key.name);
+    if (errors_.has_error_at(name)) return {};
+    if (setting != nullptr && setting->secret && !text.empty())
       settings_.secret_files.push_back({.setting = name, .file = path_});
-    return set_one(settings_, name, *text, origin(at), line_of(at));
+    return set_one(settings_, name, text, fmt::format("{} line {}", path_, key.line));
   }
 
   Settings& settings_;
   const std::string& path_;
+  YamlErrors errors_;
   std::set<std::string> given_;
 };
 
 Result<> read_settings_file(Settings& settings, const std::string& path) {
   auto text = read_file(path);
   if (!text) return fail(Code::invalid_argument, std::move(text).error().with_context(errors::TheSettingsFile{}));
-  // Refuses input for which yaml-cpp does not terminate.
-  if (const auto checked = check_format(Format::yaml, *text); !checked)
-    return fail(errors::SettingsFileMalformed{.file = path, .cause = checked.error()});
-  try {
-    const std::vector<YAML::Node> documents = YAML::LoadAll(*text);
-    SettingsFile file(settings, path);
-    if (documents.size() > 1) return file.wrong(documents[1], errors::SettingsFileHasSecondDocument{});
-    if (documents.empty() || documents.front().IsNull()) return {};
-    if (!documents.front().IsMap()) return fail(errors::SettingsFileHasNoSections{.file = path});
-    return file.read(documents.front());
-  } catch (const YAML::Exception& e) {
-    return fail(errors::SettingsFileInvalidYaml{
-        .file = path, .line = e.mark.line + 1, .column = e.mark.column + 1, .cause = e.msg});
-  }
+  return SettingsFile(settings, path).read(*text);
 }
 
 Result<> check_own_ports(const Settings& s) {
@@ -307,7 +287,7 @@ std::string secret_of_group(std::string_view raft_secret, std::string_view name)
 Result<Settings> load_settings(const SettingSources& sources) {
   Settings settings{};
   for (const Setting& setting : all_settings()) {
-    TRYV(set_one(settings, setting.name, setting.default_text, "default", "default"));
+    TRYV(set_from(settings, setting.name, setting.default_text, "default"));
   }
   const char* config_path = sources.environment("CONFIG_PATH");
   const std::string file = !sources.config_path.empty() ? sources.config_path
@@ -319,7 +299,7 @@ Result<Settings> load_settings(const SettingSources& sources) {
     const auto from_variable = [&](const std::string& name, const std::string& from) -> Result<> {
       const char* value = sources.environment(from.c_str());
       if (value == nullptr || is_link_to_service(from, value)) return {};
-      return set_one(settings, name, value, from, from);
+      return set_from(settings, name, value, from);
     };
     for (const std::string& variable : setting.environment_variables()) {
       TRYV(from_variable(std::string(setting.name), variable));
@@ -329,7 +309,7 @@ Result<Settings> load_settings(const SettingSources& sources) {
   for (const auto& [name, text] : sources.flags) {
     const Setting* setting = find_setting(name);
     const std::string flag = setting != nullptr ? setting->flag() : "--" + name;
-    TRYV(set_one(settings, name, text, flag, flag));
+    TRYV(set_from(settings, name, text, flag));
   }
   if (settings.temp_dir.empty()) settings.temp_dir = settings.data_dir / "tmp";
   take_address_from_peers(settings);

@@ -135,7 +135,12 @@ TEST_F(SettingsTest, ReportsSectionsUsedAsValuesAndValuesUsedAsSections) {
   EXPECT_THAT(error_of("server:\n  port: {a: 1}\n"), AllOf(HasSubstr("line 2"), HasSubstr("takes a value")));
   EXPECT_THAT(error_of("server: 9000\n"), HasSubstr("section"));
   EXPECT_THAT(error_of("server: [1, 2]\n"), HasSubstr("section"));
-  EXPECT_THAT(error_of("raft: {peers: [{1: a}]}\n"), HasSubstr("plain text"));
+  EXPECT_THAT(error_of("raft: {peers: [{1: a}]}\n"),
+              HasSubstr("raft.peers: the items of the list must be single values"));
+}
+
+TEST_F(SettingsTest, ReportsAllErrorsOfAFile) {
+  EXPECT_THAT(error_of("server:\n  port: x\n  prot: 1\n"), AllOf(HasSubstr("line 2"), HasSubstr("line 3")));
 }
 
 TEST_F(SettingsTest, ValidatesUnusedSettings) {
