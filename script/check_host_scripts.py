@@ -1,10 +1,12 @@
 #!/usr/bin/env python3
 """Compares the calls of host_script() in C++ with src/operations/deploy/scripts: each file and function exists, each variable that
-a function needs is set, and nothing is unused. Also finds shell in C++ strings, which shellcheck would not read."""
+a function needs is set, each phrase exists and gets its fields, and nothing is unused. Also finds shell in C++ strings,
+which shellcheck would not read."""
 
 import pathlib
 import re
 import sys
+import tomllib
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
 SCRIPTS = ROOT / "src/operations/deploy/scripts"
@@ -13,6 +15,8 @@ CALL = re.compile(r'host_script\(\s*"(\w+)",\s*"(\w+)"')
 VARIABLE = re.compile(r'(?:\{|emplace_back\()"([a-z_0-9]+)",')
 # A C++ function that returns variables, with its body.
 PROVIDER = re.compile(r"^ShellVariables (\w+)\(.*?^\}", re.M | re.S)
+# The rest of the line has the fields. A phrase in a variable is not checked.
+PHRASE = re.compile(r"\b(?:say|pending|die) (?!\"\$[\w@]+\")([^\s;)]+)(.*)")
 SHELL = re.compile(r'"[^"]*(\bexit [0-9$]|>/dev/null|>&2|\$\(|\b(fi|done|esac)\\n|\brm -r?f )')
 
 
@@ -39,7 +43,8 @@ def needs_of(name, functions, callers=()):
     needs = set(re.findall(r"\$\{(\w+):?\?", body))
     for other in set(re.findall(r"\w+", body)) & set(functions) - {name, *callers}:
         needs |= needs_of(other, functions, (name, *callers))
-    own = re.findall(r"\b([a-z_]+)=", body) + " ".join(re.findall(r"\blocal ([\w -]+)", body)).split()
+    own = re.findall(r"\b([a-z_]+)=", re.sub(r"\b(say|pending|die) .*", "", body))
+    own += " ".join(re.findall(r"\blocal ([\w -]+)", body)).split()
     return needs - set(own)
 
 
@@ -52,8 +57,18 @@ def variables_in(text, providers):
     return names
 
 
+def wrong_phrases():
+    phrases = tomllib.loads((SCRIPTS / "errors.toml").read_text())["phrase"]
+    for file in SCRIPTS.glob("*.sh"):
+        for name, rest in PHRASE.findall(without_comments(file.read_text(), "#")):
+            if name not in phrases:
+                yield f"{file.relative_to(ROOT)}: there is no phrase {name} in errors.toml"
+            elif set(re.findall(r' (\w+)="', rest)) != set(re.findall(r"\{(\w+)\}", phrases[name]["en"])):
+                yield f"{file.relative_to(ROOT)}: the phrase {name} has other fields"
+
+
 def main():
-    problems = set()
+    problems = set(wrong_phrases())
     scripts = {file.stem: functions_of(file, problems) for file in SCRIPTS.glob("*.sh")}
     sources = {
         file.relative_to(ROOT): without_comments(file.read_text(), "//")

@@ -90,9 +90,12 @@ def unused_reasons(files):
     """The reasons of each errors.toml that only tests use, or nothing. noun() finds its phrases by their English."""
     code = "".join(path.read_text() for path in files if not path.name.endswith("_test.cc"))
     types = set(re.findall(r"\berrors::(\w+)", code))
+    in_scripts = set(re.findall(r"\w+", "".join(path.read_text() for path in (ROOT / "src").rglob("*.sh"))))
     for path in sorted((ROOT / "src").rglob("errors.toml")):
         for reason, english in re.findall(r"^(\w+)\.en = .(.*).$", path.read_text(), re.M):
             type_name = "".join(word.capitalize() for word in reason.split("_"))
+            if path.parent.name == "scripts" and reason in in_scripts:
+                continue
             if type_name not in types and not (reason.startswith("noun_") and f'"{english}"' in code):
                 yield path.relative_to(ROOT), reason
 

@@ -1,9 +1,7 @@
 #include "cli/language.h"
 
-#include <algorithm>
 #include <cstdint>
 #include <cstdlib>
-#include <functional>
 #include <locale>
 #include <string_view>
 #include <vector>
@@ -11,7 +9,6 @@
 #include <boost/locale/gnu_gettext.hpp>
 #include <boost/locale/message.hpp>
 
-#include "base/little_endian.h"
 #include "base/text/text.h"
 #include "cli/translated.h"
 #include "embedded/translations.h"
@@ -49,24 +46,6 @@ std::string_view content_of(const std::string& language) {
   for (const auto& [file, content] : embedded::translations)
     if (file == language + std::string(kForm)) return content;
   return "";
-}
-
-// All entries with a context, the longest texts first, because they are the most specific patterns. An .mo file has a
-// table with length and position of each text, and another one of their translations. A context ends with the byte 4.
-std::vector<Catalog::Entry> entries_with_context(std::string_view file) {
-  const auto number = [&](std::size_t at) { return get_little_endian<std::uint32_t>(file.substr(at, 4)); };
-  const auto text_at = [&](std::size_t entry) { return file.substr(number(entry + 4), number(entry)); };
-  const std::size_t count = number(8), texts = number(12), translations = number(16);
-  std::vector<Catalog::Entry> entries;
-  for (std::size_t i = 0; i < count; ++i) {
-    const std::string_view text = text_at(texts + 8 * i);
-    const std::size_t end = text.find('\4');
-    if (end == std::string_view::npos) continue;
-    entries.push_back(
-        {.context = text.substr(0, end), .text = text.substr(end + 1), .translation = text_at(translations + 8 * i)});
-  }
-  std::ranges::sort(entries, std::greater(), [](const Catalog::Entry& each) { return each.text.size(); });
-  return entries;
 }
 
 // For gettext's plural forms, only the last digits of a large number matter.
@@ -115,7 +94,7 @@ void use_language(const std::string& language) {
     return key.count ? messages.get(0, key.context, key.text, plural_number(*key.count))
                      : messages.get(0, key.context, key.text);
   };
-  use_catalog({.find = find, .with_context = entries_with_context(content)});
+  use_catalog({.find = find});
 }
 
 void use_language_of_environment() {

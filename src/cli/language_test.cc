@@ -55,23 +55,11 @@ TEST_F(Chinese, TranslatesAWordByItsContext) {
   EXPECT_EQ(translated_word("event", "unknown"), "unknown");
 }
 
-TEST_F(Chinese, TranslatesFinishedTextsByTheirPatterns) {
-  EXPECT_EQ(translated_report("name", "file /etc/redis/redis.conf"), "文件 /etc/redis/redis.conf");
-  EXPECT_EQ(translated_report("report", "is new"), "新文件");
-  EXPECT_EQ(translated_report("name", "is new"), "is new") << "another context";
-  EXPECT_EQ(translated_report("report", "was changed by hand:\n-port: 1\n+port: 2"),
-            "手工修改过：\n-port: 1\n+port: 2");
-  EXPECT_EQ(translated_report("report",
-                              "not reached: 7848 (the node's Raft), 5432 (PostgreSQL); check the firewalls between the "
-                              "hosts"),
-            "无法连接：7848（节点的 Raft）, 5432 (PostgreSQL)；请检查主机之间的防火墙");
-  EXPECT_EQ(translated_report("report", "db1: is new"), "db1：新文件") << "after names";
-}
-
 TEST_F(Chinese, SaysAnErrorByItsReasonWithTheWordsOfTheSystem) {
   const Error error = read_file("/no/such/file").error();
   EXPECT_THAT(translated_error(error), testing::StartsWith("无法读取 /no/such/file："));
   EXPECT_THAT(translated_error(error), testing::Not(testing::HasSubstr("No such file")));
+  EXPECT_EQ(translated_phrase(error), translated_error(error));
   EXPECT_EQ(translated_error({Code::internal, "of a newer server"}), "of a newer server");
 }
 
@@ -86,7 +74,6 @@ TEST(English, NeedsNoCatalog) {
   EXPECT_EQ(translated_plural(1, "{} config", "{} configs", 1), "1 config");
   EXPECT_EQ(translated_plural(9, "{} config", "{} configs", 9), "9 configs");
   EXPECT_EQ(translated_word("status", "open"), "open");
-  EXPECT_EQ(translated_report("report", "is new\n"), "is new\n");
   EXPECT_EQ(list_text(std::vector<std::string>{"dev", "prod"}), "dev, prod");
 }
 

@@ -35,10 +35,6 @@ struct CatalogKey {
 struct Catalog {
   // Returns the translation of a text, or nullptr when there is none. What it returns stays valid.
   std::function<const char*(const CatalogKey& key)> find;
-  struct Entry {
-    std::string_view context, text, translation;
-  };
-  std::vector<Entry> with_context{};  // all entries with a context, the longest texts first
 };
 
 // Sets the catalog for all later texts. Without one they are English, as at the start. Must not be called while other
@@ -67,17 +63,6 @@ std::string translated_plural(std::uint64_t count, fmt::format_string<Values...>
 // A word of the API for a table: translated_word("event", "open"). The same word may have another translation in
 // another context. Unknown words stay English.
 std::string translated_word(const char* context, const std::string& word);
-
-// A finished English text of another layer, or of a program on another host: "will be installed: redis-server". Such
-// texts are also stored and logged, so they are translated only here, line by line, by the patterns that the catalog
-// has for the context:
-//   "name"    names of steps and checks of a deployment
-//   "report"  what these report
-//   "usage"   what CLI11 says about a wrong option
-//   "value"   known values of the fields in these patterns, also in parentheses
-//   "system"  the same for texts of the operating system
-// Names before a message need no pattern: "server.tls: the certificate …". Lines without a pattern stay English.
-std::string translated_report(std::string_view context, std::string_view text);
 
 // The sentence of an error or a phrase in the language of the catalog.
 std::string translated_error(const Error& error);

@@ -141,7 +141,19 @@ std::string message_of(const CLI::App& command, const CLI::ParseError& error) {
     return around(" requires ", [](const auto& a, const auto& b) { return translated("{} requires {}", a, b); });
   if (kind == "ExcludesError")
     return around(" excludes ", [](const auto& a, const auto& b) { return translated("{} excludes {}", a, b); });
-  return translated_report("usage", text);
+  if (constexpr std::string_view kNoFile = ": File does not exist: "; text.contains(kNoFile))
+    return around(kNoFile,
+                  [](const auto& a, const auto& b) { return translated("{}: File does not exist: {}", a, b); });
+  if (constexpr std::string_view kNoFolder = ": Directory does not exist: "; text.contains(kNoFolder))
+    return around(kNoFolder,
+                  [](const auto& a, const auto& b) { return translated("{}: Directory does not exist: {}", a, b); });
+  if (constexpr std::string_view kNotConverted = "Could not convert: "; text.starts_with(kNotConverted))
+    return around(" = ", [&](const auto& a, const auto& b) {
+      return translated("Could not convert: {} = {}", a.substr(kNotConverted.size()), b);
+    });
+  if (const auto words = split(text, ' '); words.size() == 5 && words[2] == "required" && words[4] == "missing")
+    return translated("{}: {} required {} missing", words[0].substr(0, words[0].size() - 1), words[1], words[3]);
+  return text;
 }
 
 }  // namespace

@@ -88,11 +88,10 @@ ImportedConfigs configs_of_apollo(const std::vector<Namespace>& namespaces, cons
     found.configs.push_back(std::move(config));
   }
   if (!found.gray_releases.empty())
-    found.notes.push_back(fmt::format("gray releases, which are not imported: {}", found.gray_releases.size()));
-  if (never > 0) found.notes.push_back(fmt::format("skipped namespaces without a release: {}", never));
+    found.notes.emplace_back(errors::ImportNoteGrayReleases{.count = found.gray_releases.size()});
+  if (never > 0) found.notes.emplace_back(errors::ImportNoteNeverReleased{.count = never});
   if (newer > 0) {
-    found.notes.push_back(
-        fmt::format("{} of {} have unreleased changes in Apollo, which are not imported", newer, found.configs.size()));
+    found.notes.emplace_back(errors::ImportNoteUnreleasedChanges{.count = newer, .total = found.configs.size()});
   }
   return found;
 }
@@ -309,8 +308,7 @@ Result<ImportedConfigs> read_apollo_export(const Options& options, std::vector<Z
     }
     found.configs.push_back(std::move(config));
   }
-  found.notes.emplace_back(
-      "exports of Apollo contain unreleased changes; to get only released values, import from the running server");
+  found.notes.emplace_back(errors::ImportNoteApolloExport{});
   return found;
 }
 
@@ -324,9 +322,7 @@ Result<ImportedConfigs> read_apollo(const Options& options, std::vector<ZipEntry
   TRY(const std::vector<Namespace> namespaces, asker.read());
   ImportedConfigs found = configs_of_apollo(namespaces, options);
   for (const std::string& name : asker.without_owner()) {
-    found.notes.push_back(fmt::format(
-        "skipped the public namespace {}, whose owner the portal does not return: import from the admin service",
-        printable(name)));
+    found.notes.emplace_back(errors::ImportNotePublicNamespace{.name = printable(name)});
     found.skipped.push_back({.source = name,
                              .application = options.target.shared_application,
                              .cluster = kDefaultCluster,

@@ -169,12 +169,12 @@ Result<ImportedConfigs> read_consul(const Options& options, std::vector<ZipEntry
   pairs.erase(values.begin(), pairs.end());
   std::ranges::move(configs_of_spring(pairs, folder.size(), options), std::back_inserter(found.configs));
   if (options.layout != Layout::guess || found.configs.empty()) return found;
-  found.notes.push_back(spring
-                            ? fmt::format("{} interpreted as keys of Spring Cloud Consul: NAME[,PROFILE]/data, or one "
-                                          "key for each property. To import each value as a config: --layout values",
-                                          folder.empty() ? "all" : folder)
-                            : "each value becomes a config. To combine the values of a folder to one "
-                              "application.properties: --layout spring");
+  if (spring) {
+    found.notes.emplace_back(errors::ImportNoteSpringLayout{
+        .keys = folder.empty() ? ErrorValue(errors::ImportNoteAllKeys{}) : ErrorValue(folder)});
+  } else {
+    found.notes.emplace_back(errors::ImportNoteValuesLayout{});
+  }
   return found;
 }
 

@@ -1,5 +1,6 @@
 // Reads configs of Nacos 1 to 3: an export, or a namespace of a running server.
 #include <algorithm>
+#include <map>
 #include <memory>
 #include <set>
 
@@ -37,7 +38,7 @@ std::string names_text(const std::set<std::string>& names) {
 // For a target that is an application: keeps the groups whose clients read it. Without one, there must be only one
 // group.
 Result<> keep_groups_of(const std::string& application, const NameMappings& mappings, std::vector<Entry>& entries,
-                        std::vector<std::string>& notes) {
+                        std::vector<ErrorValue>& notes) {
   std::set<std::string> own, others;
   for (const Entry& each : entries)
     (mappings.target_of(MappingKind::nacos_group, each.group) == application ? own : others).insert(each.group);
@@ -46,7 +47,7 @@ Result<> keep_groups_of(const std::string& application, const NameMappings& mapp
   }
   if (own.empty() || others.empty()) return {};
   std::erase_if(entries, [&](const Entry& each) { return others.contains(each.group); });
-  notes.push_back(fmt::format("skipped the groups of other applications: {}", names_text(others)));
+  notes.emplace_back(errors::ImportNoteOtherGroups{.groups = names_text(others)});
   return {};
 }
 
@@ -57,14 +58,14 @@ bool is_valid_in_format(const Entry& entry) {
 
 void place_entries(std::vector<Entry> entries, const NameMappings& mappings, const ImportTarget& target,
                    ImportedConfigs& found) {
-  std::set<std::string> problems;
+  std::map<std::string, Error> problems;  // by their message
   for (Entry& each : entries) {
     auto [key, problem] = place_nacos_config(mappings, target, each.group, each.name);
-    if (problem) problems.insert(std::move(problem->message));
+    if (problem) problems.emplace(problem->message, *problem);
     std::string source = fmt::format("{}/{}", each.group, each.name);
     if (!is_valid_in_format(each)) {
-      found.notes.push_back(
-          fmt::format("{} is not valid {}, and is imported as text", printable(source), to_string(each.format)));
+      found.notes.emplace_back(
+          errors::ImportNoteInvalidFormat{.source = printable(source), .format = to_string(each.format)});
       each.format = Format::text;
     }
     found.configs.push_back({.source = std::move(source),
@@ -76,22 +77,19 @@ void place_entries(std::vector<Entry> entries, const NameMappings& mappings, con
                              .secret = is_encrypted_in_nacos(each.name),
                              .beta = std::move(each.beta)});
   }
-  found.notes.insert(found.notes.end(), problems.begin(), problems.end());
+  for (const auto& [message, problem] : problems)
+    found.notes.emplace_back(problem);
 }
 
 // A note unless clients with this namespace read the environment. `id` is empty for an export, which does not name it.
-std::optional<std::string> note_on_namespace(const NameMappings& mappings, const std::string& id,
-                                             const std::string& environment) {
+std::optional<ErrorValue> note_on_namespace(const NameMappings& mappings, const std::string& id,
+                                            const std::string& environment) {
   if (mappings.target_of(MappingKind::nacos_namespace, id.empty() ? environment : id) != environment) {
-    return fmt::format(
-        "no Nacos client with the namespace {0} reads {1}. Run: config-center mapping set nacos-namespace {0} {1}",
-        printable(id.empty() ? environment : id), environment);
+    return errors::ImportNoteNamespaceNotMapped{.id = printable(id.empty() ? environment : id),
+                                                .environment = environment};
   }
   if (!id.empty()) return std::nullopt;
-  return fmt::format(
-      "an export does not name its namespace. If its ID is not {0}, run: config-center mapping set nacos-namespace ID "
-      "{0}",
-      environment);
+  return errors::ImportNoteExportWithoutNamespace{.environment = environment};
 }
 
 Result<std::vector<Entry>> entries_of_export(std::vector<ZipEntry> files) {
@@ -305,10 +303,10 @@ Result<ImportedConfigs> read_nacos(const Options& options, std::vector<ZipEntry>
   ImportedConfigs found;
   if (!target.application.empty()) TRYV(keep_groups_of(target.application, mappings, entries, found.notes));
   if (reader) {
-    found.notes.push_back(fmt::format("imported from the namespace {}", printable(reader->name())));
+    found.notes.emplace_back(errors::ImportNoteNamespace{.name = printable(reader->name())});
     const Result<> asked = reader->add_betas(entries);
     found.has_all_betas = asked.has_value();
-    if (!asked) found.notes.push_back(fmt::format("beta releases are not imported: {}", asked.error().message));
+    if (!asked) found.notes.emplace_back(errors::ImportNoteNoBetas{.cause = asked.error()});
   }
   place_entries(std::move(entries), mappings, target, found);
   if (auto note = note_on_namespace(mappings, reader ? reader->id() : options.environment, target.environment))

@@ -55,9 +55,7 @@ Result<> map_to_target(ImportedConfigs& found, const ImportTarget& target) {
     std::ranges::copy_if(found.configs, std::back_inserter(found.skipped), is_shared);
     const std::size_t shared = std::erase_if(found.configs, is_shared);
     if (shared > 0) {
-      found.notes.push_back(fmt::format("skipped {} for all applications: to include them, import {}",
-                                        shared == 1 ? "1 config" : fmt::format("{} configs", shared),
-                                        target.environment));
+      found.notes.emplace_back(errors::ImportNoteSharedSkipped{.count = shared, .environment = target.environment});
     }
   }
   TRYV(keep_one(found.configs, &Config::application, target.application, errors::ImportApplications{}));

@@ -60,8 +60,8 @@ struct Config {
 
 struct ImportedConfigs {
   std::vector<Config> configs;
-  std::vector<std::string> notes;  // messages for users: what was skipped, and how data were interpreted
-  bool has_all_betas = false;      // a config without a beta release has none in the source
+  std::vector<ErrorValue> notes;  // messages for users: what was skipped, and how data were interpreted
+  bool has_all_betas = false;     // a config without a beta release has none in the source
 
   // For the verification.
   std::vector<Config> skipped = {};             // shared configs that applications read, but that are not imported

@@ -40,14 +40,11 @@ void note_guesses(const Options& options, ImportedConfigs& found) {
   }
   for (const auto& [source, all] : paths) {
     if (all.size() < 2) continue;
-    found.notes.push_back(
-        fmt::format("{} has several readings, and becomes {}. To keep one, name it with --application or --profile",
-                    printable(source), printable(fmt::format("{}", fmt::join(all, ", ")))));
+    found.notes.emplace_back(errors::ImportNoteSeveralReadings{
+        .source = printable(source), .names = printable(fmt::format("{}", fmt::join(all, ", ")))});
   }
   for (const std::string& folder : folders) {
-    found.notes.push_back(
-        fmt::format("the files in {} give no keys. If it is a search path of the server, import this folder too",
-                    printable(folder)));
+    found.notes.emplace_back(errors::ImportNoteFolderWithoutKeys{.folder = printable(folder)});
   }
 }
 
@@ -170,12 +167,11 @@ Result<ImportedConfigs> read_spring_server(const Options& options) {
   found.server = server;
   std::vector<Config> others = asker.take_others();
   if (!others.empty()) {
-    found.notes.push_back(fmt::format("{} of {} sources have no readable file: they become properties without comments",
-                                      others.size(), others.size() + found.configs.size()));
+    found.notes.emplace_back(
+        errors::ImportNoteSourcesWithoutFile{.count = others.size(), .total = others.size() + found.configs.size()});
   }
   std::ranges::move(others, std::back_inserter(found.configs));
-  if (options.profiles.empty())
-    found.notes.emplace_back("imported only configs without a profile; to add others: --profile");
+  if (options.profiles.empty()) found.notes.emplace_back(errors::ImportNoteNoProfile{});
   return found;
 }
 
@@ -202,17 +198,15 @@ Result<ImportedConfigs> read_spring(const Options& options, std::vector<ZipEntry
     TRY(found, read_spring_server(options));
   } else {
     const std::size_t about = std::erase_if(files, [](const ZipEntry& each) { return is_about_repository(each.name); });
-    if (about > 0) found.notes.emplace_back("skipped README and LICENSE");
+    if (about > 0) found.notes.emplace_back(errors::ImportNoteReadme{});
     found.configs = configs_of_spring_files(files, options);
   }
   note_guesses(options, found);
   const auto encrypted =
       std::ranges::count_if(found.configs, [](const Config& each) { return each.content.contains("{cipher}"); });
   if (encrypted > 0) {
-    found.notes.push_back(
-        fmt::format("{} of {} configs contain {{cipher}} values, which are imported unchanged: applications need the "
-                    "key to decrypt them",
-                    encrypted, found.configs.size()));
+    found.notes.emplace_back(
+        errors::ImportNoteCipherValues{.count = encrypted, .total = found.configs.size(), .prefix = "{cipher}"});
   }
   return found;
 }

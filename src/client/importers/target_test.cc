@@ -23,7 +23,8 @@ TEST(Target, SelectsTheApplicationWithTheSameName) {
   ASSERT_TRUE(map_to_target(found, {"dev", "shop", ""}));
   ASSERT_THAT(found.configs, SizeIs(1));
   EXPECT_EQ(found.configs[0].source, "shop");
-  EXPECT_THAT(found.notes, ElementsAre(HasSubstr("skipped 1 config for all applications")));
+  ASSERT_EQ(found.notes.size(), 1u);
+  EXPECT_THAT(sentence_of(found.notes[0], ErrorLanguage::english), HasSubstr("skipped 1 config for all applications"));
 }
 
 TEST(Target, RenamesTheOnlyApplication) {

@@ -60,7 +60,8 @@ Result<std::string> output_of(const deploy::Hosts& hosts, const std::string& hos
   TRY(const ProcessResult result,
       hosts.connect(hosts.topology.host(host))
           ->run(deploy::as_root(script), {hosts.clock, hosts.clock.now() + kScriptTimeout}));
-  if (!result.good()) return fail(errors::ScriptFailedOnHost{.host = host, .output = trim(result.errors)});
+  if (!result.good())
+    return fail(errors::ScriptFailedOnHost{.host = host, .output = deploy::message_of_script(result.errors)});
   return std::string(trim(result.output));
 }
 
@@ -123,10 +124,7 @@ class InstallationTarget final : public Target {
   Result<> check() override {
     for (const deploy::CheckResult& each : deploy::verify(hosts_, deploy::health_gates(hosts_.topology, secrets_))) {
       if (each.verdict != deploy::Verdict::pass && each.verdict != deploy::Verdict::warn)
-        return fail(errors::DrillCheckFailed{
-            .host = each.host,
-            .check = each.check,
-            .finding = each.error.reason.empty() ? ErrorValue(each.message) : ErrorValue(each.error)});
+        return fail(errors::DrillCheckFailed{.host = each.host, .check = each.check, .finding = each.message});
     }
     return {};
   }

@@ -119,13 +119,13 @@ class PlaygroundTarget final : public Target {
   Result<> check() override {
     // One that has exited is the reason why others wait.
     const auto& statuses = supervisor_.statuses();
-    auto found = std::ranges::find_if(statuses, [](const pg::Status& each) { return !each.why.empty(); });
+    auto found = std::ranges::find_if(statuses, [](const pg::Status& each) { return each.why.has_value(); });
     if (found == statuses.end())
       found = std::ranges::find_if(statuses, [](const pg::Status& each) { return each.state != pg::State::ready; });
     if (found == statuses.end()) return {};
     const std::string& name = supervisor_.components()[static_cast<std::size_t>(found - statuses.begin())].name;
-    return fail(errors::DrillComponentNotReady{.component = name,
-                                               .state = found->why.empty() ? pg::to_string(found->state) : found->why});
+    return fail(
+        errors::DrillComponentNotReady{.component = name, .state = found->why.value_or(pg::to_string(found->state))});
   }
 
   void pause(std::chrono::milliseconds time) override {

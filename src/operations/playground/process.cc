@@ -132,9 +132,9 @@ std::optional<ProcessExit> ended(pid_t process) {
   ::kill(-process, SIGKILL);  // before the process is reaped, because its ID is not reused until then
   reap(process);
   const int status = info.si_status;
-  if (info.si_code == CLD_EXITED) return ProcessExit{.how = fmt::format("exit status {}", status)};
+  if (info.si_code == CLD_EXITED) return ProcessExit{.how = errors::ProcessExitStatus{.status = status}};
   const bool sent = status == SIGKILL || status == SIGTERM || status == SIGINT || status == SIGHUP || status == SIGQUIT;
-  return ProcessExit{.how = fmt::format("signal {} ({})", status, ::strsignal(status)), .by_itself = !sent};
+  return ProcessExit{.how = errors::ProcessSignal{.number = status, .name = ::strsignal(status)}, .by_itself = !sent};
 }
 
 void kill_now(pid_t process) {

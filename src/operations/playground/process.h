@@ -17,7 +17,7 @@ namespace cc::playground {
 Result<pid_t> start(const Component& component, const Path& log);
 
 struct ProcessExit {
-  std::string how;        // "exit status 1", "signal 9 (Killed)"
+  ErrorValue how;         // "exit status 1", "signal 9 (Killed)"
   bool by_itself = true;  // false: ended by a signal of another process
 };
 // Returns how the process exited, or nullopt while it runs. Kills the remaining processes of its group.

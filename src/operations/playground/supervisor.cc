@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 
 #include "base/text/text.h"
+#include "operations/playground/errors.h"
 #include "operations/playground/process.h"
 #include "operations/playground/readiness_probe.h"
 
@@ -157,7 +158,7 @@ void Supervisor::record_exit(std::size_t at, const ProcessExit& end) {
   const std::string log = read_file(log_of(components_[at])).value_or("");
   const std::string said =
       end.by_itself ? last_line(std::string_view(log).substr(std::min(log.size(), attempts.log_began))) : "";
-  statuses_[at].why = said.empty() ? end.how : fmt::format("{}: {}", end.how, said);
+  statuses_[at].why = said.empty() ? end.how : ErrorValue(errors::ProcessExitWithLog{.how = end.how, .line = said});
   turn(at, State::died);
 }
 
@@ -171,7 +172,7 @@ void Supervisor::start_one(std::size_t at) {
     component.environment[name] = value;
   const auto process = start(component, log_of(component));
   if (!process) {
-    record_exit(at, {.how = process.error().message});
+    record_exit(at, {.how = process.error()});
     return;
   }
   status.process = *process;
@@ -188,7 +189,7 @@ void Supervisor::step_up(std::size_t at) {
       return;
     case State::starting:
       if (!is_ready(components_[at].readiness, status.process)) return;
-      status.why.clear();
+      status.why.reset();
       return turn(at, State::ready);
     case State::died:
       if (clock_.now() >= attempts_[at].next) start_one(at);

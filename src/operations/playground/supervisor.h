@@ -4,6 +4,7 @@
 #include <sys/types.h>
 
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -20,10 +21,10 @@ std::string_view to_string(State state) noexcept;
 
 struct Status {
   State state = State::waiting;
-  pid_t process = 0;      // 0: not running
-  unsigned restarts = 0;  // since the start of the playground
-  Mono since{};           // when it entered this state
-  std::string why;        // after an exit: the exit status, and the last line of its log
+  pid_t process = 0;              // 0: not running
+  unsigned restarts = 0;          // since the start of the playground
+  Mono since{};                   // when it entered this state
+  std::optional<ErrorValue> why;  // after an exit: the exit status, and the last line of its log
 };
 
 // Not thread-safe: all calls, including the destructor, must come from the thread that created it. If that thread ends,

@@ -43,7 +43,7 @@ TEST_F(SupervisorTest, RestartsInOrderAndStopsInReverseOrder) {
   ASSERT_TRUE(step_until(supervisor, [&] { return supervisor.all_ready(); }));
   ::kill(supervisor.statuses()[1].process, SIGKILL);
   ASSERT_TRUE(step_until(supervisor, [&] { return supervisor.statuses()[1].state == State::died; }));
-  EXPECT_EQ(supervisor.statuses()[1].why, "signal 9 (Killed)");
+  EXPECT_EQ(sentence_of(supervisor.statuses()[1].why.value(), ErrorLanguage::english), "signal 9 (Killed)");
   ASSERT_TRUE(step_until(supervisor, [&] { return supervisor.all_ready(); }));
   EXPECT_EQ(supervisor.statuses()[1].restarts, 1U);
   supervisor.stop();
@@ -85,7 +85,7 @@ TEST_F(SupervisorTest, ReportsTheSignalOfAKilledProcess) {
   ASSERT_TRUE(step_until(supervisor, [&] { return supervisor.all_ready(); }));
   ::kill(supervisor.statuses()[0].process, SIGKILL);
   ASSERT_TRUE(step_until(supervisor, [&] { return supervisor.statuses()[0].state == State::died; }));
-  EXPECT_EQ(supervisor.statuses()[0].why, "signal 9 (Killed)");
+  EXPECT_EQ(sentence_of(supervisor.statuses()[0].why.value(), ErrorLanguage::english), "signal 9 (Killed)");
 }
 
 TEST_F(SupervisorTest, ShowsTheLastOutputOfAProcessThatKeepsFailing) {
@@ -94,8 +94,9 @@ TEST_F(SupervisorTest, ShowsTheLastOutputOfAProcessThatKeepsFailing) {
   Supervisor supervisor(clock, folder.path(), {component("bad", "echo one; echo; echo two; echo; exit 3"), missing});
   ASSERT_TRUE(step_until(supervisor, [&] { return supervisor.statuses()[0].restarts == 2; }));
   ASSERT_TRUE(step_until(supervisor, [&] { return supervisor.statuses()[0].state == State::died; }));
-  EXPECT_EQ(supervisor.statuses()[0].why, "exit status 3: two");
-  EXPECT_EQ(supervisor.statuses()[1].why, "exit status 127: /nowhere/program: No such file or directory");
+  EXPECT_EQ(sentence_of(supervisor.statuses()[0].why.value(), ErrorLanguage::english), "exit status 3: two");
+  EXPECT_EQ(sentence_of(supervisor.statuses()[1].why.value(), ErrorLanguage::english),
+            "exit status 127: /nowhere/program: No such file or directory");
 }
 
 }  // namespace

@@ -13,6 +13,7 @@
 #include "server/backup/scratch_folder.h"
 #include "server/node/backup/restore.h"
 #include "server/node/damaged_state.h"
+#include "server/node/errors.h"
 #include "server/node/schedule.h"
 #include "store/state/cluster_clock.h"
 
@@ -69,13 +70,12 @@ bool must_make_room(const Settings& settings) {
 
 std::vector<Leftover> leftovers(const Settings& settings, Wall now, std::chrono::milliseconds elapsed, bool note) {
   std::vector<Leftover> found;
-  const auto add_old = [&](const Path& path, std::chrono::milliseconds age, std::string_view why) {
+  const auto add_old = [&](const Path& path, std::chrono::milliseconds age, const Phrase& why) {
     const auto changed = changed_at(path);
-    if (changed && *changed <= now - age)
-      found.push_back({.path = path, .bytes = bytes_below(path), .why = std::string(why)});
+    if (changed && *changed <= now - age) found.push_back({.path = path, .bytes = bytes_below(path), .why = why});
   };
   backup::for_each_abandoned(settings.temp_dir,
-                             [&](const Path& path) { add_old(path, kCutOff, "left by an interrupted backup"); });
+                             [&](const Path& path) { add_old(path, kCutOff, errors::LeftoverOfBackup{}); });
   std::error_code error;
   for (std::filesystem::directory_iterator each(settings.data_dir, error), end; !error && each != end;
        each.increment(error)) {
@@ -83,8 +83,9 @@ std::vector<Leftover> leftovers(const Settings& settings, Wall now, std::chrono:
     const bool damaged = path.filename().string() == kDamagedStateFolder;
     if (!damaged && !path.filename().string().starts_with(kSetAside)) continue;
     if (set_aside_for(path, elapsed, note) >= settings.maintenance.keep)
-      found.push_back(
-          {.path = path, .bytes = bytes_below(path), .why = damaged ? "a damaged state" : "set aside by a restore"});
+      found.push_back({.path = path,
+                       .bytes = bytes_below(path),
+                       .why = damaged ? Phrase(errors::LeftoverDamagedState{}) : Phrase(errors::LeftoverOfRestore{})});
   }
   std::ranges::sort(found, {}, &Leftover::path);
   return found;

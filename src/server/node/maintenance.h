@@ -20,7 +20,7 @@ namespace cc::node {
 struct Leftover {
   Path path;
   std::uint64_t bytes = 0;
-  std::string why;  // why it is deleted
+  Phrase why;  // why it is deleted
 };
 struct MaintenanceResult {
   state::FileSpace before, after;  // space of the state file

@@ -393,7 +393,7 @@ void NodeRunner::serving(Revision revision) {
 
 void NodeRunner::warn_about_certificates() {
   for (const Certificate& each : node_->certificates()) {
-    if (const std::string warning = warning_of(each, clock_.wall()); !warning.empty()) kLog.warn(warning);
+    if (const auto warning = warning_of(each, clock_.wall())) kLog.warn(sentence_of(*warning, ErrorLanguage::english));
   }
   next_day_.expires_after(std::chrono::days(1));
   next_day_.async_wait([this](const boost::system::error_code& error) {
@@ -402,8 +402,8 @@ void NodeRunner::warn_about_certificates() {
 }
 
 void NodeRunner::warn_about_host_names() {
-  if (const std::string warning = warning_of_names(settings_, node_->certificates()); !warning.empty())
-    kLog.warn(warning);
+  if (const auto warning = warning_of_names(settings_, node_->certificates()))
+    kLog.warn(sentence_of(*warning, ErrorLanguage::english));
 }
 
 void NodeRunner::log_missing_nodes() {
@@ -444,8 +444,8 @@ Result<int> run_server(const SettingSources& sources, const OnServing& on_servin
   if (!settings) return refuse(settings.error());
   set_logging(*settings);
   if (auto fine = check_settings(*settings); !fine) return refuse(fine.error());
-  for (const std::string& warning : warnings_of_secret_files(*settings))
-    kLog.warn(warning);
+  for (const Error& warning : warnings_of_secret_files(*settings))
+    kLog.warn(warning.message);
   use_batch_scheduling();
   // Locks the folder before any access. A process that was just killed may not have ended yet.
   constexpr std::chrono::seconds kTimeout{3};
@@ -458,8 +458,8 @@ Result<int> run_server(const SettingSources& sources, const OnServing& on_servin
   if (auto complete = complete_secrets(*settings); !complete) return refuse(complete.error());
   reserve_file_descriptors(*settings);
   warn_of_even_group(*settings);
-  for (const std::string& exposure : security_warnings(*settings))
-    kLog.warn(exposure);
+  for (const ErrorValue& exposure : security_warnings(*settings))
+    kLog.warn(sentence_of(exposure, ErrorLanguage::english));
 
   const SystemClock clock;
   if (auto ended = NodeRunner(*settings, sources, clock, on_serving).run(*std::move(folder)); !ended)

@@ -1,6 +1,7 @@
 // Tests the PostgreSQL and Redis of the settings without starting a node. Changes nothing.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -13,7 +14,7 @@ namespace cc::node {
 struct ServerAccess {
   std::string name;     // "PostgreSQL" or "Redis"
   std::string primary;  // host:port
-  std::string warning;  // empty: none
+  std::optional<Phrase> warning;
 };
 
 // One result for each server that the settings name. The error has one line for each server that a node could not use.

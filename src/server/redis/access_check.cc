@@ -47,9 +47,7 @@ Result<CheckedAccess> check_access(const Servers& servers, std::string_view key_
     return fail(errors::RedisClusterMode{.server = checked.primary});
   }
   if (info && info->text.contains("maxmemory_policy:allkeys")) {
-    checked.warning = fmt::format(
-        "Redis at {} deletes configs from the copy when its memory is full: set maxmemory-policy to noeviction",
-        checked.primary);
+    checked.warning = errors::RedisEvictsConfigs{.server = checked.primary};
   }
   TRYV(check_commands(primary.redis, Keys{std::string(key_prefix)}));
   return checked;

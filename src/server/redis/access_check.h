@@ -1,6 +1,7 @@
 // Tests whether a node could write the edge copy. Changes nothing.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -12,7 +13,7 @@ namespace cc::redis {
 
 struct CheckedAccess {
   std::string primary;  // host:port
-  std::string warning;  // empty: none
+  std::optional<Phrase> warning;
 };
 
 // Logs in at the primary, and checks that it accepts the commands of a node for keys with this prefix. Errors say what

@@ -193,9 +193,10 @@ Result<ThirdPartySource> read_third_party(const SourceOption& option, const std:
   }
   source.excluded = std::erase_if(
       found.configs, [&](const importers::Config& each) { return !source.selects(each.source, each.name); });
-  notes.insert(notes.end(), found.notes.begin(), found.notes.end());
+  for (const ErrorValue& note : found.notes)
+    notes.push_back(translated_phrase(note));
   for (const std::string& note : notes)
-    fmt::print(stderr, "{}\n", visible(translated_report("report", note)));
+    fmt::print(stderr, "{}\n", visible(note));
   return source;
 }
 

@@ -10,6 +10,7 @@
 
 #include "base/crypto/crypto.h"
 #include "cli/commands.h"
+#include "cli/servers/cluster/errors.h"
 #include "cli/servers/cluster/probe_client.h"
 #include "cli/servers/node/node_settings.h"
 #include "cli/session.h"
@@ -26,11 +27,6 @@ struct ProbedServer {
   bool was_woken = false;
 };
 
-// The errors stay English, because `verify` reads them from a host, and translates them itself.
-std::unexpected<Error> probe_failure(std::string message) {
-  return fail(Code::unavailable, std::move(message));
-}
-
 // Lets all servers wait for a new probe, writes it through `writer` after `pause`, and reads it through all.
 Result<> probe_through(std::vector<ProbedServer>& servers, ProbedServer& writer, std::chrono::milliseconds pause,
                        std::chrono::milliseconds timeout) {
@@ -43,15 +39,13 @@ Result<> probe_through(std::vector<ProbedServer>& servers, ProbedServer& writer,
   if (const Result<> written = writer.writer.write(id); !written) {
     for (ProbedServer& server : servers)
       server.reader.interrupt();
-    return probe_failure(fmt::format("nothing can be written through {}: {}", writer.url, written.error().message));
+    return fail(errors::ProbeNotWritten{.url = writer.url, .cause = written.error()});
   }
   for (std::size_t i = 0; i < servers.size(); ++i) {
     ProbedServer& server = servers[i];
     const auto reading = readings[i].get();
-    if (!reading)
-      return probe_failure(fmt::format("nothing can be read through {}: {}", server.url, reading.error().message));
-    if (!reading->found)
-      return probe_failure(fmt::format("what was written through {} is not read through {}", writer.url, server.url));
+    if (!reading) return fail(errors::ProbeNotRead{.url = server.url, .cause = reading.error()});
+    if (!reading->found) return fail(errors::ProbeNotFoundElsewhere{.writer = writer.url, .reader = server.url});
     server.address = reading->address;
     server.was_woken = server.was_woken || reading->woken;
   }
@@ -66,8 +60,7 @@ Result<> probe_all(std::vector<ProbedServer>& servers, std::chrono::milliseconds
   for (auto pause = 2 * kFirstPause;; pause *= 2) {
     const auto missing = std::ranges::find(servers, false, &ProbedServer::was_woken);
     if (missing == servers.end()) return {};
-    if (pause > kLongestPause)
-      return probe_failure(fmt::format("a request that waits through {} is not woken by a change", missing->url));
+    if (pause > kLongestPause) return fail(errors::ProbeNotWoken{.url = missing->url});
     TRYV(probe_through(servers, servers.front(), pause, timeout));
   }
 }
@@ -88,9 +81,8 @@ Result<> await_copies(ProbedServer& server, std::chrono::milliseconds timeout) {
     const std::string archive = problem_of(reading.archive), edge = problem_of(reading.edge);
     if (archive.empty() && edge.empty()) return {};
     if (std::chrono::steady_clock::now() >= until) {
-      return probe_failure(
-          archive.empty() ? fmt::format("{} reports that the copy in Redis is not up to date: {}", server.url, edge)
-                          : fmt::format("{} reports that the archive is not up to date: {}", server.url, archive));
+      if (archive.empty()) return fail(errors::ProbeCacheBehind{.url = server.url, .cause = edge});
+      return fail(errors::ProbeArchiveBehind{.url = server.url, .cause = archive});
     }
     std::this_thread::sleep_for(std::chrono::milliseconds(200));
   }
@@ -118,9 +110,8 @@ Result<int> run_probes(Session& session, const NodeOptions& options) {
   for (ProbedServer& server : servers)
     if (done) done = await_copies(server, settings.server.timeout);
   if (!done) {
-    const std::string& message = done.error().message;
-    TRYV(session.print({{"passed", false}, {"message", message}},
-                       [&] { return translated_report("report", message) + "\n"; }));
+    TRYV(session.print({{"passed", false}, {"message", done.error().message}},
+                       [&] { return translated_error(done.error()) + "\n"; }));
     return 1;
   }
   boost::json::array items;

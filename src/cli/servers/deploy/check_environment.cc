@@ -13,12 +13,14 @@
 #include "cli/terminal.h"
 #include "cli/translated.h"
 #include "operations/deploy/hosts/connection.h"
+#include "operations/deploy/hosts/errors.h"
 #include "operations/deploy/hosts/external_servers.h"
 #include "operations/deploy/hosts/host_check.h"
 #include "operations/deploy/hosts/in_parallel.h"
 #include "operations/deploy/hosts/network_check.h"
 #include "operations/deploy/hosts/system_check.h"
 #include "operations/deploy/hosts/verify.h"
+#include "operations/deploy/steps/errors.h"
 #include "operations/deploy/steps/install_grafana.h"
 #include "operations/deploy/steps/shell_script.h"
 #include "operations/deploy/topology/sites.h"
@@ -64,9 +66,9 @@ std::vector<Result<deploy::Facts>> ask_all(const deploy::Topology& topology, boo
 
 std::vector<deploy::CheckResult> check_grafana_source(const deploy::Hosts& hosts) {
   const deploy::Topology& topology = hosts.topology;
-  return deploy::verify(
-      hosts,
-      {{.host = topology.grafana->host, .name = "package grafana", .script = deploy::grafana_source_script(topology)}});
+  return deploy::verify(hosts, {{.host = topology.grafana->host,
+                                 .name = errors::StepGrafanaPackage{},
+                                 .script = deploy::grafana_source_script(topology)}});
 }
 
 Result<> check_hosts(Session& session, const CheckEnvironmentOptions& options) {
@@ -123,10 +125,9 @@ std::vector<deploy::CheckResult> check_all(const deploy::Topology& topology, con
     const deploy::Host& host = topology.hosts[i];
     if (!facts[i]) {
       all.push_back({.host = host.name,
-                     .check = "connection",
+                     .check = errors::CheckConnection{},
                      .verdict = deploy::Verdict::fail,
-                     .message = facts[i].error().message,
-                     .error = facts[i].error()});
+                     .message = facts[i].error()});
       continue;
     }
     std::ranges::move(deploy::check_system(topology, host, found, release), std::back_inserter(all));

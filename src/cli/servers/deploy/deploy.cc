@@ -76,8 +76,8 @@ Result<> plan(Session& session, const DeployOptions& options) {
       if (each.host != host.name || each.state == State::unchanged) continue;
       if (first) text += fmt::format("{}{} ({})\n", text.empty() ? "" : "\n", host.name, host.address);
       first = false;
-      text += fmt::format("  {}\n", translated_report("name", each.step));
-      const std::string message = translated_message(each.message, each.error);
+      text += fmt::format("  {}\n", translated_phrase(each.step));
+      const std::string message = translated_phrase(each.message);
       for (const std::string_view line : split(message, '\n'))
         text += fmt::format("      {}\n", line);
       changes.push_back(json_of(each));

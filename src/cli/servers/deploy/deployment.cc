@@ -45,9 +45,9 @@ Result<> show_deployment(Session& session, const DeploymentOptions& options) {
   Table table(columns({"HOST", "STEP", "STATE", "SECONDS", "MESSAGE"}));
   for (const deploy::Outcome& each : record.outcomes) {
     const std::string seconds = fmt::format("{:.1f}", std::chrono::duration<double>(each.took).count());
-    table.add({each.host, translated_report("name", each.step),
+    table.add({each.host, translated_phrase(each.step),
                translated_word("step", std::string(deploy::to_string(each.state))), seconds,
-               translated_message(each.message, each.error)});
+               translated_phrase(each.message)});
     steps.push_back(json_of(each));
   }
   output["steps"] = std::move(steps);

@@ -2,18 +2,16 @@
 
 #include <boost/json.hpp>
 
-#include "base/errors.h"
 #include "base/text/text.h"
-#include "cli/translated.h"
 
 namespace cc::cli {
 
 boost::json::object json_of(const deploy::Outcome& outcome) {
   return {{"stage", outcome.stage},
           {"host", outcome.host},
-          {"step", outcome.step},
+          {"step", deploy::in_english(outcome.step)},
           {"state", deploy::to_string(outcome.state)},
-          {"message", outcome.message}};
+          {"message", deploy::in_english(outcome.message)}};
 }
 
 boost::json::object json_of(const deploy::Record& record) {
@@ -25,11 +23,6 @@ boost::json::object json_of(const deploy::Record& record) {
           {"seconds", std::chrono::duration<double>(record.ended - record.began).count()},
           {"result", record.result},
           {"steps", record.outcomes.size()}};
-}
-
-std::string translated_message(const std::string& message, const Error& error) {
-  const bool is_of_script = error.reason.empty() || error.is<errors::Other>();
-  return is_of_script ? translated_report("report", message) : translated_error(error);
 }
 
 }  // namespace cc::cli

@@ -12,7 +12,4 @@ boost::json::object json_of(const deploy::Outcome& outcome);
 // Without the steps, only their number.
 boost::json::object json_of(const deploy::Record& record);
 
-// The translated message of a step or a check. The patterns are for what scripts print, also within an error.
-std::string translated_message(const std::string& message, const Error& error);
-
 }  // namespace cc::cli

@@ -46,9 +46,9 @@ Result<> tell(const Session& session, const deploy::Outcome& each) {
   if (each.state == State::started) return {};
   std::string line =
       fmt::format("{:<10} {:<12} {}", translated_word("step", std::string(deploy::to_string(each.state))), each.host,
-                  translated_report("name", each.step));
+                  translated_phrase(each.step));
   if (each.took >= 100ms) line += fmt::format("  ({:.1f} s)", std::chrono::duration<double>(each.took).count());
-  if (const std::string message = translated_message(each.message, each.error); !message.empty()) {
+  if (const std::string message = translated_phrase(each.message); !message.empty()) {
     for (const std::string_view part : split(message, '\n'))
       line += fmt::format("\n           | {}", part);
   }
@@ -83,9 +83,8 @@ std::string failure_of(const deploy::ExecutionResult& carried, bool undo) {
   bool undone = false, not_undone = false;
   for (const deploy::Outcome& each : carried.outcomes) {
     if (each.state == State::failed && why.empty()) {
-      const std::string message = translated_message(each.message, each.error);
-      why = translated("{}, {}: {}", each.host, translated_report("name", each.step),
-                       message.substr(0, message.find('\n')));
+      const std::string message = translated_phrase(each.message);
+      why = translated("{}, {}: {}", each.host, translated_phrase(each.step), message.substr(0, message.find('\n')));
     }
     undone = undone || each.state == State::undone;
     not_undone = not_undone || each.state == State::undo_failed;
@@ -352,18 +351,18 @@ Result<> print_findings(Session& session, const std::vector<deploy::CheckResult>
   for (const deploy::CheckResult& each : findings) {
     ++counts[each.verdict];
     items.push_back({{"host", each.host},
-                     {"check", each.check},
+                     {"check", deploy::in_english(each.check)},
                      {"result", deploy::to_string(each.verdict)},
-                     {"message", each.message}});
+                     {"message", deploy::in_english(each.message)}});
   }
   const std::size_t failed = counts[deploy::Verdict::fail];
   TRYV(session.print({{"passed", failed == 0}, {"checks", items}}, [&] {
     Table table(columns({"HOST", "CHECK", "RESULT", "MESSAGE"}));
     for (const deploy::CheckResult& each : findings) {
       if (all || each.verdict != deploy::Verdict::pass)
-        table.add({each.host, translated_report("name", each.check),
+        table.add({each.host, translated_phrase(each.check),
                    translated_word("check", std::string(deploy::to_string(each.verdict))),
-                   translated_message(each.message, each.error)});
+                   translated_phrase(each.message)});
     }
     const std::string shown = table.rows() > 0 ? table.to_text() + "\n" : "";
     return shown + translated("{} passed, {} warnings, {} failed, {} not tested\n", counts[deploy::Verdict::pass],

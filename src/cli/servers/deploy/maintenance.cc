@@ -49,9 +49,8 @@ Result<> node_maintenance(Session& session, const MaintenanceOptions& options) {
       translated("state: {}, of which {} unused\n", format_size(found.after.bytes), format_size(found.after.unused));
   if (session.dry_run && gives_back) text += translated("  unused space will be released\n");
   for (const node::Leftover& each : found.removed) {
-    removed.push_back({{"path", each.path.string()}, {"bytes", each.bytes}, {"why", each.why}});
-    const std::string path = each.path.string(), size = format_size(each.bytes),
-                      why = translated_report("report", each.why);
+    removed.push_back({{"path", each.path.string()}, {"bytes", each.bytes}, {"why", deploy::in_english(each.why)}});
+    const std::string path = each.path.string(), size = format_size(each.bytes), why = translated_phrase(each.why);
     text += session.dry_run ? translated("would remove {} ({}, {})\n", path, size, why)
                             : translated("removed {} ({}, {})\n", path, size, why);
   }
@@ -98,9 +97,9 @@ std::string text_of(const std::vector<deploy::Outcome>& outcomes) {
   if (outcomes.empty()) return translated("no maintenance is needed\n");
   std::string text;
   for (const deploy::Outcome& each : outcomes) {
-    text += fmt::format("{:<10} {:<12} {}\n", translated_report("name", each.stage), each.host,
-                        translated_report("name", each.step));
-    const std::string message = translated_message(each.message, each.error);
+    text += fmt::format("{:<10} {:<12} {}\n", translated_word("stage", each.stage), each.host,
+                        translated_phrase(each.step));
+    const std::string message = translated_phrase(each.message);
     for (const std::string_view line : split(message, '\n'))
       text += fmt::format("           | {}\n", line);
   }

@@ -27,7 +27,7 @@ Result<> check_monitoring(Session& session, const std::string& file) {
   if (findings.empty()) return wrong_usage(translated("{} has neither Prometheus nor Alertmanager nor Grafana", file));
   TRYV(print_findings(session, findings, true));
   const auto untested = std::ranges::find(findings, deploy::Verdict::not_tested, &deploy::CheckResult::verdict);
-  if (untested != findings.end()) return fail(untested->error);
+  if (untested != findings.end()) return fail(Code::not_found, translated_phrase(untested->message));
   return {};
 }
 

@@ -14,6 +14,7 @@
 #include "cli/terminal.h"
 #include "cli/translated.h"
 #include "operations/deploy/hosts/verify.h"
+#include "operations/deploy/steps/errors.h"
 #include "operations/deploy/steps/shell_script.h"
 
 namespace cc::cli {
@@ -56,8 +57,9 @@ Result<> services_status(Session& session, const ServicesOptions& options) {
   std::vector<deploy::Probe> probes;
   probes.reserve(services.size());
   for (const deploy::Service& each : services) {
-    probes.push_back(
-        {.host = each.host, .name = each.unit, .script = deploy::status_script(installation.topology, each)});
+    probes.push_back({.host = each.host,
+                      .name = errors::StepService{.unit = each.unit},
+                      .script = deploy::status_script(installation.topology, each)});
   }
   std::vector<deploy::CheckResult> findings;
   {
@@ -74,13 +76,12 @@ Result<> services_status(Session& session, const ServicesOptions& options) {
     Table& table =
         tables.try_emplace(services[i].site, columns({"COMPONENT", "HOST", "SERVICE", "STATE", ""})).first->second;
     table.add({services[i].component, services[i].host, services[i].unit,
-               good ? translated("ready") : translated("not ready"),
-               translated_message(findings[i].message, findings[i].error)});
+               good ? translated("ready") : translated("not ready"), translated_phrase(findings[i].message)});
     items.push_back({{"component", services[i].component},
                      {"host", services[i].host},
                      {"service", services[i].unit},
                      {"ready", good},
-                     {"message", findings[i].message}});
+                     {"message", deploy::in_english(findings[i].message)}});
     if (!services[i].site.empty()) items.back().as_object()["site"] = services[i].site;
   }
   TRYV(session.print({{"name", installation.topology.name}, {"services", items}}, [&] {

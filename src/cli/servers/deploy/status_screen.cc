@@ -69,7 +69,7 @@ void StatusScreen::tell(std::size_t at) const {
   if (status.state == playground::State::ready)
     line += translated(", port {}, process {}", component.port, status.process);
   if (status.state == playground::State::died)
-    line += translated(", {}; {}", translated_report("report", status.why), supervisor_.log_of(component).string());
+    line += translated(", {}; {}", translated_phrase(status.why.value_or("")), supervisor_.log_of(component).string());
   std::FILE* to = aside_ ? stderr : stdout;
   fmt::print(to, "{}\n", line);
   std::fflush(to);
@@ -83,7 +83,7 @@ void StatusScreen::draw() {
     const playground::Component& component = supervisor_.components()[at];
     table.add({component.name, state_text(status), std::to_string(component.port), or_nothing(status.process),
                std::to_string(status.restarts), roughly(drawn_ - status.since),
-               translated_report("report", status.why)});
+               translated_phrase(status.why.value_or(""))});
   }
   const std::string text = table.to_text() + "\n" + below_;
   const std::size_t width = terminal_width();

@@ -33,18 +33,17 @@ Result<> check_settings(Session& session, const std::string& file) {
   if (auto fine = node::check_settings(*settings); !fine) return wrong_usage(std::move(fine).error());
   boost::json::array warnings;
   std::string lines;
-  const auto add = [&](const std::string& warning) {
-    if (warning.empty()) return;
-    warnings.emplace_back(warning);
-    lines += translated("warning: {}\n", translated_report("report", warning));
+  const auto add = [&](const ErrorValue& warning) {
+    warnings.emplace_back(sentence_of(warning, ErrorLanguage::english));
+    lines += translated("warning: {}\n", translated_phrase(warning));
   };
-  for (const std::string& warning : node::warnings_of_secret_files(*settings))
+  for (const Error& warning : node::warnings_of_secret_files(*settings))
     add(warning);
   const std::vector<node::Certificate> certificates = node::certificates_of(*settings);
   for (const node::Certificate& each : certificates)
-    add(node::warning_of(each, SystemClock().wall()));
-  add(node::warning_of_names(*settings, certificates));
-  for (const std::string& exposure : node::security_warnings(*settings))
+    if (const auto warning = node::warning_of(each, SystemClock().wall())) add(*warning);
+  if (const auto warning = node::warning_of_names(*settings, certificates)) add(*warning);
+  for (const ErrorValue& exposure : node::security_warnings(*settings))
     add(exposure);
   return session.print({{"file", file}, {"valid", true}, {"warnings", warnings}},
                        [&] { return lines + translated("{}: valid\n", name_of(file)); });
@@ -60,9 +59,11 @@ Result<> connect_to_servers(Session& session, const std::string& file) {
   boost::json::array items;
   std::string lines;
   for (const node::ServerAccess& each : servers) {
-    items.push_back({{"server", each.name}, {"primary", each.primary}, {"warning", each.warning}});
+    items.push_back({{"server", each.name},
+                     {"primary", each.primary},
+                     {"warning", each.warning ? sentence_of(*each.warning, ErrorLanguage::english) : ""}});
     lines += translated("ok: a node can write to {} at {}\n", each.name, each.primary);
-    if (!each.warning.empty()) lines += translated("warning: {}\n", translated_report("report", each.warning));
+    if (each.warning) lines += translated("warning: {}\n", translated_phrase(*each.warning));
   }
   return session.print({{"servers", items}}, [&] { return lines; });
 }

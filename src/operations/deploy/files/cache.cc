@@ -8,6 +8,7 @@
 #include "operations/deploy/files/listen_address.h"
 #include "operations/deploy/files/server_settings.h"
 #include "operations/deploy/files/tls_files.h"
+#include "operations/deploy/steps/errors.h"
 #include "operations/deploy/steps/shell_script.h"
 #include "operations/deploy/steps/systemd_services.h"
 
@@ -101,7 +102,7 @@ Step tls_step(const Topology& topology, const Run& run, const std::string& host,
   const ShellVariables variables{{"unit", std::string(unit)},   {"file", std::string(file)},  {"tls", yes_or_no(tls)},
                                  {"lines", std::string(lines)}, {"kept", std::string(kKept)}, {"run", run.kept()}};
   return {.host = host,
-          .name = fmt::format("{} speaks {}", file, tls ? "TLS" : "without TLS"),
+          .name = tls ? Phrase(errors::StepWithTls{.file = file}) : Phrase(errors::StepWithoutTls{.file = file}),
           .check = host_script("cache", "check_cache_tls", variables),
           .action = host_script("cache", "change_cache_tls", variables),
           .undo = host_script("cache", "restore_cache_tls", variables),
@@ -158,7 +159,7 @@ Stage cache_first_roles_stage(const Topology& topology, const Secrets& secrets) 
     const ShellVariables variables = cache_role_variables(topology, secrets, topology.host(host)) +
                                      ShellVariables{{"unit", std::string(unit)}, {"file", std::string(file)}};
     stage.steps.push_back({.host = host,
-                           .name = fmt::format("current primary in {}", file),
+                           .name = errors::StepCurrentPrimary{.file = file},
                            .check = host_script("cache_roles", "check_first_role", variables),
                            .action = host_script("cache_roles", "set_first_role", variables),
                            .undo = ""});
@@ -178,7 +179,7 @@ Stage cache_priority_stage(const Topology& topology, const Secrets& secrets) {
         cache_role_variables(topology, secrets, topology.host(host)) +
         ShellVariables{{"unit", std::string(kCacheUnit)}, {"file", std::string(kServerFile)}};
     stage.steps.push_back({.host = host,
-                           .name = "priority of Redis for a promotion",
+                           .name = errors::StepCachePriority{},
                            .check = host_script("cache_roles", "check_priority", variables),
                            .action = host_script("cache_roles", "set_priority", variables),
                            .undo = ""});
@@ -198,12 +199,12 @@ Stage cache_limits_stage(const Topology& topology, const Secrets& secrets, const
                                                   {"run", run.kept()}};
   for (const std::string& host : hosts_of(cache)) {
     stage.steps.push_back({.host = host,
-                           .name = "memory limit of Redis",
+                           .name = errors::StepCacheMemory{},
                            .check = host_script("cache", "check_memory_limit", variables),
                            .action = host_script("cache", "raise_memory_limit", variables),
                            .undo = host_script("cache", "restore_memory_limit", variables)});
     stage.steps.push_back({.host = host,
-                           .name = "replicas that Redis requires",
+                           .name = errors::StepCacheReplicas{},
                            .check = host_script("cache", "check_required_replicas", variables),
                            .action = host_script("cache", "change_required_replicas", variables),
                            .undo = host_script("cache", "restore_required_replicas", variables)});

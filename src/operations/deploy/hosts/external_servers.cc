@@ -10,6 +10,8 @@
 #include "base/system/host_port.h"
 #include "base/text/text.h"
 #include "operations/deploy/files/node_service.h"
+#include "operations/deploy/hosts/errors.h"
+#include "operations/deploy/steps/errors.h"
 #include "operations/deploy/steps/shell_script.h"
 #include "operations/deploy/topology/sites.h"
 
@@ -80,18 +82,17 @@ std::string login_script(const ExternalServer& server, const LocalFiles& local, 
   return host_script("external", "log_in", {{"program", std::string(program)}, {"files", login_files(server, local)}});
 }
 
-std::string login_name(const ExternalServer& server) {
-  return fmt::format("login at {}", server.name);
+Phrase login_name(const ExternalServer& server) {
+  return errors::StepLogin{.server = server.name};
 }
 
-CheckResult result_of_script(const Host& host, std::string check, const Result<ProcessResult>& run) {
-  CheckResult result{.host = host.name, .check = std::move(check), .verdict = Verdict::not_tested};
+CheckResult result_of_script(const Host& host, const Phrase& check, const Result<ProcessResult>& run) {
+  CheckResult result{.host = host.name, .check = check, .verdict = Verdict::not_tested};
   if (!run) {
-    result.message = run.error().message;
-    result.error = run.error();
+    result.message = run.error();
     return result;
   }
-  result.message = trim(trim(run->output).empty() ? run->errors : run->output);
+  result.message = message_of_script(trim(run->output).empty() ? run->errors : run->output);
   if (run->status != kNotPossibleHere)
     result.verdict = run->good() ? Verdict::pass : run->status == kWarns ? Verdict::warn : Verdict::fail;
   return result;
@@ -112,7 +113,7 @@ CheckResult login_from_here(const Hosts& hosts, const Host& host, const External
   const CheckResult later{.host = host.name,
                           .check = login_name(server),
                           .verdict = Verdict::not_tested,
-                          .message = "not possible from this machine; deploy tests it before it starts the node"};
+                          .message = errors::FoundNotTestableFromHere{}};
   if (!is_same_from_here(server)) return later;
   const auto here = hosts.connect({.name = "this machine", .local = true});
   const auto run = [&](const std::string& script) {
@@ -121,8 +122,9 @@ CheckResult login_from_here(const Hosts& hosts, const Host& host, const External
   if (const auto reached = run(connection_script(server)); !reached || !reached->good()) return later;
   CheckResult result = result_of_script(host, login_name(server), run(login_script(server, local, program.string())));
   // These rules depend on the address of the client.
-  if (result.message.contains("no pg_hba.conf entry") || result.message.contains("pg_hba.conf rejects")) return later;
-  if (result.verdict == Verdict::pass) result.message = "tested from this machine";
+  const std::string said = in_english(result.message);
+  if (said.contains("no pg_hba.conf entry") || said.contains("pg_hba.conf rejects")) return later;
+  if (result.verdict == Verdict::pass) result.message = errors::FoundTestedFromHere{};
   return result;
 }
 
@@ -133,15 +135,16 @@ std::vector<CheckResult> check_external(const Hosts& hosts, const Host& host, co
   const Topology own = topology_for(hosts.topology, host.name);
   if (!is_among(host.name, own.app.hosts)) return {};
   const auto connection = hosts.connect(host);
-  const auto check = [&](std::string name, const std::string& script) {
-    return result_of_script(host, std::move(name),
+  const auto check = [&](const Phrase& name, const std::string& script) {
+    return result_of_script(host, name,
                             connection->run(as_root(script), {hosts.clock, hosts.clock.now() + kExternalTimeout}));
   };
   std::vector<CheckResult> results;
   for (const auto& [setting, file] : files_on_host(given_settings(own.app, host.name)))
-    results.push_back(check("file " + file, host_script("external", "check_node_file", {{"file", file}})));
+    results.push_back(
+        check(errors::StepFile{.path = file}, host_script("external", "check_node_file", {{"file", file}})));
   for (const ExternalServer& server : external_servers_of(own, host.name)) {
-    results.push_back(check(fmt::format("connection to {}", server.name), connection_script(server)));
+    results.push_back(check(errors::CheckServerConnection{.server = server.name}, connection_script(server)));
     if (results.back().verdict == Verdict::fail) continue;
     CheckResult login = check(login_name(server), login_script(server, local, kBinary));
     if (login.verdict == Verdict::not_tested) login = login_from_here(hosts, host, server, local, own_program);
@@ -154,7 +157,7 @@ Stage external_stage(const Topology& topology, const LocalFiles& local, const st
   Stage stage{.name = "external"};
   for (const std::string& host : all_nodes(topology)) {
     const Topology own = topology_for(topology, host);
-    const auto add = [&](std::string name, std::string_view check, std::string_view action,
+    const auto add = [&](Phrase name, std::string_view check, std::string_view action,
                          const ShellVariables& variables) {
       stage.steps.push_back({.host = host,
                              .name = std::move(name),
@@ -163,7 +166,7 @@ Stage external_stage(const Topology& topology, const LocalFiles& local, const st
                              .undo = ""});
     };
     for (const auto& [setting, file] : files_on_host(given_settings(own.app, host))) {
-      add("file " + file, "node_file_is_current", "use_node_file",
+      add(errors::StepFile{.path = file}, "node_file_is_current", "use_node_file",
           {{"file", file},
            {"note", fmt::format("{}/external/{}", kKept, setting)},
            {"started", fmt::format("{}/started/{}", kKept, kServiceUnit)}});

@@ -4,11 +4,17 @@
 #include <string>
 #include <utility>
 
+#include "base/errors.h"
 #include "base/system/file.h"
 #include "base/system/process.h"
 #include "operations/deploy/hosts/connection.h"
 
 namespace cc::deploy {
+
+// The name of a step or probe of a test.
+inline Phrase named(std::string_view name) {
+  return {.reason = errors::Other::kReason, .values = {{"text", name}}};
+}
 
 class FakeHost final : public Connection {
  public:

@@ -3,10 +3,11 @@
 #include <algorithm>
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include "operations/deploy/files/cache.h"
+#include "operations/deploy/hosts/errors.h"
 #include "operations/deploy/steps/shell_script.h"
+#include "operations/deploy/steps/step.h"
 #include "operations/deploy/topology/ports.h"
 #include "operations/deploy/topology/sites.h"
 
@@ -24,15 +25,14 @@ constexpr std::uint64_t kOpenFiles = 104'000;
 struct KernelSetting {
   std::string_view name;
   std::uint64_t least;
-  std::string_view why;
+  Phrase why;
 };
 
 std::vector<KernelSetting> kernel_settings_of(const Topology& topology, const Host& host) {
-  std::vector<KernelSetting> settings{
-      {"net.core.somaxconn", 4096, "maximum number of new connections at the same time, for example after a failover"},
-      {"fs.file-max", 500'000, "each waiting client needs an open file"}};
+  std::vector<KernelSetting> settings{{"net.core.somaxconn", 4096, errors::KernelBacklogReason{}},
+                                      {"fs.file-max", 500'000, errors::KernelFilesReason{}}};
   if (topology.cache && is_among(host.name, hosts_of(*topology.cache)))
-    settings.push_back({"vm.overcommit_memory", 1, "otherwise Redis may fail to save when it uses half of the memory"});
+    settings.push_back({"vm.overcommit_memory", 1, errors::KernelOvercommitReason{}});
   return settings;
 }
 
@@ -54,70 +54,76 @@ class HostCheck {
   }
 
  private:
-  void tell(std::string check, Verdict verdict, std::string message) {
+  void tell(ErrorValue check, Verdict verdict, ErrorValue message) {
     findings_.push_back(
         {.host = host_.name, .check = std::move(check), .verdict = verdict, .message = std::move(message)});
   }
 
   // Minimum values; 0: not required and not reported.
   template <class Number>
-  void at_least(std::string_view check, const std::optional<Number>& found, double required, std::string_view unit) {
+  void at_least(const Phrase& check, const std::optional<Number>& found, double required, std::string_view unit) {
     if (required == 0) return;
-    if (!found) return tell(std::string(check), Verdict::not_tested, "unknown");
+    if (!found) return tell(check, Verdict::not_tested, errors::FoundUnknown{});
     const double there = static_cast<double>(*found);
-    tell(std::string(check), there >= required ? Verdict::pass : Verdict::fail,
-         fmt::format("{:.4g}{}{}, required {:.4g}", there, unit.empty() ? "" : " ", unit, required));
+    tell(check, there >= required ? Verdict::pass : Verdict::fail,
+         errors::FoundAndRequired{.found = fmt::format("{:.4g}{}{}", there, unit.empty() ? "" : " ", unit),
+                                  .required = fmt::format("{:.4g}", required)});
   }
 
   void hardware() {
     const auto& [cpu, memory, disk, unused] = topology_.requirements.hardware;
-    at_least("cpu cores", facts_.cores, static_cast<double>(cpu.cores), "");
-    at_least("cpu threads", facts_.threads, static_cast<double>(cpu.threads), "");
-    at_least("cpu frequency", facts_.frequency, cpu.frequency, "GHz");
-    at_least("memory", facts_.memory, memory.total, "GB");
-    at_least("swap", facts_.swap, memory.swap, "GB");
-    at_least("disk free", facts_.disk, disk.total, "GB");
-    at_least("disk iops", facts_.iops, static_cast<double>(disk.iops), "");
-    at_least("disk bandwidth", facts_.bandwidth, disk.bandwidth, "MB/s");
+    at_least(errors::CheckCpuCores{}, facts_.cores, static_cast<double>(cpu.cores), "");
+    at_least(errors::CheckCpuThreads{}, facts_.threads, static_cast<double>(cpu.threads), "");
+    at_least(errors::CheckCpuFrequency{}, facts_.frequency, cpu.frequency, "GHz");
+    at_least(errors::CheckMemory{}, facts_.memory, memory.total, "GB");
+    at_least(errors::CheckSwap{}, facts_.swap, memory.swap, "GB");
+    at_least(errors::CheckDiskFree{}, facts_.disk, disk.total, "GB");
+    at_least(errors::CheckDiskIops{}, facts_.iops, static_cast<double>(disk.iops), "");
+    at_least(errors::CheckDiskBandwidth{}, facts_.bandwidth, disk.bandwidth, "MB/s");
   }
 
-  void version(std::string check, const VersionRange& required, const std::string& found) {
+  void version(ErrorValue check, const VersionRange& required, const std::string& found) {
     if (required.any()) return;
-    if (found.empty()) return tell(std::move(check), Verdict::not_tested, "unknown");
+    if (found.empty()) return tell(std::move(check), Verdict::not_tested, errors::FoundUnknown{});
     tell(std::move(check), required.contains(found) ? Verdict::pass : Verdict::fail,
-         fmt::format("{}, required {}", found, required.to_string()));
+         errors::FoundAndRequired{.found = found, .required = required.to_string()});
   }
 
   void software() {
     const auto& [os, runtime, unused] = topology_.requirements.software;
     if (!os.name.empty()) {
-      tell("os", os.name == facts_.os ? Verdict::pass : Verdict::fail,
-           fmt::format("{}, required {}", facts_.os.empty() ? "unknown" : facts_.os, os.name));
+      tell(errors::CheckOs{}, os.name == facts_.os ? Verdict::pass : Verdict::fail,
+           errors::FoundAndRequired{
+               .found = facts_.os.empty() ? ErrorValue(errors::FoundUnknown{}) : ErrorValue(facts_.os),
+               .required = os.name});
     }
-    version("os version", os.version, facts_.version);
+    version(errors::CheckOsVersion{}, os.version, facts_.version);
     if (!os.architecture.empty()) {
-      tell("architecture", os.architecture == facts_.architecture ? Verdict::pass : Verdict::fail,
-           fmt::format("{}, required {}", facts_.architecture, os.architecture));
+      tell(errors::CheckArchitecture{}, os.architecture == facts_.architecture ? Verdict::pass : Verdict::fail,
+           errors::FoundAndRequired{.found = facts_.architecture, .required = os.architecture});
     }
-    version("kernel", runtime.kernel, facts_.kernel);
+    version(errors::CheckKernel{}, runtime.kernel, facts_.kernel);
     version("libc", runtime.libc, facts_.libc);
     version("libstdc++", runtime.libstdcxx, facts_.libstdcxx);
-    tell("systemd", facts_.systemd ? Verdict::pass : Verdict::fail,
-         facts_.systemd ? "runs" : "is not running, but is needed to start services");
+    if (!facts_.systemd) return tell("systemd", Verdict::fail, errors::FoundNoSystemd{});
+    tell("systemd", Verdict::pass, errors::FoundRunning{});
   }
 
   void package(const std::string& name, const VersionRange& version) {
     const auto installed = facts_.packages.find(name);
     const auto offered = facts_.installable.find(name);
-    const std::string required = version.any() ? "" : fmt::format(", required {}", version.to_string());
+    const auto with_required = [&](const ErrorValue& found) {
+      return version.any() ? found
+                           : ErrorValue(errors::FoundAndRequired{.found = found, .required = version.to_string()});
+    };
     if (installed != facts_.packages.end()) {
       tell(name, version.contains(installed->second) ? Verdict::pass : Verdict::fail,
-           fmt::format("{} is installed{}", installed->second, required));
+           with_required(errors::FoundInstalled{.version = installed->second}));
     } else if (offered != facts_.installable.end()) {
       tell(name, version.contains(offered->second) ? Verdict::pass : Verdict::fail,
-           fmt::format("{} can be installed{}", offered->second, required));
+           with_required(errors::FoundInstallable{.version = offered->second}));
     } else {
-      tell(name, Verdict::fail, "is not installed, and not in the host's package sources" + required);
+      tell(name, Verdict::fail, with_required(errors::FoundNotInstallable{}));
     }
   }
 
@@ -127,79 +133,78 @@ class HostCheck {
   }
 
   void rights() {
-    tell("root", facts_.root ? Verdict::pass : Verdict::fail,
-         facts_.root ? "available for commands that need it"
-                     : "sudo requires a password: allow sudo without a password, or log in as root");
+    if (!facts_.root) return tell("root", Verdict::fail, errors::FoundNoRoot{});
+    tell("root", Verdict::pass, errors::FoundRoot{});
   }
 
   void limits() {
     if (!facts_.read_only.empty()) {
-      tell("folders", Verdict::fail, fmt::format("{} is read-only", fmt::join(facts_.read_only, ", ")));
+      tell(errors::CheckFolders{}, Verdict::fail, errors::FoundReadOnly{.folders = facts_.read_only});
     }
     if (!facts_.open_files) {
-      tell("open files", Verdict::not_tested, "unknown");
+      tell(errors::CheckOpenFiles{}, Verdict::not_tested, errors::FoundUnknown{});
+    } else if (*facts_.open_files >= kOpenFiles) {
+      tell(errors::CheckOpenFiles{}, Verdict::pass, errors::FoundOpenFiles{.limit = *facts_.open_files});
     } else {
-      tell("open files", *facts_.open_files >= kOpenFiles ? Verdict::pass : Verdict::warn,
-           *facts_.open_files >= kOpenFiles
-               ? fmt::format("{} at most", *facts_.open_files)
-               : fmt::format("the limit is {}, but services need {}: fewer clients can wait at the same time",
-                             *facts_.open_files, kOpenFiles));
+      tell(errors::CheckOpenFiles{}, Verdict::warn,
+           errors::FoundFewOpenFiles{.limit = *facts_.open_files, .needed = kOpenFiles});
     }
     for (const KernelSetting& each : kernel_settings_of(topology_, host_)) {
       const auto found = facts_.kernel_settings.find(std::string(each.name));
       if (found == facts_.kernel_settings.end()) {
-        tell(std::string(each.name), Verdict::not_tested, "unknown");
+        tell(each.name, Verdict::not_tested, errors::FoundUnknown{});
+      } else if (found->second >= each.least) {
+        tell(each.name, Verdict::pass, found->second);
       } else {
-        tell(std::string(each.name), found->second >= each.least ? Verdict::pass : Verdict::warn,
-             found->second >= each.least
-                 ? fmt::to_string(found->second)
-                 : fmt::format("{}, recommended {}: {}; to set it: --fix", found->second, each.least, each.why));
+        tell(each.name, Verdict::warn,
+             errors::FoundLowKernelSetting{.found = found->second, .least = each.least, .why = each.why});
       }
     }
   }
 
   void ports() {
-    for (const auto& [port, owner, whose, place, for_clients] : ports_of(topology_, host_.name)) {
+    for (const auto& [port, owner, place, for_clients] : ports_of(topology_, host_.name)) {
       if (!facts_.taken.contains(port)) {
-        tell(fmt::format("port {}", port), Verdict::pass, fmt::format("free, for {}", whose));
+        tell(errors::CheckPort{.port = port}, Verdict::pass, errors::FoundPortFree{.owner = owner});
       } else if (facts_.installed) {
-        tell(fmt::format("port {}", port), Verdict::warn,
-             fmt::format("is in use, which is correct if {} of this installation uses it", whose));
+        tell(errors::CheckPort{.port = port}, Verdict::warn, errors::FoundPortProbablyOurs{.owner = owner});
       } else {
-        tell(fmt::format("port {}", port), Verdict::fail,
-             fmt::format("is in use, but {} needs it: find the program with ss -ltnp, or use another port", whose));
+        tell(errors::CheckPort{.port = port}, Verdict::fail, errors::FoundPortInUse{.owner = owner});
       }
     }
   }
 
   void clock() {
-    if (!facts_.clock_offset) return tell("clock", Verdict::not_tested, "unknown");
+    if (!facts_.clock_offset) return tell(errors::CheckClock{}, Verdict::not_tested, errors::FoundUnknown{});
     const milliseconds off = std::chrono::abs(*facts_.clock_offset);
-    tell("clock",
-         off >= kClockFails   ? Verdict::fail
-         : off >= kClockWarns ? Verdict::warn
-                              : Verdict::pass,
-         fmt::format("{} ms {} this machine's{}", off.count(), facts_.clock_offset->count() < 0 ? "behind" : "ahead of",
-                     off >= kClockWarns ? ": synchronise it with chrony or systemd-timesyncd" : ""));
+    const Phrase offset = facts_.clock_offset->count() < 0
+                              ? Phrase(errors::FoundClockBehind{.milliseconds = off.count()})
+                              : Phrase(errors::FoundClockAhead{.milliseconds = off.count()});
+    if (off < kClockWarns) return tell(errors::CheckClock{}, Verdict::pass, offset);
+    tell(errors::CheckClock{}, off >= kClockFails ? Verdict::fail : Verdict::warn,
+         errors::FoundClockOff{.offset = offset});
   }
 
   void network() {
     for (const Host& other : topology_.hosts) {
       if (other.name == host_.name) continue;
       if (facts_.unresolved.contains(other.address)) {
-        tell(fmt::format("name of {}", other.name), Verdict::fail,
-             fmt::format("cannot resolve {}: add it to the DNS server or to /etc/hosts", other.address));
+        tell(errors::CheckHostName{.host = other.name}, Verdict::fail,
+             errors::FoundNameUnresolved{.name = other.address});
         continue;
       }
       const bool is_near = site_of(topology_, other.name) == site_of(topology_, host_.name);
       const double max = is_near ? topology_.requirements.hardware.network.latency : 0;
-      const std::string check = fmt::format("network to {}", other.name);
+      const Phrase check = errors::CheckNetwork{.host = other.name};
       const auto found = facts_.latency.find(other.address);
       if (found == facts_.latency.end()) {
-        tell(check, Verdict::not_tested, "no response to ping, which may not be installed or allowed there");
+        tell(check, Verdict::not_tested, errors::FoundNoPing{});
       } else {
+        const std::string latency = fmt::format("{:.3g}", found->second);
         tell(check, max == 0 || found->second <= max ? Verdict::pass : Verdict::fail,
-             fmt::format("{:.3g} ms{}", found->second, max == 0 ? "" : fmt::format(", maximum {:.4g}", max)));
+             max == 0
+                 ? Phrase(errors::FoundLatency{.milliseconds = latency})
+                 : Phrase(errors::FoundLatencyAndMaximum{.milliseconds = latency, .max = fmt::format("{:.4g}", max)}));
       }
     }
   }
@@ -231,7 +236,7 @@ std::string repair_script(const Topology& topology, const Host& host, const Fact
   for (const KernelSetting& each : kernel_settings_of(topology, host)) {
     const auto found = facts.kernel_settings.find(std::string(each.name));
     if (found != facts.kernel_settings.end() && found->second < each.least)
-      settings += fmt::format("# {}\n{} = {}\n", each.why, each.name, each.least);
+      settings += fmt::format("# {}\n{} = {}\n", in_english(each.why), each.name, each.least);
   }
   if (!settings.empty()) script += host_script("repair", "set_kernel_settings", {{"settings", settings}});
   if (facts.clock_offset && std::chrono::abs(*facts.clock_offset) >= kClockWarns)

@@ -15,10 +15,10 @@ enum class Verdict { pass, warn, fail, not_tested };
 std::string_view to_string(Verdict verdict) noexcept;
 
 struct CheckResult {
-  std::string host, check;  // "memory", "port 8848", …
+  std::string host;
+  ErrorValue check = "";  // "memory", "port 8848", …
   Verdict verdict = Verdict::pass;
-  std::string message;  // what was found, what is required, what to do
-  Error error = {};     // if the message is that of an error
+  ErrorValue message = "";  // what was found, what is required, what to do
 };
 
 // Checks one host. Values that could not be collected are reported as not tested.

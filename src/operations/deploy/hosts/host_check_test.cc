@@ -5,6 +5,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "operations/deploy/steps/step.h"
+
 namespace cc::deploy {
 namespace {
 
@@ -43,8 +45,8 @@ class HostCheckTest : public testing::Test {
  protected:
   CheckResult find(std::string_view check) {
     const auto findings = check_host(topology, topology.hosts[0], facts);
-    const auto at = std::ranges::find(findings, check, &CheckResult::check);
-    return at == findings.end() ? CheckResult{.host = {}, .check = "nothing was told", .message = {}} : *at;
+    const auto at = std::ranges::find(findings, check, [](const CheckResult& each) { return in_english(each.check); });
+    return at == findings.end() ? CheckResult{.host = {}, .check = "nothing was told"} : *at;
   }
   Verdict verdict(std::string_view check) { return find(check).verdict; }
 
@@ -71,9 +73,9 @@ TEST_F(HostCheckTest, ComparesHardwareWithTheRequirements) {
   EXPECT_EQ(verdict("cpu frequency"), Verdict::pass);
   EXPECT_EQ(verdict("memory"), Verdict::pass);
   EXPECT_EQ(verdict("disk free"), Verdict::fail);
-  EXPECT_THAT(find("disk free").message, HasSubstr("51.2 GB, required 60"));
+  EXPECT_THAT(in_english(find("disk free").message), HasSubstr("51.2 GB, required 60"));
   EXPECT_EQ(verdict("disk iops"), Verdict::pass);
-  EXPECT_EQ(find("swap").check, "nothing was told") << "it is not required";
+  EXPECT_EQ(in_english(find("swap").check), "nothing was told") << "it is not required";
 }
 
 TEST_F(HostCheckTest, ReportsSkippedChecks) {
@@ -89,7 +91,7 @@ TEST_F(HostCheckTest, ComparesSoftwareWithVersionRanges) {
   EXPECT_EQ(verdict("os version"), Verdict::pass);
   EXPECT_EQ(verdict("kernel"), Verdict::fail);
   EXPECT_EQ(verdict("postgresql"), Verdict::pass);
-  EXPECT_THAT(find("redis-server").message, HasSubstr("can be installed"));
+  EXPECT_THAT(in_english(find("redis-server").message), HasSubstr("can be installed"));
   EXPECT_EQ(verdict("redis-server"), Verdict::pass);
   EXPECT_EQ(verdict("rabbitmq-server"), Verdict::fail);
   facts.systemd = false;
@@ -99,7 +101,7 @@ TEST_F(HostCheckTest, ComparesSoftwareWithVersionRanges) {
 TEST_F(HostCheckTest, RejectsAUsedPortUnlessTheInstallationUsesIt) {
   EXPECT_EQ(verdict("port 8848"), Verdict::pass);
   EXPECT_EQ(verdict("port 7848"), Verdict::fail);
-  EXPECT_THAT(find("port 7848").message, HasSubstr("the node's Raft needs it"));
+  EXPECT_THAT(in_english(find("port 7848").message), HasSubstr("the node's Raft needs it"));
   facts.installed = true;
   EXPECT_EQ(verdict("port 7848"), Verdict::warn);
 }
@@ -109,7 +111,7 @@ TEST_F(HostCheckTest, RequiresSynchronisedClocks) {
   EXPECT_EQ(verdict("clock"), Verdict::pass);
   facts.clock_offset = -2s;
   EXPECT_EQ(verdict("clock"), Verdict::warn);
-  EXPECT_THAT(find("clock").message, HasSubstr("2000 ms behind"));
+  EXPECT_THAT(in_english(find("clock").message), HasSubstr("2000 ms behind"));
   facts.clock_offset = 10min;
   EXPECT_EQ(verdict("clock"), Verdict::fail);
 }
@@ -139,7 +141,7 @@ TEST_F(HostCheckTest, ReportsAndCorrectsKernelLimits) {
 }
 
 TEST_F(HostCheckTest, RejectsFoldersThatCannotBeWritten) {
-  EXPECT_EQ(find("folders").check, "nothing was told");
+  EXPECT_EQ(in_english(find("folders").check), "nothing was told");
   facts.read_only = {"/opt"};
   EXPECT_EQ(verdict("folders"), Verdict::fail);
 }

@@ -35,14 +35,10 @@ Result<std::string> said_by(const std::vector<std::string>& command, const Deadl
   return std::move(finished->output);
 }
 
-CheckResult found(const Host& host, std::string check, const Result<std::string>& said) {
-  if (said) return {.host = host.name, .check = std::move(check)};
+CheckResult found(const Host& host, const std::string& check, const Result<std::string>& said) {
+  if (said) return {.host = host.name, .check = check};
   const Verdict verdict = said.error().code == Code::not_found ? Verdict::not_tested : Verdict::fail;
-  return {.host = host.name,
-          .check = std::move(check),
-          .verdict = verdict,
-          .message = said.error().message,
-          .error = said.error()};
+  return {.host = host.name, .check = check, .verdict = verdict, .message = said.error()};
 }
 
 // Converts the queries of a dashboard to recording rules, since promtool only checks queries in rules.

@@ -12,6 +12,7 @@
 #include "base/text/text.h"
 #include "operations/deploy/files/cache.h"
 #include "operations/deploy/files/database.h"
+#include "operations/deploy/hosts/errors.h"
 #include "operations/deploy/hosts/in_parallel.h"
 #include "operations/deploy/steps/shell_script.h"
 #include "operations/deploy/topology/ports.h"
@@ -170,7 +171,7 @@ std::vector<RequiredConnection> required_connections(const Topology& topology) {
   for (const Host& host : topology.hosts) {
     for (const TakenPort& each : ports_of(topology, host.name)) {
       for (const std::string& from : hosts_that_need(topology, host, each)) {
-        if (from != host.name) ways.push_back({.from = from, .to = host.name, .port = each.port, .whose = each.whose});
+        if (from != host.name) ways.push_back({.from = from, .to = host.name, .port = each.port, .owner = each.owner});
       }
     }
   }
@@ -183,45 +184,47 @@ Network measure_network(const Hosts& hosts, const std::map<std::string, Facts>& 
 
 std::vector<CheckResult> check_network(const Topology& topology, const Host& host, const Network& network) {
   std::vector<CheckResult> findings;
-  const auto tell = [&](std::string check, Verdict verdict, std::string message) {
+  const auto tell = [&](ErrorValue check, Verdict verdict, ErrorValue message) {
     findings.push_back(
         {.host = host.name, .check = std::move(check), .verdict = verdict, .message = std::move(message)});
   };
   const bool is_asked = network.asked.contains(host.name);
   const std::vector<RequiredConnection> ways = required_connections(topology);
   const double required = topology.requirements.hardware.network.bandwidth;
-  std::string not_measured;
+  std::vector<std::string> not_measured;
   for (const Host& other : topology.hosts) {
     if (other.name == host.name) continue;
     const bool both = is_asked && network.asked.contains(other.name);
-    std::string reached, not_reached;
+    std::vector<Port> reached;
+    std::vector<Phrase> not_reached;
     for (const RequiredConnection& way : ways) {
       if (way.from != host.name || way.to != other.name) continue;
-      const bool is_reached = network.reached.contains({way.from, way.to, way.port});
-      std::string& list = is_reached ? reached : not_reached;
-      list +=
-          fmt::format("{}{}{}", list.empty() ? "" : ", ", way.port, is_reached ? "" : fmt::format(" ({})", way.whose));
+      if (network.reached.contains({way.from, way.to, way.port})) {
+        reached.push_back(way.port);
+      } else {
+        not_reached.push_back(errors::FoundPortOf{.port = way.port, .owner = way.owner});
+      }
     }
-    const std::string ports = fmt::format("ports of {}", other.name);
+    const Phrase ports = errors::CheckPortsOfHost{.host = other.name};
     if (!both && !(reached.empty() && not_reached.empty())) {
-      tell(ports, Verdict::not_tested, "not tested, because one of the hosts is not available as root");
+      tell(ports, Verdict::not_tested, errors::FoundPortsNotTested{});
     } else if (!not_reached.empty()) {
-      tell(ports, Verdict::fail, fmt::format("not reached: {}; check the firewalls between the hosts", not_reached));
+      tell(ports, Verdict::fail, errors::FoundPortsNotReached{.ports = not_reached});
     } else if (!reached.empty()) {
-      tell(ports, Verdict::pass, fmt::format("reached: {}", reached));
+      tell(ports, Verdict::pass, errors::FoundPortsReached{.ports = reached});
     }
     if (required == 0 || site_of(topology, host.name) != site_of(topology, other.name)) continue;
     const auto found = network.megabits.find({host.name, other.name});
     if (found == network.megabits.end()) {
-      not_measured += fmt::format("{}{}", not_measured.empty() ? "" : ", ", other.name);
+      not_measured.push_back(other.name);
     } else {
-      tell(fmt::format("bandwidth to {}", other.name), found->second >= required ? Verdict::pass : Verdict::fail,
-           fmt::format("{:.0f} Mbps, required {:.4g}", found->second, required));
+      tell(errors::CheckBandwidthToHost{.host = other.name}, found->second >= required ? Verdict::pass : Verdict::fail,
+           errors::FoundAndRequired{.found = fmt::format("{:.0f} Mbps", found->second),
+                                    .required = fmt::format("{:.4g}", required)});
     }
   }
   if (!not_measured.empty()) {
-    tell("bandwidth", Verdict::not_tested,
-         fmt::format("to {}: not measured, because all ports of the installation are in use", not_measured));
+    tell(errors::CheckBandwidth{}, Verdict::not_tested, errors::FoundBandwidthNotMeasured{.hosts = not_measured});
   }
   return findings;
 }

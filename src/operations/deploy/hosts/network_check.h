@@ -20,7 +20,7 @@ namespace cc::deploy {
 struct RequiredConnection {
   std::string from, to;
   Port port = 0;
-  std::string whose;  // "the node's Raft"
+  ErrorValue owner;  // "the node's Raft"
 };
 std::vector<RequiredConnection> required_connections(const Topology& topology);
 

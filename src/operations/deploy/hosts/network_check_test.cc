@@ -12,6 +12,7 @@
 
 #include "base/system/port_fixture.h"
 #include "operations/deploy/hosts/fake_host.h"
+#include "operations/deploy/steps/step.h"
 
 namespace cc::deploy {
 namespace {
@@ -19,8 +20,8 @@ namespace {
 using testing::HasSubstr;
 
 CheckResult find(const std::vector<CheckResult>& findings, std::string_view check) {
-  const auto at = std::ranges::find(findings, check, &CheckResult::check);
-  return at == findings.end() ? CheckResult{.host = {}, .check = "nothing was told", .message = {}} : *at;
+  const auto at = std::ranges::find(findings, check, [](const CheckResult& each) { return in_english(each.check); });
+  return at == findings.end() ? CheckResult{.host = {}, .check = "nothing was told"} : *at;
 }
 
 class NetworkCheck : public testing::Test {
@@ -76,8 +77,8 @@ TEST_F(NetworkCheck, MeasuresBetweenAllHostsAndStopsItsProcesses) {
       if (other.name == host.name) continue;
       EXPECT_EQ(find(findings, "ports of " + other.name).verdict, Verdict::pass);
       const CheckResult bandwidth = find(findings, "bandwidth to " + other.name);
-      EXPECT_EQ(bandwidth.verdict, Verdict::pass) << bandwidth.message;
-      EXPECT_THAT(bandwidth.message, HasSubstr("Mbps"));
+      EXPECT_EQ(bandwidth.verdict, Verdict::pass) << in_english(bandwidth.message);
+      EXPECT_THAT(in_english(bandwidth.message), HasSubstr("Mbps"));
     }
   }
   const int fd = ::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
@@ -98,11 +99,11 @@ TEST_F(NetworkCheck, ReportsUnreachableAndSlowConnections) {
   const auto findings = check_network(topology, topology.hosts[0], network);
   const CheckResult ports = find(findings, "ports of b");
   EXPECT_EQ(ports.verdict, Verdict::fail);
-  EXPECT_THAT(ports.message, HasSubstr("(the node's Raft)"));
+  EXPECT_THAT(in_english(ports.message), HasSubstr("(the node's Raft)"));
   EXPECT_EQ(find(findings, "bandwidth to b").verdict, Verdict::fail);
-  EXPECT_EQ(find(findings, "bandwidth to b").message, "94 Mbps, required 1000");
+  EXPECT_EQ(in_english(find(findings, "bandwidth to b").message), "94 Mbps, required 1000");
   EXPECT_EQ(find(findings, "bandwidth").verdict, Verdict::not_tested);
-  EXPECT_THAT(find(findings, "bandwidth").message, HasSubstr("to c"));
+  EXPECT_THAT(in_english(find(findings, "bandwidth").message), HasSubstr("to c"));
 }
 
 TEST_F(NetworkCheck, IgnoresHostsThatCannotBeChecked) {

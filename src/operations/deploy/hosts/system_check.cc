@@ -3,11 +3,9 @@
 #include <algorithm>
 #include <set>
 
-#include <fmt/format.h>
-#include <fmt/ranges.h>
-
 #include "operations/deploy/files/cache.h"
 #include "operations/deploy/files/database.h"
+#include "operations/deploy/hosts/errors.h"
 #include "operations/deploy/steps/install.h"
 #include "operations/deploy/topology/debian_releases.h"
 #include "operations/deploy/topology/sites.h"
@@ -38,11 +36,11 @@ class SystemCheck {
 
   std::vector<CheckResult> run(const Release& release) {
     if (debian_release_of(facts_) == nullptr) {
-      tell("system", Verdict::fail,
-           fmt::format("is {} {}, but only Debian 12 and 13 can be deployed to", facts_.os, facts_.version));
+      tell(errors::CheckSystem{}, Verdict::fail,
+           errors::FoundOtherSystem{.system = facts_.os, .version = facts_.version});
       return std::move(findings_);
     }
-    tell("system", Verdict::pass, fmt::format("Debian {} is supported", facts_.version));
+    tell(errors::CheckSystem{}, Verdict::pass, errors::FoundDebian{.version = facts_.version});
     if (is_among(host_.name, all_nodes(topology_)) && !release.architecture.empty()) program(release);
     if (topology_.packages.empty()) sources();
     if (topology_.database && is_among(host_.name, hosts_of(*topology_.database))) database();
@@ -51,24 +49,24 @@ class SystemCheck {
   }
 
  private:
-  void tell(std::string check, Verdict verdict, std::string message) {
+  void tell(ErrorValue check, Verdict verdict, ErrorValue message) {
     findings_.push_back(
         {.host = host_.name, .check = std::move(check), .verdict = verdict, .message = std::move(message)});
   }
 
   void program(const Release& release) {
-    const std::string check = "package of config-center", libc = release.least_libc();
+    const Phrase check = errors::CheckOwnPackage{};
+    const std::string libc = release.least_libc();
     if (release.architecture != facts_.package_architecture && release.architecture != "all") {
       return tell(check, Verdict::fail,
-                  fmt::format("is for {}, but the host is {}: build one on that architecture", release.architecture,
-                              facts_.package_architecture));
+                  errors::FoundOtherArchitecture{.package = release.architecture, .host = facts_.package_architecture});
     }
     if (const auto range = VersionRange::parse(">=" + libc); range && !range->contains(facts_.libc)) {
-      return tell(check, Verdict::fail,
-                  fmt::format("needs libc {}, but the host has {}: use a package that was built on Debian {}", libc,
-                              facts_.libc, kDebianReleases.front().version));
+      return tell(
+          check, Verdict::fail,
+          errors::FoundOldLibc{.needed = libc, .found = facts_.libc, .debian = kDebianReleases.front().version});
     }
-    tell(check, Verdict::pass, "runs on this host");
+    tell(check, Verdict::pass, errors::FoundPackageRuns{});
   }
 
   void sources() {
@@ -78,10 +76,8 @@ class SystemCheck {
     });
     if (missing.empty()) return;
     if (!facts_.has_package_lists)
-      return tell("packages", Verdict::not_tested, "the host has no package lists yet: run apt-get update");
-    tell("packages", Verdict::fail,
-         fmt::format("{} cannot be installed: check the host's package sources, and run apt-get update",
-                     fmt::join(missing, ", ")));
+      return tell(errors::CheckPackages{}, Verdict::not_tested, errors::FoundNoPackageLists{});
+    tell(errors::CheckPackages{}, Verdict::fail, errors::FoundPackagesMissing{.packages = missing});
   }
 
   // Those of its clusters and of its package. An upgrade of Debian leaves two.
@@ -95,22 +91,18 @@ class SystemCheck {
   }
 
   void database() {
-    const std::string check = "version of PostgreSQL";
+    const Phrase check = errors::CheckDatabaseVersion{};
     const std::string& primary = topology_.database->primary;
     const std::set<unsigned long> own = postgresql_on(host_.name), of_primary = postgresql_on(primary);
     if (own.size() > 1) {
-      return tell(check, Verdict::fail,
-                  fmt::format("has the versions {}, as after an upgrade of Debian: take the host out of the database, "
-                              "and delete the old cluster; see \"Replace hosts\" in docs/operators/deploy.md",
-                              fmt::join(own, ", ")));
+      return tell(check, Verdict::fail, errors::FoundSeveralVersions{.versions = own});
     }
-    if (own.empty() || of_primary.empty()) return tell(check, Verdict::not_tested, "unknown");
+    if (own.empty() || of_primary.empty()) return tell(check, Verdict::not_tested, errors::FoundUnknown{});
     if (*own.begin() == *of_primary.begin())
-      return tell(check, Verdict::pass, fmt::format("has version {}", *own.begin()));
+      return tell(check, Verdict::pass, errors::FoundVersion{.version = *own.begin()});
     tell(check, Verdict::fail,
-         fmt::format("version {} cannot be a replica of version {} on {}: use config-center scale in, or config-center "
-                     "failover database; see \"Replace hosts\" in docs/operators/deploy.md",
-                     *own.begin(), *of_primary.begin(), primary));
+         errors::FoundDatabaseVersionDiffers{
+             .version = *own.begin(), .primary_version = *of_primary.begin(), .primary = primary});
   }
 
   unsigned long redis_on(const std::string& host) const {
@@ -127,17 +119,15 @@ class SystemCheck {
   }
 
   void cache() {
-    const std::string check = "version of Redis";
+    const Phrase check = errors::CheckCacheVersion{};
     const std::string newest =
         std::ranges::max(possible_primaries(), {}, [&](const std::string& host) { return redis_on(host); });
     const unsigned long own = redis_on(host_.name);
-    if (own >= redis_on(newest)) return tell(check, Verdict::pass, fmt::format("has version {}", own));
+    if (own >= redis_on(newest)) return tell(check, Verdict::pass, errors::FoundVersion{.version = own});
     // The Sentinels' primary is replaced last, so there is a time when it is older than its replicas.
     const bool is_being_replaced = facts_.redis_runs && !topology_.cache->sentinels.empty();
     tell(check, is_being_replaced ? Verdict::warn : Verdict::fail,
-         fmt::format("version {} cannot be a replica of version {} on {}: install a newer Debian on this host; see "
-                     "\"Replace hosts\" in docs/operators/deploy.md",
-                     own, redis_on(newest), newest));
+         errors::FoundCacheVersionOlder{.version = own, .primary_version = redis_on(newest), .primary = newest});
   }
 
   const Topology& topology_;

@@ -5,6 +5,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "operations/deploy/steps/step.h"
+
 namespace cc::deploy {
 namespace {
 
@@ -21,7 +23,7 @@ class SystemCheckTest : public testing::Test {
 
   CheckResult find(const std::string& host, std::string_view check) const {
     const auto findings = check_system(topology, topology.host(host), facts, release);
-    const auto at = std::ranges::find(findings, check, &CheckResult::check);
+    const auto at = std::ranges::find(findings, check, [](const CheckResult& each) { return in_english(each.check); });
     return at == findings.end() ? CheckResult{.verdict = Verdict::not_tested, .message = "no result"} : *at;
   }
 
@@ -51,18 +53,18 @@ TEST_F(SystemCheckTest, RefusesAPackageThatTheHostCannotRun) {
   EXPECT_EQ(find("a", "package of config-center").verdict, Verdict::pass);
   EXPECT_EQ(find("c", "package of config-center").verdict, Verdict::pass);
   release.dependencies = "libc6 (>= 2.41)";
-  EXPECT_THAT(find("a", "package of config-center").message, HasSubstr("built on Debian 12"));
+  EXPECT_THAT(in_english(find("a", "package of config-center").message), HasSubstr("built on Debian 12"));
   EXPECT_EQ(find("c", "package of config-center").verdict, Verdict::pass);
   release.architecture = "arm64";
   EXPECT_EQ(find("c", "package of config-center").verdict, Verdict::fail);
 }
 
 TEST_F(SystemCheckTest, RefusesAHostWhoseSourcesLackAPackage) {
-  EXPECT_THAT(find("c", "packages").message, HasSubstr("no package lists"));
+  EXPECT_THAT(in_english(find("c", "packages").message), HasSubstr("no package lists"));
   facts["c"].has_package_lists = true;
   facts["c"].packages["openssl"] = "3.5.1-1";
   EXPECT_EQ(find("c", "packages").verdict, Verdict::fail);
-  EXPECT_THAT(find("c", "packages").message, testing::StartsWith("redis-sentinel cannot be installed"));
+  EXPECT_THAT(in_english(find("c", "packages").message), testing::StartsWith("redis-sentinel cannot be installed"));
 }
 
 TEST_F(SystemCheckTest, RefusesAReplicaWithAnotherVersionOfPostgresql) {
@@ -71,7 +73,7 @@ TEST_F(SystemCheckTest, RefusesAReplicaWithAnotherVersionOfPostgresql) {
   EXPECT_EQ(find("a", "version of PostgreSQL").verdict, Verdict::pass);
   EXPECT_EQ(find("b", "version of PostgreSQL").verdict, Verdict::fail);
   facts["a"] = debian("13");
-  EXPECT_EQ(find("b", "version of PostgreSQL").message, "has version 17");
+  EXPECT_EQ(in_english(find("b", "version of PostgreSQL").message), "has version 17");
   facts.erase("a");
   EXPECT_EQ(find("b", "version of PostgreSQL").verdict, Verdict::not_tested);
 }
@@ -81,7 +83,7 @@ TEST_F(SystemCheckTest, RefusesADatabaseHostThatWasUpgradedInPlace) {
   facts["a"].postgresql_clusters = {15};
   facts["a"].packages["postgresql"] = "17+278";
   EXPECT_EQ(find("a", "version of PostgreSQL").verdict, Verdict::fail);
-  EXPECT_THAT(find("a", "version of PostgreSQL").message, HasSubstr("15, 17"));
+  EXPECT_THAT(in_english(find("a", "version of PostgreSQL").message), HasSubstr("15, 17"));
 }
 
 TEST_F(SystemCheckTest, AcceptsAnOlderRedisOnlyAsThePrimary) {

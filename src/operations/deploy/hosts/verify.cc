@@ -9,7 +9,6 @@
 #include <fmt/ranges.h>
 
 #include "base/system/host_port.h"
-#include "base/text/text.h"
 #include "operations/deploy/files/cache.h"
 #include "operations/deploy/files/database.h"
 #include "operations/deploy/files/listen_address.h"
@@ -18,7 +17,9 @@
 #include "operations/deploy/files/monitoring_tls.h"
 #include "operations/deploy/files/node_service.h"
 #include "operations/deploy/files/tls_files.h"
+#include "operations/deploy/hosts/errors.h"
 #include "operations/deploy/hosts/in_parallel.h"
+#include "operations/deploy/steps/errors.h"
 #include "operations/deploy/steps/shell_script.h"
 #include "operations/deploy/steps/systemd_services.h"
 #include "operations/deploy/topology/ports.h"
@@ -33,14 +34,14 @@ constexpr auto kComponentTimeout = 3min;  // for one component
 
 Probe of_service(const Service& service) {
   return {.host = service.host,
-          .name = "service " + service.unit,
+          .name = errors::StepService{.unit = service.unit},
           .script = host_script("verify", "verify_service", {{"unit", service.unit}, {"ready", service.ready}})};
 }
 
 Probe replication(const Topology& topology) {
   const Database& database = *topology.database;
   return {.host = database.primary,
-          .name = "replication of PostgreSQL",
+          .name = errors::CheckDatabaseReplication{},
           .script = host_script("verify", "verify_database_replication",
                                 {{"port", std::to_string(database.port)},
                                  {"replicas", fmt::format("'{}'", fmt::join(database.replicas, "', '"))},
@@ -50,14 +51,14 @@ Probe replication(const Topology& topology) {
 Probe cache_replication(const Topology& topology, const Secrets& secrets) {
   const Cache& cache = *topology.cache;
   return {.host = cache.replicas.front(),
-          .name = "replication of Redis",
+          .name = errors::CheckCacheReplication{},
           .script = host_script("verify", "verify_cache_replication", redis_variables(topology, secrets, cache.port))};
 }
 
 Probe quorum(const Topology& topology, const Secrets& secrets) {
   const Cache& cache = *topology.cache;
   return {.host = cache.sentinels.front(),
-          .name = "quorum of the Sentinels",
+          .name = errors::CheckSentinelQuorum{},
           .script = host_script("verify", "verify_sentinel_quorum",
                                 redis_variables(topology, secrets, cache.sentinel_port) +
                                     ShellVariables{{"primary_name", cache.primary_name}})};
@@ -65,14 +66,14 @@ Probe quorum(const Topology& topology, const Secrets& secrets) {
 
 Probe leader(const Topology& topology, const std::string& host) {
   return {.host = host,
-          .name = "the node reaches a leader",
+          .name = errors::CheckLeader{},
           .script = host_script("verify", "verify_leader",
                                 {{"binary", std::string(kBinary)}, {"port", std::to_string(topology.app.port)}})};
 }
 
 Probe balanced(const Topology& topology, const std::string& host) {
   return {.host = host,
-          .name = "the load balancer sees every node",
+          .name = errors::CheckBalancer{},
           .script = host_script("verify", "verify_balancer",
                                 {{"port", std::to_string(topology.load_balancer->stats_port)},
                                  {"path", std::string(kBalancerMetricsPath)},
@@ -83,7 +84,7 @@ Probe balanced(const Topology& topology, const std::string& host) {
 Probe virtual_address(const Topology& topology) {
   const std::string address = topology.load_balancer->virtual_ip();
   return {.host = topology.app.hosts.front(),
-          .name = "the virtual address answers",
+          .name = errors::CheckVirtualAddress{},
           .script = host_script(
               "verify", "verify_virtual_address",
               {{"binary", std::string(kBinary)}, {"url", balancer_url(topology, address)}, {"address", address}})};
@@ -92,7 +93,7 @@ Probe virtual_address(const Topology& topology) {
 Probe holds_virtual_address(const Topology& topology, const std::string& host) {
   const std::string address = topology.load_balancer->virtual_ip();
   return {.host = host,
-          .name = fmt::format("exactly one load balancer has {}", address),
+          .name = errors::CheckAddressHolder{.address = address},
           .script = host_script("verify", "holds_virtual_address",
                                 {{"address", address}, {"port", std::to_string(topology.load_balancer->port)}}),
           .on_one_host = true};
@@ -106,7 +107,7 @@ Probe targets(const Topology& topology, const Secrets& secrets) {
   for (const Site& site : topology.sites)
     if (site.left_out) left_out.push_back(site.name);
   return {.host = prometheus.host,
-          .name = "Prometheus reaches its targets",
+          .name = errors::CheckScrapeTargets{},
           .script = host_script("verify", "verify_targets",
                                 {{"address", address},
                                  {"port", std::to_string(prometheus.port)},
@@ -136,7 +137,7 @@ Probe entry_points(const Topology& topology) {
     urls.push_back(node_url(topology, topology.host(node)));
   if (topology.load_balancer && is_among(host, topology.load_balancer->hosts)) balancers.clear();
   return {.host = host,
-          .name = "write, read and watch through every entry point",
+          .name = errors::CheckEntryPoints{},
           .script = host_script("verify", "verify_entry_points",
                                 {{"binary", std::string(kBinary)},
                                  {"user", std::string(kServiceUser)},
@@ -160,7 +161,7 @@ Probe ports_of_protocols(const Topology& topology) {
       add(each.to, address, each.port, each.tls);
   }
   return {.host = topology.app.hosts.front(),
-          .name = "the ports of other protocols answer",
+          .name = errors::CheckProtocolPorts{},
           .script = host_script("verify", "verify_protocol_ports", {{"endpoints", endpoints}})};
 }
 
@@ -203,16 +204,15 @@ std::vector<Probe> probes_of(const Topology& topology, const Secrets& secrets) {
 namespace {
 
 CheckResult judge(Connection& connection, const Probe& probe, const Clock& clock) {
-  CheckResult finding{.host = probe.host, .check = probe.name, .message = {}};
+  CheckResult finding{.host = probe.host, .check = probe.name};
   const auto ran = connection.run(as_root(host_script("steps", "run_probe", {{"probe", probe.script}})),
                                   {clock, clock.now() + kComponentTimeout});
   if (!ran) {
     finding.verdict = Verdict::not_tested;
-    finding.message = ran.error().message;
-    finding.error = ran.error();
+    finding.message = ran.error();
   } else {
     finding.verdict = ran->good() ? Verdict::pass : ran->status == kWarns ? Verdict::warn : Verdict::fail;
-    finding.message = trim(ran->output);
+    finding.message = message_of_script(ran->output);
   }
   return finding;
 }
@@ -222,7 +222,7 @@ CheckResult judge(Connection& connection, const Probe& probe, const Clock& clock
 void merge(std::vector<CheckResult>& findings, const std::vector<Probe>& probes) {
   std::map<std::string, std::vector<std::size_t>> groups;
   for (std::size_t i = 0; i < probes.size(); ++i)
-    if (probes[i].on_one_host) groups[probes[i].name].push_back(i);
+    if (probes[i].on_one_host) groups[in_english(probes[i].name)].push_back(i);
   std::vector<std::size_t> taken_out;
   for (const auto& [name, members] : groups) {
     std::vector<std::string> holders;
@@ -232,13 +232,13 @@ void merge(std::vector<CheckResult>& findings, const std::vector<Probe>& probes)
       all_asked = all_asked && findings[i].verdict != Verdict::not_tested;
     }
     CheckResult& first = findings[members.front()];
-    const std::string who =
-        holders.empty() ? "no load balancer has it" : fmt::format("on {}", fmt::join(holders, ", "));
+    const Phrase who = holders.empty() ? Phrase(errors::FoundNoAddressHolder{})
+                                       : Phrase(errors::FoundAddressHolders{.hosts = holders});
     first.verdict = holders.size() > 1    ? Verdict::fail
                     : !all_asked          ? Verdict::not_tested
                     : holders.size() == 1 ? Verdict::pass
                                           : Verdict::fail;
-    first.message = all_asked ? who : who + "; some hosts cannot be reached";
+    first.message = all_asked ? who : Phrase(errors::FoundSomeUnreachable{.found = who});
     taken_out.insert(taken_out.end(), members.begin() + 1, members.end());
   }
   std::ranges::sort(taken_out, std::greater());
@@ -265,7 +265,7 @@ std::vector<CheckResult> verify(const Hosts& hosts, const std::vector<Probe>& pr
         findings[i] = {.host = host.name,
                        .check = probes[i].name,
                        .verdict = Verdict::not_tested,
-                       .message = "the host cannot be reached"};
+                       .message = errors::FoundHostUnreachable{}};
       }
       const std::lock_guard lock(mutex);
       on_progress();

@@ -16,7 +16,8 @@ namespace cc::deploy {
 // The exit status for a warning. A probe is a script for root on a host. It succeeds, or prints the problem.
 inline constexpr int kWarns = 3;
 struct Probe {
-  std::string host, name;
+  std::string host;
+  Phrase name;
   std::string script;
   bool on_one_host = false;  // of all probes with this name, exactly one must succeed
 };

@@ -24,7 +24,7 @@ apt_install() {
   apt_get -y --no-install-recommends "$@" >/dev/null 2>&1 && return 0
   apt_update
   output=$(apt_get -y --no-install-recommends "$@" 2>&1) && return 0
-  die "$(grep -E '^E:|^dpkg: error|Depends: ' <<<"$output" || tail -n 5 <<<"$output")"
+  die_with_output "$(grep -E '^E:|^dpkg: error|Depends: ' <<<"$output" || tail -n 5 <<<"$output")"
 }
 
 # is_installed PACKAGE

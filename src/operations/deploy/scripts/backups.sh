@@ -36,7 +36,7 @@ delete_old_backups() {
 check_backup_before_run() {
   : "${node_unit?}" "${file?}"
   systemctl is-active --quiet "$node_unit" || return 0
-  [[ -e "$file" ]] || pending 'is made and verified'
+  [[ -e "$file" ]] || pending will_be_made_and_verified
 }
 
 back_up_before_run() {
@@ -71,7 +71,7 @@ delete_backup() {
 
 check_received() {
   : "${file?}"
-  [[ -e "$file" ]] || pending 'will be uploaded'
+  [[ -e "$file" ]] || pending will_be_uploaded
 }
 
 receive_backup() {
@@ -92,7 +92,7 @@ show_changes() {
 
 check_changes_recorded() {
   : "${changes?}"
-  [[ -e "$changes" ]] || pending 'will be recorded'
+  [[ -e "$changes" ]] || pending will_be_recorded
 }
 
 # Uses the current release, because the release that wrote the state must also read it.
@@ -111,7 +111,7 @@ delete_recorded_changes() {
 # $run/aside names the folder to which the restore has moved the previous data.
 check_restored() {
   : "${run?}"
-  [[ -s "$run/aside" ]] || pending 'will be restored'
+  [[ -s "$run/aside" ]] || pending will_be_restored
 }
 
 # $since: the place for the uploaded changes since the backup; empty for a backup of another installation.
@@ -122,7 +122,7 @@ restore_data() {
   [[ -z "$since" ]] || take_upload "$since"
   output=$(as_node "$target_binary" restore "$file" ${since:+--since "$since"} --peers "$members" --replace --yes -o json)
   printf %s "$output" | sed -n 's/.*"aside": *"\([^"]*\)".*/\1/p' >"$run/aside"
-  [[ -s "$run/aside" ]] || die "the location of the previous data is missing in the output: $output"
+  [[ -s "$run/aside" ]] || die previous_data_not_named output="$output"
   rm -f "$file" ${since:+"$since"}
 }
 

@@ -9,7 +9,7 @@ check_cache_tls() {
   [[ -f "$file" ]] || return 0
   local now=no
   if grep -q '^tls-port' "$file"; then now=yes; fi
-  [[ "$now" == "$tls" ]] || pending 'is changed over'
+  [[ "$now" == "$tls" ]] || pending will_be_changed_over
 }
 
 # $lines: the new settings of ports and certificates.
@@ -57,14 +57,14 @@ check_memory_limit() {
   local now
   now=$(memory_limit)
   # 0: no limit. No number: the server does not answer, which its own step reports.
-  if [[ "$now" =~ ^[1-9][0-9]*$ ]] && ((now < limit)); then pending 'will be raised'; fi
+  if [[ "$now" =~ ^[1-9][0-9]*$ ]] && ((now < limit)); then pending will_be_raised; fi
 }
 
 raise_memory_limit() {
   : "${limit?}" "${run?}"
   install -d -m 0700 "$run"
   memory_limit >"$run/cache-memory"
-  set_memory_limit "$limit" || die 'Redis refuses the new limit: see its log'
+  set_memory_limit "$limit" || die cache_limit_refused
 }
 
 restore_memory_limit() {
@@ -88,14 +88,14 @@ check_required_replicas() {
   skip_if_not_reachable
   local now
   now=$(required_replicas)
-  if [[ "$now" =~ ^[0-9]+$ ]] && ((now != replicas)); then pending 'will be changed'; fi
+  if [[ "$now" =~ ^[0-9]+$ ]] && ((now != replicas)); then pending will_be_changed; fi
 }
 
 change_required_replicas() {
   : "${replicas?}" "${run?}"
   install -d -m 0700 "$run"
   required_replicas >"$run/cache-replicas"
-  set_required_replicas "$replicas" || die 'Redis refuses the new limit: see its log'
+  set_required_replicas "$replicas" || die cache_limit_refused
 }
 
 restore_required_replicas() {

@@ -47,7 +47,7 @@ with_current_primary() {
 check_first_role() {
   : "${file?}" "${kept?}" "${unit?}"
   [[ -f "$file" && ! -e "$kept/started/$unit" ]] || return 0
-  with_current_primary | cmp -s - "$file" || pending 'will be changed'
+  with_current_primary | cmp -s - "$file" || pending will_be_changed
 }
 
 set_first_role() {
@@ -96,7 +96,7 @@ check_priority() {
   : "${file?}" "${redis_ca?}"
   skip_if_inactive
   grep -q "^${redis_ca:+tls-}port [1-9]" "$file" || return 0 # before a change to TLS or back
-  [[ -z "$(wanted_priority)" ]] || pending 'will be changed'
+  [[ -z "$(wanted_priority)" ]] || pending will_be_changed
 }
 
 set_priority() {
@@ -106,7 +106,7 @@ set_priority() {
   [[ -n "$wanted" ]] || return 0
   [[ "$wanted" != 0 ]] || redis_cli config get replica-priority | tail -n 1 >"$kept/cache-priority"
   [[ "$(redis_cli config set replica-priority "$wanted")" == OK && "$(redis_cli config rewrite)" == OK ]] ||
-    die 'Redis refuses the new priority: see its log'
+    die cache_priority_refused
   [[ "$wanted" == 0 ]] || rm "$kept/cache-priority"
 }
 
@@ -117,16 +117,16 @@ fail_over() {
   newest=$(major_versions | tail -n 1)
   for address in $servers; do
     if [[ "$(info_field "$address" role)" == slave ]] && (($(major_version "$address") < newest)); then
-      die "the replica on $address has an older Redis than another server, and could not follow it: replace that host first"
+      die cache_replica_too_old address="$address"
     fi
   done
   before=$(current_primary)
   response=$(sentinel "$own_address" failover "$primary_name")
-  [[ "$response" == OK ]] || die "the Sentinels refused the failover: $response"
+  [[ "$response" == OK ]] || die cache_failover_refused response="$response"
   for ((attempt = 0; attempt < 150; attempt++)); do
     now=$(current_primary)
     [[ -z "$now" || "$now" == "$before" ]] || return 0
     sleep 0.2
   done
-  die "the primary is still $before after 30 seconds"
+  die cache_primary_unchanged primary="$before"
 }

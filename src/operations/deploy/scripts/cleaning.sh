@@ -34,7 +34,7 @@ delete_leftovers() {
 # $exported: the folder from which the exporter of the host reads metrics.
 check_reported() {
   : "${exported?}" "${marker?}"
-  [[ ! -d "$exported" || -e "$marker" ]] || pending 'will be written'
+  [[ ! -d "$exported" || -e "$marker" ]] || pending will_be_written
 }
 
 report_maintenance() {

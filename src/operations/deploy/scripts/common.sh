@@ -1,22 +1,39 @@
 #!/bin/bash
-# The ways in which a script ends early. All of them end the whole script, also the calls that follow in it.
+# Messages, and the ways in which a script ends early. These end the whole script, also the calls that follow in it.
 
-# pending MESSAGE: ends a check whose step is not done. `plan` shows the message.
+# say PHRASE [FIELD=VALUE]…: prints a line with a phrase of errors.toml. message_of_script() makes the sentence of it.
+say() {
+  local IFS=$'\x1f'
+  printf '\x1e%s\x1d\n' "$*"
+}
+
+# pending PHRASE [FIELD=VALUE]…: ends a check whose step is not done. `plan` shows the message.
 pending() {
+  say "$@"
+  exit 1
+}
+
+# die PHRASE [FIELD=VALUE]…: ends an action or an undo that has failed.
+die() {
+  say "$@" >&2
+  exit 1
+}
+
+# The same with the output of a program, which is not translated.
+pending_with_output() {
   echo "$1"
   exit 1
 }
 
-# die MESSAGE: ends an action or an undo that has failed.
-die() {
+die_with_output() {
   echo "$1" >&2
   exit 1
 }
 
 # For a step that is done once in each run. $marker: a file in the folder of the run.
 check_marker() {
-  : "${marker?}" "${message?}"
-  [[ -e "$marker" ]] || pending "$message"
+  : "${marker?}" "${phrase?}"
+  [[ -e "$marker" ]] || pending "$phrase"
 }
 
 set_marker() {

@@ -6,15 +6,15 @@ source postgresql.sh
 
 check_roles() {
   : "${kept?}" "${checksum?}"
-  if is_standby || [[ "$(cat "$kept/database" 2>/dev/null)" != "$checksum" ]]; then pending 'will be created'; fi
+  if is_standby || [[ "$(cat "$kept/database" 2>/dev/null)" != "$checksum" ]]; then pending will_be_created; fi
 }
 
 create_roles() {
   : "${kept?}" "${checksum?}" "${statements?}" "${host?}" "${database_port?}"
   if is_standby; then
     [[ ! -e "$kept/database-read-only" ]] ||
-      die 'the database was moved away from this host, or the move was interrupted: repeat config-center failover database --move-to'
-    die "this host is a replica; to make it the primary: config-center failover database --to $host"
+      die database_moved_away
+    die database_primary_is_replica host="$host"
   fi
   # No replica exists yet that could confirm a commit.
   PGOPTIONS='-c synchronous_commit=local' as_postgres psql -Xq -p "$database_port" -v ON_ERROR_STOP=1 <<<"$statements" >/dev/null
@@ -35,10 +35,10 @@ system_of_primary() {
 }
 
 check_copy() {
-  is_standby || pending 'will be created'
+  is_standby || pending will_be_created
   local primary
   primary=$(system_of_primary 2>/dev/null)
-  [[ -z "$primary" || "$primary" == "$(own_system)" ]] || pending 'will be created'
+  [[ -z "$primary" || "$primary" == "$(own_system)" ]] || pending will_be_created
 }
 
 # Makes an old primary a replica: pg_rewind removes the changes that the new primary does not have. Fails if it cannot.
@@ -57,7 +57,7 @@ copy_primary() {
   primary=$(system_of_primary)
   [[ -n "$primary" ]] || exit 1
   if [[ "$primary" != "$(own_system)" ]] && has_a_database; then
-    die "$database_data contains another database, which a copy of the primary would replace. If it is no longer needed: $(how_to_empty)"
+    die database_has_other_data folder="$database_data" command="$(how_to_empty)"
   fi
   # The slots are deleted with the data. If this host becomes the primary again, they are created again.
   rm -f "$kept/database" "$kept/database-read-only"
@@ -73,30 +73,30 @@ copy_primary() {
 
 check_fenced() {
   : "${database_unit?}"
-  if ! is_standby && systemctl is-active --quiet "$database_unit"; then pending 'will be stopped'; fi
+  if ! is_standby && systemctl is-active --quiet "$database_unit"; then pending will_be_stopped; fi
 }
 
 # On a clean stop, PostgreSQL sends all remaining data to the replicas. $successor: the host that will be promoted.
 fence() {
   : "${database_unit?}" "${successor?}"
   [[ "$(sql "SELECT count(*) FROM pg_stat_replication WHERE application_name = '$successor' AND state = 'streaming'")" == 1 ]] ||
-    die "$successor is not connected to the primary, so data would be lost: fix the replication first"
+    die database_successor_not_connected host="$successor"
   sql CHECKPOINT
   systemctl stop "$database_unit"
 }
 
 check_promoted() {
-  if is_standby || ! has_a_database; then pending 'will be promoted'; fi
+  if is_standby || ! has_a_database; then pending will_be_promoted; fi
 }
 
 promote() {
-  has_a_database || die 'this host has no copy of the database: choose another replica'
+  has_a_database || die database_has_no_copy
   local attempt
   for ((attempt = 0; attempt < 100; attempt++)); do
     [[ "$(sql 'SELECT pg_last_wal_receive_lsn() = pg_last_wal_replay_lsn()')" != t ]] || break
     sleep 0.2
   done
-  [[ "$(sql 'SELECT pg_promote(true, 60)')" == t ]] || die 'the promotion timed out after a minute'
+  [[ "$(sql 'SELECT pg_promote(true, 60)')" == t ]] || die database_promotion_timed_out
   sql CHECKPOINT # pg_rewind reads the new timeline from it
 }
 

@@ -5,17 +5,17 @@
 source postgresql.sh
 
 check_no_replica() {
-  if is_standby; then pending 'is a replica'; fi
+  if is_standby; then pending database_host_is_replica; fi
 }
 
 refuse_replica() {
-  die "this host is a replica: promote it with --to, or empty it first: $(how_to_empty)"
+  die database_target_is_replica command="$(how_to_empty)"
 }
 
 check_read_only() {
   : "${kept?}" "${access_file?}" "${access?}"
   [[ -e "$kept/database-read-only" && "$(sql 'SELECT pg_is_in_recovery()')" == t ]] && grep -qF "$access" "$access_file" && return 0
-  pending 'will be restarted'
+  pending will_be_restarted
 }
 
 remove_access() {
@@ -28,7 +28,7 @@ remove_access() {
 make_read_only() {
   : "${kept?}" "${access_file?}" "${access?}" "${database_data?}" "${database_unit?}"
   if [[ ! -e "$kept/database-read-only" ]]; then
-    [[ "$(sql 'SELECT pg_is_in_recovery()')" == f ]] || die 'this host is not a running primary: complete the failover, or start it'
+    [[ "$(sql 'SELECT pg_is_in_recovery()')" == f ]] || die database_not_running_primary
     sql CHECKPOINT # shortens the restart
     touch "$kept/database-read-only"
   fi

@@ -34,7 +34,7 @@ repair_when_lease_ends() {
 # Comes before each fault, so that the host repairs it if the operator's machine goes away. $lease: seconds.
 start_lease() {
   : "${unit?}" "${lease?}"
-  [[ ! -e "$drill_folder" ]] || die "the fault of an earlier drill is not repaired yet: wait $lease s"
+  [[ ! -e "$drill_folder" ]] || die earlier_drill_not_repaired seconds="$lease"
   install -d -m 0700 "$drill_folder"
   echo "$unit" >"$drill_folder/lease"
   {

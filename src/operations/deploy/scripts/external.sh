@@ -16,7 +16,7 @@ reach() {
     fi
   done <<<"$addresses"
   ((${#missing[@]} > 0)) || return 0
-  echo "cannot connect to ${missing[*]}: check the address, the firewall, and whether the server runs"
+  say external_server_unreachable addresses="${missing[*]}"
   ((reached > 0)) && return 3
   return 1
 }
@@ -34,7 +34,7 @@ log_in() (
     printf %s "$content" | base64 -d >"$name"
   done
   said=$(env -i timeout 60 "$program" config connect config.yaml 2>&1) || status=$?
-  ((status != 124)) || said='the server does not answer in time'
+  ((status != 124)) || said=$(say external_server_silent)
   printf '%s\n' "${said#config-center config connect: }" | sed '/^ok: /d; s/^warning: //'
   ((status == 0)) || exit 1
   [[ "$said" != *'warning: '* ]] || exit 3
@@ -44,7 +44,7 @@ log_in() (
 # outage of the server does not prevent a deployment.
 login_is_tested() {
   : "${note?}" "${checksum?}"
-  [[ "$(cat "$note" 2>/dev/null)" == "$checksum" ]] || pending 'will be tested'
+  [[ "$(cat "$note" 2>/dev/null)" == "$checksum" ]] || pending will_be_tested
 }
 
 test_login() {
@@ -63,14 +63,14 @@ test_login() {
 check_node_file() {
   : "${file?}"
   [[ -f "$file" ]] ||
-    pending 'does not exist: put it on this host, or give a path relative to the topology to have it copied'
+    pending node_file_missing
   case "$(realpath "$file")" in
     /home/* | /root/* | /run/user/* | /tmp/* | /var/tmp/*)
-      pending 'is in a folder that systemd hides from the node: move it to /etc/config-center' ;;
+      pending node_file_hidden ;;
   esac
   # Before the first deployment there is no such user. A deployment gives the files in its own folder to the node.
   if id config-center >/dev/null 2>&1 && ! is_in_our_folder && ! node_can_read; then
-    pending 'cannot be read by the user config-center: grant the permission, or move it to /etc/config-center'
+    pending node_file_unreadable
   fi
 }
 
@@ -82,9 +82,9 @@ node_can_read() { runuser -u config-center -- test -r "$file" 2>/dev/null; }
 node_file_is_current() {
   : "${file?}" "${note?}"
   check_node_file
-  node_can_read || pending 'will be made readable for the node'
+  node_can_read || pending will_be_made_readable
   [[ "$(cat "$note" 2>/dev/null)" == "$(sha256sum <"$file")" ]] ||
-    pending 'is new or has changed: the node will be restarted'
+    pending node_file_changed
 }
 
 # started: the description of the node's last start. The node is restarted if its first line is not the expected one.
@@ -95,7 +95,7 @@ use_node_file() {
     chown -h config-center:config-center "$file"
     runuser -u config-center -- chmod 0600 "$file" || true # fails if the node cannot open a folder
   fi
-  node_can_read || die 'cannot be read by the user config-center: check the permissions of its folders'
+  node_can_read || die node_file_folder_unreadable
   [[ ! -s "$started" ]] || sed -i '1s/.*/outdated/' "$started"
   install -d -m 0700 "$(dirname "$note")"
   sha256sum <"$file" >"$note"

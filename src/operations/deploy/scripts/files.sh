@@ -36,18 +36,18 @@ reload_units() {
 # For a file that its program changes itself.
 check_created() {
   : "${file?}" "${kept?}"
-  written_checksum >/dev/null || pending 'will be created, and not changed by later deployments'
+  written_checksum >/dev/null || pending will_be_created_once
 }
 
 # Prints the differences. $masks: a script for sed that hides secrets. $status_if_changed_by_hand: the exit status if
 # the file differs both from the version that was written last and from the new one.
 check_file() {
   : "${file?}" "${content?}" "${mode?}" "${owner?}" "${masks?}" "${kept?}" "${status_if_changed_by_hand?}"
-  [[ -f "$file" ]] || pending 'is new'
+  [[ -f "$file" ]] || pending file_is_new
   if has_content && [[ "$(stat -c '%a %U' "$file")" == "$mode $owner" ]]; then return 0; fi
   local status=1
   if written_checksum >/dev/null && ! written_checksum | sha256sum -c --status 2>/dev/null; then
-    echo 'was changed by hand:'
+    say file_was_changed_by_hand
     status=$status_if_changed_by_hand
   fi
   diff -u -L "$file, current" -L "$file, new" <(sed -e "$masks" "$file") <(printf %s "$content" | sed -e "$masks") || true
@@ -81,7 +81,7 @@ write_file() {
   chmod "$mode" "$new"
   if ! output=$(eval "$validator" 2>&1); then
     rm -f "$new"
-    die "its validation failed: $output"
+    die file_validation_failed output="$output"
   fi
   [[ -z "$writer" ]] || systemctl stop "$writer" 2>/dev/null || true
   mv "$new" "$file"

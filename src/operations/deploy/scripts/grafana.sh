@@ -3,7 +3,7 @@
 source apt.sh
 
 check_grafana() {
-  is_installed grafana || pending 'will be installed'
+  is_installed grafana || pending will_be_installed
 }
 
 # source_line KEY_FILE. With the fingerprint, APT ignores all other keys in the file.
@@ -27,13 +27,13 @@ try_repository() {
   mkdir -p "$scratch/lists/partial"
   local options=(-o Acquire::Retries=0 -o Acquire::http::Timeout=15 -o Acquire::https::Timeout=15 "$@")
   /usr/lib/apt/apt-helper "${options[@]}" download-file "$repository/gpg.key" "$scratch/lists/key" >"$scratch/log" 2>&1 ||
-    die "cannot reach $repository: allow the connection, or download Grafana's .deb file and set components.grafana.package
+    die_with_output "$(say grafana_repository_unreachable repository="$repository")
 $(first_error "$scratch/log")"
   install -m 0644 "$scratch/lists/key" "$scratch/key.asc"
   source_line "$scratch/key.asc" >"$scratch/sources.list"
   apt-get update -q --error-on=any "${options[@]}" -o Dir::Etc::sourcelist="$scratch/sources.list" -o Dir::Etc::sourceparts=- \
     -o Dir::State::lists="$scratch/lists" -o Dir::Cache="$scratch" >"$scratch/log" 2>&1 ||
-    die "$repository has no index that is signed with the key $fingerprint: if Grafana Labs has announced a new key, set components.grafana.key_fingerprint
+    die_with_output "$(say grafana_repository_not_signed repository="$repository" fingerprint="$fingerprint")
 $(first_error "$scratch/log")"
 }
 
@@ -47,10 +47,10 @@ probe_grafana_repository() {
   if has_ca_certificates; then try_repository; else try_repository -o Acquire::https::Verify-Peer=false; fi
 }
 
-# $problem: what is wrong with the file on the operator's machine; empty: nothing.
+# $problem: the phrase for what is wrong with $path on the operator's machine; empty: nothing.
 probe_grafana_file() {
-  : "${problem?}"
-  [[ -z "$problem" ]] || is_installed grafana || die "$problem"
+  : "${problem?}" "${path?}"
+  [[ -z "$problem" ]] || is_installed grafana || die "$problem" path="$path"
 }
 
 install_grafana_from_repository() {

@@ -9,7 +9,7 @@ check_packages() {
   for package in $packages; do
     is_installed "$package" || missing+=" $package"
   done
-  [[ -z "$missing" ]] || pending "will be installed:$missing"
+  [[ -z "$missing" ]] || pending packages_will_be_installed packages="${missing# }"
 }
 
 install_packages() {
@@ -27,9 +27,9 @@ install_packages() {
 
 check_user() {
   : "${service_folder?}"
-  id config-center >/dev/null 2>&1 || pending 'will be created'
+  id config-center >/dev/null 2>&1 || pending will_be_created
   [[ "$(stat -c '%a %U' /etc/config-center/secrets 2>/dev/null)" == '700 config-center' && -d "$service_folder/releases" ]] ||
-    pending 'folders will be created'
+    pending folders_will_be_created
 }
 
 create_user() {
@@ -47,7 +47,7 @@ debian_release() {
 
 check_package_files() {
   : "${folder?}" "${fingerprint?}"
-  [[ "$(cat "$folder/fingerprint" 2>/dev/null)" == "$fingerprint $(debian_release)" ]] || pending 'will be uploaded'
+  [[ "$(cat "$folder/fingerprint" 2>/dev/null)" == "$fingerprint $(debian_release)" ]] || pending will_be_uploaded
 }
 
 # Makes a repository in $folder from the archive $uploaded: of its files, and of those in its folder for this release of
@@ -63,7 +63,7 @@ install_package_files() {
   tar -xf "$uploaded" --no-same-owner
   [[ ! -d "$release" ]] || find "$release" -maxdepth 1 -name '*.deb' -exec mv -t . {} +
   find . -mindepth 1 -maxdepth 1 ! -name '*.deb' -exec rm -rf {} +
-  compgen -G '*.deb' >/dev/null || die "the folder in the setting packages of the topology has no .deb files for Debian $release"
+  compgen -G '*.deb' >/dev/null || die packages_lack_debian_release release="$release"
   for file in *.deb; do
     dpkg-deb -f "./$file"
     printf 'Filename: ./%s\nSize: %s\nSHA256: %s\n\n' "$file" "$(stat -c %s "./$file")" "$(sha256sum <"$file" | cut -d' ' -f1)"

@@ -26,7 +26,7 @@ take_lock() {
     remove_lock
     return 1
   fi
-  [[ -d "$kept/lock" ]] || die "$error"
+  [[ -d "$kept/lock" ]] || die_with_output "$error"
   print_holder
 }
 

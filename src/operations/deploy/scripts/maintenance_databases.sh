@@ -7,9 +7,9 @@ check_node_state() {
   : "${marker?}" "${binary?}"
   [[ ! -e "$marker" ]] || return 0
   local report
-  report=$(as_node "$binary" maintenance run --dry-run -o json) || pending "$report"
+  report=$(as_node "$binary" maintenance run --dry-run -o json) || pending_with_output "$report"
   grep -q '"due": *true' <<<"$report" || return 0
-  pending "$(as_node "$binary" maintenance run --dry-run)"
+  pending_with_output "$(as_node "$binary" maintenance run --dry-run)"
 }
 
 maintain_node_state() {
@@ -91,22 +91,22 @@ create_partition() {
     END \$do\$"
 }
 
-# report_due TITLE QUERY
+# report_due PHRASE QUERY
 report_due() {
   local found
   found=$("$2") || exit 1
-  [[ -z "$found" ]] || echo "$1: ${found//$'\n'/ }"
+  [[ -z "$found" ]] || say "$1" names="${found//$'\n'/ }"
 }
 
 check_archive() {
   local report
   report=$(
-    report_due 'vacuum and analyze' tables_to_vacuum
-    report_due 'rebuild mostly empty indexes' bloated_indexes
-    report_due 'delete incomplete indexes' incomplete_indexes
-    report_due 'create partitions' missing_partition
+    report_due archive_tables_to_vacuum tables_to_vacuum
+    report_due archive_indexes_to_rebuild bloated_indexes
+    report_due archive_indexes_to_delete incomplete_indexes
+    report_due archive_partitions_to_create missing_partition
   ) || exit 1
-  [[ -z "$report" ]] || pending "$report"
+  [[ -z "$report" ]] || pending_with_output "$report"
 }
 
 # These statements cannot run in a transaction. They do not block clients.

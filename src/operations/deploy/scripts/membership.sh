@@ -28,7 +28,7 @@ log_in_as_administrator() {
 }
 
 must_log_in() {
-  log_in_as_administrator || die 'cannot log in as admin; if its password was changed, write it to the file admin in the folder of the secrets'
+  log_in_as_administrator || die admin_login_failed
 }
 
 is_member() {
@@ -40,7 +40,7 @@ check_added() {
   : "${added?}" "${members?}"
   if [[ -e "$added" ]] && (($(count_members) >= members)); then return 0; fi
   log_in_as_administrator
-  is_member || pending 'will be added to the cluster'
+  is_member || pending will_be_added
 }
 
 # $observer: yes or no.
@@ -61,7 +61,7 @@ check_removed() {
   else
     (($(count_members) > members)) || return 0
   fi
-  pending 'will be removed'
+  pending will_be_removed
 }
 
 remove_node() {

@@ -8,7 +8,7 @@ source services.sh
 
 check_observer_data() {
   : "${kept?}" "${restore?}"
-  [[ "$(cat "$kept/after-restore" 2>/dev/null)" == "$restore" ]] || pending 'will be fetched from the voters'
+  [[ "$(cat "$kept/after-restore" 2>/dev/null)" == "$restore" ]] || pending will_be_fetched
 }
 
 # The data folder itself stays, because it can be a mount point. cleaning.sh deletes the other one in time.

@@ -18,7 +18,7 @@ node_is_ready() {
 tell_if_cut_off() {
   node_is_ready || return 0
   "$binary" health --ready --for-writes --server "http://127.0.0.1:$port" >/dev/null 2>&1 ||
-    pending 'cut off from the leader: serves the configs that it has, and refuses changes'
+    pending observer_cut_off
 }
 
 database_is_ready() {

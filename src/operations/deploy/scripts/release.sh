@@ -4,12 +4,12 @@ source apt.sh
 
 check_release() {
   : "${service_folder?}" "${release?}"
-  [[ -x "$service_folder/releases/$release/bin/config-center" ]] || pending 'will be installed'
+  [[ -x "$service_folder/releases/$release/bin/config-center" ]] || pending will_be_installed
 }
 
 refuse_missing_release() {
   : "${release?}"
-  die "release $release is no longer on this host: give its package with --package"
+  die release_not_on_host release="$release"
 }
 
 # unpack_program FOLDER: bin and lib of the package $uploaded.
@@ -30,7 +30,7 @@ install_release() {
   trap "rm -rf '$uploaded' '$folder.new'" EXIT
   needed=$(($(stat -c %s "$uploaded") * 5 / 1024))
   free=$(df -Pk "$service_folder" | awk 'NR == 2 {print $4}')
-  ((free >= needed)) || die "not enough disk space: $free KB are free on the disk of $service_folder, but $needed KB are needed"
+  ((free >= needed)) || die release_needs_disk_space free="$free" folder="$service_folder" needed="$needed"
   # Renamed at the end, so that a release is complete or missing.
   rm -rf "$folder.new"
   install -d -m 0755 "$folder.new"

@@ -4,7 +4,7 @@ source common.sh
 
 check_installation_removed() {
   : "${kept?}"
-  [[ ! -e "$kept/written" ]] || pending 'will be removed'
+  [[ ! -e "$kept/written" ]] || pending will_be_removed
 }
 
 remove_program() {

@@ -18,7 +18,7 @@ removed_units() {
 check_removed_services() {
   local units
   units=$(removed_units)
-  [[ -z "$units" ]] || pending "will be stopped: ${units//$'\n'/ }; their data are kept"
+  [[ -z "$units" ]] || pending services_will_be_stopped units="${units//$'\n'/ }"
 }
 
 # Notes in $run/removed which services were active, for the undo.

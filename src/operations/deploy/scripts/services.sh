@@ -45,7 +45,7 @@ wait_until_ready() {
     if ((restarts >= restarts_before + 5)) || systemctl is-failed --quiet "$unit"; then break; fi
     sleep 0.2
   done
-  echo "$unit did not become ready; the end of its log:" >&2
+  say service_did_not_become_ready unit="$unit" >&2
   journalctl -u "$unit" -n 8 --no-pager -o cat >&2 || true
   exit 1
 }
@@ -71,10 +71,10 @@ restart_command() {
 check_running() {
   : "${unit?}" "${kept?}" "${wanted?}"
   local started=$kept/started/$unit how
-  is_active || pending 'is started'
+  is_active || pending service_will_start
   how=$(restart_command "$started")
-  [[ "$(head -n 1 "$started" 2>/dev/null)" == "$wanted" ]] || pending "$how: what it runs with has changed"
-  passes_readiness_check || pending "$how: it is not ready"
+  [[ "$(head -n 1 "$started" 2>/dev/null)" == "$wanted" ]] || pending service_outdated command="$how"
+  passes_readiness_check || pending service_needs_restart command="$how"
 }
 
 start_or_restart() {
@@ -135,13 +135,13 @@ restart_with_new_release() {
   reset_failed
   systemctl --no-block restart "$unit"
   wait_until_ready
-  die 'the previous release does not start, so this node runs the new one again'
+  die previous_release_does_not_start
 }
 
 check_reloaded() {
   : "${unit?}" "${run?}"
   skip_if_inactive
-  [[ -e "$run/reloaded-$unit" ]] || pending 'reads its settings again'
+  [[ -e "$run/reloaded-$unit" ]] || pending service_will_reload
 }
 
 reload_service() {
@@ -153,7 +153,7 @@ reload_service() {
 }
 
 check_stopped() {
-  if is_active; then pending 'is stopped'; fi
+  if is_active; then pending service_will_stop; fi
 }
 
 stop_service() {
@@ -173,9 +173,15 @@ show_status() {
   : "${unit?}"
   local state
   state=$(systemctl is-active "$unit") || true
-  [[ "$state" == active ]] || pending "$state"
-  passes_readiness_check >/dev/null 2>&1 || pending 'active, not ready'
-  echo "since $(systemctl show -P ActiveEnterTimestamp "$unit")"
+  case "$state" in
+    active) ;;
+    inactive) pending service_inactive ;;
+    failed) pending service_failed ;;
+    activating) pending service_activating ;;
+    *) pending_with_output "$state" ;;
+  esac
+  passes_readiness_check >/dev/null 2>&1 || pending service_active_not_ready
+  say service_active_since time="$(systemctl show -P ActiveEnterTimestamp "$unit")"
 }
 
 show_log() {

@@ -1,6 +1,7 @@
 #!/bin/bash
 # Runs the scripts of a step (steps/step.h). Each runs in a subshell, so it can end with `exit` and set any variable.
 # An action ends at the first command that fails; a check does not.
+source common.sh
 
 require_systemd() {
   : "${status_without?}"
@@ -28,7 +29,7 @@ run_action() {
   (eval "$step_action")
   local output
   output=$(run_check) && return 0
-  echo "the step was executed, but its check still reports: $output" >&2
+  echo "$(say check_still_reports)$output" >&2
   return 1
 }
 

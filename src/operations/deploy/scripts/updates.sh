@@ -6,7 +6,7 @@
 source apt.sh
 
 check_package_lists() {
-  [[ -n "$(find /var/lib/apt/lists -maxdepth 0 -mtime -1)" ]] || pending 'will be updated, because they are older than a day'
+  [[ -n "$(find /var/lib/apt/lists -maxdepth 0 -mtime -1)" ]] || pending will_be_updated
 }
 
 update_package_lists() {
@@ -43,13 +43,13 @@ pending_updates() {
 check_updates() {
   local updates
   updates=$(pending_updates)
-  [[ -z "$updates" ]] || pending "$updates"
+  [[ -z "$updates" ]] || pending_with_output "$updates"
 }
 
 install_updates() {
   local names output
   mapfile -t names < <(pending_updates | cut -d' ' -f1 | sort -u)
-  output=$(apt_get install -y --only-upgrade --no-install-recommends "${names[@]}" 2>&1) || die "$(tail -n 5 <<<"$output")"
+  output=$(apt_get install -y --only-upgrade --no-install-recommends "${names[@]}" 2>&1) || die_with_output "$(tail -n 5 <<<"$output")"
 }
 
 # Restarts a service that still uses the old libraries, since only some packages restart their services. Starts it if a
@@ -65,7 +65,7 @@ run_with_updates() {
 # A check of the installation's health between two hosts, as a step. $probe: its script.
 check_gate() {
   : "${probe?}"
-  (eval "$probe") >/dev/null 2>&1 || pending 'will be checked'
+  (eval "$probe") >/dev/null 2>&1 || pending will_be_checked
 }
 
 pass_gate() {

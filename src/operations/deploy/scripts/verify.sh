@@ -17,8 +17,8 @@ within() {
 # $ready: a script that succeeds when the service is ready.
 verify_service() {
   : "${unit?}" "${ready?}"
-  systemctl is-active --quiet "$unit" || die "is $(systemctl is-active "$unit"); look at journalctl -u $unit"
-  within 15 eval "$ready" || die 'runs, but is not ready'
+  systemctl is-active --quiet "$unit" || die service_not_active state="$(systemctl is-active "$unit")" unit="$unit"
+  within 15 eval "$ready" || die service_not_ready
 }
 
 # $replicas: the names of $count replicas, as a list of SQL.
@@ -30,7 +30,7 @@ replicas_stream() {
 
 verify_database_replication() {
   cd / || exit
-  within 30 replicas_stream || die "not all $count replicas are connected"
+  within 30 replicas_stream || die replicas_not_connected count="$count"
 }
 
 cache_replicates() {
@@ -38,7 +38,7 @@ cache_replicates() {
 }
 
 verify_cache_replication() {
-  within 30 cache_replicates || die 'Redis is neither a connected replica nor a primary with replicas'
+  within 30 cache_replicates || die cache_does_not_replicate
 }
 
 sentinels_have_quorum() {
@@ -47,13 +47,13 @@ sentinels_have_quorum() {
 }
 
 verify_sentinel_quorum() {
-  within 30 sentinels_have_quorum || die 'the Sentinels cannot reach each other or the primary'
+  within 30 sentinels_have_quorum || die sentinels_lack_quorum
 }
 
 verify_leader() {
   : "${binary?}" "${port?}"
   within 15 "$binary" health --ready --for-writes --server "http://127.0.0.1:$port" ||
-    die 'changes are not possible on this node: check the other nodes'
+    die node_refuses_changes
 }
 
 nodes_are_up() {
@@ -66,13 +66,13 @@ nodes_are_up() {
 }
 
 verify_balancer() {
-  within 15 nodes_are_up || die 'a node is not available to it: see its statistics page'
+  within 15 nodes_are_up || die balancer_misses_node
 }
 
 verify_virtual_address() {
   : "${binary?}" "${url?}" "${address?}"
   within 15 "$binary" health --ready --server "$url" ||
-    die "no response from $address: check which load balancer has the address"
+    die virtual_address_silent address="$address"
 }
 
 has_address() {
@@ -115,14 +115,14 @@ verify_entry_points() {
   : "${binary?}" "${user?}" "${settings?}" "${urls?}" "${balancers?}"
   local url report balancer address
   for url in $urls; do
-    within 15 "$binary" health --ready --server "$url" || die "$url is not ready"
+    within 15 "$binary" health --ready --server "$url" || die entry_point_not_ready url="$url"
   done
   cd / || exit
-  report=$(runuser -u "$user" -- "$binary" probe --config "$settings" --server "${urls// /,}" 2>&1) || die "$report"
+  report=$(runuser -u "$user" -- "$binary" probe --config "$settings" --server "${urls// /,}" 2>&1) || die_with_output "$report"
   for balancer in $balancers; do
     for address in "$balancer" $(getent ahosts "$balancer" | cut -d ' ' -f 1); do
       awk -v address="$address" '$2 == address { found = 1 } END { exit !found }' <<<"$report" || continue
-      echo "the nodes see $address instead of the address of a client: add it to server.trusted_proxies"
+      say client_address_hidden address="$address"
       exit 3
     done
   done
@@ -161,6 +161,6 @@ verify_protocol_ports() {
     [[ -n "$protocol" ]] || continue
     if [[ "$kind" == grpc ]]; then check=answers_grpc; else check=answers_as_node; fi
     within 5 "$check" "$address" "$port" "$ca" ||
-      die "no node answers clients of $protocol on port $port of $address: check the firewalls and the logs of the nodes"
+      die protocol_port_silent protocol="$protocol" port="$port" address="$address"
   done <<<"$endpoints"
 }

@@ -11,6 +11,7 @@
 #include "base/errors.h"
 #include "base/text/text.h"
 #include "operations/deploy/files/node_service.h"
+#include "operations/deploy/scripts/errors.h"
 #include "operations/deploy/steps/errors.h"
 #include "operations/deploy/steps/shell_script.h"
 #include "operations/deploy/steps/systemd_services.h"
@@ -93,7 +94,7 @@ Stage backup_stage(const Topology& topology, const Run& run, const std::vector<s
                                    ShellVariables{{"needed", fmt::to_string(fmt::join(needed, " "))}};
   for (const std::string& host : topology.app.hosts) {
     stage.steps.push_back({.host = host,
-                           .name = "backup of the data",
+                           .name = errors::StepMakeBackup{},
                            .check = host_script("backups", "check_backup_before_run", variables),
                            .action = host_script("backups", "back_up_before_run", variables),
                            .undo = "",
@@ -132,7 +133,8 @@ Result<KeptBackup> upload_backup(const Hosts& hosts, const Path& file, std::uint
   TRY(const ProcessResult result,
       connection->run(as_root(host_script("backups", "receive_and_verify_backup", variables)), until));
   if (!result.good())
-    return fail(errors::BackupRefusedByHost{.file = file.string(), .host = host, .output = trim(result.errors)});
+    return fail(
+        errors::BackupRefusedByHost{.file = file.string(), .host = host, .output = message_of_script(result.errors)});
   if (auto found = kept_backup(result.output, host, there)) return *std::move(found);
   return fail(errors::UnexpectedBackupOutput{.host = host, .output = result.output});
 }
@@ -150,7 +152,7 @@ Result<FetchedBackup> create_and_fetch_backup(const Hosts& hosts, const Path& fo
     const ShellVariables variables = backup_variables(hosts.topology, there);
     const auto result = ask(hosts, host, host_script("backups", "create_backup", variables));
     if (!result || !result->good()) {
-      add_error(none, host, result ? ErrorValue(trim(result->errors)) : ErrorValue(result.error()));
+      add_error(none, host, result ? message_of_script(result->errors) : ErrorValue(result.error()));
       continue;
     }
     auto backup = kept_backup(result->output, host, there);
@@ -172,7 +174,7 @@ Result<std::string> changed_since(const Hosts& hosts, const KeptBackup& backup) 
   const std::string script = host_script("backups", "show_changes", backup_variables(hosts.topology, backup.file));
   TRY(const ProcessResult result, ask(hosts, backup.host, script));
   if (result.good()) return result.output;
-  return fail(errors::ScriptFailedOnHost{.host = backup.host, .output = trim(result.errors)});
+  return fail(errors::ScriptFailedOnHost{.host = backup.host, .output = message_of_script(result.errors)});
 }
 
 RestoreStages stages_to_restore(const Topology& topology, const KeptBackup& backup, const Release& target,
@@ -191,11 +193,12 @@ RestoreStages stages_to_restore(const Topology& topology, const KeptBackup& back
                                                          {"target_binary", target.folder() + "/bin/config-center"},
                                                          {"members", members_of(topology)},
                                                          {"data", topology.app.data_dir}};
-  const ShellVariables download{{"marker", run.kept() + "/fetched"}, {"message", "will be downloaded"}};
+  const ShellVariables download{{"marker", run.kept() + "/fetched"},
+                                {"phrase", std::string(errors::WillBeDownloaded::kReason)}};
 
   out.before.push_back({.name = "download the backup",
                         .steps = {{.host = backup.host,
-                                   .name = "backup " + backup.name,
+                                   .name = errors::StepCopyBackup{.backup = backup.name},
                                    .check = host_script("common", "check_marker", download),
                                    .action = host_script("common", "set_marker", download),
                                    .undo = "",
@@ -206,7 +209,7 @@ RestoreStages stages_to_restore(const Topology& topology, const KeptBackup& back
   Stage restore{.name = std::string(kRestoreStage)};
   for (const std::string& host : topology.app.hosts) {
     put.steps.push_back({.host = host,
-                         .name = "backup " + backup.name,
+                         .name = errors::StepCopyBackup{.backup = backup.name},
                          .check = host_script("backups", "check_received", variables),
                          .action = host_script("backups", "receive_backup", variables),
                          .undo = host_script("backups", "delete_backup", variables),
@@ -215,7 +218,7 @@ RestoreStages stages_to_restore(const Topology& topology, const KeptBackup& back
     stop.steps.push_back(
         stopped_step({.component = "app", .host = host, .unit = std::string(kServiceUnit), .ready = ""}));
     compare.steps.push_back({.host = host,
-                             .name = "changes since the backup",
+                             .name = errors::StepChangesSinceBackup{},
                              .check = host_script("backups", "check_changes_recorded", variables),
                              .action = host_script("backups", "record_changes", variables),
                              .undo = host_script("backups", "delete_recorded_changes", variables),
@@ -223,7 +226,7 @@ RestoreStages stages_to_restore(const Topology& topology, const KeptBackup& back
                              .timeout = kStateTimeout});
     restore.steps.push_back(
         {.host = host,
-         .name = "data of " + backup.name,
+         .name = errors::StepRestoreBackup{.backup = backup.name},
          .check = host_script("backups", "check_restored", variables),
          .action = host_script("backups", "restore_data", variables),
          .undo = host_script("backups", "undo_restore", variables),
@@ -261,7 +264,7 @@ Stage observers_after_restore(const Topology& topology, const Site& site, std::u
                                  {"data", topology.app.data_dir}};
   for (const std::string& host : site.observers) {
     stage.steps.push_back({.host = host,
-                           .name = "restored data",
+                           .name = errors::StepRestoredData{},
                            .check = host_script("observer_data", "check_observer_data", variables),
                            .action = host_script("observer_data", "set_observer_data_aside", variables),
                            .undo = host_script("observer_data", "put_observer_data_back", variables),

@@ -2,6 +2,7 @@
 
 #include "base/crypto/crypto.h"
 #include "operations/deploy/files/database.h"
+#include "operations/deploy/steps/errors.h"
 #include "operations/deploy/steps/shell_script.h"
 
 namespace cc::deploy {
@@ -60,7 +61,7 @@ Step roles_step(const Topology& topology, const Secrets& secrets) {
   const ShellVariables variables = database_variables(*topology.database) +
                                    ShellVariables{{"checksum", sha256_hex(sql)}, {"host", topology.database->primary}};
   return {.host = topology.database->primary,
-          .name = "roles and database of PostgreSQL",
+          .name = errors::StepDatabaseRoles{},
           .check = host_script("database", "check_roles", variables),
           .action = host_script("database", "create_roles", variables + ShellVariables{{"statements", sql}}),
           .undo = ""};
@@ -72,7 +73,7 @@ Step copy_step(const Topology& topology, const Host& replica) {
                                                               {"rewinding", connection_to_rewind(topology, replica)},
                                                               {"slot", replication_slot(replica.name)}};
   return {.host = replica.name,
-          .name = "copy of the primary's data",
+          .name = errors::StepDatabaseCopy{},
           .check = host_script("database", "check_copy", variables),
           .action = host_script("database", "copy_primary", variables),
           .undo = "",

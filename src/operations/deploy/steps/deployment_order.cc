@@ -11,6 +11,8 @@
 #include "operations/deploy/files/monitoring.h"
 #include "operations/deploy/files/node_service.h"
 #include "operations/deploy/hosts/external_servers.h"
+#include "operations/deploy/scripts/errors.h"
+#include "operations/deploy/steps/errors.h"
 #include "operations/deploy/steps/file_step.h"
 #include "operations/deploy/steps/install.h"
 #include "operations/deploy/steps/membership.h"
@@ -48,7 +50,7 @@ Stage removed_services_stage(const DesiredState& desired, bool nodes) {
                                    {"node_unit", std::string(kServiceUnit)},
                                    {"data", desired.topology.app.data_dir}};
     stage.steps.push_back({.host = host.name,
-                           .name = nodes ? "removed nodes" : "removed services",
+                           .name = nodes ? Phrase(errors::StepRemovedNodes{}) : Phrase(errors::StepRemovedServices{}),
                            .check = host_script("removed_services", "check_removed_services", variables),
                            .action = nodes ? host_script("removed_services", "stop_removed_node", variables)
                                            : host_script("removed_services", "stop_removed_services", variables),
@@ -186,7 +188,7 @@ Stages stages_to_restart(const DesiredState& desired, const std::vector<Service>
   Stages stages = staged(desired.topology, services, [&](const Service& service) {
     Step step = with_files_unchanged(desired, service);
     const ShellVariables variables{{"marker", fmt::format("{}/restarted-{}", desired.run.kept(), service.unit)},
-                                   {"message", "will be restarted"}};
+                                   {"phrase", std::string(errors::WillBeRestarted::kReason)}};
     step.check = host_script("common", "check_marker", variables);
     step.action += host_script("common", "set_marker", variables);
     return step;

@@ -202,7 +202,7 @@ TEST_F(FailedUpgrade, KeepsTheNewReleaseOnNodesThatThePreviousOneCannotStart) {
   ASSERT_TRUE(undone) << undone.error().message;
   EXPECT_FALSE(undone->good()) << "the operator must see it";
   EXPECT_THAT(undone->errors, testing::HasSubstr("written by a newer version"));
-  EXPECT_THAT(undone->errors, testing::HasSubstr("this node runs the new one again"));
+  EXPECT_THAT(in_english(message_of_script(undone->errors)), testing::HasSubstr("this node runs the new one again"));
   EXPECT_EQ(std::filesystem::read_symlink(directory.path() / "current").string(), "releases/0.2.0-2");
   EXPECT_FALSE(read_file(kept / "started/config-center.service")) << "the next deployment restarts it";
 }

@@ -8,6 +8,7 @@
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
+#include "base/error_json.h"
 #include "base/text/text.h"
 #include "operations/deploy/files/node_service.h"
 #include "operations/deploy/steps/data_restore.h"
@@ -28,11 +29,12 @@ json::object to_json(const Record& record) {
   for (const Outcome& each : record.outcomes) {
     outcomes.push_back({{"stage", each.stage},
                         {"host", each.host},
-                        {"step", each.step},
+                        {"step", in_english(each.step)},
+                        {"step_phrase", each.step.json()},
                         {"state", to_string(each.state)},
-                        {"message", each.message},
+                        {"message", in_english(each.message)},
+                        {"message_phrase", each.message.json()},
                         {"took_ms", each.took.count()}});
-    if (!each.error.reason.empty()) outcomes.back().as_object()["error"] = ErrorValue(each.error).json();
   }
   return {{"number", record.number},
           {"operation", record.operation},
@@ -54,13 +56,13 @@ std::optional<Outcome::State> state_of(std::string_view text) {
   return std::nullopt;
 }
 
-Error error_of_step(const json::object& step) {
-  const auto* error = step.if_contains("error");
-  if (error == nullptr || !error->is_object()) return {};
-  const auto* values = error->get_object().if_contains("values");
-  if (values == nullptr || !values->is_object()) return {};
-  return restore_error(Code::unavailable, text_of(error->get_object(), "reason"), values->get_object(),
-                       text_of(step, "message"));
+// The English text, unless this release makes the same of the phrase beside it.
+ErrorValue stored_phrase(const json::object& step, const std::string& name) {
+  const std::string english = text_of(step, name);
+  const auto* phrase = step.if_contains(name + "_phrase");
+  if (phrase == nullptr) return english;
+  const ErrorValue restored = error_from_problem(json::object{{"message", english}, {"sentence", *phrase}});
+  return in_english(restored) == english ? restored : ErrorValue(english);
 }
 
 Result<Record> from_json(const Path& file, std::string_view text) {
@@ -94,11 +96,10 @@ Result<Record> from_json(const Path& file, std::string_view text) {
     if (!state || took == nullptr || !took->is_int64()) return broken("steps");
     record.outcomes.push_back({.stage = text_of(step, "stage"),
                                .host = text_of(step, "host"),
-                               .step = text_of(step, "step"),
+                               .step = stored_phrase(step, "step"),
                                .state = *state,
-                               .message = text_of(step, "message"),
-                               .took = std::chrono::milliseconds(took->get_int64()),
-                               .error = error_of_step(step)});
+                               .message = stored_phrase(step, "message"),
+                               .took = std::chrono::milliseconds(took->get_int64())});
   }
   return record;
 }
@@ -107,11 +108,11 @@ Result<Record> from_json(const Path& file, std::string_view text) {
 
 bool left_nodes_running(const Record& record) {
   if (record.result != "failed") return true;  // also an interrupted one, of which nothing is known
-  const std::string service = fmt::format("service {}", kServiceUnit);
+  const std::string service = in_english(errors::StepService{.unit = kServiceUnit});
   std::map<std::string, Outcome::State> nodes;  // the last state of each host
   for (const Outcome& each : record.outcomes) {
     const bool was_executed = each.took.count() > 0;
-    if (each.step == service && was_executed) nodes[each.host] = each.state;
+    if (in_english(each.step) == service && was_executed) nodes[each.host] = each.state;
   }
   return std::ranges::any_of(nodes, [](const auto& node) { return node.second != Outcome::State::undone; });
 }

@@ -31,7 +31,7 @@ TEST_F(DeploymentRecordsTest, RoundTrip) {
   EXPECT_EQ(record.release, "r1");
   ASSERT_EQ(record.outcomes.size(), 1u);
   EXPECT_EQ(record.outcomes[0].state, Outcome::State::failed);
-  EXPECT_EQ(record.outcomes[0].message, "no \"room\"");
+  EXPECT_EQ(in_english(record.outcomes[0].message), "no \"room\"");
   EXPECT_EQ(records.next_number(), 2u);
 }
 

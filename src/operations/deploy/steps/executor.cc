@@ -28,19 +28,13 @@ struct Planned {
   const Step* step;
 };
 
-Outcome outcome_of(const Planned& planned, State state, std::string message = {}, milliseconds took = {}) {
+Outcome outcome_of(const Planned& planned, State state, ErrorValue message = "", milliseconds took = {}) {
   return {.stage = planned.stage->name,
           .host = planned.step->host,
           .step = planned.step->name,
           .state = state,
           .message = std::move(message),
           .took = took};
-}
-
-Outcome outcome_of(const Planned& planned, State state, const Error& error, milliseconds took) {
-  Outcome outcome = outcome_of(planned, state, error.message, took);
-  outcome.error = error;
-  return outcome;
 }
 
 // The checks of several steps as one script. After the output of each check, a line contains its exit status.
@@ -72,7 +66,7 @@ Result<std::vector<Outcome>> check(Connection& connection, const std::vector<Pla
     if (end == std::string_view::npos) {
       return fail(errors::StepsNotChecked{.host = host, .cause = trim(finished.errors)});
     }
-    const std::string message(trim(rest.substr(0, end)));
+    const std::string_view output = rest.substr(0, end);
     rest.remove_prefix(end + 1 + mark.size());
     const std::string_view status = trim(rest.substr(0, rest.find('\n')));
     rest.remove_prefix(std::min(rest.find('\n') + 1, rest.size()));
@@ -80,7 +74,7 @@ Result<std::vector<Outcome>> check(Connection& connection, const std::vector<Pla
                                   status == "0"                              ? State::unchanged
                                   : status == std::to_string(kChangedByHand) ? State::changed_by_hand
                                                                              : State::planned,
-                                  status == "0" ? "" : message));
+                                  message_of_script(status == "0" ? "" : output)));
   }
   return outcomes;
 }
@@ -239,8 +233,8 @@ class StageExecutor {
   static Result<> run_script(Connection& connection, std::string_view script, const Deadline& until) {
     TRY(const ProcessResult finished, connection.run(as_root(script), until));
     if (finished.good()) return {};
-    const std::string_view said = trim(finished.errors);
-    if (!said.empty()) return fail(Code::unavailable, std::string(said));
+    if (!trim(finished.errors).empty())
+      return fail(Code::unavailable, Error(errors::Other{.text = message_of_script(finished.errors)}));
     return fail(errors::ScriptFailed{.status = finished.status});
   }
 
@@ -249,7 +243,8 @@ class StageExecutor {
     const Mono began = hosts_.clock.now();
     const auto undone = run_script(host, script, {hosts_.clock, began + planned.step->timeout});
     const auto took = std::chrono::duration_cast<milliseconds>(hosts_.clock.now() - began);
-    if (undone) return note(outcome_of(planned, State::undone, starts_again ? "started again" : "", took));
+    if (undone)
+      return note(outcome_of(planned, State::undone, starts_again ? ErrorValue(errors::StepStartedAgain{}) : "", took));
     Error error = undone.error();
     if (starts_again) error = std::move(error).with_context(errors::NotStartedAgain{});
     note(outcome_of(planned, State::undo_failed, error, took));
@@ -321,13 +316,9 @@ Result<ExecutionResult> carry_out(const Hosts& hosts, const Stages& stages, bool
   Result<> untouched;
   for (const Outcome& each : found) {
     if (each.state != State::changed_by_hand) continue;
-    constexpr std::string_view kFile = "file ";
-    const ErrorValue step = each.step.starts_with(kFile)
-                                ? ErrorValue(errors::FileStep{.path = each.step.substr(kFile.size())})
-                                : ErrorValue(each.step);
     Error error = untouched ? Error(errors::FilesChangedByHand{}) : untouched.error();
     untouched = fail(std::move(error).with_advice(
-        errors::OnIndentedLine{.text = errors::ErrorOfHost{.host = each.host, .cause = step}}));
+        errors::OnIndentedLine{.text = errors::ErrorOfHost{.host = each.host, .cause = each.step}}));
   }
   TRYV(untouched);
   StageExecutor running(hosts, stop, tell);

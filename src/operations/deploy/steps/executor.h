@@ -24,11 +24,11 @@ struct Outcome {
     undone,
     undo_failed,  // undoing the step failed as well
   };
-  std::string stage, host, step;
+  std::string stage, host;
+  ErrorValue step = "";
   State state = State::unchanged;
-  std::string message;  // the changes, or the error
+  ErrorValue message = "";  // the changes, or the error
   std::chrono::milliseconds took{};
-  Error error = {};  // if the message is that of an error
 };
 std::string_view to_string(Outcome::State state) noexcept;
 

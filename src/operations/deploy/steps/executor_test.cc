@@ -40,20 +40,21 @@ class ExecutorTest : public testing::Test {
   // Creates a file. Undo deletes it.
   static Step make(const std::string& host, const std::string& file) {
     return {.host = host,
-            .name = file,
+            .name = named(file),
             .check = "[ -e " + file + " ] && exit 0\necho " + file + " is made; exit 1\n",
             .action = "touch " + file + "\n",
             .undo = "rm " + file + "\n"};
   }
   static Step broken(const std::string& host) {
-    return {.host = host, .name = "broken", .check = "exit 1", .action = "echo 'no room' >&2; exit 1\n", .undo = ""};
+    return {
+        .host = host, .name = named("broken"), .check = "exit 1", .action = "echo 'no room' >&2; exit 1\n", .undo = ""};
   }
 
   ExecutionResult carry(const Stages& stages, bool undo = true) {
     auto carried = carry_out(
         hosts(), stages, undo, [this] { return stop; },
         [this](const Outcome& each) {
-          reported.push_back(each.host + " " + each.step + " " + std::string(to_string(each.state)));
+          reported.push_back(each.host + " " + in_english(each.step) + " " + std::string(to_string(each.state)));
         });
     EXPECT_TRUE(carried) << carried.error().message;
     return carried ? *std::move(carried) : ExecutionResult{.outcomes = {}, .good = false};
@@ -80,7 +81,7 @@ TEST_F(ExecutorTest, PlanNamesAllUnreachableHosts) {
 
 TEST_F(ExecutorTest, RepeatsLocalChecksOnlyOnHostsThatItHasChanged) {
   const auto counted = [](const std::string& host) {
-    return Step{.host = host, .name = "counted", .check = "printf x >>checks", .action = "", .undo = ""};
+    return Step{.host = host, .name = named("counted"), .check = "printf x >>checks", .action = "", .undo = ""};
   };
   EXPECT_TRUE(carry({{.name = "first", .steps = {make("a", "one")}},
                      {.name = "second", .steps = {counted("a"), counted("b"), make("c", "two")}, .is_local = true}})
@@ -94,7 +95,7 @@ TEST_F(ExecutorTest, ReportsAHostWithoutSystemdOnce) {
   std::error_code error;
   if (std::filesystem::exists("/run/systemd/system", error)) GTEST_SKIP() << "this machine has systemd";
   const Step service{
-      .host = "a", .name = "service x", .check = "true", .action = "", .undo = "", .needs_systemd = true};
+      .host = "a", .name = named("service x"), .check = "true", .action = "", .undo = "", .needs_systemd = true};
   const auto found = plan(hosts(), {{.name = "services", .steps = {service, service}}});
   ASSERT_FALSE(found);
   EXPECT_THAT(found.error().message, testing::StartsWith("a has no systemd"));
@@ -107,7 +108,7 @@ TEST_F(ExecutorTest, PlanListsPendingStepsAndChangesNothing) {
   ASSERT_TRUE(found) << found.error().message;
   EXPECT_EQ((*found)[0].state, State::unchanged);
   EXPECT_EQ((*found)[1].state, State::planned);
-  EXPECT_EQ((*found)[1].message, "new is made");
+  EXPECT_EQ(in_english((*found)[1].message), "new is made");
   EXPECT_EQ((*found)[2].host, "b");
   EXPECT_FALSE(has("a", "new"));
 }
@@ -131,7 +132,7 @@ TEST_F(ExecutorTest, FailureStopsLaterStagesAndRollsBackInReverseOrder) {
   EXPECT_FALSE(carried.good);
   EXPECT_THAT(reported, ElementsAre("a x begun", "a x done", "a y begun", "a y done", "a broken begun",
                                     "a broken failed", "a y undone", "a x undone"));
-  EXPECT_THAT(carried.outcomes[2].message, HasSubstr("no room"));
+  EXPECT_THAT(in_english(carried.outcomes[2].message), HasSubstr("no room"));
   EXPECT_FALSE(has("a", "x") || has("a", "y") || has("a", "z") || has("b", "x"));
 }
 
@@ -166,7 +167,7 @@ TEST_F(ExecutorTest, ReportsAFailedRollback) {
   step.undo = "echo 'it is gone' >&2; exit 1\n";
   const ExecutionResult carried = carry({{.name = "one", .steps = {step, broken("a")}}});
   EXPECT_EQ(carried.outcomes.back().state, State::undo_failed);
-  EXPECT_THAT(carried.outcomes.back().message, HasSubstr("it is gone"));
+  EXPECT_THAT(in_english(carried.outcomes.back().message), HasSubstr("it is gone"));
 }
 
 TEST_F(ExecutorTest, FailsIfAStepHasNoEffect) {
@@ -174,7 +175,7 @@ TEST_F(ExecutorTest, FailsIfAStepHasNoEffect) {
   step.action = "true\n";
   const ExecutionResult carried = carry({{.name = "one", .steps = {step}}});
   EXPECT_FALSE(carried.good);
-  EXPECT_THAT(carried.outcomes[0].message, HasSubstr("its check still reports: x is made"));
+  EXPECT_THAT(in_english(carried.outcomes[0].message), HasSubstr("its check still reports: x is made"));
 }
 
 TEST_F(ExecutorTest, StartsNothingIfAManualChangeWouldBeLost) {

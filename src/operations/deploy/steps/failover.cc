@@ -7,6 +7,7 @@
 #include "base/text/text.h"
 #include "operations/deploy/files/cache.h"
 #include "operations/deploy/files/database.h"
+#include "operations/deploy/scripts/errors.h"
 #include "operations/deploy/steps/errors.h"
 #include "operations/deploy/steps/shell_script.h"
 
@@ -15,13 +16,11 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr std::string_view kPromotion = "promote to primary of PostgreSQL";
-
 Step fence(const Topology& after, const std::string& old_primary) {
   const ShellVariables variables =
       database_variables(*after.database) + ShellVariables{{"successor", after.database->primary}};
   return {.host = old_primary,
-          .name = "stop the old primary of PostgreSQL",
+          .name = errors::StepStopOldPrimary{},
           .check = host_script("database", "check_fenced", variables),
           .action = host_script("database", "fence", variables),
           .undo = ""};
@@ -30,7 +29,7 @@ Step fence(const Topology& after, const std::string& old_primary) {
 Step promote(const Topology& after) {
   const ShellVariables variables = database_variables(*after.database);
   return {.host = after.database->primary,
-          .name = std::string(kPromotion),
+          .name = errors::StepPromoteDatabase{},
           .check = host_script("database", "check_promoted", variables),
           .action = host_script("database", "promote", variables),
           .undo = ""};
@@ -40,7 +39,7 @@ Stage no_replicas_stage(const Database& database) {
   Stage stage{.name = "new hosts of the database"};
   for (const std::string& host : hosts_of(database)) {
     stage.steps.push_back({.host = host,
-                           .name = "PostgreSQL is no replica",
+                           .name = errors::StepNoReplica{},
                            .check = host_script("database_move", "check_no_replica", database_variables(database)),
                            .action = host_script("database_move", "refuse_replica", database_variables(database)),
                            .undo = ""});
@@ -53,7 +52,7 @@ Step read_only_step(const Topology& before, const Host& successor) {
                                    ShellVariables{{"access_file", std::string(kDatabaseAccess)},
                                                   {"access", access_to_database(*before.database, successor)}};
   return {.host = before.database->primary,
-          .name = "make the old primary of PostgreSQL read-only",
+          .name = errors::StepReadOnlyPrimary{},
           .check = host_script("database_move", "check_read_only", variables),
           .action = host_script("database_move", "make_read_only", variables),
           .undo = host_script("database_move", "make_writable", variables)};
@@ -67,9 +66,9 @@ Step dump_step(const DesiredState& after, const Topology& before, const Host& su
                                                     {"password", after.secrets.database},
                                                     {"source", connection_to_database(before, successor)},
                                                     {"marker", after.run.kept() + "/database-moved"},
-                                                    {"message", "will be created"}};
+                                                    {"phrase", std::string(errors::WillBeCreated::kReason)}};
   return {.host = successor.name,
-          .name = "copy of the primary's data",
+          .name = errors::StepDatabaseCopy{},
           .check = host_script("common", "check_marker", variables),
           .action =
               host_script("database_move", "copy_database", variables) + host_script("common", "set_marker", variables),
@@ -90,7 +89,7 @@ Result<std::string> most_advanced_replica(const Hosts& hosts, const Database& da
     const auto at =
         result && result->good() ? parse_uint(trim(result->output), "position") : parse_uint("", "position");
     if (!at) {
-      const ErrorValue cause = result ? ErrorValue(trim(result->errors)) : ErrorValue(result.error());
+      const ErrorValue cause = result ? message_of_script(result->errors) : ErrorValue(result.error());
       none = std::move(none).with_advice(
           errors::AfterSemicolon{.text = errors::ErrorOfHost{.host = replica, .cause = cause}});
     } else if (best.empty() || *at > highest) {
@@ -139,7 +138,7 @@ std::string promoted_by_failed_failover(const std::vector<Record>& records) {
     const bool is_completed = !record.state.empty() || record.operation == "destroy";
     if (is_completed && record.result == "good") break;
     const auto promoted = std::ranges::find_if(record.outcomes, [](const Outcome& each) {
-      return each.step == kPromotion && each.state == Outcome::State::done;
+      return in_english(each.step) == in_english(errors::StepPromoteDatabase{}) && each.state == Outcome::State::done;
     });
     if (promoted != record.outcomes.end()) return promoted->host;
   }
@@ -148,12 +147,12 @@ std::string promoted_by_failed_failover(const std::vector<Record>& records) {
 
 Stages cache_failover(const Topology& topology, const Secrets& secrets, const Run& run) {
   const Host& host = topology.host(topology.cache->sentinels.front());
-  const ShellVariables variables =
-      cache_role_variables(topology, secrets, host) +
-      ShellVariables{{"marker", run.kept() + "/cache-failover"}, {"message", "will be selected by the Sentinels"}};
+  const ShellVariables variables = cache_role_variables(topology, secrets, host) +
+                                   ShellVariables{{"marker", run.kept() + "/cache-failover"},
+                                                  {"phrase", std::string(errors::WillBeSelected::kReason)}};
   Step step{
       .host = host.name,
-      .name = "promote another Redis to primary",
+      .name = errors::StepPromoteCache{},
       .check = host_script("common", "check_marker", variables),
       .action = host_script("cache_roles", "fail_over", variables) + host_script("common", "set_marker", variables),
       .undo = ""};

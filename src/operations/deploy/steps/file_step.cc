@@ -7,6 +7,7 @@
 #include <fmt/ranges.h>
 
 #include "base/text/text.h"
+#include "operations/deploy/steps/errors.h"
 #include "operations/deploy/steps/shell_script.h"
 #include "operations/deploy/steps/systemd_services.h"
 
@@ -54,7 +55,7 @@ Step file_step(const std::string& host, const RenderedFile& file, const Secrets&
                              {"validator", validator},
                              {"writer", file.once ? unit_of(file.path) : ""}};
   return {.host = host,
-          .name = "file " + file.path,
+          .name = errors::StepFile{.path = file.path},
           .check = file.once ? host_script("files", "check_created", place) : host_script("files", "check_file", all),
           .action = host_script("files", "write_file", all),
           .undo = host_script("files", "restore_file", place)};

@@ -6,6 +6,7 @@
 #include "operations/deploy/files/cache.h"
 #include "operations/deploy/files/database.h"
 #include "operations/deploy/files/node_service.h"
+#include "operations/deploy/steps/errors.h"
 #include "operations/deploy/steps/install_grafana.h"
 #include "operations/deploy/steps/package_files.h"
 #include "operations/deploy/steps/shell_script.h"
@@ -19,7 +20,7 @@ Step packages_step(const Topology& topology, const Host& host) {
       apt_variables(topology) +
       ShellVariables{{"packages", fmt::format("{}", fmt::join(packages_of(topology, host), " "))}};
   return {.host = host.name,
-          .name = "packages",
+          .name = errors::StepPackages{},
           .check = host_script("install", "check_packages", variables),
           .action = host_script("install", "install_packages", variables),
           .undo = "",
@@ -29,7 +30,7 @@ Step packages_step(const Topology& topology, const Host& host) {
 Step user_step(const Topology& topology, const Host& host) {
   const ShellVariables variables{{"service_folder", std::string(kServiceFolder)}, {"data", topology.app.data_dir}};
   return {.host = host.name,
-          .name = "user config-center and its folders",
+          .name = errors::StepUser{},
           .check = host_script("install", "check_user", variables),
           .action = host_script("install", "create_user", variables),
           .undo = ""};

@@ -2,8 +2,8 @@
 
 #include <filesystem>
 
-#include <fmt/format.h>
-
+#include "operations/deploy/scripts/errors.h"
+#include "operations/deploy/steps/errors.h"
 #include "operations/deploy/steps/package_files.h"
 #include "operations/deploy/steps/shell_script.h"
 
@@ -18,18 +18,19 @@ ShellVariables grafana_variables(const Topology& topology) {
                                                   {"file", std::string(kUploadedGrafana)}};
 }
 
-// Why the operator's files have no Grafana; empty if they have it.
-std::string missing_grafana_file(const Topology& topology) {
+// The variables of probe_grafana_file: why the operator's files have no Grafana, if they have none.
+ShellVariables missing_grafana_file(const Topology& topology) {
+  const auto problem = [](std::string_view phrase, const std::string& path) {
+    return ShellVariables{{"problem", std::string(phrase)}, {"path", path}};
+  };
   std::error_code error;
-  if (const std::string& file = topology.grafana->package; !file.empty()) {
-    if (std::filesystem::is_regular_file(file, error)) return "";
-    return fmt::format("there is no file {}: correct components.grafana.package, or omit it to use the repository",
-                       file);
-  }
+  if (const std::string& file = topology.grafana->package; !file.empty())
+    return problem(std::filesystem::is_regular_file(file, error) ? "" : errors::GrafanaFileMissing::kReason, file);
   for (const auto& each : std::filesystem::directory_iterator(topology.packages, error)) {
-    if (each.path().filename().string().starts_with("grafana_") && each.path().extension() == ".deb") return "";
+    if (each.path().filename().string().starts_with("grafana_") && each.path().extension() == ".deb")
+      return problem("", "");
   }
-  return fmt::format("{} has no file grafana_*.deb: add it, or remove components.grafana", topology.packages);
+  return problem(errors::GrafanaNotInPackages::kReason, topology.packages);
 }
 
 }  // namespace
@@ -40,7 +41,7 @@ Step grafana_step(const Topology& topology) {
                                    : !topology.packages.empty() ? "install_grafana_from_package_files"
                                                                 : "install_grafana_from_repository";
   Step step{.host = grafana.host,
-            .name = "package grafana",
+            .name = errors::StepGrafanaPackage{},
             .check = host_script("grafana", "check_grafana"),
             .action = host_script("grafana", install, grafana_variables(topology)),
             .undo = "",
@@ -52,7 +53,7 @@ Step grafana_step(const Topology& topology) {
 std::string grafana_source_script(const Topology& topology) {
   if (topology.grafana->package.empty() && topology.packages.empty())
     return host_script("grafana", "probe_grafana_repository", grafana_variables(topology));
-  return host_script("grafana", "probe_grafana_file", {{"problem", missing_grafana_file(topology)}});
+  return host_script("grafana", "probe_grafana_file", missing_grafana_file(topology));
 }
 
 }  // namespace cc::deploy

@@ -1,4 +1,5 @@
 #include "operations/deploy/files/node_service.h"
+#include "operations/deploy/steps/errors.h"
 #include "operations/deploy/steps/maintenance.h"
 #include "operations/deploy/steps/shell_script.h"
 
@@ -10,7 +11,7 @@ Stage cleaning_stage(const Topology& topology) {
       {"program_folder", std::string(kServiceFolder)}, {"kept", std::string(kKept)}, {"data", topology.app.data_dir}};
   for (const Host& host : topology.hosts) {
     stage.steps.push_back({.host = host.name,
-                           .name = "files that are no longer needed",
+                           .name = errors::StepLeftovers{},
                            .check = host_script("cleaning", "check_leftovers", variables),
                            .action = host_script("cleaning", "delete_leftovers", variables),
                            .undo = ""});
@@ -25,7 +26,7 @@ Stage report_stage(const Topology& topology, const Run& run) {
                                  {"marker", run.kept() + "/reported"}};
   for (const Host& host : topology.hosts) {
     stage.steps.push_back({.host = host.name,
-                           .name = "metrics of the maintenance",
+                           .name = errors::StepMaintenanceMetrics{},
                            .check = host_script("cleaning", "check_reported", variables),
                            .action = host_script("cleaning", "report_maintenance", variables),
                            .undo = ""});

@@ -3,6 +3,8 @@
 #include "operations/deploy/files/database.h"
 #include "operations/deploy/files/load_balancer.h"
 #include "operations/deploy/files/node_service.h"
+#include "operations/deploy/hosts/errors.h"
+#include "operations/deploy/steps/errors.h"
 #include "operations/deploy/steps/maintenance.h"
 #include "operations/deploy/steps/shell_script.h"
 #include "operations/deploy/topology/sites.h"
@@ -18,7 +20,7 @@ Step archive_step(const Database& database) {
   const ShellVariables variables =
       database_variables(database) + ShellVariables{{"name", database.database}, {"owner", database.username}};
   return {.host = database.primary,
-          .name = "archive in PostgreSQL",
+          .name = errors::StepArchive{},
           .check = host_script("maintenance_databases", "check_archive", variables),
           .action = host_script("maintenance_databases", "maintain_archive", variables),
           .undo = "",
@@ -32,7 +34,7 @@ Probe same_state(const Topology& topology) {
   for (const std::string& host : topology.app.hosts)
     servers += (servers.empty() ? "" : ",") + node_url(topology, topology.host(host));
   return {.host = topology.app.hosts.front(),
-          .name = "all nodes have the same state",
+          .name = errors::CheckSameState{},
           .script =
               host_script("maintenance_databases", "compare_states",
                           node_variables() + ShellVariables{{"servers", servers}, {"warns", fmt::to_string(kWarns)}})};
@@ -43,7 +45,7 @@ Stage databases_stage(const Topology& topology, const Run& run) {
   const ShellVariables variables = node_variables() + ShellVariables{{"marker", run.kept() + "/kept-up"}};
   for (const std::string& host : all_nodes(topology)) {
     stage.steps.push_back({.host = host,
-                           .name = "state of the node",
+                           .name = errors::StepNodeState{},
                            .check = host_script("maintenance_databases", "check_node_state", variables),
                            .action = host_script("maintenance_databases", "maintain_node_state", variables),
                            .undo = "",

@@ -4,6 +4,7 @@
 #include "operations/deploy/files/cache.h"
 #include "operations/deploy/files/database.h"
 #include "operations/deploy/files/node_service.h"
+#include "operations/deploy/steps/errors.h"
 #include "operations/deploy/steps/install.h"
 #include "operations/deploy/steps/maintenance.h"
 #include "operations/deploy/steps/package_files.h"
@@ -27,7 +28,7 @@ Step update_step(const Topology& topology, const Secrets& secrets, const Host& h
       action += host_script("updates", "run_with_updates", {{"unit", service.unit}}) + wait_until_ready(service);
   }
   return {.host = host.name,
-          .name = "security updates",
+          .name = errors::StepSecurityUpdates{},
           .check = host_script("updates", "check_updates", variables),
           .action = std::move(action),
           .undo = "",
@@ -70,7 +71,7 @@ Stage package_lists_stage(const Topology& topology) {
       continue;
     }
     stage.steps.push_back({.host = host.name,
-                           .name = "package lists",
+                           .name = errors::StepPackageLists{},
                            .check = host_script("updates", "check_package_lists"),
                            .action = host_script("updates", "update_package_lists", apt_variables(topology)),
                            .undo = "",

@@ -5,6 +5,7 @@
 #include "base/system/host_port.h"
 #include "operations/deploy/files/monitoring.h"
 #include "operations/deploy/files/node_service.h"
+#include "operations/deploy/steps/errors.h"
 #include "operations/deploy/steps/shell_script.h"
 #include "operations/deploy/topology/node_ids.h"
 #include "operations/deploy/topology/sites.h"
@@ -40,7 +41,7 @@ Stage joining_stage_of(const Topology& topology, std::string name, const std::ve
         ShellVariables{{"raft_address", host_and_port(topology.host(host).address, app.raft_port)},
                        {"observer", yes_or_no(!is_among(host, app.hosts))}};
     stage.steps.push_back({.host = contact_node(app),
-                           .name = fmt::format("add node {} on {} to the cluster", number, host),
+                           .name = errors::StepAddNode{.node = number, .host = host},
                            .check = host_script("membership", "check_added", variables),
                            .action = host_script("membership", "add_node", variables),
                            .undo = host_script("membership", "remove_node_if_added", variables)});
@@ -63,7 +64,7 @@ Stage leaving_stage(const Topology& topology) {
   Stage stage{.name = "leaving"};
   for (const auto& [host, number] : app.left) {
     stage.steps.push_back({.host = contact_node(app),
-                           .name = fmt::format("remove node {} of {} from the cluster", number, host),
+                           .name = errors::StepRemoveNode{.node = number, .host = host},
                            .check = host_script("membership", "check_removed", member_variables(topology, number)),
                            .action = host_script("membership", "remove_node", member_variables(topology, number)),
                            .undo = ""});

@@ -8,6 +8,7 @@
 #include <fmt/ranges.h>
 
 #include "base/crypto/crypto.h"
+#include "operations/deploy/steps/errors.h"
 #include "operations/deploy/steps/shell_script.h"
 
 namespace cc::deploy {
@@ -35,7 +36,7 @@ Step package_files_step(const Topology& topology, const Host& host) {
                                                {"fingerprint", fingerprint(topology.packages)},
                                                {"uploaded", std::string(kUploaded)}};
   return {.host = host.name,
-          .name = "package files",
+          .name = errors::StepPackageFiles{},
           .check = host_script("install", "check_package_files", variables),
           .action = host_script("install", "install_package_files", variables),
           .undo = "",

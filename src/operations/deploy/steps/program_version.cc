@@ -103,8 +103,9 @@ Stage release_stage(const Topology& topology, const Release& release) {
                                                {"uploaded", there},
                                                {"depends", release.dependencies}};
   for (const std::string& host : all_nodes(topology)) {
-    Step step{
-        .host = host, .name = "release " + release.name, .check = host_script("release", "check_release", variables)};
+    Step step{.host = host,
+              .name = errors::StepRelease{.release = release.name},
+              .check = host_script("release", "check_release", variables)};
     if (release.package.empty()) {
       step.action = host_script("release", "refuse_missing_release", variables);
     } else {

@@ -3,6 +3,7 @@
 #include "operations/deploy/files/cache.h"
 #include "operations/deploy/files/database.h"
 #include "operations/deploy/files/node_service.h"
+#include "operations/deploy/steps/errors.h"
 #include "operations/deploy/steps/package_files.h"
 #include "operations/deploy/steps/shell_script.h"
 #include "operations/deploy/topology/sites.h"
@@ -41,11 +42,12 @@ Stage removal_stage(const Topology& topology, bool keep_data) {
     action += host_script("removal", "restore_original_files", kept);
     if (!keep_data) action += data_of(topology, host);
     action += host_script("removal", "forget_deployments", kept);
-    stage.steps.push_back({.host = host.name,
-                           .name = keep_data ? "files of the installation" : "files and data of the installation",
-                           .check = host_script("removal", "check_installation_removed", kept),
-                           .action = std::move(action),
-                           .undo = ""});
+    stage.steps.push_back(
+        {.host = host.name,
+         .name = keep_data ? Phrase(errors::StepRemoveFiles{}) : Phrase(errors::StepRemoveFilesAndData{}),
+         .check = host_script("removal", "check_installation_removed", kept),
+         .action = std::move(action),
+         .undo = ""});
   }
   return stage;
 }

@@ -4,8 +4,11 @@
 #include <ranges>
 #include <set>
 
+#include <boost/json/object.hpp>
 #include <fmt/format.h>
 
+#include "base/errors.h"
+#include "base/text/text.h"
 #include "embedded/host_scripts.h"
 
 namespace cc::deploy {
@@ -38,6 +41,17 @@ std::string with_sourced_files(std::string_view name, std::set<std::string_view>
 std::string functions_of(std::string_view file) {
   std::set<std::string_view> included;
   return with_sourced_files(fmt::format("{}.sh", file), included);
+}
+
+// The separators of ASCII, as `say` writes them: begin, reason, then a separator before each NAME=VALUE, end.
+constexpr char kPhraseBegins = '\x1e', kPhraseField = '\x1f', kPhraseEnds = '\x1d';
+
+ErrorValue said_phrase(std::string_view text) {
+  const std::vector<std::string_view> words = split(text, kPhraseField);
+  boost::json::object values;
+  for (const std::string_view word : words | std::views::drop(1))
+    values[word.substr(0, word.find('='))] = word.substr(word.find('=') + 1);
+  return restore_error(Code::unavailable, text.substr(0, text.find(kPhraseField)), std::move(values));
 }
 
 }  // namespace
@@ -74,6 +88,20 @@ std::string host_script(std::string_view file, std::string_view function, const 
     script += fmt::format("{}={}\n", name, shell_word(value));
   // A command that asks a question must not wait for an answer.
   return fmt::format("{}{} </dev/null\n", script, function);
+}
+
+ErrorValue message_of_script(std::string_view output) {
+  output = trim(output);
+  if (!output.contains(kPhraseBegins)) return output;
+  Error all = errors::Other{.text = ""};
+  while (!output.empty()) {
+    const std::size_t begin = output.find(kPhraseBegins), end = output.find(kPhraseEnds, begin);
+    if (end == std::string_view::npos) return std::move(all).with_advice(output);
+    if (begin > 0) all = std::move(all).with_advice(output.substr(0, begin));
+    all = std::move(all).with_advice(said_phrase(output.substr(begin + 1, end - begin - 1)));
+    output.remove_prefix(end + 1);
+  }
+  return all;
 }
 
 std::string as_root(std::string_view script) {

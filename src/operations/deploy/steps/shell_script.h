@@ -6,6 +6,8 @@
 #include <utility>
 #include <vector>
 
+#include "base/error.h"
+
 namespace cc::deploy {
 
 // Quotes the text as one word.
@@ -29,6 +31,10 @@ std::string yes_or_no(bool value);
 // process. A function begins with `: "${name?}"` for each variable that it needs. If there is no such file, the script
 // fails.
 std::string host_script(std::string_view file, std::string_view function, const ShellVariables& variables = {});
+
+// What a script has printed, without blanks around it. The parts that `say` of scripts/common.sh has written are
+// phrases; the output of other programs stays as it is.
+ErrorValue message_of_script(std::string_view output);
 
 // Runs the script with bash as root. It ends at the first command that fails. Uses sudo without a password if the user
 // is not root. In "postgresql/VERSION" and "postgresql@VERSION", VERSION is replaced by the version of the host's

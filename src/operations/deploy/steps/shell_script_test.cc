@@ -19,9 +19,22 @@ class HostScript : public testing::Test {
 
 TEST_F(HostScript, PassesAnyTextAsAValue) {
   const std::string text = "it's $(touch x) `touch x` \\ \"a\"\nend-of-text\n*";
-  const ProcessResult finished = run(host_script("common", "check_marker", {{"marker", "none"}, {"message", text}}));
+  const ProcessResult finished = run(host_script("common", "echo \"$text\"", {{"text", text}}));
   EXPECT_EQ(finished.output, text + "\n");
   EXPECT_FALSE(read_file(directory.path() / "x"));
+}
+
+TEST_F(HostScript, SaysPhrasesBetweenTheOutputOfPrograms) {
+  const ErrorValue message = message_of_script(
+      run(host_script("common", "echo before; say file_validation_failed output=\"$text\"; echo after",
+                      {{"text", "a=b\n%s"}}))
+          .output);
+  EXPECT_EQ(sentence_of(message, ErrorLanguage::english), "before\nits validation failed: a=b\n%s\nafter");
+  EXPECT_EQ(sentence_of(message, ErrorLanguage::chinese), "before\n校验失败：a=b\n%s\nafter");
+}
+
+TEST_F(HostScript, KeepsOutputThatOnlyLooksLikeAPhrase) {
+  EXPECT_EQ(sentence_of(message_of_script(" a \x1e b\n"), ErrorLanguage::english), "a \x1e b");
 }
 
 TEST_F(HostScript, FailsWithoutItsFileItsFunctionOrAVariable) {

@@ -14,6 +14,11 @@
 
 namespace cc::deploy {
 
+// Names and messages are phrases, which the command line prints in its language. JSON has them in English.
+inline std::string in_english(const ErrorValue& text) {
+  return sentence_of(text, ErrorLanguage::english);
+}
+
 // A local file that the step needs on the host. A folder is uploaded as a .tar.
 struct Upload {
   Path from;
@@ -28,7 +33,7 @@ struct Download {
 
 struct Step {
   std::string host;  // name of the host
-  std::string name;  // "file /etc/haproxy/haproxy.cfg"
+  Phrase name;       // "file /etc/haproxy/haproxy.cfg"
   // Status 0: nothing to do. kChangedByHand: the file was changed manually. Otherwise the step is pending, and the
   // output shows the changes. It changes nothing, and also works on a new host.
   std::string check;

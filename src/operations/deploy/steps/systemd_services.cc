@@ -13,6 +13,7 @@
 #include "operations/deploy/files/monitoring.h"
 #include "operations/deploy/files/monitoring_tls.h"
 #include "operations/deploy/files/node_service.h"
+#include "operations/deploy/steps/errors.h"
 #include "operations/deploy/steps/shell_script.h"
 #include "operations/deploy/topology/sites.h"
 
@@ -179,7 +180,7 @@ Step running_step(const Service& service, const RenderedFiles& files, std::strin
                                                   {"wanted", fingerprint(service, files, release)},
                                                   {"rereads_all", yes_or_no(service.rereads == Service::Rereads::all)}};
   return {.host = service.host,
-          .name = "service " + service.unit,
+          .name = errors::StepService{.unit = service.unit},
           .check = host_script("services", "check_running", variables),
           .action = host_script("services", "start_or_restart", variables),
           .undo = host_script("services", "stop_if_it_was_inactive", variables),
@@ -191,7 +192,7 @@ std::optional<Step> reloaded_step(const Service& service, const Run& run) {
   if (service.rereads == Service::Rereads::nothing) return std::nullopt;
   const ShellVariables variables = service_variables(service) + ShellVariables{{"run", run.kept()}};
   return Step{.host = service.host,
-              .name = "service " + service.unit,
+              .name = errors::StepService{.unit = service.unit},
               .check = host_script("services", "check_reloaded", variables),
               .action = host_script("services", "reload_service", variables),
               .undo = "",
@@ -201,7 +202,7 @@ std::optional<Step> reloaded_step(const Service& service, const Run& run) {
 Step stopped_step(const Service& service) {
   const ShellVariables variables = service_variables(service);
   return {.host = service.host,
-          .name = "service " + service.unit,
+          .name = errors::StepService{.unit = service.unit},
           .check = host_script("services", "check_stopped", variables),
           .action = host_script("services", "stop_service", variables),
           .undo = host_script("services", "start_as_before", variables),

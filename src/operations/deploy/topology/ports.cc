@@ -74,7 +74,6 @@ std::vector<TakenPort> ports_of(const Topology& topology, std::string_view host)
     const bool of_site = !topology.app.site.empty() && place.starts_with("load_balancer.");
     all.push_back({.port = port,
                    .owner = owner,
-                   .whose = sentence_of(owner, ErrorLanguage::english),
                    .place = fmt::format("{}.{}", of_site ? "sites." + topology.app.site : "components", place),
                    .for_clients = for_clients});
   };

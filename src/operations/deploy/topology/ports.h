@@ -39,8 +39,7 @@ std::vector<BalancedPort> balanced_ports(const Topology& topology);
 
 struct TakenPort {
   Port port = 0;
-  ErrorValue owner;   // for errors
-  std::string whose;  // the same in English: "the node's Raft"
+  ErrorValue owner;   // "the node's Raft"
   std::string place;  // in the topology: "components.app.raft_port"
   bool for_clients = false;
 };

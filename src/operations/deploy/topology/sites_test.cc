@@ -152,7 +152,7 @@ TEST_F(Sites, ThatAreLeftOutHaveNoStepsAndNotTheLock) {
   topology.sites.front().left_out = true;
   for (const Stage& stage : stages(7)) {
     for (const Step& step : stage.steps)
-      EXPECT_FALSE(step.host.starts_with("sg") || step.name.contains("sg1")) << step.name;
+      EXPECT_FALSE(step.host.starts_with("sg") || in_english(step.name).contains("sg1")) << in_english(step.name);
   }
   EXPECT_EQ(host_of_lock(topology).name, "monitor1");
 }

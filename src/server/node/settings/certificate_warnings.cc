@@ -2,11 +2,10 @@
 
 #include <algorithm>
 
-#include <fmt/format.h>
-
 #include "base/system/local_addresses.h"
 #include "base/text/text.h"
 #include "net/http/server.h"
+#include "server/node/settings/errors.h"
 #include "server/node/settings/settings.h"
 
 namespace cc::node {
@@ -44,33 +43,33 @@ bool leads_to(const std::vector<std::string>& names, const std::vector<std::stri
 
 }  // namespace
 
-std::string warning_of(const Certificate& certificate, Wall now) {
+std::optional<Phrase> warning_of(const Certificate& certificate, Wall now) {
   constexpr std::chrono::days kTimeToRenew{14};  // the same as in the alert ConfigCenterCertificateExpiring
   const std::optional<Wall> from = certificate.facts.from, until = certificate.facts.until;
   if (from && *from > now) {
-    return fmt::format(
-        "{}: the certificate {} is valid from {} on, and clients refuse it until then; the clock of this machine "
-        "says {}: correct the one that is wrong, here or where the certificate was made",
-        certificate.setting, certificate.file, format_time(*from), format_time(now));
+    return errors::WarningCertificateNotYetValid{
+        .setting = certificate.setting, .file = certificate.file, .time = format_time(*from), .now = format_time(now)};
   }
-  if (!until || *until > now + kTimeToRenew) return "";
-  const bool expired = *until <= now;
-  return fmt::format("{}: the certificate {} {} at {}{}; renew it", certificate.setting, certificate.file,
-                     expired ? "expired" : "expires", format_time(*until), expired ? ", and clients refuse it" : "");
+  if (!until || *until > now + kTimeToRenew) return std::nullopt;
+  if (*until <= now) {
+    return errors::WarningCertificateExpired{
+        .setting = certificate.setting, .file = certificate.file, .time = format_time(*until)};
+  }
+  return errors::WarningCertificateExpires{
+      .setting = certificate.setting, .file = certificate.file, .time = format_time(*until)};
 }
 
-std::string warning_of_names(const Settings& settings, const std::vector<Certificate>& all) {
+std::optional<Phrase> warning_of_names(const Settings& settings, const std::vector<Certificate>& all) {
   const auto certificate = std::ranges::find(all, kOfServer, &Certificate::setting);
-  if (certificate == all.end()) return "";
+  if (certificate == all.end()) return std::nullopt;
   const std::vector<std::string> hosts = hosts_of_clients(settings.server.host);
   const CertificateInfo& facts = certificate->facts;
-  if (std::ranges::any_of(hosts, [&](const std::string& host) { return facts.is_for(host); })) return "";
-  if (leads_to(facts.names, hosts)) return "";
-  return fmt::format(
-      "{}: the certificate {} is for {}, and for no name or address of this machine ({}); clients that "
-      "connect to it directly refuse it",
-      kOfServer, certificate->file,
-      facts.names.empty() ? "no name at all" : fmt::format("{}", fmt::join(facts.names, ", ")), fmt::join(hosts, ", "));
+  if (std::ranges::any_of(hosts, [&](const std::string& host) { return facts.is_for(host); })) return std::nullopt;
+  if (leads_to(facts.names, hosts)) return std::nullopt;
+  const ErrorValue names =
+      facts.names.empty() ? ErrorValue(errors::WarningCertificateNoName{}) : ErrorValue(facts.names);
+  return errors::WarningCertificateOtherNames{
+      .setting = kOfServer, .file = certificate->file, .names = names, .hosts = hosts};
 }
 
 std::vector<Certificate> certificates_of(const Settings& settings) {

@@ -1,12 +1,14 @@
 // Warnings about expiring or unsuitable TLS certificates of a node.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "base/clock.h"
 #include "base/crypto/certificate.h"
+#include "base/error.h"
 
 namespace cc::node {
 
@@ -18,13 +20,12 @@ struct Certificate {
   CertificateInfo facts;
 };
 
-// A warning that the certificate has expired, is not valid yet, or expires within two weeks, and what to do; ""
-// otherwise.
-std::string warning_of(const Certificate& certificate, Wall now);
+// A warning that the certificate has expired, is not valid yet, or expires within two weeks, and what to do.
+std::optional<Phrase> warning_of(const Certificate& certificate, Wall now);
 
-// A warning that the certificate of server.tls contains no name or address by which clients reach this machine; "" if
+// A warning that the certificate of server.tls contains no name or address by which clients reach this machine; none if
 // it contains one, or if this cannot be determined. May send DNS queries: can block for seconds.
-std::string warning_of_names(const Settings& settings, const std::vector<Certificate>& all);
+std::optional<Phrase> warning_of_names(const Settings& settings, const std::vector<Certificate>& all);
 
 // Reads the certificates that the settings name. Omits unreadable files.
 std::vector<Certificate> certificates_of(const Settings& settings);

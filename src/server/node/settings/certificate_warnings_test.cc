@@ -16,13 +16,17 @@ Certificate certificate_for(std::vector<std::string> names, Wall now) {
           .facts = {.from = now - 1h, .until = now + 24h * 90, .names = std::move(names)}};
 }
 
+std::string english_warning(const std::optional<Phrase>& warning) {
+  return warning ? sentence_of(*warning, ErrorLanguage::english) : "";
+}
+
 TEST(Certificates, ReportInvalidAndExpiringCertificates) {
   const Wall now = SystemClock().wall();
   Certificate certificate = certificate_for({"app1"}, now);
-  EXPECT_EQ(warning_of(certificate, now), "");
-  EXPECT_THAT(warning_of(certificate, now + 24h * 80), HasSubstr("expires at"));
-  EXPECT_THAT(warning_of(certificate, now + 24h * 91), HasSubstr("expired at"));
-  EXPECT_THAT(warning_of(certificate, now - 2h), HasSubstr("clock"));
+  EXPECT_EQ(english_warning(warning_of(certificate, now)), "");
+  EXPECT_THAT(english_warning(warning_of(certificate, now + 24h * 80)), HasSubstr("expires at"));
+  EXPECT_THAT(english_warning(warning_of(certificate, now + 24h * 91)), HasSubstr("expired at"));
+  EXPECT_THAT(english_warning(warning_of(certificate, now - 2h)), HasSubstr("clock"));
 }
 
 TEST(Certificates, ReportCertificatesForAnotherHost) {
@@ -30,11 +34,12 @@ TEST(Certificates, ReportCertificatesForAnotherHost) {
   Settings settings{};
   settings.server.host = "127.0.0.1";
   for (const char* own : {"127.0.0.1", "localhost"})
-    EXPECT_EQ(warning_of_names(settings, {certificate_for({"elsewhere.invalid", own}, now)}), "") << own;
-  EXPECT_THAT(warning_of_names(settings, {certificate_for({"elsewhere.invalid"}, now)}),
+    EXPECT_EQ(english_warning(warning_of_names(settings, {certificate_for({"elsewhere.invalid", own}, now)})), "")
+        << own;
+  EXPECT_THAT(english_warning(warning_of_names(settings, {certificate_for({"elsewhere.invalid"}, now)})),
               HasSubstr("/etc/server.pem is for elsewhere.invalid"));
-  EXPECT_THAT(warning_of_names(settings, {certificate_for({}, now)}), HasSubstr("no name"));
-  EXPECT_EQ(warning_of_names(settings, {}), "") << "plain HTTP";
+  EXPECT_THAT(english_warning(warning_of_names(settings, {certificate_for({}, now)})), HasSubstr("no name"));
+  EXPECT_EQ(english_warning(warning_of_names(settings, {})), "") << "plain HTTP";
 }
 
 }  // namespace

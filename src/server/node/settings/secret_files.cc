@@ -72,13 +72,13 @@ Result<> check_secret_files(const Settings& settings) {
   return {};
 }
 
-std::vector<std::string> warnings_of_secret_files(const Settings& settings) {
-  std::vector<std::string> all;
+std::vector<Error> warnings_of_secret_files(const Settings& settings) {
+  std::vector<Error> all;
   std::optional<Path> reported;  // reports a settings file only once
   for (const SecretFile& each : all_of(settings)) {
     if ((mode_for_others(each.file) & S_IROTH) == 0 || reported == each.file) continue;
     reported = each.file;
-    all.push_back(readable_by_all(each).message);
+    all.push_back(readable_by_all(each));
   }
   return all;
 }

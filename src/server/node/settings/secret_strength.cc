@@ -5,8 +5,6 @@
 #include <set>
 #include <utility>
 
-#include <fmt/format.h>
-
 #include "base/crypto/crypto.h"
 #include "server/identity/password.h"
 #include "server/node/settings/errors.h"
@@ -52,16 +50,14 @@ std::optional<Phrase> weakness_of(std::string_view secret) {
   return {};
 }
 
-std::vector<std::string> guessable_secrets(const Settings& settings) {
-  std::vector<std::string> all;
+std::vector<ErrorValue> guessable_secrets(const Settings& settings) {
+  std::vector<ErrorValue> all;
   if (!settings.production()) return all;
   for (const auto& [name, secret] : {std::pair("security.jwt_secret", &settings.security.jwt_secret),
                                      std::pair("security.encryption_key", &settings.security.encryption_key),
                                      std::pair("raft.secret", &settings.raft.secret)}) {
     if (const auto why = weakness_of(*secret); !secret->empty() && why)
-      all.push_back(
-          fmt::format("{} {}: make another with openssl rand -hex 32; docs/operators/security.md says how to change it",
-                      name, sentence_of(*why, ErrorLanguage::english)));
+      all.emplace_back(errors::WarningWeakSecret{.name = name, .weakness = *why});
   }
   return all;
 }

@@ -2,9 +2,10 @@
 #pragma once
 
 #include <optional>
-#include <string>
 #include <string_view>
 #include <vector>
+
+#include "base/error.h"
 
 namespace cc::node {
 
@@ -18,6 +19,6 @@ bool is_well_known(std::string_view secret);
 std::optional<Phrase> weakness_of(std::string_view secret);
 
 // In production: a warning for each weak secret, with what to do.
-std::vector<std::string> guessable_secrets(const Settings& settings);
+std::vector<ErrorValue> guessable_secrets(const Settings& settings);
 
 }  // namespace cc::node

@@ -2,6 +2,7 @@
 
 #include <boost/asio/ip/address.hpp>
 
+#include "server/node/settings/errors.h"
 #include "server/node/settings/secret_strength.h"
 #include "server/node/settings/settings.h"
 
@@ -16,22 +17,17 @@ bool is_loopback(const std::string& host) {
 
 }  // namespace
 
-std::vector<std::string> security_warnings(const Settings& settings) {
-  std::vector<std::string> all;
+std::vector<ErrorValue> security_warnings(const Settings& settings) {
+  std::vector<ErrorValue> all;
   const auto& server = settings.server;
   if (settings.production() && server.tls_certificate_file.empty() && !server.tls_ends_at_proxy &&
       !is_loopback(server.host)) {
-    all.emplace_back(
-        "other machines reach this node by plain HTTP: passwords, tokens and configs can be read on the network; set "
-        "server.tls.certificate_file and server.tls.key_file, or server.tls.ends_at_proxy: true if a proxy terminates "
-        "TLS");
+    all.emplace_back(errors::WarningPlainHttp{});
   }
   if (settings.security.anonymous_read && !is_loopback(server.host)) {
-    all.emplace_back(
-        "security.anonymous_read is on, and other machines reach this node: without a login they can read all configs "
-        "that are not secret; create access keys for programs, and turn it off");
+    all.emplace_back(errors::WarningAnonymousRead{});
   }
-  for (const std::string& weak : guessable_secrets(settings))
+  for (const ErrorValue& weak : guessable_secrets(settings))
     all.push_back(weak);
   return all;
 }

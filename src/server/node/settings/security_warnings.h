@@ -1,8 +1,9 @@
 // Warnings about settings that let other machines read or change configs without protection.
 #pragma once
 
-#include <string>
 #include <vector>
+
+#include "base/error.h"
 
 namespace cc::node {
 
@@ -10,6 +11,6 @@ struct Settings;
 
 // Warnings with what to do: about reading without a login on an address that other machines reach. In production also
 // about plain HTTP there, and about weak secrets.
-std::vector<std::string> security_warnings(const Settings& settings);
+std::vector<ErrorValue> security_warnings(const Settings& settings);
 
 }  // namespace cc::node

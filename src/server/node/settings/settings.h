@@ -190,7 +190,7 @@ Result<> check_settings(const Settings& settings);
 // production also those that every user can read. Accepts files that are mounted into containers. Part of
 // check_settings().
 Result<> check_secret_files(const Settings& settings);
-std::vector<std::string> warnings_of_secret_files(const Settings& settings);  // warns of those that every user can read
+std::vector<Error> warnings_of_secret_files(const Settings& settings);  // warns of those that every user can read
 
 // In development, adds the missing secrets. With a raft.secret they are derived from it, so all nodes of the group
 // have the same ones. Otherwise they are generated once and stored, mode 0600, under data_dir/secrets. Refuses what

@@ -42,6 +42,13 @@ class SettingsTest : public testing::Test {
   std::map<std::string, std::string> flags_, environment_;
 };
 
+std::vector<std::string> english_security_warnings(const Settings& settings) {
+  std::vector<std::string> all;
+  for (const ErrorValue& warning : security_warnings(settings))
+    all.push_back(sentence_of(warning, ErrorLanguage::english));
+  return all;
+}
+
 TEST_F(SettingsTest, HasDefaultsForASingleNode) {
   const auto settings = load("").value();
   EXPECT_EQ(settings.server.host, "127.0.0.1");
@@ -167,7 +174,7 @@ TEST_F(SettingsTest, FindsErrorsBeforeTheStart) {
 
 TEST_F(SettingsTest, WarnsOfANodeInProductionWithoutTls) {
   const auto exposures = [&](const std::string& server) {
-    return security_warnings(load("app_env: production\nserver: {" + server + "}").value());
+    return english_security_warnings(load("app_env: production\nserver: {" + server + "}").value());
   };
   EXPECT_THAT(exposures("host: 0.0.0.0"), testing::ElementsAre(HasSubstr("plain HTTP")));
   EXPECT_THAT(exposures("host: 10.0.0.21"), testing::SizeIs(1));
@@ -175,13 +182,13 @@ TEST_F(SettingsTest, WarnsOfANodeInProductionWithoutTls) {
   EXPECT_THAT(exposures("host: localhost"), testing::IsEmpty());
   EXPECT_THAT(exposures("host: 0.0.0.0, tls: {ends_at_proxy: true}"), testing::IsEmpty());
   EXPECT_THAT(exposures("host: 0.0.0.0, tls: {certificate_file: a, key_file: b}"), testing::IsEmpty());
-  EXPECT_THAT(security_warnings(load("server: {host: 0.0.0.0}").value()), testing::IsEmpty())
+  EXPECT_THAT(english_security_warnings(load("server: {host: 0.0.0.0}").value()), testing::IsEmpty())
       << "it is a development's";
 }
 
 TEST_F(SettingsTest, WarnsOfAnonymousReadsFromOtherMachines) {
   const auto exposures = [&](const std::string& host) {
-    return security_warnings(load("security: {anonymous_read: true}\nserver: {host: " + host + "}").value());
+    return english_security_warnings(load("security: {anonymous_read: true}\nserver: {host: " + host + "}").value());
   };
   EXPECT_THAT(exposures("0.0.0.0"), testing::ElementsAre(HasSubstr("security.anonymous_read")));
   EXPECT_THAT(exposures("127.0.0.1"), testing::IsEmpty());
@@ -411,7 +418,7 @@ TEST_F(SettingsTest, WarnsOfAGuessableSecretInUse) {
   ASSERT_TRUE(make_directories(settings.data_dir));
   ASSERT_TRUE(write_file(settings.data_dir / "state.db", ""));
   EXPECT_TRUE(check_secrets(settings));
-  EXPECT_THAT(security_warnings(settings), testing::ElementsAre(HasSubstr("security.encryption_key")));
+  EXPECT_THAT(english_security_warnings(settings), testing::ElementsAre(HasSubstr("security.encryption_key")));
 }
 
 TEST_F(SettingsTest, DoesNotReplaceAnUnusableSecret) {
