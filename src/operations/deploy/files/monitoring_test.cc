@@ -97,10 +97,10 @@ TEST(MonitoringFiles, ScrapeAllComponents) {
 TEST(MonitoringFiles, ScrapeSentinelsThroughAnExporter) {
   const auto targets = monitoring_content_on(with_grafana(), "monitor1", std::string(kTargetsFolder) + "sentinel.json");
   // An exporter runs on the same host if the component has one there, else on another host.
-  EXPECT_THAT(targets, HasSubstr(R"({"targets": ["10.0.0.42:9121"], "labels": {"host": "cache2", )"
-                                 R"("instance": "10.0.0.42:26379", "__param_target": "rediss://10.0.0.42:26379"}})"));
-  EXPECT_THAT(targets, HasSubstr(R"({"targets": ["10.0.0.41:9121"], "labels": {"host": "monitor1", )"
-                                 R"("instance": "10.0.0.51:26379", "__param_target": "rediss://10.0.0.51:26379"}})"));
+  EXPECT_THAT(targets, HasSubstr(R"({"targets":["10.0.0.42:9121"],"labels":{"host":"cache2",)"
+                                 R"("instance":"10.0.0.42:26379","__param_target":"rediss://10.0.0.42:26379"}})"));
+  EXPECT_THAT(targets, HasSubstr(R"({"targets":["10.0.0.41:9121"],"labels":{"host":"monitor1",)"
+                                 R"("instance":"10.0.0.51:26379","__param_target":"rediss://10.0.0.51:26379"}})"));
 }
 
 TEST(MonitoringFiles, IncludeEveryDashboard) {
@@ -133,7 +133,7 @@ TEST(MonitoringFiles, KeepPrometheusYmlWhenHostsAreAddedOrRemoved) {
   EXPECT_EQ(monitoring_content_on(topology, "monitor1", kPrometheus), before);
   EXPECT_THAT(monitoring_content_on(topology, "monitor1", std::string(kTargetsFolder) + "config-center.json"),
               HasSubstr(R"(,
-  {"targets": ["[fd00::24]:8849"], "labels": {"host": "app4"}}
+  {"targets":["[fd00::24]:8849"],"labels":{"host":"app4"}}
 ])"));
 }
 

@@ -71,17 +71,19 @@ std::string targets_file(const Topology& topology, const Job& job) {
     const auto& balancer = site != nullptr ? site->load_balancer : topology.load_balancer;
     const std::string address =
         host_and_port(topology.host(name).address, job.port != 0 ? job.port : balancer->stats_port);
-    std::string target = address, labels = site != nullptr ? fmt::format(R"(, "site": "{}")", site->name) : "";
+    std::string target = address;
+    boost::json::object labels{{"host", name}};
+    if (site != nullptr) labels["site"] = site->name;
     if (job.asked_by != 0) {
       const auto exporters = hosts_of(*topology.cache);
       const std::string& exporter = is_among(name, exporters) ? name : exporters.front();
       target = host_and_port(topology.host(exporter).address, job.asked_by);
-      labels += fmt::format(R"(, "instance": "{0}", "__param_target": "{1}://{0}")", address,
-                            speaks_tls(topology, *topology.cache) ? "rediss" : "redis");
+      labels["instance"] = address;
+      labels["__param_target"] =
+          fmt::format("{}://{}", speaks_tls(topology, *topology.cache) ? "rediss" : "redis", address);
     }
-    groups += fmt::format(R"({}
-  {{"targets": ["{}"], "labels": {{"host": "{}"{}}}}})",
-                          groups.empty() ? "" : ",", target, name, labels);
+    const boost::json::object group{{"targets", boost::json::array{target}}, {"labels", labels}};
+    groups += (groups.empty() ? "\n  " : ",\n  ") + boost::json::serialize(group);
   }
   return fmt::format("[{}\n]\n", groups);
 }
