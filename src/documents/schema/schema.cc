@@ -91,8 +91,9 @@ Schema::Schema(Subschemas all) : all_(std::make_shared<const Subschemas>(std::mo
 
 Result<Schema> Schema::parse(std::string_view text) {
   if (text.size() > kLargestSchema) {
-    return fail(errors::SchemaTooLarge{.size = format_size(text.size()), .limit = format_size(kLargestSchema)},
-                fmt::format(R"({{"size_bytes":{},"limit_bytes":{}}})", text.size(), kLargestSchema));
+    return fail(
+        errors::SchemaTooLarge{.size = format_size(text.size()), .limit = format_size(kLargestSchema)},
+        boost::json::serialize(boost::json::object{{"size_bytes", text.size()}, {"limit_bytes", kLargestSchema}}));
   }
   TRY(Subschemas all, compile(text));
   return Schema(std::move(all));

@@ -1,6 +1,6 @@
 #include "server/api/json_body.h"
 
-#include <fmt/format.h>
+#include <boost/json.hpp>
 
 #include "server/api/errors.h"
 
@@ -29,7 +29,7 @@ std::size_t max_values_in(std::string_view json) {
 Result<> check_cost(std::string_view json, JsonLimits limits) {
   if (json.size() > limits.bytes) {
     return fail(errors::JsonBodyTooLarge{.bytes = json.size(), .limit = limits.bytes},
-                fmt::format(R"({{"limit_bytes":{}}})", limits.bytes));
+                boost::json::serialize(boost::json::object{{"limit_bytes", limits.bytes}}));
   }
   if (max_values_in(json) > limits.values) {
     return fail(errors::JsonBodyTooManyValues{.limit = limits.values});

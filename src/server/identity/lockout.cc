@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include <boost/json.hpp>
 #include <fmt/format.h>
 
 #include "base/crypto/crypto.h"
@@ -76,7 +77,8 @@ Result<> Lockout::check_one(const std::string& who) {
   const auto left = entry->locked_until - clock_.now();
   if (left <= Mono::duration::zero()) return {};
   const auto seconds = std::chrono::ceil<std::chrono::seconds>(left).count();
-  return fail(errors::TooManyFailedLogins{.seconds = seconds}, fmt::format(R"({{"retry_after_seconds":{}}})", seconds));
+  return fail(errors::TooManyFailedLogins{.seconds = seconds},
+              boost::json::serialize(boost::json::object{{"retry_after_seconds", seconds}}));
 }
 
 void Lockout::failed(std::string_view user, std::string_view address) {

@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include <boost/json.hpp>
 #include <fmt/format.h>
 
 #include "base/crypto/crypto.h"
@@ -122,7 +123,8 @@ std::size_t line_of(std::string_view content, std::string_view part) {
 
 // Repeats the line of the error in its details.
 std::unexpected<Error> wrong(const auto& error) {
-  return fail(error, fmt::format(R"({{"line":{}}})", error.line.json().template to_number<std::size_t>()));
+  return fail(error, boost::json::serialize(
+                         boost::json::object{{"line", error.line.json().template to_number<std::size_t>()}}));
 }
 
 // The keys and values as a client reads them; the content passes check_format().

@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include <boost/json.hpp>
 #include <fmt/format.h>
 
 #include "base/text/text.h"
@@ -124,7 +125,7 @@ Task<http::Response> many_answer(service::Context& context, service::Call call, 
         {Code::exhausted,
          fmt::format("There are {} below this prefix, and a response has at most {}: use a longer prefix",
                      format_size(listing->content_bytes), format_size(context.limits.transfer)),
-         fmt::format(R"({{"limit_bytes":{}}})", context.limits.transfer)});
+         boost::json::serialize(boost::json::object{{"limit_bytes", context.limits.transfer}})});
   }
   const bool none = listing->count == 0 && !(show.keys && prefix.empty());
   http::Response response = read_answer(context, none ? 404 : 200, index);

@@ -4,6 +4,7 @@
 #include <utility>
 #include <vector>
 
+#include <boost/json.hpp>
 #include <fmt/format.h>
 
 #include "server/identity/address.h"
@@ -30,7 +31,7 @@ Result<> RateLimiter::admit(Mono now) {
     if (then - at > kAtOnce) {
       const std::int64_t seconds = (then - at - kAtOnce + kSecond - 1) / kSecond;
       return fail(errors::RateLimitExceeded{.limit = per_second_, .setting = setting_, .seconds = seconds},
-                  fmt::format(R"({{"retry_after_seconds":{}}})", seconds));
+                  boost::json::serialize(boost::json::object{{"retry_after_seconds", seconds}}));
     }
   } while (!done_at_.compare_exchange_weak(done, then, std::memory_order_relaxed));
   admitted_.fetch_add(1, std::memory_order_relaxed);

@@ -5,6 +5,7 @@
 #include <set>
 #include <utility>
 
+#include <boost/json.hpp>
 #include <fmt/format.h>
 
 #include "base/crypto/crypto.h"
@@ -163,7 +164,7 @@ Task<Result<>> put_items(Context& context, const Call& call, const std::vector<W
     total += item.content().size();
     if (total > context.limits.transfer) {
       co_return fail(errors::ChangeRequestTooLarge{.limit = format_size(context.limits.transfer)},
-                     fmt::format(R"({{"limit_bytes":{}}})", context.limits.transfer));
+                     boost::json::serialize(boost::json::object{{"limit_bytes", context.limits.transfer}}));
     }
     *into.add_items() = std::move(item);
   }

@@ -1,6 +1,6 @@
 #include "server/service/checks/content_check.h"
 
-#include <fmt/format.h>
+#include <boost/json.hpp>
 
 #include "base/crypto/crypto.h"
 #include "base/text/text.h"
@@ -22,7 +22,7 @@ Result<> check_size(const Limits& limits, std::string_view content, std::string_
   if (content.size() <= limits.content) return {};
   return fail(
       errors::ContentTooLarge{.name = name, .size = format_size(content.size()), .limit = format_size(limits.content)},
-      fmt::format(R"({{"size_bytes":{},"limit_bytes":{}}})", content.size(), limits.content));
+      boost::json::serialize(boost::json::object{{"size_bytes", content.size()}, {"limit_bytes", limits.content}}));
 }
 
 Result<> check_text(const Limits& limits, std::string_view text, std::string_view what) {

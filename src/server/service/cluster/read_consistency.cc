@@ -6,7 +6,7 @@
 #include <boost/asio/as_tuple.hpp>
 #include <boost/asio/deferred.hpp>
 #include <boost/asio/steady_timer.hpp>
-#include <fmt/format.h>
+#include <boost/json.hpp>
 
 #include "base/text/text.h"
 #include "server/service/cluster/errors.h"
@@ -48,7 +48,7 @@ Task<Result<>> await_revision(Context& context, SessionPtr session, Mono deadlin
                                                 .wanted = wanted,
                                                 .waited = format_duration(
                                                     std::chrono::ceil<std::chrono::milliseconds>(now - began))},
-                     fmt::format(R"({{"revision":{},"retry_after_seconds":1}})", has));
+                     boost::json::serialize(boost::json::object{{"revision", has}, {"retry_after_seconds", 1}}));
     }
     timer.expires_after(until - now);
     if (!waiter.waiting()) context.view.wait_for(waiter, wanted, woken.wake());

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include <fmt/format.h>
+#include <boost/json.hpp>
 
 #include "base/crypto/crypto.h"
 #include "base/text/text.h"
@@ -39,7 +39,7 @@ Result<> check_total(const Limits& limits, const std::vector<view::PackedPtr>& r
     total += release->content_size();
   if (total <= limits.transfer) return {};
   return fail(errors::ExportTooLarge{.size = format_size(total), .limit = format_size(limits.transfer)},
-              fmt::format(R"({{"size_bytes":{},"limit_bytes":{}}})", total, limits.transfer));
+              boost::json::serialize(boost::json::object{{"size_bytes", total}, {"limit_bytes", limits.transfer}}));
 }
 
 }  // namespace

@@ -6,7 +6,6 @@
 #include <utility>
 
 #include <boost/json.hpp>
-#include <fmt/format.h>
 
 #include "base/crypto/crypto.h"
 #include "base/error_json.h"
@@ -304,7 +303,7 @@ Result<std::vector<ZipEntry>> unpack(const Limits& limits, std::string_view zip)
     error = {error.code, std::move(shown), std::move(error.details)};
   if (error.code == Code::exhausted) {
     error = std::move(error).with_advice(errors::ImportLimitAdvice{});
-    error.details = fmt::format(R"({{"limit_bytes":{}}})", limits.transfer);
+    error.details = boost::json::serialize(boost::json::object{{"limit_bytes", limits.transfer}});
   }
   return fail(std::move(error));
 }

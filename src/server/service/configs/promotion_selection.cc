@@ -4,7 +4,7 @@
 #include <span>
 #include <utility>
 
-#include <fmt/format.h>
+#include <boost/json.hpp>
 
 #include "base/text/text.h"
 #include "server/service/configs/errors.h"
@@ -117,8 +117,9 @@ Result<std::map<std::string, PromotionJob>> jobs_for(const Context& context, con
     return fail(errors::PromotionConfigsNotFound{.place = from.prefix, .names = either_of(request.configs)});
   }
   if (size > context.limits.transfer) {
-    return fail(errors::PromotionTooLarge{.size = format_size(size), .limit = format_size(context.limits.transfer)},
-                fmt::format(R"({{"size_bytes":{},"limit_bytes":{}}})", size, context.limits.transfer));
+    return fail(
+        errors::PromotionTooLarge{.size = format_size(size), .limit = format_size(context.limits.transfer)},
+        boost::json::serialize(boost::json::object{{"size_bytes", size}, {"limit_bytes", context.limits.transfer}}));
   }
   for (auto& [key, job] : jobs) {
     job.reveals_source = may_reveal(*call.caller, job.from);

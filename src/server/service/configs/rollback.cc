@@ -4,7 +4,7 @@
 #include <limits>
 #include <utility>
 
-#include <fmt/format.h>
+#include <boost/json.hpp>
 
 #include "base/text/text.h"
 #include "server/service/authorization.h"
@@ -76,7 +76,7 @@ Result<> add_reversal(const Limits& limits, Reversal reversal, std::uint64_t& by
   bytes += reversal.then ? reversal.then->content.size() : 0;
   if (bytes > limits.transfer) {
     return fail(errors::RollbackTooLarge{.limit = format_size(limits.transfer)},
-                fmt::format(R"({{"limit_bytes":{}}})", limits.transfer));
+                boost::json::serialize(boost::json::object{{"limit_bytes", limits.transfer}}));
   }
   plan.configs.push_back(std::move(reversal));
   return {};

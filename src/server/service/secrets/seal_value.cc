@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include <fmt/format.h>
+#include <boost/json.hpp>
 
 #include "base/text/text.h"
 #include "server/service/authorization.h"
@@ -27,7 +27,7 @@ Result<std::string> seal_value(Context& context, const Call& call, const std::st
   if (value.empty()) return fail(errors::SealValueEmpty{});
   if (value.size() > kLongestValue) {
     return fail(errors::SealValueTooLarge{.limit = format_size(kLongestValue)},
-                fmt::format(R"({{"limit_bytes":{}}})", kLongestValue));
+                boost::json::serialize(boost::json::object{{"limit_bytes", kLongestValue}}));
   }
   const auto is_control = [](char c) {
     return static_cast<unsigned char>(c) < 0x20 && c != '\t' && c != '\n' && c != '\r';

@@ -2,6 +2,7 @@
 // that this was done with the current schemas.
 #include <algorithm>
 
+#include <boost/json.hpp>
 #include <fmt/format.h>
 
 #include "base/crypto/crypto.h"
@@ -37,7 +38,7 @@ Result<> check_expected_schema(const log::Expected* expected, const std::string&
   if (expected == nullptr) return {};
   const Revision revision = before ? before->revision : 0;
   if (expected->any() ? revision != 0 : expected->revision() == revision) return {};
-  const std::string details = fmt::format(R"({{"revision":{}}})", revision);
+  const std::string details = boost::json::serialize(boost::json::object{{"revision", revision}});
   if (!before) return fail(errors::ExpectedSchemaMissing{.pattern = pattern}, details);
   return fail(
       errors::SchemaChanged{
