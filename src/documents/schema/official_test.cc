@@ -50,7 +50,7 @@ void run_group(const std::string& draft, const std::string& file, const json::ob
 TEST(OfficialTests, PassUnlessTheirSchemaIsRejected) {
   const std::filesystem::path folder =
       std::getenv("JSON_SCHEMA_TESTS") ? std::getenv("JSON_SCHEMA_TESTS") : CC_JSON_SCHEMA_TESTS;
-  if (!std::filesystem::exists(folder)) GTEST_SKIP() << "json-schema-test-suite is not installed";
+  ASSERT_TRUE(std::filesystem::exists(folder)) << "json-schema-test-suite is not installed: run script/bootstrap";
   Count count;
   for (const std::string draft : {"draft4", "draft6", "draft7", "draft2019-09", "draft2020-12"}) {
     if (!std::filesystem::exists(folder / draft)) continue;

@@ -3,7 +3,6 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "base/system/process.h"
 #include "base/text/text.h"
 
 namespace cc::backup {
@@ -122,29 +121,19 @@ TEST(Cron, RunsARepeatedHourOnce) {
       << "each hour that passes";
 }
 
-// Compares schedules that both cron and systemd can express.
+// The times are those that `systemd-analyze calendar` prints for the same schedules.
 TEST(Cron, AgreesWithSystemd) {
-  const auto pairs =
-      std::to_array<std::pair<const char*, const char*>>({{"0 3 * * *", "*-*-* 03:00 UTC"},
-                                                          {"*/15 8-18 * * mon-fri", "Mon..Fri *-*-* 08..18:00/15 UTC"},
-                                                          {"0 0 1,15 * *", "*-*-01,15 00:00 UTC"},
-                                                          {"59 23 31 12 *", "*-12-31 23:59 UTC"},
-                                                          {"0 12 * * sun", "Sun *-*-* 12:00 UTC"}});
-  for (const auto& [cron, calendar] : pairs) {
-    const auto result = run_process({"env", "TZ=UTC", "systemd-analyze", "calendar", "--iterations=5",
-                                     "--base-time=2026-02-27 12:34:56 UTC", calendar},
-                                    "", {});
-    if (!result || !result->good()) GTEST_SKIP() << "systemd-analyze cannot be asked here";
-    std::vector<std::string> theirs;
-    for (const std::string_view line : split(result->output, '\n')) {
-      // "Next elapse: Sat 2026-02-28 03:00:00 UTC", "Iter. #2: …" or "Iteration #2: …".
-      const bool is_time = line.contains("Next elapse:") || line.contains("Iter");
-      const auto year = line.find("20");
-      if (is_time && year != std::string_view::npos && line.ends_with("UTC"))
-        theirs.push_back(fmt::format("{}T{}", line.substr(year, 10), line.substr(year + 11, 5)));
-    }
-    EXPECT_EQ(times(in_utc(cron), "2026-02-27T12:34:56Z", 5), theirs) << result->output;
-  }
+  const auto next = [](std::string_view cron) { return times(in_utc(cron), "2026-02-27T12:34:56Z", 5); };
+  EXPECT_THAT(next("0 3 * * *"), ElementsAre("2026-02-28T03:00", "2026-03-01T03:00", "2026-03-02T03:00",
+                                             "2026-03-03T03:00", "2026-03-04T03:00"));
+  EXPECT_THAT(next("*/15 8-18 * * mon-fri"), ElementsAre("2026-02-27T12:45", "2026-02-27T13:00", "2026-02-27T13:15",
+                                                         "2026-02-27T13:30", "2026-02-27T13:45"));
+  EXPECT_THAT(next("0 0 1,15 * *"), ElementsAre("2026-03-01T00:00", "2026-03-15T00:00", "2026-04-01T00:00",
+                                                "2026-04-15T00:00", "2026-05-01T00:00"));
+  EXPECT_THAT(next("59 23 31 12 *"), ElementsAre("2026-12-31T23:59", "2027-12-31T23:59", "2028-12-31T23:59",
+                                                 "2029-12-31T23:59", "2030-12-31T23:59"));
+  EXPECT_THAT(next("0 12 * * sun"), ElementsAre("2026-03-01T12:00", "2026-03-08T12:00", "2026-03-15T12:00",
+                                                "2026-03-22T12:00", "2026-03-29T12:00"));
 }
 
 }  // namespace

@@ -31,9 +31,10 @@ TEST(AddressPolicy, FollowsTheSettings) {
 }
 
 TEST(AddressPolicy, BlocksEachAddressOfTheMachineUnlessAllowed) {
-  const LocalAddresses own = local_addresses();
-  if (own.others.empty()) GTEST_SKIP() << "this machine has only loopback addresses";
-  for (const std::string& address : own.others) {
+  auto [addresses, others] = local_addresses();
+  addresses.insert(addresses.end(), others.begin(), others.end());
+  ASSERT_FALSE(addresses.empty());
+  for (const std::string& address : addresses) {
     if (address.starts_with("fe80:") || address.starts_with("169.254.")) continue;  // always blocked
     EXPECT_TRUE(check_address(AddressPolicy::everywhere, address)) << address;
     for (const AddressPolicy policy : {AddressPolicy::internet, AddressPolicy::private_networks}) {

@@ -48,7 +48,7 @@ std::string command_of(std::uint64_t id, std::size_t bytes) {
 // Proposes numbers that are unique among all rounds, sixteen at a time, until it is killed.
 TEST(KillTest, DISABLED_Victim) {
   const char* folder = std::getenv(kFolder);
-  if (folder == nullptr) GTEST_SKIP() << "only for the tests below";
+  ASSERT_NE(folder, nullptr) << "only the tests below start it";
   const std::uint64_t round = parse_uint(std::getenv(kRound), "round").value();
   const std::size_t bytes = parse_uint(std::getenv(kBytes), "bytes").value();
   FakeStateMachine machine(Path(folder) / "state");

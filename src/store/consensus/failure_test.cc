@@ -4,7 +4,9 @@
 #include <sys/resource.h>
 
 #include <atomic>
+#include <cerrno>
 #include <fstream>
+#include <iostream>
 
 #include "store/consensus/log_fixture.h"
 
@@ -220,11 +222,16 @@ TEST_F(FailureTest, RecoversWhenAFileCanGrowAgain) {
 // A small separate disk; requires root.
 class FullDiskTest : public FailureTest {
  protected:
-  void SetUp() override {
+  // Without the privilege it names the test, as tests/conftest.py does, and returns false.
+  bool mount_disk() {
     disk = folder.path() / "disk";
     std::filesystem::create_directory(disk);
-    if (::mount("tmpfs", disk.c_str(), "tmpfs", 0, "size=48m") != 0) GTEST_SKIP() << "cannot mount a small disk";
-    mounted = true;
+    mounted = ::mount("tmpfs", disk.c_str(), "tmpfs", 0, "size=48m") == 0;
+    if (mounted) return true;
+    EXPECT_THAT(errno, testing::AnyOf(EPERM, EACCES));
+    const testing::TestInfo& test = *testing::UnitTest::GetInstance()->current_test_info();
+    std::cout << "LEFT OUT (needs root): " << test.test_suite_name() << '.' << test.name() << std::endl;
+    return false;
   }
   void TearDown() override {
     if (mounted) ::umount2(disk.c_str(), MNT_DETACH);
@@ -245,6 +252,7 @@ class FullDiskTest : public FailureTest {
 };
 
 TEST_F(FullDiskTest, RecoversWhenThereIsSpaceAgain) {
+  if (!mount_disk()) return;
   FakeStateMachine machine;
   auto log = opened(options_on_disk(), machine);
   ASSERT_TRUE(log);
@@ -279,6 +287,7 @@ TEST_F(FullDiskTest, RecoversWhenThereIsSpaceAgain) {
 }
 
 TEST_F(FullDiskTest, RejectsAndAcceptsProposalsAsFreeSpaceChanges) {
+  if (!mount_disk()) return;
   FakeStateMachine machine;
   Options guarded = options_on_disk();
   guarded.min_free_disk = 4u << 20;

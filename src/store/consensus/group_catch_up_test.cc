@@ -100,10 +100,15 @@ TEST_F(CatchUpTest, NodeThatReachesAMajorityIsNotReadyWithoutALeader) {
   // The fault: node 1 reaches node 2, but gets no messages, because it does not listen at its address.
   nodes[1].options.listen = free_address();
   start(2);
-  start(1);
   const auto is_connected = [&] { return log(1).status().other_settings.size() == 1; };
-  ASSERT_TRUE(eventually(is_connected));
-  if (!log(1).status().catching_up) GTEST_SKIP() << "on this busy machine the node gave up before it was connected";
+  // On a busy machine it may give up before it is connected. Then it starts again, with twice the time.
+  while (true) {
+    start(1);
+    ASSERT_TRUE(eventually(is_connected));
+    if (log(1).status().catching_up) break;
+    stop(1);
+    ASSERT_LT(nodes[1].options.election_timeout *= 2, kTimeout);
+  }
   std::this_thread::sleep_for(6 * nodes[1].options.election_timeout);  // longer than it looks for a leader
   EXPECT_TRUE(log(1).status().catching_up || !is_connected());
 }

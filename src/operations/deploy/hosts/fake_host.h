@@ -1,4 +1,5 @@
-// For tests: a local folder that acts as a host. Scripts run in it, as the user who runs the test.
+// For tests: a local folder that acts as a host. Scripts run in it, as the user who runs the test. It has no
+// systemd, also if this machine has.
 #pragma once
 
 #include <string>
@@ -22,7 +23,11 @@ class FakeHost final : public Connection {
   Result<ProcessResult> run(std::string_view script, const Deadline& until) override {
     if (!reached_) return fail(Code::unavailable, folder_.filename().string() + " cannot be reached");
     const std::string here = "sudo() { shift; \"$@\"; }\ncd '" + folder_.string() + "'\n";
-    return run_process({"sh", "-s"}, here + std::string(script), until);
+    std::string whole = here + std::string(script);
+    constexpr std::string_view kHasSystemd = "-d /run/systemd/system";
+    for (auto at = whole.find(kHasSystemd); at != std::string::npos; at = whole.find(kHasSystemd, at))
+      whole.replace(at, kHasSystemd.size(), "-d /nonexistent");
+    return run_process({"sh", "-s"}, whole, until);
   }
   Result<> put(const Path& from, const std::string& to, const Deadline&) override {
     return cc::copy_file(from, folder_ / to);

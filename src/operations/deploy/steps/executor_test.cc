@@ -92,8 +92,6 @@ TEST_F(ExecutorTest, RepeatsLocalChecksOnlyOnHostsThatItHasChanged) {
 }
 
 TEST_F(ExecutorTest, ReportsAHostWithoutSystemdOnce) {
-  std::error_code error;
-  if (std::filesystem::exists("/run/systemd/system", error)) GTEST_SKIP() << "this machine has systemd";
   const Step service{
       .host = "a", .name = named("service x"), .check = "true", .action = "", .undo = "", .needs_systemd = true};
   const auto found = plan(hosts(), {{.name = "services", .steps = {service, service}}});

@@ -92,6 +92,17 @@ TEST_F(AccessKeysTest, CreatesOneKeyForARepeatedRequestAndShowsItAgain) {
       << "another's id is not a key to the key";
 }
 
+TEST_F(AccessKeysTest, RejectsARepeatedRequestIfItsKeyIsGone) {
+  const Call call = node.admin();
+  ASSERT_TRUE(create(call, {.applications = {"shop"}}));
+  const auto before = node.context().directory;
+  replace_directory(node.context(), std::make_shared<identity::UserDirectory>(
+                                        identity::UserDirectory::Content{.users = before->users()}, before->policy()));
+  const auto repeated = create(call, {.applications = {"shop"}});
+  ASSERT_FALSE(repeated);
+  EXPECT_EQ(repeated.error().code, Code::conflict);
+}
+
 TEST_F(AccessKeysTest, CreatesUnpredictableKeys) {
   const Call call = node.admin();
   const contract::CreatedKey made = create(call, {.applications = {"shop"}}).value();
