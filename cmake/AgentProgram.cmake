@@ -6,10 +6,16 @@ set(names_base asio_impl async/deadline clock compression
   crypto/certificate crypto/crypto error log system/file system/host_port
   text/table text/text)
 set(names_model noun quote types)
-set(names_documents formats/format formats/format_check formats/format_yaml formats/yaml_cpp_workarounds keys/flat_json keys/flat_keys
-  keys/flat_properties keys/flat_scalar keys/flat_toml keys/flat_yaml keys/nested_keys keys/properties_text
-  keys/document_tree keys/merged_document keys/source_selection settings/yaml_fields)
+set(names_documents formats/format formats/format_check formats/format_yaml formats/yaml_cpp_workarounds
+  keys/flat_json keys/flat_keys keys/flat_properties keys/flat_scalar keys/flat_toml keys/flat_yaml keys/nested_keys
+  keys/properties_text keys/document_tree keys/merged_document keys/source_selection settings/yaml_fields)
 set(names_contract common configs/configs configs/published configs/watch operation record type)
+set(names_client call difference token_source)
+set(names_agent action agent atomic_file config_watcher configs content environment_variables kubernetes/api
+  kubernetes/managed_objects kubernetes/object_data kubernetes/resource managed_files merged_configs named_processes
+  process_group program server_pool settings template)
+set(names_http beast_impl client/client client/url message/dictionary message/request_response message/response_head
+  transport/channel_binding transport/static_build)
 set(names_cli address administration/credentials cli clients/agent clients/agent_options clients/run complete completion
   help_format option_checks session signals suggestion table_output terminal translated usage_errors verbs version yaml)
 set(sources ${PROJECT_SOURCE_DIR}/src/agent_main.cc)
