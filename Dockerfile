@@ -60,6 +60,6 @@ ENV DATA_DIR=/var/lib/config-center TEMP_DIR=/tmp \
 EXPOSE 8848 9848 8849 7848
 VOLUME ["/var/lib/config-center"]
 HEALTHCHECK --interval=5s --timeout=3s --start-period=20s --retries=3 \
-  CMD ["/app/config-center", "health", "--ready"]
+  CMD ["/app/config-center", "node", "health", "--ready"]
 ENTRYPOINT ["/app/config-center"]
 CMD ["serve"]

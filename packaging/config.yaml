@@ -1,5 +1,5 @@
 # Settings of this node. Nothing needs to be set: without any it serves on 127.0.0.1:8848, alone, and makes its secrets
-# itself. `config-center config reference` lists all settings; `config-center config check FILE` says what is wrong with
+# itself. `config-center node settings reference` lists all settings; `config-center node settings check FILE` says what is wrong with
 # a file. The service's data folder is /var/lib/config-center.
 
 # app_env: production        # refuses to start without secrets that it is given

@@ -4,9 +4,9 @@
 #include "net/http/transport/static_build.h"
 
 namespace {
-constexpr cc::cli::Command kCommands[] = {
-    {"agent", cc::cli::add_agent}, {"run", cc::cli::add_run}, {"version", cc::cli::add_version}};
-constexpr cc::cli::CommandGroup kGroups[] = {{"Subcommands", kCommands}};
+constexpr cc::cli::Command kCommands[] = {{"agent", cc::cli::add_agent, "Keep files up to date with configs"},
+                                          {"run", cc::cli::add_run, "Start a program with its configs"}};
+constexpr cc::cli::CommandGroup kGroups[] = {{"Commands", kCommands}};
 }  // namespace
 
 int main(int argc, char** argv) {

@@ -46,7 +46,7 @@ components:
     # raft_port: 7848
     # metrics_port: 8849
     # data_dir: /var/lib/config-center
-    # settings:             # of all nodes: config-center config reference
+    # settings:             # of all nodes: config-center node settings reference
     #   server.timeout: 30s
     #   sso.client_secret_file: secrets/sso   # relative: beside this file, and copied to the nodes. Absolute: on their hosts
     # host_settings:
@@ -131,7 +131,7 @@ components:
 #     sentinel_password_file: secrets/sentinel
 #     tls: {enabled: true, ca_file: redis-ca.pem, certificate_file: redis-client.pem, key_file: secrets/redis-client.key}
 
-# What the hosts must have; `config-center check` measures it.
+# What the hosts must have; `config-center deploy check` measures it.
 requirements:
   hardware:
     cpu: {cores: 2, threads: 2, frequency: 0}     # GHz; 0: no requirement
@@ -220,7 +220,7 @@ backup:
   #   ca_file: storage-ca.pem
   #   timeout: 30s
 
-# For `config-center container write|dockerfile|compose|env`.
+# For `config-center deploy container write|dockerfile|compose|env`.
 container:
   base_image: debian:bookworm-slim
   ports:
@@ -228,4 +228,4 @@ container:
   # volumes:                # into every node; data are in volumes of Docker's unless one is for app.data_dir
   #   - {host_path: /etc/ssl/certs, container_path: /etc/ssl/certs, read_only: true}
   environment: {LOG_LEVEL: info}
-  health_check: {command: [/app/config-center, health, --ready], interval: 5s, timeout: 3s, retries: 3}
+  health_check: {command: [/app/config-center, node, health, --ready], interval: 5s, timeout: 3s, retries: 3}

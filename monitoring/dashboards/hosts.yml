@@ -62,7 +62,7 @@ panels:
     legend: "{{host}}"
     unit: percentunit
   - title: Time since the last maintenance
-    description: "`config-center maintenance run`"
+    description: "`config-center deploy maintenance run`"
     type: graph
     query: 'time() - config_center_maintenance_of_hosts_last_success_timestamp_seconds{$on}'
     legend: "{{host}}"

@@ -7,67 +7,62 @@ namespace cc::cli {
 namespace {
 
 constexpr Command kConfigCommands[] = {
-    {"publish", add_publish},   {"get", add_get},         {"set", add_set},         {"edit", add_edit},
-    {"delete", add_delete},     {"list", add_list},       {"search", add_search},   {"history", add_history},
-    {"diff", add_diff},         {"compare", add_compare}, {"explain", add_explain}, {"blame", add_blame},
-    {"rollback", add_rollback}, {"lint", add_lint},       {"schema", add_schema},   {"seal", add_seal},
-    {"unseal", add_unseal},
+    {"publish", add_publish, "Publish a config from a file"},
+    {"get", add_get, "Print a config or one value"},
+    {"set", add_set, "Change single values"},
+    {"edit", add_edit, "Change a config in an editor"},
+    {"delete", add_delete, "Delete a config"},
+    {"list", add_list, "List configs"},
+    {"search", add_search, "Find text in configs"},
+    {"history", add_history, "List changes and releases"},
+    {"diff", add_diff, "Compare versions, files or environments"},
+    {"explain", add_explain, "Show who set a value or a line"},
+    {"rollback", add_rollback, "Go back to an earlier state"},
+    {"lint", add_lint, "Check files before you publish them"},
+    {"schema", add_schema, "Manage JSON Schemas for configs"},
+    {"secret", add_secret, "Encrypt and decrypt single values"},
 };
 
 constexpr Command kReleaseCommands[] = {
-    {"draft", add_draft},
-    {"change", add_change},
-    {"gray", add_gray},
-    {"promote", add_promote},
-    {"apply", add_apply},
-    {"import", add_import},
-    {"verify-import", add_verify_import},
-    {"export", add_export},
-    {"watch", add_watch},
-    {"run", add_run},
-    {"agent", add_agent},
-    {"instances", add_instances},
+    {"draft", add_draft, "Prepare content that clients do not see"},
+    {"change", add_change, "Open and review change requests"},
+    {"gray", add_gray, "Publish to some instances first"},
+    {"promote", add_promote, "Copy configs to another environment"},
+    {"apply", add_apply, "Publish a folder, or import configs"},
+    {"export", add_export, "Write configs to a folder or a zip file"},
+};
+
+constexpr Command kClientCommands[] = {
+    {"run", add_run, "Start a program with its configs"},
+    {"agent", add_agent, "Keep files up to date with configs"},
+    {"watch", add_watch, "Print configs whenever they change"},
+    {"instances", add_instances, "Show which clients read a config"},
 };
 
 constexpr Command kAdministrationCommands[] = {
-    {"login", add_login},     {"logout", add_logout}, {"whoami", add_whoami}, {"user", add_user},
-    {"role", add_role},       {"key", add_key},       {"env", add_env},       {"app", add_app},
-    {"mapping", add_mapping}, {"notify", add_notify}, {"audit", add_audit},   {"completion", add_completion},
-    {"version", add_version},
+    {"login", add_login, "Log in to a server"},
+    {"user", add_user, "Manage users and roles; whoami, logout"},
+    {"key", add_key, "Manage access keys"},
+    {"env", add_env, "Manage environments"},
+    {"app", add_app, "Manage applications and mappings"},
+    {"notify", add_notify, "Manage notifications"},
+    {"audit", add_audit, "Show the audit log"},
+    {"completion", add_completion, "Complete commands in bash or zsh"},
 };
 
-constexpr Command kNodeCommands[] = {
-    {"demo", add_demo},       {"serve", add_serve},     {"config", add_config},
-    {"health", add_health},   {"probe", add_probe},     {"cluster", add_cluster},
-    {"archive", add_archive}, {"edge", add_edge},       {"encryption", add_encryption},
-    {"backup", add_backup},   {"restore", add_restore}, {"bench", add_bench},
-};
-
-constexpr Command kInstallationCommands[] = {
-    {"playground", add_playground},
-    {"topology", add_topology},
-    {"check", add_check_environment},
-    {"plan", add_plan},
-    {"deploy", add_deploy},
-    {"verify", add_verify},
-    {"status start stop restart reload logs", add_services},
-    {"scale", add_scale},
-    {"failover", add_failover},
-    {"maintenance", add_maintenance},
-    {"exec diagnose destroy", add_hosts},
-    {"deployment", add_deployment},
-    {"drill", add_drill},
-    {"monitoring", add_monitoring},
-    {"container", add_container},
-    {"kubernetes", add_kubernetes},
+constexpr Command kServerCommands[] = {
+    {"demo", add_demo, "Try a temporary node with an example"},
+    {"serve", add_serve, "Run a node"},
+    {"node", add_node, "Check and maintain one node"},
+    {"cluster", add_cluster, "Show and change the cluster of nodes"},
+    {"backup", add_backup, "Create, verify and restore backups"},
+    {"deploy", add_deploy, "Install and operate on hosts"},
 };
 
 constexpr CommandGroup kCommandGroups[] = {
-    {"Commands for configs", kConfigCommands},
-    {"Commands for reviews, releases and clients", kReleaseCommands},
-    {"Commands for users and administration", kAdministrationCommands},
-    {"Commands for nodes", kNodeCommands},
-    {"Commands for installations on hosts", kInstallationCommands},
+    {"Configs", kConfigCommands}, {"Releases", kReleaseCommands},
+    {"Clients", kClientCommands}, {"Administration", kAdministrationCommands},
+    {"Servers", kServerCommands},
 };
 
 }  // namespace
@@ -85,8 +80,8 @@ int run(int argc, char** argv) {
        .groups = kCommandGroups,
        .notes =
            "Verbs: add, list, show, set, delete. Also accepted: create, put, ls, get, update, remove, rm, revoke.\n"
-           "A TIME is 2026-12-24, 2026-12-24T22:00 (local), 2026-12-24T22:00+01:00, or a duration: 30m, 24h, 7d.\n"
-           "Every server has the documentation at /docs/: http://127.0.0.1:8848/docs/\n",
+           "A TIME is 2026-12-24, 2026-12-24T22:00 (local), 2026-12-24T22:00+01:00, or a duration: 30m, 24h, 7d.\n",
+       .end = "Every server has the documentation at /docs/: http://127.0.0.1:8848/docs/\n",
        .check_places = check_typed_places,
        .with_meant_name = with_meant_name});
 }

@@ -9,7 +9,6 @@
 #include <fmt/format.h>
 
 #include "base/text/table.h"
-#include "base/text/text.h"
 #include "cli/completion.h"
 #include "cli/help_format.h"
 #include "cli/option_checks.h"
@@ -22,39 +21,26 @@
 namespace cc::cli {
 namespace {
 
-// The names of all commands at the top.
-std::vector<std::string> top_names(const Program& program) {
-  std::vector<std::string> names;
+// nullptr if the program has no such command at the top.
+const Command* command_named(const Program& program, std::string_view word) {
   for (const CommandGroup& group : program.groups)
     for (const Command& command : group.commands)
-      for (const std::string_view name : split(command.names, ' '))
-        names.emplace_back(name);
-  return names;
+      if (command.name == word) return &command;
+  return nullptr;
 }
 
 // Adds only the command that `first_word` names, or else all: to build all takes longer than most commands run.
 void add_commands(CLI::App& root, Session& session, const Program& program, std::string_view first_word) {
-  for (const CommandGroup& group : program.groups) {
-    for (const Command& command : group.commands) {
-      const std::vector<std::string_view> names = split(command.names, ' ');
-      if (std::ranges::find(names, first_word) != names.end()) return command.add(root, session);
-    }
-  }
-  std::size_t with_heading = 0;
-  for (const CommandGroup& group : program.groups) {
+  if (const Command* named = command_named(program, first_word)) return named->add(root, session);
+  for (const CommandGroup& group : program.groups)
     for (const Command& command : group.commands)
       command.add(root, session);
-    const std::vector<CLI::App*> added = root.get_subcommands([](CLI::App*) { return true; });
-    for (; with_heading < added.size(); ++with_heading)
-      added[with_heading]->group(std::string(group.heading));
-  }
 }
 
-int usage_failure(const UnknownWords& unknown, const CLI::ParseError& error, const Program& program) {
+int usage_failure(const UnknownWords& unknown, const CLI::ParseError& error) {
   const CLI::App& command = *unknown.command;
   const std::string name = full_name(command);
-  const std::string message =
-      usage_message(unknown, error, top_names(program)) + other_meaning_of(command) + with_noun_first(command);
+  const std::string message = usage_message(unknown, error) + with_noun_first(command);
   fmt::print(stderr, "{}", translated("{}: {}\nFor help: {} --help\n", name, escape_lines_for_terminal(message), name));
   return 2;
 }
@@ -97,7 +83,7 @@ int run_chosen(const CLI::App& command, Session& session, const Program& program
   const bool is_usage = is_wrong_usage(status.error());
   if (!is_output_closed(status.error()))
     fmt::print(stderr, "{}: {}{}\n", full_name(command), escape_lines_for_terminal(translated_error(status.error())),
-               (is_usage ? other_meaning_of(command) : "") + with_noun_first(command));
+               with_noun_first(command));
   return is_usage ? 2 : 1;
 }
 
@@ -105,16 +91,12 @@ int run_chosen(const CLI::App& command, Session& session, const Program& program
 bool names_command(const Program& program, const std::vector<std::string>& words) {
   constexpr std::array<std::string_view, 4> kOther = {"--help", "-h", "--version", "__complete"};
   if (std::ranges::find(kOther, words.front()) != kOther.end()) return true;
-  const std::vector<std::string> known = top_names(program);
   return std::any_of(words.begin(), std::ranges::find(words, "--"),
-                     [&](const std::string& word) { return std::ranges::find(known, word) != known.end(); });
+                     [&](const std::string& word) { return command_named(program, word) != nullptr; });
 }
 
-// --help and --version.
-int print_text(const CLI::App& root, const CLI::Success& asked) {
-  std::ostringstream text;
-  root.exit(asked, text, text);
-  const auto written = write_output(text.str());
+int print_text(const std::string& text) {
+  const auto written = write_output(text);
   if (!written && !is_output_closed(written.error()))
     fmt::print(stderr, "config-center: {}\n", translated_error(written.error()));
   return written ? 0 : 1;
@@ -144,7 +126,7 @@ int run(int argc, char** argv, const Program& program) {
   };
   root.set_version_flag("--version", version, "Print the version");
   root.set_help_flag("-h,--help", "Print this help");
-  root.formatter(help_format(program.start));
+  root.formatter(help_format(&program));
   add_shared_options(root, session);
   add_commands(root, session, program, argc > 1 ? argv[1] : "");
   accept_other_verbs(root);
@@ -156,6 +138,7 @@ int run(int argc, char** argv, const Program& program) {
   }
   // Supports the usual form: config-center help publish.
   std::vector<std::string> words(argv + 1, argv + argc);
+  if (words == std::vector<std::string>{"help", "options"}) return print_text(options_help(root));
   if (words.front() == "help") {
     words.erase(words.begin());
     words.emplace_back("--help");
@@ -173,10 +156,12 @@ int run(int argc, char** argv, const Program& program) {
     root.parse(reversed);
   } catch (const CLI::Success& help_or_version) {
     const UnknownWords unknown = unknown_words(root, words);
-    if (unknown.begin_with_command()) return usage_failure(unknown, help_or_version, program);
-    return print_text(root, help_or_version);
+    if (unknown.begin_with_command()) return usage_failure(unknown, help_or_version);
+    std::ostringstream text;
+    root.exit(help_or_version, text, text);
+    return print_text(text.str());
   } catch (const CLI::ParseError& error) {
-    return usage_failure(unknown_words(root, words), error, program);
+    return usage_failure(unknown_words(root, words), error);
   }
   return run_chosen(deepest(root), session, program);
 }

@@ -1,4 +1,4 @@
-// The command line: one file per command. All commands use the HTTP API, except `serve` and `config`.
+// The command line: one file per command.
 #pragma once
 
 #include <span>
@@ -16,8 +16,9 @@ namespace cc::cli {
 class Session;
 
 struct Command {
-  std::string_view names;  // separated by spaces, if `add` adds several
+  std::string_view name;
   void (*add)(CLI::App& root, Session& session);
+  std::string_view summary;  // for the program's --help, which has two commands in a line: at most 40 columns
 };
 
 struct CommandGroup {
@@ -28,7 +29,7 @@ struct CommandGroup {
 struct Program {
   std::string meaning, start;  // for the top of --help
   std::span<const CommandGroup> groups;
-  std::string notes{};          // for the end of --help; each line ends with "\n"
+  std::string notes{}, end{};   // for `help options`, and for the end of --help; each line ends with "\n"
   std::string usual_command{};  // the default command, if the first word is an option; empty: none
   // See cli/typed_names.h. nullptr: names are not checked.
   Result<> (*check_places)(Session& session, const CLI::App& command) = nullptr;

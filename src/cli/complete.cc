@@ -18,13 +18,14 @@ const std::map<std::string_view, Completion::Ask> kAsked = {
     {"WHERE", Completion::Ask::config_keys}, {"PLACE", Completion::Ask::config_keys},
     {"FILE", Completion::Ask::files},        {"DIR|ZIP", Completion::Ask::files},
     {"ENV", Completion::Ask::environments},  {"APP", Completion::Ask::applications},
-    {"USER", Completion::Ask::users}};
+    {"USER", Completion::Ask::users},        {"PLACE|A..B", Completion::Ask::config_keys},
+    {"DIR|ZIP|URL", Completion::Ask::files}};
 const std::map<std::string_view, std::vector<std::string_view>> kChoices = {
     {"FORM", {"table", "json", "yaml"}},
     {"FORMAT", {"properties", "yaml", "json", "toml", "xml", "text"}},
     {"ROLE", {"admin", "developer", "publisher", "operator", "viewer"}},
     {"SHELL", {"bash", "zsh"}},
-    {"A..B", {"published..draft", "1..2"}}};
+    {"PLACE|A..B", {"published..draft", "1..2"}}};
 
 const CLI::Option* find_option(const CLI::App* command, const std::string& word) {
   for (; command != nullptr; command = command->get_parent())

@@ -14,6 +14,7 @@ namespace {
 
 constexpr std::size_t kColumns = 110;
 constexpr std::size_t kFirstColumn = 34;
+constexpr std::size_t kNameColumn = 12;  // of a command in the help of the program
 
 // Translates the heading in the output of CLI11.
 std::string with_heading(std::string text, const std::string& heading) {
@@ -58,9 +59,26 @@ std::string translated_lines(std::string_view text) {
   return out;
 }
 
+std::string filled(std::string text, std::size_t width) {
+  return text.append(width - std::min(width - 1, display_width(text)), ' ');
+}
+
+std::string commands_in_two_columns(const CommandGroup& group) {
+  const auto entry = [&](std::size_t index) {
+    const Command& command = group.commands[index];
+    return "  " + filled(std::string(command.name), kNameColumn) + translation_of(std::string(command.summary));
+  };
+  std::string out = translation_of(std::string(group.heading) + ":") + "\n";
+  const std::size_t rows = (group.commands.size() + 1) / 2;
+  for (std::size_t row = 0; row < rows; ++row)
+    out +=
+        (rows + row < group.commands.size() ? filled(entry(row), kColumns / 2) + entry(rows + row) : entry(row)) + "\n";
+  return out;
+}
+
 class HelpFormat final : public CLI::Formatter {
  public:
-  explicit HelpFormat(std::string start) : start_(std::move(start)) {
+  explicit HelpFormat(const Program* program) : program_(program) {
     column_width(kFirstColumn);
     label("OPTIONS", translated("OPTIONS"));
     label("Positionals", "Arguments");
@@ -68,10 +86,15 @@ class HelpFormat final : public CLI::Formatter {
   }
 
   std::string make_help(const CLI::App* command, std::string name, CLI::AppFormatMode mode) const override {
-    if (command->get_parent() != nullptr || start_.empty())
+    if (command->get_parent() != nullptr || program_ == nullptr)
       return CLI::Formatter::make_help(command, std::move(name), mode);
-    return make_description(command) + make_usage(command, std::move(name)) + "\n" + translated_lines(start_) +
-           make_subcommands(command, mode) + make_groups(command, mode) + "\n" + make_footer(command);
+    if (mode == CLI::AppFormatMode::All) return make_groups(command, mode).substr(1) + "\n" + make_footer(command);
+    std::string out = make_description(command) + make_usage(command, std::move(name)) + "\n" +
+                      translated_lines(program_->start) + "\n";
+    for (const CommandGroup& group : program_->groups)
+      out += commands_in_two_columns(group);
+    return out + "\n" +
+           translated_lines("More help: config-center COMMAND --help, config-center help options\n" + program_->end);
   }
 
   std::string make_description(const CLI::App* command) const override {
@@ -125,7 +148,7 @@ class HelpFormat final : public CLI::Formatter {
   }
 
  private:
-  std::string start_;
+  const Program* program_;
 };
 
 void add_help_of(const CLI::App& command) {
@@ -136,8 +159,12 @@ void add_help_of(const CLI::App& command) {
 
 }  // namespace
 
-std::shared_ptr<CLI::FormatterBase> help_format(std::string start) {
-  return std::make_shared<HelpFormat>(std::move(start));
+std::shared_ptr<CLI::FormatterBase> help_format(const Program* program) {
+  return std::make_shared<HelpFormat>(program);
+}
+
+std::string options_help(const CLI::App& root) {
+  return root.help("", CLI::AppFormatMode::All);
 }
 
 std::string value_name(const CLI::Option& option) {
@@ -153,6 +180,7 @@ std::vector<std::string> help_texts(const CLI::App& root) {
     return nullptr;
   }});
   add_help_of(root);
+  static_cast<void>(options_help(root));
   use_catalog({});
   return texts;
 }

@@ -5,6 +5,8 @@
 #include <string>
 #include <vector>
 
+#include "cli/cli.h"
+
 namespace CLI {
 class App;
 class FormatterBase;
@@ -16,9 +18,12 @@ namespace cc::cli {
 // Shows values by name ("--file FILE", or "[64]" for a default) without their checks. Wraps text to 110 columns.
 // Translates descriptions, headings and the comments of examples.
 //
-// The help of the program itself begins with `start`, lines like those of examples, and has its commands before its
-// options.
-std::shared_ptr<CLI::FormatterBase> help_format(std::string start = {});
+// The help of the program itself fits one screen: it has the start and the commands of `program`, in two columns, and
+// no options. `program` must outlive the format.
+std::shared_ptr<CLI::FormatterBase> help_format(const Program* program = nullptr);
+
+// For `help options`: the options and the footer of the program itself.
+std::string options_help(const CLI::App& root);
 
 // The name of an option's or argument's value: "FILE", "KEY".
 std::string value_name(const CLI::Option& option);

@@ -36,13 +36,17 @@ TEST(HelpFormat, CollectsTheTextsToTranslate) {
   EXPECT_THAT(help_texts(app), Not(testing::Contains(HasSubstr("program more"))));
 }
 
-TEST(HelpFormat, BeginsWithTheStartAndTheGroupsOfCommands) {
-  CLI::App app("Do it", "program");
-  app.formatter(help_format("Start here:\n  program first"));
-  app.add_subcommand("first", "One")->group("Daily");
-  app.add_subcommand("second", "Two")->group("Rare");
+TEST(HelpFormat, ShowsTheCommandsOfTheProgramInTwoColumnsAndItsOptionsOnAnotherPage) {
+  const Command daily[] = {{"first", nullptr, "One"}, {"second", nullptr, "Two"}, {"third", nullptr, "Three"}};
+  const CommandGroup groups[] = {{"Daily", daily}};
+  const Program program{.meaning = "Do it", .start = "Start here:\n  program first", .groups = groups};
+  CLI::App app(program.meaning, "program");
+  app.formatter(help_format(&program));
+  app.add_flag("--loud");
   EXPECT_THAT(app.help(),
-              testing::ContainsRegex("program first\n\nDaily:\n  first +One\n\nRare:\n  second +Two\n\nOptions:"));
+              testing::ContainsRegex("program first\n\nDaily:\n  first +One +third +Three\n  second +Two\n\n"));
+  EXPECT_THAT(app.help(), Not(HasSubstr("--loud")));
+  EXPECT_THAT(options_help(app), HasSubstr("--loud"));
 }
 
 TEST(HelpFormat, ShowsTheValuesOfOptionsWithoutTheirChecks) {

@@ -281,7 +281,7 @@ Error Session::error_of_answer(const http::ClientResponse& answer) {
             ? translated(". The token is from CONFIG_CENTER_TOKEN; unset it to use the one of: {}", how)
             : translated(". To log in: {}", how));
   } else if (error.code == Code::permission_denied && !details_of(error).contains("rule")) {
-    error = std::move(error).with_advice(translated(". To see your user and permissions: config-center whoami"));
+    error = std::move(error).with_advice(translated(". To see your user and permissions: config-center user whoami"));
   }
   return error;
 }
@@ -490,7 +490,7 @@ std::string examples(std::initializer_list<std::string_view> lines) {
   std::string out = "\nExamples:\n";
   for (const std::string_view line : lines)
     out += fmt::format("  {}\n", line);
-  return out + "\nOptions of every command (--server, -o, --ca-file, ...): config-center --help";
+  return out + "\nOptions of every command (--server, -o, --ca-file, ...): config-center help options";
 }
 
 }  // namespace cc::cli

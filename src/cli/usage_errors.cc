@@ -1,6 +1,7 @@
 #include "cli/usage_errors.h"
 
 #include <algorithm>
+#include <ranges>
 
 #include <CLI/CLI.hpp>
 
@@ -14,7 +15,8 @@ namespace {
 struct Synonyms {
   std::string_view command, words;  // `words`: separated by spaces
 };
-// The words of other tools for our commands. They are only suggested, because the arguments differ.
+// Other words for our commands. They are only suggested, because the arguments differ. A command that only one group
+// has, such as `change approve`, needs no entry.
 constexpr Synonyms kSynonyms[] = {
     {"publish", "add create new put push release write"},
     {"get", "cat read"},
@@ -27,21 +29,30 @@ constexpr Synonyms kSynonyms[] = {
     {"gray", "beta canary grey"},
     {"key", "token tokens"},
     {"notify", "webhook webhooks subscription subscriptions"},
-    {"deploy", "install upgrade"},
-    {"cluster", "node nodes member members"},
+    {"diff", "compare"},
+    {"explain", "blame"},
+    {"secret encrypt", "seal"},
+    {"secret decrypt", "unseal"},
+    {"apply SOURCE --to WHERE", "import"},
+    {"apply SOURCE --to WHERE --verify-only", "verify-import"},
+    {"user roles", "role"},
+    {"--version", "version"},
+    {"node settings", "config"},
+    {"cluster", "nodes member members"},
+    {"deploy", "deployment"},
+    {"deploy apply", "install upgrade"},
+    {"deploy check", "check"},
+    {"deploy maintenance", "maintenance"},
+    {"deploy start", "start"},
+    {"deploy status", "status"},
+    {"deploy verify", "verify"},
 };
 
 // The groups of commands for objects, and the words for one such object.
-constexpr Synonyms kNouns[] = {{"env", "env environment"},
-                               {"app", "app application"},
-                               {"user", "user"},
-                               {"role", "role"},
-                               {"key", "key"},
-                               {"draft", "draft"},
-                               {"change", "change"},
-                               {"schema", "schema"},
-                               {"mapping", "mapping"},
-                               {"backup", "backup"}};
+constexpr Synonyms kNouns[] = {
+    {"env", "env environment"}, {"app", "app application"}, {"user", "user"},     {"key", "key"},
+    {"draft", "draft"},         {"change", "change"},       {"schema", "schema"}, {"app mapping", "mapping"},
+    {"backup", "backup"}};
 
 std::vector<const CLI::App*> commands_of(const CLI::App& group) {
   return group.get_subcommands([](const CLI::App* each) { return !each->get_group().empty(); });
@@ -80,6 +91,19 @@ const CLI::App* nearest_command(const CLI::App& group, const std::string& word) 
   return near.empty() ? nullptr : find_command(group, near);
 }
 
+// `path` below `group`, continued by the words after the first while they name commands: `archive status`.
+std::string continued(const CLI::App& group, std::string path, const std::vector<std::string>& words) {
+  const CLI::App* at = &group;
+  for (const std::string_view name : split(path, ' '))
+    if (at != nullptr) at = find_command(*at, std::string(name));
+  for (const std::string& word : words | std::views::drop(1)) {
+    at = at == nullptr ? nullptr : find_command(*at, word);
+    if (at == nullptr || at->get_name() != word) break;
+    path += " " + word;
+  }
+  return path;
+}
+
 // The command of `group` that the unknown `words` probably mean; "" if there is none.
 std::string meant_command(const CLI::App& group, const std::vector<std::string>& words) {
   const std::string& word = words.front();
@@ -87,19 +111,42 @@ std::string meant_command(const CLI::App& group, const std::vector<std::string>&
   if (const CLI::App* noun = words.size() > 1 ? nearest_command(group, words[1]) : nullptr) {
     if (const CLI::App* verb = find_command(*noun, word)) return noun->get_name() + " " + verb->get_name();
   }
-  for (const auto& [command, synonyms] : kSynonyms) {
-    const std::vector<std::string_view> all = split(synonyms, ' ');
-    if (group.get_parent() == nullptr && std::ranges::find(all, word) != all.end() &&
-        find_command(group, std::string(command.substr(0, command.find(' ')))) != nullptr)
-      return std::string(command);
+  if (group.get_parent() == nullptr) {
+    if (word == "monitoring" && words.size() > 1 && words[1] == "metrics") return "node metrics";
+    for (const auto& [command, synonyms] : kSynonyms) {
+      const std::vector<std::string_view> all = split(synonyms, ' ');
+      const std::string first(command.substr(0, command.find(' ')));
+      if (std::ranges::find(all, word) != all.end() &&
+          (first.starts_with('-') || find_command(group, first) != nullptr))
+        return continued(group, std::string(command), words);
+    }
   }
   // `approve` for `change approve`
   for (const CLI::App* noun : commands_of(group)) {
     const CLI::App* verb = find_command(*noun, word);
-    if (verb != nullptr && verb->get_name() == word) return noun->get_name() + " " + word;
+    if (verb != nullptr && verb->get_name() == word) return continued(group, noun->get_name() + " " + word, words);
   }
   const CLI::App* near = nearest_command(group, word);
   return near == nullptr ? "" : near->get_name();
+}
+
+// For a word at the top that users also type for something else: a line, after "\n", with the commands for that.
+std::string other_meaning_of(const std::string& word) {
+  std::string line;
+  if (word == "config")
+    line = translated("This command is for the settings of a node. For configs: config-center get, set, list, publish");
+  if (word == "status")
+    line = translated("This command is for an installation on hosts. For a server: config-center cluster status");
+  if (word == "logs")
+    line = translated("This command is for an installation on hosts. For changes: config-center history, audit");
+  if (word == "check")
+    line =
+        translated("This command is for an installation on hosts. For files: config-center lint, node settings check");
+  if (word == "maintenance")
+    line = translated("This command is for an installation on hosts. For one node: config-center node maintenance");
+  if (word == "start")
+    line = translated("This command is for an installation on hosts. To run a node here: config-center serve");
+  return line.empty() ? line : "\n" + line;
 }
 
 std::string commands_to_choose_from(const CLI::App& group) {
@@ -107,14 +154,10 @@ std::string commands_to_choose_from(const CLI::App& group) {
   return group.get_parent() == nullptr ? "" : translated("; there are: {}", list_text(command_names(group)));
 }
 
-std::string unknown_command_message(const CLI::App& group, const std::vector<std::string>& words,
-                                    const std::vector<std::string>& top) {
-  const std::string& word = words.front();
-  // `config get` for `get`
-  const bool is_at_top = group.get_name() == "config" && std::ranges::find(top, word) != top.end();
-  const std::string meant = is_at_top ? "config-center " + word : meant_command(group, words);
-  return translated("unknown command \"{}\"", word) +
-         (meant.empty() ? commands_to_choose_from(group) : did_you_mean(meant));
+std::string unknown_command_message(const CLI::App& group, const std::vector<std::string>& words) {
+  const std::string unknown = translated("unknown command \"{}\"", words.front()), meant = meant_command(group, words);
+  if (meant.empty()) return unknown + commands_to_choose_from(group);
+  return unknown + did_you_mean(meant) + (group.get_parent() == nullptr ? other_meaning_of(words.front()) : "");
 }
 
 std::string unknown_option_message(const CLI::App& command, const std::string& word) {
@@ -190,11 +233,12 @@ bool UnknownWords::begin_with_command() const {
   return !words.empty() && !words.front().starts_with('-') && !commands_of(*command).empty();
 }
 
-std::string usage_message(const UnknownWords& unknown, const CLI::ParseError& error,
-                          const std::vector<std::string>& top) {
+std::string usage_message(const UnknownWords& unknown, const CLI::ParseError& error) {
   const auto& [command, words] = unknown;
+  if (unknown.begin_with_command()) return unknown_command_message(*command, words);
+  if (full_name(*command) == "config-center deploy" && error.get_name() == "RequiredError")
+    return translated("A subcommand is required") + did_you_mean("deploy apply");
   if (words.empty()) return message_of(*command, error);
-  if (unknown.begin_with_command()) return unknown_command_message(*command, words, top);
   if (words.front().starts_with('-')) return unknown_option_message(*command, words.front());
   return translated("unexpected argument \"{}\"", words.front());
 }
@@ -214,22 +258,6 @@ std::string with_noun_first(const CLI::App& command) {
     }
   }
   return "";
-}
-
-std::string other_meaning_of(const CLI::App& command) {
-  const std::string name = full_name(command);
-  std::string line;
-  if (name == "config-center config" || name.starts_with("config-center config "))
-    line = translated("This command is for the settings of a node. For configs: config-center get, set, list, publish");
-  if (name == "config-center status")
-    line = translated("This command is for an installation on hosts. For a server: config-center cluster status");
-  if (name == "config-center logs")
-    line = translated("This command is for an installation on hosts. For changes: config-center history, audit");
-  if (name == "config-center check")
-    line = translated("This command is for an installation on hosts. For files: config-center lint, config check");
-  if (name == "config-center start")
-    line = translated("This command is for an installation on hosts. To run a node here: config-center serve");
-  return line.empty() ? line : "\n" + line;
 }
 
 }  // namespace cc::cli

@@ -26,14 +26,9 @@ struct UnknownWords {
 // `words`: those that `root` has parsed.
 UnknownWords unknown_words(const CLI::App& root, const std::vector<std::string>& words);
 
-// `top`: the names of all commands at the top, of which `root` may have only one.
-std::string usage_message(const UnknownWords& unknown, const CLI::ParseError& error,
-                          const std::vector<std::string>& top);
+std::string usage_message(const UnknownWords& unknown, const CLI::ParseError& error);
 
 // For `list users` and `delete user`: a line, after "\n", that names the command with the noun first. Else "".
 std::string with_noun_first(const CLI::App& command);
-
-// For a command whose name suggests something else: a line, after "\n", that names the command for that. Else "".
-std::string other_meaning_of(const CLI::App& command);
 
 }  // namespace cc::cli

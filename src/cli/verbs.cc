@@ -44,10 +44,8 @@ void add_aliases(CLI::App& group, std::span<const Verb> verbs) {
         (*command)->alias(word);
     }
   }
-  for (CLI::App* each : commands) {
-    // `config get` must not print the settings of a node to a user who wants a config.
-    if (each->get_name() != "config") add_aliases(*each, kVerbsOfGroups);
-  }
+  for (CLI::App* each : commands)
+    add_aliases(*each, kVerbsOfGroups);
 }
 
 }  // namespace

@@ -93,7 +93,7 @@ class EndlessLoad:
 
     def __enter__(self):
         self._process = self._home.start(
-            "bench", "publish", "--connections", CLIENTS, "--size", SIZE, "--duration", "1h"
+            "cluster", "bench", "publish", "--connections", CLIENTS, "--size", SIZE, "--duration", "1h"
         )
 
     def __exit__(self, *_):
@@ -148,7 +148,7 @@ def measure_backup(folder, options):
 
     other = Node(folder / "restored")
     home.variables["CONFIG_CENTER_SECURITY_ENCRYPTION_KEY"] = (node.data / "secrets/encryption_key").read_text().strip()
-    restored = Run(home, "restore", backup, "--data-dir", other.data, "--nothing-newer", "--yes").end()
+    restored = Run(home, "backup", "restore", backup, "--data-dir", other.data, "--nothing-newer", "--yes").end()
     say(f"  restored in {restored.seconds:.1f} s with {restored.mebibytes:.0f} MiB")
     began = time.monotonic()
     other.start()

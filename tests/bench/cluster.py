@@ -43,7 +43,17 @@ def publish_through_all(group, seconds, clients=CLIENTS):
     shares = [clients // 3 + (1 if number <= clients % 3 else 0) for number in group.nodes]
     loads = [
         Command(node.folder / "home", node, CONFIG_CENTER_TOKEN=group.token).start(
-            "bench", "publish", "--connections", clients, "--size", SIZE, "--duration", f"{seconds}s", "-o", "json"
+            "cluster",
+            "bench",
+            "publish",
+            "--connections",
+            clients,
+            "--size",
+            SIZE,
+            "--duration",
+            f"{seconds}s",
+            "-o",
+            "json",
         )
         for node, clients in zip(group, shares)
     ]

@@ -37,6 +37,7 @@ class Side:
                 os.sync()  # pending disk writes must not affect the measurement
             began = node.metrics().get("config_center_raft_snapshots_total", 0)
             load = home.start(
+                "cluster",
                 "bench",
                 "publish",
                 "--connections",

@@ -107,7 +107,7 @@ def measure_polls(folder, options):
         before = resident = node.resident()
         home = Command(folder / f"{protocol}-home", node, CONFIG_CENTER_TOKEN=admin.token)
         loading = home.start(
-            "bench", "watch", "--protocol", protocol, "--watchers", POLLS, "--settle", "5s", "-o", "json"
+            "cluster", "bench", "watch", "--protocol", protocol, "--watchers", POLLS, "--settle", "5s", "-o", "json"
         )
         while loading.poll() is None:
             if node.metrics().get("config_center_watchers", 0) == POLLS:

@@ -50,7 +50,17 @@ class Side:
         shares = [CLIENTS // len(self.nodes)] * len(self.nodes)
         loads = [
             Command(each.folder / "home", each, CONFIG_CENTER_TOKEN=self.token).start(
-                "bench", "publish", "--connections", clients, "--size", SIZE, "--duration", f"{seconds}s", "-o", "json"
+                "cluster",
+                "bench",
+                "publish",
+                "--connections",
+                clients,
+                "--size",
+                SIZE,
+                "--duration",
+                f"{seconds}s",
+                "-o",
+                "json",
             )
             for each, clients in zip(self.nodes, shares)
         ]

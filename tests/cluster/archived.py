@@ -80,6 +80,6 @@ class Archived(UnderLoad):
         return rows
 
     def verify(self, number):
-        """The output of `archive verify` on this node."""
+        """The output of `cluster archive verify` on this node."""
         command = Command(self.group.folder / "home", self.group[number], CONFIG_CENTER_TOKEN=self.group.token)
-        return command.json("archive", "verify")
+        return command.json("cluster", "archive", "verify")

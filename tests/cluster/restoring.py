@@ -15,6 +15,7 @@ def restore_command(group, tmp_path):
 
 def restore(command, group, number, file, *more):
     return command.json(
+        "backup",
         "restore",
         file,
         "--data-dir",

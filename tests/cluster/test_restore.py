@@ -92,7 +92,7 @@ def test_restores_a_cluster_to_a_single_node(make_group, tmp_path):
     command = restore_command(group, tmp_path)
     made = command.json("backup", "create", tmp_path / "one.ccbackup", "--data-dir", group[1].data)
     there = Command(tmp_path / "there", CONFIG_CENTER_SECURITY_ENCRYPTION_KEY=SECRETS["security_encryption_key"])
-    there("restore", made["file"], "--data-dir", alone[1].data, "--yes")
+    there("backup", "restore", made["file"], "--data-dir", alone[1].data, "--yes")
     alone.start()
     assert log_in(alone[1]).read("dev/shop/default/a").body == b"then"
     assert Client(alone[1], admin.token).get("/v1/configs/dev/shop/default/a").status == 401

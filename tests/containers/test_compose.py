@@ -1,4 +1,4 @@
-"""Installations with Docker Compose: the example, and those of `config-center container write`."""
+"""Installations with Docker Compose: the example, and those of `config-center deploy container write`."""
 
 import io
 import json
@@ -74,9 +74,9 @@ def example(start):
 
 
 def written(folder, topology):
-    """The files of `container write`, and the secrets as its .env describes them."""
+    """The files of `deploy container write`, and the secrets as its .env describes them."""
     (folder / "topology.yaml").write_text(topology)
-    subprocess.run([BINARY, "container", "write", folder, "-t", folder / "topology.yaml"], check=True)
+    subprocess.run([BINARY, "deploy", "container", "write", folder, "-t", folder / "topology.yaml"], check=True)
     commands = "".join(re.findall(r"^#   (.*\n)", (folder / ".env").read_text(), re.M))
     subprocess.run(["bash", "-euc", commands], cwd=folder, check=True)
     return folder
@@ -100,7 +100,7 @@ def test_example_publishes_the_port_of_nacos(example):
 def test_node_has_time_zones_and_writes_zip_files_and_backups(example, tmp_path):
     example("env", "set", "prod", "--freeze", "Fri 16:00-Mon 08:00 Europe/Berlin")
     example("export", "dev/shop", tmp_path / "shop.zip")
-    example("import", "staging/shop", tmp_path / "shop.zip")
+    example("apply", tmp_path / "shop.zip", "--to", "staging/shop")
     assert example("get", KEY.replace("dev", "staging")) == "port: 1\n"
     example.compose("exec", "config-center", "config-center", "backup", "create")
 

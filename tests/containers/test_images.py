@@ -44,7 +44,7 @@ def test_has_no_shell_and_no_other_program(docker, image, programs):
         name for name, file in files_of(docker, image).items() if file.isfile() and file.mode & 0o111 and file.size
     }
     assert found == programs
-    assert docker("run", "--rm", image, "version") == f"config-center {VERSION}\n"
+    assert docker("run", "--rm", image, "--version") == f"config-center {VERSION}\n"
 
 
 def test_only_the_data_and_tmp_can_be_written(docker):
@@ -109,4 +109,4 @@ def test_is_built_from_the_source(tmp_path_factory):
         for target, image in IMAGES.items():
             build = ["build", "--network=host", "--build-arg=BASE_IMAGE=base", "--target", target, "-t", image, ROOT]
             docker(*build, timeout=None, capture_output=False)
-            assert docker("run", "--rm", "--network=none", image, "version") == f"config-center {VERSION}\n"
+            assert docker("run", "--rm", "--network=none", image, "--version") == f"config-center {VERSION}\n"

@@ -133,7 +133,7 @@ def test_the_program_accepts_what_a_pod_gives_it(example, tmp_path):
         file.touch(0o600)
         file.write_text(here(text))
     variables = {name: here(value) for name, value in variables.items()} | {"DATA_DIR": str(tmp_path / "data")}
-    done = program("config", "check", home=tmp_path, **variables)
+    done = program("node", "settings", "check", home=tmp_path, **variables)
     assert done.returncode == 0, done.stderr
 
 
@@ -150,8 +150,9 @@ def test_the_job_that_checks_the_settings_accepts_them(example, tmp_path):
 def test_the_program_has_the_commands_and_options_of_the_jobs(tmp_path):
     jobs = [pod["spec"]["containers"][0] for pod in pods(rendered("defaults"))]
     for arguments in (job["args"] for job in jobs if "args" in job):
-        usage = program(*arguments[:2], "--help", home=tmp_path).stdout
-        assert f"config-center {' '.join(arguments[:2])} " in usage
+        path = arguments[: 3 if arguments[0] == "deploy" else 2]
+        usage = program(*path, "--help", home=tmp_path).stdout
+        assert f"Usage: config-center {' '.join(path)} " in usage
         assert {each.partition("=")[0] for each in arguments if each.startswith("--")} <= {
             *re.findall(r"--[\w-]+", usage)
         }
@@ -249,7 +250,7 @@ def test_rules_and_dashboards_use_the_labels_of_the_monitor(tmp_path):
 
 
 def test_every_secret_setting_is_refused_in_the_config_map(tmp_path):
-    reference = program("config", "reference", home=tmp_path).stdout
+    reference = program("node", "settings", "reference", home=tmp_path).stdout
     names = re.findall(r"^\| `([\w.]+)` .*; secret \|$", reference, re.M)
     refusals = (CHART / "templates/refusals.yaml").read_text()
     assert names and [name for name in names if f'"{name}"' not in refusals] == []

@@ -1,4 +1,4 @@
-"""config-center playground: its processes run and work together, are restarted after a failure, and stop with it."""
+"""config-center deploy playground: its processes run and work together, are restarted after a failure, and stop with it."""
 
 import base64
 import contextlib
@@ -28,7 +28,7 @@ class Playground:
         self.errors = home / "errors"
         with open(self.errors, "ab") as errors:
             self.process = subprocess.Popen(
-                [BINARY, "playground", "-o", "json", *map(str, arguments)],
+                [BINARY, "deploy", "playground", "-o", "json", *map(str, arguments)],
                 stdin=subprocess.DEVNULL,
                 stdout=subprocess.PIPE,
                 stderr=errors,
@@ -107,7 +107,7 @@ class Playground:
     def has_arrived(self, server):
         """Whether the archive and Redis have everything."""
         return all(
-            json.loads(self.command(each, "status", "-o", "json", server=server)).get("lag_revisions") == 0
+            json.loads(self.command("cluster", each, "status", "-o", "json", server=server)).get("lag_revisions") == 0
             for each in ("archive", "edge")
         )
 
@@ -168,7 +168,7 @@ def test_kill_ends_all_processes_and_removes_temporary_folders(play):
 
 
 def test_terminal_shows_a_table_and_ctrl_c_stops(home):
-    terminal = Terminal(Command(home), "playground", "--nodes", "1", "--folder", home / "kept")
+    terminal = Terminal(Command(home), "deploy", "playground", "--nodes", "1", "--folder", home / "kept")
     terminal.read_until(lambda shown: "Ctrl-C stops it" in shown)
     assert "COMPONENT" in terminal.shown and "administrator   admin" in terminal.shown
     terminal.type("\x03")
@@ -180,7 +180,7 @@ def test_rejects_a_folder_of_another_kind(play, home):
     one = play("--nodes", 1, "--folder", home / "kept")
     one.stop()
     done = subprocess.run(
-        [BINARY, "playground", "--nodes", "3", "--folder", home / "kept"],
+        [BINARY, "deploy", "playground", "--nodes", "3", "--folder", home / "kept"],
         capture_output=True,
         text=True,
         env=environment(home),
@@ -193,7 +193,7 @@ def test_names_the_package_of_a_missing_program(home):
     empty = home / "empty"
     empty.mkdir()
     hidden = subprocess.run(
-        ["unshare", "-m", "sh", "-c", f"mount --bind {empty} /usr/sbin && exec {BINARY} playground --full"],
+        ["unshare", "-m", "sh", "-c", f"mount --bind {empty} /usr/sbin && exec {BINARY} deploy playground --full"],
         capture_output=True,
         text=True,
         env=environment(home),

@@ -142,7 +142,9 @@ def test_every_secret_setting_of_a_node_is_marked_as_secret():
     import json
 
     secret = {
-        each["name"] for each in json.loads(output_of(BINARY, "config", "reference", "-o", "json")) if each["secret"]
+        each["name"]
+        for each in json.loads(output_of(BINARY, "node", "settings", "reference", "-o", "json"))
+        if each["secret"]
     }
     source = (pasted.ROOT / "src/operations/deploy/files/node_files.cc").read_text()
     known = set(re.findall(r'"([\w.]+)"', re.search(r"kSecretSettings = \{(.*?)\};", source, re.S)[1]))
@@ -154,17 +156,20 @@ def test_installation_runs_maintenance_by_a_systemd_timer(tmp_path):
     file = tmp_path / "topology.yaml"
     file.write_text("name: shop\nhosts: {a: {address: 127.0.0.1, local: true}}\ncomponents: {app: {hosts: [a]}}\n")
     written = tmp_path / "units"
-    told = cli("maintenance", "schedule", "-t", file, "--calendar", "Mon 02:30", "--to", written).stdout
+    told = cli("deploy", "maintenance", "schedule", "-t", file, "--calendar", "Mon 02:30", "--to", written).stdout
     assert "config-center-maintenance-shop.timer" in told
     verified = subprocess.run(
         [installed("systemd-analyze"), "verify", *written.iterdir()], capture_output=True, text=True
     )
     assert verified.returncode == 0, verified.stderr
     assert "OnCalendar=Mon 02:30" in (written / "config-center-maintenance-shop.timer").read_text()
-    assert f"maintenance run --yes --topology {file}" in cli("maintenance", "schedule", "-t", file).stdout
-    assert "no earlier deployment" in cli("maintenance", "run", "-t", file, expect=1).stderr
-    assert "no earlier deployment" in cli("maintenance", "status", "-t", file, expect=1).stderr
-    cli("maintenance", "status", "-t", file, "--only", "nonsense", expect=2)
+    assert (
+        f" deploy maintenance run --yes --topology {file}"
+        in cli("deploy", "maintenance", "schedule", "-t", file).stdout
+    )
+    assert "no earlier deployment" in cli("deploy", "maintenance", "run", "-t", file, expect=1).stderr
+    assert "no earlier deployment" in cli("deploy", "maintenance", "status", "-t", file, expect=1).stderr
+    cli("deploy", "maintenance", "status", "-t", file, "--only", "nonsense", expect=2)
 
 
 # --- both together ---

@@ -93,7 +93,7 @@ class Small:
         return told
 
     def to_do(self):
-        return self.json("plan")["changes"]
+        return self.json("deploy", "plan")["changes"]
 
     def request(self, method, path, body=None):
         """Through the load balancer, once that sees that the node is back; (status, body)."""
@@ -168,21 +168,21 @@ def restore_a_backup(small, folder, key):
     """Restores a backup from a file of the operator: one of this installation, a damaged one, and one of another
     installation."""
     binary = "/opt/config-center/current/bin/config-center"
-    taken = small.json("deployment", "backup", folder)
+    taken = small.json("deploy", "backup", folder)
     backup = pathlib.Path(taken["file"])
     assert backup.parent == folder and backup.stat().st_size == taken["bytes"]
     (folder / "more").mkdir()
-    assert "created and verified on" in small("deployment", "backup", folder / "more")
+    assert "created and verified on" in small("deploy", "backup", folder / "more")
     assert list(pathlib.Path("/var/lib/config-center/before-deployments").glob("taken-*")) == []
-    assert "is not a folder" in small("deployment", "backup", folder / "nowhere", expect=1)
+    assert "is not a folder" in small("deploy", "backup", folder / "nowhere", expect=1)
     assert small.request("PUT", key, b"a: 3\n")[0] == 200
 
     damaged = folder / "damaged.ccbackup"
     damaged.write_bytes(backup.read_bytes()[:-100])
-    assert "damaged.ccbackup" in small("deployment", "restore", damaged, "--yes", expect=1)
+    assert "damaged.ccbackup" in small("deploy", "restore", damaged, "--yes", expect=1)
     assert small.request("GET", key) == (200, b"a: 3\n")
 
-    told = small("deployment", "restore", backup, "--yes")
+    told = small("deploy", "restore", backup, "--yes")
     assert "dev/shop/default/a.yaml" in told and "backup of the data" in told
     assert small.to_do() == [] and small.request("GET", key) == (200, b"a: 1\n")
 
@@ -192,8 +192,8 @@ def restore_a_backup(small, folder, key):
         check=True,
         capture_output=True,
     )
-    assert "--of-another" in small("deployment", "restore", other, "--yes", expect=1)
-    small("deployment", "restore", other, "--of-another", "--yes")
+    assert "--of-another" in small("deploy", "restore", other, "--yes", expect=1)
+    small("deploy", "restore", other, "--of-another", "--yes")
     assert small.request("GET", key)[0] == 404
 
 
@@ -209,11 +209,11 @@ def maintain(small):
     for made in (left, left.parent):
         os.chown(made, owner.st_uid, owner.st_gid)
     os.utime(left, (1, 1))
-    told = small("maintenance", "run", "--dry-run")
+    told = small("deploy", "maintenance", "run", "--dry-run")
     assert "0.0.0-old" in told and str(left) in told and left.exists()
-    small("maintenance", "run", "--yes")
+    small("deploy", "maintenance", "run", "--yes")
     assert not left.exists() and not (releases / "0.0.0-old").exists() and len(list(releases.iterdir())) == 3
-    told = small("maintenance", "status")
+    told = small("deploy", "maintenance", "status")
     assert "no maintenance is needed" in told and "good" in told
     assert small.to_do() == []
 
@@ -233,7 +233,7 @@ def undo_failures(small, broken, first_release, key):
         assert changes == [], f"{told}\n{changes}"
         assert small.request("GET", key) == content
 
-    upgrade, rollback = ("deploy", "--package", broken), ("deployment", "rollback", "--restore-data", "--yes")
+    upgrade, rollback = ("deploy", "apply", "--package", broken), ("deploy", "rollback", "--restore-data", "--yes")
     # The node is ready on its previous port.
     assert_undone(*upgrade, topology=TOPOLOGY.replace("app: {", "app: {port: 8850, "))
     # The removed load balancer is started again.
@@ -261,25 +261,25 @@ def deploy_and_go_back(folder):
     small = Small(folder)
     key = "/v1/configs/dev/shop/default/a.yaml"
 
-    small("deploy", "--package", good, "--no-check")
+    small("deploy", "apply", "--package", good, "--no-check")
     assert small.to_do() == []
-    assert "nothing to do" in small("deploy")
+    assert "nothing to do" in small("deploy", "apply")
     first_release = pathlib.Path("/opt/config-center/current").resolve()
     assert small.request("PUT", key, b"a: 1\n")[0] == 201
 
-    assert "backup of the data" in small("deploy", "--package", other)
+    assert "backup of the data" in small("deploy", "apply", "--package", other)
     assert small.request("GET", key) == (200, b"a: 1\n")
     assert small.request("PUT", key, b"a: 2\n")[0] == 200
     undo_failures(small, broken, first_release, key)
 
-    told = small("deployment", "rollback", "--restore-data", "--yes")
+    told = small("deploy", "rollback", "--restore-data", "--yes")
     assert "dev/shop/default/a.yaml" in told
     assert small.to_do() == [] and small.request("GET", key) == (200, b"a: 1\n")
 
     restore_a_backup(small, folder, key)
     maintain(small)
-    small("stop", "--yes")
-    small("destroy", "--name", "small")
+    small("deploy", "stop", "--yes")
+    small("deploy", "destroy", "--name", "small")
     assert not pathlib.Path("/opt/config-center").exists()
 
 

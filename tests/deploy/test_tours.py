@@ -28,7 +28,7 @@ BEFORE = r"""
 exec > "$HOME/tours.log" 2>&1
 config-center serve --data-dir "$HOME/other" > "$HOME/other.log" 2>&1 & other=$!
 disown $other
-until config-center health --for-writes 2> /dev/null; do kill -0 $other; sleep 0.1; done
+until config-center node health --for-writes 2> /dev/null; do kill -0 $other; sleep 0.1; done
 exported() { export -p | grep -v ' PATH='; }
 at_first="$(exported)"
 export CONFIG_CENTER_SERVER=http://127.0.0.1:8848 CONFIG_CENTER_TOKEN=of-the-other-node

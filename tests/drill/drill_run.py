@@ -1,4 +1,4 @@
-"""Runs `config-center drill` in a playground."""
+"""Runs `config-center deploy drill` in a playground."""
 
 import contextlib
 import json
@@ -17,7 +17,7 @@ class Drill:
         self.home, self.folder = home, home / "playground"
         with open(home / "progress", "wb") as progress:
             self.process = subprocess.Popen(
-                [BINARY, "drill", "-o", "json", "--folder", self.folder, *arguments],
+                [BINARY, "deploy", "drill", "-o", "json", "--folder", self.folder, *arguments],
                 stdin=subprocess.DEVNULL,
                 stdout=subprocess.PIPE,
                 stderr=progress,

@@ -1,4 +1,4 @@
-"""config-center drill in a playground: the product passes it, and wrong rules do not."""
+"""config-center deploy drill in a playground: the product passes it, and wrong rules do not."""
 
 import json
 import pathlib

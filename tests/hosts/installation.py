@@ -159,7 +159,7 @@ class Installation:
 
     def to_do(self, *words):
         """The steps of a deployment that would change something."""
-        return [(change["host"], change["step"]) for change in self.json("plan", *words)["changes"]]
+        return [(change["host"], change["step"]) for change in self.json("deploy", "plan", *words)["changes"]]
 
     def secrets(self):
         folder = self.folder / "secrets"
@@ -208,7 +208,7 @@ class Installation:
                 time.sleep(0.2)
 
     def records(self):
-        return self.json("deployment", "list")
+        return self.json("deploy", "list")
 
     def release(self):
         """The one that the nodes should run."""

@@ -66,7 +66,7 @@ class Operator:
         return yaml.safe_load(self.shell(f"config-center {words} -o json 2>/dev/null"))
 
     def query(self, expression):
-        return self.shop.json("monitoring", "query", expression)["series"]
+        return self.shop.json("deploy", "monitoring", "query", expression)["series"]
 
     def leader(self):
         [series] = wait_until(lambda: self.query('config_center_raft_role{role="leader"} == 1'), "there is a leader")
@@ -101,7 +101,7 @@ class Operator:
             "alerts": {"receivers": [{"name": "operators", "type": "webhook", "config": webhook}]}
         }
         shop.file.write_text(yaml.safe_dump(topology, sort_keys=False))
-        shop("deploy", "--overwrite")
+        shop("deploy", "apply", "--overwrite")
         self.nodes = shop.nodes()
         [login] = runbooks.commands_in(
             re.search(r"```sh\n.*?```", (REPOSITORY / "docs/operators/monitoring.md").read_text(), re.S)[0]
@@ -126,7 +126,7 @@ class Operator:
         self.nodes = [leader] + [host for host in shop.nodes() if host != leader]  # app1 has the backups
         yield
         shop.file.write_text(before)
-        shop("deploy", "--overwrite")
+        shop("deploy", "apply", "--overwrite")
 
     def run_all(self):
         """Returns the errors. A command that changes something runs in a state where it is right, and is undone."""
@@ -137,11 +137,11 @@ class Operator:
             "notify test": lambda command: self.run(command, expect=1),  # it shows why the receiver fails
             "user password": lambda command: self.run(command, "--password-file password"),
             "pg_drop_replication_slot": self._with_slot,
-            "config-center maintenance run$": lambda command: self.run(command, "--dry-run"),  # needs a mirror
+            "config-center deploy maintenance run$": lambda command: self.run(command, "--dry-run"),  # needs a mirror
             "cluster remove": lambda command: self._for_follower(command, "--dry-run"),
             "key delete|notify delete": lambda command: self.run(command, "--yes"),
             "cluster transfer": self._for_follower,
-            "config-center stop": self._and_start,
+            "config-center deploy stop": self._and_start,
             "ip address add": self._without_keepalived,
             "scale out": self._and_scale_in,
             "scale in": self._and_scale_out,
@@ -184,7 +184,7 @@ class Operator:
 
     def _and_start(self, command):
         self.run(command, "--yes")
-        self.shop("start")
+        self.shop("deploy", "start")
 
     def _without_keepalived(self, command):
         bed = self.shop.bed
@@ -195,17 +195,17 @@ class Operator:
 
     def _and_scale_in(self, command):
         self.run(command)
-        self.shop("scale", "in", "--host", ",".join(self.spare), "--yes")
+        self.shop("deploy", "scale", "in", "--host", ",".join(self.spare), "--yes")
 
     def _and_scale_out(self, command):
         replica = self.filled("db2")
         self.run(command, "--yes")
-        self.shop("scale", "out", "--component", "database", "--host", replica)
+        self.shop("deploy", "scale", "out", "--component", "database", "--host", replica)
 
     def _and_switch_back(self, command):
         primary = self.filled("db1")
         self.run(command, "--yes")
-        self.shop("failover", "database", "--to", primary, "--yes")
+        self.shop("deploy", "failover", "database", "--to", primary, "--yes")
 
     def _with_lost_primary(self, command):
         primary = self.filled("db1")
@@ -214,5 +214,5 @@ class Operator:
             self.run(command, "--yes")
         finally:
             self.shop.bed("start", primary)
-        self.shop("deploy")
-        self.shop("failover", "database", "--to", primary, "--yes")
+        self.shop("deploy", "apply")
+        self.shop("deploy", "failover", "database", "--to", primary, "--yes")

@@ -14,7 +14,7 @@ backup: {{priority: normal}}  # other beds may keep the machine busy
 @pytest.fixture
 def shop(bed, packages, tmp_path):
     it = Installation(bed, tmp_path, COMPONENTS)
-    it("deploy", "--package", packages.good, "--no-verify")
+    it("deploy", "apply", "--package", packages.good, "--no-verify")
     it.wait_for_the_virtual_address()
     return it
 
@@ -22,18 +22,18 @@ def shop(bed, packages, tmp_path):
 def test_all_nodes_are_rolled_back_also_after_scaling_and_failed_upgrades(shop, packages):
     path = "/v1/configs/dev/shop/default/a.txt"
     shop.request("PUT", path, b"before")
-    shop("scale", "out", "--host", "app4,app5")
-    shop("scale", "in", "--host", "app1,app5", "--yes")
-    shop("deploy", "--package", packages.other)
+    shop("deploy", "scale", "out", "--host", "app4,app5")
+    shop("deploy", "scale", "in", "--host", "app1,app5", "--yes")
+    shop("deploy", "apply", "--package", packages.other)
     shop.request("PUT", path, b"after")
     for _ in range(3):
-        assert "all steps were undone" in shop("deploy", "--package", packages.broken, expect=1)
-    assert path.removeprefix("/v1/configs/") in shop("deployment", "rollback", "--restore-data", "--yes")
+        assert "all steps were undone" in shop("deploy", "apply", "--package", packages.broken, expect=1)
+    assert path.removeprefix("/v1/configs/") in shop("deploy", "rollback", "--restore-data", "--yes")
     assert shop.request("GET", path)[1] == b"before"
     assert shop.to_do() == []
     for host in ("app2", "app3", "app4"):
         told = shop.bed.run(
-            host, "/opt/config-center/current/bin/config-center health --for-writes --server http://127.0.0.1:8848"
+            host, "/opt/config-center/current/bin/config-center node health --for-writes --server http://127.0.0.1:8848"
         )
         assert "ok" in told
-    shop("destroy", "--name", "shop")
+    shop("deploy", "destroy", "--name", "shop")

@@ -71,7 +71,7 @@ def test_uses_the_servers_of_the_operator_and_never_changes_them(bed, packages, 
     password_file.write_text(PASSWORD + "\n")
 
     def checked(name):
-        [found] = [each for each in shop.json("check", expect=None)["checks"] if each["check"] == name]
+        [found] = [each for each in shop.json("deploy", "check", expect=None)["checks"] if each["check"] == name]
         return f"{found['result']}: {found['message']}"
 
     def sql(statement):
@@ -83,12 +83,12 @@ def test_uses_the_servers_of_the_operator_and_never_changes_them(bed, packages, 
     # Each problem is reported with its remedy before a node starts.
     assert "GRANT CREATE ON DATABASE center TO shop" in checked("login at PostgreSQL")
     sql("GRANT CREATE ON DATABASE center TO shop")
-    assert "put it on this host" in shop("deploy", "--package", packages.good, expect=1)
+    assert "put it on this host" in shop("deploy", "apply", "--package", packages.good, expect=1)
     bed.run("app1", f"mkdir -p /etc/config-center; umask 077; echo {CACHE_PASSWORD} >/etc/config-center/redis")
-    assert "keys and channels other:*" in shop("deploy", "--package", packages.good, "--no-check", expect=1)
+    assert "keys and channels other:*" in shop("deploy", "apply", "--package", packages.good, "--no-check", expect=1)
     shop.replace("other:", "shop:")
 
-    shop("deploy", "--package", packages.good, "--no-check")
+    shop("deploy", "apply", "--package", packages.good, "--no-check")
     assert shop.to_do() == []
     assert checked("login at Redis").startswith("pass")
     assert bed.run("app1", "stat -c '%a %U' /etc/config-center/secrets/database.password") == "600 config-center\n"
@@ -97,24 +97,24 @@ def test_uses_the_servers_of_the_operator_and_never_changes_them(bed, packages, 
     # A wrong password does not reach the node. A right one restarts it, and so does a changed file on its host.
     before = node_process()
     password_file.write_text(NEW_PASSWORD + "\n")
-    assert PASSWORD not in shop("plan")
-    assert "login at PostgreSQL" in shop("deploy", expect=1)
+    assert PASSWORD not in shop("deploy", "plan")
+    assert "login at PostgreSQL" in shop("deploy", "apply", expect=1)
     assert node_process() == before
     bed.run("own", f"""echo '"shop" "{NEW_PASSWORD}"' >/etc/pgbouncer/userlist.txt; systemctl restart pgbouncer""")
-    shop("deploy")
+    shop("deploy", "apply")
     assert node_process() != before
     before = node_process()
     bed.run("app1", "echo >>/etc/config-center/redis")
-    shop("deploy", "--no-verify")
+    shop("deploy", "apply", "--no-verify")
     assert node_process() != before
     for record in (tmp_path / "deployments").glob("*/0*/*"):
         assert not any(each in record.read_text() for each in (PASSWORD, NEW_PASSWORD, CACHE_PASSWORD)), record
 
     for words in ("failover database", "failover cache", "scale out --component database --host app1"):
-        assert "is external" in shop(*words.split(), expect=2)
-    assert "is external" in shop("restart", "--component", "cache", expect=2)
+        assert "is external" in shop("deploy", *words.split(), expect=2)
+    assert "is external" in shop("deploy", "restart", "--component", "cache", expect=2)
 
-    assert "still has the archive" in shop("destroy", "--name", "shop")
+    assert "still has the archive" in shop("deploy", "destroy", "--name", "shop")
     assert sql("SELECT count(*) > 0 FROM pg_tables WHERE schemaname = 'config_center'") == "t"
     assert (
         bed.run("own", "REDISCLI_AUTH=of-the-operator redis-cli -s /run/redis/redis.sock exists shop:position") == "1\n"

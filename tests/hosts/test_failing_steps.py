@@ -22,16 +22,16 @@ def shop(bed, packages, tmp_path):
     it = Installation(bed, tmp_path, COMPONENTS)
     it.package = packages.good
     yield it
-    it("destroy", "--name", "shop")
+    it("deploy", "destroy", "--name", "shop")
 
 
 def deploy(shop, *words, **more):
-    return shop("deploy", "--package", shop.package, *words, **more)
+    return shop("deploy", "apply", "--package", shop.package, *words, **more)
 
 
 def in_the_middle(shop):
     """A running deployment that has written its first file."""
-    deployment = shop.start("deploy", "--package", shop.package, "--no-check")
+    deployment = shop.start("deploy", "apply", "--package", shop.package, "--no-check")
     for line in deployment.stdout:
         if line.startswith("done") and "file" in line:
             return deployment
@@ -94,7 +94,7 @@ def test_installs_packages_from_files_without_an_archive(shop, tmp_path):
         if re.match("haproxy|liblua|libopentracing", each.name):
             shutil.copy(each, files / RELEASE)
     deploy(shop, "--no-check", "--no-verify")  # the nodes get their libraries
-    shop("destroy", "--name", "shop")
+    shop("deploy", "destroy", "--name", "shop")
     shop.replace("name: shop\n", f"name: shop\npackages: {files}\n")
     with shop.bed.without_package("lb1", "haproxy"):
         assert ("lb1", "package files") in shop.to_do("--package", shop.package)
@@ -150,7 +150,7 @@ def test_invalid_settings(shop):
 
 
 def test_service_that_does_not_start(shop, packages):
-    told = shop("deploy", "--package", packages.broken, expect=1)
+    told = shop("deploy", "apply", "--package", packages.broken, expect=1)
     assert "this version is broken" in told and "all steps were undone" in told
     assert_as_before(shop)
     assert_goes_on(shop)
@@ -162,6 +162,6 @@ def test_ctrl_c(shop):
     output, _ = deployment.communicate(timeout=300)
     assert deployment.returncode != 0 and "undone" in output
     time.sleep(0.5)
-    assert "no operation holds the lock" in shop("deployment", "unlock")
+    assert "no operation holds the lock" in shop("deploy", "unlock")
     assert_as_before(shop)
     assert_goes_on(shop)

@@ -2,7 +2,7 @@
 
 The tests share the installation. Each one finds and leaves it working, with three nodes and an empty plan. The release,
 the hosts of the nodes and the primaries may change, so a test asks for them. After a failed test the installation is
-deployed again on new hosts. `deploy`, `scale` and `deployment rollback` fail unless their verification passes."""
+deployed again on new hosts. `deploy`, `deploy scale` and `deploy rollback` fail unless their verification passes."""
 
 import base64
 import functools
@@ -45,7 +45,7 @@ def shop(packages, bed, installations, tmp_path_factory):
     if bed not in installations:
         it = Installation(bed, tmp_path_factory.mktemp("shop"), COMPONENTS.replace("PACKAGE", str(packages.grafana)))
         began = time.monotonic()
-        it("deploy", "--package", packages.good)
+        it("deploy", "apply", "--package", packages.good)
         print(f"from bare hosts to verified: {time.monotonic() - began:.1f} s", flush=True)
         installations[bed] = it
     return installations[bed]
@@ -57,7 +57,7 @@ def load(shop):
 
 
 def upgrade(shop, packages):
-    shop("deploy", "--package", packages.other_than(shop.release()), "--no-verify")
+    shop("deploy", "apply", "--package", packages.other_than(shop.release()), "--no-verify")
 
 
 def spare_hosts(shop):
@@ -69,13 +69,13 @@ def test_plan_is_empty_and_a_second_deployment_changes_nothing(shop):
     began = time.monotonic()
     assert shop.to_do() == []
     print(f"an empty plan: {time.monotonic() - began:.1f} s", flush=True)
-    assert "nothing to do" in shop("deploy", "--no-verify")
-    assert shop.json("deployment", "show", shop.records()[-1]["number"])["steps"] == []
+    assert "nothing to do" in shop("deploy", "apply", "--no-verify")
+    assert shop.json("deploy", "show", shop.records()[-1]["number"])["steps"] == []
 
 
 def test_it_works(shop):
-    assert shop.json("verify")["passed"]
-    assert all(service["ready"] for service in shop.json("status")["services"])
+    assert shop.json("deploy", "verify")["passed"]
+    assert all(service["ready"] for service in shop.json("deploy", "status")["services"])
 
 
 def test_verify_needs_no_approval_and_changes_nothing(shop):
@@ -85,7 +85,7 @@ def test_verify_needs_no_approval_and_changes_nothing(shop):
     shop.request("PUT", "/v1/environments/dev", b'{"approvals": 1}')
     try:
         before = revision()
-        assert shop.json("verify")["passed"]
+        assert shop.json("deploy", "verify")["passed"]
         assert revision() == before
     finally:
         shop.request("PUT", "/v1/environments/dev", b'{"approvals": 0}')
@@ -98,7 +98,7 @@ def test_only_the_operator_can_read_secrets(shop):
     assert len(shop.secrets()) > 8
     for file in (shop.folder / "deployments").rglob("*.json"):
         shop.assert_tells_no_secret(file.read_text())
-    shop("diagnose", "--output-file", shop.folder / "diagnosis.tar.gz")
+    shop("deploy", "diagnose", "--output-file", shop.folder / "diagnosis.tar.gz")
     told = subprocess.run(
         ["tar", "-xzOf", shop.folder / "diagnosis.tar.gz"], capture_output=True, text=True, check=True
     ).stdout
@@ -114,24 +114,24 @@ def test_node_is_restricted(shop):
 def test_shows_manual_changes_and_asks_before_overwriting_them(shop):
     file = "/etc/haproxy/haproxy.cfg"
     shop.bed.run("lb1", f"echo '# by hand' >>{file}")
-    [change] = shop.json("plan")["changes"]
+    [change] = shop.json("deploy", "plan")["changes"]
     assert change["state"] == "changed by hand" and "-# by hand" in change["message"]
-    assert f"lb1: file {file}" in shop("deploy", expect=1)
+    assert f"lb1: file {file}" in shop("deploy", "apply", expect=1)
     assert "# by hand" in shop.bed.run("lb1", f"cat {file}")
-    shop("deploy", "--overwrite", "--no-verify")
+    shop("deploy", "apply", "--overwrite", "--no-verify")
     assert "# by hand" not in shop.bed.run("lb1", f"cat {file}")
     assert shop.to_do() == []
 
 
 def test_runs_one_operation_at_a_time(shop):
-    restart = shop.start("restart", "--component", "exporters")
+    restart = shop.start("deploy", "restart", "--component", "exporters")
     assert restart.stdout.readline().startswith("done")
-    refused = shop("restart", "--component", "exporters", expect=1)
+    refused = shop("deploy", "restart", "--component", "exporters", expect=1)
     assert "restart" in refused and "deployment unlock" in refused
-    broken = shop("deployment", "unlock", "--yes")
+    broken = shop("deploy", "unlock", "--yes")
     output, _ = restart.communicate(timeout=120)
     assert "removed the lock of" in broken and restart.returncode == 0, output
-    assert "no operation holds the lock" in shop("deployment", "unlock")
+    assert "no operation holds the lock" in shop("deploy", "unlock")
 
 
 def test_reloads_settings_without_a_restart(shop):
@@ -144,9 +144,9 @@ def test_reloads_settings_without_a_restart(shop):
         }
 
     before = since()
-    assert "done" in shop("reload")
+    assert "done" in shop("deploy", "reload")
     assert since() == before
-    assert "reloaded the log level and the TLS files" in shop("logs", "--component", "app", "--host", node)
+    assert "reloaded the log level and the TLS files" in shop("deploy", "logs", "--component", "app", "--host", node)
 
 
 def test_restarts_for_settings_that_cannot_be_reloaded(shop):
@@ -155,9 +155,9 @@ def test_restarts_for_settings_that_cannot_be_reloaded(shop):
     shop.bed.run("lb1", f"sed -i 's/^/# /' {unit}")
     shop.bed.run("lb1", "sed -i '1s/-.*/-of-another-unit/' /var/lib/config-center-deployment/started/haproxy.service")
     assert {"host": "lb1", "message": "restart: what it runs with has changed"}.items() <= next(
-        change for change in shop.json("plan")["changes"] if change["step"] == "service haproxy.service"
+        change for change in shop.json("deploy", "plan")["changes"] if change["step"] == "service haproxy.service"
     ).items()
-    shop("deploy", "--overwrite", "--no-verify")
+    shop("deploy", "apply", "--overwrite", "--no-verify")
     assert shop.to_do() == []
 
 
@@ -165,19 +165,19 @@ def test_raises_the_memory_limit_of_redis(shop):
     """Redis rewrites its own file, so the file is not replaced."""
     shop.replace("sentinels: [cache1, cache2, monitor1]", "sentinels: [cache1, cache2, monitor1], max_memory: 600mb")
     assert shop.to_do() == [("cache1", "memory limit of Redis"), ("cache2", "memory limit of Redis")]
-    shop("deploy", "--no-verify")
+    shop("deploy", "apply", "--no-verify")
     assert shop.bed.run("cache2", "grep ^maxmemory' ' /etc/redis/redis.conf").split() == ["maxmemory", "600mb"]
     assert shop.to_do() == []
 
 
 def test_stops_and_starts_services_by_component_and_host(shop):
     first, second, third = shop.nodes()
-    shop("stop", "--component", "app", "--host", third, "--yes")
-    services = shop.json("status", "--component", "app", expect=1)["services"]
+    shop("deploy", "stop", "--component", "app", "--host", third, "--yes")
+    services = shop.json("deploy", "status", "--component", "app", expect=1)["services"]
     states = {service["host"]: service["ready"] for service in services}
     assert states == {first: True, second: True, third: False}
-    shop("start")
-    assert shop.json("verify")["passed"]
+    shop("deploy", "start")
+    assert shop.json("deploy", "verify")["passed"]
 
 
 def test_upgrade_fails_no_request(shop, packages, load):
@@ -186,7 +186,7 @@ def test_upgrade_fails_no_request(shop, packages, load):
         upgrade(shop, packages)
         print(f"upgrade of three nodes: {time.monotonic() - began:.1f} s", flush=True)
     assert clients.failures == [] and clients.count > 50
-    assert shop.json("verify")["passed"]
+    assert shop.json("deploy", "verify")["passed"]
 
 
 def test_upgrade_under_a_client_of_nacos_loses_no_change(shop, packages, tmp_path):
@@ -206,14 +206,14 @@ def test_upgrade_under_a_client_of_nacos_loses_no_change(shop, packages, tmp_pat
 def test_failed_upgrade_is_rolled_back_and_fails_no_request(shop, packages, load):
     before = shop.release()
     with load() as clients:
-        told = shop("deploy", "--package", packages.broken, expect=1)
+        told = shop("deploy", "apply", "--package", packages.broken, expect=1)
     assert "this version is broken" in told and "all steps were undone" in told
     assert clients.failures == [] and clients.count > 50
     assert shop.to_do() == []
     assert shop.records()[-1]["result"] == "failed" and before in shop.bed.run(
         shop.nodes()[0], "readlink /opt/config-center/current"
     )
-    assert shop.json("verify")["passed"]
+    assert shop.json("deploy", "verify")["passed"]
 
 
 def test_rollback_fails_no_request(shop, packages, load):
@@ -221,7 +221,7 @@ def test_rollback_fails_no_request(shop, packages, load):
     upgrade(shop, packages)
     with load() as clients:
         began = time.monotonic()
-        shop("deployment", "rollback", "--yes")
+        shop("deploy", "rollback", "--yes")
         print(f"rollback with its verification: {time.monotonic() - began:.1f} s", flush=True)
     assert clients.failures == []
     assert before in shop.bed.run(shop.nodes()[1], "readlink /opt/config-center/current")
@@ -231,16 +231,16 @@ def test_rollback_fails_no_request(shop, packages, load):
 def test_rollback_with_data_reports_what_is_lost(shop, packages):
     """Settings and program are rolled back, and the data is restored from the backup before the upgrade."""
     kept, changed, new = (f"/v1/configs/dev/data/default/{name}.txt" for name in ("kept", "changed", "new"))
-    shop("deploy", "--package", packages.broken, expect=1)  # the backup of this attempt is too old
+    shop("deploy", "apply", "--package", packages.broken, expect=1)  # the backup of this attempt is too old
     for path in (kept, changed):
         shop.request("PUT", path, b"before")
     upgrade(shop, packages)
     _, before = shop.request("GET", kept)
     shop.request("PUT", changed, b"after")
     newest, _ = shop.request("PUT", new, b"after")
-    assert "dev/data/default/changed.txt" in shop("deployment", "rollback", "--restore-data", expect=2)
+    assert "dev/data/default/changed.txt" in shop("deploy", "rollback", "--restore-data", expect=2)
     began = time.monotonic()
-    told = shop("deployment", "rollback", "--restore-data", "--yes")
+    told = shop("deploy", "rollback", "--restore-data", "--yes")
     print(f"rollback with the data, verified: {time.monotonic() - began:.1f} s", flush=True)
     assert "2 configs" in told and "dev/data/default/new.txt" in told and "dev/data/default/kept.txt" not in told
     assert shop.to_do() == []
@@ -257,10 +257,10 @@ def test_data_that_cannot_be_restored_is_kept(shop, packages):
     shop.request("PUT", path, b"stays")
     limits = "/etc/security/limits.d/test.conf"  # of files that the node's user writes when it is no service
     with shop.bed.so(node, f"echo 'config-center hard fsize 50' >{limits}", f"rm {limits}"):
-        told = shop("deployment", "rollback", "--restore-data", "--yes", expect=1)
+        told = shop("deploy", "rollback", "--restore-data", "--yes", expect=1)
     assert f"{node}, data of" in told and "all steps were undone" in told
-    assert shop.json("plan")["changes"] == []
-    assert shop.json("verify")["passed"]  # also waits until the load balancers see the nodes
+    assert shop.json("deploy", "plan")["changes"] == []
+    assert shop.json("deploy", "verify")["passed"]  # also waits until the load balancers see the nodes
     assert shop.request("GET", path)[1] == b"stays"
 
 
@@ -279,21 +279,23 @@ def test_drill_passes_changes_no_data_and_is_repaired_without_the_operator(shop)
     replica = shop.component("database")["replicas"][0]
     with shop.bed.so("monitor1", shorten, restore):
         before = revision()
-        report = shop.json("drill", "--yes", "leader", f"database/{replica}", "database-password")
+        report = shop.json("deploy", "drill", "--yes", "leader", f"database/{replica}", "database-password")
         print(json.dumps(report), flush=True)
         assert [(each["passed"], each["reads"]["failed"]) for each in report["faults"]] == [(True, 0)] * 3
         assert revision() == before
 
-        drill = shop.start("drill", "--yes", "node")
+        drill = shop.start("deploy", "drill", "--yes", "node")
         assert any("alert: ConfigCenterNodeDown" in line for line in drill.stdout)
         drill.kill()
-        assert "drill" in shop("drill", "--yes", "node", expect=1) and "drill" in shop("deployment", "unlock", "--yes")
-        assert "nothing was broken" in shop("drill", "--yes", "leader", expect=1)
+        assert "drill" in shop("deploy", "drill", "--yes", "node", expect=1) and "drill" in shop(
+            "deploy", "unlock", "--yes"
+        )
+        assert "nothing was broken" in shop("deploy", "drill", "--yes", "leader", expect=1)
         for host in shop.nodes():  # instead of waiting until the lease ends
             shop.bed.run(host, "touch --no-create --date '-3 minutes' /run/config-center-drill/lease")
         for host in shop.nodes():
             shop.bed.run(host, "until systemctl is-active --quiet config-center; do sleep 0.2; done")
-    assert shop.json("verify")["passed"] and shop.to_do() == []
+    assert shop.json("deploy", "verify")["passed"] and shop.to_do() == []
 
 
 def test_virtual_address_moves_when_a_load_balancer_fails(shop, load):
@@ -311,7 +313,7 @@ def test_virtual_address_moves_when_a_load_balancer_fails(shop, load):
             break
     print(f"the address works again after {time.monotonic() - crashed - 1:.1f} s", flush=True)
     shop.bed("start", holder)
-    assert shop.json("verify")["passed"]
+    assert shop.json("deploy", "verify")["passed"]
 
 
 def test_installs_security_updates_host_by_host(shop, load, tmp_path):
@@ -321,16 +323,16 @@ def test_installs_security_updates_host_by_host(shop, load, tmp_path):
     server = "postgresql-" + shop.bed.run(primary, "basename /etc/postgresql/[0-9]*").strip()
     offers = {primary: server, replica: server, node: "prometheus-node-exporter"}
     with shop.bed.only_newer(offers, tmp_path):
-        found = shop.json("maintenance", "run", "--dry-run", "--only", "updates")["due"]
+        found = shop.json("deploy", "maintenance", "run", "--dry-run", "--only", "updates")["due"]
         assert {each["host"]: each["message"].split()[0] for each in found} == offers
         with load() as clients:
-            told = shop("maintenance", "run", "--yes")
+            told = shop("deploy", "maintenance", "run", "--yes")
         assert clients.failures == []
         done = [line.split()[1] for line in told.splitlines() if line.startswith("done") and "security updates" in line]
         assert done == [replica, node, primary]
         for host, package in offers.items():
             assert "+newer" in shop.bed.run(host, f"dpkg-query -W {package}")
-        assert shop.json("maintenance", "status", "--only", "updates")["due"] == [] and shop.to_do() == []
+        assert shop.json("deploy", "maintenance", "status", "--only", "updates")["due"] == [] and shop.to_do() == []
     assert "of_hosts_last_success" in shop.bed.run(
         primary, "cat /var/lib/prometheus/node-exporter/config-center-maintenance.prom"
     )
@@ -339,9 +341,9 @@ def test_installs_security_updates_host_by_host(shop, load, tmp_path):
 def test_adds_and_removes_nodes_under_load(shop, load):
     nodes, added = shop.nodes(), spare_hosts(shop)
     with load() as clients:
-        shop("scale", "out", "--host", ",".join(added))
+        shop("deploy", "scale", "out", "--host", ",".join(added))
         assert shop.nodes() == nodes + added
-        shop("scale", "in", "--host", f"{nodes[0]},{added[0]}", "--yes")
+        shop("deploy", "scale", "in", "--host", f"{nodes[0]},{added[0]}", "--yes")
     assert clients.failures == []
     assert shop.nodes() == nodes[1:] + added[1:] and "# the archive" in shop.file.read_text()
     assert shop.to_do() == []
@@ -352,26 +354,26 @@ def test_added_node_is_saved_also_if_the_verification_fails(shop):
     nodes, added = shop.nodes(), spare_hosts(shop)
     targets = "/etc/prometheus/custom.d/down.targets.json"
     with shop.bed.so("monitor1", f"""echo '[{{"targets": ["127.0.0.1:1"]}}]' >{targets}""", f"rm {targets}"):
-        assert "http://127.0.0.1:1/metrics" in shop("scale", "out", "--host", ",".join(added), expect=1)
+        assert "http://127.0.0.1:1/metrics" in shop("deploy", "scale", "out", "--host", ",".join(added), expect=1)
     assert shop.nodes() == nodes + added and shop.to_do() == []
-    shop("scale", "in", "--host", ",".join(added), "--yes")
+    shop("deploy", "scale", "in", "--host", ",".join(added), "--yes")
 
 
 def test_restores_a_node_that_lost_its_disk(shop):
     node = shop.nodes()[1]
     shop.bed.run(node, "systemctl stop config-center; rm -rf /var/lib/config-center /opt/config-center")
     assert (node, "service config-center.service") in shop.to_do()
-    shop("deploy")
+    shop("deploy", "apply")
 
 
 def test_switches_the_primary_of_the_database(shop, load):
     database = shop.component("database")
     old, (new, other) = database["primary"], database["replicas"]
     with load() as clients:
-        shop("failover", "database", "--to", new, "--yes")
+        shop("deploy", "failover", "database", "--to", new, "--yes")
     assert clients.failures == []
     assert f"primary: {new}, replicas: [{old}, {other}]}}  # the archive" in shop.file.read_text()
-    assert shop.json("verify")["passed"] and shop.to_do() == []
+    assert shop.json("deploy", "verify")["passed"] and shop.to_do() == []
     assert shop.bed.run(old, "ls /var/lib/postgresql/*/main/pg_replslot").split() == [], "its slots would keep the WAL"
 
 
@@ -379,16 +381,16 @@ def test_fails_over_when_the_primary_of_the_database_is_lost(shop, load):
     primary = shop.component("database")["primary"]
     shop.bed("crash", primary)
     with load() as clients:
-        shop("failover", "database", "--lost", "--yes")
+        shop("deploy", "failover", "database", "--lost", "--yes")
     assert clients.failures == []
     shop.bed("start", primary)
-    shop("deploy")
+    shop("deploy", "apply")
     assert shop.to_do() == []
 
 
 def test_switches_the_primary_of_the_cache(shop):
-    shop("failover", "cache", "--yes")
-    assert shop.json("verify")["passed"]
+    shop("deploy", "failover", "cache", "--yes")
+    assert shop.json("deploy", "verify")["passed"]
 
 
 def test_each_alert_links_to_its_runbook_also_while_the_nodes_are_down(shop):
@@ -412,10 +414,10 @@ def test_each_alert_links_to_its_runbook_also_while_the_nodes_are_down(shop):
             assert f'<h2 id="{anchor}">{alert["name"]}<' in page(url), alert["name"]
 
     assert_opens("runbook_url")
-    shop("stop", "--component", "app", "--yes")
+    shop("deploy", "stop", "--component", "app", "--yes")
     assert_opens("runbook_copy_url")
-    shop("start")
-    assert shop.json("verify")["passed"]
+    shop("deploy", "start")
+    assert shop.json("deploy", "verify")["passed"]
 
 
 def test_every_command_of_the_runbooks_runs(shop, packages):
@@ -428,12 +430,12 @@ def test_every_command_of_the_runbooks_runs(shop, packages):
 
 
 def test_removes_and_deploys_again_with_the_other_package_format(shop, packages):
-    assert 'installation is shop, not "other"' in shop("destroy", "--name", "other", expect=2)
-    shop("destroy", "--name", "shop")
+    assert 'installation is shop, not "other"' in shop("deploy", "destroy", "--name", "other", expect=2)
+    shop("deploy", "destroy", "--name", "shop")
     for host in ("lb1", shop.nodes()[0], "db1", "cache1", "monitor1"):
         assert shop.bed.run(host, "ls -A /opt /var/lib/config-center-deployment").split() == [
             "/opt:",
             "/var/lib/config-center-deployment:",
         ]
     assert "config-center" not in shop.bed.run("db1", "cat /etc/postgresql/*/main/pg_hba.conf")
-    shop("deploy", "--package", packages.archive)
+    shop("deploy", "apply", "--package", packages.archive)

@@ -62,11 +62,15 @@ def test_installs_only_what_the_pinned_key_has_signed_and_check_tells_early(bed,
     def shop(source):
         return Installation(bed, tmp_path, f"  app: {{hosts: [monitor1]}}\n  grafana: {{host: monitor1, {source}}}\n")
 
-    assert "there is no file nowhere.deb" in shop("package: nowhere.deb")("check", expect=1)
-    assert f"cannot reach http://{NETWORK}.1:1: " in shop(f"repository: 'http://{NETWORK}.1:1'")("check", expect=1)
+    assert "there is no file nowhere.deb" in shop("package: nowhere.deb")("deploy", "check", expect=1)
+    assert f"cannot reach http://{NETWORK}.1:1: " in shop(f"repository: 'http://{NETWORK}.1:1'")(
+        "deploy", "check", expect=1
+    )
     wrong = shop(f"repository: '{url}', key_fingerprint: {other}")
-    assert f"signed with the key {other}" in wrong("deploy", "--package", packages.good, "--no-check", expect=1)
+    assert f"signed with the key {other}" in wrong(
+        "deploy", "apply", "--package", packages.good, "--no-check", expect=1
+    )
     assert "grafana" not in bed.run("monitor1", "dpkg-query -W; ls /etc/apt/sources.list.d")
     right = shop(f"repository: '{url}', key_fingerprint: {signer}")
-    right("deploy", "--package", packages.good)
+    right("deploy", "apply", "--package", packages.good)
     assert right.to_do() == []

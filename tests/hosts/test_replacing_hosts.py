@@ -20,7 +20,7 @@ CONFIG = "dev/shop/default/a.txt"
 @pytest.fixture(scope="module")
 def shop(packages, current_bed, tmp_path_factory):
     it = Installation(current_bed(), tmp_path_factory.mktemp("shop"), COMPONENTS)
-    it("deploy", "--package", packages.good)
+    it("deploy", "apply", "--package", packages.good)
     return it
 
 
@@ -46,28 +46,28 @@ def redis(shop, host, command, port=6379):
 
 
 def test_a_node_and_a_load_balancer_are_replaced_without_a_failed_request(shop):
-    shop("stop", "--host", "lb2", "--yes")
+    shop("deploy", "stop", "--host", "lb2", "--yes")
     shop.wait_for_the_virtual_address()
     with load(shop) as clients:
-        shop("stop", "--host", "app3", "--yes")
+        shop("deploy", "stop", "--host", "app3", "--yes")
         shop.bed.reinstall("lb2", 13)
         shop.bed.reinstall("app3", 13)
-        shop("deploy")
+        shop("deploy", "apply")
     assert clients.failures == []
     assert shop.to_do() == []
 
 
 def test_redis_is_replaced_the_replica_first(shop):
     shop.bed.reinstall("cache2", 13)
-    shop("deploy")
+    shop("deploy", "apply")
     assert redis(shop, "cache1", "config get replica-priority") == ["replica-priority", "0"]
-    shop("failover", "cache", "--yes")
+    shop("deploy", "failover", "cache", "--yes")
     assert redis(shop, "cache2", "role")[0] == "master"
 
     shop.bed.reinstall("cache1", 12)
-    assert "version 7 cannot be a replica of version 8 on cache2" in shop("deploy", expect=1)
+    assert "version 7 cannot be a replica of version 8 on cache2" in shop("deploy", "apply", expect=1)
     shop.bed.reinstall("cache1", 13)
-    assert "current primary in /etc/redis/redis.conf" in shop("deploy"), "cache1 was the initial primary"
+    assert "current primary in /etc/redis/redis.conf" in shop("deploy", "apply"), "cache1 was the initial primary"
     assert redis(shop, "cache1", "role")[:2] == ["slave", shop.bed.address("cache2")]
     state = redis(shop, "cache2", "sentinel masters", port=26379)
     assert state[state.index("num-other-sentinels") + 1] == "2", "the replaced ones do not count"
@@ -76,22 +76,22 @@ def test_redis_is_replaced_the_replica_first(shop):
 
 def test_a_replica_with_a_newer_postgresql_is_refused_before_any_change(shop):
     shop.bed.reinstall("db2", 13)
-    for command in ("check", "plan", "deploy"):
-        assert "version 17 cannot be a replica of version 15 on db1" in shop(command, expect=1)
+    for command in ("check", "plan", "apply"):
+        assert "version 17 cannot be a replica of version 15 on db1" in shop("deploy", command, expect=1)
     assert shop.bed.run("db2", "ls /var/lib/config-center-deployment", expect=2) == ""
 
     before = shop.file.read_text()
     shop.replace("primary: db1, replicas: [db2]", "primary: db2, replicas: []")
-    assert "--move-to db2" in shop("deploy", expect=1), "the archive would be empty"
+    assert "--move-to db2" in shop("deploy", "apply", expect=1), "the archive would be empty"
     shop.file.write_text(before)
 
-    shop("scale", "in", "--component", "database", "--host", "db2", "--yes")
+    shop("deploy", "scale", "in", "--component", "database", "--host", "db2", "--yes")
 
 
 def test_a_failed_move_of_the_database_is_undone(shop):
     before, restore = shop.file.read_text(), "/usr/lib/postgresql/17/bin/pg_restore"
     with shop.bed.so("db2", f"chmod -x {restore}", f"chmod +x {restore}"):
-        assert "all steps were undone" in shop("failover", "database", "--move-to", "db2", "--yes", expect=1)
+        assert "all steps were undone" in shop("deploy", "failover", "database", "--move-to", "db2", "--yes", expect=1)
     assert shop.file.read_text() == before and shop.to_do() == []
     assert sql(shop, "db1", "SELECT pg_is_in_recovery()") == "f"
 
@@ -102,7 +102,7 @@ def test_the_database_moves_with_its_history(shop):
     # The nodes would hide a loss by writing their own data again.
     sql(shop, "db1", "CREATE TABLE config_center.only_here AS SELECT 'kept' AS value")
     with load(shop) as clients:
-        shop("failover", "database", "--move-to", "db2", "--yes")
+        shop("deploy", "failover", "database", "--move-to", "db2", "--yes")
     assert clients.failures == []
     assert shop.component("database") == {"primary": "db2", "replicas": []}
     assert sql(shop, "db2", "SELECT value FROM config_center.only_here") == "kept"
@@ -111,7 +111,7 @@ def test_the_database_moves_with_its_history(shop):
 
 
 def test_the_old_primary_returns_as_a_replica_with_debian_13(shop):
-    add = ("scale", "out", "--component", "database", "--host", "db1")
+    add = ("deploy", "scale", "out", "--component", "database", "--host", "db1")
     assert "version 15 cannot be a replica of version 17 on db2" in shop(*add, expect=1)
     shop.bed.reinstall("db1", 13)
     shop(*add)

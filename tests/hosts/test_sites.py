@@ -59,25 +59,27 @@ def add_the_site(shop, bed):
     shop.file.write_text(shop.file.read_text() + SITE)
     # The voters get certificates, and cannot connect to those without: only reads go on throughout.
     with no_failure(shop, bed.address("app1"), ["GET"]):
-        assert f"in the site far: --server https://{VIRTUAL}" in shop("deploy")
+        assert f"in the site far: --server https://{VIRTUAL}" in shop("deploy", "apply")
     assert shop.to_do() == []
     shop.request("PUT", CONFIG, b"first")  # with a login, through the site
     members = shop.request("GET", "/v1/cluster")[1].decode()
     assert members.count('"membership":"observer"') == members.count('"site":"far"') == 2, members
-    assert {each["host"] for each in shop.json("status", "--site", "far")["services"]} == set(OBSERVERS)
+    assert {each["host"] for each in shop.json("deploy", "status", "--site", "far")["services"]} == set(OBSERVERS)
 
 
 def upgrade(shop, packages):
     with no_failure(shop):
-        shop("deploy", "--package", packages.other)
+        shop("deploy", "apply", "--package", packages.other)
 
 
 def cut_the_link(shop, bed):
     token = shop.log_in()
     with no_failure(shop, methods=["GET"]):
         with link_cut(bed):
-            eventually(lambda: "cut off" in shop("status", "--site", "far", expect=None), "status tells of the cut")
-            shop("restart", "--site", "far", "--component", "app")
+            eventually(
+                lambda: "cut off" in shop("deploy", "status", "--site", "far", expect=None), "status tells of the cut"
+            )
+            shop("deploy", "restart", "--site", "far", "--component", "app")
             shop.request("PUT", CONFIG, b"refused", expect=503, token=token)
             shop.request("PUT", CONFIG, b"second", token=token, address=bed.address("app1"))
         eventually(lambda: shop.request("GET", CONFIG, token=token)[1] == b"second", "the site catches up")
@@ -85,42 +87,42 @@ def cut_the_link(shop, bed):
 
 def roll_back_without_the_site(shop, bed):
     with bed.cut("far2"):
-        assert "the site far was left out" in shop("deployment", "rollback", "--yes")
-        assert "no secret was changed" in shop("deploy", "--rotate", "raft", expect=None)
+        assert "the site far was left out" in shop("deploy", "rollback", "--yes")
+        assert "no secret was changed" in shop("deploy", "apply", "--rotate", "raft", expect=None)
     assert not (shop.folder / "secrets/raft.next").exists()
     assert {host for host, _ in shop.to_do()} == set(OBSERVERS)
-    eventually(lambda: "not ready" not in shop("status", expect=None), "far2 is back")
+    eventually(lambda: "not ready" not in shop("deploy", "status", expect=None), "far2 is back")
 
 
 def rotate_the_secrets(shop, bed):
     before, token = secrets_on(bed, "far1"), shop.log_in()
     with no_failure(shop):
-        running = shop.start("deploy", "--rotate", "raft,jwt", "--no-undo")
+        running = shop.start("deploy", "apply", "--rotate", "raft,jwt", "--no-undo")
         for line in running.stdout:  # until one node uses the new secrets
             if (shop.folder / "secrets/raft.previous").exists() and "service config-center" in line:
                 running.send_signal(signal.SIGINT)
                 break
         assert "repeat the command to continue" in running.communicate()[0]
-        assert "nobody is logged out" in shop("deploy")
+        assert "nobody is logged out" in shop("deploy", "apply")
     shop.request("GET", CONFIG, token=token)
     after = secrets_on(bed, "far1")
     assert after == secrets_on(bed, "app1") and "raft.previous_secret" not in after
     assert all(after[name] != before[name] for name in ("raft.secret", "security.jwt_secret"))
 
-    shop("deploy", "--end-sessions", "--no-verify")
+    shop("deploy", "apply", "--end-sessions", "--no-verify")
     shop.request("GET", CONFIG, token=token, expect=401)
 
 
 def restore(shop):
-    backup = pathlib.Path(shop.json("deployment", "backup", shop.folder)["file"])
+    backup = pathlib.Path(shop.json("deploy", "backup", shop.folder)["file"])
     shop.request("PUT", CONFIG, b"lost")
-    shop("deployment", "restore", backup, "--yes")
+    shop("deploy", "restore", backup, "--yes")
     assert shop.request("GET", CONFIG)[1] == b"second"
 
 
 def remove_an_observer(shop):
     shop.replace("observers: [far1, far2]", "observers: [far1]")
-    shop("deploy")
+    shop("deploy", "apply")
     assert shop.request("GET", "/v1/cluster")[1].count(b'"membership":"observer"') == 1
 
 
@@ -133,7 +135,7 @@ def plan_with_a_wrong_password(shop, bed):
 
 def test_life_of_a_site(bed, packages, tmp_path):
     shop = Installation(bed, tmp_path, COMPONENTS, more="backup: {priority: normal}\n")
-    shop("deploy", "--package", packages.good, "--no-verify")
+    shop("deploy", "apply", "--package", packages.good, "--no-verify")
     add_the_site(shop, bed)
     plan_with_a_wrong_password(shop, bed)
     upgrade(shop, packages)

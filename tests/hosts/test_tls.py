@@ -25,24 +25,24 @@ def answer_by_plain_http(**headers):
 
 def test_enables_tls_in_an_installation_without_a_pause(bed, packages, tmp_path):
     shop = Installation(bed, tmp_path, COMPONENTS, HOSTS, more=PLAIN)
-    shop("deploy", "--package", packages.good)
+    shop("deploy", "apply", "--package", packages.good)
     password = (tmp_path / "secrets" / "admin").read_text().strip()
 
     shop.replace(PLAIN, "")
-    assert "plain_http: serve" in shop("deploy", expect=1), "it must be said what becomes of clients"
+    assert "plain_http: serve" in shop("deploy", "apply", expect=1), "it must be said what becomes of clients"
     assert answer_by_plain_http()[0] == 401
 
     shop.file.write_text(shop.file.read_text() + "security: {tls: {plain_http: serve}}\n")
     with Load(VIRTUAL, password) as load:
-        shop("deploy")
+        shop("deploy", "apply")
     assert load.failures == []
     assert shop.to_do() == []
     with Load(VIRTUAL, password, shop.ca_file) as load:
-        assert shop.json("verify")["passed"]
+        assert shop.json("deploy", "verify")["passed"]
     assert load.failures == []
 
     shop.replace("serve", "refuse")
-    shop("deploy")
+    shop("deploy", "apply")
     status, body, _ = answer_by_plain_http(Authorization="Bearer token")
     assert status == 400 and f"https://{VIRTUAL}" in body
     assert answer_by_plain_http(Accept="text/html")[::2] == (308, f"https://{VIRTUAL}/v1/environments")

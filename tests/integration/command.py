@@ -54,11 +54,17 @@ class Command:
         )
 
 
+def subcommands_in(text):
+    """The commands that a --help lists. That of the program has two in a line, between its start and its end."""
+    if "\nStart here:\n" in text:
+        return re.findall(r"  ([a-z]+)  +[A-Z]", text.split("\n\n")[2])
+    return re.findall(r"^  (\S+)", "".join(re.findall(r"^Subcommands:\n((?:  .*\n)+)", text, re.M)), re.M)
+
+
 def commands_below(command, *path):
     """{path: help} of all commands, found as a person would: by --help."""
     text = command(*path, "--help").stdout
-    sections = "".join(re.findall(r"^(?:Subcommands|Commands for .*):\n((?:  .*\n)+)", text, re.M))
-    if not sections:
+    names = subcommands_in(text)
+    if not names:
         return {path: text}
-    names = re.findall(r"^  (\S+)", sections, re.M)
     return {below: text for name in names for below, text in commands_below(command, *path, name).items()}

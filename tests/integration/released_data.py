@@ -152,12 +152,12 @@ def value_names(values, prefix=""):
 
 def public_names(command):
     """Lines such as "command rollback --to", "setting raft.peers" and "metric config_center_info gauge version"."""
-    for path, text in {(): command("--help").stdout, **commands_below(command)}.items():
+    for path, text in {(): command("help", "options").stdout, **commands_below(command)}.items():
         for option in ["", *re.findall(r"^  (?:-\w,)?(--[\w-]+)", text, re.M)]:
             yield " ".join(["command", *path, option]).strip()
-    for setting in re.findall(r"^\| `([\w.]+)`", command("config", "reference").stdout, re.M):
+    for setting in re.findall(r"^\| `([\w.]+)`", command("node", "settings", "reference").stdout, re.M):
         yield f"setting {setting}"
-    metrics = command("monitoring", "metrics").stdout
+    metrics = command("node", "metrics").stdout
     for metric, kind, labels in re.findall(r"^\| `(\w+)` \| (\w+) \|[^|]*\|([^|]*)", metrics, re.M):
         for label in ["", *re.findall(r"\w+", labels)]:
             yield f"metric {metric} {kind} {label}".strip()
@@ -202,7 +202,7 @@ def make(folder, work):
 def main():
     with tempfile.TemporaryDirectory() as name:
         work = pathlib.Path(name)
-        version = Command(work / "home")("version").stdout.split()[1]
+        version = Command(work / "home")("--version").stdout.split()[1]
         if subprocess.run(["git", "tag", "--list", f"v{version}"], cwd=ROOT, capture_output=True).stdout:
             sys.exit(f"{version} is released, so its data must not change")
         make(RELEASES / version, work)

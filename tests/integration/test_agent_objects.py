@@ -1,4 +1,4 @@
-"""The agent keeps ConfigMaps and Secrets up to date and restarts workloads; config-center kubernetes secret."""
+"""The agent keeps ConfigMaps and Secrets up to date and restarts workloads; config-center deploy kubernetes secret."""
 
 import base64
 import re
@@ -171,17 +171,19 @@ def test_api_server_must_be_known_and_trusted(api, command, once, admin, key, tm
 
 
 def test_random_secret_never_changes_a_value(api, command):
-    output = command("kubernetes", "secret", "keys", "--key", "a", "--key", "b", "--label", "team=shop").stdout
+    output = command(
+        "deploy", "kubernetes", "secret", "keys", "--key", "a", "--key", "b", "--label", "team=shop"
+    ).stdout
     first = api.data("secrets/keys")
     assert all(re.fullmatch("[0-9a-f]{64}", first[key]) and first[key] not in output for key in "ab")
     assert first["a"] != first["b"] and api.objects["secrets/keys"]["metadata"]["labels"] == {"team": "shop"}
-    assert command.json("kubernetes", "secret", "keys", "--key", "a")["added"] == []
+    assert command.json("deploy", "kubernetes", "secret", "keys", "--key", "a")["added"] == []
 
     def add_at_the_same_time():
         api.before_write = lambda: None
         api.change("secrets/keys", {"data": {"c": base64.b64encode(b"theirs").decode()}})
 
     api.before_write = add_at_the_same_time
-    assert command.json("kubernetes", "secret", "keys", "--key", "c", "--key", "d")["added"] == ["d"]
+    assert command.json("deploy", "kubernetes", "secret", "keys", "--key", "c", "--key", "d")["added"] == ["d"]
     assert api.data("secrets/keys").items() > {**first, "c": "theirs"}.items()
-    command("kubernetes", "secret", "keys", "--key", "a/b", expect=2)
+    command("deploy", "kubernetes", "secret", "keys", "--key", "a/b", expect=2)

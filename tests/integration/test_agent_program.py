@@ -83,7 +83,7 @@ def in_root(tmp_path):
 def test_is_small_and_needs_no_library(in_root):
     assert PROGRAM.stat().st_size <= 12 << 20
     assert "NEEDED" not in subprocess.run(["readelf", "-d", PROGRAM], capture_output=True, text=True).stdout
-    assert in_root("version").stdout.startswith("config-center ")
+    assert in_root("--version").stdout.startswith("config-center ")
 
 
 @pytest.mark.parametrize("certificates", ["etc/ssl/certs/ca-certificates.crt", "etc/pki/tls/certs/ca-bundle.crt"])
@@ -111,5 +111,5 @@ def test_connects_by_dns_and_https(make_node, in_root, name_server, tmp_path, ce
     in_root(*write, **variables)
     assert (root / "shop.yaml").read_text() == "port: 80\n"
     for more in ([], ["--restart"]):
-        done = in_root("run", *more, "--key", "dev/shop/default/shop.yaml", "--", "/program", "version", **variables)
+        done = in_root("run", *more, "--key", "dev/shop/default/shop.yaml", "--", "/program", "--version", **variables)
         assert done.stdout.startswith("config-center ")

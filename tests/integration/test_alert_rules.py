@@ -134,7 +134,7 @@ def test_accepts_the_examples_of_the_documentation(tmp_path):
     for each in (settings, f"monitoring: {{alert_rules: {tmp_path}/alerts.yml}}\n"):
         (tmp_path / "config.yaml").write_text(each)
         (tmp_path / "config.yaml").chmod(0o600)
-        command("config", "check", tmp_path / "config.yaml")
+        command("node", "settings", "check", tmp_path / "config.yaml")
 
 
 def test_rules_in_the_settings_link_to_the_runbook_of_their_name(make_node, endpoint):

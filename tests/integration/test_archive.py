@@ -41,9 +41,9 @@ def wait_until_forgotten(admin, version):
 
 
 def verified(admin, tmp_path):
-    """The result of `archive verify` and the status; None while the archive is being rebuilt."""
+    """The result of `cluster archive verify` and the status; None while the archive is being rebuilt."""
     command = Command(tmp_path / "home", admin.node, CONFIG_CENTER_TOKEN=admin.token)
-    process = command.start("archive", "verify", "-o", "json")
+    process = command.start("cluster", "archive", "verify", "-o", "json")
     output, errors = process.communicate()
     if "being rebuilt" in errors:
         return None
@@ -529,23 +529,23 @@ def test_commands(place, tmp_path):
     publish(admin, 1, 2)
     archived(admin)
     command = Command(tmp_path / "home", node, CONFIG_CENTER_TOKEN=admin.token)
-    wait_until(lambda: "replica" in command("archive", "status").stdout, "the replica is seen")
-    shown = command("archive", "status").stdout
+    wait_until(lambda: "replica" in command("cluster", "archive", "status").stdout, "the replica is seen")
+    shown = command("cluster", "archive", "status").stdout
     assert f"revision  {admin.get('/v1/cluster').json()['revision']}, which is the latest" in shown
     assert "written   by this node, the leader" in shown
     assert [line.split()[:2] for line in shown.splitlines()[-2:]] == [
         [server.address, server.role()] for server in postgres.servers
     ]
-    assert command.json("archive", "status")["endpoints"][0]["role"] == "primary"
-    assert command("archive", "verify").stdout.endswith("no difference to the archive\n")
-    assert command("archive", "rebuild", "--dry-run").stdout.startswith("would write all data")
-    assert "--yes" in command("archive", "rebuild", expect=2).stderr
+    assert command.json("cluster", "archive", "status")["endpoints"][0]["role"] == "primary"
+    assert command("cluster", "archive", "verify").stdout.endswith("no difference to the archive\n")
+    assert command("cluster", "archive", "rebuild", "--dry-run").stdout.startswith("would write all data")
+    assert "--yes" in command("cluster", "archive", "rebuild", expect=2).stderr
     postgres.sql("DELETE FROM config_center.release WHERE id = 1")
     assert (
         "release 1 (dev/shop/default/application.yaml version 1) is not in the archive\n"
-        in command("archive", "verify", expect=1).stdout
+        in command("cluster", "archive", "verify", expect=1).stdout
     )
-    command("archive", "rebuild", "--yes")
+    command("cluster", "archive", "rebuild", "--yes")
     assert wait_until(lambda: verified(admin, tmp_path), "rebuilding the archive")["equal"]
 
 
@@ -574,11 +574,11 @@ def test_postgresql_gets_only_encrypted_contents(make_postgres, make_node):
 
 
 def test_connect_tests_the_login_at_postgresql(command, make_postgres, tmp_path):
-    assert "database.host" in command("config", "connect", expect=2).stderr
+    assert "database.host" in command("node", "settings", "connect", expect=2).stderr
     database = {name.removeprefix("database_"): value for name, value in make_postgres().settings().items()}
     settings = tmp_path / "config.yaml"
     settings.write_text(yaml.safe_dump({"database": database}))
-    command("config", "connect", settings)
+    command("node", "settings", "connect", settings)
     settings.write_text(yaml.safe_dump({"database": {**database, "password": "wrong"}}))
-    refused = command("config", "connect", settings, expect=1)
+    refused = command("node", "settings", "connect", settings, expect=1)
     assert "password" in refused.stdout + refused.stderr

@@ -105,7 +105,7 @@ def test_restores_nothing_from_a_damaged_backup(cli, node, tmp_path):
         file.seek(-1, 1)
         file.write(bytes([byte ^ 1]))
     before = sorted(path.name for path in node.data.iterdir())
-    refused = cli("restore", made["file"], "--data-dir", node.data, "--replace", "--yes", expect=1).stderr
+    refused = cli("backup", "restore", made["file"], "--data-dir", node.data, "--replace", "--yes", expect=1).stderr
     assert "is damaged" in refused
     assert sorted(path.name for path in node.data.iterdir()) == before
     node.start()
@@ -127,7 +127,7 @@ def test_restore_reports_lost_changes_and_watchers_get_the_differences(cli, node
     assert "3 configs, 1 other change" in told and deleted in told and "user" in told
     since = tmp_path / "since.json"
     since.write_text(cli("backup", "compare", made["file"], "--data-dir", node.data, "-o", "json").stdout)
-    restore = ("restore", made["file"], "--data-dir", node.data, "--since", since)
+    restore = ("backup", "restore", made["file"], "--data-dir", node.data, "--since", since)
     assert "is in use" in cli(*restore, "--replace", "--yes", expect=1).stderr
     node.stop()
     assert "add --replace" in cli(*restore, "--yes", expect=1).stderr
@@ -168,7 +168,7 @@ def test_restore_refuses_a_comparison_that_lacks_changes(cli, node, tmp_path):
     compare()
     seen = admin.publish(key, b"published after the comparison")["revision"]
     node.stop()
-    restore = ("restore", made["file"], "--data-dir", node.data, "--replace", "--yes")
+    restore = ("backup", "restore", made["file"], "--data-dir", node.data, "--replace", "--yes")
     assert "have changed since the comparison" in cli(*restore, "--since", since, expect=1).stderr
     assert "without --nothing-newer" in cli(*restore, "--nothing-newer", expect=1).stderr
     compare()
@@ -194,7 +194,7 @@ def test_restore_notifies_subscriptions_of_the_restored_applications(cli, make_n
         node.stop()
         since = tmp_path / "since.json"
         since.write_text(cli("backup", "compare", made["file"], "--data-dir", node.data, "-o", "json").stdout)
-        cli("restore", made["file"], "--data-dir", node.data, "--since", since, "--replace", "--yes")
+        cli("backup", "restore", made["file"], "--data-dir", node.data, "--since", since, "--replace", "--yes")
         node.start()
         assert spring.wait_for_count(2, "the restore refreshes it")[1].path == "/actuator/refresh"
         log_in(node).publish("dev/mail/default/a.yaml", b"a: 2\n")
@@ -214,7 +214,7 @@ def test_restores_on_another_machine(cli, node, make_node, tmp_path):
     there = make_node(start=False, name="there")
     key = (node.data / "secrets" / "encryption_key").read_text().strip()
     restoring = Command(tmp_path / "there-home", CONFIG_CENTER_SECURITY_ENCRYPTION_KEY=key)
-    restoring("restore", made["file"], "--data-dir", there.data, "--yes")
+    restoring("backup", "restore", made["file"], "--data-dir", there.data, "--yes")
     there.start()
     admin = log_in(there)
     assert contents(admin) == then
@@ -242,7 +242,7 @@ def test_restores_a_backup_from_before_the_encryption_key_was_changed(make_node,
     backup = (made["file"], "--data-dir", node.data)
     assert "is good" in with_both("backup", "verify", *backup).stdout
     assert "1 config" in with_both("backup", "compare", *backup).stdout
-    restore = ("restore", *backup, "--replace", "--yes")
+    restore = ("backup", "restore", *backup, "--replace", "--yes")
     assert "sealed with another key" in with_new(*restore, expect=1).stderr
     assert "they would be lost" in with_old(*restore, expect=1).stderr
     with_both(*restore)
@@ -263,13 +263,13 @@ def test_single_node_keeps_ended_access_without_a_comparison(cli, make_node, tmp
     admin.delete("/v1/keys/" + key.get("/v1/whoami").json()["name"].removeprefix("key:"), expect=200)
     admin.delete(subscription, expect=200)
     node.stop()
-    told = cli("restore", backup, "--data-dir", node.data, "--replace", "--yes").stderr
+    told = cli("backup", "restore", backup, "--data-dir", node.data, "--replace", "--yes").stderr
     node.start()
     assert Client(node, key.token).get("/v1/whoami").status == 401
     assert log_in(node).get(subscription).status == 404
     assert "are kept" in told and "warning" not in told
 
-    asked = cli("restore", backup, "--data-dir", tmp_path / "empty", expect=2).stderr
+    asked = cli("backup", "restore", backup, "--data-dir", tmp_path / "empty", expect=2).stderr
     assert asked.index("become valid again") < asked.index("confirmation is needed")
 
 
@@ -279,7 +279,7 @@ def test_creates_new_keys_after_a_restore_without_the_encryption_key(cli, node, 
     backup = tmp_path / "plain.ccbackup"
     cli("backup", "create", backup, "--data-dir", node.data, "--unsealed")
     there = make_node(start=False, name="there")
-    cli("restore", backup, "--data-dir", there.data, "--yes")
+    cli("backup", "restore", backup, "--data-dir", there.data, "--yes")
     admin = log_in(there.start())
     wait_until(lambda: admin.get("/v1/encryption", expect=200).json() == {"keys": 1, "current": True}, "it has a key")
     admin.publish("dev/shop/default/password", b"correct-horse", secret="true")
@@ -296,7 +296,7 @@ def test_unchanged_configs_keep_their_revision(cli, node, make_node, tmp_path):
     for name in ("encryption_key", "jwt_secret"):
         (there.data / "secrets").mkdir(parents=True, exist_ok=True)
         (there.data / "secrets" / name).write_text((node.data / "secrets" / name).read_text())
-    cli("restore", made["file"], "--data-dir", there.data, "--nothing-newer", "--yes")
+    cli("backup", "restore", made["file"], "--data-dir", there.data, "--nothing-newer", "--yes")
     there.start()
     moved = Client(there, admin.token)
     assert contents(moved) == contents(admin)
@@ -308,10 +308,12 @@ def test_explains_invalid_arguments(cli, node, tmp_path):
     (tmp_path / "nothing.json").write_text("{}")
     target = ("--data-dir", tmp_path / "new", "--yes")
     assert (
-        "either --since or" in cli("restore", made["file"], *target, "--since", "-", "--nothing-newer", expect=2).stderr
+        "either --since or"
+        in cli("backup", "restore", made["file"], *target, "--since", "-", "--nothing-newer", expect=2).stderr
     )
     assert (
-        "backup compare" in cli("restore", made["file"], *target, "--since", tmp_path / "nothing.json", expect=2).stderr
+        "backup compare"
+        in cli("backup", "restore", made["file"], *target, "--since", tmp_path / "nothing.json", expect=2).stderr
     )
     assert (
         "there is no state"
@@ -339,7 +341,9 @@ def test_killed_restore_leaves_the_old_or_the_new_state(cli, node, tmp_path, att
     cli("backup", "verify", made["file"], "--data-dir", node.data)  # takes about the same time
     took = time.monotonic() - begun
     for _ in range(2 if SANITIZER else 5):
-        process = cli.start("restore", made["file"], "--data-dir", node.data, "--since", since, "--replace", "--yes")
+        process = cli.start(
+            "backup", "restore", made["file"], "--data-dir", node.data, "--since", since, "--replace", "--yes"
+        )
         time.sleep(random.uniform(0, took))
         process.kill()
         process.communicate()
@@ -491,7 +495,7 @@ def test_restores_selected_configs_as_new_releases(node, tmp_path):
     admin.delete("/v1/configs/" + other, expect=200)
     take = ("--data-dir", node.data)
     assert "exported 3 configs" in cli("backup", "export", made["file"], "dev/shop", tmp_path / "shop", *take).stdout
-    cli("import", "dev/shop", tmp_path / "shop")
+    cli("apply", tmp_path / "shop", "--to", "dev/shop")
     assert admin.read(one).body == b"a: 1\n" and admin.read(one).version == 3
     assert admin.read(other).body == b"a: 1\n" and admin.read(hidden).version == 1, "what is the same makes no release"
     assert cli("backup", "export", made["file"], one, "-", *take).stdout == "a: 1\n"

@@ -113,7 +113,7 @@ def test_restores_a_lost_archive_while_the_node_runs(place, command_of, tmp_path
     assert 1 not in [int(id) for (id,) in postgres.sql("SELECT id FROM config_center.release")], (
         "the node has it no more"
     )
-    restore = ("restore", tmp_path / "today.ccbackup", "--only-archive")
+    restore = ("backup", "restore", tmp_path / "today.ccbackup", "--only-archive")
     assert "To rename and replace it, add --replace" in cli(*restore, "--yes", expect=1).stderr
     assert "would restore the history" in cli(*restore, "--replace", "--dry-run").stdout
     assert "--yes" in cli(*restore, "--replace", expect=2).stderr
@@ -147,7 +147,7 @@ def test_restores_nodes_and_archive_on_another_machine(place, command_of, make_n
         security_encryption_key=(node.data / "secrets" / "encryption_key").read_text().strip(),
     )
     restored = command_of(there).json(
-        "restore", tmp_path / "today.ccbackup", "--with-archive", "--nothing-newer", "--yes"
+        "backup", "restore", tmp_path / "today.ccbackup", "--with-archive", "--nothing-newer", "--yes"
     )
     assert restored["history"] == {
         "where": f"{postgres.hosts}/{DATABASE}",
@@ -176,7 +176,7 @@ def test_rolls_back_the_nodes_together_with_the_archive(place, command_of, tmp_p
     publish(admin, "wrong")
     archived(admin)
     node.stop()
-    restore = ("restore", tmp_path / "today.ccbackup", "--with-archive", "--yes")
+    restore = ("backup", "restore", tmp_path / "today.ccbackup", "--with-archive", "--yes")
     refused = cli(*restore, expect=1).stderr
     assert "already has an archive" in refused
     told = cli(*restore, "--replace").stdout
@@ -210,14 +210,16 @@ def test_backup_and_restore_show_where_the_archive_is(place, command_of, make_no
         f"{postgres.hosts} (port 5432), database {DATABASE}" in shown and f"up to revision {made['revision']}" in shown
     )
     assert "referenced" in shown
-    refused = cli("restore", tmp_path / "today.ccbackup", "--only-archive", "--yes", expect=1).stderr
+    refused = cli("backup", "restore", tmp_path / "today.ccbackup", "--only-archive", "--yes", expect=1).stderr
     assert "does not contain the history of the archive" in refused
     node.stop()
     assert (
         "does not contain the history of the archive"
-        in cli("restore", tmp_path / "today.ccbackup", "--with-archive", "--replace", "--yes", expect=1).stderr
+        in cli(
+            "backup", "restore", tmp_path / "today.ccbackup", "--with-archive", "--replace", "--yes", expect=1
+        ).stderr
     )
-    restore = ("restore", tmp_path / "today.ccbackup", "--replace", "--yes")
+    restore = ("backup", "restore", tmp_path / "today.ccbackup", "--replace", "--yes")
     assert (
         f"the history is in the archive at {postgres.hosts}/{DATABASE}, up to revision {made['revision']}\n"
         in cli(*restore).stdout
@@ -262,7 +264,9 @@ def test_excludes_the_archive_of_another_cluster(place, command_of, make_node, t
     cli("backup", "create", tmp_path / "three.ccbackup", "--archive", "included")
     key = (node.data / "secrets" / "encryption_key").read_text().strip()
     cli = command_of(other, security_encryption_key=key)
-    refused = cli("restore", tmp_path / "three.ccbackup", "--only-archive", "--replace", "--yes", expect=1).stderr
+    refused = cli(
+        "backup", "restore", tmp_path / "three.ccbackup", "--only-archive", "--replace", "--yes", expect=1
+    ).stderr
     assert "is of another cluster" in refused and schemas(postgres) == ["config_center"]
 
 
@@ -278,7 +282,9 @@ def test_rejects_a_dump_of_a_newer_version_and_keeps_the_archive(place, command_
     cli(*create)
     with_changed_dump(tmp_path / "newer.tar.zst", lambda lines: [b"schema 101\n", *lines[1:]])
     before = Rows.of(postgres)
-    refused = cli("restore", tmp_path / "newer.tar.zst", "--only-archive", "--replace", "--yes", expect=1).stderr
+    refused = cli(
+        "backup", "restore", tmp_path / "newer.tar.zst", "--only-archive", "--replace", "--yes", expect=1
+    ).stderr
     assert "the database is unchanged" in refused and "this program knows" in refused
     assert "install the version of config-center that wrote it" in refused
     assert schemas(postgres) == ["config_center"] and Rows.of(postgres) == before
@@ -300,7 +306,9 @@ def test_detects_a_changed_byte_in_the_dump(place, command_of, tmp_path):
     for level in ("checksums", "rows"):
         assert "is damaged" in cli("backup", "verify", made["file"], "--level", level, expect=1).stderr
     before = Rows.of(postgres)
-    assert "is damaged" in cli("restore", made["file"], "--only-archive", "--replace", "--yes", expect=1).stderr
+    assert (
+        "is damaged" in cli("backup", "restore", made["file"], "--only-archive", "--replace", "--yes", expect=1).stderr
+    )
     assert Rows.of(postgres) == before and schemas(postgres) == ["config_center"]
 
 
@@ -367,7 +375,7 @@ def test_user_that_only_owns_a_prepared_schema_backs_up_and_restores(make_postgr
     cli("backup", "verify", tmp_path / "today.ccbackup")
     relations = "SELECT relname FROM pg_class WHERE relnamespace = 'config_center'::regnamespace ORDER BY 1"
     before = postgres.sql(relations)
-    told = cli("restore", tmp_path / "today.ccbackup", "--only-archive", "--replace", "--yes").stdout
+    told = cli("backup", "restore", tmp_path / "today.ccbackup", "--only-archive", "--replace", "--yes").stdout
     assert Rows.of(postgres) == then
     prefix, drop = re.search(r"the previous data are in (\S+)\*; to delete them: (.*)", told).groups()
     assert postgres.sql(f"SELECT count(*) FROM {prefix}release") == [("1",)]
@@ -389,7 +397,7 @@ def test_failed_restore_changes_nothing(place, command_of, tmp_path, empty):
     if empty:
         lose(postgres)
     before = None if empty else Rows.of(postgres)
-    arguments = ("restore", tmp_path / "today.tar.zst", "--replace", "--yes")
+    arguments = ("backup", "restore", tmp_path / "today.tar.zst", "--replace", "--yes")
     for how in ("--only-archive", "--with-archive"):
         refused = cli(*arguments, how, expect=1).stderr
         assert "the database is unchanged: the dump of the archive is damaged" in refused
@@ -412,7 +420,7 @@ def test_keeps_a_foreign_table_with_the_name_of_an_own_one(place, command_of, tm
     lose(postgres)
     postgres.sql("CREATE SCHEMA config_center CREATE TABLE config (theirs int)")
     postgres.sql(f"ALTER SCHEMA config_center OWNER TO {ROLE}")
-    refused = cli("restore", tmp_path / "today.ccbackup", "--only-archive", "--yes", expect=1).stderr
+    refused = cli("backup", "restore", tmp_path / "today.ccbackup", "--only-archive", "--yes", expect=1).stderr
     assert 'relation "config" already exists' in refused
     assert postgres.sql("SELECT count(theirs) FROM config_center.config") == [("0",)]
     with pytest.raises(Refused):
@@ -429,7 +437,7 @@ def test_restores_from_an_object_store(place, command_of, keep, tmp_path):
     cli("backup", "verify", made["name"])
     node.stop()
     lose(postgres)
-    cli("restore", made["name"], "--only-archive", "--yes")
+    cli("backup", "restore", made["name"], "--only-archive", "--yes")
     assert Rows.of(postgres) == then
 
 
@@ -461,12 +469,12 @@ def test_explains_invalid_arguments(place, command_of, tmp_path):
     cli = command_of(node)
     archived(admin)
     cli("backup", "create", tmp_path / "today.ccbackup", "--archive", "included")
-    restore = ("restore", tmp_path / "today.ccbackup", "--only-archive", "--yes")
+    restore = ("backup", "restore", tmp_path / "today.ccbackup", "--only-archive", "--yes")
     for more in ("--with-archive", "--nothing-newer"):
         assert "does not restore the state" in cli(*restore, more, expect=2).stderr
     without = command_of(node, database_host="")
     assert "database.host is not set" in without(*restore, expect=1).stderr
     assert "referenced, included" in cli("backup", "create", tmp_path / "x", "--archive", "both", expect=2).stderr
-    told = cli("restore", "--help").stdout
+    told = cli("backup", "restore", "--help").stdout
     assert "--with-archive" in told.split("Examples")[-1] and "--only-archive" in told.split("Examples")[-1]
     assert "--archive included" in cli("backup", "create", "--help").stdout

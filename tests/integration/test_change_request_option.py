@@ -35,7 +35,6 @@ def author(node, make_user, tmp_path):
         "set {key} a=2",
         "edit {key}",
         "delete {key} --yes",
-        "import {place} {folder}",
         "apply {folder} --to {place}",
         "gray start {key} --name new --percent 5 --file {file}",
         "gray change {key} old --percent 50 --file {file}",

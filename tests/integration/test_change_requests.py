@@ -411,7 +411,7 @@ def test_backup_contains_rules_and_requests(make_node, tmp_path):
     made = command.json("backup", "create", tmp_path / "one.ccbackup", "--data-dir", node.data)
     admin.put("/v1/environments/prod", {"approvals": 0, "freezes": []}, expect=200)
     node.stop()
-    command("restore", made["file"], "--data-dir", node.data, "--replace", "--yes")
+    command("backup", "restore", made["file"], "--data-dir", node.data, "--replace", "--yes")
     node.start()
     admin = log_in(node)
     rules = admin.get("/v1/environments/prod", expect=200).json()

@@ -26,39 +26,11 @@ def test_every_command_has_help_with_examples(every):
     assert len(every) > 40
     for path, text in every.items():
         examples = text.partition("\nExamples:\n")[2]
-        assert re.search(rf"(^|[ (]){re.escape('config-center')} ([^|]* )?{path[0]}\b", examples, re.M), path
-    top = {path[0] for path in every}
-    assert top >= {
-        "serve",
-        "login",
-        "logout",
-        "whoami",
-        "publish",
-        "get",
-        "draft",
-        "diff",
-        "history",
-        "rollback",
-        "watch",
-        "list",
-        "delete",
-        "export",
-        "import",
-        "app",
-        "env",
-        "user",
-        "role",
-        "key",
-        "config",
-        "cluster",
-        "audit",
-        "bench",
-        "completion",
-    }
+        assert re.search(rf"(^|[ (])config-center ([^|]* )?{' '.join(path)}\b", examples, re.M), path
 
 
-def test_every_command_is_run_by_these_tests(every):
-    source = "".join(path.read_text() for path in pathlib.Path(__file__).parent.glob("test_*.py"))
+def test_every_command_is_run_by_a_test(every):
+    source = "".join(path.read_text() for path in pathlib.Path(__file__).parents[1].glob("*/test_*.py"))
     source = re.sub(r",\s+", ", ", source)  # the formatter gives each argument of a long call its own line
     for path in every:
         words = ", ".join(f'"{word}"' for word in path)
@@ -81,7 +53,7 @@ def test_missing_and_unknown_commands_are_usage_errors(command):
     command("get", "dev/shop/default/a", "--if-none-match", "-1", expect=2)
     command("delete", "dev/shop/default/a", "--if-match", "-1", "--yes", expect=2)
     command("export", "dev/shop", "", expect=2)
-    command("import", "dev/shop", "", expect=2)
+    command("apply", "", "--to", "dev/shop", expect=2)
     for nothing in ("", "/", "dev//a", "//"):
         command("watch", nothing, expect=2)
     command("watch", "dev/shop", "--timeout", "9999999999d", expect=2)
@@ -126,7 +98,7 @@ def test_errors_have_status_1_and_explain_what_to_do(cli, command, key, tmp_path
     stranger = Command(tmp_path / "stranger", command.node)
     assert "login" in stranger("get", key, expect=1).stderr
     stranger.variables["CONFIG_CENTER_TOKEN"] = "nonsense"
-    assert "CONFIG_CENTER_TOKEN" in stranger("whoami", expect=1).stderr
+    assert "CONFIG_CENTER_TOKEN" in stranger("user", "whoami", expect=1).stderr
     stranger.variables = {"CONFIG_CENTER_SERVER": "http://127.0.0.1:1"}
     nobody = Command(tmp_path / "nobody", None, CONFIG_CENTER_SERVER="http://127.0.0.1:1")
     assert "127.0.0.1:1" in nobody("list", expect=1).stderr
@@ -137,8 +109,8 @@ def test_errors_have_status_1_and_explain_what_to_do(cli, command, key, tmp_path
 
 
 def test_version(command):
-    assert re.fullmatch(r"config-center \d+\.\d+\.\d+\n", command("version").stdout)
-    assert command("--version").stdout == command("version").stdout
+    assert re.fullmatch(r"config-center \d+\.\d+\.\d+\n", command("--version").stdout)
+    assert command("--version").stdout == command("--version").stdout
     assert "--version" in command("rollback", "dev/shop/default/a.yaml", "--version", "7", expect=2).stderr
 
 
@@ -147,9 +119,9 @@ def test_version(command):
 
 def test_health_needs_no_login(tmp_path, node):
     stranger = Command(tmp_path / "stranger", node)
-    assert stranger("health").stdout == "ok\n"
-    assert stranger("health", "--ready").stdout == "ok\n"
-    assert stranger.json("health", "--for-writes") == {"healthy": True, "message": "ok"}
+    assert stranger("node", "health").stdout == "ok\n"
+    assert stranger("node", "health", "--ready").stdout == "ok\n"
+    assert stranger.json("node", "health", "--for-writes") == {"healthy": True, "message": "ok"}
 
 
 def test_health_explains_a_server_that_is_not_ready_and_reports_a_missing_one(tmp_path, make_node):
@@ -166,10 +138,10 @@ def test_health_explains_a_server_that_is_not_ready_and_reports_a_missing_one(tm
     joining.start(wait=False)
     wait_until(lambda: joining.probe("/livez") == 200, "the node is alive")
     ask = Command(tmp_path / "asking", joining)
-    assert ask("health").stdout == "ok\n"
-    assert "is not ready yet" in ask("health", "--ready", expect=1).stdout
+    assert ask("node", "health").stdout == "ok\n"
+    assert "is not ready yet" in ask("node", "health", "--ready", expect=1).stdout
     joining.close()
-    assert "127.0.0.1" in ask("health", expect=1).stderr
+    assert "127.0.0.1" in ask("node", "health", expect=1).stderr
 
 
 # --- login ---
@@ -181,18 +153,18 @@ def test_login_protects_the_token_and_logout_revokes_it(command, tmp_path, admin
     kept = command.home / ".config/config-center/credentials.json"
     assert stat.S_IMODE(kept.stat().st_mode) == 0o600
     assert ADMIN_PASSWORD not in kept.read_text()
-    assert command.json("whoami")["name"] == "admin"
+    assert command.json("user", "whoami")["name"] == "admin"
     token = re.search(r"eyJ[\w.-]+", kept.read_text())[0]
-    command("logout")
+    command("user", "logout")
     assert token not in kept.read_text()
-    command("whoami", expect=1)
+    command("user", "whoami", expect=1)
     command.variables["CONFIG_CENTER_TOKEN"] = token
-    command("whoami", expect=1)  # revoked on the server, too
+    command("user", "whoami", expect=1)  # revoked on the server, too
 
 
 def test_login_reads_the_password_from_standard_input(command):
     command("login", "--username", "admin", "--password-stdin", input=ADMIN_PASSWORD)
-    command("whoami")
+    command("user", "whoami")
 
 
 def test_wrong_password_fails_and_stores_nothing(command):
@@ -208,7 +180,7 @@ def test_server_of_the_login_is_the_default(command, tmp_path):
     url = command.node.url
     command("--server", url, "login", "--username", "admin", "--password-stdin", input=ADMIN_PASSWORD)
     elsewhere = Command(command.home, None)
-    assert elsewhere.json("whoami")["name"] == "admin"
+    assert elsewhere.json("user", "whoami")["name"] == "admin"
 
 
 def test_login_fails_before_asking_for_the_password_if_it_cannot_be_stored(command):

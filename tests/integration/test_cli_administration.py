@@ -71,13 +71,13 @@ def test_users_grants_and_passwords(cli, command, app, tmp_path):
     cli("user", "revoke", name, "publisher", "--environment", "dev", "--application", app, "--yes")
     own("publish", f"dev/{app}/default/a.txt", "--file", "-", input="x", expect=1)
     cli("user", "disable", name, expect=2)
-    own("whoami")
+    own("user", "whoami")
     cli("user", "disable", name, "--yes")
-    own("whoami", expect=1)
+    own("user", "whoami", expect=1)
     cli("user", "enable", name)
     own("login", "-u", name, "--password-file", tmp_path / "second")
     cli("user", "delete", name, "--yes")
-    own("whoami", expect=1)
+    own("user", "whoami", expect=1)
 
 
 def test_removing_a_user_lists_what_depends_on_it(cli, command, make_user, key, app, tmp_path):
@@ -124,7 +124,7 @@ def test_generated_password_is_shown_once_and_works(cli, command, app, tmp_path)
 
 
 def test_roles(cli):
-    assert {"admin", "developer", "publisher", "operator", "viewer"} <= set(cli("role", "list").stdout.split())
+    assert {"admin", "developer", "publisher", "operator", "viewer"} <= set(cli("user", "roles").stdout.split())
 
 
 def test_access_keys(cli, command, admin, key, app, tmp_path):
@@ -199,7 +199,7 @@ def test_access_keys(cli, command, admin, key, app, tmp_path):
         ("key", "add", "APP", "--address", "nowhere"),
         ("notify", "add", "x", "--environment", "nosuch", "--address", "http://localhost:9/"),
         ("env", "keys", "add", "x", "--app", "nosuch"),
-        ("import", "nosuchenv/a/default", "FOLDER"),
+        ("apply", "FOLDER", "--to", "nosuchenv/a/default"),
     ],
     ids=" ".join,
 )

@@ -1,4 +1,4 @@
-"""config-center bench."""
+"""config-center cluster bench."""
 
 import signal
 import subprocess
@@ -11,11 +11,11 @@ from node import BINARY, TIMEOUT_FACTOR, SLOWNESS, wait_until
 @pytest.mark.parametrize(
     "arguments",
     [
-        ("bench", "read", "--connections", "4", "--duration", f"{SLOWNESS}s", "--warmup", "50ms"),
-        ("bench", "publish", "--connections", "4", "--duration", f"{SLOWNESS}s", "--warmup", "50ms"),
-        ("bench", "watch", "--watchers", "50", "--settle", "200ms", "--rounds", "2"),
+        ("cluster", "bench", "read", "--connections", "4", "--duration", f"{SLOWNESS}s", "--warmup", "50ms"),
+        ("cluster", "bench", "publish", "--connections", "4", "--duration", f"{SLOWNESS}s", "--warmup", "50ms"),
+        ("cluster", "bench", "watch", "--watchers", "50", "--settle", "200ms", "--rounds", "2"),
     ],
-    ids=lambda arguments: arguments[1],
+    ids=lambda arguments: arguments[2],
 )
 def test_reports_throughput_and_latencies_and_cleans_up(cli, arguments):
     told = cli.json(*arguments)
@@ -32,13 +32,25 @@ def test_reports_throughput_and_latencies_and_cleans_up(cli, arguments):
 
 def test_keeps_an_existing_application(cli, app):
     cli("app", "add", app)
-    cli("bench", "publish", "--application", app, "--connections", "2", "--duration", f"{SLOWNESS}s", "--warmup", "0s")
+    cli(
+        "cluster",
+        "bench",
+        "publish",
+        "--application",
+        app,
+        "--connections",
+        "2",
+        "--duration",
+        f"{SLOWNESS}s",
+        "--warmup",
+        "0s",
+    )
     assert cli.json("app", "show", app)["name"] == app
     assert cli.json("list", f"dev/{app}") == []
 
 
 def test_cleans_up_when_interrupted(cli, app):
-    bench = cli.start("bench", "publish", "--application", app, "--connections", "4", "--duration", "10m")
+    bench = cli.start("cluster", "bench", "publish", "--application", app, "--connections", "4", "--duration", "10m")
     wait_until(lambda: len(cli.json("list", "dev", "--search", f"/{app}/")) == 5, "it publishes")
     bench.send_signal(signal.SIGINT)
     assert bench.wait(60 * TIMEOUT_FACTOR) == -signal.SIGINT
@@ -51,7 +63,7 @@ def test_raises_the_limit_of_open_files_once_for_all_threads(cli):
         [
             "sh",
             "-c",
-            f"ulimit -Sn 256 && exec {BINARY} bench read --threads 2 -c 300 --duration {SLOWNESS}s --warmup 0s",
+            f"ulimit -Sn 256 && exec {BINARY} cluster bench read --threads 2 -c 300 --duration {SLOWNESS}s --warmup 0s",
         ],
         env=cli.environment(),
         capture_output=True,

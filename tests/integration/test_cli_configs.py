@@ -76,7 +76,7 @@ def test_config_remains_secret_until_stated_otherwise(cli, key, file, tmp_path):
     # It is also where it is moved to.
     there = key.replace("dev/", "staging/", 1)
     cli("export", "/".join(key.split("/")[:2]), tmp_path / "out")
-    cli("import", "/".join(there.split("/")[:2]), tmp_path / "out")
+    cli("apply", tmp_path / "out", "--to", "/".join(there.split("/")[:2]))
     assert cli.json("get", there)["secret"]
     cli("publish", key, "--file", file, "--not-secret")
     assert not is_secret()
@@ -256,12 +256,12 @@ def test_export_and_import_of_folders_and_zips(cli, admin, app, tmp_path):
     cli("export", f"dev/{app}", tmp_path / "out.zip")
     with zipfile.ZipFile(tmp_path / "out.zip") as archive:
         assert {name: archive.read(name) for name in archive.namelist() if name != ".config-center.json"} == files
-    shown = cli("import", f"staging/{app}", tmp_path / "out", "--dry-run").stdout
+    shown = cli("apply", tmp_path / "out", "--to", f"staging/{app}", "--dry-run").stdout
     assert "would publish 3" in shown
     cli("get", f"staging/{app}/beijing/a.txt", expect=1)
-    outcome = cli.json("import", f"staging/{app}", tmp_path / "out", "-m", "copied")
+    outcome = cli.json("apply", tmp_path / "out", "--to", f"staging/{app}", "-m", "copied")
     assert len(outcome["published"]) == 3
-    again = cli.json("import", f"staging/{app}", tmp_path / "out.zip")
+    again = cli.json("apply", tmp_path / "out.zip", "--to", f"staging/{app}")
     assert all(p["unchanged"] for p in again["published"])
     for name, content in files.items():
         assert admin.read(f"staging/{app}/{name}").body == content

@@ -18,43 +18,49 @@ from node import free_port
 
 
 def test_playground_rejects_an_even_number_of_nodes(command):
-    assert "odd number" in command("playground", "--nodes", "2", expect=2).stderr
+    assert "odd number" in command("deploy", "playground", "--nodes", "2", expect=2).stderr
 
 
 # --- drill; more in tests/drill ---
 
 
 def test_drill_lists_its_faults_and_refuses_unknown_ones(command):
-    faults = json.loads(command("drill", "--list", "-o", "json").stdout)["faults"]
+    faults = json.loads(command("deploy", "drill", "--list", "-o", "json").stdout)["faults"]
     assert [each["name"] for each in faults if each["outage"]] == ["all-nodes", "all-load-balancers"]
-    assert "PostgresNoPrimary" in command("drill", "--list", "database/postgres1").stdout
-    assert "there are: node, leader" in command("drill", "leeder", expect=2).stderr
+    assert "PostgresNoPrimary" in command("deploy", "drill", "--list", "database/postgres1").stdout
+    assert "there are: node, leader" in command("deploy", "drill", "leeder", expect=2).stderr
 
 
 def test_drill_of_an_installation_needs_confirmation_and_names_outages(command, tmp_path):
     file = tmp_path / "topology.yaml"
     file.write_text((pathlib.Path(__file__).parents[2] / "examples/topologies/full.yaml").read_text())
-    usual = command("drill", "-t", file, expect=2).stderr
+    usual = command("deploy", "drill", "-t", file, expect=2).stderr
     assert "add --yes" in usual and "reads continue" in usual and "all-nodes" not in usual
-    assert "NEITHER READ NOR PUBLISH during all-nodes" in command("drill", "-t", file, "all-nodes", expect=2).stderr
+    assert (
+        "NEITHER READ NOR PUBLISH during all-nodes"
+        in command("deploy", "drill", "-t", file, "all-nodes", expect=2).stderr
+    )
 
 
 # --- containers ---
 
 
 def test_containers_of_one_node_need_no_topology(command, tmp_path):
-    dockerfile = command("container", "dockerfile").stdout
-    assert dockerfile.startswith("# Made by: config-center container dockerfile\n") and "\nHEALTHCHECK " in dockerfile
-    compose = yaml.safe_load(command("container", "compose").stdout)
+    dockerfile = command("deploy", "container", "dockerfile").stdout
+    assert (
+        dockerfile.startswith("# Made by: config-center deploy container dockerfile\n")
+        and "\nHEALTHCHECK " in dockerfile
+    )
+    compose = yaml.safe_load(command("deploy", "container", "compose").stdout)
     assert list(compose["services"]) == ["config-center"]
-    assert "CONFIG_CENTER_IMAGE=config-center:" in command("container", "env").stdout
-    assert "nowhere.yaml" in command("container", "compose", "-t", "nowhere.yaml", expect=2).stderr
+    assert "CONFIG_CENTER_IMAGE=config-center:" in command("deploy", "container", "env").stdout
+    assert "nowhere.yaml" in command("deploy", "container", "compose", "-t", "nowhere.yaml", expect=2).stderr
 
 
 def test_containers_match_the_topology(command, tmp_path):
     file = tmp_path / "topology.yaml"
-    command("topology", "init", "--template", "full", "-t", file)
-    compose = yaml.safe_load(command("container", "compose", "-t", file).stdout)
+    command("deploy", "topology", "init", "--template", "full", "-t", file)
+    compose = yaml.safe_load(command("deploy", "container", "compose", "-t", file).stdout)
     assert set(compose["services"]) == {
         "grafana",
         "haproxy-lb1",
@@ -73,22 +79,22 @@ def test_containers_match_the_topology(command, tmp_path):
         "prometheus",
         "alertmanager",
     }
-    told = command.json("container", "write", tmp_path / "shop", "-t", file)
+    told = command.json("deploy", "container", "write", tmp_path / "shop", "-t", file)
     assert str(tmp_path / "shop/config/haproxy/haproxy.cfg") in told["written"]
     file.write_text("name: shop\ncontaner: {}\n")
-    assert "contaner" in command("container", "env", "-t", file, expect=2).stderr
+    assert "contaner" in command("deploy", "container", "env", "-t", file, expect=2).stderr
 
 
 def test_containers_keep_manually_added_values(command, tmp_path):
     folder = tmp_path / "shop"
-    assert "would write" in command("container", "write", folder, "--dry-run").stdout and not folder.exists()
-    told = command.json("container", "write", folder)
+    assert "would write" in command("deploy", "container", "write", folder, "--dry-run").stdout and not folder.exists()
+    told = command.json("deploy", "container", "write", folder)
     assert {pathlib.Path(path).name for path in told["written"]} == {"Dockerfile", "compose.yaml", ".env"}
     (folder / ".env").write_text("CONFIG_CENTER_IMAGE=mine\n")
     (folder / "compose.yaml").write_text("spoiled")
-    assert command.json("container", "write", folder)["kept"] == [str(folder / ".env")]
+    assert command.json("deploy", "container", "write", folder)["kept"] == [str(folder / ".env")]
     assert (folder / ".env").read_text() == "CONFIG_CENTER_IMAGE=mine\n"
-    assert (folder / "compose.yaml").read_text() == command("container", "compose").stdout
+    assert (folder / "compose.yaml").read_text() == command("deploy", "container", "compose").stdout
 
 
 # --- topologies, and unreachable installations ---
@@ -97,19 +103,22 @@ def test_containers_keep_manually_added_values(command, tmp_path):
 def test_topology_is_created_and_checked(command, tmp_path):
     file = tmp_path / "topology.yaml"
     for template in ("single", "three", "full", "sites"):
-        assert "config-center topology check" in command("topology", "init", "--template", template, "-t", file).stdout
-        told = command.json("topology", "check", "-t", file)
+        assert (
+            "config-center deploy topology check"
+            in command("deploy", "topology", "init", "--template", template, "-t", file).stdout
+        )
+        told = command.json("deploy", "topology", "check", "-t", file)
         assert [each for each in told["components"] if each["component"] == "app"]
         file.unlink()
-    file.write_text(command("topology", "init", "-t", "-").stdout)
-    assert "already exists" in command("topology", "init", "-t", file, expect=1).stderr
-    assert "load_balancer  lb1, lb2" in command("topology", "check", "-t", file).stdout
-    rendered = command.json("topology", "render", tmp_path / "rendered", "-t", file)["files"]
+    file.write_text(command("deploy", "topology", "init", "-t", "-").stdout)
+    assert "already exists" in command("deploy", "topology", "init", "-t", file, expect=1).stderr
+    assert "load_balancer  lb1, lb2" in command("deploy", "topology", "check", "-t", file).stdout
+    rendered = command.json("deploy", "topology", "render", tmp_path / "rendered", "-t", file)["files"]
     assert {"host": "lb1", "file": "/etc/haproxy/haproxy.cfg", "mode": "0640", "owner": "haproxy"} in rendered
     assert all((tmp_path / "rendered" / each["host"] / each["file"][1:]).is_file() for each in rendered)
     assert stat.S_IMODE((tmp_path / "secrets" / "raft").stat().st_mode) == 0o600
     first = (tmp_path / "secrets" / "raft").read_text()
-    command("topology", "render", tmp_path / "rendered", "-t", file)
+    command("deploy", "topology", "render", tmp_path / "rendered", "-t", file)
     assert (tmp_path / "secrets" / "raft").read_text() == first
     text = file.read_text()
     file.write_text(
@@ -117,21 +126,26 @@ def test_topology_is_created_and_checked(command, tmp_path):
             "[app1, app2, app3]", "[app1, app2, app4]"
         )
     )
-    mistakes = command("topology", "check", "-t", file, expect=2).stderr
+    mistakes = command("deploy", "topology", "check", "-t", file, expect=2).stderr
     assert "did you mean" in mistakes and 'there is no host "app4"' in mistakes
     file.write_text(
         text.replace(
-            "# settings:             # of all nodes: config-center config reference", "settings: {server.timout: 1s}"
+            "# settings:             # of all nodes: config-center node settings reference",
+            "settings: {server.timout: 1s}",
         )
     )
-    assert 'did you mean "server.timeout"' in command("topology", "check", "-t", file, expect=2).stderr
+    assert 'did you mean "server.timeout"' in command("deploy", "topology", "check", "-t", file, expect=2).stderr
     file.write_text(
         text.replace(
-            "# settings:             # of all nodes: config-center config reference", "settings: {raft.node_id: 3}"
+            "# settings:             # of all nodes: config-center node settings reference",
+            "settings: {raft.node_id: 3}",
         )
     )
-    assert "omit it" in command("topology", "check", "-t", file, expect=2).stderr
-    assert "config-center topology init" in command("topology", "check", "-t", tmp_path / "none.yaml", expect=2).stderr
+    assert "omit it" in command("deploy", "topology", "check", "-t", file, expect=2).stderr
+    assert (
+        "config-center deploy topology init"
+        in command("deploy", "topology", "check", "-t", tmp_path / "none.yaml", expect=2).stderr
+    )
 
 
 @pytest.fixture
@@ -148,33 +162,33 @@ def test_unreachable_installation_is_not_changed(unreachable, tmp_path):
     """tests/hosts tests their effects on hosts."""
     package = tmp_path / "other.deb"
     package.write_bytes(b"no package")
-    assert "script/package" in unreachable("plan", "--package", package, expect=1).stderr
-    assert "give the package" in unreachable("plan", expect=2).stderr
-    assert "give the package" in unreachable("deploy", expect=2).stderr
-    assert "a cannot be reached" in unreachable("verify", expect=1).stdout
-    assert "a cannot be reached" in unreachable("status", expect=1).stdout
-    assert "components: app" in unreachable("status", "--component", "database", expect=2).stderr
-    assert 'no host "b"' in unreachable("restart", "--host", "b", expect=2).stderr
+    assert "script/package" in unreachable("deploy", "plan", "--package", package, expect=1).stderr
+    assert "give the package" in unreachable("deploy", "plan", expect=2).stderr
+    assert "give the package" in unreachable("deploy", "apply", expect=2).stderr
+    assert "a cannot be reached" in unreachable("deploy", "verify", expect=1).stdout
+    assert "a cannot be reached" in unreachable("deploy", "status", expect=1).stdout
+    assert "components: app" in unreachable("deploy", "status", "--component", "database", expect=2).stderr
+    assert 'no host "b"' in unreachable("deploy", "restart", "--host", "b", expect=2).stderr
     for change in ("start", "restart"):
-        assert "no earlier deployment" in unreachable(change, expect=1).stderr
-    assert "no earlier deployment" in unreachable("stop", "--yes", expect=1).stderr
-    assert "no earlier deployment" in unreachable("reload", expect=1).stderr
-    assert "a cannot be reached" in unreachable("logs", expect=1).stderr
-    assert "a cannot be reached" in unreachable("exec", "uptime", expect=1).stdout
-    assert 'is shop, not "shp"' in unreachable("destroy", "--name", "shp", expect=2).stderr
-    assert "a cannot be reached" in unreachable("destroy", "--name", "shop", expect=1).stderr
-    assert "a cannot be reached" in unreachable("deployment", "unlock", expect=1).stderr
-    assert "no deployments" in unreachable("deployment", "list").stdout
-    assert "no deployment record" in unreachable("deployment", "show", "1", expect=1).stderr
-    assert "no earlier deployment" in unreachable("deployment", "rollback", expect=1).stderr
-    assert "no earlier deployment" in unreachable("deployment", "restore", package, expect=1).stderr
-    assert "no node could make a backup:\n  a:" in unreachable("deployment", "backup", expect=1).stderr
-    assert "already contains a" in unreachable("scale", "out", "--host", "a", expect=2).stderr
-    assert "does not contain b" in unreachable("scale", "in", "--host", "b", expect=2).stderr
-    assert "no replica" in unreachable("failover", "database", expect=2).stderr
-    assert "deploys no database" in unreachable("failover", "database", "--move-to", "a", expect=2).stderr
-    assert "no Sentinels" in unreachable("failover", "cache", expect=2).stderr
-    unreachable("diagnose", "--output-file", tmp_path / "diagnosis.tar.gz")
+        assert "no earlier deployment" in unreachable("deploy", change, expect=1).stderr
+    assert "no earlier deployment" in unreachable("deploy", "stop", "--yes", expect=1).stderr
+    assert "no earlier deployment" in unreachable("deploy", "reload", expect=1).stderr
+    assert "a cannot be reached" in unreachable("deploy", "logs", expect=1).stderr
+    assert "a cannot be reached" in unreachable("deploy", "exec", "uptime", expect=1).stdout
+    assert 'is shop, not "shp"' in unreachable("deploy", "destroy", "--name", "shp", expect=2).stderr
+    assert "a cannot be reached" in unreachable("deploy", "destroy", "--name", "shop", expect=1).stderr
+    assert "a cannot be reached" in unreachable("deploy", "unlock", expect=1).stderr
+    assert "no deployments" in unreachable("deploy", "list").stdout
+    assert "no deployment record" in unreachable("deploy", "show", "1", expect=1).stderr
+    assert "no earlier deployment" in unreachable("deploy", "rollback", expect=1).stderr
+    assert "no earlier deployment" in unreachable("deploy", "restore", package, expect=1).stderr
+    assert "no node could make a backup:\n  a:" in unreachable("deploy", "backup", expect=1).stderr
+    assert "already contains a" in unreachable("deploy", "scale", "out", "--host", "a", expect=2).stderr
+    assert "does not contain b" in unreachable("deploy", "scale", "in", "--host", "b", expect=2).stderr
+    assert "no replica" in unreachable("deploy", "failover", "database", expect=2).stderr
+    assert "deploys no database" in unreachable("deploy", "failover", "database", "--move-to", "a", expect=2).stderr
+    assert "no Sentinels" in unreachable("deploy", "failover", "cache", expect=2).stderr
+    unreachable("deploy", "diagnose", "--output-file", tmp_path / "diagnosis.tar.gz")
     told = subprocess.run(
         ["tar", "-xzOf", tmp_path / "diagnosis.tar.gz", "--wildcards", "*/a.txt"], capture_output=True, check=True
     ).stdout
@@ -184,22 +198,22 @@ def test_unreachable_installation_is_not_changed(unreachable, tmp_path):
 def test_rejects_an_invalid_package_with_the_reason(unreachable, tmp_path):
     archive = tmp_path / "other.tar.gz"
     archive.write_bytes(b"no package")
-    assert "is not a package of config-center" in unreachable("plan", "--package", archive, expect=1).stderr
+    assert "is not a package of config-center" in unreachable("deploy", "plan", "--package", archive, expect=1).stderr
     with tarfile.open(archive, "w:gz") as packing:
         manifest = json.dumps({"name": "config-center", "version": "1"}).encode()
         entry = tarfile.TarInfo("config-center-1/manifest.json")
         entry.size = len(manifest)
         packing.addfile(entry, io.BytesIO(manifest))
-    assert "its manifest has no depends" in unreachable("plan", "--package", archive, expect=1).stderr
+    assert "its manifest has no depends" in unreachable("deploy", "plan", "--package", archive, expect=1).stderr
 
 
 def test_builds_a_package_in_a_clone_of_the_source(unreachable, tmp_path):
-    assert "script/package is missing here" in unreachable("deploy", "--build", expect=2, cwd=tmp_path).stderr
+    assert "script/package is missing here" in unreachable("deploy", "apply", "--build", expect=2, cwd=tmp_path).stderr
     script = tmp_path / "script" / "package"
     script.parent.mkdir()
     script.write_text("#!/bin/sh\necho 'the tests fail' >&2\nexit 3\n")
     script.chmod(0o755)
-    failed = unreachable("deploy", "--build", expect=1, cwd=tmp_path).stderr
+    failed = unreachable("deploy", "apply", "--build", expect=1, cwd=tmp_path).stderr
     assert "failed with status 3" in failed and "the tests fail" in failed
     (tmp_path / "tree" / "DEBIAN").mkdir(parents=True)
     (tmp_path / "tree" / "DEBIAN" / "control").write_text(
@@ -209,5 +223,7 @@ def test_builds_a_package_in_a_clone_of_the_source(unreachable, tmp_path):
         "#!/bin/sh\nset -e\nmkdir -p build/packages\ndpkg-deb -b tree build/packages/made.deb\n"
         "cd build/packages; sha256sum made.deb >SHA256SUMS\n"
     )
-    assert "a cannot be reached" in unreachable("deploy", "--build", "--no-check", expect=1, cwd=tmp_path).stderr
-    assert "excludes" in unreachable("deploy", "--build", "--package", script, expect=2, cwd=tmp_path).stderr
+    assert (
+        "a cannot be reached" in unreachable("deploy", "apply", "--build", "--no-check", expect=1, cwd=tmp_path).stderr
+    )
+    assert "excludes" in unreachable("deploy", "apply", "--build", "--package", script, expect=2, cwd=tmp_path).stderr

@@ -9,9 +9,10 @@ import re
 import pytest
 
 from client import config
-from command import Command, commands_below
+from command import Command, commands_below, subcommands_in
 from node import ADMIN_PASSWORD
 
+ROOT = pathlib.Path(__file__).parents[2]
 KEY = "prod/shop/default/application.yaml"
 CONTENT = b"# the pool\npool:\n  size: 5\n  hosts: [a, b]\nname: shop\n"
 
@@ -47,17 +48,72 @@ def swapped(word):
 # --- help ---
 
 
-def test_help_begins_with_the_start_and_has_the_commands_in_groups(run):
-    headings = re.findall(r"^(\S.*):$", run("--help").stdout, re.M)
-    assert headings[0] == "Start here"
-    assert [each.startswith("Commands for ") for each in headings[1:7]] == [True] * 5 + [False]
+def test_help_begins_with_the_start_and_has_a_group_for_each_folder(run):
+    start, *groups = re.findall(r"^(\S.*):$", run("--help").stdout, re.M)
+    assert start == "Start here"
+    assert {each.lower() for each in groups} == {each.parent.name for each in ROOT.glob("src/cli/*/README.md")}
+
+
+def test_help_lists_all_commands_at_the_top_and_these_are_at_most_forty(run):
+    listed = subcommands_in(run("--help").stdout)
+    assert sorted(listed) == sorted(line.split("\t")[0] for line in run("__complete", "").stdout.splitlines())
+    assert len(listed) <= 40
+
+
+@pytest.mark.parametrize("language", ["C", "zh_CN.UTF-8"])
+def test_help_fits_one_screen(tmp_path, language):
+    lines = Command(tmp_path, LANG=language)("--help").stdout.splitlines()
+    assert len(lines) <= 40
+    assert max(len(line.encode("gb18030")) for line in lines) <= 110  # a Chinese character has two bytes and columns
+
+
+def test_help_names_the_page_with_the_options_of_every_command(run):
+    assert "config-center help options" in run("--help").stdout
+    assert "config-center help options" in run("get", "--help").stdout
+    assert "--server URL" in run("help", "options").stdout
+
+
+BELOW = {
+    "user": "whoami, logout",
+    "app": "mapping, mapping set",
+    "node": "health",
+    "cluster": "probe, archive, archive verify, edge status, encryption rotate, bench read",
+    "backup": "restore",
+    "deploy": "playground, topology init, check, plan, verify, status, start, stop, restart, reload, logs, scale out, "
+    "failover database, maintenance run, exec, diagnose, destroy, drill, monitoring check, container write, "
+    "kubernetes secret",
+}
+OLD_WORDS = {
+    "compare staging prod": "diff",
+    f"blame {KEY}": "explain",
+    "seal prod/shop": "secret encrypt",
+    "unseal prod/shop": "secret decrypt",
+    "import prod ./prod": "apply SOURCE --to WHERE",
+    "verify-import prod http://nacos --from nacos": "apply SOURCE --to WHERE --verify-only",
+    "role list": "user roles",
+    "version": "--version",
+    "config check config.yaml": "node settings check",
+    "monitoring metrics": "node metrics",
+    "deploy": "deploy apply",
+    "deploy --package a.deb": "deploy apply",
+    "deployment": "deploy",
+    **{f"deployment {each}": f"deploy {each}" for each in ("list", "show", "rollback", "backup", "restore", "unlock")},
+    **{words: f"{group} {words}" for group, all_words in BELOW.items() for words in all_words.split(", ")},
+}
+
+
+@pytest.mark.parametrize("language, hint", [("C", 'did you mean "{}"?'), ("zh_CN.UTF-8", "您是否想输入“{}”？")])
+def test_an_old_word_fails_and_names_the_new_command(tmp_path, language, hint):
+    command = Command(tmp_path, LANG=language)
+    for old, new in OLD_WORDS.items():
+        assert hint.format(new) in command(*old.split(), expect=2).stderr, old
 
 
 @pytest.mark.parametrize(
     "words, hint",
     [
-        ("config get", 'did you mean "config-center get"?'),
-        (f"config show {KEY}", "For configs: config-center get"),
+        ("config get", "For configs: config-center get"),
+        ("maintenance run --data-dir .", "config-center node maintenance"),
         ("status", "config-center cluster status"),
         ("logs", "config-center history"),
         ("check", "config-center lint"),
@@ -69,15 +125,17 @@ def test_help_begins_with_the_start_and_has_the_commands_in_groups(run):
         ("revert", 'did you mean "rollback"?'),
         ("environments", 'did you mean "env"?'),
         ("help pubish", 'did you mean "publish"?'),
-        ("role", "there are: list"),
-        ("role frobnicate", "there are: list"),
+        ("secret", "there are: encrypt, decrypt"),
+        ("secret frobnicate", "there are: encrypt, decrypt"),
         ("key add shop --env prod", 'did you mean "--environment"?'),
         ("list -limit 1", 'did you mean "--limit"?'),
         ("list -o jsno", 'did you mean "json"?'),
         ("change list --status opne", 'did you mean "open"?'),
-        ("mapping delete nacos-gruop a --yes", 'did you mean "nacos-group"?'),
+        ("app mapping delete nacos-gruop a --yes", 'did you mean "nacos-group"?'),
         ("get prod/shop/application.yaml", f'did you mean "{KEY}"?'),
-        (f"diff dev/shop/default/application.yaml {KEY}", f"compare dev/shop/default/application.yaml {KEY}"),
+        ("diff prod/shop/application.yaml 1..2", f'did you mean "{KEY}"?'),
+        ("explain prod/shop", "NAME is required"),
+        (f"explain {KEY} --instance shop-3", "--instance requires name"),
         ("audit --action publish", 'did you mean "config.publish"?'),
         ("audit --action config.publsh", 'did you mean "config.publish"?'),
         ("audit --action config.publsh --export -", 'did you mean "config.publish"?'),
@@ -122,7 +180,7 @@ def test_help_shows_only_the_standard_verbs(every):
 
 def test_every_verb_also_accepts_the_others(run, every):
     for (*group, verb), text in every.items():
-        if group in ([], ["config"]):
+        if not group:
             continue
         for other in filter(None, VERBS.get(verb) or [OTHER_VERBS.get((*group, verb))]):
             if (*group, other) not in every:
@@ -144,7 +202,7 @@ def test_other_verbs_run_the_command(run):
 WITH_TIME = {
     ("history",): [],
     ("audit",): [],
-    ("compare",): ["prod/shop"],
+    ("diff",): ["prod/shop"],
     ("rollback",): ["prod/shop", "--dry-run"],
     ("change", "publish"): ["999", "--yes"],
     ("key", "add"): ["shop", "--dry-run"],
@@ -196,9 +254,9 @@ def test_history_and_audit_have_the_same_options_for_a_period(run):
 
 def test_no_command_that_reads_a_place_answers_a_mistyped_one(run, every):
     # These write, wait, or need no server.
-    others = {("import",), ("verify-import",), ("backup", "export"), ("seal",), ("unseal",), ("watch",), ("promote",)}
-    values = {"WORDS": "pool", "NAME": "pool.size", "DIR|ZIP": "out"}
-    more = {("compare",): ["--left-at", "1"], ("rollback",): ["--to", "1h"]}
+    others = {("backup", "export"), ("secret", "encrypt"), ("secret", "decrypt"), ("watch",), ("promote",)}
+    values = {"WORDS": "pool", "DIR|ZIP": "out"}
+    more = {("diff",): ["--left-at", "1"], ("explain",): ["pool.size"], ("rollback",): ["--to", "1h"]}
     places = {"WHERE", "PLACE", "KEY|PREFIX"}
     tried = 0
     for path, text in every.items():
@@ -285,9 +343,10 @@ def test_right_names_still_get_an_empty_answer(run):
 
 
 def test_audit_knows_the_actions_that_the_console_knows():
-    root = pathlib.Path(__file__).parents[2]
-    english = (root / "console/src/pages/audit/actionNames.ts").read_text().partition("export const en")[0]
-    ours = re.search(r"kAuditActions\[\] = \{(.*?)\}", (root / "src/cli/administration/audit_names.cc").read_text(), re.S)[1]
+    english = (ROOT / "console/src/pages/audit/actionNames.ts").read_text().partition("export const en")[0]
+    ours = re.search(
+        r"kAuditActions\[\] = \{(.*?)\}", (ROOT / "src/cli/administration/audit_names.cc").read_text(), re.S
+    )[1]
     assert set(re.findall(r'"(.+?)"', ours)) == set(re.findall(r'^  "?([\w.-]+)"?: "', english, re.M))
 
 
@@ -307,7 +366,7 @@ def test_deleted_names_are_found_in_audit_and_history(run, admin, make_user, app
 
 def test_suggestions_reveal_nothing_and_cause_no_refusal(run, admin, make_user, tmp_path, node):
     reader = Command(tmp_path, node, CONFIG_CENTER_TOKEN=make_user("viewer", application="shop").token)
-    name = reader.json("whoami")["name"]
+    name = reader.json("user", "whoami")["name"]
     assert 'did you mean "admin"?' in reader("history", "--author", "admni", expect=1).stderr
     assert 'did you mean "prod/shop/default"?' in reader("list", "prod/shop/defualt", expect=1).stderr
     assert run.json("audit", "--actor", name, "--outcome", "permission_denied") == []
@@ -359,13 +418,27 @@ def test_set_removes_the_last_key_only_with_empty(run, admin, key):
 
 
 def test_warns_of_what_has_another_effect_than_expected(run, tmp_path, node):
-    assert 'did you mean "shop"' in run("seal", "prod/shpo", input="x").stderr.lower()
+    assert 'did you mean "shop"' in run("secret", "encrypt", "prod/shpo", input="x").stderr.lower()
     assert "all environments" in run("key", "add", "shop").stderr
     assert "all environments" not in run("key", "add", "shop", "--environment", "prod").stderr
     log_in = ("login", "--username", "admin", "--password-stdin")
     assert run(*log_in, input=ADMIN_PASSWORD).stderr == ""
     with_token = Command(tmp_path, node, CONFIG_CENTER_TOKEN="another")
     assert "unset CONFIG_CENTER_TOKEN" in with_token(*log_in, input=ADMIN_PASSWORD).stderr
+
+
+@pytest.mark.parametrize("form", ["table", "json"])
+def test_diff_has_an_exit_code_for_versions_files_and_places(run, admin, key, form):
+    admin.publish(key, b"a: 1\n")
+    admin.publish(key, b"a: 2\n")
+    for words, status in (("1..2", 1), ("2..2", 0), ("--file -", 0), (KEY, 1)):
+        run("diff", key, *words.split(), "--exit-code", "-o", form, input="a: 2\n", expect=status)
+    run("diff", key, "1..2")
+
+
+def test_apply_needs_a_target_for_all_but_a_folder(run):
+    assert "--to is required" in run("apply", "shop.zip", expect=2).stderr
+    assert "--to is required" in run("apply", ".", "--from", "spring", expect=2).stderr
 
 
 def test_diff_without_a_draft_says_how_to_compare_versions(run):

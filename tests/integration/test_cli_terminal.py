@@ -41,13 +41,13 @@ def cli(command, admin):
         ("get", "KEY", "--output-file", "-"),
         ("watch", "KEY", "--initial"),
         ("publish", "KEY", "--file", "-", "--dry-run"),
-        ("config", "reference"),
-        ("config", "show"),
+        ("node", "settings", "reference"),
+        ("node", "settings", "show"),
         ("completion", "bash"),
         ("--help",),
         ("get", "--help"),
         ("--version",),
-        ("version",),
+        ("help", "options"),
     ],
     ids=" ".join,
 )
@@ -268,8 +268,8 @@ def test_reports_an_unexpected_response_as_an_error(tmp_path, body):
         own = Command(tmp_path / "home", None, CONFIG_CENTER_SERVER=url, CONFIG_CENTER_TOKEN="x")
         key = "dev/shop/default/a"
         for arguments in (
-            ("role", "list"),
-            ("import", "dev/shop/default", tmp_path / "folder"),
+            ("user", "roles"),
+            ("apply", tmp_path / "folder", "--to", "dev/shop/default"),
             ("watch", key, "--initial", "--once"),
             ("watch", key, "--once", "--timeout", "1s"),
             ("cluster", "status"),
@@ -285,7 +285,7 @@ def test_reports_an_unexpected_response_as_an_error(tmp_path, body):
             ("key", "create", "shop"),
             ("publish", key, "--file", "-"),
             ("export", "dev", tmp_path / "out"),
-            ("whoami",),
+            ("user", "whoami"),
             ("diff", key),
             ("draft", "list"),
         ):
@@ -310,7 +310,7 @@ def test_does_not_take_another_json_object_for_an_empty_response(tmp_path):
         own = Command(tmp_path / "home", None, CONFIG_CENTER_SERVER=url, CONFIG_CENTER_TOKEN="x")
         own("get", "dev/shop", "--merged", "--output-file", file, expect=1)
         own("watch", "dev/shop/default/a", expect=1)
-        own("archive", "verify", expect=1)
+        own("cluster", "archive", "verify", expect=1)
     assert file.read_text() == "a=1\n"
 
 
@@ -357,9 +357,9 @@ def test_login_stores_the_tls_files(make_node, certificates, tmp_path):
         os.path.relpath(certificates / "ca.pem", own.home),
         input=ADMIN_PASSWORD,
     )
-    assert own.json("whoami", cwd=tmp_path)["name"] == "admin"
+    assert own.json("user", "whoami", cwd=tmp_path)["name"] == "admin"
     by_variable = Command(tmp_path / "other", node, CONFIG_CENTER_CA_FILE=str(certificates / "ca.pem"))
-    assert "log in" in by_variable("whoami", expect=1).stderr.lower()
+    assert "log in" in by_variable("user", "whoami", expect=1).stderr.lower()
     untrusting = Command(tmp_path / "third", node)
     assert "--ca-file" in untrusting("watch", "dev/shop", expect=1).stderr, "it does not try for ever"
 
@@ -392,7 +392,7 @@ def test_sends_a_client_certificate(make_node, certificates, tmp_path):
         certificates / "client.key",
         input=ADMIN_PASSWORD,
     )
-    assert own.json("whoami")["name"] == "admin"
+    assert own.json("user", "whoami")["name"] == "admin"
     assert own(
         "get",
         "dev/a/b/c",
@@ -429,4 +429,4 @@ def test_asks_for_a_confirmation(cli, admin, key):
 def test_typed_password_is_not_shown(command):
     status, shown = on_terminal(command, "login", "--username", "admin", prompt="assword", answer=ADMIN_PASSWORD + "\n")
     assert status == 0 and ADMIN_PASSWORD not in shown
-    command("whoami")
+    command("user", "whoami")

@@ -129,8 +129,8 @@ def test_login_is_valid_for_the_other_servers_of_a_list(tmp_path, node):
     servers = f"{dead},{node.url}"
     logged_in = cli("login", "--username", "admin", "--password-stdin", "--server", servers, input=ADMIN_PASSWORD)
     assert node.url in logged_in.stdout and dead not in logged_in.stdout
-    assert cli.json("whoami", "--server", servers)["name"] == "admin"
-    assert node.url in cli("logout", "--server", servers).stdout
+    assert cli.json("user", "whoami", "--server", servers)["name"] == "admin"
+    assert node.url in cli("user", "logout", "--server", servers).stdout
 
 
 def test_status_shows_members_and_checksum(cli):
@@ -201,11 +201,11 @@ def test_login_is_valid_on_a_node_that_proves_its_membership(make_node, tmp_path
     )
     cli = Command(tmp_path / "home")
     cli("login", "--server", first.url, "-u", "admin", "--password-stdin", input=ADMIN_PASSWORD)
-    assert cli.json("whoami", "--server", second.url)["name"] == "admin"
-    assert "log in" in cli("whoami", "--server", stranger.url, expect=1).stderr.lower()
+    assert cli.json("user", "whoami", "--server", second.url)["name"] == "admin"
+    assert "log in" in cli("user", "whoami", "--server", stranger.url, expect=1).stderr.lower()
     between = f"127.0.0.1:{free_port()}"
     with contextlib.closing(Proxy(between, f"127.0.0.1:{second.port}")):
-        refused = cli("whoami", "--server", f"http://{between}", expect=1).stderr
+        refused = cli("user", "whoami", "--server", f"http://{between}", expect=1).stderr
     assert "log in" in refused.lower(), "who passes the question on does not get the token"
 
 

@@ -1,4 +1,4 @@
-"""config-center compare: differences between environments, applications, clusters and configs, also over time."""
+"""config-center diff: differences between environments, applications, clusters and configs, also over time."""
 
 import pytest
 
@@ -36,10 +36,10 @@ def test_compares_keys_and_ignores_their_order(admin, cli, places):
         {"key": "cache", "left": "on-disk"},
         {"key": "server.port", "left": "8080", "right": "80"},
     ]
-    shown = cli("compare", *places).stdout
+    shown = cli("diff", *places).stdout
     assert "server.port" in shown and "8080" in shown and "3 configs differ, 1 equal" in shown
-    assert cli("compare", *places, "--exit-code", expect=1).stdout == shown
-    [only] = cli.json("compare", f"{places[0]}/default/application.yaml", f"{places[1]}/default/application.yaml")[
+    assert cli("diff", *places, "--exit-code", expect=1).stdout == shown
+    [only] = cli.json("diff", f"{places[0]}/default/application.yaml", f"{places[1]}/default/application.yaml")[
         "configs"
     ]
     assert only["name"] == "" and len(only["keys"]) == 2
@@ -76,23 +76,23 @@ def test_does_not_show_or_confirm_secrets(admin, make_user, places):
 
 
 def test_compares_only_places_of_the_same_kind(admin, cli, places):
-    assert "different kinds" in cli("compare", "staging", places[1], expect=1).stderr
+    assert "different kinds" in cli("diff", "staging", places[1], expect=1).stderr
     admin.get("/v1/compare", query={"left": "staging"}, expect=400)
-    assert "no environment" in cli("compare", "stagin", "prod", expect=1).stderr
-    assert "give a second part to compare with" in cli("compare", "staging", expect=2).stderr
+    assert "no environment" in cli("diff", "stagin", "prod", expect=1).stderr
+    assert "give a second part to compare with" in cli("diff", "staging", expect=2).stderr
 
 
 def test_shows_the_texts_of_configs_with_the_same_keys(admin, cli, places):
     left, right = (f"{place}/default/log.properties" for place in places)
-    shown = cli("compare", left, right, "--diff").stdout
+    shown = cli("diff", left, right, "--text").stdout
     assert f"--- {left} (version 1)\n+++ {right} (version 1)\n" in shown and "+# in production\n" in shown
-    found = {one["name"]: one["diff"] for one in cli.json("compare", *places, "--diff")["configs"]}
+    found = {one["name"]: one["diff"] for one in cli.json("diff", *places, "--text")["configs"]}
     assert found["default/new.txt"].endswith("\n-x\n")
     for place in places:
         admin.put(
             config(f"{place}/default/log.properties"), f"a={place}\n".encode(), query={"secret": "true"}, expect=200
         )
-    shown = cli("compare", left, right, "--diff", "--all").stdout
+    shown = cli("diff", left, right, "--text", "--all").stdout
     assert "secret, content not shown" in shown and f"a={places[0]}" not in shown
 
 
@@ -109,10 +109,10 @@ def test_mistyped_names_are_an_error(admin, cli, places):
             f"no config {test}/default/aplication.yaml",
         ),
     ):
-        assert missing in cli("compare", left, right, "--exit-code", expect=1).stderr
-    assert "no application" in cli("compare", prod + "x", "--left-at", "2026-01-01", "--exit-code", expect=1).stderr
+        assert missing in cli("diff", left, right, "--exit-code", expect=1).stderr
+    assert "no application" in cli("diff", prod + "x", "--left-at", "2026-01-01", "--exit-code", expect=1).stderr
     # A config or a cluster that only one environment has is a difference.
-    assert "new.txt" in cli("compare", test, prod).stdout
+    assert "new.txt" in cli("diff", test, prod).stdout
     assert len(compare(admin, f"{test}/default/new.txt", f"{prod}/default/new.txt")[0]) == 1
     admin.publish(f"{test}/beijing/a.txt", b"x\n")
     assert len(compare(admin, f"{test}/beijing", f"{prod}/beijing")[0]) == 1

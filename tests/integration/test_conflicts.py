@@ -143,14 +143,14 @@ def test_moved_export_and_its_parts_are_recognised(cli, admin, colleague, export
     key, dev, folder = exported
     moved = folder.rename(tmp_path / "moved")
     for source in (moved, dev / app):
-        assert colleague.name in cli("import", f"dev/{app}", source, expect=1).stderr
+        assert colleague.name in cli("apply", source, "--to", f"dev/{app}", expect=1).stderr
     assert admin.read(key).body == b"size: 5\ntimeout: 7s\n"
 
 
 def test_drafts_of_an_export_are_based_on_the_exported_versions(cli, admin, exported, app):
     key, _, folder = exported
     (folder / "default/a.yaml").write_text("size: 9\n")
-    cli("import", f"dev/{app}", folder, "--draft")
+    cli("apply", folder, "--to", f"dev/{app}", "--draft")
     assert admin.get(draft(key), expect=200).headers["X-Config-Base-Version"] == "1"
     admin.put(config(key), query={"from": "draft"}, expect=412)
 
@@ -163,7 +163,9 @@ def test_import_of_drafts_saves_none_if_one_belongs_to_another_user(cli, admin, 
     for more in (["--dry-run"], []):
         assert (
             colleague.name
-            in cli("import", f"dev/{app}/default", tmp_path / "files", "--draft", "--yes", *more, expect=1).stderr
+            in cli(
+                "apply", tmp_path / "files", "--to", f"dev/{app}/default", "--draft", "--yes", *more, expect=1
+            ).stderr
         )
     assert [each["key"] for each in admin.items("/v1/drafts", application=app)] == [f"dev/{app}/default/b.yaml"]
 
@@ -174,7 +176,7 @@ def test_import_does_not_restore_a_deleted_config(cli, admin, app, tmp_path):
     cli("export", f"dev/{app}", tmp_path / "files")
     admin.delete(config(f"dev/{app}/default/b.txt"), expect=200)
     assert "b.txt" in cli("export", f"dev/{app}", tmp_path / "files").stderr
-    cli("import", f"dev/{app}", tmp_path / "files")
+    cli("apply", tmp_path / "files", "--to", f"dev/{app}")
     assert admin.get(config(f"dev/{app}/default/b.txt")).status == 404
 
 
@@ -183,7 +185,7 @@ def test_mirrored_folder_keeps_hidden_configs_that_it_omits(cli, admin, app, tmp
     for name in ("a.txt", ".env"):
         admin.publish(f"dev/{app}/default/{name}", b"x")
         (tmp_path / "files" / name).write_text("y")
-    cli("import", f"dev/{app}/default", tmp_path / "files", "--prune", "--yes")
+    cli("apply", tmp_path / "files", "--to", f"dev/{app}/default", "--prune", "--yes")
     assert admin.read(f"dev/{app}/default/.env").body == b"x"
 
 

@@ -176,7 +176,7 @@ def test_finds_the_base_after_a_restart_and_does_not_mistake_it_after_a_restore(
     one.client = log_in(node.restart(), checked=False)
     assert gets_difference(one, document("lost=2"))
     node.stop()
-    command("restore", backup, "--data-dir", node.data, "--replace", "--yes")
+    command("backup", "restore", backup, "--data-dir", node.data, "--replace", "--yes")
     one.client = log_in(node.start(), checked=False)
     for line in ("b=another version 2", "b=3"):
         one.client.publish(key, document(line))

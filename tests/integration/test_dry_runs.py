@@ -44,7 +44,7 @@ def commands(key, folder, revision):
         ("rollback", "--revision", revision),
         ("set", key, "size=3"),
         ("apply", folder, "--to", place),
-        ("import", place, folder),
+        ("apply", folder, "--to", place),
         ("draft", "publish", key),
         ("draft", "publish", f"{place}/*/*", "--yes"),
         ("gray", "start", key, "--name", "canary", "--file", "-", "--percent", "10"),

@@ -336,8 +336,8 @@ def test_status_is_in_api_command_health_and_metrics(node, admin, copy, server, 
     assert metrics["config_center_edge_lag_revisions"] == 0
 
     command = Command(tmp_path / "home", node, CONFIG_CENTER_TOKEN=admin.token)
-    assert server.address in command("edge", "status").stdout
-    assert command.json("edge", "status")["writing"] is True
+    assert server.address in command("cluster", "edge", "status").stdout
+    assert command.json("cluster", "edge", "status")["writing"] is True
 
     server.kill()
     admin.publish(KEY, "a: 2\n")
@@ -347,7 +347,7 @@ def test_status_is_in_api_command_health_and_metrics(node, admin, copy, server, 
     assert node.probe("/readyz") == 200
     wait_until(lambda: node.metrics()["config_center_edge_errors_total"] >= 1, "the writer has noticed it, too")
     assert node.metrics()["config_center_edge_up"] == 0
-    assert "trouble" in command("edge", "status").stdout
+    assert "trouble" in command("cluster", "edge", "status").stdout
 
 
 def test_authenticates_and_reports_a_wrong_password(make_node, make_redis):

@@ -188,7 +188,7 @@ def test_blame_follows_values_and_compares_other_lines_as_text(admin, cli, place
     admin.publish(key, b"# one\n# two\nb: 2  # why\na: 1\n---\nspring.config.activate.on-profile: eu\na: 1")
     assert blame(admin, key) == [1, 3, 2, 1, 3, 3, 3]
     assert blame(admin, key, version=2) == [1, 1, 2]
-    assert "b: 2  # why" in cli("blame", key).stdout.splitlines()[3]
+    assert "b: 2  # why" in cli("explain", key).stdout.splitlines()[3]
 
     admin.delete(config(key), expect=200)
     admin.get(f"/v1/blame/{key}", expect=404)
@@ -257,7 +257,7 @@ def test_secret_values_are_shown_only_on_request_and_audited(admin, cli, make_us
     assert (record["target"], record.get("count", 1)) == (key, 1)
 
     application = place.rsplit("/", 1)[0]
-    assert cli("unseal", application, sealed).stdout == 'a: "b"\n'
+    assert cli("secret", "decrypt", application, sealed).stdout == 'a: "b"\n'
     viewer.post(f"/v1/unseal/{application}", {"sealed": sealed}, expect=403)
     admin.post(f"/v1/unseal/{application}-other", {"sealed": sealed}, expect=400)
 

@@ -328,7 +328,7 @@ def test_survives_restarts_and_restores(make_node, tmp_path):
     there = make_node(start=False, name="there", server_trusted_proxies="127.0.0.1/32")
     encryption = (node.data / "secrets" / "encryption_key").read_text().strip()
     restoring = Command(tmp_path / "there-home", CONFIG_CENTER_SECURITY_ENCRYPTION_KEY=encryption)
-    restoring("restore", made["file"], "--data-dir", there.data, "--yes")
+    restoring("backup", "restore", made["file"], "--data-dir", there.data, "--yes")
     there.start()
     restored = seen(Instance(there, log_in(there), key))
     assert {address: each[0] for address, each in restored.items()} == {

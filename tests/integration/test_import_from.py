@@ -1,4 +1,4 @@
-"""import --from: configs of other products, from their exports and from running servers, which are simulated."""
+"""apply --from: configs of other products, from their exports and from running servers, which are simulated."""
 
 import base64
 import hashlib
@@ -71,7 +71,7 @@ def test_repeated_import_keeps_later_changes(cli, admin, environment, tmp_path):
                 ]
             )
         )
-        return "import", environment, tmp_path / "kv.json", "--from", "consul"
+        return "apply", tmp_path / "kv.json", "--to", environment, "--from", "consul"
 
     def here():
         return {key.rpartition("/")[2]: content for key, (_, content) in contents(cli, environment).items()}
@@ -93,7 +93,7 @@ def test_repeated_import_keeps_later_changes(cli, admin, environment, tmp_path):
 def test_the_cluster_knows_what_was_imported_whatever_the_path_of_the_source(cli, admin, environment, tmp_path, name):
     def export(file, **more):
         (tmp_path / file).write_bytes(packed({f"G/{each}": text for each, text in {name: "there", **more}.items()}))
-        return "import", environment, tmp_path / file, "--from", "nacos"
+        return "apply", tmp_path / file, "--to", environment, "--from", "nacos"
 
     key = f"{environment}/G/default"
     cli(*export("monday.zip", gone="1"))
@@ -120,7 +120,7 @@ def test_export_of_consul_is_listed_before_the_import(cli, environment, tmp_path
             ]
         )
     )
-    seen = cli("import", environment, export, "--from", "consul", "--dry-run")
+    seen = cli("apply", export, "--to", environment, "--from", "consul", "--dry-run")
     assert rows(seen.stdout)[:4] == [
         ["SOURCE", "KEY", "FORMAT", "CHANGE"],
         ["config/application/data", f"{environment}/application/default/application.properties", "properties", "new"],
@@ -130,22 +130,22 @@ def test_export_of_consul_is_listed_before_the_import(cli, environment, tmp_path
     assert "keys of Spring Cloud Consul" in seen.stderr
     assert contents(cli, environment) == {}
 
-    done = cli.json("import", environment, export, "--from", "consul")
+    done = cli.json("apply", export, "--to", environment, "--from", "consul")
     assert contents(cli, environment) == CONSUL_HERE
     assert {each["source"] for each in done["published"]} == {key for key, value in CONSUL.items() if value}
     assert len({each["revision"] for each in done["published"]}) == 1, "one revision for all"
-    assert "3 unchanged" in cli("import", environment, export, "--from", "consul").stdout
+    assert "3 unchanged" in cli("apply", export, "--to", environment, "--from", "consul").stdout
 
 
 def test_reads_a_running_consul_with_a_token_from_a_file(cli, environment, tmp_path):
     (tmp_path / "token").write_text("T0KEN\n")
     with foreign_servers.consul(CONSUL, token="T0KEN") as server:
-        refused = cli("import", environment, server.url, "--from", "consul", expect=1)
+        refused = cli("apply", server.url, "--to", environment, "--from", "consul", expect=1)
         assert "--token-file" in refused.stderr
-        done = cli("import", environment, server.url, "--from", "consul", "--token-file", tmp_path / "token")
+        done = cli("apply", server.url, "--to", environment, "--from", "consul", "--token-file", tmp_path / "token")
         assert "T0KEN" not in done.stdout + done.stderr
         cli.variables["CONSUL_HTTP_TOKEN"] = "T0KEN"
-        assert "3 unchanged" in cli("import", environment, server.url, "--from", "consul").stdout
+        assert "3 unchanged" in cli("apply", server.url, "--to", environment, "--from", "consul").stdout
     assert contents(cli, environment) == CONSUL_HERE
 
 
@@ -155,27 +155,27 @@ def test_reads_through_the_proxy_of_the_environment_but_not_from_loopback(cli, e
         answers = {(method, f"http://consul.invalid{path}"): each for (method, path), each in direct.answers.items()}
         with foreign_servers.StandIn(answers) as proxy:
             cli.variables.update(http_proxy=proxy.url, no_proxy="other.invalid")
-            cli("import", environment, "http://consul.invalid", "--from", "consul")
+            cli("apply", "http://consul.invalid", "--to", environment, "--from", "consul")
             assert contents(cli, environment) == CONSUL_HERE
             proxy.asked.clear()
-            assert "3 unchanged" in cli("import", environment, direct.url, "--from", "consul").stdout
+            assert "3 unchanged" in cli("apply", direct.url, "--to", environment, "--from", "consul").stdout
             assert not proxy.asked
 
 
 def test_lists_all_invalid_keys_and_imports_nothing(cli, environment):
     with foreign_servers.consul({"lonely": "x", "shop/a.txt": "x", "shop//b": "x"}) as server:
-        refused = cli("import", environment, server.url, "--from", "consul", expect=1).stderr
+        refused = cli("apply", server.url, "--to", environment, "--from", "consul", expect=1).stderr
         assert (
             "2 of 3 configs" in refused and "lonely: " in refused and "shop//b: " in refused and "--exclude" in refused
         )
         assert contents(cli, environment) == {}
-        cli("import", environment, server.url, "--from", "consul", "--exclude", "lonely", "--exclude", "shop//*")
+        cli("apply", server.url, "--to", environment, "--from", "consul", "--exclude", "lonely", "--exclude", "shop//*")
     assert contents(cli, environment) == {"shop/default/a.txt": ("text", "x")}
 
 
 def test_imports_everything_as_drafts(cli, environment):
     with foreign_servers.consul(CONSUL) as server:
-        done = cli("import", environment, server.url, "--from", "consul", "--draft")
+        done = cli("apply", server.url, "--to", environment, "--from", "consul", "--draft")
     assert "saved 3 drafts" in done.stdout
     assert contents(cli, environment) == {}
     assert len(cli.json("draft", "list", environment)) == 3
@@ -206,7 +206,7 @@ def test_imports_a_repository_of_spring(cli, environment, tmp_path, form):
             (source / name).write_text(content)
     else:
         source.write_bytes(packed(SPRING))
-    cli("import", environment, source, "--from", "spring")
+    cli("apply", source, "--to", environment, "--from", "spring")
     assert contents(cli, environment) == SPRING_HERE
 
 
@@ -218,12 +218,13 @@ def test_reads_files_with_comments_and_placeholders_from_a_spring_server(cli, en
         ("order-service", "dev"): ["order-service.properties", "application.yml"],
     }
     with foreign_servers.spring(SPRING, sources) as server:
-        refused = cli("import", environment, server.url, "--from", "spring", expect=1)
+        refused = cli("apply", server.url, "--to", environment, "--from", "spring", expect=1)
         assert "--application" in refused.stderr
         cli(
-            "import",
-            environment,
+            "apply",
             server.url,
+            "--to",
+            environment,
             "--from",
             "spring",
             "--application",
@@ -243,7 +244,18 @@ def test_reads_the_folder_of_each_application_from_a_spring_server(cli, environm
         for application in ("shop", "order")
     }
     with foreign_servers.spring(files, sources) as server:
-        cli("import", environment, server.url, "--from", "spring", "--application", "shop", "--application", "order")
+        cli(
+            "apply",
+            server.url,
+            "--to",
+            environment,
+            "--from",
+            "spring",
+            "--application",
+            "shop",
+            "--application",
+            "order",
+        )
     assert contents(cli, environment) == {
         f"{application}/default/application.yml": ("yaml", files[name])
         for application, name in (
@@ -257,14 +269,14 @@ def test_reads_the_folder_of_each_application_from_a_spring_server(cli, environm
 def test_target_application_imports_only_its_own_configs(cli, environment, tmp_path):
     source = tmp_path / "repo.zip"
     source.write_bytes(packed(SPRING))
-    done = cli("import", f"{environment}/shop", source, "--from", "spring")
+    done = cli("apply", source, "--to", f"{environment}/shop", "--from", "spring")
     assert "2 configs" in done.stdout or "published 2" in done.stdout
     assert "skipped 1 config for all applications" in done.stderr
     assert set(contents(cli, environment)) == {"shop/default/application.yml", "shop/default/application-dev.yml"}
 
 
 def test_url_needs_the_kind_of_server(cli, environment):
-    assert "--from" in cli("import", environment, "http://127.0.0.1:1", expect=2).stderr
+    assert "--from" in cli("apply", "http://127.0.0.1:1", "--to", environment, expect=2).stderr
 
 
 # --- Apollo ---
@@ -283,7 +295,7 @@ def test_reads_releases_of_a_running_apollo_in_order_with_comments(cli, environm
     with foreign_servers.recorded(
         f"apollo-2.5.2-{service}", lambda headers: headers["Authorization"] == "T0KEN"
     ) as server:
-        done = cli("import", environment, server.url, "--from", "apollo", "--token-file", tmp_path / "token")
+        done = cli("apply", server.url, "--to", environment, "--from", "apollo", "--token-file", tmp_path / "token")
     assert "1 of 4 have unreleased changes" in done.stderr
     assert contents(cli, environment) == APOLLO_HERE
 
@@ -300,7 +312,7 @@ def test_owner_of_a_public_namespace_is_sought_in_all_applications_of_the_portal
         return foreign_servers.StandIn(answers)
 
     with portal(base=["application", "T.common", "T.alone"], shop=["T.common"], pay=["application"]) as server:
-        source = "import", environment, server.url, "--from", "apollo", "--application"
+        source = "apply", server.url, "--to", environment, "--from", "apollo", "--application"
         assert "T.common exists in several applications (base, shop)" in cli(*source, "shop", expect=1).stderr
         assert "skipped the public namespace T.common" in cli(*source, "pay").stderr
     assert contents(cli, environment) == {
@@ -341,7 +353,7 @@ def test_export_of_the_apollo_portal_becomes_text(cli, environment, tmp_path, ho
             }
         )
     )
-    cli("import", environment, source, *how)
+    cli("apply", source, "--to", environment, *how)
     assert contents(cli, environment) == APOLLO_HERE
 
 
@@ -361,16 +373,16 @@ def test_export_of_nacos_keeps_its_types(cli, environment, tmp_path):
             }
         )
     )
-    seen = cli("import", environment, source, "--from", "nacos", "--dry-run").stdout
+    seen = cli("apply", source, "--to", environment, "--from", "nacos", "--dry-run").stdout
     assert ["ORDERS/shop.yml", f"{environment}/ORDERS/default/shop.yml", "yaml", "new"] in rows(seen)
-    cli("import", environment, source, "--from", "nacos")
+    cli("apply", source, "--to", environment, "--from", "nacos")
     assert contents(cli, environment) == {
         "ORDERS/default/shop.yml": ("yaml", "a: 1\n"),
         "ORDERS/default/plain": ("text", "x"),
         "PAY/default/rates": ("properties", "eur=1\n"),
     }
-    assert "PAY" in cli("import", f"{environment}/shop/default", source, "--from", "nacos", expect=1).stderr
-    cli("import", f"{environment}/shop/default", source, "--from", "nacos", "--application", "PAY")
+    assert "PAY" in cli("apply", source, "--to", f"{environment}/shop/default", "--from", "nacos", expect=1).stderr
+    cli("apply", source, "--to", f"{environment}/shop/default", "--from", "nacos", "--application", "PAY")
     assert "shop/default/rates" in contents(cli, environment)
 
 
@@ -378,13 +390,13 @@ def test_accepts_an_export_of_nacos_without_metadata(cli, environment, tmp_path)
     """Seen with 2.5.1: its older export has a .meta.yml only when a config names an application."""
     source = tmp_path / "export.zip"
     source.write_bytes(packed({"ORDERS/shop.yml": "a: 1\n", "PAY/rates": "eur=1\n"}))
-    cli("import", environment, source, "--from", "nacos")
+    cli("apply", source, "--to", environment, "--from", "nacos")
     assert contents(cli, environment) == {
         "ORDERS/default/shop.yml": ("yaml", "a: 1\n"),
         "PAY/default/rates": ("text", "eur=1\n"),
     }
     source.write_bytes(packed({"ORDERS/shop.yml": "a: 1\n", "PAY/one/rates": "eur=1\n"}))
-    assert "not an export of Nacos" in cli("import", environment, source, "--from", "nacos", expect=1).stderr
+    assert "not an export of Nacos" in cli("apply", source, "--to", environment, "--from", "nacos", expect=1).stderr
 
 
 NACOS = {
@@ -398,32 +410,32 @@ NACOS = {
 def test_a_beta_release_of_nacos_is_a_gray_release_while_it_runs(cli, admin, environment, version):
     key = f"{environment}/ORDERS/default/shop.yml"
     with foreign_servers.nacos(NACOS, version, betas={("ORDERS", "shop.yml"): ("10.0.0.7,127.0.0.1", "a: 2\n")}) as old:
-        assert "would start" in cli("import", environment, old.url, "--from", "nacos", "--dry-run").stderr
+        assert "would start" in cli("apply", old.url, "--to", environment, "--from", "nacos", "--dry-run").stderr
         for _ in range(2):
-            cli("import", environment, old.url, "--from", "nacos")
+            cli("apply", old.url, "--to", environment, "--from", "nacos")
     [gray] = admin.get("/v1/gray", query={"prefix": f"{environment}/"}, expect=200).json()["items"]
     assert (gray["key"], gray["name"], gray["addresses"]) == (key, "beta", ["10.0.0.7", "127.0.0.1"])
     assert gray["md5"] == hashlib.md5(b"a: 2\n").hexdigest()
 
     with foreign_servers.nacos(NACOS, version) as old:
-        assert "abandoned" in cli("import", environment, old.url, "--from", "nacos").stderr
+        assert "abandoned" in cli("apply", old.url, "--to", environment, "--from", "nacos").stderr
     assert admin.get("/v1/gray", query={"key": key}, expect=200).json()["items"] == []
 
 
 def test_a_beta_release_of_nacos_does_not_replace_one_that_was_started_here(cli, admin, environment):
     key = f"{environment}/ORDERS/default/shop.yml"
     with foreign_servers.nacos(NACOS, 2) as old:
-        cli("import", environment, old.url, "--from", "nacos")
+        cli("apply", old.url, "--to", environment, "--from", "nacos")
     admin.put(f"/v1/gray/{key}", {"content": "a: 3\n", "percent": 5}, query={"gray": "beta"}, expect=201)
     with foreign_servers.nacos(NACOS, 2, betas={("ORDERS", "shop.yml"): ("10.0.0.7", "a: 2\n")}) as old:
-        assert "was started here" in cli("import", environment, old.url, "--from", "nacos", expect=1).stderr
+        assert "was started here" in cli("apply", old.url, "--to", environment, "--from", "nacos", expect=1).stderr
     [gray] = admin.get("/v1/gray", query={"key": key}, expect=200).json()["items"]
     assert gray["md5"] == hashlib.md5(b"a: 3\n").hexdigest()
 
 
 def test_invalid_content_of_nacos_is_imported_as_text(cli, environment):
     with foreign_servers.nacos({("G", "a.yml"): ("yaml", "a: [\n")}) as old:
-        assert "G/a.yml is not valid yaml" in cli("import", environment, old.url, "--from", "nacos").stderr
+        assert "G/a.yml is not valid yaml" in cli("apply", old.url, "--to", environment, "--from", "nacos").stderr
     assert contents(cli, environment) == {"G/default/a.yml": ("text", "a: [\n")}
 
 
@@ -437,9 +449,9 @@ def test_encrypted_configs_of_nacos_become_secret(cli, environment, tmp_path):
             }
         )
     )
-    seen = cli("import", environment, source, "--from", "nacos", "--diff")
+    seen = cli("apply", source, "--to", environment, "--from", "nacos", "--diff")
     assert "content not shown" in seen.stdout and "a password" not in seen.stdout + seen.stderr
-    cli("import", environment, source, "--from", "nacos")
+    cli("apply", source, "--to", environment, "--from", "nacos")
     assert [item["secret"] for item in cli.json("list", environment)] == [True]
 
 
@@ -447,18 +459,19 @@ def test_encrypted_configs_of_nacos_become_secret(cli, environment, tmp_path):
 def test_reads_a_running_nacos_after_a_login(cli, environment, tmp_path, version):
     (tmp_path / "password").write_text("secret word\n")
     with foreign_servers.nacos(NACOS, version, "nacos", "secret word") as server:
-        assert "--user" in cli("import", environment, server.url, "--from", "nacos", expect=1).stderr
+        assert "--user" in cli("apply", server.url, "--to", environment, "--from", "nacos", expect=1).stderr
         login = ("--user", "nacos", "--password-file", tmp_path / "password")
-        done = cli("import", environment, server.url, "--from", "nacos", *login)
+        done = cli("apply", server.url, "--to", environment, "--from", "nacos", *login)
         assert "imported from the namespace dev" in done.stderr
         assert "secret word" not in done.stdout + done.stderr
         (tmp_path / "wrong").write_text("another word\n")
         assert (
             "password"
             in cli(
-                "import",
-                environment,
+                "apply",
                 server.url,
+                "--to",
+                environment,
                 "--from",
                 "nacos",
                 "--user",
@@ -469,7 +482,16 @@ def test_reads_a_running_nacos_after_a_login(cli, environment, tmp_path, version
             ).stderr
         )
         missing = cli(
-            "import", environment, server.url, "--from", "nacos", "--source-environment", "prod", *login, expect=1
+            "apply",
+            server.url,
+            "--to",
+            environment,
+            "--from",
+            "nacos",
+            "--source-environment",
+            "prod",
+            *login,
+            expect=1,
         )
         assert "public, dev" in missing.stderr
         assert not any("secret" in path for _, path, _, _ in server.asked), "an address contains no password"

@@ -44,8 +44,8 @@ def test_variables_of_services_are_ignored(make_node, tmp_path):
         links |= {f"{service}_SERVICE_HOST": "10.96.0.7", f"{service}_SERVICE_PORT_HTTP": "1"}
     node = make_node(variables=links)
     command = Command(tmp_path / "home", node, **links, CONFIG_CENTER_SERVER_PORT="tcp://10.96.0.7:1")
-    command("health", "--ready")
-    assert command.json("config", "show")["server.port"] == {"value": "8848", "origin": "default"}
+    command("node", "health", "--ready")
+    assert command.json("node", "settings", "show")["server.port"] == {"value": "8848", "origin": "default"}
 
 
 def test_first_password_comes_from_a_file_that_is_not_needed_later(make_node, tmp_path):
@@ -83,16 +83,16 @@ def test_health_is_checked_without_a_client_certificate(make_node, tmp_path):
     for path in ("/livez", "/readyz", "/readyz?for=writes", "/readyz?" + "&" * 2000, "/metrics"):
         assert on_metrics_port(port, path) == 200, path
     assert on_metrics_port(port, "/v1/cluster") == 404
-    assert in_container("health", "--for-writes").stdout == "ok\n"
-    in_container("health", "--server", f"http://127.0.0.1:{free_port()}", expect=1)
+    assert in_container("node", "health", "--for-writes").stdout == "ok\n"
+    in_container("node", "health", "--server", f"http://127.0.0.1:{free_port()}", expect=1)
 
     node.signal(signal.SIGTERM)
     wait_until(lambda: on_metrics_port(port, "/readyz") == 503, "it is not ready")
     assert on_metrics_port(port, "/livez") == 200
-    assert "stopping" in in_container("health", "--ready", expect=1).stdout
-    in_container("health")
+    assert "stopping" in in_container("node", "health", "--ready", expect=1).stdout
+    in_container("node", "health")
     node.stop()
-    in_container("health", expect=1)
+    in_container("node", "health", expect=1)
 
 
 def test_renewed_certificate_is_used_when_its_key_is_there(make_node, tmp_path):

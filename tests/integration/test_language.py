@@ -88,13 +88,13 @@ def test_words_of_the_api_are_translated_in_tables(chinese):
     opened = chinese("change", "open", "dev/words/default/a.yaml", "--file", "-", "--title", "T", input="a: 2\n")
     assert re.match(r"已提交变更申请 \d+（dev，1 个配置", opened.stdout)
     assert " 评审中 " in chinese("change", "list", "dev").stdout
-    assert "拥有其范围内的全部权限" in chinese("role", "list").stdout
+    assert "拥有其范围内的全部权限" in chinese("user", "roles").stdout
 
 
 def test_output_for_programs_is_the_same_in_every_language(cli, chinese):
     for arguments, status in (
         (["env", "list"], 0),
-        (["role", "list"], 0),
+        (["user", "roles"], 0),
         (["env", "lst"], 2),
         (["get"], 2),
         (["delete", "dev/none/default/none.yaml", "--dry-run"], 1),
@@ -115,7 +115,7 @@ def test_output_for_programs_is_the_same_in_every_language(cli, chinese):
     ],
 )
 def test_other_languages_use_english(tmp_path, variables):
-    assert Command(tmp_path / "home", **variables)("version", "--help").stdout.startswith("Print the version\n")
+    assert Command(tmp_path / "home", **variables)("login", "--help").stdout.startswith("Log in to a server")
 
 
 def test_logs_of_the_server_are_in_english(make_node):

@@ -40,26 +40,26 @@ def test_deletes_remains_of_restores_and_crashes_after_a_while(cli, make_node):
     node = make_node()
     log_in(node).publish("dev/shop/default/a", b"kept")
     old, new = left(node.data / "before-restore-old", 0), node.data / "before-restore-new"
-    assert not cli.json("maintenance", "run", "--data-dir", node.data)["removed"], "it was seen first now"
+    assert not cli.json("node", "maintenance", "--data-dir", node.data)["removed"], "it was seen first now"
     pass_days(node, 2)
     left(new, 0)
-    assert not cli.json("maintenance", "run", "--data-dir", node.data)["removed"]
+    assert not cli.json("node", "maintenance", "--data-dir", node.data)["removed"]
     pass_days(node, 29)
     crashed, working = (
         left(node.data / "tmp" / "config-center-backup-1", 2),
         left(node.data / "tmp" / "config-center-backup-2", 0),
     )
 
-    told = cli.json("maintenance", "run", "--data-dir", node.data, "--dry-run")
+    told = cli.json("node", "maintenance", "--data-dir", node.data, "--dry-run")
     assert told["due"] and {each["path"] for each in told["removed"]} == {str(old), str(crashed)}
     assert old.exists() and crashed.exists()
     assert (
-        f"removed {old} (1002 B, set aside by a restore)" in cli("maintenance", "run", "--data-dir", node.data).stdout
+        f"removed {old} (1002 B, set aside by a restore)" in cli("node", "maintenance", "--data-dir", node.data).stdout
     )
     assert not old.exists() and not crashed.exists() and new.exists() and working.exists()
-    assert not cli.json("maintenance", "run", "--data-dir", node.data, "--dry-run")["due"]
+    assert not cli.json("node", "maintenance", "--data-dir", node.data, "--dry-run")["due"]
     assert log_in(node).read("dev/shop/default/a").body == b"kept"
-    assert "there is no state" in cli("maintenance", "run", "--data-dir", node.data / "nothing", expect=1).stderr
+    assert "there is no state" in cli("node", "maintenance", "--data-dir", node.data / "nothing", expect=1).stderr
 
 
 def test_node_runs_it_by_schedule(make_node, clock):

@@ -49,15 +49,15 @@ def md5(text):
 
 def test_nacos_clients_read_the_targets_of_their_names(cli, admin, client, app, group):
     admin.publish(f"prod/{app}/default/db/url", "here")
-    cli("mapping", "set", "nacos-namespace", f"7f-{app}", "prod")
-    cli("mapping", "set", "nacos-data-id", f"{app}.url", "db/url")
-    cli("mapping", "set", "nacos-group", group, app, "--dry-run")
+    cli("app", "mapping", "set", "nacos-namespace", f"7f-{app}", "prod")
+    cli("app", "mapping", "set", "nacos-data-id", f"{app}.url", "db/url")
+    cli("app", "mapping", "set", "nacos-group", group, app, "--dry-run")
     assert read_as_nacos(client, group, f"{app}.url", f"7f-{app}") is None
-    cli("mapping", "set", "nacos-group", group, app)
+    cli("app", "mapping", "set", "nacos-group", group, app)
     assert read_as_nacos(client, group, f"{app}.url", f"7f-{app}") == "here"
-    assert {"kind": "nacos-group", "name": group, "target": app} in cli.json("mapping", "list")
+    assert {"kind": "nacos-group", "name": group, "target": app} in cli.json("app", "mapping", "list")
 
-    cli("mapping", "delete", "nacos-group", group, "--yes")
+    cli("app", "mapping", "delete", "nacos-group", group, "--yes")
     assert read_as_nacos(client, group, f"{app}.url", f"7f-{app}") is None
     records = admin.items("/v1/audit", target=f"nacos-group/{group}")
     assert sorted((each["action"], each.get("before"), each.get("after")) for each in records) == [
@@ -67,9 +67,9 @@ def test_nacos_clients_read_the_targets_of_their_names(cli, admin, client, app, 
 
 
 def test_invalid_mappings_are_refused_with_advice(cli):
-    assert "nacos-group" in cli("mapping", "set", "group", "G", "shop", expect=2).stderr
-    assert "prod" in cli("mapping", "set", "nacos-namespace", "7f", "prdo", expect=1).stderr
-    assert "local" in cli("mapping", "set", "consul-datacenter", "eu", "dc1", expect=1).stderr
+    assert "nacos-group" in cli("app", "mapping", "set", "group", "G", "shop", expect=2).stderr
+    assert "prod" in cli("app", "mapping", "set", "nacos-namespace", "7f", "prdo", expect=1).stderr
+    assert "local" in cli("app", "mapping", "set", "consul-datacenter", "eu", "dc1", expect=1).stderr
 
 
 def test_a_long_poll_ends_when_its_name_gets_another_target(node, cli, admin, client, app, group):
@@ -84,7 +84,7 @@ def test_a_long_poll_ends_when_its_name_gets_another_target(node, cli, admin, cl
     with concurrent.futures.ThreadPoolExecutor() as pool:
         waiting = pool.submit(poll)
         wait_until(lambda: node.metrics()["config_center_watchers"] == 1, "the poll waits")
-        cli("mapping", "set", "nacos-group", group, app)
+        cli("app", "mapping", "set", "nacos-group", group, app)
         waiting.result()
     assert group in poll()
 
@@ -96,7 +96,7 @@ def test_grpc_clients_follow_the_new_target(node, cli, admin, app, group):
     grpc = NacosGrpc(node.host, node.settings["protocols_nacos_grpc_port"], admin.token)
     grpc.request("ConfigBatchListenRequest", {"configListenContexts": [config | {"md5": md5("old")}]})
 
-    cli("mapping", "set", "nacos-group", group, app)
+    cli("app", "mapping", "set", "nacos-group", group, app)
     assert grpc.push()["group"] == group
     assert grpc.request("ConfigQueryRequest", config)["content"] == "new"
     admin.publish(f"dev/{app}/default/a", "newer")
@@ -108,7 +108,7 @@ def test_a_mapping_gives_no_access(node, cli, admin, app, group):
     admin.publish(f"dev/{group}/default/a", "own")
     admin.publish(f"dev/{app}/default/a", "foreign")
     key = admin.post("/v1/keys", {"application": group}, expect=201).json()["key"]
-    cli("mapping", "set", "nacos-group", group, app)
+    cli("app", "mapping", "set", "nacos-group", group, app)
     query = {"group": group, "dataId": "a", "accessToken": key}
     Client(node, checked=False).get("/nacos/v1/cs/configs", query=query, expect=403)
     assert app not in Client(node, key).get("/v1/mappings", expect=200).text
@@ -122,10 +122,10 @@ def test_approvals_apply_if_clients_would_read_other_configs(cli, admin, app, ki
     admin.put(f"/v1/environments/{app}", {"approvals": 1}, expect=200)
     name = f"old-{app}"
 
-    cli("mapping", "set", kind, name, "staging")
-    assert "--emergency" in cli("mapping", "set", kind, name, app, expect=1).stderr
-    cli("mapping", "set", kind, name, app, "--emergency", "the move")
-    assert "--emergency" in cli("mapping", "delete", kind, name, "--yes", expect=1).stderr
+    cli("app", "mapping", "set", kind, name, "staging")
+    assert "--emergency" in cli("app", "mapping", "set", kind, name, app, expect=1).stderr
+    cli("app", "mapping", "set", kind, name, app, "--emergency", "the move")
+    assert "--emergency" in cli("app", "mapping", "delete", kind, name, "--yes", expect=1).stderr
     admin.put(f"/v1/environments/{app}", {"approvals": 0}, expect=200)
 
 
@@ -141,7 +141,7 @@ def test_labels_of_spring(cli, admin, client, app):
     for cluster in ("default", "main", "eu"):
         admin.publish(f"dev/{app}/{cluster}/application.properties", f"at={cluster}\n")
     assert [read(label) for label in ("master", "main", "release(_)1")] == ["default", "main", None]
-    cli("mapping", "set", "spring-label", "release/1", "eu")
+    cli("app", "mapping", "set", "spring-label", "release/1", "eu")
     assert read("release(_)1") == "eu"
     assert client.get(f"/spring/dev/release(_)1/{app}-default.properties", expect=200).text.strip() == "at=eu"
     assert client.get(f"/spring/dev/{app}/default/release(_)1/application.properties", expect=200).text == "at=eu\n"
@@ -155,7 +155,7 @@ def test_consul_answers_only_for_its_data_centers(cli, client, app):
             refused = client.send(method, f"{target}?{parameter}=eu", b"[]", expect=500).text
             assert refused.startswith("No path to datacenter") and "mapping set consul-datacenter" in refused
 
-    cli("mapping", "set", "consul-datacenter", "eu", "local")
+    cli("app", "mapping", "set", "consul-datacenter", "eu", "local")
     assert client.get(path + "?dc=eu&raw", expect=200).text == "europe"
     client.get(path + "?dc=dc1", expect=500)
     assert client.get("/v1/catalog/datacenters", expect=200).json() == ["eu"]
@@ -167,9 +167,9 @@ def test_consul_answers_only_for_its_data_centers(cli, client, app):
 def test_clients_find_what_was_imported(cli, client, app, group, tmp_path, place, options):
     export = tmp_path / "export.zip"
     export.write_bytes(zipped({f"{group}/{app}.yaml": "a: 1\n", ".meta.yml": ""}))
-    cli("mapping", "set", "nacos-group", group, app)
-    cli("mapping", "set", "nacos-data-id", f"{app}.yaml", "application.yaml")
-    assert "no Nacos client" not in cli("import", place.format(app), export, *options).stderr
+    cli("app", "mapping", "set", "nacos-group", group, app)
+    cli("app", "mapping", "set", "nacos-data-id", f"{app}.yaml", "application.yaml")
+    assert "no Nacos client" not in cli("apply", export, "--to", place.format(app), *options).stderr
     assert read_as_nacos(client, group, f"{app}.yaml", "prod") == "a: 1\n"
 
 
@@ -177,7 +177,7 @@ def test_the_server_imports_by_the_mappings_too(cli, admin, client, app, group):
     export = zipped({f"{group}/a.yaml": "a: 1\n", ".meta.yml": ""})
     refused = admin.post(f"/v1/import/prod/{app}", export, expect=400)
     assert f"mapping set nacos-group {group} {app}" in refused.text
-    cli("mapping", "set", "nacos-group", group, app)
+    cli("app", "mapping", "set", "nacos-group", group, app)
     admin.post("/v1/import/prod", export, expect=200)
     assert read_as_nacos(client, group, "a.yaml", "prod") == "a: 1\n"
 
@@ -185,7 +185,7 @@ def test_the_server_imports_by_the_mappings_too(cli, admin, client, app, group):
 def test_an_import_names_the_mapping_that_clients_need(cli, client, app, group, tmp_path):
     export = tmp_path / "export.zip"
     export.write_bytes(zipped({f"{group}/a.yaml": "a: 1\n"}))
-    notes = cli("import", f"prod/{app}", export, "--from", "nacos", "--source-environment", f"id-{app}").stderr
+    notes = cli("apply", export, "--to", f"prod/{app}", "--from", "nacos", "--source-environment", f"id-{app}").stderr
     for line in notes.splitlines():
         if "Run: config-center " in line:
             assert read_as_nacos(client, group, "a.yaml", f"id-{app}") is None
@@ -206,6 +206,6 @@ def test_settings_only_seed_a_new_cluster_and_backups_keep_mappings(make_node, c
     backup = command.json("backup", "create", tmp_path, "--data-dir", node.data)["file"]
     log_in(node).delete("/v1/mappings/nacos-group/G", expect=200)
     node.stop()
-    command("restore", backup, "--data-dir", node.data, "--replace", "--yes")
+    command("backup", "restore", backup, "--data-dir", node.data, "--replace", "--yes")
     node.start()
     assert targets()["G"] == "pay"

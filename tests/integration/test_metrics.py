@@ -20,9 +20,9 @@ LABELS, EXPORTED, MOST = {}, {}, {}
 
 @pytest.fixture(scope="module", autouse=True)
 def catalog():
-    """The metrics of a node according to the program: config-center monitoring metrics."""
+    """The metrics of a node according to the program: config-center node metrics."""
     done = subprocess.run(
-        [BINARY, "monitoring", "metrics", "-o", "json"], capture_output=True, text=True, timeout=60, check=True
+        [BINARY, "node", "metrics", "-o", "json"], capture_output=True, text=True, timeout=60, check=True
     )
     told = json.loads(done.stdout)
     for metric in told["metrics"]:

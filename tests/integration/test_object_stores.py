@@ -40,7 +40,7 @@ def test_stores_backups(keep, make_node, tmp_path, name):
     there = make_node(start=False, name="there")
     key = (kept.data / "secrets" / "encryption_key").read_text().strip()
     restoring = Command(tmp_path / "restoring", CONFIG_CENTER_SECURITY_ENCRYPTION_KEY=key, **kept.variables)
-    restoring("restore", backup, "--data-dir", there.data, "--nothing-newer", "--yes")
+    restoring("backup", "restore", backup, "--data-dir", there.data, "--nothing-newer", "--yes")
     there.start()
     assert log_in(there).read("dev/shop/default/7").body == content(7)
 
@@ -72,7 +72,10 @@ def test_missing_permission_is_reported_immediately_without_secrets(keep, tmp_pa
     assert "the store responds with status 40" in told and len(kept.proxy.requests) <= 1
     for secret in (Swift.KEY, "sig=", "PRIVATE KEY", Azure.KEY[1:]):
         assert secret not in told
-    assert "***" in kept.cli("config", "show").stdout and wrong not in kept.cli("config", "show").stdout
+    assert (
+        "***" in kept.cli("node", "settings", "show").stdout
+        and wrong not in kept.cli("node", "settings", "show").stdout
+    )
 
 
 def test_reads_credentials_from_a_file_or_the_environment_of_the_provider(keep, tmp_path):
@@ -130,7 +133,7 @@ def test_rejects_an_unusable_storage(keep, tmp_path):
         ("{type: gcs, path: bucket, credentials: '{}'}", "has no client_email"),
     ):
         file.write_text(f"backup: {{schedule: {{enabled: true}}, storage: {storage}}}\n")
-        told = Command(tmp_path / "home")("config", "check", "--config", file, expect=2).stderr
+        told = Command(tmp_path / "home")("node", "settings", "check", "--config", file, expect=2).stderr
         assert why in told and "backup.storage" in told
 
 

@@ -127,7 +127,7 @@ def test_program_contains_no_path_of_the_build_folder(unpacked):
 def test_small_program_is_beside_the_packages(outputs, architecture):
     program = outputs[0] / f"config-center-agent-{VERSION}-{architecture}"
     assert program.read_bytes() == AGENT.read_bytes()
-    assert run(program, "version") == f"config-center {VERSION}\n"
+    assert run(program, "--version") == f"config-center {VERSION}\n"
 
 
 def test_manifest_lists_every_file(unpacked, architecture):
@@ -163,7 +163,7 @@ def test_archive_members_belong_to_root_and_have_the_time_of_the_commit(outputs,
 
 def test_both_packages_contain_the_same_working_program(unpacked, installed):
     assert (unpacked / "libexec/config-center").read_bytes() == (installed / PROGRAM).read_bytes()
-    assert run(installed / PROGRAM, "version") == f"config-center {VERSION}\n"
+    assert run(installed / PROGRAM, "--version") == f"config-center {VERSION}\n"
     assert ".debug_info" not in run("readelf", "-S", installed / PROGRAM)
 
 
@@ -213,13 +213,15 @@ def test_node_and_command_line_run_in_an_empty_root(empty_root, tmp_path):
         cli("publish", key, "--file", "text")
         cli("export", "dev/shop", "shop.zip")  # the locale
         assert "default/配置.txt" in zipfile.ZipFile(root / "shop.zip").namelist()
-        cli("import", "staging/shop", "shop.zip")
+        cli("apply", "shop.zip", "--to", "staging/shop")
         assert cli("get", key.replace("dev", "staging")) == ADMIN_PASSWORD
         cli("env", "set", "prod", "--freeze", "Fri 16:00-Mon 08:00 Europe/Berlin")  # time zones
         cli("user", "reset-password", "admin", "--password-file", "text")  # the socket, without /proc
         cli("backup", "create", "/backups")  # without /tmp
-        cli("topology", "init", "--template", "single", "-t", "topology.yaml")
-        assert "ExecStart=/a folder/bin/config-center " in cli("maintenance", "schedule", "-t", "topology.yaml")
+        cli("deploy", "topology", "init", "--template", "single", "-t", "topology.yaml")
+        assert "ExecStart=/a folder/bin/config-center " in cli(
+            "deploy", "maintenance", "schedule", "-t", "topology.yaml"
+        )
         node.stop()
     finally:
         node.close()
@@ -269,7 +271,7 @@ def test_components_are_listed_with_their_licenses(outputs, unpacked, architectu
 def test_installed_settings_are_valid(installed, tmp_path):
     settings = installed / "etc/config-center/config.yaml"
     variables = {"PATH": os.environ["PATH"], "HOME": str(tmp_path), "DATA_DIR": str(tmp_path / "data")}
-    assert run(installed / PROGRAM, "config", "check", settings, env=variables).endswith("valid\n")
+    assert run(installed / PROGRAM, "node", "settings", "check", settings, env=variables).endswith("valid\n")
     # Includes the commented-out settings, except those that name files.
     example = re.sub(r"^# ?(?=( *[a-z_]+:| *- )|$)", "", settings.read_text(), flags=re.M)
     (tmp_path / "config.yaml").write_text(re.sub(r"/etc/config-center", str(tmp_path), example))
@@ -291,7 +293,7 @@ def test_installed_settings_are_valid(installed, tmp_path):
         "-out",
         tmp_path / "server.pem",
     )
-    shown = run(installed / PROGRAM, "config", "show", tmp_path / "config.yaml", env=variables)
+    shown = run(installed / PROGRAM, "node", "settings", "show", tmp_path / "config.yaml", env=variables)
     assert "production" in shown and "2@10.0.0.2:7848" in shown and "server.pem" in shown
 
 

@@ -31,9 +31,9 @@ def test_petclinic(make_node, tmp_path, how):
     where = "dev/petclinic/default"
 
     if how == "imported":
-        cli("import", where, SOURCE, "--include", "*.yml", "--dry-run")
+        cli("apply", SOURCE, "--to", where, "--include", "*.yml", "--dry-run")
         assert cli.json("list", where) == []
-        outcome = cli.json("import", where, SOURCE, "--include", "*.yml", "-m", "as it stands upstream")
+        outcome = cli.json("apply", SOURCE, "--to", where, "--include", "*.yml", "-m", "as it stands upstream")
         assert {p["key"] for p in outcome["published"]} == {f"{where}/{name}" for name in FILES}
         assert len({p["revision"] for p in outcome["published"]}) == 1
     else:

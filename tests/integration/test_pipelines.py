@@ -145,7 +145,7 @@ def test_published_changes_of_an_exported_folder_are_no_conflict(cli, admin, mak
     def propose(content):
         file.write_text(content)
         if way == "drafts":
-            cli("import", where, folder, "--draft")
+            cli("apply", folder, "--to", where, "--draft")
         else:
             cli("apply", folder, "--change-request", content.strip())
 

@@ -1,4 +1,4 @@
-"""config-center probe, on which `verify` rests: no action of users makes it fail, and it leaves nothing."""
+"""config-center cluster probe, on which `deploy verify` rests: no action of users makes it fail, and it leaves nothing."""
 
 import pytest
 
@@ -16,7 +16,7 @@ def probe(tmp_path):
             CONFIG_CENTER_SECURITY_JWT_SECRET=secret,
             CONFIG_CENTER_SERVER_TIMEOUT="1s" if expect else "60s",
         )
-        return command.json("probe", "--server", ",".join(node.url for node in nodes), expect=expect)
+        return command.json("cluster", "probe", "--server", ",".join(node.url for node in nodes), expect=expect)
 
     return run
 

@@ -302,7 +302,7 @@ def test_secret_config_stays_secret_and_needs_the_permission(admin, make_user, a
 
 def test_single_encrypted_values_are_encrypted_for_the_target(admin, cli, make_user, app):
     source, target = (f"{environment}/{app}/default/application.yaml" for environment in ("staging", "prod"))
-    sealed = cli("seal", f"staging/{app}", input="correct-horse\n").stdout.strip()
+    sealed = cli("secret", "encrypt", f"staging/{app}", input="correct-horse\n").stdout.strip()
     admin.publish(source, f"pin: {sealed}\npool: 1\n".encode())
     developer = make_user("developer", application=app)
     assert promote(developer, app, dry_run=True)["missing"] == [{"config": target, "key": "pin", "in_source": "***"}], (
@@ -347,7 +347,7 @@ def test_promotion_does_not_confirm_a_guess_of_a_value_in_the_target(admin, make
 
 def test_secrets_of_the_target_are_kept_unless_they_are_taken(admin, cli, app):
     for place in ("staging", "prod"):
-        sealed = cli("seal", f"{place}/{app}", input=f"{place}\n").stdout.strip()
+        sealed = cli("secret", "encrypt", f"{place}/{app}", input=f"{place}\n").stdout.strip()
         admin.publish(f"{place}/{app}/default/a.yaml", f"greeting: {sealed}\n".encode())
         admin.publish(f"{place}/{app}/default/b.yaml", f"word: {place}\n".encode(), secret="true")
         admin.publish(f"{place}/{app}/default/c.txt", f"{place}\n".encode(), secret="true")
@@ -443,8 +443,8 @@ def test_comparison_leaves_out_what_a_promotion_keeps(admin, cli, app):
     for name, text in TEXTS.items():
         publish_both(admin, app, name, text.format("staging", 5), text.format("prod", 5))
     places = (f"staging/{app}", f"prod/{app}")
-    assert f"no differences; {len(TEXTS)} equal" in cli("compare", *places, "--exit-code").stdout
-    assert len(cli.json("compare", *places, "--all")["configs"]) == len(TEXTS)
+    assert f"no differences; {len(TEXTS)} equal" in cli("diff", *places, "--exit-code").stdout
+    assert len(cli.json("diff", *places, "--all")["configs"]) == len(TEXTS)
     publish_both(admin, app, "b.yaml", "host: s\npool: 2\nmail.host: s\n", "host: p\npool: 1\n")
-    [different] = cli.json("compare", *places)["configs"]
+    [different] = cli.json("diff", *places)["configs"]
     assert [one["key"] for one in different["keys"]] == ["mail.host", "pool"], "a missing address is a difference"

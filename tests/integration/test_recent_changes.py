@@ -122,7 +122,7 @@ def test_goes_back_to_a_time_in_one_revision(admin, cli, app):
     assert (back["action"], back["config_count"]) == ("config.rollback", 4)
     assert "nothing to roll back" in cli("rollback", place, "--to", str(then)).stdout
     assert "roll back 3 configs" in cli("rollback", place, "--to", "1h", "--dry-run").stdout
-    assert "3 configs differ" in cli("compare", place, "--left-at", "1h").stdout
+    assert "3 configs differ" in cli("diff", place, "--left-at", "1h").stdout
 
 
 def test_a_version_after_to_is_not_taken_for_a_revision(admin, cli, app):

@@ -50,7 +50,7 @@ def restore_backup(release, node, recorded):
     node.settings["security_encryption_key"] = recorded["encryption_key"]
     command = Command(node.folder, CONFIG_CENTER_SECURITY_ENCRYPTION_KEY=recorded["encryption_key"])
     command("backup", "verify", release / "backup.ccbackup")
-    command("restore", release / "backup.ccbackup", "--data-dir", node.data, "--nothing-newer", "--yes")
+    command("backup", "restore", release / "backup.ccbackup", "--data-dir", node.data, "--nothing-newer", "--yes")
 
 
 def check_answers(admin, recorded):

@@ -336,8 +336,10 @@ def test_encryption_key_can_be_changed_while_the_node_runs(make_node, tmp_path):
     node.settings["security_previous_encryption_key"] = old
     node.start()
     command = Command(tmp_path / "home", node, CONFIG_CENTER_TOKEN=admin.token)
-    assert "another key can also decrypt them" in command("encryption", "status").stdout
-    assert "security.previous_encryption_key can be removed" in command("encryption", "rotate", "--yes").stdout
+    assert "another key can also decrypt them" in command("cluster", "encryption", "status").stdout
+    assert (
+        "security.previous_encryption_key can be removed" in command("cluster", "encryption", "rotate", "--yes").stdout
+    )
     assert admin.get("/v1/encryption", expect=200).json() == {"keys": 2, "current": True}
     assert admin.publish(key, b"correct-horse-1")["unchanged"], "though it is encrypted to other bytes now"
     assert admin.publish(key, b"correct-horse-1", force="true")["version"] == 2
@@ -361,7 +363,7 @@ PASSWORD = 'correct-horse: "battery" # staple'
 @pytest.fixture
 def with_value(admin, cli, app, key):
     """The key of a readable config with one secret value."""
-    sealed = cli("seal", f"dev/{app}", input=PASSWORD + "\n").stdout.strip()
+    sealed = cli("secret", "encrypt", f"dev/{app}", input=PASSWORD + "\n").stdout.strip()
     admin.publish(key, f"pool: 20\npassword: {sealed}\n".encode())
     return key
 
@@ -387,7 +389,7 @@ def test_dry_runs_do_not_print_what_will_be_encrypted(admin, cli, app, with_valu
     from_file = ("publish", key, "--file", file), ("apply", file.parent, "--to", f"dev/{app}/default")
     file.write_text(cli("get", key).stdout.replace("pool: 20", "pool: 30"))
     assert_hidden(*from_file)
-    file.write_text(f"{file.read_text()}token: {cli('seal', f'dev/{app}', input='another').stdout}")
+    file.write_text(f"{file.read_text()}token: {cli('secret', 'encrypt', f'dev/{app}', input='another').stdout}")
     assert_hidden(*from_file)
 
     admin.publish(key, b"token: old\n", secret="true")
@@ -404,7 +406,7 @@ def test_dry_runs_do_not_print_what_will_be_encrypted(admin, cli, app, with_valu
 def test_the_warnings_of_a_dry_run_quote_no_secret(admin, cli, app, secret):
     content, with_pin = "pin: 01234567\n", f"dev/{app}/default/pin.yaml"
     admin.put(draft(secret), content.encode(), expect=200)
-    admin.publish(with_pin, f"pin: {cli('seal', f'dev/{app}', input='01234567').stdout}".encode())
+    admin.publish(with_pin, f"pin: {cli('secret', 'encrypt', f'dev/{app}', input='01234567').stdout}".encode())
     for words in (
         ("publish", secret, "--from-draft"),
         ("publish", secret, "--from-draft", "--not-secret"),
@@ -439,7 +441,7 @@ def test_the_dry_run_of_a_gray_change_compares_with_the_gray_content(admin, cli,
 
 def test_an_import_does_not_turn_a_secret_into_a_readable_draft(admin, cli, app, secret, tmp_path):
     cli("export", f"dev/{app}", tmp_path / "out")
-    refusal = cli("import", f"prod/{app}", tmp_path / "out", "--draft", "--yes", expect=1)
+    refusal = cli("apply", tmp_path / "out", "--to", f"prod/{app}", "--draft", "--yes", expect=1)
     assert "its draft would not be" in refusal.stderr
     assert admin.items("/v1/drafts", application=app) == []
 
@@ -558,7 +560,7 @@ def test_set_takes_the_output_of_seal(node, admin, cli, tmp_path):
     command = tmp_path / "config-center"
     command.symlink_to(BINARY)
     subprocess.run(
-        ["bash", "-euc", f'config-center set {key} "db.password=$(config-center seal dev/shop)"'],
+        ["bash", "-euc", f'config-center set {key} "db.password=$(config-center secret encrypt dev/shop)"'],
         input=PASSWORD,
         text=True,
         check=True,
@@ -633,7 +635,7 @@ def test_no_user_replaces_an_encrypted_value_with_plain_text_by_mistake(admin, m
     for content in ("pool: 20\npassword: staple\n", sealed.replace("password:", "# password:") + "password: staple\n"):
         for client in (admin, make_user("publisher", application=app)):
             refused = WAYS_TO_PUBLISH[way](client, with_value, content)
-            assert refused.status == 400 and "config-center seal" in refused.text, refused
+            assert refused.status == 400 and "config-center secret encrypt" in refused.text, refused
             client.send("DELETE", draft(with_value))
 
 

@@ -35,12 +35,15 @@ def file(tmp_path):
 
 def shown(command, path=None, **variables):
     command.variables = variables
-    return yaml.safe_load(command("config", "show", *([path] if path else [])).stdout)
+    return yaml.safe_load(command("node", "settings", "show", *([path] if path else [])).stdout)
 
 
 def test_accepts_a_valid_file(command, file):
     done = command(
-        "config", "check", file("server:\n  port: 9000\n  tls:\n    certificate_file: ''\nlog:\n  level: debug\n")
+        "node",
+        "settings",
+        "check",
+        file("server:\n  port: 9000\n  tls:\n    certificate_file: ''\nlog:\n  level: debug\n"),
     )
     assert "valid" in done.stdout
 
@@ -67,7 +70,7 @@ def test_accepts_a_valid_file(command, file):
 )
 def test_reports_errors_in_a_file_with_the_line(command, file, text, line, told):
     path = file(text)
-    done = command("config", "check", path, expect=2)
+    done = command("node", "settings", "check", path, expect=2)
     assert told in done.stderr and str(path) in done.stderr
     if line:
         assert f"line {line}" in done.stderr
@@ -90,17 +93,17 @@ def test_reports_errors_in_a_file_with_the_line(command, file, text, line, told)
 )
 def test_check_rejects_what_serve_rejects_in_a_file(command, file, text, told):
     path = file(text)
-    for arguments in (("config", "check", path), ("serve", "--config", path)):
+    for arguments in (("node", "settings", "check", path), ("serve", "--config", path)):
         refused = command(*arguments, expect=2)
         assert told in refused.stderr
     assert not (command.home / "config-center-data").exists()
 
 
 def test_show_prints_every_setting_as_a_valid_file(command, file, tmp_path):
-    text = command("config", "show").stdout
+    text = command("node", "settings", "show").stdout
     again = tmp_path / "again.yaml"
     again.write_text(text)
-    assert command("config", "show", again).stdout.split("\n")[0]
+    assert command("node", "settings", "show", again).stdout.split("\n")[0]
     sections = yaml.safe_load(text)
     assert sections["server"]["port"] == 8848
     assert set(sections) >= {"server", "database", "cache", "raft", "security", "monitoring", "backup", "log"}
@@ -127,20 +130,20 @@ def test_show_prints_every_setting_as_a_valid_file(command, file, tmp_path):
 
 
 def test_reference_matches_the_end_of_the_documentation(command):
-    assert (DOCS / "reference/settings.md").read_text().endswith(command("config", "reference").stdout)
+    assert (DOCS / "reference/settings.md").read_text().endswith(command("node", "settings", "reference").stdout)
 
 
 def test_prints_settings_as_json(command, file):
     path = file(f'server: {{port: 9000}}\nsecurity: {{jwt_secret: "{SECRET}"}}\n')
-    settings = command.json("config", "show", path)
+    settings = command.json("node", "settings", "show", path)
     assert settings["server.port"] == {"value": "9000", "origin": f"{path} line 1"}
     assert settings["security.jwt_secret"]["value"] == "***" and settings["log.level"]["origin"] == "default"
-    reference = {each["name"]: each for each in command.json("config", "reference")}
+    reference = {each["name"]: each for each in command.json("node", "settings", "reference")}
     assert reference.keys() == settings.keys()
     assert reference["data_dir"]["variables"] == ["DATA_DIR", "CONFIG_CENTER_DATA_DIR"]
     assert reference["server.workers"]["default"] == "cores" and "[cores]" in command("serve", "--help").stdout
     assert "[config-center:]" in command("serve", "--help").stdout
-    assert command("config", "check", path, "-o", "json").stdout
+    assert command("node", "settings", "check", path, "-o", "json").stdout
 
 
 def test_chinese_page_has_the_same_settings_and_defaults():
@@ -186,12 +189,12 @@ def test_masks_secrets(command, file, tmp_path):
         f"security:\n  jwt_secret: {SECRET}\n  encryption_key_file: {secret_file}\ndatabase:\n  password: hunter2-hunter2\n"
     )
     command.variables = {"CONFIG_CENTER_CACHE_PASSWORD": "redis-password"}
-    text = command("config", "show", path).stdout
+    text = command("node", "settings", "show", path).stdout
     for secret in (SECRET, "password-from-a-file", "hunter2-hunter2", "redis-password"):
         assert secret not in text
     assert text.count("***") == 4
     refused = subprocess.run(
-        [BINARY, "config", "check", str(file("security:\n  jwt_secrett: " + SECRET + "\n"))],
+        [BINARY, "node", "settings", "check", str(file("security:\n  jwt_secrett: " + SECRET + "\n"))],
         env=command.environment(),
         capture_output=True,
         text=True,
@@ -247,13 +250,13 @@ def test_production_rejects_a_settings_file_with_secrets_that_others_can_read(co
         f"app_env: production\nsecurity: {{jwt_secret: '{SECRET}', encryption_key: '{SECRET[::-1]}'}}\ndata_dir: {open_folder}/data\n"
     )
     path.chmod(0o644)
-    refused = command("config", "check", path, expect=2).stderr
+    refused = command("node", "settings", "check", path, expect=2).stderr
     assert str(path) in refused and "chmod" in refused
     path.chmod(0o640)
-    command("config", "check", path)
+    command("node", "settings", "check", path)
     path.chmod(0o644)
     open_folder.chmod(0o750)
-    command("config", "check", path)
+    command("node", "settings", "check", path)
 
 
 def test_names_secret_files_that_others_can_read_or_change(command, file, open_folder):
@@ -261,13 +264,13 @@ def test_names_secret_files_that_others_can_read_or_change(command, file, open_f
     secret.write_text(SECRET + "\n")
     path = file(f"security: {{jwt_secret_file: {secret}}}\n")
     secret.chmod(0o644)
-    [warning] = command.json("config", "check", path)["warnings"]
+    [warning] = command.json("node", "settings", "check", path)["warnings"]
     assert str(secret) in warning
     secret.chmod(0o602)
-    assert str(secret) in command("config", "check", path, expect=2).stderr
+    assert str(secret) in command("node", "settings", "check", path, expect=2).stderr
     assert str(secret) in command("serve", "--config", path, expect=2).stderr
     secret.chmod(0o600)
-    assert command.json("config", "check", path)["warnings"] == []
+    assert command.json("node", "settings", "check", path)["warnings"] == []
 
 
 def test_warns_of_a_certificate_that_clients_will_reject(command, file, tmp_path):
@@ -275,7 +278,7 @@ def test_warns_of_a_certificate_that_clients_will_reject(command, file, tmp_path
     authority = Authority(tmp_path / "authority")
     certificate, key = authority.issue("server", names="DNS:elsewhere.invalid")
     [warning] = command.json(
-        "config", "check", file(f"server: {{tls: {{certificate_file: {certificate}, key_file: {key}}}}}\n")
+        "node", "settings", "check", file(f"server: {{tls: {{certificate_file: {certificate}, key_file: {key}}}}}\n")
     )["warnings"][-1:]
     assert "elsewhere.invalid" in warning and str(certificate) in warning
 
@@ -311,7 +314,10 @@ def test_check_rejects_what_serve_rejects_in_variables(make_node, tmp_path):
         with pytest.raises(StartFailed) as failed:
             make_node(name=f"wrong{number}", variables=variables)
         checked = subprocess.run(
-            [BINARY, "config", "check"], env=environment(tmp_path, **variables), capture_output=True, text=True
+            [BINARY, "node", "settings", "check"],
+            env=environment(tmp_path, **variables),
+            capture_output=True,
+            text=True,
         )
         assert checked.returncode == 2
         # A folder may be mounted later: with 1 the service manager tries again.

@@ -96,10 +96,10 @@ def test_export_and_import_round_trip_any_names(cli, empty, admin, app, tmp_path
     assert len(there) > 30
     to = tmp_path / ("out" if form == "folder" else "out.zip")
     assert f"exported {len(there)} configs" in cli("export", where, to).stdout
-    done = empty("import", where, to)
+    done = empty("apply", to, "--to", where)
     assert "left out" not in done.stderr
     assert configs_of(empty, where) == there
-    again = empty.json("import", where, to)
+    again = empty.json("apply", to, "--to", where)
     assert all(each["unchanged"] for each in again["published"])
 
 
@@ -120,9 +120,11 @@ def test_export_by_application_has_the_same_content(cli, empty, admin, app, tmp_
         admin.publish(f"{environment}/{app}-{number}/default/settings", b"{}", format="json")
     cli("export", environment, tmp_path / "parts", "--by-application")
     cli("export", environment, tmp_path / "whole.zip")
-    outcome = empty.json("import", environment, tmp_path / "parts", "--by-application")
+    outcome = empty.json("apply", tmp_path / "parts", "--to", environment, "--by-application")
     assert len(outcome["published"]) == 3 and len({each["revision"] for each in outcome["published"]}) == 3
-    assert all(each["unchanged"] for each in empty.json("import", environment, tmp_path / "whole.zip")["published"])
+    assert all(
+        each["unchanged"] for each in empty.json("apply", tmp_path / "whole.zip", "--to", environment)["published"]
+    )
     assert configs_of(empty, environment) == configs_of(cli, environment)
 
 
@@ -133,10 +135,10 @@ def test_skips_and_reports_hidden_files_of_other_programs(cli, app, tmp_path):
     (folder / ".env").write_text("A=1")
     (folder / "a.txt").write_text("x")
     (folder / "outside").symlink_to("/etc/hostname")
-    done = cli("import", f"dev/{app}/default", folder)
+    done = cli("apply", folder, "--to", f"dev/{app}/default")
     assert "hidden: .env, .git/ (to include them: --hidden)" in done.stderr and "outside" in done.stderr
     assert [item["name"] for item in cli.json("list", f"dev/{app}")] == ["a.txt"]
-    cli("import", f"dev/{app}/default", folder, "--hidden")
+    cli("apply", folder, "--to", f"dev/{app}/default", "--hidden")
     assert [item["name"] for item in cli.json("list", f"dev/{app}")] == [".env", ".git/config", "a.txt"]
 
 
@@ -147,7 +149,7 @@ def test_export_reports_conflicting_names_before_it_writes(cli, empty, admin, ap
     assert "default/a and default/a/b" in refused and ".zip" in refused
     assert not (tmp_path / "out").exists()
     cli("export", f"dev/{app}", tmp_path / "out.zip")
-    empty("import", f"dev/{app}", tmp_path / "out.zip")
+    empty("apply", tmp_path / "out.zip", "--to", f"dev/{app}")
     assert configs_of(empty, f"dev/{app}") == configs_of(cli, f"dev/{app}")
 
 
@@ -155,7 +157,7 @@ def test_config_can_have_the_name_of_the_manifest(cli, empty, admin, app, tmp_pa
     admin.publish(f"dev/{app}/default/.config-center.json", b"{}")
     assert f"export dev/{app} instead" in cli("export", f"dev/{app}/default", tmp_path / "out", expect=1).stderr
     cli("export", f"dev/{app}", tmp_path / "out")
-    empty("import", f"dev/{app}", tmp_path / "out")
+    empty("apply", tmp_path / "out", "--to", f"dev/{app}")
     assert configs_of(empty, f"dev/{app}") == configs_of(cli, f"dev/{app}")
 
 
@@ -182,10 +184,10 @@ def test_import_that_is_too_large_explains_what_to_do(make_node, tmp_path):
         (tmp_path / "big" / application / "default" / "a.txt").write_text(
             "".join(dice.choices("abcdefghijklmnop", k=1_000_000))
         )
-    refused = own("import", "dev", tmp_path / "big", expect=1).stderr
+    refused = own("apply", tmp_path / "big", "--to", "dev", expect=1).stderr
     assert "server.max_body" in refused and "--by-application" in refused
     assert own.json("list", "dev") == []
-    assert len(own.json("import", "dev", tmp_path / "big", "--by-application")["published"]) == 2
+    assert len(own.json("apply", tmp_path / "big", "--to", "dev", "--by-application")["published"]) == 2
 
 
 def test_large_import_is_divided_into_several_requests(make_node, tmp_path):
@@ -197,9 +199,9 @@ def test_large_import_is_divided_into_several_requests(make_node, tmp_path):
     for number in range(5):
         (folder / f"{number}.txt").write_text("".join(dice.choices("abcdefghijklmnop", k=900_000)))
     own("publish", "dev/shop/default/old.txt", "--file", "-", input="old")
-    refused = own("import", "dev/shop", tmp_path / "shop", expect=1).stderr
+    refused = own("apply", tmp_path / "shop", "--to", "dev/shop", expect=1).stderr
     assert "server.max_body" in refused and "--in-parts" in refused
-    outcome = own.json("import", "dev/shop", tmp_path / "shop", "--in-parts", "--prune", "--yes")
+    outcome = own.json("apply", tmp_path / "shop", "--to", "dev/shop", "--in-parts", "--prune", "--yes")
     assert {each["key"] for each in outcome["published"]} == {f"dev/shop/default/{number}.txt" for number in range(5)}
     assert outcome["deleted"] == ["dev/shop/default/old.txt"]
     assert len({each["revision"] for each in outcome["published"]}) > 1
@@ -210,7 +212,7 @@ def test_large_import_is_divided_into_several_requests(make_node, tmp_path):
         (tmp_path / "out" / "default" / f"{number}.txt").write_text(
             "".join(dice.choices("abcdefghijklmnop", k=900_000))
         )
-    assert len(own.json("import", "dev/shop", tmp_path / "out", "--in-parts")["published"]) == 5
+    assert len(own.json("apply", tmp_path / "out", "--to", "dev/shop", "--in-parts")["published"]) == 5
 
 
 def zip_of(path, files):
@@ -238,14 +240,14 @@ def test_import_does_not_overwrite_later_changes_of_others(cli, node, admin, app
     anna("publish", f"{where}/a.txt", "--file", "-", "-m", "hotfix", input="hers\n")
     anna("publish", f"{where}/b.txt", "--file", "-", input="hers\n")
     for more in ((), ("--dry-run",)):
-        refused = cli("import", where, to, *more, expect=1).stderr
+        refused = cli("apply", to, "--to", where, *more, expect=1).stderr
         assert "2 of 3 files were changed since they were exported" in refused and "(hotfix)" in refused
         assert (
             "default/a.txt: anna published version 2" in refused
             and "default/b.txt: anna published version 2" in refused
         )
     assert cli("get", f"{where}/a.txt").stdout == "hers\n"
-    cli("import", where, to, "--force")
+    cli("apply", to, "--to", where, "--force")
     assert cli("get", f"{where}/a.txt").stdout == "first\n"
 
 
@@ -256,23 +258,22 @@ def test_exported_folder_can_be_edited_and_imported_repeatedly(cli, node, admin,
     for number in range(1, 4):
         (folder / "a.txt").write_text(f"{number}\n")
         (folder / f"new-{number}.txt").write_text("x\n")
-        cli("import", where, folder)
+        cli("apply", folder, "--to", where)
     as_anna(cli, node, admin, tmp_path)("publish", f"{where}/new-1.txt", "--file", "-", input="hers\n")
     (folder / "new-1.txt").write_text("mine\n")
-    assert "anna published" in cli("import", where, folder, expect=1).stderr
+    assert "anna published" in cli("apply", folder, "--to", where, expect=1).stderr
 
 
 def test_names_all_invalid_files(cli, app, tmp_path):
     for name in ("a.json", "b.json", "c.json"):
         (tmp_path / name).write_text("{")
-    refused = cli("import", f"dev/{app}/default", tmp_path, "--include", "*.json", expect=1).stderr
+    refused = cli("apply", tmp_path, "--to", f"dev/{app}/default", "--include", "*.json", expect=1).stderr
     assert all(f"default/{name}: " in refused for name in ("a.json", "b.json", "c.json"))
 
 
 def test_imports_zips_of_other_systems_and_products(cli, app, tmp_path):
     done = cli(
-        "import",
-        f"dev/{app}",
+        "apply",
         zip_of(
             tmp_path / "mac.zip",
             {
@@ -282,13 +283,14 @@ def test_imports_zips_of_other_systems_and_products(cli, app, tmp_path):
                 "default/Thumbs.db": b"\xd0",
             },
         ),
+        "--to",
+        f"dev/{app}",
     )
     assert "created by an operating system: " in done.stderr and "Thumbs.db" in done.stderr
     assert [item["name"] for item in cli.json("list", f"dev/{app}")] == ["ガ.yaml"]
 
     done = cli(
-        "import",
-        f"dev/{app}",
+        "apply",
         zip_of(
             tmp_path / "nacos.zip",
             {
@@ -296,17 +298,20 @@ def test_imports_zips_of_other_systems_and_products(cli, app, tmp_path):
                 ".metadata.yml": f"metadata:\n- {{dataId: order-service, group: {app}, type: yaml}}\n",
             },
         ),
+        "--to",
+        f"dev/{app}",
     )
     assert "export of Nacos" in done.stderr
     assert configs_of(cli, f"dev/{app}/default")[f"{app}/default/order-service"][0] == "yaml"
 
     cli(
-        "import",
-        f"dev/{app}",
+        "apply",
         zip_of(
             tmp_path / "apollo.zip",
             {f"me/{app}/app.metadata": "{}", f"me/{app}/DEV/{app}+default+application.properties": "a = 1\n"},
         ),
+        "--to",
+        f"dev/{app}",
     )
     assert cli("get", f"dev/{app}/default/application.properties").stdout == "a = 1\n"
 
@@ -314,8 +319,8 @@ def test_imports_zips_of_other_systems_and_products(cli, app, tmp_path):
 def test_detects_files_with_a_wrong_extension(cli, app, tmp_path):
     (tmp_path / "appsettings.json").write_text('{\n  // why\n  "a": 1\n}\n')
     (tmp_path / "chart.yaml").write_text("{{ template }}: {\n")
-    assert "chart.yaml" in cli("import", f"dev/{app}/default", tmp_path, expect=1).stderr
-    done = cli("import", f"dev/{app}/default", tmp_path, "--format", "chart.*=text")
+    assert "chart.yaml" in cli("apply", tmp_path, "--to", f"dev/{app}/default", expect=1).stderr
+    done = cli("apply", tmp_path, "--to", f"dev/{app}/default", "--format", "chart.*=text")
     assert "JSON with comments" in done.stderr and "appsettings.json" in done.stderr
     assert {form for form, _ in configs_of(cli, f"dev/{app}").values()} == {"text"}
 
@@ -324,9 +329,9 @@ def test_dry_run_shows_the_changes_of_an_import(cli, app, tmp_path):
     where = f"dev/{app}/default"
     cli("publish", f"{where}/a.txt", "--file", "-", input="old\n")
     (tmp_path / "a.txt").write_text("new\n")
-    shown = cli("import", where, tmp_path, "--diff").stdout
+    shown = cli("apply", tmp_path, "--to", where, "--diff").stdout
     assert "-old\n+new\n" in shown and "nothing was changed" in shown
-    cli("import", where, tmp_path, "--draft")
+    cli("apply", tmp_path, "--to", where, "--draft")
     assert cli("get", f"{where}/a.txt").stdout == "old\n" and cli("draft", "show", f"{where}/a.txt").stdout == "new\n"
 
 
@@ -336,10 +341,10 @@ def test_deletes_configs_missing_from_the_folder_on_request(cli, app, tmp_path):
         cli("publish", f"{where}/{name}", "--file", "-", input="x\n")
     cli("publish", f"dev/{app}/other/c.txt", "--file", "-", input="x\n")
     (tmp_path / "a.txt").write_text("y\n")
-    assert "--yes" in cli("import", where, tmp_path, "--prune", expect=2).stderr
-    assert "would be deleted" in cli("import", where, tmp_path, "--prune", "--dry-run").stderr
+    assert "--yes" in cli("apply", tmp_path, "--to", where, "--prune", expect=2).stderr
+    assert "would be deleted" in cli("apply", tmp_path, "--to", where, "--prune", "--dry-run").stderr
     assert cli("get", f"{where}/a.txt").stdout == "x\n"
-    cli("import", where, tmp_path, "--prune", "--yes")
+    cli("apply", tmp_path, "--to", where, "--prune", "--yes")
     assert [item["key"].removeprefix(f"dev/{app}/") for item in cli.json("list", f"dev/{app}")] == [
         "default/a.txt",
         "other/c.txt",
@@ -355,7 +360,7 @@ def test_keeps_configs_whose_files_are_links_to_other_folders(cli, app, tmp_path
     (folder / "a.txt").write_text("y\n")
     (folder / "common.txt").symlink_to("../common.txt")
     (folder / "conf.d").symlink_to(tmp_path)
-    assert "common.txt, conf.d" in cli("import", where, folder, "--prune", "--yes").stderr
+    assert "common.txt, conf.d" in cli("apply", folder, "--to", where, "--prune", "--yes").stderr
     assert [item["name"] for item in cli.json("list", where)] == names
 
 

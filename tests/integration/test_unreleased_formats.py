@@ -20,7 +20,7 @@ def cli(tmp_path):
 
 
 def names_the_way_out(text):
-    return "config-center export" in text and "config-center import" in text
+    return "config-center export" in text and "config-center apply" in text
 
 
 def snapshot(folder):
@@ -85,8 +85,8 @@ def test_commands_refuse_an_old_folder(cli, make_node, tmp_path):
         ["cluster", "recover", "--yes"],
         ["backup", "create", tmp_path / "copy.ccbackup", "--unsealed"],
         ["backup", "compare", new],
-        ["restore", new, "--replace", "--yes"],
-        ["maintenance", "run"],
+        ["backup", "restore", new, "--replace", "--yes"],
+        ["node", "maintenance"],
     ):
         assert names_the_way_out(cli(*command, "--data-dir", folder, expect=1).stderr), command
         assert snapshot(folder) == before, command
@@ -97,7 +97,11 @@ def test_commands_refuse_an_old_backup(cli, make_node, tmp_path):
     node = make_node()
     node.stop()
     before = snapshot(node.data)
-    for command in (["backup", "show", old], ["backup", "verify", old], ["restore", old, "--replace", "--yes"]):
+    for command in (
+        ["backup", "show", old],
+        ["backup", "verify", old],
+        ["backup", "restore", old, "--replace", "--yes"],
+    ):
         assert names_the_way_out(cli(*command, "--data-dir", node.data, expect=1).stderr), command
     assert snapshot(node.data) == before
 

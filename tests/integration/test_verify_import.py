@@ -1,4 +1,4 @@
-"""verify-import and import --verify, with simulated servers. tests/originals has the real server of Spring."""
+"""apply --verify and --verify-only, with simulated servers. tests/originals has the real server of Spring."""
 
 import base64
 import hashlib
@@ -62,18 +62,18 @@ def spring_server():
 
 def test_spring_is_verified_by_keys_types_and_plain_files_without_showing_values(cli, admin, environment, tmp_path):
     (tmp_path / "repo.zip").write_bytes(packed(REPOSITORY))
-    source = environment, tmp_path / "repo.zip", "--from", "spring"
-    assert "--source-server" in cli("import", *source, "--verify", expect=2).stderr
+    source = tmp_path / "repo.zip", "--to", environment, "--from", "spring"
+    assert "--source-server" in cli("apply", *source, "--verify", expect=2).stderr
     assert cli.json("list", environment) == []
     with spring_server() as server:
         source += "--source-server", server.url
-        assert "no differences; requests: 6, keys in them: 5" in cli("import", *source, "--verify").stdout
+        assert "no differences; requests: 6, keys in them: 5" in cli("apply", *source, "--verify").stdout
 
         admin.publish(f"{environment}/shop/default/application.yml", b"pool: '5'\npassword: swordfish\n")
         admin.publish(f"{environment}/application/default/map.json", b"[]")
         server.answers["GET", "/application/default"] = 500, "cannot parse hunter2"
-        result = cli.json("verify-import", *source, expect=1)
-        table = cli("import", *source, "--verify", expect=1)
+        result = cli.json("apply", *source, "--verify-only", expect=1)
+        table = cli("apply", *source, "--verify", expect=1)
     assert findings(result) == {
         ("application/default", None, "old_server_failed"),
         ("application/default/map.json", None, "text"),
@@ -90,7 +90,7 @@ def test_a_file_of_a_spring_repository_is_served_to_other_applications_that_may_
     cli, admin, environment, tmp_path
 ):
     (tmp_path / "repo.zip").write_bytes(packed({"shop.yml": "a: 1\n", "card-template.properties": "b=2\n"}))
-    cli("import", environment, tmp_path / "repo.zip", "--from", "spring")
+    cli("apply", tmp_path / "repo.zip", "--to", environment, "--from", "spring")
     path = f"/spring/{environment}/shop/default/main/card-template.properties"
     assert Client(admin.node, admin.token, checked=False).get(path, expect=200).text == "b=2\n"
     key = cli.json("key", "create", "shop", "--environment", environment)["key"]
@@ -123,20 +123,20 @@ def test_apollo_is_verified_by_its_config_service_with_signed_requests(cli, envi
         StandIn({("GET", path): signed(path, keys) for path, keys in paths.items()}) as config_service,
     ):
         config_service.answers["GET", "/services/admin"] = 200, [{"homepageUrl": admin_service.url}]
-        source = environment, config_service.url, "--from", "apollo"
-        unsigned = cli.json("import", *source, "--verify", expect=1)["verification"]
+        source = config_service.url, "--to", environment, "--from", "apollo"
+        unsigned = cli.json("apply", *source, "--verify", expect=1)["verification"]
         assert [each["detail"] for each in unsigned["unchecked"]] == ["401"] * 6
 
         source += "--source-secrets-file", tmp_path / "secrets"
-        assert "no differences; requests: 6" in cli("verify-import", *source).stdout
+        assert "no differences; requests: 6" in cli("apply", *source, "--verify-only").stdout
 
         admin_service.answers["GET", "/apps/shop/clusters/north/namespaces/application/branches"] = 200, {"id": 9}
         released["north", "TEST.common"]["currency"] = "CNY"
-        assert findings(cli.json("verify-import", *source, expect=1)) == {
+        assert findings(cli.json("apply", *source, "--verify-only", expect=1)) == {
             ("shop+north+application", None, "old_gray_release"),
             ("shop+north+TEST.common", "currency", "value"),
         }
-        refused = cli("verify-import", environment, admin_service.url, "--from", "apollo", expect=2)
+        refused = cli("apply", admin_service.url, "--to", environment, "--verify-only", "--from", "apollo", expect=2)
         assert "--source-server" in refused.stderr
 
 
@@ -145,16 +145,16 @@ def test_apollo_is_verified_by_its_config_service_with_signed_requests(cli, envi
 
 def test_export_of_nacos_is_compared_under_its_original_names(cli, admin, environment, tmp_path):
     (tmp_path / "export.zip").write_bytes(packed({"ORDERS/shop.yml": "a: 1\n", "ORDERS/cipher-aes-db": "word"}))
-    source = environment, tmp_path / "export.zip", "--from", "nacos"
-    cli("import", *source, "--verify")
-    assert findings(cli.json("verify-import", *source, "--source-environment", "not-mapped", expect=1)) == {
+    source = tmp_path / "export.zip", "--to", environment, "--from", "nacos"
+    cli("apply", *source, "--verify")
+    assert findings(cli.json("apply", *source, "--verify-only", "--source-environment", "not-mapped", expect=1)) == {
         ("ORDERS/shop.yml", None, "missing"),
         ("ORDERS/cipher-aes-db", None, "missing"),
     }
     key = f"{environment}/ORDERS/default"
     admin.publish(f"{key}/deleted-there", b"x")
     cli("gray", "start", f"{key}/shop.yml", "--name", "canary", "--file", "-", "--percent", "10", input="a: 2\n")
-    assert findings(cli.json("verify-import", *source, expect=1)) == {
+    assert findings(cli.json("apply", *source, "--verify-only", expect=1)) == {
         (f"{key}/deleted-there", None, "extra"),
         (f"{key}/shop.yml", None, "new_gray_release"),
     }
@@ -169,9 +169,9 @@ def test_running_nacos_is_asked_as_its_clients_ask(cli, environment, version):
             newer = f"/nacos/v3/client/cs/config?dataId={name}&groupName={group}&namespaceId=7f"
             path, answer = older if version == 2 else (newer, {"code": 0, "data": {"content": content}})
             server.answers["GET", path] = 200, answer
-        cli("mapping", "set", "nacos-namespace", "7f", environment)
-        result = cli.json("import", environment, server.url, "--from", "nacos", "--verify", expect=1)
-        cli("mapping", "delete", "nacos-namespace", "7f", "--yes")
+        cli("app", "mapping", "set", "nacos-namespace", "7f", environment)
+        result = cli.json("apply", server.url, "--to", environment, "--from", "nacos", "--verify", expect=1)
+        cli("app", "mapping", "delete", "nacos-namespace", "7f", "--yes")
     assert findings(result["verification"]) == {("ORDERS/plain", None, "text")}
 
 
@@ -180,11 +180,11 @@ def test_running_nacos_is_asked_as_its_clients_ask(cli, environment, version):
 
 def test_consul_is_compared_by_values_and_flags(cli, environment):
     with foreign_servers.consul({"shop/db/url": "x", "shop/pool": "5"}) as server:
-        source = environment, server.url, "--from", "consul"
-        assert "new names" in cli("import", *source, "--verify").stderr
+        source = server.url, "--to", environment, "--from", "consul"
+        assert "new names" in cli("apply", *source, "--verify").stderr
         [(_, entries)] = server.answers.values()
         entries[0]["Flags"], entries[1]["Value"] = 42, None
-        assert findings(cli.json("verify-import", *source, expect=1)) == {
+        assert findings(cli.json("apply", *source, "--verify-only", expect=1)) == {
             ("shop/db/url", "Flags", "value"),
             ("shop/pool", None, "text"),
         }
@@ -193,5 +193,6 @@ def test_consul_is_compared_by_values_and_flags(cli, environment):
 def test_an_empty_source_proves_nothing(cli, environment):
     with foreign_servers.consul({}) as server:
         assert (
-            "nothing to compare" in cli("verify-import", environment, server.url, "--from", "consul", expect=1).stderr
+            "nothing to compare"
+            in cli("apply", server.url, "--to", environment, "--verify-only", "--from", "consul", expect=1).stderr
         )

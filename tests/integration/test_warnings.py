@@ -28,7 +28,7 @@ def test_every_way_to_publish_returns_the_same_warnings(admin, cli, app, key, tm
     (folder / "default").mkdir(parents=True)
     (folder / "default" / "other.yaml").write_bytes(AMBIGUOUS)
     for dry_run in (["--dry-run"], []):
-        done = cli("import", f"dev/{app}", str(folder), *dry_run)
+        done = cli("apply", str(folder), "--to", f"dev/{app}", *dry_run)
         assert f"warning: dev/{app}/default/other.yaml:2:7: " in done.stderr and "    2 | mode: 0644" in done.stderr
 
     file = tmp_path / "a.yaml"

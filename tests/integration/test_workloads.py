@@ -207,7 +207,7 @@ def test_follows_the_keys_of_the_issuer_and_survives_its_outage(make_node, tmp_p
             assert stream.status == 200
             issuer.keys = [Key("second")]
             token = issuer.token(sub="web")
-            Command(tmp_path / "home", node, CONFIG_CENTER_TOKEN=token)("whoami")
+            Command(tmp_path / "home", node, CONFIG_CENTER_TOKEN=token)("user", "whoami")
             assert stream.next() is None, "the issuer has withdrawn its key"
         old.get("/v1/whoami", expect=(401, 503))
 
@@ -243,14 +243,14 @@ def test_the_command_line_creates_a_key_and_sends_only_tokens_for_this_server(no
     cli("key", "create", app, "--issuer", "ci", expect=2)
     cli("key", "create", app, "--claim", "sub=a", expect=2)
     job = Command(tmp_path / "job", node, CONFIG_CENTER_TOKEN=issuer.token(project_path=app, job_id="7", aud=node.url))
-    assert "workload ci job_id=7" in job("whoami").stdout
+    assert "workload ci job_id=7" in job("user", "whoami").stdout
     (tmp_path / "token").write_text(issuer.token(project_path=app, aud=["https://kubernetes.default.svc", "k3s"]))
     for variables in (
         {"CONFIG_CENTER_TOKEN_FILE": str(tmp_path / "token")},
         {"CONFIG_CENTER_TOKEN": job.variables["CONFIG_CENTER_TOKEN"]},
     ):
         other = Command(tmp_path / "job", **variables)
-        assert "was not sent" in other("--server", issuer.url, "whoami", expect=1).stderr
+        assert "was not sent" in other("--server", issuer.url, "user", "whoami", expect=1).stderr
     assert "/v1/whoami" not in issuer.requests
 
 
@@ -284,7 +284,7 @@ def test_a_job_in_github_actions_fetches_and_renews_its_token(node, admin, issue
     create_key(admin, app, {"repository": app})
     admin.publish(key, "a: 1\n")
     job = Command(tmp_path, node, CONFIG_CENTER_TOKEN="github-actions")
-    assert "id-token: write" in job("whoami", expect=1).stderr
+    assert "id-token: write" in job("user", "whoami", expect=1).stderr
     job.variables["ACTIONS_ID_TOKEN_REQUEST_URL"] = f"{issuer.url}/token?api-version=2.0"
     job.variables["ACTIONS_ID_TOKEN_REQUEST_TOKEN"] = RUNNER_TOKEN
     audiences = []

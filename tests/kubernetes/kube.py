@@ -135,7 +135,7 @@ class Release:
 
     def wait_writable(self):
         def writable():
-            return self._command("health", "--for-writes", check=False).returncode == 0
+            return self._command("node", "health", "--for-writes", check=False).returncode == 0
 
         eventually(writable, "the Service accepts changes")
 

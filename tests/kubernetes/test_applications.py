@@ -151,7 +151,7 @@ def test_random_secret_is_made_once(namespace, images):
     namespace.kubectl("create", "rolebinding", "job", "--role=job", f"--serviceaccount={namespace.name}:default")
 
     def run(name, *keys):
-        arguments = ["kubernetes", "secret", "keys", *(f"--key={key}" for key in keys)]
+        arguments = ["deploy", "kubernetes", "secret", "keys", *(f"--key={key}" for key in keys)]
         container = {"name": "job", "image": images.server, "args": arguments, "securityContext": RESTRICTED}
         spec = {"restartPolicy": "OnFailure", "containers": [container]}
         namespace.apply({"apiVersion": "v1", "kind": "Pod", "metadata": {"name": name}, "spec": spec})

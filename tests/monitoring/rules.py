@@ -39,7 +39,7 @@ def recordings():
 def own_metrics():
     """The series of a node with their labels, from the catalog of the program."""
     done = subprocess.run(
-        [BINARY, "monitoring", "metrics", "-o", "json"], capture_output=True, text=True, timeout=60, check=True
+        [BINARY, "node", "metrics", "-o", "json"], capture_output=True, text=True, timeout=60, check=True
     )
     series = {}
     for metric in json.loads(done.stdout)["metrics"]:

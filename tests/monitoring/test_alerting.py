@@ -118,7 +118,7 @@ def test_a_node_that_dies_is_told_of_and_that_it_is_back(play, make_stack, endpo
         lambda: b'"value"' in fetch(f"{stack.prometheus.url}/api/v1/query", query='sum(up{job="config-center"}) == 3'),
         "all are up",
     )
-    query = ("monitoring", "query", "--prometheus", stack.prometheus.url)
+    query = ("deploy", "monitoring", "query", "--prometheus", stack.prometheus.url)
     table = stack.command(*query, 'up{job="config-center"}')
     assert ["app2", 'up{job="config-center"}', "1"] in [line.split() for line in table.splitlines()]
     assert "no series" in stack.command(*query, "up > 1")
@@ -208,7 +208,9 @@ def test_pagerduty_event_contains_the_necessary_information(alertmanager, endpoi
 
 
 def test_route_with_continue_passes_the_alert_on(make_stack):
-    told = json.loads(make_stack().command("monitoring", "routes", "team=both", "severity=critical", "-o", "json"))
+    told = json.loads(
+        make_stack().command("deploy", "monitoring", "routes", "team=both", "severity=critical", "-o", "json")
+    )
     assert [each["receiver"] for each in told["receivers"]] == ["chat", "on-call"]
 
 
@@ -232,7 +234,9 @@ def test_durations_that_cannot_work_are_refused(tmp_path, monitoring, said):
     file.write_text(
         f"name: shop\nhosts: {{a: {{address: 10.0.0.1}}}}\ncomponents: {{app: {{hosts: [a]}}}}\nmonitoring: {monitoring}\n"
     )
-    done = subprocess.run([BINARY, "topology", "check", "-t", file], capture_output=True, text=True, timeout=60)
+    done = subprocess.run(
+        [BINARY, "deploy", "topology", "check", "-t", file], capture_output=True, text=True, timeout=60
+    )
     assert done.returncode == 2 and said in done.stderr
 
 
@@ -242,7 +246,14 @@ def test_durations_that_cannot_work_are_refused(tmp_path, monitoring, said):
 def test_test_alert_reaches_only_its_receiver(alertmanager, endpoint, mail_server, receiver, way):
     told = json.loads(
         alertmanager.command(
-            "monitoring", "test-alert", receiver, "--alertmanager", alertmanager.alertmanager.url, "-o", "json"
+            "deploy",
+            "monitoring",
+            "test-alert",
+            receiver,
+            "--alertmanager",
+            alertmanager.alertmanager.url,
+            "-o",
+            "json",
         )
     )
     assert told["receiver"] == receiver and told["by"] == [way]
@@ -252,13 +263,16 @@ def test_test_alert_reaches_only_its_receiver(alertmanager, endpoint, mail_serve
     )
     assert len(mail_server.received) == (receiver == "mail")
     # A second one is sent although it is identical.
-    alertmanager.command("monitoring", "test-alert", receiver, "--alertmanager", alertmanager.alertmanager.url)
+    alertmanager.command(
+        "deploy", "monitoring", "test-alert", receiver, "--alertmanager", alertmanager.alertmanager.url
+    )
     assert len(endpoint.received) + len(mail_server.received) == 2
 
 
 def test_test_alert_that_does_not_arrive_fails(alertmanager, endpoint):
     endpoint.status = 400
     said = alertmanager.command(
+        "deploy",
         "monitoring",
         "test-alert",
         "operators",
@@ -270,7 +284,7 @@ def test_test_alert_that_does_not_arrive_fails(alertmanager, endpoint):
     )
     assert "sending by webhook failed" in said
     said = alertmanager.command(
-        "monitoring", "test-alert", "opreators", "--alertmanager", alertmanager.alertmanager.url, expect=1
+        "deploy", "monitoring", "test-alert", "opreators", "--alertmanager", alertmanager.alertmanager.url, expect=1
     )
     assert 'no receiver "opreators"; it has: nobody, operators, chat, on-call, mail, watchdog' in said
 
@@ -283,11 +297,11 @@ def test_accepts_the_example_of_the_documentation(tmp_path):
         "name: shop\nhosts: {one: {address: 10.0.0.1}}\ncomponents: {app: {hosts: [one]}, "
         "prometheus: {host: one}, alertmanager: {host: one}, grafana: {host: one}}\n" + section
     )
-    assert " 0 failed, 0 not tested" in Command(tmp_path)("monitoring", "check").stdout
+    assert " 0 failed, 0 not tested" in Command(tmp_path)("deploy", "monitoring", "check").stdout
 
 
 def test_check_and_routes_agree_with_the_programs(alertmanager):
-    assert "0 failed, 0 not tested" in alertmanager.command("monitoring", "check")
+    assert "0 failed, 0 not tested" in alertmanager.command("deploy", "monitoring", "check")
     for labels, receivers in (
         (["severity=critical"], ["operators"]),
         (["team=chat"], ["chat"]),
@@ -298,6 +312,6 @@ def test_check_and_routes_agree_with_the_programs(alertmanager):
         (["alertname=ConfigCenterTest", "receiver=chat"], ["chat"]),
         (["alertname=ConfigCenterTest", "receiver=another"], ["nobody"]),
     ):
-        told = json.loads(alertmanager.command("monitoring", "routes", *labels, "-o", "json"))
+        told = json.loads(alertmanager.command("deploy", "monitoring", "routes", *labels, "-o", "json"))
         assert [each["receiver"] for each in told["receivers"]] == receivers, labels
         assert told["labels"] == [*labels, "installation=shop"]

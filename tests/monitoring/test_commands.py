@@ -1,4 +1,4 @@
-"""config-center monitoring: the files for a topology, and the routes of alerts."""
+"""config-center deploy monitoring: the files for a topology, and the routes of alerts."""
 
 import http.server
 import json
@@ -38,7 +38,7 @@ def lacks_programs(command):
 
 
 def test_render_writes_files_for_the_programs(command, tmp_path):
-    said = command("monitoring", "render", "-o", "rendered").stdout
+    said = command("deploy", "monitoring", "render", "-o", "rendered").stdout
     assert "/etc/prometheus/prometheus.yml" in said and "below rendered" in said
     place = tmp_path / "rendered/monitor1/etc/prometheus"
     assert yaml.safe_load((place / "prometheus.yml").read_text())["global"]["external_labels"] == {
@@ -49,7 +49,7 @@ def test_render_writes_files_for_the_programs(command, tmp_path):
         "operators",
     }
     assert json.loads((place / "targets/config-center.json").read_text())[0]["targets"] == ["10.0.0.1:8849"]
-    told = json.loads(command("-o", "json", "monitoring", "render", "-o", "again").stdout)
+    told = json.loads(command("-o", "json", "deploy", "monitoring", "render", "-o", "again").stdout)
     assert (
         told["folder"] == "again"
         and {"host": "monitor1", "file": "/etc/prometheus/prometheus.yml", "mode": "0644", "owner": "root"}
@@ -58,12 +58,12 @@ def test_render_writes_files_for_the_programs(command, tmp_path):
 
 
 def test_render_and_check_report_missing_values(command):
-    assert "--folder" in command("monitoring", "render", expect=2).stderr
-    assert "nowhere.yaml" in command("monitoring", "check", "-t", "nowhere.yaml", expect=2).stderr
+    assert "--folder" in command("deploy", "monitoring", "render", expect=2).stderr
+    assert "nowhere.yaml" in command("deploy", "monitoring", "check", "-t", "nowhere.yaml", expect=2).stderr
 
 
 def test_check_names_missing_programs_and_their_packages(command):
-    done = lacks_programs(command)("monitoring", "check", expect=1)
+    done = lacks_programs(command)("deploy", "monitoring", "check", expect=1)
     assert "not tested" in done.stdout and "promtool is not installed here: apt-get install prometheus" in done.stdout
     assert "amtool is not installed here: apt-get install prometheus-alertmanager" in done.stdout
     assert "apt-get install prometheus" in done.stderr
@@ -76,7 +76,7 @@ def test_check_finds_errors(command, tmp_path):
         file.read_text() + "    rules: [{name: Slow, expr: 'sum(x', duration: 5m}]\n"
         "    routes: [{receiver: operators, matchers: ['severity']}]\n"
     )
-    done = command("monitoring", "check", expect=1)
+    done = command("deploy", "monitoring", "check", expect=1)
     wrong = {line.split()[1]: line for line in done.stdout.splitlines() if " fail " in line}
     assert wrong.keys() == {
         "/etc/prometheus/rules/topology.rules.yml",
@@ -87,21 +87,21 @@ def test_check_finds_errors(command, tmp_path):
 
 
 def test_routes_shows_receivers_and_their_types(command, tmp_path):
-    done = command("monitoring", "routes", "severity=critical")
+    done = command("deploy", "monitoring", "routes", "severity=critical")
     assert done.stdout.split() == ["RECEIVER", "TOLD", "BY", "operators", "webhook"]
     (tmp_path / "own.yml").write_text("route: {receiver: me}\nreceivers: [{name: me}]\n")
-    assert "me" in command("monitoring", "routes", "--settings", "own.yml").stdout
-    done = lacks_programs(command)("monitoring", "routes", expect=1)
+    assert "me" in command("deploy", "monitoring", "routes", "--settings", "own.yml").stdout
+    done = lacks_programs(command)("deploy", "monitoring", "routes", expect=1)
     assert "apt-get install prometheus-alertmanager" in done.stderr
 
 
 def test_query_names_the_prometheus_that_it_cannot_reach(command):
-    done = command("monitoring", "query", "up", "--prometheus", "http://127.0.0.1:1", expect=1)
+    done = command("deploy", "monitoring", "query", "up", "--prometheus", "http://127.0.0.1:1", expect=1)
     assert "http://127.0.0.1:1" in done.stderr
 
 
 def test_test_alert_needs_an_alertmanager(command):
-    assert "127.0.0.1:" in command("monitoring", "test-alert", "operators", expect=1).stderr
+    assert "127.0.0.1:" in command("deploy", "monitoring", "test-alert", "operators", expect=1).stderr
 
 
 def test_test_alert_reports_another_receiver(command):
@@ -134,7 +134,7 @@ def test_test_alert_reports_another_receiver(command):
         thread = threading.Thread(target=server.serve_forever)
         thread.start()
         url = f"http://127.0.0.1:{server.server_address[1]}"
-        done = command("monitoring", "test-alert", "operators", "--alertmanager", url, expect=1)
+        done = command("deploy", "monitoring", "test-alert", "operators", "--alertmanager", url, expect=1)
         server.shutdown()
         thread.join()
     assert 'send the test alert to "everybody"' in done.stderr and 'alertname="ConfigCenterTest"' in done.stderr

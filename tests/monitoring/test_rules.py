@@ -12,6 +12,7 @@ import yaml
 
 import rules
 import runbooks
+from command import subcommands_in
 from machine import installed
 from node import BINARY
 from promql import named_in
@@ -93,13 +94,13 @@ def help_of(*command):
 
 
 def subcommands_of(*command):
-    sections = re.findall(r"^(?:Subcommands|Commands for .*):\n((?:  .*\n)+)", help_of(*command), re.M)
-    return re.findall(r"^  (\S+)", "".join(sections), re.M)
+    return subcommands_in(help_of(*command))
 
 
 @functools.cache
 def shared_options():
-    return set(re.findall(r"--[a-z][-a-z]*", help_of()))
+    done = subprocess.run([BINARY, "help", "options"], capture_output=True, text=True, timeout=60, check=True)
+    return set(re.findall(r"--[a-z][-a-z]*", done.stdout))
 
 
 def test_commands_in_runbooks_need_only_the_program():
@@ -111,7 +112,9 @@ def test_commands_in_runbooks_need_only_the_program():
 
 def test_queries_in_runbooks_use_only_exported_metrics():
     series = {**all_series(), "ALERTS": set()}
-    queries = [words[3] for words in map(shlex.split, runbooks.commands()) if words[1:3] == ["monitoring", "query"]]
+    queries = [
+        words[4] for words in map(shlex.split, runbooks.commands()) if words[1:4] == ["deploy", "monitoring", "query"]
+    ]
     assert queries
     for query in queries:
         if pattern := re.match(r'\{__name__=~"(.*?)"', query):

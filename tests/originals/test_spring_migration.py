@@ -32,7 +32,7 @@ def migrate(servers, home, fill):  # noqa: F811
     servers.admin.put(f"/v1/environments/{servers.environment}-moved", {}, expect=201)
     fill(servers.folder / "main")
     cli = Command(home, servers.admin.node, CONFIG_CENTER_TOKEN=servers.admin.token)
-    source = f"{servers.environment}-moved", servers.folder / "main", "--from", "spring", "--label", "main"
+    source = servers.folder / "main", "--to", f"{servers.environment}-moved", "--from", "spring", "--label", "main"
     return cli, (*source, "--source-server", f"http://127.0.0.1:{servers.original.node.port}")
 
 
@@ -43,14 +43,14 @@ def test_import_is_verified_until_the_old_server_changes(servers, tmp_path):  # 
             (folder / name).write_text(content)
 
     cli, source = migrate(servers, tmp_path, fill)
-    asked = {each["request"] for each in cli.json("import", *source, "--verify")["verification"]["requests"]}
+    asked = {each["request"] for each in cli.json("apply", *source, "--verify")["verification"]["requests"]}
     assert asked >= {"order/worker", "order-worker/dev", "order/cloud", "order/default/field-mapping.json"}
 
     (servers.folder / "main/order-worker-dev.yml").write_text("ratio: 0.6\n")
-    assert cli.json("verify-import", *source, expect=1)["differences"] == [
+    assert cli.json("apply", *source, "--verify-only", expect=1)["differences"] == [
         {"request": "order-worker/dev", "kind": "value", "key": "ratio"}
     ]
-    cli("import", *source, "--verify")
+    cli("apply", *source, "--verify")
 
 
 if MORE:
@@ -58,4 +58,4 @@ if MORE:
     @pytest.mark.parametrize("repository", sorted(pathlib.Path(MORE).iterdir()), ids=lambda path: path.name)
     def test_repository_needs_no_manual_step(servers, tmp_path, repository):
         cli, source = migrate(servers, tmp_path, lambda folder: shutil.copytree(repository, folder))
-        print(*cli("import", *source, "--verify", timeout=600).stdout.splitlines()[-2:], sep="\n")
+        print(*cli("apply", *source, "--verify", timeout=600).stdout.splitlines()[-2:], sep="\n")

@@ -1,4 +1,4 @@
-"""Clients behind the real HAProxy, with the files that `topology render` makes for it and for three nodes. The hosts and
+"""Clients behind the real HAProxy, with the files that `deploy topology render` makes for it and for three nodes. The hosts and
 clients have different addresses of 127.0.0.0/8."""
 
 import base64
@@ -43,7 +43,7 @@ class Site:
         self.url = f"{'https' if tls else 'http'}://127.0.0.1:{self.port}"
         (folder / "topology.yaml").write_text(yaml.safe_dump(self._topology()))
         self.command = Command(folder)
-        self.command("topology", "render", folder / "hosts", "-t", folder / "topology.yaml")
+        self.command("deploy", "topology", "render", folder / "hosts", "-t", folder / "topology.yaml")
         self.ca_file = folder / "secrets/tls/ca.pem"
         self.password = (folder / "secrets/admin").read_text().strip()
         self.nodes = [closing(self._node(name)).start(wait=False) for name in NODES]
@@ -246,4 +246,4 @@ def test_probe_passes_through_the_load_balancer_and_each_node(site):
     servers = [site.url, *(f"{scheme}://{address}:{site.node_port}" for address in NODES.values())]
     trust = ["--ca-file", site.ca_file] if site.tls else []
     settings = site.folder / "hosts/app1/config.yaml"
-    assert site.command.json("probe", "--config", settings, "--server", ",".join(servers), *trust)["passed"]
+    assert site.command.json("cluster", "probe", "--config", settings, "--server", ",".join(servers), *trust)["passed"]

@@ -68,7 +68,7 @@ def test_backs_up_verifies_and_restores_through_pgbouncer(postgres_of, make_node
     assert cli.json("backup", "verify", name, "--level", "restored")["history_restored"]
     admin.publish(KEY, "a: 2")
     wait_archived(admin)
-    assert cli.json("restore", name, "--only-archive", "--replace", "--yes")["history"]["set_aside"]
+    assert cli.json("backup", "restore", name, "--only-archive", "--replace", "--yes")["history"]["set_aside"]
     admin.publish(KEY, "a: 3")
     wait_archived(admin)
     rows = Rows.of(postgres)
@@ -94,7 +94,7 @@ def test_restores_the_history_into_another_version(postgres_of, make_node, tmp_p
     name = command_of(node, tmp_path / "home", {}).json("backup", "create")["name"]
     there = command_of(node, tmp_path / "home", new.settings())
     there("backup", "verify", name)
-    there("restore", name, "--only-archive", "--yes")
+    there("backup", "restore", name, "--only-archive", "--yes")
     assert Rows.of(new) == Rows.of(old)
 
 

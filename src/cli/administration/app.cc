@@ -77,7 +77,8 @@ void add_members(CLI::App& command, AppOptions& options) {
 
 void add_app(CLI::App& root, Session& session) {
   auto options = std::make_shared<AppOptions>();
-  CLI::App* group = add_command(root, "app", "Manage applications and their clusters")->require_subcommand(1);
+  CLI::App* group =
+      add_command(root, "app", "Manage applications, their clusters, and mappings")->require_subcommand(1);
   group->footer(examples({"config-center app list", "config-center app add shop --department sales --owner lilei",
                           "config-center app cluster add dev shop beijing"}));
   const auto named = [&](const std::string& name, const std::string& meaning) {
@@ -118,6 +119,7 @@ void add_app(CLI::App& root, Session& session) {
   on_run(*command, session, [&session, options] { return remove_application(session, options->change.name); });
 
   add_app_cluster(*group, session);
+  add_mapping(*group, session);
 }
 
 }  // namespace cc::cli

@@ -36,9 +36,9 @@ Result<> logout(Session& session) {
 
 }  // namespace
 
-void add_logout(CLI::App& root, Session& session) {
-  CLI::App* command = add_command(root, "logout", "Revoke the token of this login, and delete it here");
-  command->footer(examples({"config-center logout", "config-center --server https://config.example logout"}));
+void add_logout(CLI::App& user, Session& session) {
+  CLI::App* command = add_command(user, "logout", "Revoke the token of this login, and delete it here");
+  command->footer(examples({"config-center user logout", "config-center --server https://config.example user logout"}));
   on_run(*command, session, [&session] { return logout(session); });
 }
 

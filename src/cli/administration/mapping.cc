@@ -44,11 +44,12 @@ Result<> delete_mapping(Session& session, const MappingOptions& options) {
 
 }  // namespace
 
-void add_mapping(CLI::App& root, Session& session) {
+void add_mapping(CLI::App& app, Session& session) {
   auto options = std::make_shared<MappingOptions>();
-  CLI::App* group = add_command(root, "mapping", "Map the names that clients of Nacos, Spring and Consul send")
-                        ->require_subcommand(1);
-  group->footer(examples({"config-center mapping list", "config-center mapping set nacos-group DEFAULT_GROUP shop"}));
+  CLI::App* group =
+      add_command(app, "mapping", "Map the names that clients of Nacos, Spring and Consul send")->require_subcommand(1);
+  group->footer(
+      examples({"config-center app mapping list", "config-center app mapping set nacos-group DEFAULT_GROUP shop"}));
   const auto changing = [&](const std::string& name, const std::string& meaning) {
     CLI::App* command = add_command(*group, name, meaning);
     command
@@ -63,7 +64,7 @@ void add_mapping(CLI::App& root, Session& session) {
   };
 
   CLI::App* command = add_command(*group, "list", "List the mappings");
-  command->footer(examples({"config-center mapping list"}));
+  command->footer(examples({"config-center app mapping list"}));
   on_run(*command, session, [&session] { return list_mappings(session); });
 
   command = changing("set", "Add or change a mapping; clients follow it at once");
@@ -72,14 +73,14 @@ void add_mapping(CLI::App& root, Session& session) {
                    "The environment, application, config name or cluster here; local for a data center")
       ->required()
       ->type_name("TARGET");
-  command->footer(examples({"config-center mapping set nacos-namespace public prod",
-                            "config-center mapping set spring-label develop default",
-                            "config-center mapping set consul-datacenter eu local"}));
+  command->footer(examples({"config-center app mapping set nacos-namespace public prod",
+                            "config-center app mapping set spring-label develop default",
+                            "config-center app mapping set consul-datacenter eu local"}));
   on_run(*command, session, [&session, options] { return set_mapping(session, *options); });
 
   command = changing("delete", "Delete a mapping, so that the name is used unchanged");
   add_yes(*command, session);
-  command->footer(examples({"config-center mapping delete nacos-group DEFAULT_GROUP"}));
+  command->footer(examples({"config-center app mapping delete nacos-group DEFAULT_GROUP"}));
   on_run(*command, session, [&session, options] { return delete_mapping(session, *options); });
 }
 

@@ -20,11 +20,9 @@ Result<> list_roles(Session& session) {
 
 }  // namespace
 
-void add_role(CLI::App& root, Session& session) {
-  CLI::App* group = add_command(root, "role", "Show the roles for users")->require_subcommand(1);
-  group->footer(examples({"config-center role list"}));
-  CLI::App* command = add_command(*group, "list", "List the roles and their permissions");
-  command->footer(examples({"config-center role list"}));
+void add_roles(CLI::App& user, Session& session) {
+  CLI::App* command = add_command(user, "roles", "List the roles and their permissions");
+  command->footer(examples({"config-center user roles"}));
   on_run(*command, session, [&session] { return list_roles(session); });
 }
 

@@ -280,6 +280,10 @@ void add_user(CLI::App& root, Session& session) {
   add_dry_run(*command, session);
   command->footer(examples({"config-center user revoke lilei publisher --environment prod --application shop --yes"}));
   on_run(*command, session, [&session, options] { return change_grants(session, *options, /*takes=*/true); });
+
+  add_roles(*group, session);
+  add_whoami(*group, session);
+  add_logout(*group, session);
 }
 
 }  // namespace cc::cli

@@ -23,9 +23,10 @@ Result<> whoami(Session& session) {
 
 }  // namespace
 
-void add_whoami(CLI::App& root, Session& session) {
-  CLI::App* command = add_command(root, "whoami", "Show the current user and permissions");
-  command->footer(examples({"config-center whoami", "CONFIG_CENTER_TOKEN=ck_... config-center whoami -o json"}));
+void add_whoami(CLI::App& user, Session& session) {
+  CLI::App* command = add_command(user, "whoami", "Show the current user and permissions");
+  command->footer(
+      examples({"config-center user whoami", "CONFIG_CENTER_TOKEN=ck_... config-center user whoami -o json"}));
   on_run(*command, session, [&session] { return whoami(session); });
 }
 

@@ -1,25 +1,18 @@
-#include "contract/configs/compare.h"
+#include "cli/configs/compare.h"
 
-#include <CLI/CLI.hpp>
 #include <boost/json.hpp>
 
 #include "cli/address.h"
-#include "cli/commands.h"
 #include "cli/configs/release_output.h"
 #include "cli/configs/time_option.h"
 #include "cli/session.h"
 #include "cli/table_output.h"
 #include "cli/translated.h"
+#include "contract/configs/compare.h"
 #include "documents/diff/diff.h"
 
 namespace cc::cli {
 namespace {
-
-struct CompareOptions {
-  std::string left, right, left_at, right_at;
-  bool quiet = false, diff = false, all = false;
-  ReadConsistency read_consistency;
-};
 
 // Removes a trailing slash.
 std::string place(std::string text) {
@@ -62,7 +55,7 @@ std::string title_of_side(const std::string& name, std::optional<Version> versio
 }
 
 // The unified diff of both texts; nullopt if one is secret.
-Result<std::optional<std::string>> diff_of_sides(Session& session, const CompareOptions& options,
+Result<std::optional<std::string>> diff_of_sides(Session& session, const DiffOptions& options,
                                                  const contract::ComparedConfig& config) {
   if (config.difference == contract::Difference::hidden) return std::nullopt;
   const std::string below = config.name.empty() ? "" : "/" + config.name;
@@ -74,7 +67,7 @@ Result<std::optional<std::string>> diff_of_sides(Session& session, const Compare
 }
 
 // Adds "diff" to the JSON of each config, and returns all as text.
-Result<std::string> add_diffs(Session& session, const CompareOptions& options,
+Result<std::string> add_diffs(Session& session, const DiffOptions& options,
                               client::Received<contract::Comparison>& found) {
   std::string text;
   for (std::size_t index = 0; const contract::ComparedConfig& config : found.configs) {
@@ -92,7 +85,9 @@ Result<contract::ComparedPlace> place_at(const std::string& place, const std::st
   return contract::ComparedPlace{place, at};
 }
 
-Result<int> compare(Session& session, CompareOptions options) {
+}  // namespace
+
+Result<bool> compare_places(Session& session, DiffOptions options) {
   options.left = place(options.left);
   options.right = options.right.empty() ? options.left : place(options.right);
   if (options.left == options.right && options.left_at == options.right_at)
@@ -106,7 +101,7 @@ Result<int> compare(Session& session, CompareOptions options) {
                                       options.read_consistency)));
   TRY(auto found, client::response_of(contract::kCompare, response));
   const auto& configs = found.configs;
-  TRY(const std::string diffs, options.diff ? add_diffs(session, options, found) : Result<std::string>());
+  TRY(const std::string diffs, options.text ? add_diffs(session, options, found) : Result<std::string>());
   TRYV(session.print(found.json, [&] {
     const auto title = [](const std::string& name, const std::string& at) {
       return at.empty() ? name : translated("{} at {}", name, at);
@@ -124,37 +119,7 @@ Result<int> compare(Session& session, CompareOptions options) {
            translated_plural(configs.size(), "{} config differs, {} equal\n", "{} configs differ, {} equal\n",
                              configs.size(), found.equal);
   }));
-  return options.quiet && !configs.empty() ? 1 : 0;
-}
-
-}  // namespace
-
-void add_compare(CLI::App& root, Session& session) {
-  auto options = std::make_shared<CompareOptions>();
-  CLI::App* command = add_command(
-      root, "compare",
-      "Show the different keys of two environments, applications, clusters or configs, or of one at two times");
-  command->add_option("left", options->left, "environment[/application[/cluster[/name]]]")
-      ->required()
-      ->type_name("PLACE");
-  command->add_option("right", options->right, "Second part; default: the first, at another time")->type_name("PLACE");
-  command->add_option("--left-at", options->left_at, "Compare the first part at this revision or time")
-      ->type_name("REVISION|TIME");
-  command->add_option("--right-at", options->right_at, "Compare the second part at this revision or time")
-      ->type_name("REVISION|TIME");
-  command->add_flag("--all", options->all, "Also compare environment-specific keys, such as addresses and passwords");
-  command->add_flag("--diff", options->diff, "Also show the differences of the texts");
-  command->add_flag("--exit-code", options->quiet, "Exit status 1 if there are differences");
-  add_consistency_options(*command, options->read_consistency);
-  command->footer(examples({
-      "config-center compare staging prod",
-      "config-center compare staging/shop prod/shop",
-      "config-center compare staging/shop/default/application.yaml prod/shop/default/application.yaml --diff",
-      "config-center compare prod/shop --left-at 2026-12-01         what has changed since",
-      "config-center compare prod --left-at 1h",
-      "config-center compare prod --left-at 120 --right-at 135",
-  }));
-  on_run(*command, session, std::function<Result<int>()>([options, &session] { return compare(session, *options); }));
+  return !configs.empty();
 }
 
 }  // namespace cc::cli

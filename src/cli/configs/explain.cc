@@ -1,4 +1,3 @@
-// The commands explain and blame.
 #include "contract/configs/explain.h"
 
 #include <algorithm>
@@ -47,11 +46,12 @@ std::string last_change_text(const LastChange& change) {
   return visible(list_text(parts) + (change.comment.empty() ? "" : ": " + change.comment));
 }
 
-// --- explain ---
+// --- one value ---
 
 struct ExplainOptions {
   std::string place;
-  contract::KeyToExplain wanted;
+  contract::KeyToExplain wanted;  // without a key: the lines of the config `place`
+  std::optional<std::uint64_t> version;
   ReadConsistency read_consistency;
 };
 
@@ -112,7 +112,7 @@ std::string explanation_text(const contract::Explanation& found) {
   return out;
 }
 
-Result<int> explain(Session& session, const ExplainOptions& options) {
+Result<int> explain_value(Session& session, const ExplainOptions& options) {
   TRY(const Where where, parse_where(options.place));
   if (where.application.empty() || !where.name_prefix.empty()) {
     return wrong_usage(translated(
@@ -130,12 +130,7 @@ Result<int> explain(Session& session, const ExplainOptions& options) {
   return found.source ? 0 : 1;
 }
 
-// --- blame ---
-
-struct BlameOptions {
-  std::string key;
-  std::optional<std::uint64_t> version;
-};
+// --- each line of a config (blame) ---
 
 std::string blame_text(const contract::Blame& blame, std::string_view content) {
   const std::vector<std::string_view> lines = split(content, '\n');
@@ -157,13 +152,24 @@ std::string blame_text(const contract::Blame& blame, std::string_view content) {
   return out;
 }
 
-Result<> blame(Session& session, const BlameOptions& options) {
-  TRY(const ConfigKey key, parse_key(options.key));
-  TRY(const auto found, session.call(contract::kBlameConfig, {.key = key, .version = options.version}));
+Result<> blame(Session& session, const ExplainOptions& options) {
+  TRY(const ConfigKey key, parse_key(options.place));
+  TRY(const http::ClientResponse response,
+      session.call(
+          client::consistent(client::request_of(contract::kBlameConfig, {.key = key, .version = options.version}),
+                             options.read_consistency)));
+  TRY(const auto found, client::response_of(contract::kBlameConfig, response));
   if (session.output != Output::table) return session.print(found.json, {});
   TRY(const http::ClientResponse release,
       session.call(client::request_of(contract::kReadConfig, {.key = key, .version = found.version})));
   return session.print(found.json, [&] { return blame_text(found, release.body); });
+}
+
+Result<int> explain(Session& session, const ExplainOptions& options) {
+  if (!options.wanted.key.empty()) return explain_value(session, options);
+  if (std::ranges::count(options.place, '/') < 2) return wrong_usage(translated("{} is required", "NAME"));
+  TRYV(blame(session, options));
+  return 0;
 }
 
 }  // namespace
@@ -172,9 +178,15 @@ void add_explain(CLI::App& root, Session& session) {
   auto options = std::make_shared<ExplainOptions>();
   contract::KeyToExplain& wanted = options->wanted;
   CLI::App* command = add_command(
-      root, "explain", "Show where a value comes from, what it overrides, and who changed it; exit status 1: no value");
-  command->add_option("place", options->place, "environment/application[/cluster]")->required()->type_name("PLACE");
-  command->add_option("name", wanted.key, "The full name of the key, such as pool.size")->required()->type_name("NAME");
+      root, "explain",
+      "Show where a value comes from and who changed it, or who last changed each line of a config (blame)");
+  command->add_option("place", options->place, "environment/application[/cluster]; without NAME a config")
+      ->required()
+      ->type_name("PLACE");
+  CLI::Option* name = command
+                          ->add_option("name", wanted.key,
+                                       "The full name of the key, such as pool.size; exit status 1 if it has no value")
+                          ->type_name("NAME");
   CLI::Option* apollo =
       command->add_option("--namespace", wanted.apollo_namespace, "As a client of Apollo reads this namespace")
           ->type_name("NAME");
@@ -201,27 +213,22 @@ void add_explain(CLI::App& root, Session& session) {
       ->type_name("ADDRESS");
   command->add_flag("--reveal", wanted.reveal,
                     "Also show secret values; requires the permission reveal, and is audited");
+  for (const char* of_value :
+       {"--namespace", "--profiles", "--configs", "--instance", "--labels", "--address", "--reveal"})
+    command->get_option(of_value)->needs(name);
+  command->add_option("--version", options->version, "Without NAME: this version instead of the published one")
+      ->excludes(name)
+      ->check(positive())
+      ->type_name("N");
   add_consistency_options(*command, options->read_consistency);
   command->footer(examples({
       "config-center explain dev/shop server.port",
       "config-center explain dev/shop server.port --profiles dev,eu --instance shop-3",
       "config-center explain dev/shop server.port --namespace application",
+      "config-center explain dev/shop/default/application.yaml   who last changed each line",
+      "config-center explain dev/shop/default/application.yaml --version 1",
   }));
   on_run(*command, session, [&session, options] { return explain(session, *options); });
-}
-
-void add_blame(CLI::App& root, Session& session) {
-  auto options = std::make_shared<BlameOptions>();
-  CLI::App* command = add_command(root, "blame", "Show who last changed each line of a config");
-  command->add_option("key", options->key, "environment/application/cluster/name")->required()->type_name("KEY");
-  command->add_option("--version", options->version, "This version instead of the published one")
-      ->check(positive())
-      ->type_name("N");
-  command->footer(examples({
-      "config-center blame dev/shop/default/application.yaml",
-      "config-center blame dev/shop/default/application.yaml --version 1",
-  }));
-  on_run(*command, session, [&session, options] { return blame(session, *options); });
 }
 
 }  // namespace cc::cli

@@ -147,7 +147,7 @@ constexpr auto kCatalog = std::to_array<MetricInfo>({
     {"config_center_maintenance_failures_total", counter, "times", "", maintenance,
      "How often it could not put its own folder in order"},
     {"config_center_maintenance_of_hosts_last_success_timestamp_seconds", gauge, "seconds", "", hosts,
-     "When `maintenance run` last ended well on the host, Unix time"},
+     "When `deploy maintenance run` last ended well on the host, Unix time"},
     {"config_center_notifications_delivered_total", counter, "messages", "", always,
      "Notifications that their receivers have accepted; sent by the leader"},
     {"config_center_notifications_refused_total", counter, "attempts", "", always,

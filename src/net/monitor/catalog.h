@@ -24,7 +24,7 @@ enum class Exported {
   tls,          // if certificates are configured
   backup,       // if a backup schedule is configured
   maintenance,  // unless maintenance is disabled
-  hosts,        // by the node exporter of a host, after `maintenance run`
+  hosts,        // by the node exporter of a host, after `deploy maintenance run`
   address,      // by the node exporter of a load balancer
 };
 std::string_view to_string(Exported when) noexcept;  // as text for the documentation

@@ -52,7 +52,7 @@ TEST(Catalog, DescribesTheSourceOfEachLabel) {
 TEST(Catalog, MatchesTheDocumentation) {
   const auto page = read_file(CC_SOURCE_DIR "/docs/reference/METRICS.md").value();
   EXPECT_TRUE(page.ends_with(metrics_reference())) << "docs/reference/METRICS.md is not what the catalog says: end it "
-                                                      "with the output of `config-center monitoring metrics`";
+                                                      "with the output of `config-center node metrics`";
 }
 
 TEST(Exposition, PrintsCountersGaugesAndCumulativeBuckets) {

@@ -343,7 +343,7 @@ TEST_F(BackupTest, RejectsFormatsFromBeforeTheFirstRelease) {
       const Error error = Manifest::decode(manifest.encode()).error();
       EXPECT_EQ(error.code, Code::invalid_argument) << "it is not damaged, so the retention does not delete it";
       EXPECT_THAT(error.message, HasSubstr("config-center export"));
-      EXPECT_THAT(error.message, HasSubstr("config-center import"));
+      EXPECT_THAT(error.message, HasSubstr("config-center apply"));
     }
   }
 }

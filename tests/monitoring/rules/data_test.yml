@@ -13,7 +13,7 @@ tests:
           - exp_labels: {job: 'config-center', severity: 'critical'}
             exp_annotations:
               summary: 'The archive in PostgreSQL is unavailable'
-              description: 'Nodes that report this: 1. They keep all changes that the archive does not have. For the reason: config-center archive status'
+              description: 'Nodes that report this: 1. They keep all changes that the archive does not have. For the reason: config-center cluster archive status'
               runbook_url: '/docs/runbooks.html#configcenterarchivedown'
   - name: 'ConfigCenterArchiveDown is silent: the node has no leader'
     interval: 1m
@@ -34,7 +34,7 @@ tests:
           - exp_labels: {job: 'config-center', severity: 'warning'}
             exp_annotations:
               summary: 'The archive in PostgreSQL is 2m 0s behind'
-              description: 'Nothing is lost: the nodes keep all data that the archive does not have. For the reason: config-center archive status'
+              description: 'Nothing is lost: the nodes keep all data that the archive does not have. For the reason: config-center cluster archive status'
               runbook_url: '/docs/runbooks.html#configcenterarchivebehind'
   - name: 'ConfigCenterArchiveBehind is silent: a little behind'
     interval: 1m
@@ -75,7 +75,7 @@ tests:
           - exp_labels: {job: 'postgres', severity: 'critical'}
             exp_annotations:
               summary: 'PostgreSQL has no primary'
-              description: 'The primary is down, or all servers are, so the archive cannot be written: config-center status --component database'
+              description: 'The primary is down, or all servers are, so the archive cannot be written: config-center deploy status --component database'
               runbook_url: '/docs/runbooks.html#postgresnoprimary'
   - name: 'PostgresNoPrimary is silent: a primary and a replica'
     interval: 1m
@@ -200,7 +200,7 @@ tests:
           - exp_labels: {job: 'config-center', severity: 'critical'}
             exp_annotations:
               summary: 'The copy in Redis is not updated'
-              description: 'Nodes that report this: 1. Programs that read from Redis get outdated configs, or none. For the reason: config-center edge status'
+              description: 'Nodes that report this: 1. Programs that read from Redis get outdated configs, or none. For the reason: config-center cluster edge status'
               runbook_url: '/docs/runbooks.html#configcenteredgecopydown'
   - name: 'ConfigCenterEdgeCopyDown is silent: the node has no leader'
     interval: 1m
@@ -221,7 +221,7 @@ tests:
           - exp_labels: {job: 'config-center', severity: 'warning'}
             exp_annotations:
               summary: 'The copy in Redis is 2m 0s behind'
-              description: 'Programs that read from Redis get outdated configs. For the reason: config-center edge status'
+              description: 'Programs that read from Redis get outdated configs. For the reason: config-center cluster edge status'
               runbook_url: '/docs/runbooks.html#configcenteredgecopybehind'
   - name: 'ConfigCenterEdgeCopyBehind is silent: a little behind'
     interval: 1m
@@ -242,7 +242,7 @@ tests:
           - exp_labels: {job: 'redis', severity: 'critical'}
             exp_annotations:
               summary: 'Redis has no primary'
-              description: 'The primary is down and was not replaced, or all servers are down, so the copy cannot be written: config-center status --component cache,sentinel'
+              description: 'The primary is down and was not replaced, or all servers are down, so the copy cannot be written: config-center deploy status --component cache,sentinel'
               runbook_url: '/docs/runbooks.html#redisnoprimary'
   - name: 'RedisNoPrimary is silent: a primary and a replica; a Sentinel has no role'
     interval: 1m

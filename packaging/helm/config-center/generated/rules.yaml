@@ -186,7 +186,7 @@ groups:
       severity: critical
     annotations:
       summary: The site {{ $labels.site }} is cut off
-      description: 'None of its observers is known to reach the leader. If they run, they serve the configs that they have, and refuse changes. Check the link, then: config-center status'
+      description: 'None of its observers is known to reach the leader. If they run, they serve the configs that they have, and refuse changes. Check the link, then: config-center deploy status'
       runbook_url: /docs/runbooks.html#configcentersitecutoff
   - alert: ConfigCenterSiteBehind
     expr: min by (job, site) (config_center_raft_applied_index{site!=""} and config_center_raft_has_leader == 1) < on (job) group_left max by (job) (config_center_raft_commit_index{site=""} offset 2m)
@@ -303,7 +303,7 @@ groups:
       severity: warning
     annotations:
       summary: Nodes run {{ $value }} different versions
-      description: 'An upgrade is incomplete, or one node was not upgraded: config-center status -t topology.yaml'
+      description: 'An upgrade is incomplete, or one node was not upgraded: config-center deploy status -t topology.yaml'
       runbook_url: /docs/runbooks.html#configcenterversionsdiffer
   - alert: ConfigCenterCertificateExpiring
     expr: config_center_tls_certificate_expiry_timestamp_seconds - time() < 14 * 86400
@@ -323,7 +323,7 @@ groups:
       severity: critical
     annotations:
       summary: The archive in PostgreSQL is unavailable
-      description: 'Nodes that report this: {{ $value }}. They keep all changes that the archive does not have. For the reason: config-center archive status'
+      description: 'Nodes that report this: {{ $value }}. They keep all changes that the archive does not have. For the reason: config-center cluster archive status'
       runbook_url: /docs/runbooks.html#configcenterarchivedown
   - alert: ConfigCenterArchiveBehind
     expr: max by (job) (config_center_archive_lag_seconds unless config_center_raft_has_leader == 0) > 60
@@ -332,7 +332,7 @@ groups:
       severity: warning
     annotations:
       summary: The archive in PostgreSQL is {{ $value | humanizeDuration }} behind
-      description: 'Nothing is lost: the nodes keep all data that the archive does not have. For the reason: config-center archive status'
+      description: 'Nothing is lost: the nodes keep all data that the archive does not have. For the reason: config-center cluster archive status'
       runbook_url: /docs/runbooks.html#configcenterarchivebehind
   - alert: ConfigCenterArchiveWentBack
     expr: sum by (job) (increase(config_center_archive_went_back_total[1h])) > 0
@@ -352,7 +352,7 @@ groups:
       severity: critical
     annotations:
       summary: The copy in Redis is not updated
-      description: 'Nodes that report this: {{ $value }}. Programs that read from Redis get outdated configs, or none. For the reason: config-center edge status'
+      description: 'Nodes that report this: {{ $value }}. Programs that read from Redis get outdated configs, or none. For the reason: config-center cluster edge status'
       runbook_url: /docs/runbooks.html#configcenteredgecopydown
   - alert: ConfigCenterEdgeCopyBehind
     expr: max by (job) (config_center_edge_lag_seconds unless config_center_raft_has_leader == 0) > 60
@@ -361,7 +361,7 @@ groups:
       severity: warning
     annotations:
       summary: The copy in Redis is {{ $value | humanizeDuration }} behind
-      description: 'Programs that read from Redis get outdated configs. For the reason: config-center edge status'
+      description: 'Programs that read from Redis get outdated configs. For the reason: config-center cluster edge status'
       runbook_url: /docs/runbooks.html#configcenteredgecopybehind
 - name: maintenance
   rules:

@@ -37,7 +37,7 @@ subjects:
 # The Secret is not an object of the release, so no rendering changes it, and `helm uninstall` keeps it with the volumes.
 # It has no label `instance`, by which Argo CD would prune it.
 {{ include "config-center.job" (dict "root" . "name" "secrets" "events" "pre-install" "weight" 2 "retries" 3 "serviceAccount" (print $name "-secrets")
-  "args" (concat (list "kubernetes" "secret" $name "--label=app.kubernetes.io/name=config-center") $keys)) }}
+  "args" (concat (list "deploy" "kubernetes" "secret" $name "--label=app.kubernetes.io/name=config-center") $keys)) }}
 {{- end }}
 
 {{- if not .Values.observer.enabled }}

@@ -80,8 +80,8 @@ spec:
           {{- $ready := replace "/livez" "/readyz" $live }}
           {{- if and $https (dig "server" "tls" "client_ca_file" "" .Values.settings) }}
           {{- /* The kubelet has no client certificate. */}}
-          {{- $live = "exec: {command: [config-center, health]}" }}
-          {{- $ready = "exec: {command: [config-center, health, --ready]}" }}
+          {{- $live = "exec: {command: [config-center, node, health]}" }}
+          {{- $ready = "exec: {command: [config-center, node, health, --ready]}" }}
           {{- end }}
           startupProbe:
             {{ $live }}

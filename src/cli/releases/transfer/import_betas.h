@@ -1,4 +1,4 @@
-// import --from nacos: beta releases of a running server become gray releases.
+// apply --from nacos: beta releases of a running server become gray releases.
 #pragma once
 
 #include <map>

@@ -1,4 +1,4 @@
-// import --draft: saves the configs of a tree as drafts instead of publishing them.
+// apply --draft: saves the configs of a tree as drafts instead of publishing them.
 #pragma once
 
 #include "base/result.h"

@@ -1,4 +1,4 @@
-// The options of the commands import and apply.
+// The options of the command apply.
 #pragma once
 
 #include <map>
@@ -18,7 +18,7 @@ struct ImportOptions {
   std::vector<std::string> formats;  // "PATTERN=FORMAT"
   SourceOption source;
   bool by_application = false, in_parts = false, force = false, diff = false, drafts = false, prune = false;
-  bool verify = false;
+  bool verify = false, only_verify = false;
 };
 
 // The name of each config in the other product, by its name in the tree. Empty for a tree in the format of export.

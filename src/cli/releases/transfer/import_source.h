@@ -1,4 +1,4 @@
-// import --from: reads configs of other products as a tree for an import.
+// apply --from: reads configs of other products as a tree for an import.
 #pragma once
 
 #include <map>

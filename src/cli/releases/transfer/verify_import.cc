@@ -6,7 +6,6 @@
 #include <set>
 #include <tuple>
 
-#include <CLI/CLI.hpp>
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
@@ -15,15 +14,12 @@
 #include "base/text/table.h"
 #include "base/text/text.h"
 #include "cli/address.h"
-#include "cli/commands.h"
-#include "cli/releases/transfer/import_target.h"
 #include "cli/terminal.h"
 #include "cli/translated.h"
 #include "client/importers/server.h"
 #include "client/importers/spring_files.h"
 #include "client/importers/verification.h"
 #include "contract/gray/gray.h"
-#include "contract/places/environments.h"
 #include "server/identity/signed_request.h"
 
 namespace cc::cli {
@@ -189,22 +185,6 @@ void tell_limits(const ThirdPartySource& source) {
   }
 }
 
-struct VerifyOptions {
-  std::string where, from, include;
-  SourceOption source;
-};
-
-Result<int> run_verify_import(Session& session, const VerifyOptions& options) {
-  TRY(const Where where, parse_import_where(options.where));
-  const ImportTarget target = import_target_of(session, where);
-  TRYV(check_verifiable(options.source, options.from));
-  TRYV(session.call(contract::kReadEnvironment, {target.environment}));
-  TRY(const ThirdPartySource source, read_third_party(options.source, options.from, options.include, target));
-  TRY(const Verification verification, verify_import(session, options.source, source));
-  TRYV(session.print(verification.json, [&] { return verification.text; }));
-  return verification.equal ? 0 : 1;
-}
-
 }  // namespace
 
 Result<> check_verifiable(const SourceOption& option, const std::string& from) {
@@ -250,25 +230,6 @@ Result<Verification> verify_import(Session& session, const SourceOption& option,
   if (!any_existed && plan.differences.empty())
     return fail(Code::not_found, translated("the source has nothing to compare: check its address and the options"));
   return verification_of(plan, keys);
-}
-
-void add_verify_import(CLI::App& root, Session& session) {
-  auto options = std::make_shared<VerifyOptions>();
-  CLI::App* command =
-      add_command(root, "verify-import", "Compare what applications read from another product and from here");
-  command->add_option("where", options->where, "environment[/application[/cluster]]")->required()->type_name("WHERE");
-  command->add_option("source", options->from, "The source of the import: an export, a repository or a running server")
-      ->required()
-      ->type_name("DIR|ZIP|URL");
-  command->add_option("--include", options->include, "Only files whose names match")->type_name("'*.yml'");
-  add_source_options(*command, options->source);
-  command->footer(examples({
-      "config-center verify-import prod http://nacos:8848 --from nacos --user nacos",
-      "config-center verify-import prod http://apollo-config:8080 --from apollo",
-      "config-center verify-import prod ./config-repo --from spring --source-server http://config-server:8888",
-  }));
-  on_run(*command, session,
-         std::function<Result<int>()>([&session, options] { return run_verify_import(session, *options); }));
 }
 
 }  // namespace cc::cli

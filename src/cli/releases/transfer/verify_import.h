@@ -1,4 +1,4 @@
-// verify-import and import --verify: compares what applications read from the old server and from this one.
+// apply --verify: compares what applications read from the old server and from this one.
 #pragma once
 
 #include <string>

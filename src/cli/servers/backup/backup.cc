@@ -241,7 +241,7 @@ Result<> backup_schedule(Session& session, const BackupOptions& options) {
   });
 }
 
-// In the format of `export`, so that `import` can read it. Without revisions, so that the import replaces newer
+// In the format of `export`, so that `apply` can read it. Without revisions, so that the import replaces newer
 // configs.
 Tree tree_of(const std::vector<ReleasePtr>& configs, std::size_t prefix) {
   Tree tree;
@@ -291,8 +291,9 @@ void add_file(CLI::App& command, const std::shared_ptr<BackupOptions>& options) 
 }  // namespace
 
 void add_backup(CLI::App& root, Session& session) {
-  CLI::App* group = add_command(root, "backup", "Create, verify and list backups of a node's state and of the archive")
-                        ->require_subcommand(1);
+  CLI::App* group =
+      add_command(root, "backup", "Create, verify and restore backups of a node's state and of the archive")
+          ->require_subcommand(1);
   group->footer(examples({
       "config-center backup create /backups --config /etc/config-center/config.yaml",
       "config-center backup verify /backups/20261128T031500Z-r1042.ccbackup --config /etc/config-center/config.yaml",
@@ -385,7 +386,7 @@ void add_backup(CLI::App& root, Session& session) {
   on_run(*command, session, [&session, options] { return verify(session, *options); });
 
   options = std::make_shared<BackupOptions>();
-  command = add_command(*group, "export", "Export configs from a backup, to publish them again with `import`");
+  command = add_command(*group, "export", "Export configs from a backup, to publish them again with `apply`");
   add_file(*command, options);
   command->add_option("where", options->where, "environment[/application[/cluster[/name]]]")
       ->required()
@@ -407,6 +408,8 @@ void add_backup(CLI::App& root, Session& session) {
   command->footer(examples({"config-center backup compare today.ccbackup --data-dir ./data",
                             "config-center backup compare today.ccbackup --data-dir ./data -o json > since.json"}));
   on_run(*command, session, [&session, options] { return compare(session, *options); });
+
+  add_restore(*group, session);
 }
 
 }  // namespace cc::cli

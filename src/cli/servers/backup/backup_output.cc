@@ -86,7 +86,7 @@ std::string unknown_access_warning() {
   return translated(
       "warning: the changes since the backup are unknown. Access keys that were revoked since then become valid again. "
       "Deleted and disabled users, removed roles, old passwords and deleted subscriptions come back. Newer encryption "
-      "keys are lost: values from `seal` and secret releases in the archive that use them cannot be read.\n");
+      "keys are lost: values from `secret encrypt` and secret releases in the archive that use them cannot be read.\n");
 }
 
 backup::Progress StateProgress::teller() {

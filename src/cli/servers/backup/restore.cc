@@ -46,7 +46,7 @@ std::string note_of(const node::CurrentHistory& now, const backup::Manifest& man
   const bool included = manifest.history && manifest.history->included();
   const Revision revision = manifest.contents.position.revision;
   const std::string bring =
-      included ? translated("; to restore it from the backup: config-center restore FILE --only-archive") : "";
+      included ? translated("; to restore it from the backup: config-center backup restore FILE --only-archive") : "";
   if (!now.error.empty())
     return translated("the archive cannot be used yet: {}", now.error) + (now.has_rows ? "" : bring);
   if (now.revision >= revision) return {};
@@ -197,10 +197,10 @@ Result<> restore_node(Session& session, const RestoreOptions& options) {
 
 }  // namespace
 
-void add_restore(CLI::App& root, Session& session) {
+void add_restore(CLI::App& group, Session& session) {
   auto options = std::make_shared<RestoreOptions>();
   CLI::App* command = add_command(
-      root, "restore", "Restore the data folder of a stopped node, or the archive in PostgreSQL, from a backup");
+      group, "restore", "Restore the data folder of a stopped node, or the archive in PostgreSQL, from a backup");
   command->add_option("file", options->file, "Backup: a file, or a name from `backup list`")
       ->required()
       ->type_name("FILE|NAME");
@@ -228,11 +228,11 @@ void add_restore(CLI::App& root, Session& session) {
   add_yes(*command, session);
   add_dry_run(*command, session);
   command->footer(examples({
-      "config-center restore today.ccbackup --config /etc/config-center/config.yaml",
-      "config-center restore today.ccbackup --data-dir ./data --since since.json --replace",
-      "config-center restore today.ccbackup --data-dir ./copy --nothing-newer --yes",
-      "config-center restore today.ccbackup --config /etc/config-center/config.yaml --with-archive",
-      "config-center restore today.ccbackup --config /etc/config-center/config.yaml --only-archive --replace",
+      "config-center backup restore today.ccbackup --config /etc/config-center/config.yaml",
+      "config-center backup restore today.ccbackup --data-dir ./data --since since.json --replace",
+      "config-center backup restore today.ccbackup --data-dir ./copy --nothing-newer --yes",
+      "config-center backup restore today.ccbackup --config /etc/config-center/config.yaml --with-archive",
+      "config-center backup restore today.ccbackup --config /etc/config-center/config.yaml --only-archive --replace",
   }));
   on_run(*command, session, [&session, options] { return restore_node(session, *options); });
 }

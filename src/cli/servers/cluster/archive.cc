@@ -51,9 +51,8 @@ Result<> verify(Session& session) {
                     : translated_plural(differences.size(), "{} difference\n", "{} differences\n", differences.size()));
       }));
   if (equal) return {};
-  return fail(
-      Code::corruption,
-      translated("the archive differs from the data of this node; to write them again: config-center archive rebuild"));
+  return fail(Code::corruption, translated("the archive differs from the data of this node; to write them again: "
+                                           "config-center cluster archive rebuild"));
 }
 
 Result<> rebuild(Session& session) {
@@ -64,30 +63,30 @@ Result<> rebuild(Session& session) {
   return session.print({{"rebuilding", true}}, [] {
     return translated(
         "the leader writes the data again; older data in the archive stay unchanged. For the progress: config-center "
-        "archive status\n");
+        "cluster archive status\n");
   });
 }
 
 }  // namespace
 
-void add_archive(CLI::App& root, Session& session) {
-  CLI::App* group = add_command(root, "archive", "Show, verify and rebuild the archive in PostgreSQL");
+void add_archive(CLI::App& parent, Session& session) {
+  CLI::App* group = add_command(parent, "archive", "Show, verify and rebuild the archive in PostgreSQL");
   group->require_subcommand(1);
-  group->footer(examples({"config-center archive status", "config-center archive verify"}));
+  group->footer(examples({"config-center cluster archive status", "config-center cluster archive verify"}));
 
   CLI::App* show = add_command(*group, "status", "Show the progress of the archive, and its servers");
-  show->footer(examples({"config-center archive status", "config-center archive status -o json"}));
+  show->footer(examples({"config-center cluster archive status", "config-center cluster archive status -o json"}));
   on_run(*show, session, [&session] { return archive_status(session); });
 
   CLI::App* check = add_command(*group, "verify", "Compare all data of the node with the archive");
-  check->footer(examples({"config-center archive verify", "config-center archive verify -o json"}));
+  check->footer(examples({"config-center cluster archive verify", "config-center cluster archive verify -o json"}));
   on_run(*check, session, [&session] { return verify(session); });
 
   CLI::App* again =
       add_command(*group, "rebuild", "Write all data of the nodes again; older data in the archive stay unchanged");
   add_yes(*again, session);
   add_dry_run(*again, session);
-  again->footer(examples({"config-center archive rebuild", "config-center archive rebuild --yes"}));
+  again->footer(examples({"config-center cluster archive rebuild", "config-center cluster archive rebuild --yes"}));
   on_run(*again, session, [&session] { return rebuild(session); });
 }
 

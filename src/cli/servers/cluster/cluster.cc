@@ -16,6 +16,11 @@ void add_cluster(CLI::App& root, Session& session) {
   add_cluster_changes(*group, session);
   add_cluster_members(*group, session);
   add_cluster_recover(*group, session);
+  add_probe(*group, session);
+  add_archive(*group, session);
+  add_edge(*group, session);
+  add_encryption(*group, session);
+  add_bench(*group, session);
 }
 
 }  // namespace cc::cli

@@ -6,13 +6,13 @@
 #include "contract/cluster/projections.h"
 
 namespace cc::cli {
-void add_edge(CLI::App& root, Session& session) {
+void add_edge(CLI::App& parent, Session& session) {
   CLI::App* group =
-      add_command(root, "edge", "Show the status of the copy of published configs in Redis")->require_subcommand(1);
-  group->footer(examples({"config-center edge status"}));
+      add_command(parent, "edge", "Show the status of the copy of published configs in Redis")->require_subcommand(1);
+  group->footer(examples({"config-center cluster edge status"}));
   CLI::App* status = add_command(*group, "status", "Show the progress, the servers and the errors of the copy");
-  status->footer(examples({"config-center edge status", "config-center edge status -o json",
-                           "config-center edge status --server http://10.0.0.2:8848"}));
+  status->footer(examples({"config-center cluster edge status", "config-center cluster edge status -o json",
+                           "config-center cluster edge status --server http://10.0.0.2:8848"}));
   on_run(*status, session, [&session]() -> Result<> {
     TRY(const auto edge, session.call(contract::kReadEdge));
     return session.print(edge.json, [&] { return projection_text(edge); });

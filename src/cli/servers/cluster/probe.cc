@@ -128,14 +128,14 @@ Result<int> run_probes(Session& session, const NodeOptions& options) {
 
 }  // namespace
 
-void add_probe(CLI::App& root, Session& session) {
+void add_probe(CLI::App& group, Session& session) {
   CLI::App* command =
-      add_command(root, "probe", "Test a write, a read and a wake-up through each server; changes no data");
+      add_command(group, "probe", "Test a write, a read and a wake-up through each server; changes no data");
   auto options = std::make_shared<NodeOptions>();
   add_node_options(*command, options);
   command->footer(
-      examples({"config-center probe --config /etc/config-center/config.yaml",
-                "config-center probe --config node1.yaml --server https://10.0.0.10,https://10.0.0.21:8848"}));
+      examples({"config-center cluster probe --config /etc/config-center/config.yaml",
+                "config-center cluster probe --config node1.yaml --server https://10.0.0.10,https://10.0.0.21:8848"}));
   on_run(*command, session,
          std::function<Result<int>()>([&session, options] { return run_probes(session, *options); }));
 }

@@ -140,18 +140,19 @@ std::vector<deploy::CheckResult> check_all(const deploy::Topology& topology, con
   return all;
 }
 
-void add_check_environment(CLI::App& root, Session& session) {
+void add_check_environment(CLI::App& group, Session& session) {
   auto options = std::make_shared<CheckEnvironmentOptions>();
-  CLI::App* command = add_command(root, "check", "Check the hosts of a topology against its requirements");
+  CLI::App* command = add_command(group, "check", "Check the hosts of a topology against its requirements");
   add_topology_option(*command, options->file);
   command->add_option("--package", options->package, "Also check that the hosts can run this package")
       ->check(CLI::ExistingFile)
       ->type_name("FILE");
   command->add_flag("--all", options->all, "Also show passed checks");
   command->add_flag("--fix", options->fix, "Fix what is safe to fix (kernel settings, the clock), and check again");
-  command->footer(examples({"config-center check", "config-center check -t prod.yaml --all",
-                            "config-center check --fix", "config-center check --package config-center_1.0.0_amd64.deb",
-                            "config-center check -t prod.yaml -o json"}));
+  command->footer(examples({"config-center deploy check", "config-center deploy check -t prod.yaml --all",
+                            "config-center deploy check --fix",
+                            "config-center deploy check --package config-center_1.0.0_amd64.deb",
+                            "config-center deploy check -t prod.yaml -o json"}));
   on_run(*command, session, [&session, options] { return check_hosts(session, *options); });
 }
 

@@ -27,7 +27,8 @@ Result<deploy::Topology> topology_of(const std::string& file) {
   TRY(deploy::Topology topology, read_topology_file(file));
   if (topology.sites.empty()) return topology;
   return wrong_usage(translated(
-      "{}: a compose file is for one machine, and cannot have sites: remove them, or use config-center deploy", file));
+      "{}: a compose file is for one machine, and cannot have sites: remove them, or use config-center deploy apply",
+      file));
 }
 
 struct Written {
@@ -78,10 +79,11 @@ using Make = std::function<std::string(const deploy::Topology&)>;
 
 }  // namespace
 
-void add_container(CLI::App& root, Session& session) {
-  CLI::App* group =
-      add_command(root, "container", "Run the installation in containers: image, compose file")->require_subcommand(1);
-  group->footer(examples({"config-center container write shop", "config-center container compose -t topology.yaml"}));
+void add_container(CLI::App& parent, Session& session) {
+  CLI::App* group = add_command(parent, "container", "Run the installation in containers: image, compose file")
+                        ->require_subcommand(1);
+  group->footer(examples(
+      {"config-center deploy container write shop", "config-center deploy container compose -t topology.yaml"}));
   auto topology_file = std::make_shared<std::string>();
   const auto add = [&](const std::string& name, const std::string& meaning,
                        std::initializer_list<std::string_view> how) {
@@ -97,22 +99,23 @@ void add_container(CLI::App& root, Session& session) {
       return write_output(make(topology));
     });
   };
+  add_printing(add("dockerfile", "Print the Dockerfile, which needs a copy of the source to build the image",
+                   {"config-center deploy container dockerfile > Dockerfile",
+                    "config-center deploy container dockerfile -t topology.yaml"}),
+               deploy::dockerfile);
+  add_printing(add("compose", "Print the compose file with all components of the topology",
+                   {"config-center deploy container compose > compose.yaml",
+                    "config-center deploy container compose -t topology.yaml"}),
+               deploy::compose_file);
   add_printing(
-      add("dockerfile", "Print the Dockerfile, which needs a copy of the source to build the image",
-          {"config-center container dockerfile > Dockerfile", "config-center container dockerfile -t topology.yaml"}),
-      deploy::dockerfile);
-  add_printing(
-      add("compose", "Print the compose file with all components of the topology",
-          {"config-center container compose > compose.yaml", "config-center container compose -t topology.yaml"}),
-      deploy::compose_file);
-  add_printing(add("env", "Print the .env for the compose file: versions, limits, and commands to create the secrets",
-                   {"config-center container env > .env", "config-center container env -t topology.yaml"}),
-               [](const deploy::Topology& topology) { return deploy::environment_file(topology, CC_VERSION); });
+      add("env", "Print the .env for the compose file: versions, limits, and commands to create the secrets",
+          {"config-center deploy container env > .env", "config-center deploy container env -t topology.yaml"}),
+      [](const deploy::Topology& topology) { return deploy::environment_file(topology, CC_VERSION); });
 
   auto folder = std::make_shared<std::string>();
-  CLI::App* all =
-      add("write", "Write all these files, and the settings of the components, to a folder",
-          {"config-center container write shop", "config-center container write shop -t topology.yaml --dry-run"});
+  CLI::App* all = add("write", "Write all these files, and the settings of the components, to a folder",
+                      {"config-center deploy container write shop",
+                       "config-center deploy container write shop -t topology.yaml --dry-run"});
   all->add_option("folder", *folder, "Target folder; files that you edit are kept")->required()->type_name("FOLDER");
   add_dry_run(*all, session);
   on_run(*all, session,

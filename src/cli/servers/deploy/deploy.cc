@@ -87,9 +87,9 @@ Result<> plan(Session& session, const DeployOptions& options) {
   return session.print({{"release", release.name}, {"changes", std::move(changes)}}, [&] {
     if (count == 0) return translated("no changes: all {} steps are up to date\n", outcomes.size());
     return for_output(text) + "\n" +
-           translated_plural(count, "{} step to do; nothing was changed. To deploy: config-center deploy -t {}\n",
-                             "{} steps to do; nothing was changed. To deploy: config-center deploy -t {}\n", count,
-                             options.file);
+           translated_plural(count, "{} step to do; nothing was changed. To deploy: config-center deploy apply -t {}\n",
+                             "{} steps to do; nothing was changed. To deploy: config-center deploy apply -t {}\n",
+                             count, options.file);
   });
 }
 
@@ -152,21 +152,21 @@ CLI::Option* add_package(CLI::App& command, DeployOptions& options) {
 
 }  // namespace
 
-void add_plan(CLI::App& root, Session& session) {
+void add_plan(CLI::App& group, Session& session) {
   auto options = std::make_shared<DeployOptions>();
-  CLI::App* command = add_command(root, "plan", "Show what a deployment would change on each host; changes nothing");
+  CLI::App* command = add_command(group, "plan", "Show what a deployment would change on each host; changes nothing");
   add_topology_option(*command, options->file);
   add_package(*command, *options);
   add_skip_site(*command, *options);
-  command->footer(
-      examples({"config-center plan --package config-center_1.0.0_amd64.deb", "config-center plan -o json"}));
+  command->footer(examples(
+      {"config-center deploy plan --package config-center_1.0.0_amd64.deb", "config-center deploy plan -o json"}));
   on_run(*command, session, [&session, options] { return plan(session, *options); });
 }
 
-void add_deploy(CLI::App& root, Session& session) {
+void add_deploy_apply(CLI::App& group, Session& session) {
   auto options = std::make_shared<DeployOptions>();
   CLI::App* command =
-      add_command(root, "deploy", "Deploy the topology to its hosts: install or upgrade, configure, start, verify");
+      add_command(group, "apply", "Deploy the topology to its hosts: install or upgrade, configure, start, verify");
   add_topology_option(*command, options->file);
   CLI::Option* package = add_package(*command, *options);
   command->add_flag("--build", options->build, "Build the package first, with script/package of this folder")
@@ -187,18 +187,18 @@ void add_deploy(CLI::App& root, Session& session) {
       ->type_name("SECRETS");
   command->add_flag("--end-sessions", options->rotation.end_sessions,
                     "Remove the previous security.jwt_secret at once, which ends the logins from before its change");
-  command->footer(examples({"config-center deploy --package config-center_1.0.0_amd64.deb",
-                            "config-center deploy -t prod.yaml", "config-center deploy --build",
-                            "config-center deploy --rotate raft,jwt", "config-center deploy -o json"}));
+  command->footer(examples({"config-center deploy apply --package config-center_1.0.0_amd64.deb",
+                            "config-center deploy apply -t prod.yaml", "config-center deploy apply --build",
+                            "config-center deploy apply --rotate raft,jwt", "config-center deploy apply -o json"}));
   on_run(*command, session, [&session, options] { return deploy(session, *options); });
 }
 
-void add_verify(CLI::App& root, Session& session) {
+void add_verify(CLI::App& group, Session& session) {
   auto options = std::make_shared<DeployOptions>();
-  CLI::App* command =
-      add_command(root, "verify", "Verify an installation: its services, and publishing, reading and watching configs");
+  CLI::App* command = add_command(group, "verify",
+                                  "Verify an installation: its services, and publishing, reading and watching configs");
   add_topology_option(*command, options->file);
-  command->footer(examples({"config-center verify", "config-center verify -t prod.yaml -o json"}));
+  command->footer(examples({"config-center deploy verify", "config-center deploy verify -t prod.yaml -o json"}));
   on_run(*command, session, [&session, options]() -> Result<> {
     TRY(const Installation installation, open_installation(options->file));
     return verify_installation(session, installation);

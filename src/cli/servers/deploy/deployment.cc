@@ -34,7 +34,7 @@ Result<> list_deployments(Session& session, const DeploymentOptions& options) {
     table.add(cells(record.number, record.operation, record.release, record.began, record.who, record.outcomes.size(),
                     translated_word("result", record.result)));
   }
-  return session.print_table(items, table, translated("no deployments; to start: config-center plan"));
+  return session.print_table(items, table, translated("no deployments; to start: config-center deploy plan"));
 }
 
 Result<> show_deployment(Session& session, const DeploymentOptions& options) {
@@ -174,27 +174,23 @@ Result<> restore_deployment(Session& session, const DeploymentOptions& options) 
 
 }  // namespace
 
-void add_deployment(CLI::App& root, Session& session) {
+void add_deployments(CLI::App& group, Session& session) {
   auto options = std::make_shared<DeploymentOptions>();
-  CLI::App* group =
-      add_command(root, "deployment", "Show the deployments of an installation, and roll back")->require_subcommand(1);
-  group->footer(examples({"config-center deployment list", "config-center deployment rollback"}));
-
-  CLI::App* command = add_command(*group, "list", "List the deployments of an installation");
+  CLI::App* command = add_command(group, "list", "List the deployments of an installation");
   add_topology_option(*command, options->file);
-  command->footer(examples({"config-center deployment list", "config-center deployment list -o json"}));
+  command->footer(examples({"config-center deploy list", "config-center deploy list -o json"}));
   on_run(*command, session, [&session, options] { return list_deployments(session, *options); });
 
-  command = add_command(*group, "show", "Show the steps of a deployment");
+  command = add_command(group, "show", "Show the steps of a deployment");
   command->add_option("number", options->number, "Number of the deployment")
       ->required()
       ->check(positive())
       ->type_name("NUMBER");
   add_topology_option(*command, options->file);
-  command->footer(examples({"config-center deployment show 1"}));
+  command->footer(examples({"config-center deploy show 1"}));
   on_run(*command, session, [&session, options] { return show_deployment(session, *options); });
 
-  command = add_command(*group, "rollback", "Restore the topology and the program of an earlier deployment");
+  command = add_command(group, "rollback", "Restore the topology and the program of an earlier deployment");
   command
       ->add_option("--to", options->number, "Number of the deployment; default: the one before the last successful one")
       ->check(positive())
@@ -204,21 +200,20 @@ void add_deployment(CLI::App& root, Session& session) {
   command->add_flag("--no-undo", options->no_undo, "Do not undo the steps after a failure");
   add_topology_option(*command, options->file);
   add_yes(*command, session);
-  command->footer(examples({"config-center deployment rollback", "config-center deployment rollback --to 1 --yes",
-                            "config-center deployment rollback --restore-data"}));
+  command->footer(examples({"config-center deploy rollback", "config-center deploy rollback --to 1 --yes",
+                            "config-center deploy rollback --restore-data"}));
   on_run(*command, session, [&session, options] { return roll_back_deployment(session, *options); });
 
-  command = add_command(*group, "backup", "Create a backup of all data, and download it");
+  command = add_command(group, "backup", "Create a backup of all data, and download it");
   command
       ->add_option("folder", options->folder,
                    "Target folder; the file name contains time and revision. Default: the current folder")
       ->type_name("DIR");
   add_topology_option(*command, options->file);
-  command->footer(
-      examples({"config-center deployment backup", "config-center deployment backup /backups -t topology.yaml"}));
+  command->footer(examples({"config-center deploy backup", "config-center deploy backup /backups -t topology.yaml"}));
   on_run(*command, session, [&session, options] { return back_up(session, *options); });
 
-  command = add_command(*group, "restore", "Restore the data of all nodes from a backup, or of none if it fails");
+  command = add_command(group, "restore", "Restore the data of all nodes from a backup, or of none if it fails");
   command
       ->add_option("file", options->backup, "Backup file, encrypted with the key of this installation or not encrypted")
       ->required()
@@ -230,14 +225,14 @@ void add_deployment(CLI::App& root, Session& session) {
   command->add_flag("--no-undo", options->no_undo, "Do not undo the steps after a failure");
   add_topology_option(*command, options->file);
   add_yes(*command, session);
-  command->footer(examples({"config-center deployment restore 20261128T031500Z-r1042.ccbackup",
-                            "config-center deployment restore old.ccbackup --of-another -t new.yaml"}));
+  command->footer(examples({"config-center deploy restore 20261128T031500Z-r1042.ccbackup",
+                            "config-center deploy restore old.ccbackup --of-another -t new.yaml"}));
   on_run(*command, session, [&session, options] { return restore_deployment(session, *options); });
 
-  command = add_command(*group, "unlock", "Remove the lock of an operation that no longer runs");
+  command = add_command(group, "unlock", "Remove the lock of an operation that no longer runs");
   add_topology_option(*command, options->file);
   add_yes(*command, session);
-  command->footer(examples({"config-center deployment unlock", "config-center deployment unlock --yes"}));
+  command->footer(examples({"config-center deploy unlock", "config-center deploy unlock --yes"}));
   on_run(*command, session, [&session, options] { return unlock(session, *options); });
 }
 

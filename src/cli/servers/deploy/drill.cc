@@ -136,10 +136,10 @@ Result<> drill_installation(Session& session, const DrillOptions& options) {
 
 }  // namespace
 
-void add_drill(CLI::App& root, Session& session) {
+void add_drill(CLI::App& group, Session& session) {
   auto options = std::make_shared<DrillOptions>();
   CLI::App* command =
-      add_command(root, "drill", "Break one part at a time, and check what clients notice and which alerts fire");
+      add_command(group, "drill", "Break one part at a time, and check what clients notice and which alerts fire");
   command->add_option("faults", options->faults, "Faults to run; default: all")->type_name("FAULT");
   command->add_flag("--list", options->list, "List the faults, and break nothing");
   command->add_flag("--markdown", options->markdown, "Print the report as a Markdown table");
@@ -162,9 +162,9 @@ void add_drill(CLI::App& root, Session& session) {
   command->add_flag("--install", options->playground.install, "Install the packages of missing programs (apt-get)")
       ->excludes(topology);
   command->footer(
-      examples({"config-center drill                                   all faults, in a playground",
-                "config-center drill --list", "config-center drill leader database -o json",
-                "config-center drill -t topology.yaml node cache       in an installation, after a question"}));
+      examples({"config-center deploy drill                                   all faults, in a playground",
+                "config-center deploy drill --list", "config-center deploy drill leader database -o json",
+                "config-center deploy drill -t topology.yaml node cache       in an installation, after a question"}));
   on_run(*command, session, [&session, options] {
     return options->topology.empty() ? drill_playground(session, *options) : drill_installation(session, *options);
   });

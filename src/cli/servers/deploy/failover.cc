@@ -53,9 +53,10 @@ Result<> move_database(Session& session, const FailoverOptions& options, const I
       carry_out(session, moved, {.name = "failover database", .release = release.name, .text = text, .undo = false},
                 used.run, deploy::after_database_move(used));
   if (done) return verify_installation(session, moved);
-  return fail(done.error().code,
-              translated("{}\nThe database has been moved, also in {}. The command to repeat is: config-center deploy",
-                         translated_error(done.error()), options.file));
+  return fail(
+      done.error().code,
+      translated("{}\nThe database has been moved, also in {}. The command to repeat is: config-center deploy apply",
+                 translated_error(done.error()), options.file));
 }
 
 Result<> failover_database(Session& session, const FailoverOptions& options) {
@@ -93,7 +94,7 @@ Result<> failover_database(Session& session, const FailoverOptions& options) {
   return write_output(
       translated("{} is now the primary, also in {}", to, options.file) +
       (options.lost
-           ? translated("; when {} is available again, make it a replica with: config-center deploy", old_primary)
+           ? translated("; when {} is available again, make it a replica with: config-center deploy apply", old_primary)
            : "") +
       "\n");
 }
@@ -112,11 +113,11 @@ Result<> failover_cache(Session& session, const FailoverOptions& options) {
 
 }  // namespace
 
-void add_failover(CLI::App& root, Session& session) {
+void add_failover(CLI::App& parent, Session& session) {
   auto options = std::make_shared<FailoverOptions>();
-  CLI::App* group = add_command(root, "failover", "Promote another host to primary of the database or the cache")
+  CLI::App* group = add_command(parent, "failover", "Promote another host to primary of the database or the cache")
                         ->require_subcommand(1);
-  group->footer(examples({"config-center failover database", "config-center failover cache --yes"}));
+  group->footer(examples({"config-center deploy failover database", "config-center deploy failover cache --yes"}));
 
   CLI::App* command = add_command(*group, "database", "PostgreSQL: the old primary becomes a replica");
   command->add_option("--to", options->to, "Replica to promote; default: the most advanced one")->type_name("HOST");
@@ -131,14 +132,15 @@ void add_failover(CLI::App& root, Session& session) {
       ->type_name("HOSTS");
   add_topology_option(*command, options->file);
   add_yes(*command, session);
-  command->footer(examples({"config-center failover database --to db2", "config-center failover database --lost --yes",
-                            "config-center failover database --move-to db4,db5"}));
+  command->footer(examples({"config-center deploy failover database --to db2",
+                            "config-center deploy failover database --lost --yes",
+                            "config-center deploy failover database --move-to db4,db5"}));
   on_run(*command, session, [&session, options] { return failover_database(session, *options); });
 
   command = add_command(*group, "cache", "Redis: the Sentinels choose another primary");
   add_topology_option(*command, options->file);
   add_yes(*command, session);
-  command->footer(examples({"config-center failover cache", "config-center failover cache --yes"}));
+  command->footer(examples({"config-center deploy failover cache", "config-center deploy failover cache --yes"}));
   on_run(*command, session, [&session, options] { return failover_cache(session, *options); });
 }
 

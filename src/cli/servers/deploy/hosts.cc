@@ -174,30 +174,32 @@ void add_hosts_option(CLI::App& command, HostsOptions& options) {
 
 }  // namespace
 
-void add_hosts(CLI::App& root, Session& session) {
+void add_hosts(CLI::App& group, Session& session) {
   auto options = std::make_shared<HostsOptions>();
-  CLI::App* command = add_command(root, "exec", "Run a command on the hosts of an installation");
+  CLI::App* command = add_command(group, "exec", "Run a command on the hosts of an installation");
   command->add_option("command", options->words, "Command, after --")->required()->type_name("COMMAND");
   command->add_flag("--root", options->root, "As root");
   add_hosts_option(*command, *options);
-  command->footer(
-      examples({"config-center exec -- uptime", "config-center exec --host db1 --root -- 'journalctl -n 5'"}));
+  command->footer(examples(
+      {"config-center deploy exec -- uptime", "config-center deploy exec --host db1 --root -- 'journalctl -n 5'"}));
   on_run(*command, session, std::function<Result<int>()>([&session, options] { return execute(session, *options); }));
 
   command =
-      add_command(root, "diagnose", "Collect logs, settings without secrets, versions and metrics in one archive");
+      add_command(group, "diagnose", "Collect logs, settings without secrets, versions and metrics in one archive");
   command->add_option("--output-file", options->output, "File to create; default: diagnosis-NAME-TIME.tar.gz")
       ->type_name("FILE");
   add_hosts_option(*command, *options);
-  command->footer(examples({"config-center diagnose", "config-center diagnose --host app1 --output-file app1.tar.gz"}));
+  command->footer(examples(
+      {"config-center deploy diagnose", "config-center deploy diagnose --host app1 --output-file app1.tar.gz"}));
   on_run(*command, session, [&session, options] { return diagnose(session, *options); });
 
-  command = add_command(root, "destroy", "Stop an installation and remove it from its hosts; packages are kept");
+  command = add_command(group, "destroy", "Stop an installation and remove it from its hosts; packages are kept");
   command->add_option("--name", options->name, "Name of the installation, to confirm without a question")
       ->type_name("NAME");
   command->add_flag("--keep-data", options->keep_data, "Keep the data of the nodes, PostgreSQL, Redis and Prometheus");
   add_topology_option(*command, options->file);
-  command->footer(examples({"config-center destroy", "config-center destroy --name config-center --keep-data"}));
+  command->footer(
+      examples({"config-center deploy destroy", "config-center deploy destroy --name config-center --keep-data"}));
   on_run(*command, session, [&session, options] { return destroy(session, *options); });
 }
 

@@ -169,7 +169,8 @@ Result<> leave_out_sites(Session& session, Installation& installation, const std
     if (!site.left_out) continue;
     if (error != unreachable.end()) session.add_notice(translated_error(error->second));
     session.add_notice(translated(
-        "the site {} was left out; to bring it up to date, run config-center deploy when it is available", site.name));
+        "the site {} was left out; to bring it up to date, run config-center deploy apply when it is available",
+        site.name));
   }
   return {};
 }
@@ -225,7 +226,7 @@ Result<> must_complete_failover(const Installation& installation) {
   if (promoted.empty() || !database || database->primary == promoted) return {};
   return fail(Code::conflict,
               translated("{0} is already the primary of PostgreSQL, but the failover was not completed. Complete it "
-                         "first, with the same options: config-center failover database --to {0}",
+                         "first, with the same options: config-center deploy failover database --to {0}",
                          promoted));
 }
 
@@ -314,11 +315,12 @@ Result<> must_keep_the_archive(const Installation& installation) {
     const Path file = installation.records.topology_of(record.number);
     const auto before = deploy::read_topology(read_file(file).value_or(""), file.string());
     if (!before || !before->database || database->primary == before->database->primary) break;
-    return fail(Code::conflict,
-                translated("the primary of the database is {1}, and {0} may not have the archive. Leave {1} in the "
-                           "topology, and run config-center failover database with --to {0} for a replica, or else "
-                           "with --move-to {0}. To deploy anyway, use --no-check",
-                           database->primary, before->database->primary));
+    return fail(
+        Code::conflict,
+        translated("the primary of the database is {1}, and {0} may not have the archive. Leave {1} in the "
+                   "topology, and run config-center deploy failover database with --to {0} for a replica, or else "
+                   "with --move-to {0}. To deploy anyway, use --no-check",
+                   database->primary, before->database->primary));
   }
   return {};
 }

@@ -11,11 +11,9 @@
 #include "cli/servers/deploy/deployment_output.h"
 #include "cli/servers/deploy/installation.h"
 #include "cli/servers/deploy/topology_file.h"
-#include "cli/servers/node/node_settings.h"
 #include "cli/session.h"
 #include "cli/terminal.h"
 #include "cli/translated.h"
-#include "server/node/maintenance.h"
 
 namespace cc::cli {
 namespace {
@@ -26,43 +24,11 @@ constexpr std::string_view kName = "maintenance";  // name in the deployment rec
 
 struct MaintenanceOptions {
   std::string file = "topology.yaml";
-  std::shared_ptr<NodeOptions> node = std::make_shared<NodeOptions>();
   std::vector<std::string> tasks;
   std::string calendar = "Sun 03:00", to;
 
-  bool of_node() const { return !node->config.empty() || !node->flags.empty(); }
   bool has(std::string_view task) const { return tasks.empty() || deploy::is_among(task, tasks); }
 };
-
-// --- data folder of a node ---
-
-Result<> node_maintenance(Session& session, const MaintenanceOptions& options) {
-  TRY(const node::Settings settings, node_settings(*options.node));
-  const SystemClock clock;
-  TRY(node::MaintenanceResult found, node::preview_maintenance(settings, clock.wall()));
-  const bool gives_back = found.before.has_much_unused();
-  if (!session.dry_run) {
-    TRY(found, node::maintain_data_folder(settings, clock.wall(), {}));
-  }
-  boost::json::array removed;
-  std::string text =
-      translated("state: {}, of which {} unused\n", format_size(found.after.bytes), format_size(found.after.unused));
-  if (session.dry_run && gives_back) text += translated("  unused space will be released\n");
-  for (const node::Leftover& each : found.removed) {
-    removed.push_back({{"path", each.path.string()}, {"bytes", each.bytes}, {"why", deploy::in_english(each.why)}});
-    const std::string path = each.path.string(), size = format_size(each.bytes), why = translated_phrase(each.why);
-    text += session.dry_run ? translated("would remove {} ({}, {})\n", path, size, why)
-                            : translated("removed {} ({}, {})\n", path, size, why);
-  }
-  return session.print({{"dry_run", session.dry_run},
-                        {"due", session.dry_run && (gives_back || !found.removed.empty())},
-                        {"state_bytes", found.after.bytes},
-                        {"unused_bytes", found.after.unused},
-                        {"removed", removed}},
-                       [&] { return text; });
-}
-
-// --- an installation ---
 
 deploy::Stages databases_and_cleaning(const Installation& installation, const MaintenanceOptions& options,
                                       const deploy::Run& run) {
@@ -106,7 +72,7 @@ std::string text_of(const std::vector<deploy::Outcome>& outcomes) {
   return text;
 }
 
-Result<> installation_maintenance(Session& session, const MaintenanceOptions& options) {
+Result<> run_maintenance(Session& session, const MaintenanceOptions& options) {
   TRY(const Installation installation, open_reachable_installation(session, options.file));
   TRY(const deploy::Record last, installation.records.last_good());
   if (session.output == Output::table && options.has("databases") &&
@@ -146,10 +112,6 @@ Result<> installation_maintenance(Session& session, const MaintenanceOptions& op
   return hosts.empty() ? Result<>() : verify_installation(session, installation);
 }
 
-Result<> run_maintenance(Session& session, const MaintenanceOptions& options) {
-  return options.of_node() ? node_maintenance(session, options) : installation_maintenance(session, options);
-}
-
 Result<> maintenance_status(Session& session, const MaintenanceOptions& options) {
   TRY(const Installation installation, open_reachable_installation(session, options.file));
   TRYV(installation.records.last_good());
@@ -181,7 +143,7 @@ Result<> maintenance_schedule(Session& session, const MaintenanceOptions& option
   const std::string unit = fmt::format("config-center-maintenance-{}", topology.name);
   const std::string service = fmt::format(
       "[Unit]\nDescription=Maintenance of the config-center installation {}\n\n"
-      "[Service]\nType=oneshot\nWorkingDirectory={}\nExecStart={} maintenance run --yes --topology {}\n",
+      "[Service]\nType=oneshot\nWorkingDirectory={}\nExecStart={} deploy maintenance run --yes --topology {}\n",
       topology.name, file.parent_path().string(), program.string(), file.string());
   const std::string timer = fmt::format(
       "[Unit]\nDescription=Maintenance of the config-center installation {}\n\n"
@@ -204,10 +166,11 @@ Result<> maintenance_schedule(Session& session, const MaintenanceOptions& option
 
 }  // namespace
 
-void add_maintenance(CLI::App& root, Session& session) {
+void add_maintenance(CLI::App& parent, Session& session) {
   auto options = std::make_shared<MaintenanceOptions>();
-  CLI::App* group = add_command(root, "maintenance", "Maintenance of an installation or a node")->require_subcommand(1);
-  group->footer(examples({"config-center maintenance status", "config-center maintenance run --dry-run"}));
+  CLI::App* group = add_command(parent, "maintenance", "Maintenance of an installation")->require_subcommand(1);
+  group->footer(
+      examples({"config-center deploy maintenance status", "config-center deploy maintenance run --dry-run"}));
   const auto add_tasks = [&](CLI::App& command) {
     command.add_option("--only", options->tasks, "Only these")
         ->delimiter(',')
@@ -219,18 +182,18 @@ void add_maintenance(CLI::App& root, Session& session) {
       *group, "run", "Verify, maintain the databases, clean up, and apply security updates, one host at a time");
   add_topology_option(*command, options->file);
   add_tasks(*command);
-  add_node_options(*command, options->node);
   add_dry_run(*command, session);
   add_yes(*command, session);
-  command->footer(examples({"config-center maintenance run", "config-center maintenance run --only status,databases",
-                            "config-center maintenance run --dry-run -o json",
-                            "config-center maintenance run --data-dir ./data   # of one node, here"}));
+  command->footer(
+      examples({"config-center deploy maintenance run", "config-center deploy maintenance run --only status,databases",
+                "config-center deploy maintenance run --dry-run -o json"}));
   on_run(*command, session, [&session, options] { return run_maintenance(session, *options); });
 
   command = add_command(*group, "status", "Show pending tasks, and the last maintenance");
   add_topology_option(*command, options->file);
   add_tasks(*command);
-  command->footer(examples({"config-center maintenance status", "config-center maintenance status -o json"}));
+  command->footer(
+      examples({"config-center deploy maintenance status", "config-center deploy maintenance status -o json"}));
   on_run(*command, session, [&session, options] { return maintenance_status(session, *options); });
 
   command = add_command(*group, "schedule", "Write systemd units for scheduled maintenance, on the operator's machine");
@@ -239,8 +202,9 @@ void add_maintenance(CLI::App& root, Session& session) {
       ->add_option("--calendar", options->calendar, "Schedule in the format of systemd.time(7); default: \"Sun 03:00\"")
       ->type_name("WHEN");
   command->add_option("--to", options->to, "Folder for both files; default: print them")->type_name("DIR");
-  command->footer(examples({"config-center maintenance schedule",
-                            "config-center maintenance schedule --calendar 'Mon 02:30' --to /etc/systemd/system"}));
+  command->footer(
+      examples({"config-center deploy maintenance schedule",
+                "config-center deploy maintenance schedule --calendar 'Mon 02:30' --to /etc/systemd/system"}));
   on_run(*command, session, [&session, options] { return maintenance_schedule(session, *options); });
 }
 

@@ -37,7 +37,8 @@ void add_monitoring_check(CLI::App& group, Session& session) {
   auto file = std::make_shared<std::string>("topology.yaml");
   CLI::App* command = add_command(group, "check", "Validate the files of monitoring with promtool and amtool");
   add_topology_option(*command, *file);
-  command->footer(examples({"config-center monitoring check", "config-center monitoring check -t prod.yaml -o json"}));
+  command->footer(examples(
+      {"config-center deploy monitoring check", "config-center deploy monitoring check -t prod.yaml -o json"}));
   on_run(*command, session, [&session, file] { return check_monitoring(session, *file); });
 }
 

@@ -78,9 +78,9 @@ void add_monitoring_query(CLI::App& group, Session& session) {
   add_topology_option(*command, query->file);
   command->add_option("--prometheus", query->url, "Address of a Prometheus, instead of the topology's")
       ->type_name("URL");
-  command->footer(
-      examples({"config-center monitoring query ALERTS", "config-center monitoring query 'up == 0' -t prod.yaml",
-                "config-center monitoring query config_center_watchers --prometheus http://127.0.0.1:9090"}));
+  command->footer(examples(
+      {"config-center deploy monitoring query ALERTS", "config-center deploy monitoring query 'up == 0' -t prod.yaml",
+       "config-center deploy monitoring query config_center_watchers --prometheus http://127.0.0.1:9090"}));
   on_run(*command, session, [&session, query] { return query_prometheus(session, *query); });
 }
 

@@ -75,10 +75,10 @@ void add_monitoring_routes(CLI::App& group, Session& session) {
   add_topology_option(*command, options->file);
   command->add_option("--settings", options->settings, "An alertmanager.yml, instead of the topology's")
       ->type_name("FILE");
-  command->footer(
-      examples({"config-center monitoring routes severity=critical job=postgres",
-                "config-center monitoring routes alertname=ConfigCenterNodeDown host=app1 -t prod.yaml",
-                "config-center monitoring routes severity=warning --settings /etc/prometheus/alertmanager.yml"}));
+  command->footer(examples(
+      {"config-center deploy monitoring routes severity=critical job=postgres",
+       "config-center deploy monitoring routes alertname=ConfigCenterNodeDown host=app1 -t prod.yaml",
+       "config-center deploy monitoring routes severity=warning --settings /etc/prometheus/alertmanager.yml"}));
   on_run(*command, session, [&session, options] { return routes(session, *options); });
 }
 

@@ -60,10 +60,11 @@ Result<> must_be_for(MonitoringClient& alertmanager, const deploy::TestAlert& al
     for (const auto& receiver : each.at("receivers").as_array())
       accepted_by.emplace_back(receiver.at("name").as_string());
   if (accepted_by == std::vector{alert.receiver}) return {};
-  return fail(Code::conflict,
-              translated("the routes of this Alertmanager send the test alert to \"{}\": add a route with the matchers "
-                         "alertname=\"{}\" and receiver=\"{}\", as in the output of config-center monitoring render",
-                         list_text(accepted_by), deploy::kTestAlert, alert.receiver));
+  return fail(
+      Code::conflict,
+      translated("the routes of this Alertmanager send the test alert to \"{}\": add a route with the matchers "
+                 "alertname=\"{}\" and receiver=\"{}\", as in the output of config-center deploy monitoring render",
+                 list_text(accepted_by), deploy::kTestAlert, alert.receiver));
 }
 
 // Waits until all integrations have delivered the notification.
@@ -132,9 +133,9 @@ void add_monitoring_test_alert(CLI::App& group, Session& session) {
   command->add_option("--alertmanager", test->url, "Address of an Alertmanager, instead of the topology's")
       ->type_name("URL");
   command->add_option("--timeout", test->timeout, "Maximum time to wait")->capture_default_str()->type_name("DURATION");
-  command->footer(examples({"config-center monitoring test-alert operators",
-                            "config-center monitoring test-alert on-call -t prod.yaml -o json",
-                            "config-center monitoring test-alert chat --alertmanager http://127.0.0.1:9093"}));
+  command->footer(examples({"config-center deploy monitoring test-alert operators",
+                            "config-center deploy monitoring test-alert on-call -t prod.yaml -o json",
+                            "config-center deploy monitoring test-alert chat --alertmanager http://127.0.0.1:9093"}));
   on_run(*command, session, [&session, test] { return test_alert(session, *test); });
 }
 

@@ -203,10 +203,10 @@ Result<> run_playground(Session& session, const PlaygroundOptions& options) {
 
 }  // namespace
 
-void add_playground(CLI::App& root, Session& session) {
+void add_playground(CLI::App& group, Session& session) {
   auto options = std::make_shared<PlaygroundOptions>();
   CLI::App* command = add_command(
-      root, "playground", "Run a complete installation on this machine until Ctrl-C; needs neither root nor systemd");
+      group, "playground", "Run a complete installation on this machine until Ctrl-C; needs neither root nor systemd");
   command->add_option("--nodes", options->nodes, "Number of nodes: 1, 3, 5, 7 or 9")->type_name("N [3]");
   command->add_flag("--full", options->full,
                     "Also run HAProxy, PostgreSQL, Redis with Sentinels, Prometheus and Alertmanager; exporters and "
@@ -216,10 +216,11 @@ void add_playground(CLI::App& root, Session& session) {
       ->check(between(1024, 65000))
       ->type_name("PORT");
   command->add_option("--folder", options->folder, "Folder that keeps all data for the next start")->type_name("DIR");
-  command->footer(examples({"config-center playground                            three nodes on free ports",
-                            "config-center playground --full --port-base 20000   all of an installation",
-                            "config-center playground --full --folder ./play     kept, and continued",
-                            "config-center playground --nodes 1 -o json          prints its addresses for programs"}));
+  command->footer(
+      examples({"config-center deploy playground                            three nodes on free ports",
+                "config-center deploy playground --full --port-base 20000   all of an installation",
+                "config-center deploy playground --full --folder ./play     kept, and continued",
+                "config-center deploy playground --nodes 1 -o json          prints its addresses for programs"}));
   on_run(*command, session, [&session, options] { return run_playground(session, *options); });
 }
 

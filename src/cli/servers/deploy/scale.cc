@@ -37,12 +37,12 @@ Result<> scale(Session& session, const ScaleOptions& options, bool out) {
 
 }  // namespace
 
-void add_scale(CLI::App& root, Session& session) {
+void add_scale(CLI::App& parent, Session& session) {
   auto options = std::make_shared<ScaleOptions>();
   CLI::App* group =
-      add_command(root, "scale", "Add nodes or replicas to an installation, or remove them")->require_subcommand(1);
-  group->footer(
-      examples({"config-center scale out --host app4,app5", "config-center scale in --component database --host db3"}));
+      add_command(parent, "scale", "Add nodes or replicas to an installation, or remove them")->require_subcommand(1);
+  group->footer(examples({"config-center deploy scale out --host app4,app5",
+                          "config-center deploy scale in --component database --host db3"}));
   for (const bool out : {true, false}) {
     CLI::App* command = add_command(*group, out ? "out" : "in",
                                     out ? "Add hosts that are listed under hosts in the topology"
@@ -60,10 +60,10 @@ void add_scale(CLI::App& root, Session& session) {
         ->type_name("NAME");
     add_topology_option(*command, options->file);
     if (!out) add_yes(*command, session);
-    command->footer(out ? examples({"config-center scale out --host app4,app5",
-                                    "config-center scale out --component database --host db4"})
-                        : examples({"config-center scale in --host app4,app5",
-                                    "config-center scale in --component cache --host cache2"}));
+    command->footer(out ? examples({"config-center deploy scale out --host app4,app5",
+                                    "config-center deploy scale out --component database --host db4"})
+                        : examples({"config-center deploy scale in --host app4,app5",
+                                    "config-center deploy scale in --component cache --host cache2"}));
     on_run(*command, session, [&session, options, out] { return scale(session, *options, out); });
   }
 }

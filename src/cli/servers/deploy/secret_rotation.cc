@@ -100,7 +100,7 @@ Result<bool> advance_rotation(Session& session, const Installation& deployed, co
       !sites.empty() && (is_under_way(raft) || is_under_way(jwt))) {
     return fail(Code::unavailable,
                 translated("the rest is deployed, but the change of secrets waits for these sites: {}. The old and the "
-                           "new secrets are valid until config-center deploy reaches them",
+                           "new secrets are valid until config-center deploy apply reaches them",
                            list_text(sites)));
   }
   // Another command may have gone to a phase that these nodes do not have yet.
@@ -116,7 +116,7 @@ Result<bool> advance_rotation(Session& session, const Installation& deployed, co
     TRY(const Wall until, jwt.waits_until());
     session.add_notice(translated(
         "the previous security.jwt_secret is still accepted, so that nobody is logged out. To remove it, run "
-        "config-center deploy after {}, or now with --end-sessions",
+        "config-center deploy apply after {}, or now with --end-sessions",
         format_time(until)));
   }
   return false;

@@ -1,4 +1,4 @@
-// `deploy --rotate`: leads the secrets of the nodes through the phases of deploy::SecretRotation.
+// `deploy apply --rotate`: leads the secrets of the nodes through the phases of deploy::SecretRotation.
 #pragma once
 
 #include <string>

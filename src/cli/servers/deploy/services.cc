@@ -162,34 +162,38 @@ CLI::App* add(CLI::App& root, const std::string& name, const std::string& what, 
 
 }  // namespace
 
-void add_services(CLI::App& root, Session& session) {
+void add_services(CLI::App& group, Session& session) {
   auto options = std::make_shared<ServicesOptions>();
-  CLI::App* command = add(root, "status", "Show whether the services of an installation run and are ready", *options);
-  command->footer(examples({"config-center status", "config-center status --component app,database -o json"}));
+  CLI::App* command = add(group, "status", "Show whether the services of an installation run and are ready", *options);
+  command->footer(
+      examples({"config-center deploy status", "config-center deploy status --component app,database -o json"}));
   on_run(*command, session, [&session, options] { return services_status(session, *options); });
 
-  command = add(root, "start", "Start services of an installation in the order of their dependencies", *options);
-  command->footer(examples({"config-center start", "config-center start --host app1"}));
+  command = add(group, "start", "Start services of an installation in the order of their dependencies", *options);
+  command->footer(examples({"config-center deploy start", "config-center deploy start --host app1"}));
   on_run(*command, session, [&session, options] { return change(session, *options, Change::start); });
 
-  command = add(root, "stop", "Stop services of an installation, in reverse order", *options);
+  command = add(group, "stop", "Stop services of an installation, in reverse order", *options);
   add_yes(*command, session);
-  command->footer(examples({"config-center stop --yes", "config-center stop --component app --host app1"}));
+  command->footer(
+      examples({"config-center deploy stop --yes", "config-center deploy stop --component app --host app1"}));
   on_run(*command, session, [&session, options] { return change(session, *options, Change::stop); });
 
-  command = add(root, "restart", "Restart services of an installation, one host after the other", *options);
-  command->footer(examples({"config-center restart --component app", "config-center restart --host lb1"}));
+  command = add(group, "restart", "Restart services of an installation, one host after the other", *options);
+  command->footer(
+      examples({"config-center deploy restart --component app", "config-center deploy restart --host lb1"}));
   on_run(*command, session, [&session, options] { return change(session, *options, Change::restart); });
 
-  command = add(root, "reload", "Reload the settings and certificates of services without a restart", *options);
-  command->footer(examples({"config-center reload --component app", "config-center reload --host lb1"}));
+  command = add(group, "reload", "Reload the settings and certificates of services without a restart", *options);
+  command->footer(examples({"config-center deploy reload --component app", "config-center deploy reload --host lb1"}));
   on_run(*command, session, [&session, options] { return change(session, *options, Change::reload); });
 
-  command = add(root, "logs", "Print the newest lines of the logs of an installation's services", *options);
+  command = add(group, "logs", "Print the newest lines of the logs of an installation's services", *options);
   command->add_option("-n,--lines", options->lines, "Number of lines for each service")
       ->check(positive())
       ->capture_default_str();
-  command->footer(examples({"config-center logs --component app", "config-center logs --host db1 -n 200"}));
+  command->footer(
+      examples({"config-center deploy logs --component app", "config-center deploy logs --host db1 -n 200"}));
   on_run(*command, session, [options] { return logs(*options); });
 }
 

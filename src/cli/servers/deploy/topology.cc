@@ -82,7 +82,8 @@ Result<> init(Session& session, const TopologyOptions& options) {
   }
   TRYV(write_file(options.file, text));
   return session.print({{"file", options.file}, {"template", options.from}}, [&] {
-    return translated("wrote {0}; add your hosts, then run: config-center topology check -t {0}\n", options.file);
+    return translated("wrote {0}; add your hosts, then run: config-center deploy topology check -t {0}\n",
+                      options.file);
   });
 }
 
@@ -141,30 +142,32 @@ CLI::App* add_with_file(CLI::App& group, const std::string& name, const std::str
 
 }  // namespace
 
-void add_topology(CLI::App& root, Session& session) {
+void add_topology(CLI::App& parent, Session& session) {
   auto options = std::make_shared<TopologyOptions>();
-  CLI::App* group =
-      add_command(root, "topology", "Create and check the file that describes an installation")->require_subcommand(1);
-  group->footer(examples({"config-center topology init --template three", "config-center topology check"}));
+  CLI::App* group = add_command(parent, "topology", "Create and check the file that describes an installation")
+                        ->require_subcommand(1);
+  group->footer(
+      examples({"config-center deploy topology init --template three", "config-center deploy topology check"}));
 
   CLI::App* command = add_with_file(*group, "init", "Create a topology from an example", *options);
   command->add_option("--template", options->from, "Which one")
       ->check(one_of({"single", "three", "full", "sites"}))
       ->capture_default_str()
       ->type_name("NAME");
-  command->footer(examples({"config-center topology init", "config-center topology init --template three",
-                            "config-center topology init --template single -t -"}));
+  command->footer(examples({"config-center deploy topology init", "config-center deploy topology init --template three",
+                            "config-center deploy topology init --template single -t -"}));
   on_run(*command, session, [&session, options] { return init(session, *options); });
 
   command =
       add_with_file(*group, "check", "Validate a topology, and show which components run on which hosts", *options);
-  command->footer(examples({"config-center topology check", "config-center topology check -t prod.yaml -o json"}));
+  command->footer(
+      examples({"config-center deploy topology check", "config-center deploy topology check -t prod.yaml -o json"}));
   on_run(*command, session, [&session, options] { return check_topology(session, *options); });
 
   command = add_with_file(*group, "render", "Write the files of each host to a local folder", *options);
   command->add_option("folder", options->folder, "Where")->required()->type_name("FOLDER");
-  command->footer(
-      examples({"config-center topology render ./rendered", "config-center topology render ./rendered -t prod.yaml"}));
+  command->footer(examples({"config-center deploy topology render ./rendered",
+                            "config-center deploy topology render ./rendered -t prod.yaml"}));
   on_run(*command, session, [&session, options] { return render(session, *options); });
 }
 

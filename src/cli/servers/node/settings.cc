@@ -97,34 +97,37 @@ Result<> reference(Session& session) {
 
 }  // namespace
 
-void add_config(CLI::App& root, Session& session) {
-  CLI::App* group = add_command(root, "config", "Check and show the settings of a node")->require_subcommand(1);
-  group->footer(examples({"config-center config check /etc/config-center/config.yaml", "config-center config show"}));
+void add_settings(CLI::App& parent, Session& session) {
+  CLI::App* group = add_command(parent, "settings", "Check and show the settings of a node")->require_subcommand(1);
+  group->footer(examples(
+      {"config-center node settings check /etc/config-center/config.yaml", "config-center node settings show"}));
   auto file = std::make_shared<std::string>();
   const std::string meaning = "Settings file; default: CONFIG_PATH, or only the environment";
 
   CLI::App* check_command = add_command(*group, "check", "Validate a settings file");
   check_command->add_option("file,--config", *file, meaning)->type_name("FILE");
-  check_command->footer(examples({"config-center config check /etc/config-center/config.yaml",
-                                  "APP_ENV=production config-center config check config.yaml"}));
+  check_command->footer(examples({"config-center node settings check /etc/config-center/config.yaml",
+                                  "APP_ENV=production config-center node settings check config.yaml"}));
   on_run(*check_command, session, [&session, file] { return check_settings(session, *file); });
 
   CLI::App* connect_command =
       add_command(*group, "connect", "Test the login and the permissions at PostgreSQL and Redis; changes nothing");
   connect_command->add_option("file,--config", *file, meaning)->type_name("FILE");
-  connect_command->footer(examples(
-      {"config-center config connect /etc/config-center/config.yaml", "config-center config connect -o json"}));
+  connect_command->footer(examples({"config-center node settings connect /etc/config-center/config.yaml",
+                                    "config-center node settings connect -o json"}));
   on_run(*connect_command, session, [&session, file] { return connect_to_servers(session, *file); });
 
   CLI::App* show_command =
       add_command(*group, "show", "Print the effective settings as YAML with their sources; secrets are masked");
   show_command->add_option("file,--config", *file, meaning)->type_name("FILE");
-  show_command->footer(examples({"config-center config show", "config-center config show config.yaml | grep port"}));
+  show_command->footer(
+      examples({"config-center node settings show", "config-center node settings show config.yaml | grep port"}));
   on_run(*show_command, session, [&session, file] { return show_settings(session, *file); });
 
   CLI::App* reference_command =
       add_command(*group, "reference", "Print every setting with its default and meaning, as Markdown");
-  reference_command->footer(examples({"config-center config reference", "config-center config reference -o json"}));
+  reference_command->footer(
+      examples({"config-center node settings reference", "config-center node settings reference -o json"}));
   on_run(*reference_command, session, [&session] { return reference(session); });
 }
 

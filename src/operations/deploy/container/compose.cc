@@ -278,7 +278,7 @@ class Composer {
     services += sentinels();
     services += monitoring();
     std::string out =
-        "# Made by: config-center container compose\n"
+        "# Made by: config-center deploy container compose\n"
         "# Edit .env, create the secret files with the commands in it, and run: docker compose up -d --wait\n";
     out += fmt::format("name: {}\n", lower_name(topology_.name));
     out += kHead;

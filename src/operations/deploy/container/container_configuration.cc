@@ -24,7 +24,7 @@ std::string filled(std::string_view text, std::string_view place, std::string_vi
 
 // --- HAProxy ---
 
-constexpr std::string_view kHaproxy = R"(# Made by: config-center container write
+constexpr std::string_view kHaproxy = R"(# Made by: config-center deploy container write
 global
     log stdout format raw local0
     maxconn 8000
@@ -79,15 +79,16 @@ std::string postgres(const Topology& topology, const Services& services) {
     server.replicas.push_back(replication_slot(services.databases[i].host));
   if (topology.security.tls.enabled)
     server.tls = TlsPaths{.certificate = std::string(kContainerCertificate), .key = "/tmp/tls.key"};
-  return "# Made by: config-center container write\nhba_file = '/config/pg_hba.conf'\n" + postgres_settings(server);
+  return "# Made by: config-center deploy container write\nhba_file = '/config/pg_hba.conf'\n" +
+         postgres_settings(server);
 }
 
 // The user postgres can only log in through the local socket.
 std::string access(const Topology& topology, bool replicated) {
   const std::string_view host = topology.security.tls.enabled ? "hostssl" : "host";
   std::string out = fmt::format(
-      "# Made by: config-center container write\nlocal all postgres peer\n{} \"{}\" \"{}\" all scram-sha-256\n", host,
-      topology.database->database, topology.database->username);
+      "# Made by: config-center deploy container write\nlocal all postgres peer\n{} \"{}\" \"{}\" all scram-sha-256\n",
+      host, topology.database->database, topology.database->username);
   if (replicated) out += fmt::format("{} replication replicator all scram-sha-256\n", host);
   return out;
 }
@@ -97,7 +98,7 @@ std::string access(const Topology& topology, bool replicated) {
 std::string first_statements(const Topology& topology, const Services& services) {
   const Database& database = *topology.database;
   std::string out = fmt::format(
-      "-- Made by: config-center container write\n-- Run once, at the first start of the primary.\n"
+      "-- Made by: config-center deploy container write\n-- Run once, at the first start of the primary.\n"
       "SET synchronous_commit = local;\n"
       "\\set password `cat /run/secrets/database_password`\n"
       "CREATE ROLE \"{1}\" LOGIN PASSWORD :'password';\n"
@@ -121,13 +122,13 @@ cat /run/secrets/tls.pem.key > /tmp/tls.key
 )~";
 
 constexpr std::string_view kPrimary = R"~(#!/bin/bash
-# Made by: config-center container write
+# Made by: config-center deploy container write
 set -euo pipefail
 {key}exec docker-entrypoint.sh "$@"
 )~";
 
 constexpr std::string_view kReplica = R"~(#!/bin/bash
-# Made by: config-center container write
+# Made by: config-center deploy container write
 # A replica begins as a copy of the primary. The copy is taken for the data when it is whole, and not before.
 set -euo pipefail
 umask 077
@@ -159,15 +160,15 @@ std::string port_of_redis(const Topology& topology, Port port) {
   const std::string certificate(kContainerCertificate);
   if (speaks_tls(topology, *topology.cache))
     tls = TlsPaths{.certificate = certificate, .key = certificate + ".key", .ca = certificate};
-  return "# Made by: config-center container write\n" + redis_port_settings(port, tls);
+  return "# Made by: config-center deploy container write\n" + redis_port_settings(port, tls);
 }
 
 std::string redis(const Cache& cache) {
-  return "# Made by: config-center container write\n" + redis_text(redis_data_settings(cache));
+  return "# Made by: config-center deploy container write\n" + redis_text(redis_data_settings(cache));
 }
 
 constexpr std::string_view kRedisStart = R"~(#!/bin/sh
-# Made by: config-center container write
+# Made by: config-center deploy container write
 # Redis rewrites its file when another server becomes the primary, so the file is created once, in the volume.
 set -eu
 umask 077
@@ -195,7 +196,7 @@ std::string redis_script(const Cache& cache) {
 }
 
 constexpr std::string_view kSentinelStart = R"~(#!/bin/sh
-# Made by: config-center container write
+# Made by: config-center deploy container write
 # A Sentinel rewrites its file, so the file is created once, in the volume.
 set -eu
 umask 077
@@ -244,7 +245,7 @@ std::string scraped(const Monitoring::Target& target) {
 
 std::string prometheus(const Topology& topology, const Services& services) {
   std::string out = fmt::format(
-      "# Made by: config-center container write\n"
+      "# Made by: config-center deploy container write\n"
       "global:\n"
       "  scrape_interval: {0}\n"
       "  evaluation_interval: {0}\n"

@@ -28,7 +28,7 @@ Services services_of(const Topology& topology);
 // Files with one secret each, which the services read. The user creates them.
 std::vector<std::string> secrets_of(const Topology& topology);
 
-// The secrets and local files in the settings of the nodes. `container write` puts them into kNodeFilesFolder.
+// The secrets and local files in the settings of the nodes. `deploy container write` puts them into kNodeFilesFolder.
 inline constexpr std::string_view kNodeFilesFolder = "node-files";
 struct ContainerNodeSettings {
   NodeSettings settings;        // with the paths of the files in the container

@@ -62,7 +62,7 @@ TEST(Container, FullInstallationMatchesTheGoldenFiles) {
 TEST(Container, UsesHealthCheckAndBaseImageOfTheTopology) {
   Topology topology = one_node();
   topology.container.base_image = "debian:trixie-slim";
-  topology.container.health_check = {.command = {"/app/config-center health"},
+  topology.container.health_check = {.command = {"/app/config-center node health"},
                                      .interval = std::chrono::seconds(10),
                                      .timeout = std::chrono::milliseconds(1'500),
                                      .retries = 2};
@@ -73,7 +73,7 @@ TEST(Container, UsesHealthCheckAndBaseImageOfTheTopology) {
 
 TEST(Container, HasTheDockerfileOfTheRepository) {
   EXPECT_EQ(dockerfile(one_node()),
-            "# Made by: config-center container dockerfile\n" + read_file(CC_SOURCE_DIR "/Dockerfile").value());
+            "# Made by: config-center deploy container dockerfile\n" + read_file(CC_SOURCE_DIR "/Dockerfile").value());
 }
 
 TEST(Container, AddsAnotherDataFolderToTheImage) {
@@ -86,9 +86,9 @@ TEST(Container, AddsAnotherDataFolderToTheImage) {
 
 TEST(Container, RunsAHealthCheckWithShellSyntaxInAShell) {
   Topology topology = one_node();
-  topology.container.health_check.command = {"test \"$(date +%u)\" = 7 || /app/config-center health"};
+  topology.container.health_check.command = {"test \"$(date +%u)\" = 7 || /app/config-center node health"};
   EXPECT_THAT(compose_file(topology),
-              HasSubstr(R"(test: ["CMD-SHELL", "test \"$$(date +%u)\" = 7 || /app/config-center health"])"));
+              HasSubstr(R"(test: ["CMD-SHELL", "test \"$$(date +%u)\" = 7 || /app/config-center node health"])"));
 }
 
 TEST(Container, RunsAHealthCheckThatIsAListWithoutAShell) {

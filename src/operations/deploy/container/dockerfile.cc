@@ -9,7 +9,8 @@ namespace cc::deploy {
 
 std::string dockerfile(const Topology& topology) {
   constexpr std::string_view kBaseImage = "\nARG BASE_IMAGE=", kDataInImage = "/var/lib/config-center";
-  std::string out = fmt::format("# Made by: config-center container dockerfile\n{}", embedded::dockerfile[0].second);
+  std::string out =
+      fmt::format("# Made by: config-center deploy container dockerfile\n{}", embedded::dockerfile[0].second);
   const std::size_t value = out.find(kBaseImage) + kBaseImage.size();
   out.replace(value, out.find('\n', value) - value, topology.container.base_image);
   if (topology.app.data_dir == kDataInImage) return out;

@@ -221,7 +221,7 @@ std::string yaml_member(std::string_view indent, std::string_view name, std::str
 std::string settings_text(const NodeSettings& settings) {
   std::string text = header_comment(
       "Own settings go into components.app.settings of topology.yaml, those of one host into host_settings.\n"
-      "# What there is: config-center config reference. What is in force: config-center config show " +
+      "# What there is: config-center node settings reference. What is in force: config-center node settings show " +
       std::string(kServiceSettings));
   for (const auto& [name, value] : settings) {
     if (!name.contains('.')) text += yaml_member("", name, name, value);
@@ -415,7 +415,7 @@ RenderedFiles app_files(const Topology& topology, const Secrets& secrets, const 
                    .content = settings_text(named),
                    .mode = 0640,
                    .owner = std::string(kServiceUser),
-                   .validator = fmt::format("{} config check {{}}", kBinary)});
+                   .validator = fmt::format("{} node settings check {{}}", kBinary)});
   files.push_back({.path = "/etc/systemd/system/config-center.service", .content = unit(topology, named)});
   return files;
 }

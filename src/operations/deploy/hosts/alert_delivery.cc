@@ -33,7 +33,7 @@ std::string to_json(const TestAlert& alert) {
   if (!alert.installation.empty()) labels["installation"] = alert.installation;
   const boost::json::object annotations{
       {"summary", fmt::format("Test: alerts reach {}", alert.receiver)},
-      {"description", "This is a test by config-center monitoring test-alert. No action is needed."}};
+      {"description", "This is a test by config-center deploy monitoring test-alert. No action is needed."}};
   return boost::json::serialize(boost::json::array{boost::json::object{{"labels", std::move(labels)},
                                                                        {"annotations", annotations},
                                                                        {"startsAt", format_time(alert.at)},

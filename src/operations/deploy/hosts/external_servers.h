@@ -13,9 +13,9 @@
 
 namespace cc::deploy {
 
-// For `check`: whether the node on `host` has its files, reaches the servers, and may log in and write there. The login
-// needs our program. If the host does not have it yet, `own_program` tests it from this machine, where that is
-// possible. Empty for a host without a node.
+// For `deploy check`: whether the node on `host` has its files, reaches the servers, and may log in and write there.
+// The login needs our program. If the host does not have it yet, `own_program` tests it from this machine, where that
+// is possible. Empty for a host without a node.
 std::vector<CheckResult> check_external(const Hosts& hosts, const Host& host, const LocalFiles& local,
                                         const Path& own_program);
 
@@ -23,7 +23,7 @@ std::vector<CheckResult> check_external(const Hosts& hosts, const Host& host, co
 // has changed, a later stage restarts its node. `program`: of the new release.
 Stage external_stage(const Topology& topology, const LocalFiles& local, const std::string& program);
 
-// For `verify`: the login of each node.
+// For `deploy verify`: the login of each node.
 std::vector<Probe> external_probes(const Topology& topology, const LocalFiles& local);
 
 }  // namespace cc::deploy

@@ -59,7 +59,7 @@ std::vector<std::string> hosts_that_need(const Topology& topology, const Host& h
     all.erase(std::ranges::unique(all).begin(), all.end());
     return all;
   };
-  // `verify` uses all ports for clients from the host of a node.
+  // `deploy verify` uses all ports for clients from the host of a node.
   if (port.for_clients) return place.starts_with("components.app.") ? together({balancers, nodes}) : nodes;
   if (place == "components.app.raft_port") return all_nodes(topology);
   if (place == "components.database.port") return together({nodes, databases});

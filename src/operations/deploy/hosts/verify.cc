@@ -127,7 +127,7 @@ std::vector<std::string> balancer_addresses(const Topology& topology) {
   return all;
 }
 
-// Runs `config-center probe` with the settings of a node.
+// Runs `config-center cluster probe` with the settings of a node.
 Probe entry_points(const Topology& topology) {
   const std::string& host = topology.app.hosts.front();
   std::vector<std::string> balancers = balancer_addresses(topology), urls;

@@ -120,7 +120,7 @@ restore_data() {
   local output
   install -d -m 0700 "$run"
   [[ -z "$since" ]] || take_upload "$since"
-  output=$(as_node "$target_binary" restore "$file" ${since:+--since "$since"} --peers "$members" --replace --yes -o json)
+  output=$(as_node "$target_binary" backup restore "$file" ${since:+--since "$since"} --peers "$members" --replace --yes -o json)
   printf %s "$output" | sed -n 's/.*"aside": *"\([^"]*\)".*/\1/p' >"$run/aside"
   [[ -s "$run/aside" ]] || die previous_data_not_named output="$output"
   rm -f "$file" ${since:+"$since"}

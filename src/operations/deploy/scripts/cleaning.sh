@@ -9,7 +9,7 @@ leftovers() {
   # The current release and the two newest others stay.
   find "$program_folder/releases" -mindepth 1 -maxdepth 1 -printf '%T@ %p\n' 2>/dev/null | sort -rn | cut -d' ' -f2- |
     grep -vxF "$(readlink -f "$program_folder/current")" | tail -n +3
-  # The ten newest runs stay, and all that have replaced files: `destroy` restores the oldest copy of each.
+  # The ten newest runs stay, and all that have replaced files: `deploy destroy` restores the oldest copy of each.
   for number in $(find "$kept/runs" -mindepth 1 -maxdepth 1 -printf '%f\n' 2>/dev/null | grep -x '[0-9]*' | sort -rn | tail -n +11); do
     [[ -n "$(find "$kept/runs/$number" -name '*.written' -print -quit)" ]] || echo "$kept/runs/$number"
   done

@@ -7,7 +7,7 @@ say() {
   printf '\x1e%s\x1d\n' "$*"
 }
 
-# pending PHRASE [FIELD=VALUE]…: ends a check whose step is not done. `plan` shows the message.
+# pending PHRASE [FIELD=VALUE]…: ends a check whose step is not done. `deploy plan` shows the message.
 pending() {
   say "$@"
   exit 1

@@ -1,5 +1,5 @@
 #!/bin/bash
-# Prints the state of a host for `config-center diagnose`. A command that fails is part of the result.
+# Prints the state of a host for `config-center deploy diagnose`. A command that fails is part of the result.
 source http.sh
 
 show_command() {

@@ -1,5 +1,5 @@
 #!/bin/bash
-# Breaks and repairs the systemd service $unit for `config-center drill`. All changes are in /run, so a reboot also
+# Breaks and repairs the systemd service $unit for `config-center deploy drill`. All changes are in /run, so a reboot also
 # repairs them. A host has one fault at a time.
 source services.sh
 

@@ -33,9 +33,9 @@ log_in() (
   printf '%s\n' "$files" | while read -r name content; do
     printf %s "$content" | base64 -d >"$name"
   done
-  said=$(env -i timeout 60 "$program" config connect config.yaml 2>&1) || status=$?
+  said=$(env -i timeout 60 "$program" node settings connect config.yaml 2>&1) || status=$?
   ((status != 124)) || said=$(say external_server_silent)
-  printf '%s\n' "${said#config-center config connect: }" | sed '/^ok: /d; s/^warning: //'
+  printf '%s\n' "${said#config-center node settings connect: }" | sed '/^ok: /d; s/^warning: //'
   ((status == 0)) || exit 1
   [[ "$said" != *'warning: '* ]] || exit 3
 )

@@ -7,14 +7,14 @@ check_node_state() {
   : "${marker?}" "${binary?}"
   [[ ! -e "$marker" ]] || return 0
   local report
-  report=$(as_node "$binary" maintenance run --dry-run -o json) || pending_with_output "$report"
+  report=$(as_node "$binary" node maintenance --dry-run -o json) || pending_with_output "$report"
   grep -q '"due": *true' <<<"$report" || return 0
-  pending_with_output "$(as_node "$binary" maintenance run --dry-run)"
+  pending_with_output "$(as_node "$binary" node maintenance --dry-run)"
 }
 
 maintain_node_state() {
   : "${binary?}"
-  as_node "$binary" maintenance run --yes >/dev/null
+  as_node "$binary" node maintenance >/dev/null
   set_marker
 }
 

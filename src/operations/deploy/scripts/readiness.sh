@@ -11,13 +11,13 @@ unit_is_active() {
 
 node_is_ready() {
   : "${binary?}" "${port?}"
-  unit_is_active && "$binary" health --ready --server "http://127.0.0.1:$port" >/dev/null 2>&1
+  unit_is_active && "$binary" node health --ready --server "http://127.0.0.1:$port" >/dev/null 2>&1
 }
 
 # Comes before the status of an observer.
 tell_if_cut_off() {
   node_is_ready || return 0
-  "$binary" health --ready --for-writes --server "http://127.0.0.1:$port" >/dev/null 2>&1 ||
+  "$binary" node health --ready --for-writes --server "http://127.0.0.1:$port" >/dev/null 2>&1 ||
     pending observer_cut_off
 }
 

@@ -35,13 +35,13 @@ install_release() {
   rm -rf "$folder.new"
   install -d -m 0755 "$folder.new"
   (umask 022 && unpack_program "$folder.new")
-  if ! "$folder.new/bin/config-center" version >/dev/null 2>&1; then
+  if ! "$folder.new/bin/config-center" --version >/dev/null 2>&1; then
     apt_install satisfy "$depends"
-    "$folder.new/bin/config-center" version >/dev/null
+    "$folder.new/bin/config-center" --version >/dev/null
   fi
   touch "$folder.new" # the age of a release is that of its installation
   mv "$folder.new" "$folder"
-  # The link is needed to validate settings and for `health` before the first start of a node.
+  # The link is needed to validate settings and for `node health` before the first start of a node.
   [[ -e "$current" ]] || ln -s "releases/$release" "$current"
 }
 

@@ -1,10 +1,10 @@
 #!/bin/bash
-# What `config-center check --fix` corrects.
+# What `config-center deploy check --fix` corrects.
 
 set_kernel_settings() {
   : "${settings?}"
   local file=/etc/sysctl.d/60-config-center.conf
-  printf '# Written by config-center check --fix.\n%s' "$settings" >"$file"
+  printf '# Written by config-center deploy check --fix.\n%s' "$settings" >"$file"
   sysctl -q -p "$file" || true
 }
 

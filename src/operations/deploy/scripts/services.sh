@@ -168,7 +168,7 @@ start_as_before() {
   wait_until_ready_as_before
 }
 
-# For `config-center status`. Prints one line, and fails if the service is not ready.
+# For `config-center deploy status`. Prints one line, and fails if the service is not ready.
 show_status() {
   : "${unit?}"
   local state

@@ -33,7 +33,7 @@ run_action() {
   return 1
 }
 
-# A test of `verify`, which ends at the first command that fails.
+# A test of `deploy verify`, which ends at the first command that fails.
 run_probe() {
   : "${probe?}"
   (eval "$probe") 2>&1

@@ -1,5 +1,5 @@
 #!/bin/bash
-# The probes of `verify`. Each succeeds, or prints the problem and fails; status 3 is a warning. None changes any data.
+# The probes of `deploy verify`. Each succeeds, or prints the problem and fails; status 3 is a warning. None changes any data.
 source common.sh
 source http.sh
 source redis.sh
@@ -52,7 +52,7 @@ verify_sentinel_quorum() {
 
 verify_leader() {
   : "${binary?}" "${port?}"
-  within 15 "$binary" health --ready --for-writes --server "http://127.0.0.1:$port" ||
+  within 15 "$binary" node health --ready --for-writes --server "http://127.0.0.1:$port" ||
     die node_refuses_changes
 }
 
@@ -71,7 +71,7 @@ verify_balancer() {
 
 verify_virtual_address() {
   : "${binary?}" "${url?}" "${address?}"
-  within 15 "$binary" health --ready --server "$url" ||
+  within 15 "$binary" node health --ready --server "$url" ||
     die virtual_address_silent address="$address"
 }
 
@@ -115,10 +115,10 @@ verify_entry_points() {
   : "${binary?}" "${user?}" "${settings?}" "${urls?}" "${balancers?}"
   local url report balancer address
   for url in $urls; do
-    within 15 "$binary" health --ready --server "$url" || die entry_point_not_ready url="$url"
+    within 15 "$binary" node health --ready --server "$url" || die entry_point_not_ready url="$url"
   done
   cd / || exit
-  report=$(runuser -u "$user" -- "$binary" probe --config "$settings" --server "${urls// /,}" 2>&1) || die_with_output "$report"
+  report=$(runuser -u "$user" -- "$binary" cluster probe --config "$settings" --server "${urls// /,}" 2>&1) || die_with_output "$report"
   for balancer in $balancers; do
     for address in "$balancer" $(getent ahosts "$balancer" | cut -d ' ' -f 1); do
       awk -v address="$address" '$2 == address { found = 1 } END { exit !found }' <<<"$report" || continue

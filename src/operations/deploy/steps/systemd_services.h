@@ -18,8 +18,8 @@ struct Service {
   std::string unit;   // "haproxy.service"
   std::string ready;  // a script for root that succeeds when the service is ready
   // What the service reads again on reload. all: a deployment only restarts it if the unit or its arguments have
-  // changed. some: certificates or the log level, for `reload` by an operator. Not every unit with a reload command is
-  // listed: Debian's node exporter exits on reload.
+  // changed. some: certificates or the log level, for `deploy reload` by an operator. Not every unit with a reload
+  // command is listed: Debian's node exporter exits on reload.
   enum class Rereads { nothing, some, all } rereads = Rereads::nothing;
   std::string site = {};  // of the host; empty: the main site
 };

@@ -243,7 +243,7 @@ struct Container {
   };
   struct HealthCheck {
     // A program and its arguments, or a single command line.
-    std::vector<std::string> command{"/app/config-center health --ready"};
+    std::vector<std::string> command{"/app/config-center node health --ready"};
     std::chrono::milliseconds interval{5'000}, timeout{3'000};
     std::uint64_t retries = 3;
   };

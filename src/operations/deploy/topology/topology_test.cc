@@ -218,7 +218,7 @@ components:
 
 TEST(Topology, RejectsOtherDocuments) {
   EXPECT_THAT(refusal("a: [\n"), HasSubstr("topology.yaml"));
-  EXPECT_THAT(refusal("- a\n"), HasSubstr("config-center topology init"));
+  EXPECT_THAT(refusal("- a\n"), HasSubstr("config-center deploy topology init"));
   EXPECT_THAT(refusal("{}"), HasSubstr("name is missing"));
   EXPECT_THAT(refusal("name: [a]\nhosts: x\ncomponents: {app: {hosts: {}}}\n"), HasSubstr("must be a single value"));
   EXPECT_THAT(refusal("name: a\nname: b\n"), HasSubstr("line 2, column 1: duplicate key \"name\""));

@@ -39,7 +39,7 @@ http::Handler in_datacenter(service::Context& context, http::Handler handler) {
     // Clients recognise the status and the first words.
     return ready(http::Response::text(
         500, fmt::format("No path to datacenter {0}: this is {1}. If both have the same values, run: config-center "
-                         "mapping set consul-datacenter {0} {2}{3}",
+                         "app mapping set consul-datacenter {0} {2}{3}",
                          quote(name), fmt::join(known, ", "), kLocalDatacenter, caution)));
   };
 }

@@ -36,7 +36,7 @@ constexpr std::array<UnsupportedParameter, 11> kUnsupportedParameters{
      {"show", "Use GET /nacos/v3/admin/cs/config"},
      {"export", kUseExport},
      {"exportV2", kUseExport},
-     {"import", "Use config-center import"},
+     {"import", "Use config-center apply"},
      {"clone", "Use config-center promote"},
      {"delType", "Delete each config by its group and dataId"},
      {"ids", "Name each config by its group and dataId"}}};

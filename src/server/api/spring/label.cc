@@ -37,7 +37,7 @@ Task<Result<std::string>> cluster_of_label(service::Context& context, const serv
   co_return fail(
       Code::not_found,
       fmt::format("No cluster {} in {}/{}. The label of a client names a cluster, unless it is mapped: "
-                  "config-center mapping set spring-label {} default",
+                  "config-center app mapping set spring-label {} default",
                   quote(cluster), asked.environment, fmt::join(asked.applications, ","), quote(asked.cluster)));
 }
 

@@ -22,7 +22,8 @@ void warn_of_ignored_mappings(const Settings& settings, const NameMappings& of_c
   for (const Mapping& each : initial_mappings(settings)) {
     if (each == usual || of_cluster.target_of(each.kind, each.name) == each.target) continue;
     kLog.warn(
-        "a mapping in the settings has no effect, because the cluster exists: remove it, or use config-center mapping "
+        "a mapping in the settings has no effect, because the cluster exists: remove it, or use config-center app "
+        "mapping "
         "set",
         {{"kind", to_string(each.kind)}, {"name", each.name}, {"target", each.target}});
   }

@@ -1,8 +1,8 @@
 // The settings of a node, in ascending priority: YAML at CONFIG_PATH, environment variables, flags.
 //
 // settings_table.cc declares every setting once, with name, default and description. From that table come the YAML
-// reader, CONFIG_CENTER_<SECTION>_<KEY>, the flags of `serve`, `config show`, and docs/reference/settings.md. Inner
-// code gets the values that it needs as arguments and reads no settings itself.
+// reader, CONFIG_CENTER_<SECTION>_<KEY>, the flags of `serve`, `node settings show`, and docs/reference/settings.md.
+// Inner code gets the values that it needs as arguments and reads no settings itself.
 #pragma once
 
 #include <chrono>

@@ -269,7 +269,8 @@ std::vector<Setting> make_table() {
              "encrypts secret configs, drafts and backups; the same on all nodes, at least 32 bytes",
              AT(security.encryption_key)),
       secret("security.previous_encryption_key",
-             "previous value of security.encryption_key; needed until config-center encryption rotate reports that it "
+             "previous value of security.encryption_key; needed until config-center cluster encryption rotate reports "
+             "that it "
              "can be removed",
              AT(security.previous_encryption_key)),
       plain("security.anonymous_read", "false", "allow reading and watching without a login, except for secret configs",
@@ -370,7 +371,7 @@ std::vector<Setting> make_table() {
               AT(protocols.nacos_grpc_port), kAnyPort, kLastPort),
       checked(plain("protocols.nacos_namespaces", "public=dev",
                     "mappings of Nacos' namespaces for a new cluster: public=dev, 7f3a=prod. Later, use config-center "
-                    "mapping",
+                    "app mapping",
                     AT(protocols.nacos_namespaces)),
               check_mappings<MappingKind::nacos_namespace>),
       checked(plain("protocols.nacos_groups", "", "mappings of Nacos' groups for a new cluster: DEFAULT_GROUP=shop",

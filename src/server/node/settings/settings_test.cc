@@ -449,7 +449,7 @@ TEST_F(SettingsTest, GeneratesSecretsOnceInDevelopment) {
 TEST(SettingsReference, MatchesTheDocumentation) {
   const auto page = read_file(CC_SOURCE_DIR "/docs/reference/settings.md").value();
   EXPECT_THAT(page, HasSubstr(settings_reference())) << "docs/reference/settings.md is not what the table says: end it "
-                                                        "with the output of `config-center config reference`";
+                                                        "with the output of `config-center node settings reference`";
 }
 
 }  // namespace

@@ -78,7 +78,7 @@ TEST_F(Migrations, RefuseFilesFromBeforeTheFirstRelease) {
     execute(std::string("PRAGMA user_version = ") + schema);
     for (const Error& error : {State::open(file).error(), summarize_state(file).error()}) {
       EXPECT_THAT(error.message, HasSubstr("config-center export")) << schema;
-      EXPECT_THAT(error.message, HasSubstr("config-center import")) << schema;
+      EXPECT_THAT(error.message, HasSubstr("config-center apply")) << schema;
     }
   }
 }

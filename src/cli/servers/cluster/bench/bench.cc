@@ -5,11 +5,12 @@
 
 namespace cc::cli {
 
-void add_bench(CLI::App& root, Session& session) {
+void add_bench(CLI::App& parent, Session& session) {
   CLI::App* group =
-      add_command(root, "bench", "Measure the throughput and latencies of a server")->require_subcommand(1);
-  group->footer(examples({"config-center bench read", "config-center bench publish --connections 64 --size 256",
-                          "config-center bench watch --watchers 15000"}));
+      add_command(parent, "bench", "Measure the throughput and latencies of a server")->require_subcommand(1);
+  group->footer(
+      examples({"config-center cluster bench read", "config-center cluster bench publish --connections 64 --size 256",
+                "config-center cluster bench watch --watchers 15000"}));
   add_bench_read(*group, session);
   add_bench_publish(*group, session);
   add_bench_watch(*group, session);

@@ -56,8 +56,8 @@ void add_bench_publish(CLI::App& bench, Session& session) {
   add_load_options(*command, options->load);
   add_bench_place(*command, options->place);
   command->footer(examples({
-      "config-center bench publish",
-      "config-center bench publish --connections 64 --size 256 --duration 10s -o json",
+      "config-center cluster bench publish",
+      "config-center cluster bench publish --connections 64 --size 256 --duration 10s -o json",
   }));
   on_run(*command, session, [&session, options] { return bench_publish(session, *options); });
 }

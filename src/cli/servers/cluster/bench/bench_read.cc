@@ -60,9 +60,9 @@ void add_bench_read(CLI::App& bench, Session& session) {
   add_load_options(*command, options->load);
   add_bench_place(*command, options->place);
   command->footer(examples({
-      "config-center bench read",
-      "config-center bench read dev/shop/default/application.yaml --connections 64 --duration 10s -o json",
-      "config-center bench read --url http://127.0.0.1:8080/      the same against another server",
+      "config-center cluster bench read",
+      "config-center cluster bench read dev/shop/default/application.yaml --connections 64 --duration 10s -o json",
+      "config-center cluster bench read --url http://127.0.0.1:8080/      the same against another server",
   }));
   on_run(*command, session, [&session, options] { return bench_read(session, *options); });
 }

@@ -164,8 +164,8 @@ void add_bench_watch(CLI::App& bench, Session& session) {
       ->type_name("DURATION");
   add_bench_place(*command, options->place);
   command->footer(examples({
-      "config-center bench watch",
-      "config-center bench watch --watchers 15000 -o json      latencies count from the publish to each answer",
+      "config-center cluster bench watch",
+      "config-center cluster bench watch --watchers 15000 -o json      latencies count from the publish to each answer",
   }));
   on_run(*command, session, [&session, options] { return bench_watch(session, *options); });
 }

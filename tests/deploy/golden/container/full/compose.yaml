@@ -1,4 +1,4 @@
-# Made by: config-center container compose
+# Made by: config-center deploy container compose
 # Edit .env, create the secret files with the commands in it, and run: docker compose up -d --wait
 name: shop-production
 
@@ -21,7 +21,7 @@ x-node: &node
   stop_grace_period: 30s
   secrets: [jwt_secret, encryption_key, raft_secret, database_password, cache_password, tls.pem, tls.pem.key]
   healthcheck:
-    test: ["CMD", "/app/config-center", "health", "--ready"]
+    test: ["CMD", "/app/config-center", "node", "health", "--ready"]
     interval: 5s
     timeout: 3s
     retries: 3

@@ -1,6 +1,6 @@
 # Written by config-center deploy. Your changes here are noticed, and overwritten only when you say so.
 # Own settings go into components.app.settings of topology.yaml, those of one host into host_settings.
-# What there is: config-center config reference. What is in force: config-center config show /etc/config-center/config.yaml
+# What there is: config-center node settings reference. What is in force: config-center node settings show /etc/config-center/config.yaml
 app_env: production
 data_dir: /var/lib/config-center
 

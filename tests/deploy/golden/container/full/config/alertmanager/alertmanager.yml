@@ -11,7 +11,7 @@ route:
     # It always fires: an external monitor can report when it no longer arrives.
     - matchers: ['alertname="Watchdog"']
       receiver: nobody
-    # For config-center monitoring test-alert operators. Add the same two lines for each of your receivers.
+    # For config-center deploy monitoring test-alert operators. Add the same two lines for each of your receivers.
     - matchers: ['alertname="ConfigCenterTest"']
       receiver: nobody
       group_by: [alertname, receiver, test]

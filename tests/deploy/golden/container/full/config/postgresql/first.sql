@@ -1,4 +1,4 @@
--- Made by: config-center container write
+-- Made by: config-center deploy container write
 -- Run once, at the first start of the primary.
 SET synchronous_commit = local;
 \set password `cat /run/secrets/database_password`

@@ -1,5 +1,5 @@
 #!/bin/bash
-# Made by: config-center container write
+# Made by: config-center deploy container write
 set -euo pipefail
 umask 077
 # PostgreSQL accepts a key only if no other user can read it.

@@ -1,5 +1,5 @@
 #!/bin/bash
-# Made by: config-center container write
+# Made by: config-center deploy container write
 # A replica begins as a copy of the primary. The copy is taken for the data when it is whole, and not before.
 set -euo pipefail
 umask 077

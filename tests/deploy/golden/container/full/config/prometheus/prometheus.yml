@@ -1,4 +1,4 @@
-# Made by: config-center container write
+# Made by: config-center deploy container write
 global:
   scrape_interval: 15s
   evaluation_interval: 15s

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Made by: config-center container write
+# Made by: config-center deploy container write
 # A Sentinel rewrites its file, so the file is created once, in the volume.
 set -eu
 umask 077

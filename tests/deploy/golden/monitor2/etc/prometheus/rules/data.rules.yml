@@ -12,7 +12,7 @@ groups:
           severity: critical
         annotations:
           summary: "The archive in PostgreSQL is unavailable"
-          description: "Nodes that report this: {{ $value }}. They keep all changes that the archive does not have. For the reason: config-center archive status"
+          description: "Nodes that report this: {{ $value }}. They keep all changes that the archive does not have. For the reason: config-center cluster archive status"
           runbook_url: "https://10.0.0.10:443/docs/runbooks.html#configcenterarchivedown"
           runbook_copy_url: "https://10.0.0.52:9090/user/runbooks.html#configcenterarchivedown"
 
@@ -23,7 +23,7 @@ groups:
           severity: warning
         annotations:
           summary: "The archive in PostgreSQL is {{ $value | humanizeDuration }} behind"
-          description: "Nothing is lost: the nodes keep all data that the archive does not have. For the reason: config-center archive status"
+          description: "Nothing is lost: the nodes keep all data that the archive does not have. For the reason: config-center cluster archive status"
           runbook_url: "https://10.0.0.10:443/docs/runbooks.html#configcenterarchivebehind"
           runbook_copy_url: "https://10.0.0.52:9090/user/runbooks.html#configcenterarchivebehind"
 
@@ -49,7 +49,7 @@ groups:
           severity: critical
         annotations:
           summary: "PostgreSQL has no primary"
-          description: "The primary is down, or all servers are, so the archive cannot be written: config-center status --component database"
+          description: "The primary is down, or all servers are, so the archive cannot be written: config-center deploy status --component database"
           runbook_url: "https://10.0.0.10:443/docs/runbooks.html#postgresnoprimary"
           runbook_copy_url: "https://10.0.0.52:9090/user/runbooks.html#postgresnoprimary"
 
@@ -124,7 +124,7 @@ groups:
           severity: critical
         annotations:
           summary: "The copy in Redis is not updated"
-          description: "Nodes that report this: {{ $value }}. Programs that read from Redis get outdated configs, or none. For the reason: config-center edge status"
+          description: "Nodes that report this: {{ $value }}. Programs that read from Redis get outdated configs, or none. For the reason: config-center cluster edge status"
           runbook_url: "https://10.0.0.10:443/docs/runbooks.html#configcenteredgecopydown"
           runbook_copy_url: "https://10.0.0.52:9090/user/runbooks.html#configcenteredgecopydown"
 
@@ -135,7 +135,7 @@ groups:
           severity: warning
         annotations:
           summary: "The copy in Redis is {{ $value | humanizeDuration }} behind"
-          description: "Programs that read from Redis get outdated configs. For the reason: config-center edge status"
+          description: "Programs that read from Redis get outdated configs. For the reason: config-center cluster edge status"
           runbook_url: "https://10.0.0.10:443/docs/runbooks.html#configcenteredgecopybehind"
           runbook_copy_url: "https://10.0.0.52:9090/user/runbooks.html#configcenteredgecopybehind"
 
@@ -150,7 +150,7 @@ groups:
           severity: critical
         annotations:
           summary: "Redis has no primary"
-          description: "The primary is down and was not replaced, or all servers are down, so the copy cannot be written: config-center status --component cache,sentinel"
+          description: "The primary is down and was not replaced, or all servers are down, so the copy cannot be written: config-center deploy status --component cache,sentinel"
           runbook_url: "https://10.0.0.10:443/docs/runbooks.html#redisnoprimary"
           runbook_copy_url: "https://10.0.0.52:9090/user/runbooks.html#redisnoprimary"
 

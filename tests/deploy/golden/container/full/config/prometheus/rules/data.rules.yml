@@ -12,7 +12,7 @@ groups:
           severity: critical
         annotations:
           summary: "The archive in PostgreSQL is unavailable"
-          description: "Nodes that report this: {{ $value }}. They keep all changes that the archive does not have. For the reason: config-center archive status"
+          description: "Nodes that report this: {{ $value }}. They keep all changes that the archive does not have. For the reason: config-center cluster archive status"
           runbook_url: "https://localhost:8848/docs/runbooks.html#configcenterarchivedown"
 
       - alert: ConfigCenterArchiveBehind
@@ -22,7 +22,7 @@ groups:
           severity: warning
         annotations:
           summary: "The archive in PostgreSQL is {{ $value | humanizeDuration }} behind"
-          description: "Nothing is lost: the nodes keep all data that the archive does not have. For the reason: config-center archive status"
+          description: "Nothing is lost: the nodes keep all data that the archive does not have. For the reason: config-center cluster archive status"
           runbook_url: "https://localhost:8848/docs/runbooks.html#configcenterarchivebehind"
 
       - alert: ConfigCenterArchiveWentBack
@@ -46,7 +46,7 @@ groups:
           severity: critical
         annotations:
           summary: "PostgreSQL has no primary"
-          description: "The primary is down, or all servers are, so the archive cannot be written: config-center status --component database"
+          description: "The primary is down, or all servers are, so the archive cannot be written: config-center deploy status --component database"
           runbook_url: "https://localhost:8848/docs/runbooks.html#postgresnoprimary"
 
       - alert: PostgresTwoPrimaries
@@ -115,7 +115,7 @@ groups:
           severity: critical
         annotations:
           summary: "The copy in Redis is not updated"
-          description: "Nodes that report this: {{ $value }}. Programs that read from Redis get outdated configs, or none. For the reason: config-center edge status"
+          description: "Nodes that report this: {{ $value }}. Programs that read from Redis get outdated configs, or none. For the reason: config-center cluster edge status"
           runbook_url: "https://localhost:8848/docs/runbooks.html#configcenteredgecopydown"
 
       - alert: ConfigCenterEdgeCopyBehind
@@ -125,7 +125,7 @@ groups:
           severity: warning
         annotations:
           summary: "The copy in Redis is {{ $value | humanizeDuration }} behind"
-          description: "Programs that read from Redis get outdated configs. For the reason: config-center edge status"
+          description: "Programs that read from Redis get outdated configs. For the reason: config-center cluster edge status"
           runbook_url: "https://localhost:8848/docs/runbooks.html#configcenteredgecopybehind"
 
       - alert: RedisNoPrimary
@@ -139,7 +139,7 @@ groups:
           severity: critical
         annotations:
           summary: "Redis has no primary"
-          description: "The primary is down and was not replaced, or all servers are down, so the copy cannot be written: config-center status --component cache,sentinel"
+          description: "The primary is down and was not replaced, or all servers are down, so the copy cannot be written: config-center deploy status --component cache,sentinel"
           runbook_url: "https://localhost:8848/docs/runbooks.html#redisnoprimary"
 
       - alert: RedisReplicationBroken

@@ -292,8 +292,6 @@ Result<> propose_import(Session& session, const ImportOptions& options, const Pr
 }
 
 Result<> import_configs(Session& session, ImportOptions options) {
-  while (options.where.ends_with('/'))
-    options.where.pop_back();
   const bool proposes = options.change_request.is_given(), only_checks = session.dry_run;
   session.dry_run = session.dry_run || options.diff || proposes;
   TRY(Where where, parse_import_where(options.where));
@@ -361,78 +359,69 @@ Result<> import_configs(Session& session, ImportOptions options) {
   return refusal ? with_betas : refusal;
 }
 
-// Makes an environment equal to a folder, for example one in Git.
-Result<> apply_folder(Session& session, ImportOptions options) {
-  if (options.where.empty()) {
-    TRY(const ExportManifest listing, read_folder_listing(options.from));
-    options.where = listing.origin.place;
-  }
-  if (options.where.empty())
-    options.where = std::filesystem::weakly_canonical(std::filesystem::absolute(options.from)).filename().string();
-  options.diff = session.dry_run;
-  return import_configs(session, std::move(options));
+Result<int> verify_earlier_import(Session& session, const ImportOptions& options) {
+  TRY(const Where where, parse_import_where(options.where));
+  const ImportTarget target = import_target_of(session, where);
+  TRYV(check_verifiable(options.source, options.from));
+  TRYV(session.call(contract::kReadEnvironment, {target.environment}));
+  TRY(const ThirdPartySource source, read_third_party(options.source, options.from, options.selection.include, target));
+  TRY(const Verification verification, verify_import(session, options.source, source));
+  TRYV(session.print(verification.json, [&] { return verification.text; }));
+  return verification.equal ? 0 : 1;
 }
 
-void add_file_options(CLI::App& command, ImportOptions& options) {
-  command.add_flag("--hidden", options.selection.hidden, "Include hidden files; exported ones are always included");
-  command.add_option("--format", options.formats, "Format of files whose names match; may be repeated")
-      ->type_name("'*.tmpl=text'");
+// The target without --to: the place that a folder was exported from, or else its name.
+Result<std::string> default_target(const ImportOptions& options) {
+  std::error_code unreadable;
+  if (!options.source.kind.empty() || !std::filesystem::is_directory(options.from, unreadable))
+    return wrong_usage(translated("--to is required, unless {} is a folder of configs", options.from));
+  TRY(const ExportManifest listing, read_folder_listing(options.from));
+  if (!listing.origin.place.empty()) return listing.origin.place;
+  return std::filesystem::weakly_canonical(std::filesystem::absolute(options.from)).filename().string();
+}
+
+Result<int> apply_source(Session& session, ImportOptions options) {
+  if (options.where.empty()) {
+    TRY(options.where, default_target(options));
+  }
+  while (options.where.ends_with('/'))
+    options.where.pop_back();
+  if (options.only_verify) return verify_earlier_import(session, options);
+  // The differences of a whole other product would hide the table of the new names.
+  if (session.dry_run && options.source.kind.empty() && !options.drafts) options.diff = true;
+  TRYV(import_configs(session, std::move(options)));
+  return 0;
 }
 
 }  // namespace
 
 void add_apply(CLI::App& root, Session& session) {
   auto options = std::make_shared<ImportOptions>();
-  CLI::App* command =
-      add_command(root, "apply", "Publish the configs of a folder in Git to an environment or an application");
-  command->add_option("folder", options->from, "Folder with files application/cluster/name, or an export")
-      ->required()
-      ->check(CLI::ExistingDirectory)
-      ->type_name("FOLDER");
-  command
-      ->add_option("--to", options->where,
-                   "environment[/application[/cluster]]; default: the origin of the export, or the name of the folder")
-      ->type_name("WHERE");
-  command->add_option("-m,--message", options->message, "Reason, for the history, such as the commit")
-      ->type_name("TEXT");
-  command->add_flag("--prune", options->prune, "Delete configs that are not in the folder; asks for confirmation");
-  command->add_flag("--force", options->force, "Also overwrite changes since the export");
-  add_file_options(*command, *options);
-  command->add_option("--exclude", options->source.exclude, "Exclude this name in the source; may be repeated")
-      ->type_name("'*.md'");
-  add_emergency(*command, session);
-  add_change_request(*command, options->change_request);
-  add_yes(*command, session);
-  add_dry_run(*command, session);
-  command->footer(examples({
-      "config-center apply ./prod --dry-run                       shows the differences",
-      "config-center apply ./prod --prune --yes -m \"$(git log -1 --format=%s)\"",
-      "config-center apply deploy/config --to prod/shop",
-      "config-center apply ./prod --prune --change-request \"Release 2.1\"",
-  }));
-  on_run(*command, session, [&session, options] { return apply_folder(session, *options); });
-}
-
-void add_import(CLI::App& root, Session& session) {
-  auto options = std::make_shared<ImportOptions>();
-  CLI::App* command =
-      add_command(root, "import", "Publish a folder or a zip file of configs: all in one revision, or none");
-  command->add_option("where", options->where, "environment[/application[/cluster]]")->required()->type_name("WHERE");
+  CLI::App* command = add_command(
+      root, "apply", "Publish a folder or a zip file, or import from another product: all in one revision, or none");
   command
       ->add_option("source", options->from,
                    "Folder, file that ends in .zip, or - for a zip on standard input; also exports of Nacos and "
                    "Apollo. With --from also the URL of a running server")
       ->required()
       ->type_name("DIR|ZIP|URL");
-  command->add_option("-m,--message", options->message, "Reason, for the history")->type_name("TEXT");
+  command
+      ->add_option("--to", options->where,
+                   "environment[/application[/cluster]]; default: the origin of the export, or the name of the folder")
+      ->type_name("WHERE");
+  command->add_option("-m,--message", options->message, "Reason, for the history, such as the commit")
+      ->type_name("TEXT");
   command->add_option("--include", options->selection.include, "Only files whose names match")->type_name("'*.yml'");
-  add_file_options(*command, *options);
+  command->add_flag("--hidden", options->selection.hidden, "Include hidden files; exported ones are always included");
+  command->add_option("--format", options->formats, "Format of files whose names match; may be repeated")
+      ->type_name("'*.tmpl=text'");
   command->add_flag("--force", options->force,
                     "Also overwrite changes since the export, and replace content with empty files");
   command->add_flag("--prune", options->prune,
                     "Delete configs that are not in the folder or zip; asks for confirmation");
   command->add_flag("--draft", options->drafts, "Save drafts instead of publishing");
-  command->add_flag("--diff", options->diff, "Show the differences without publishing");
+  command->add_flag("--diff", options->diff,
+                    "Show the differences without publishing; without --from, --dry-run shows them too");
   command->add_flag("--by-application", options->by_application,
                     "Use one revision for each application instead of one for all, if the import is too large");
   command->add_flag("--in-parts", options->in_parts,
@@ -444,18 +433,24 @@ void add_import(CLI::App& root, Session& session) {
       ->excludes("--draft", "--diff", "--by-application", "--in-parts");
   add_yes(*command, session);
   add_dry_run(*command, session);
-  command->add_flag("--verify", options->verify, "Then compare what applications read, as verify-import does")
+  command
+      ->add_flag("--verify", options->verify,
+                 "Then compare what applications read from the other product and from here")
       ->needs("--from")
       ->excludes("--draft", "--diff", "--dry-run", "--change-request");
+  command->add_flag("--verify-only", options->only_verify, "Compare as --verify does, and import nothing")
+      ->excludes("--verify", "--draft", "--diff", "--dry-run", "--change-request", "--prune");
   command->footer(examples({
-      "config-center import dev ./dev                                  files application/cluster/name",
-      "config-center import dev/shop shop.zip -m \"from the old center\"   files cluster/name",
-      "config-center import dev/petclinic/default ./petclinic-config --include '*.yml' --dry-run",
-      "config-center import prod/shop/default ./shop --diff             what would change",
-      "config-center import prod/shop/default ./shop --prune --yes      a folder in Git, mirrored",
-      "config-center import prod http://nacos:8848 --from nacos --user nacos --dry-run",
+      "config-center apply ./prod --dry-run                     shows the differences",
+      "config-center apply ./prod --prune --yes -m \"$(git log -1 --format=%s)\"",
+      "config-center apply ./prod --prune --change-request \"Release 2.1\"",
+      "config-center apply ./configs --to dev                   files application/cluster/name",
+      "config-center apply shop.zip --to dev/shop               files cluster/name",
+      "config-center apply ./petclinic-config --to dev/petclinic/default --include '*.yml'",
+      "config-center apply http://nacos:8848 --to prod --from nacos --user nacos --dry-run",
+      "config-center apply http://apollo-config:8080 --to prod --from apollo --verify-only",
   }));
-  on_run(*command, session, [&session, options] { return import_configs(session, *options); });
+  on_run(*command, session, [&session, options] { return apply_source(session, *options); });
 }
 
 }  // namespace cc::cli

@@ -44,12 +44,10 @@ Result<> unseal(Session& session, const UnsealOptions& options) {
   return session.print(answer.json, [&] { return for_output(answer.value + "\n"); });
 }
 
-}  // namespace
-
-void add_seal(CLI::App& root, Session& session) {
+void add_encrypt(CLI::App& group, Session& session) {
   auto options = std::make_shared<SealOptions>();
   CLI::App* command = add_command(
-      root, "seal",
+      group, "encrypt",
       "Encrypt a single value for a config whose other values stay readable; only its application can decrypt it");
   command->add_option("place", options->place, "environment/application, or the key of a config")
       ->required()
@@ -59,25 +57,34 @@ void add_seal(CLI::App& root, Session& session) {
                    "File with the exact value; default: one line from the terminal or standard input")
       ->type_name("FILE");
   command->footer(examples({
-      "config-center seal dev/shop",
-      "printf %s \"$PASSWORD\" | config-center seal dev/shop",
-      "config-center set dev/shop/default/application.yaml \"db.password=$(config-center seal dev/shop)\"",
+      "config-center secret encrypt dev/shop",
+      "printf %s \"$PASSWORD\" | config-center secret encrypt dev/shop",
+      "config-center set dev/shop/default/application.yaml \"db.password=$(config-center secret encrypt dev/shop)\"",
   }));
   on_run(*command, session, [options, &session] { return seal(session, *options); });
 }
 
-void add_unseal(CLI::App& root, Session& session) {
+void add_decrypt(CLI::App& group, Session& session) {
   auto options = std::make_shared<UnsealOptions>();
   CLI::App* command =
-      add_command(root, "unseal", "Decrypt a single value; requires the permission reveal, and is audited");
+      add_command(group, "decrypt", "Decrypt a single value; requires the permission reveal, and is audited");
   command->add_option("place", options->place, "environment/application, or the key of a config")
       ->required()
       ->type_name("PLACE");
   command->add_option("sealed", options->sealed, "The complete text SEALED(...)")->required()->type_name("TEXT");
   command->footer(examples({
-      "config-center unseal dev/shop \"$(printf %s example | config-center seal dev/shop)\"",
+      "config-center secret decrypt dev/shop \"$(printf %s example | config-center secret encrypt dev/shop)\"",
   }));
   on_run(*command, session, [options, &session] { return unseal(session, *options); });
+}
+
+}  // namespace
+
+void add_secret(CLI::App& root, Session& session) {
+  CLI::App* group = add_command(root, "secret", "Encrypt and decrypt single values")->require_subcommand(1);
+  group->footer(examples({"config-center secret encrypt dev/shop"}));
+  add_encrypt(*group, session);
+  add_decrypt(*group, session);
 }
 
 }  // namespace cc::cli

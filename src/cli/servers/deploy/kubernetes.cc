@@ -42,8 +42,8 @@ Result<> make_random_secret(Session& session, const RandomSecretOptions& options
 
 }  // namespace
 
-void add_kubernetes(CLI::App& root, Session& session) {
-  CLI::App* group = add_command(root, "kubernetes", "Commands for a Job in Kubernetes")->require_subcommand(1);
+void add_kubernetes(CLI::App& parent, Session& session) {
+  CLI::App* group = add_command(parent, "kubernetes", "Commands for a Job in Kubernetes")->require_subcommand(1);
   auto options = std::make_shared<RandomSecretOptions>();
   CLI::App* secret =
       add_command(*group, "secret", "Create a Secret with random values, or add missing keys; never change a value");
@@ -57,7 +57,8 @@ void add_kubernetes(CLI::App& root, Session& session) {
       ->type_name("NAME=VALUE");
   secret->add_option("--namespace", options->namespace_name, "Kubernetes namespace (default: that of the pod)")
       ->type_name("NAME");
-  secret->footer(examples({"config-center kubernetes secret config-center --key jwt_secret --key encryption_key"}));
+  secret->footer(
+      examples({"config-center deploy kubernetes secret config-center --key jwt_secret --key encryption_key"}));
   on_run(*secret, session, [&session, options] { return make_random_secret(session, *options); });
 }
 

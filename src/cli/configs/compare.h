@@ -1,0 +1,21 @@
+// The part of `diff` that compares two places, or one place at two times, key by key.
+#pragma once
+
+#include <string>
+
+#include "base/result.h"
+#include "cli/session.h"
+
+namespace cc::cli {
+
+struct DiffOptions {
+  std::string left, right;  // `right`: a place, or versions of the config `left`
+  std::string left_at, right_at, file;
+  bool all = false, text = false, exit_code = false;
+  ReadConsistency read_consistency;
+};
+
+// Prints the differences, and returns whether there are any.
+Result<bool> compare_places(Session& session, DiffOptions options);
+
+}  // namespace cc::cli

@@ -1,0 +1,18 @@
+#include <CLI/CLI.hpp>
+
+#include "cli/commands.h"
+#include "cli/session.h"
+
+namespace cc::cli {
+
+void add_node(CLI::App& root, Session& session) {
+  CLI::App* group = add_command(root, "node", "Check and maintain one node")->require_subcommand(1);
+  group->footer(examples(
+      {"config-center node health --ready", "config-center node settings check /etc/config-center/config.yaml"}));
+  add_health(*group, session);
+  add_settings(*group, session);
+  add_metrics(*group, session);
+  add_node_maintenance(*group, session);
+}
+
+}  // namespace cc::cli
