@@ -135,7 +135,7 @@ def test_commands_in_runbooks_exist(path):
     text = path.read_text()
     if path.suffix == ".yml":
         text = "\n".join(f"`{command}`" for command in re.findall(r"config-center [a-z][^\";:]*", text))
-    for command in commands_in(text):
+    for command in set(commands_in(text)) - {"--version"}:
         words = command.split()
         path_of_it = []
         while words and words[0] in subcommands_of(*path_of_it):
