@@ -9,6 +9,7 @@
 #include <string>
 #include <utility>
 
+#include <boost/pfr/tuple_size.hpp>
 #include <fmt/compile.h>
 #include <fmt/format.h>
 
@@ -22,6 +23,9 @@ constexpr std::size_t kLargestPackedSecret = 4096;
 // The SHA-256 of smaller contents is computed again when unpacking, which takes half a microsecond.
 constexpr std::size_t kMaxHashedAgain = 512;
 constexpr std::size_t kMd5Size = 16, kSha256Size = 32;
+
+static_assert(boost::pfr::tuple_size_v<ReleaseInfo> == 17,
+              "store the new member in pack_texts() or pack_details(), and read it in unpack_texts()");
 
 // requires: lower-case hex
 std::string from_hex(std::string_view hex) {
