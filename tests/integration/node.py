@@ -237,9 +237,10 @@ class Node:
     # --- process information ---
 
     def resident(self):
-        """Resident memory, in bytes."""
-        with open(f"/proc/{self.process.pid}/statm") as file:
-            return int(file.read().split()[1]) * os.sysconf("SC_PAGESIZE")
+        """Resident anonymous memory, in bytes. The pages of files are left out: the kernel decides how many it maps."""
+        with open(f"/proc/{self.process.pid}/status") as status:
+            [kib] = [line.split()[1] for line in status if line.startswith("RssAnon:")]
+        return int(kib) << 10
 
     def descriptors(self):
         return len(os.listdir(f"/proc/{self.process.pid}/fd"))

@@ -16,10 +16,7 @@ pytestmark = pytest.mark.release  # sanitizers keep freed memory
 
 
 def test_empty_node_needs_little_memory(make_node):
-    """Without the pages of the program's files, whose number depends on the kernel."""
-    with open(f"/proc/{make_node().process.pid}/status") as status:
-        [own] = [line for line in status if line.startswith("RssAnon:")]
-    assert int(own.split()[1]) < 16 << 10, own
+    assert make_node().resident() < 16 << 20
 
 
 @pytest.mark.needs("ulimit -Hn 10500", lambda: resource.getrlimit(resource.RLIMIT_NOFILE)[1] >= 10_500)

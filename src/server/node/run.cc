@@ -22,7 +22,6 @@
 #include <google/protobuf/stubs/logging.h>
 #include <sched.h>
 
-#include "base/system/code_pages.h"
 #include "server/node/backup/first_restore.h"
 #include "server/node/damaged_state.h"
 #include "server/node/disk_reserve.h"
@@ -388,7 +387,6 @@ void NodeRunner::serving(Revision revision) {
              {"io_threads", settings_.server.workers},
              {"took_ms", std::chrono::duration_cast<std::chrono::milliseconds>(clock_.now() - began_).count()}});
   warn_about_host_names();
-  unmap_code();
 }
 
 void NodeRunner::warn_about_certificates() {
