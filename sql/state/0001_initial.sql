@@ -131,6 +131,39 @@ CREATE TABLE release (
 ) STRICT;
 CREATE INDEX release_of_config ON release (config, version);
 
+-- The larger contents of releases that are not secret: src/store/state/apply/compressed_contents.h. The rows differ
+-- between nodes.
+CREATE TABLE compressed_content (
+  id INTEGER PRIMARY KEY,       -- release.id
+  base INTEGER NOT NULL,        -- the next release of the config, whose content is the prefix of the frame; 0: none
+  dependents INTEGER NOT NULL,  -- at most so many older contents are read through this one
+  frame BLOB NOT NULL           -- zstd
+) STRICT;
+
+-- What each revision has changed, by application: src/store/state/apply/change_log.h. A row stands for releases with
+-- consecutive ids in one application, or for a change of one gray release.
+CREATE TABLE change_log (
+  revision INTEGER NOT NULL,
+  part INTEGER NOT NULL,            -- the order within the revision
+  environment TEXT NOT NULL,
+  application TEXT NOT NULL,
+  time INTEGER NOT NULL,
+  author TEXT NOT NULL,
+  action TEXT NOT NULL,             -- as in the audit log
+  emergency TEXT NOT NULL,
+  change_request INTEGER NOT NULL,
+  first_id INTEGER NOT NULL,        -- release.id; 0: no release was made
+  configs INTEGER NOT NULL,
+  gray_key TEXT NOT NULL,           -- the config, if no release was made
+  gray_name TEXT NOT NULL,
+  gray_share INTEGER NOT NULL,
+  comment TEXT NOT NULL,
+  PRIMARY KEY (revision, part)
+) STRICT, WITHOUT ROWID;
+CREATE INDEX change_log_of_application ON change_log (environment, application, revision);
+CREATE INDEX change_log_emergencies ON change_log (revision) WHERE emergency <> '';
+CREATE INDEX change_log_of_gray ON change_log (revision) WHERE first_id = 0;
+
 -- The release that the last import from another product has made, or has found equal. The next such import compares with
 -- it, to tell changes that were made here from changes in the source.
 CREATE TABLE imported (
@@ -294,7 +327,8 @@ CREATE TABLE access_key (
   revision INTEGER NOT NULL,
   sealed BLOB NOT NULL DEFAULT x'',    -- the key itself, encrypted with security.encryption_key
   role TEXT NOT NULL,                  -- 'viewer' can read, 'publisher' can also publish
-  secrets INTEGER NOT NULL             -- reads secret configs
+  secrets INTEGER NOT NULL,            -- reads secret configs
+  delegated INTEGER NOT NULL           -- created with the role `keys`: valid only while its creator has its permissions
 ) STRICT, WITHOUT ROWID;
 
 -- Only a limited number is stored for each user; above it, all tokens of the user end.

@@ -1,8 +1,5 @@
 """Recent changes, and rollbacks of a revision or back to a time."""
 
-import pathlib
-import sqlite3
-
 from client import config, log_in, releases
 from node import wait_until
 
@@ -170,19 +167,3 @@ def test_refuses_to_guess_history_that_was_deleted(make_node):
     assert refused.json()["error"]["reason"] == "history_not_kept"
     refused = admin.post(f"/v1/revisions/{both}/rollback", expect=404)
     assert refused.json()["error"]["reason"] == "revision_not_kept"
-
-
-def test_lists_releases_from_before_the_table_of_changes():
-    steps = sorted((pathlib.Path(__file__).parents[2] / "sql/state").glob("*.sql"))
-    state = sqlite3.connect(":memory:")
-    state.executescript(steps[0].read_text())
-    for number, application in enumerate(("a", "a", "b", "a"), 1):
-        state.execute(
-            "INSERT INTO config VALUES (?, ?, 1, 0, ?, 0, 0)", (f"dev/{application}/c/{number}", number, number)
-        )
-        values = "?, ?, 1, 7, 0, 'text', 0, '', '', 'li', '', 0, NULL, 0, '', '', 0, '', x''"
-        state.execute(f"INSERT INTO release VALUES ({values})", (number, number))
-    for step in steps[1:]:
-        state.executescript(step.read_text())
-    rows = state.execute("SELECT revision, environment, application, first_id, configs FROM change_log").fetchall()
-    assert rows == [(7, "dev", "a", 1, 2), (7, "dev", "b", 3, 1), (7, "dev", "a", 4, 1)]

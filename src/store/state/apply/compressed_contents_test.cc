@@ -107,24 +107,6 @@ TEST_F(StoredHistory, HasTheSameChecksumWithOtherCompressedBytes) {
   EXPECT_EQ(checksum(), before);
 }
 
-TEST_F(StoredHistory, ContinuesAStateFromBeforeContentsWereCompressed) {
-  publish_versions(1);
-  const std::string before = checksum();
-  state.reset();
-  edit("ALTER TABLE access_key DROP COLUMN delegated; DROP TABLE change_log");
-  edit(fmt::format("UPDATE release SET content = x'{}'; DROP TABLE compressed_content; PRAGMA user_version = 1",
-                   to_hex(content_of(1))));
-  EXPECT_EQ(configs_in(file, "").value().at(0)->content, content_of(1)) << "without a migration";
-
-  reopen();
-  EXPECT_EQ(checksum(), before);
-  EXPECT_EQ(release(kKey)->content, content_of(1));
-  done(commands.publish(kKey, content_of(2), "text"));
-  EXPECT_EQ(read(1), content_of(1));
-  forget(1);
-  EXPECT_EQ(read(2), content_of(2));
-}
-
 TEST_F(StoredHistory, SearchFindsTextInCompressedContents) {
   publish_versions(2);
   EXPECT_THAT(queries.configs({.text = "release=2", .in = ConfigFilter::In::content}, {.limit = 10}, {}).value().items,

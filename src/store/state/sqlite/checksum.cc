@@ -83,7 +83,7 @@ std::string checksum_of(Database& database) {
   // SQLite's own tables have statistics, which each node collects by itself.
   for (Rows tables =
            database.query("SELECT name FROM sqlite_master WHERE type = 'table' AND name NOT GLOB 'sqlite_*' AND "
-                          "name NOT IN ('compressed_content', 'change_log') ORDER BY name");
+                          "name <> 'compressed_content' ORDER BY name");
        tables.next();)
     add_table(digest, database, tables.text(0));
   add_outcomes(digest, database);

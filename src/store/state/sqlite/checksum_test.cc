@@ -35,7 +35,6 @@ TEST_F(ComparedState, HasAChecksumOfEveryTable) {
     tables.push_back(rows.text(0));
   ASSERT_THAT(tables, testing::Contains("elapsed"));
   std::erase(tables, "compressed_content");  // counts as the contents of releases: compressed_contents_test.cc
-  std::erase(tables, "change_log");          // depends on when a node was upgraded
   std::string before = checksum_of(database);
   for (const std::string& table : tables) {
     std::vector<std::string> values;
