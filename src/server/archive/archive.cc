@@ -81,7 +81,7 @@ struct Archive::Impl {
       if (!known.is_ours(seen.position)) continue;
       auto answer = pool.with(server, limit(until), [&](Connection& connection) -> Result<T> {
         connection.begin("REPEATABLE READ READ ONLY");
-        TRY(const auto position, read_position(connection));
+        const auto position = read_position(connection);
         if (!position) return fail(errors::ArchiveGone{});
         TRY(T found, question(connection, position->written));
         connection.commit();
@@ -313,7 +313,7 @@ Result<Archive::Verified> Archive::verify(const state::FeedPosition& after, cons
   const Limit limit{.until = impl_->clock.now() + until.left(), .cancelled = {}};
   return impl_->pool.with(server, limit, [&](Connection& connection) -> Result<Verified> {
     connection.begin("REPEATABLE READ READ ONLY");
-    TRY(const auto position, read_position(connection));
+    const auto position = read_position(connection);
     if (!position) return fail(errors::ArchiveNotCreated{});
     if (position->rebuilding()) {
       return fail(errors::ArchiveRebuilding{});
@@ -344,7 +344,7 @@ Result<> Archive::rebuild(const Deadline& until) {
   TRY(const std::size_t server, impl_->servers.find_primary({}));
   const Limit limit{.until = impl_->clock.now() + until.left(), .cancelled = {}};
   return impl_->pool.with(server, limit, [&](Connection& connection) -> Result<> {
-    TRY(const auto position, read_position(connection));
+    const auto position = read_position(connection);
     if (!position) return fail(errors::ArchiveNotCreated{});
     state::FeedNewest newest;
     {

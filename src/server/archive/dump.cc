@@ -34,7 +34,7 @@ std::string all_tables(std::string_view prefix = {}) {
 
 Result<Extent> extent_at(Connection& connection, const Server& server) {
   Extent out{.server = server.to_string()};
-  TRY(const auto position, read_position(connection));
+  const auto position = read_position(connection);
   if (has_table(connection, "position"))
     out.has_rows = connection.run("SELECT EXISTS (SELECT FROM release) OR EXISTS (SELECT FROM audit)")[0][0].as<bool>();
   if (!position) return out;

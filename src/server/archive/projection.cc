@@ -134,7 +134,7 @@ Result<Position> Projection::begin(Connection& connection) {
       "WHERE relation = 'position'::regclass AND mode = 'RowExclusiveLock' AND datname = current_database() "
       "AND usename = current_user AND wait_event = 'ClientRead' AND state_change < now() - interval '10 seconds'");
   connection.run("INSERT INTO position (cluster_id) VALUES ($1) ON CONFLICT DO NOTHING", {here.cluster_id});
-  TRY(const auto position, read_position(connection));
+  const auto position = read_position(connection);
   if (!position) return fail(Code::internal, "the archive has no position although it was written");
   if (position->cluster_id != here.cluster_id) {
     return fail(errors::ArchiveOfOtherCluster{.other = position->cluster_id, .own = here.cluster_id});

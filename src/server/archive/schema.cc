@@ -4,7 +4,6 @@
 
 #include "base/text/text.h"
 #include "embedded/archive_migrations.h"
-#include "model/errors.h"
 #include "server/archive/errors.h"
 
 namespace cc::archive {
@@ -12,13 +11,6 @@ namespace {
 
 std::uint64_t number_of(std::string_view file) {
   return parse_uint(file.substr(0, file.find('_')), "the number of a migration").value();
-}
-
-// The versions before the first release also numbered their schemas from 1, but in a table with another name.
-Result<> refuse_unreleased(Connection& connection) {
-  if (!has_table(connection, "schema_version")) return {};
-  return fail(Code::unavailable,
-              errors::UnreleasedFormat{.what = errors::UnreleasedArchive{}, .target = errors::IntoOtherDatabase{}});
 }
 
 }  // namespace
@@ -32,7 +24,6 @@ bool has_table(Connection& connection, const std::string& name) {
 }
 
 Result<std::uint64_t> schema_version(Connection& connection) {
-  TRYV(refuse_unreleased(connection));
   if (!has_table(connection, "migration")) return 0;
   const auto found = connection.run("SELECT version FROM config_center.migration")[0][0].as<std::uint64_t>();
   TRYV(require_known_schema(found));
@@ -97,11 +88,8 @@ void create_partition(Connection& connection, std::chrono::year_month month) {
                              start(month), start(month + std::chrono::months(1))));
 }
 
-Result<std::optional<Position>> read_position(Connection& connection) {
-  if (!has_table(connection, "migration")) {
-    TRYV(refuse_unreleased(connection));
-    return std::nullopt;
-  }
+std::optional<Position> read_position(Connection& connection) {
+  if (!has_table(connection, "migration")) return std::nullopt;
   const auto rows =
       connection.run("SELECT cluster_id, release, audit, release_written, audit_written, revision FROM position");
   if (rows.empty()) return std::nullopt;

@@ -14,7 +14,7 @@
 namespace cc::archive {
 
 // Creates or migrates the schema, in one transaction; several nodes may call it at the same time. unavailable if a
-// newer version of the product has written it, or one before the first release.
+// newer version of the product has written it.
 Result<> migrate(Connection& connection);
 // Whether migrate() would change something. Same errors as migrate().
 Result<bool> needs_migration(Connection& connection);
@@ -48,7 +48,7 @@ struct Position {
   Revision revision = 0;        // complete up to this revision
   bool rebuilding() const { return at.release < written.release || at.audit < written.audit; }
 };
-// Nothing until a node has created the archive. unavailable if a version before the first release has written it.
-Result<std::optional<Position>> read_position(Connection& connection);
+// Nothing until a node has created the archive.
+std::optional<Position> read_position(Connection& connection);
 
 }  // namespace cc::archive

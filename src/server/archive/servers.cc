@@ -49,7 +49,7 @@ ServerState Servers::look(std::size_t server, const std::stop_token& stop) {
   auto found = pool_.with(server, limit, [](Connection& connection) -> Result<ServerState> {
     connection.begin();  // behind a pooler, only one transaction is sure to reach one server
     const bool replica = connection.run("SELECT pg_is_in_recovery()")[0][0].as<bool>();
-    TRY(auto position, read_position(connection));
+    auto position = read_position(connection);
     connection.commit();
     return ServerState{.answers = true, .primary = !replica, .position = std::move(position), .error = {}};
   });

@@ -335,19 +335,6 @@ TEST_F(BackupTest, ContainsOnlyManifestAndStateWithoutAnArchive) {
   EXPECT_THAT(manifest.encode(), Not(HasSubstr("\"archive\"")));
 }
 
-// Their numbers of schemas are equal to ours, or higher.
-TEST_F(BackupTest, RejectsFormatsFromBeforeTheFirstRelease) {
-  for (const std::int64_t format : {1, 2}) {
-    for (const std::int64_t schema : {1, 26}) {
-      const Manifest manifest{.format = format, .product = "0.2.0", .contents = {.schema = schema}};
-      const Error error = Manifest::decode(manifest.encode()).error();
-      EXPECT_EQ(error.code, Code::invalid_argument) << "it is not damaged, so the retention does not delete it";
-      EXPECT_THAT(error.message, HasSubstr("config-center export"));
-      EXPECT_THAT(error.message, HasSubstr("config-center apply"));
-    }
-  }
-}
-
 TEST_F(BackupTest, RejectsOtherFiles) {
   std::ofstream(file_) << "something else";
   EXPECT_THAT(verified(file_).error().message, HasSubstr("is not a backup"));

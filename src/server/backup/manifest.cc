@@ -84,7 +84,6 @@ Result<Manifest> read(const json::object& object) {
 // Checks the format before anything else: a newer manifest may have members that this version does not know.
 Result<> must_be_known(const json::object& object) {
   const auto format = object.at("format").to_number<std::int64_t>();
-  if (format < kFirstFormat) return fail(errors::BackupBeforeFirstRelease{});
   const auto schema = object.at("schema").to_number<std::int64_t>();
   if (format <= kFormat && schema <= state::newest_schema_version()) return {};
   return fail(errors::BackupTooNew{.version = std::string(object.at("product").as_string()),

@@ -15,8 +15,8 @@
 namespace cc::backup {
 
 // The format of the file: manifest.json, state.db, and archive.dump if the history is included. A reader refuses a
-// newer format. The versions before the first release wrote the formats below kFirstFormat.
-inline constexpr std::int64_t kFirstFormat = 3, kFormat = 3;
+// newer format.
+inline constexpr std::int64_t kFormat = 3;
 
 // The archive in PostgreSQL, if one was configured.
 struct History {
@@ -43,7 +43,7 @@ struct Manifest {
   // Readable JSON. The last member, "manifest_sha256", is the checksum of everything before it.
   std::string encode() const;
   // corruption if the text was not written by encode() or its checksum is wrong; invalid_argument, with what to do,
-  // if it is from before the first release, or has a newer format or schema.
+  // if it has a newer format or schema.
   static Result<Manifest> decode(std::string_view text);
 
   // "20261128T031500Z-r1042": sorts by time.

@@ -12,29 +12,10 @@
 #include <fmt/format.h>
 
 #include "base/text/text.h"
-#include "model/errors.h"
 #include "server/node/errors.h"
-#include "store/state/sqlite/schema_version.h"
 
 namespace cc::node {
 namespace {
-
-// Marks a folder of a released version. It identifies the log when the state is missing.
-constexpr std::string_view kFormatFile = "format";
-
-bool has_entry(const Path& folder, std::string_view name) {
-  std::error_code error;
-  return std::filesystem::exists(folder / name, error);
-}
-
-// A folder without files is not a log: it may be the mount point of a new disk.
-bool has_files(const Path& folder) {
-  std::error_code error;
-  for (std::filesystem::directory_iterator at(folder, error), end; at != end; at.increment(error)) {
-    if (at->is_regular_file(error)) return true;
-  }
-  return false;
-}
 
 std::string system_message() {
   return std::system_category().message(errno);
@@ -53,19 +34,7 @@ bool lock_within(int fd, std::chrono::milliseconds timeout) {
 
 }  // namespace
 
-Result<> check_folder_format(const Path& path) {
-  const state::FileOrigin origin = state::origin_of(path / "state.db");
-  const bool has_log = has_files(path / "raft") || has_files(path / "restoring" / "raft");
-  if (origin == state::FileOrigin::unreleased ||
-      (origin == state::FileOrigin::unknown && has_log && !has_entry(path, kFormatFile))) {
-    return fail(errors::UnreleasedFormat{.what = errors::UnreleasedDataFolder{.path = path.string()},
-                                         .target = errors::IntoEmptyNode{}});
-  }
-  return {};
-}
-
 Result<DataFolder> DataFolder::open(const Path& path, std::chrono::milliseconds timeout) {
-  TRYV(check_folder_format(path));
   if (auto made = make_directories(path, 0700); !made) {
     return fail(errors::DataFolderUnusable{.cause = made.error()});
   }
@@ -84,7 +53,6 @@ Result<DataFolder> DataFolder::open(const Path& path, std::chrono::milliseconds 
   const std::string pid = fmt::format("{}\n", ::getpid());
   // The file is only used for the message above, so a full disk must not prevent the start.
   if (::ftruncate(fd, 0) != 0 || ::pwrite(fd, pid.data(), pid.size(), 0) < 0) errno = 0;
-  if (!has_entry(path, kFormatFile)) TRYV(write_file(path / kFormatFile, "1\n", 0600));
   return folder;
 }
 

@@ -10,17 +10,12 @@
 
 namespace cc::node {
 
-// corruption if a version before the first release has written the data in this folder. Changes nothing. A folder
-// that is missing or has no data is accepted.
-Result<> check_folder_format(const Path& path);
-
 // Movable. Must outlive everything that uses the folder.
 class DataFolder {
  public:
   // Creates the folder with access for its owner only if it does not exist, and locks it. Waits up to `timeout` while
   // another process holds the lock, such as one that was just killed. After that: conflict, with the id of that
-  // process. unavailable if the folder cannot be created or written to. The error of check_folder_format(), before
-  // anything is written.
+  // process. unavailable if the folder cannot be created or written to.
   static Result<DataFolder> open(const Path& path, std::chrono::milliseconds timeout = {});
   ~DataFolder();
   DataFolder(DataFolder&& other) noexcept : path_(std::move(other.path_)), lock_(std::exchange(other.lock_, -1)) {}

@@ -48,19 +48,6 @@ TEST(DataFolder, WaitsForAProcessThatIsStopping) {
   ending.join();
 }
 
-TEST(DataFolder, AcceptsALogWithoutAStateOnlyIfItHasOpenedTheFolderBefore) {
-  const TempDirectory ours, old;
-  for (const Path& folder : {ours.path(), old.path()})
-    ASSERT_TRUE(make_directories(folder / "raft" / "lost+found"));
-  ASSERT_TRUE(DataFolder::open(ours.path())) << "an empty disk for the log";
-  for (const Path& folder : {ours.path(), old.path()})
-    ASSERT_TRUE(write_file(folder / "raft" / "vote", "a term"));
-  EXPECT_TRUE(DataFolder::open(ours.path()));
-  const auto refused = DataFolder::open(old.path());
-  ASSERT_FALSE(refused);
-  EXPECT_THAT(refused.error().message, HasSubstr("before the first release"));
-}
-
 TEST(DataFolder, ReportsAFolderThatCannotBeWritten) {
   const auto folder = DataFolder::open("/proc/self/data");
   ASSERT_FALSE(folder);

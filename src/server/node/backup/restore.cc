@@ -125,7 +125,6 @@ struct ReplacedState {
   bool set_aside = false;  // as damaged: the node may have had newer data afterwards
 };
 std::optional<ReplacedState> find_replaced_state(const Settings& settings) {
-  if (!check_folder_format(settings.data_dir)) return std::nullopt;
   for (const bool set_aside : {false, true}) {
     const Path file = (set_aside ? settings.data_dir / kDamagedStateFolder : settings.data_dir) / "state.db";
     if (!is_there(file)) continue;
@@ -207,7 +206,6 @@ Result<Restored> build(const Settings& settings, const Restore& how, const Path&
 }  // namespace
 
 Result<Path> state_of(const Settings& settings) {
-  TRYV(check_folder_format(settings.data_dir));
   Path file = settings.data_dir / "state.db";
   if (is_there(file)) return file;
   return fail(errors::DataFolderHasNoState{.folder = settings.data_dir.string()});

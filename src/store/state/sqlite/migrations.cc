@@ -1,25 +1,17 @@
 #include "store/state/sqlite/migrations.h"
 
-#include <array>
 #include <charconv>
-#include <memory>
 
 #include <fmt/format.h>
-#include <sqlite3.h>
 
 #include "embedded/state_migrations.h"
-#include "model/errors.h"
 #include "store/state/sqlite/errors.h"
 #include "store/state/sqlite/schema_version.h"
 
 namespace cc::state {
 namespace {
 
-// In the header of the file. The versions before the first release also numbered their schemas from 1, so only this id
-// tells their files from ours.
-constexpr std::int64_t kApplicationId = 0x43437331;            // "CCs1"
-constexpr std::int64_t kUnreleasedApplicationId = 0x43437374;  // "CCst"
-constexpr int kApplicationIdOffset = 68;
+constexpr std::int64_t kApplicationId = 0x43437331;  // "CCs1", in the header of the file
 
 std::int64_t number_of(std::string_view file_name) {
   std::int64_t number = 0;
@@ -37,32 +29,10 @@ std::int64_t newest_schema_version() {
   return number_of(migrations().back().first);
 }
 
-// A query would create the -wal and -shm files. Closing a descriptor of our own would release the locks that SQLite
-// holds in this process. So the header is read through SQLite's file object.
-FileOrigin origin_of(const Path& file) {
-  sqlite3* handle = nullptr;
-  const int opened = sqlite3_open_v2(file.c_str(), &handle, SQLITE_OPEN_READONLY, nullptr);
-  const std::unique_ptr<sqlite3, decltype(&sqlite3_close)> closer(handle, &sqlite3_close);
-  sqlite3_file* raw = nullptr;
-  std::array<unsigned char, 4> bytes{};
-  if (opened != SQLITE_OK ||
-      sqlite3_file_control(handle, "main", SQLITE_FCNTL_FILE_POINTER, static_cast<void*>(&raw)) != SQLITE_OK ||
-      raw->pMethods == nullptr ||
-      raw->pMethods->xRead(raw, bytes.data(), bytes.size(), kApplicationIdOffset) != SQLITE_OK)
-    return FileOrigin::unknown;
-  std::int64_t id = 0;
-  for (const unsigned char byte : bytes)
-    id = id << 8 | byte;
-  if (id == kApplicationId) return FileOrigin::released;
-  return id == kUnreleasedApplicationId ? FileOrigin::unreleased : FileOrigin::unknown;
-}
-
 Result<> check_schema(Database& database, const Path& file, std::span<const Migration> steps) {
   const auto application = static_cast<std::int64_t>(database.number("PRAGMA application_id"));
   const auto version = static_cast<std::int64_t>(database.number("PRAGMA user_version"));
   const bool empty = database.number("SELECT count(*) FROM sqlite_master") == 0;
-  if (application == kUnreleasedApplicationId)
-    return fail(errors::UnreleasedFormat{.what = file.string(), .target = errors::IntoEmptyNode{}});
   if (empty ? application != 0 || version != 0 : application != kApplicationId) {
     return fail(errors::NotAStateFile{.file = file.string()});
   }

@@ -18,8 +18,8 @@ using Migration = std::pair<std::string_view, std::string_view>;  // file name, 
 // The steps of this version, in order.
 std::span<const Migration> migrations();
 
-// corruption if the file is not a state, or was written by a newer version or before the first release. An empty file
-// is accepted. Changes nothing.
+// corruption if the file is not a state, or was written by a newer version. An empty file is accepted.
+// Changes nothing.
 Result<> check_schema(Database& database, const Path& file, std::span<const Migration> steps = migrations());
 
 // Applies the steps that the file does not have yet, each in its own transaction. Same errors as check_schema(), and

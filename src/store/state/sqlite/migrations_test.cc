@@ -1,15 +1,12 @@
 // Migration of state files, with steps that exist only here, and the files that are refused.
 #include "store/state/sqlite/migrations.h"
 
-#include <filesystem>
-#include <iterator>
 #include <vector>
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include "store/state/sqlite/inspect_file.h"
-#include "store/state/sqlite/schema_version.h"
 #include "store/state/state.h"
 
 namespace cc::state {
@@ -69,30 +66,6 @@ TEST_F(Migrations, RefuseAFileThatANewerVersionHasMigrated) {
   ASSERT_FALSE(refused);
   EXPECT_THAT(refused.error().message, HasSubstr("has schema 9001, written by a newer version"));
   EXPECT_FALSE(summarize_state(file));
-}
-
-// Their numbers of schemas are equal to ours, or higher.
-TEST_F(Migrations, RefuseFilesFromBeforeTheFirstRelease) {
-  execute("CREATE TABLE position (revision INTEGER); PRAGMA application_id = 0x43437374");
-  for (const char* schema : {"1", "9", "26"}) {
-    execute(std::string("PRAGMA user_version = ") + schema);
-    for (const Error& error : {State::open(file).error(), summarize_state(file).error()}) {
-      EXPECT_THAT(error.message, HasSubstr("config-center export")) << schema;
-      EXPECT_THAT(error.message, HasSubstr("config-center apply")) << schema;
-    }
-  }
-}
-
-TEST_F(Migrations, ReadTheOriginOfAFileWithoutCreatingFiles) {
-  EXPECT_EQ(origin_of(file), FileOrigin::unknown);
-  EXPECT_TRUE(std::filesystem::is_empty(directory.path()));
-  ASSERT_TRUE(open_with({}));
-  EXPECT_EQ(origin_of(file), FileOrigin::released);
-  execute("PRAGMA application_id = 0x43437374");
-  const auto files = [&] { return std::distance(std::filesystem::directory_iterator(directory.path()), {}); };
-  const auto before = files();
-  EXPECT_EQ(origin_of(file), FileOrigin::unreleased);
-  EXPECT_EQ(files(), before);
 }
 
 }  // namespace
