@@ -21,9 +21,8 @@ ONE_WAY = [
 # An error with a sentence of its own would stay English. The command line translates its own, clients of other
 # protocols show no Chinese, and the rest is for tests.
 FINISHED_SENTENCE = re.compile(r'\bfail\(\s*Code::(?!internal)\w+,\s*(?:fmt::format\(\s*)?R?"[^"]*[a-z] [a-z]')
-OWN_SENTENCES = re.compile(
-    r"^src/cli/|/api/(apollo|consul|nacos|spring)/|/simulation/|_test\.|[/_]test_|fixture|/fake_"
-)
+PROTOCOLS = "|".join(re.findall(r"&(\w+)::kProtocol", (ROOT / "src/server/api/protocol.cc").read_text()))
+OWN_SENTENCES = re.compile(rf"^src/cli/|/api/({PROTOCOLS})/|/simulation/|_test\.|[/_]test_|fixture|/fake_")
 
 
 def read_layers():

@@ -48,7 +48,9 @@ const texts = defineTexts("instances-table", {
   },
 });
 
-const protocols: Record<string, string> = { apollo: "Apollo", consul: "Consul", nacos: "Nacos", spring: "Spring" };
+// The protocols of other products are named after them: "apollo" is Apollo.
+const protocolOf = ({ protocol }: Instance) =>
+  protocol === "config-center" ? protocol : protocol.charAt(0).toUpperCase() + protocol.slice(1);
 
 const nodeOf = ({ node, site }: Instance) => [site, node].filter(Boolean).join(" / ");
 
@@ -129,7 +131,7 @@ function useColumns(ofOneConfig: boolean): Column<Instance>[] {
         wide: true,
         width: 120,
         sort: (one) => one.protocol,
-        cell: (one) => protocols[one.protocol] ?? one.protocol,
+        cell: protocolOf,
       },
       {
         id: "node",

@@ -26,7 +26,7 @@ Record describe(Of<Instance> of) {
                           "that of its connection"),
       member<&T::client>("client", "The User-Agent of the client"),
       member<&T::name>("instance", "The name of the instance in X-Config-Instance; can be empty"),
-      member<&T::protocol>("protocol", "config-center, apollo, nacos, consul or spring"),
+      member<&T::protocol>("protocol", "config-center, or the product whose protocol it uses, such as apollo"),
       member<&T::version>("version", "The version of the config that the instance has"),
       member<&T::revision>("revision"),
       member<&T::gray>("gray",

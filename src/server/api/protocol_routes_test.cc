@@ -1,5 +1,4 @@
 #include <fstream>
-#include <memory>
 #include <set>
 #include <string>
 
@@ -7,12 +6,7 @@
 #include <gtest/gtest.h>
 
 #include "net/http/router.h"
-#include "server/api/apollo/open_api.h"
-#include "server/api/apollo/routes.h"
-#include "server/api/consul/routes.h"
-#include "server/api/nacos/name_mapping.h"
-#include "server/api/nacos/routes.h"
-#include "server/api/spring/routes.h"
+#include "server/api/protocol.h"
 #include "server/service/test_node.h"
 
 namespace cc::api {
@@ -22,11 +16,8 @@ namespace {
 TEST(ProtocolRoutes, AreAllListedForTheTestOfPermissions) {
   service::TestNode node;
   http::Router router;
-  consul::add_routes(router, node.context(), {});
-  apollo::add_routes(router, node.context(), false);
-  apollo::add_open_api_routes(router, node.context());
-  spring::add_routes(router, node.context());
-  nacos::add_routes(router, node.context(), std::make_shared<const nacos::NameMapping>(node.context()));
+  for (const Protocol* protocol : protocols())
+    protocol->add_routes(router, node.context(), {});
   std::set<std::string> served, listed;
   for (const http::Router::Route& route : router.routes()) {
     // RoutePrefix adds each handler a second time, with two slashes.

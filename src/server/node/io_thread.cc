@@ -10,18 +10,13 @@
 #include <boost/asio/deferred.hpp>
 
 #include "base/system/resources.h"
-#include "server/api/apollo/open_api.h"
 #include "server/api/apollo/routes.h"
-#include "server/api/authentication.h"
 #include "server/api/console/documentation.h"
 #include "server/api/console/routes.h"
-#include "server/api/consul/request.h"
-#include "server/api/consul/routes.h"
-#include "server/api/nacos/request.h"
 #include "server/api/nacos/routes.h"
 #include "server/api/native/routes.h"
 #include "server/api/probe/routes.h"
-#include "server/api/session_cookie.h"
+#include "server/api/protocol.h"
 #include "server/api/shared_response.h"
 #include "server/api/spring/routes.h"
 #include "server/api/sso/routes.h"
@@ -54,6 +49,12 @@ Result<std::function<bool(std::string_view)>> trusted_proxies_of(const Settings&
   return [proxies = std::move(proxies)](std::string_view address) { return proxies.contains(address); };
 }
 
+bool is_enabled(const api::Protocol& protocol, const Settings& settings) {
+  const std::string name = "protocols." + std::string(protocol.name);
+  return std::ranges::any_of(all_settings(),
+                             [&](const Setting& each) { return each.name == name && each.get(settings) == "true"; });
+}
+
 }  // namespace
 
 IoThread::IoThread(const Shared& shared)
@@ -83,21 +84,17 @@ IoThread::IoThread(const Shared& shared)
                 .notifications = &shared.notifications},
                io_,
                view_,
-               service::make_user_directory({}, policy_of(shared.settings))},
-      nacos_names_(std::make_shared<const api::nacos::NameMapping>(context_)) {
+               service::make_user_directory({}, policy_of(shared.settings))} {
   context_.flat = service::FlatConfigCache(cache_size(service::FlatConfigCache::kMaxBytes));
   if (shared.settings.limits.requests_per_user != 0 || shared.settings.limits.requests_per_address != 0)
     context_.sessions.limit(shared.rates);
   api::native::add_all_routes(router_, context_);
   api::probe::add_routes(router_, context_);
-  if (shared.settings.protocols.consul)
-    api::consul::add_routes(router_, context_, {.allow_empty = shared.settings.protocols.consul_allow_empty});
-  if (shared.settings.protocols.apollo) {
-    api::apollo::add_routes(router_, context_, shared.tls != nullptr);
-    api::apollo::add_open_api_routes(router_, context_);
+  const api::ProtocolOptions options{.https = shared.tls != nullptr,
+                                     .consul_allow_empty = shared.settings.protocols.consul_allow_empty};
+  for (const api::Protocol* protocol : api::protocols()) {
+    if (is_enabled(*protocol, shared.settings)) protocol->add_routes(router_, context_, options);
   }
-  if (shared.settings.protocols.spring) api::spring::add_routes(router_, context_);
-  if (shared.settings.protocols.nacos) api::nacos::add_routes(router_, context_, nacos_names_);
   if (shared.sso != nullptr) api::sso::add_routes(router_, context_, *shared.sso);
   using api::console::Site;
   api::console::add_routes(router_, api::console::embedded_files(Site::console));
@@ -121,19 +118,7 @@ IoThread::~IoThread() {
 
 Result<> IoThread::admit(const http::Request& request) {
   if (!serving_) return fail(not_serving(shared_.waits_for()));
-  if (api::consul::is_kv_path(request.path()))
-    return api::admit_large_body(context_, request, api::consul::authorization_of(request));
-  if (api::apollo::is_open_api_path(request.path()))
-    return api::admit_large_body(context_, request, api::apollo::open_api_authorization(request));
-  if (api::nacos::is_nacos_path(request.path())) {
-    // Clients of Nacos 1 send the token after the content. Until it arrives, the request counts for the last user who
-    // logged in from that address.
-    const std::string authorization = api::nacos::authorization_in_head(request);
-    if (authorization.empty() && shared_.lockout.is_known_network(request.remote_address)) return {};
-    return api::admit_large_body(context_, request, authorization);
-  }
-  TRY(const api::Authorization authorization, api::authorization_of(context_, request));
-  return api::admit_large_body(context_, request, authorization.view());
+  return api::admit_large_body(context_, request);
 }
 
 Result<std::unique_ptr<http::Server>> IoThread::create_api_server(std::uint16_t port, std::string_view port_setting,
@@ -201,7 +186,7 @@ Result<> IoThread::serve_in_background(unsigned threads) {
 Result<std::uint16_t> IoThread::listen_nacos(std::uint16_t port, std::string_view port_setting) {
   const Settings& settings = shared_.settings;
   TRY(auto trusts_proxy, trusted_proxies_of(settings));
-  nacos_clients_.emplace(context_, nacos_names_);
+  nacos_clients_.emplace(context_, std::make_shared<const api::nacos::NameMapping>(context_));
   TRY(nacos_server_,
       grpc::Server::listen(io_,
                            {.host = settings.server.host,

@@ -142,7 +142,6 @@ class IoThread {
   monitor::Histogram watch_latency_;  // from a commit until the last watcher that it woke was answered
   std::unique_ptr<http::Server> server_, metrics_server_;
   std::list<OwnPort> own_ports_;
-  api::nacos::NameMappingPtr nacos_names_;
   std::optional<api::nacos::Clients> nacos_clients_;  // must outlive nacos_server_
   std::unique_ptr<grpc::Server> nacos_server_;        // null if Nacos is disabled
   std::optional<TaskGroup> tasks_, stopping_;

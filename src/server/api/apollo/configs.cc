@@ -73,7 +73,7 @@ Selections::Ptr select_namespace(const service::Context& context, Selections& se
 void note_readers(service::Context& context, const http::Request& request, const service::Session& session,
                   const Found& found, const InstanceIdentity& who) {
   for (const ReleasePtr& release : {found.own, found.shared}) {
-    if (release) record_client(context, request, session, *release, "apollo", &who);
+    if (release) record_client(context, request, session, *release, kProtocol.name, &who);
   }
 }
 

@@ -3,6 +3,7 @@
 
 #include <boost/json.hpp>
 
+#include "server/api/apollo/open_api.h"
 #include "server/api/apollo/routes.h"
 #include "server/api/authentication.h"
 
@@ -41,5 +42,16 @@ void add_routes(http::Router& router, service::Context& context, bool https, con
   add_config_routes(router, context, at);
   add_notification_routes(router, context, at);
 }
+
+constexpr Protocol kProtocol{
+    .name = "apollo",
+    .add_routes =
+        [](http::Router& router, service::Context& context, const ProtocolOptions& options) {
+          add_routes(router, context, options.https);
+          add_open_api_routes(router, context);
+        },
+    .has_own_credential = is_open_api_path,
+    .credential = [](service::Context&,
+                     const http::Request& request) { return std::optional(open_api_authorization(request)); }};
 
 }  // namespace cc::api::apollo

@@ -13,6 +13,7 @@
 #pragma once
 
 #include "net/http/router.h"
+#include "server/api/protocol.h"
 #include "server/api/route_prefix.h"
 #include "server/service/context.h"
 
@@ -25,5 +26,7 @@ void add_notification_routes(http::Router& router, service::Context& context, co
 // `context` must outlive the router; both belong to one I/O thread. `https`: whether this node itself uses TLS.
 void add_routes(http::Router& router, service::Context& context, bool https,
                 const RoutePrefix& at = RoutePrefix::path("/apollo/{env}"));
+
+extern const Protocol kProtocol;
 
 }  // namespace cc::api::apollo

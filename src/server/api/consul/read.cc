@@ -14,6 +14,7 @@
 #include "server/api/authentication.h"
 #include "server/api/consul/request.h"
 #include "server/api/consul/responses.h"
+#include "server/api/consul/routes.h"
 #include "server/api/shared_response.h"
 #include "server/api/untrusted_content.h"
 #include "server/service/authorization.h"
@@ -78,7 +79,7 @@ Task<http::Response> one_answer(service::Context& context, const service::Call& 
   auto shown = service::reveal(context, call, std::move(release));
   if (!shown) return ready(error_answer(shown.error()));
   context.reads->add((*shown)->key.environment);
-  record_client(context, request, *call.session, **shown, "consul", &call.instance);
+  record_client(context, request, *call.session, **shown, kProtocol.name, &call.instance);
   return value_answer(context, request, show, *std::move(shown));
 }
 
@@ -270,7 +271,8 @@ Task<http::Response> read(service::Context& context, AnsweredQueries& answered, 
   const std::string authorization = authorization_of(request);
   const std::string_view path = request.path();
   if (path.size() == request.target.size() && path.starts_with(kStart) && !path.contains('%')) {
-    if (ReleasePtr release = try_fast_read(context, request, path.substr(kStart.size()), authorization, "consul")) {
+    if (ReleasePtr release =
+            try_fast_read(context, request, path.substr(kStart.size()), authorization, kProtocol.name)) {
       Task<http::Response> answering = value_answer(context, request, {}, std::move(release));
       if (service::is_all_settled(context)) return answering;
       return keep_order(context, std::move(answering), {.text = std::string(path.substr(kStart.size()))});

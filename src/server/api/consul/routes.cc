@@ -129,4 +129,14 @@ void add_routes(http::Router& router, service::Context& context, Options options
   router.add(Method::get, "/v1/catalog/services", in_datacenter(context, fact(context, services)));
 }
 
+constexpr Protocol kProtocol{
+    .name = "consul",
+    .add_routes =
+        [](http::Router& router, service::Context& context, const ProtocolOptions& options) {
+          add_routes(router, context, {.allow_empty = options.consul_allow_empty});
+        },
+    .has_own_credential = is_kv_path,
+    .credential = [](service::Context&,
+                     const http::Request& request) { return std::optional(authorization_of(request)); }};
+
 }  // namespace cc::api::consul

@@ -5,11 +5,14 @@
 
 #include "net/http/router.h"
 #include "server/api/consul/options.h"
+#include "server/api/protocol.h"
 #include "server/service/context.h"
 
 namespace cc::api::consul {
 
 // `context` must outlive the router; both belong to one I/O thread.
 void add_routes(http::Router& router, service::Context& context, Options options);
+
+extern const Protocol kProtocol;
 
 }  // namespace cc::api::consul

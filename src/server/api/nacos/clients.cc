@@ -15,6 +15,7 @@
 #include "server/api/nacos/payload.h"
 #include "server/api/nacos/reply.h"
 #include "server/api/nacos/responses.h"
+#include "server/api/nacos/routes.h"
 #include "server/service/authorization.h"
 #include "server/service/cluster/audit_writer.h"
 
@@ -404,7 +405,7 @@ void Client::record_client(const service::Call& call, const ConfigKey& key) {
   context.instances->note({.key = release->key_text,
                            .address = call.address,
                            .client = name_,
-                           .protocol = "nacos",
+                           .protocol = std::string(kProtocol.name),
                            .version = release->version,
                            .revision = release->revision,
                            .gray = release->gray_name,

@@ -6,6 +6,7 @@
 #include "server/api/gray_releases_header.h"
 #include "server/api/nacos/configs.h"
 #include "server/api/nacos/handler.h"
+#include "server/api/nacos/request.h"
 #include "server/api/nacos/routes.h"
 #include "server/api/shared_response.h"
 
@@ -34,7 +35,7 @@ Task<Result<http::Response>> get_config(Exchange& exchange) {
   CO_TRY(const ConfigKey key, exchange.key());
   call.instance = instance_of(request);  // applications log in as users
   CO_TRY(ReleasePtr release, read(context, call, key));
-  if (release) record_client(context, request, *call.session, *release, "nacos", &call.instance);
+  if (release) record_client(context, request, *call.session, *release, kProtocol.name, &call.instance);
   http::Response response;
   if (release && version != Version::v1 && release->content.size() > service::kLargestUnshared) {
     SharedBody body{.key = service::AnswerKey(version == Version::v2 ? "nacos v2" : "nacos v3"),
@@ -110,5 +111,20 @@ void add_routes(http::Router& router, service::Context& context, const NameMappi
   }
   add_admin_routes(router, shared);
 }
+
+constexpr Protocol kProtocol{
+    .name = "nacos",
+    .add_routes =
+        [](http::Router& router, service::Context& context, const ProtocolOptions&) {
+          add_routes(router, context, std::make_shared<const NameMapping>(context));
+        },
+    .has_own_credential = is_nacos_path,
+    .credential = [](service::Context& context, const http::Request& request) -> std::optional<std::string> {
+      // Clients of Nacos 1 send the token after the content. Until it arrives, the request counts for the last user who
+      // logged in from that address.
+      std::string authorization = authorization_in_head(request);
+      if (authorization.empty() && context.lockout.is_known_network(request.remote_address)) return std::nullopt;
+      return authorization;
+    }};
 
 }  // namespace cc::api::nacos

@@ -12,6 +12,7 @@
 
 #include "net/http/router.h"
 #include "server/api/nacos/name_mapping.h"
+#include "server/api/protocol.h"
 #include "server/service/context.h"
 
 namespace cc::api::nacos {
@@ -20,5 +21,7 @@ using NameMappingPtr = std::shared_ptr<const NameMapping>;
 
 // `context` must outlive the router; both belong to one I/O thread.
 void add_routes(http::Router& router, service::Context& context, const NameMappingPtr& names);
+
+extern const Protocol kProtocol;
 
 }  // namespace cc::api::nacos

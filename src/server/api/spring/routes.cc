@@ -50,7 +50,7 @@ void note_readers(service::Context& context, const http::Request& request, const
   const service::FlatConfig* noted = nullptr;  // the documents of a config usually follow each other
   for (const PropertySource& source : sources) {
     if (std::exchange(noted, source.config.get()) != source.config.get())
-      record_client(context, request, *call.session, *source.config->release, "spring", &call.instance);
+      record_client(context, request, *call.session, *source.config->release, kProtocol.name, &call.instance);
   }
 }
 
@@ -219,7 +219,7 @@ Task<Result<http::Response>> read_file(service::Context& context, http::Request&
   }
   CO_TRY(release, service::reveal(context, call, std::move(release)));
   context.reads->add(asked.environment);
-  record_client(context, request, *call.session, *release, "spring", &call.instance);
+  record_client(context, request, *call.session, *release, kProtocol.name, &call.instance);
   if (!resolves || request.header("Accept").starts_with("application/octet-stream") || !release->content.contains("${"))
     co_return raw_answer(release);
   CO_TRY(const service::SelectedSourcesPtr found, co_await service::find_sources(context, call, asked));
@@ -276,5 +276,10 @@ void add_routes(http::Router& router, service::Context& context, const RoutePref
                            "/{application}/{profiles}/{label}/{file...}"})
     at.add(router, path, [&context](http::Request& request) { return answer_client(context, request); });
 }
+
+constexpr Protocol kProtocol{.name = "spring",
+                             .add_routes = [](http::Router& router, service::Context& context, const ProtocolOptions&) {
+                               add_routes(router, context);
+                             }};
 
 }  // namespace cc::api::spring

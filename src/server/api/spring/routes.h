@@ -9,6 +9,7 @@
 #pragma once
 
 #include "net/http/router.h"
+#include "server/api/protocol.h"
 #include "server/api/route_prefix.h"
 #include "server/service/context.h"
 
@@ -17,5 +18,7 @@ namespace cc::api::spring {
 // `context` must outlive the router; both belong to one I/O thread.
 void add_routes(http::Router& router, service::Context& context,
                 const RoutePrefix& at = RoutePrefix::path("/spring/{env}"));
+
+extern const Protocol kProtocol;
 
 }  // namespace cc::api::spring

@@ -1,0 +1,29 @@
+#include "server/api/protocol.h"
+
+#include <array>
+
+#include "server/api/apollo/routes.h"
+#include "server/api/authentication.h"
+#include "server/api/consul/routes.h"
+#include "server/api/nacos/routes.h"
+#include "server/api/session_cookie.h"
+#include "server/api/spring/routes.h"
+
+namespace cc::api {
+
+std::span<const Protocol* const> protocols() {
+  static constexpr std::array kAll{&consul::kProtocol, &apollo::kProtocol, &spring::kProtocol, &nacos::kProtocol};
+  return kAll;
+}
+
+Result<> admit_large_body(service::Context& context, const http::Request& request) {
+  for (const Protocol* protocol : protocols()) {
+    if (protocol->has_own_credential == nullptr || !protocol->has_own_credential(request.path())) continue;
+    const std::optional<std::string> credential = protocol->credential(context, request);
+    return credential ? admit_large_body(context, request, *credential) : Result<>();
+  }
+  TRY(const Authorization authorization, authorization_of(context, request));
+  return admit_large_body(context, request, authorization.view());
+}
+
+}  // namespace cc::api
