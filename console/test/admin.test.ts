@@ -1,10 +1,8 @@
 import assert from "node:assert/strict";
-import { readdir, readFile } from "node:fs/promises";
-import { join } from "node:path";
+import { readFile } from "node:fs/promises";
 import { afterEach, test } from "node:test";
 import type { Page } from "playwright-core";
 
-import { en as actionNames } from "../src/pages/audit/actionNames.ts";
 import { useConsole } from "./console.ts";
 import { eventually } from "./node.ts";
 
@@ -245,23 +243,6 @@ test("the audit log can be filtered by who has read secrets", async () => {
     .getByRole("row", { name: /Publish config/ })
     .first()
     .waitFor({ state: "detached" });
-});
-
-test("all actions that the node writes to the audit log have names", async () => {
-  const sources = join(import.meta.dirname, "../../src");
-  const files = (await readdir(sources, { recursive: true })).filter((name) =>
-    /^(server\/api|server\/service|store\/state)\/.*(?<!_test)\.cc$/.test(name),
-  );
-  const texts = await Promise.all(files.map((name) => readFile(join(sources, name), "utf8")));
-  const pattern = /"([a-z_]+\.[a-z_-]+)"|(?:action = |set_action\(|record_audit\(context, call, [^,]+, )"([a-z]+)"/g;
-  const found = [...texts.join("\n").matchAll(pattern)];
-  const written = new Set(found.map(([, long, short]) => long ?? short ?? ""));
-  assert.ok(written.has("config.reveal") && written.has("login"));
-  const isOther = /^(c|excluded|index|limits|state)\.|^release\.id$/; // columns, files and settings
-  assert.deepEqual(
-    [...written].filter((name) => !(name in actionNames) && !isOther.test(name)),
-    [],
-  );
 });
 
 test("a single node shows how to add more", async () => {

@@ -342,14 +342,6 @@ def test_right_names_still_get_an_empty_answer(run):
     assert run.json("audit", "--action", "node.remove", "--outcome", "timeout", "--target", "staging") == []
 
 
-def test_audit_knows_the_actions_that_the_console_knows():
-    english = (ROOT / "console/src/pages/audit/actionNames.ts").read_text().partition("export const en")[0]
-    ours = re.search(
-        r"kAuditActions\[\] = \{(.*?)\}", (ROOT / "src/cli/administration/audit_names.cc").read_text(), re.S
-    )[1]
-    assert set(re.findall(r'"(.+?)"', ours)) == set(re.findall(r'^  "?([\w.-]+)"?: "', english, re.M))
-
-
 def test_deleted_names_are_found_in_audit_and_history(run, admin, make_user, app, key):
     user = make_user("publisher")
     user.publish(key, b"a: 1\n")

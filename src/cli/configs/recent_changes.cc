@@ -11,6 +11,7 @@
 #include "cli/typed_names.h"
 #include "contract/gray/gray.h"
 #include "contract/places/environments.h"
+#include "model/audit_action.h"
 
 namespace cc::cli {
 namespace {
@@ -72,11 +73,11 @@ std::vector<std::string> marks_of_change(const contract::RecentChange& change) {
   const std::string& action = change.action;
   std::vector<std::string> marks;
   if (!change.emergency.empty()) marks.push_back(translated("EMERGENCY: {}", printable(change.emergency)));
-  if (action == "config.rollback") marks.push_back(translated("rollback"));
-  if (action == "config.import") marks.push_back(translated("import"));
-  if (action == "config.restore") marks.push_back(translated("restore from a backup"));
-  if (action == "gray.promote") marks.push_back(translated("gray release {} promoted", change.gray));
-  if (action == "gray.abandon") marks.push_back(translated("gray release {} abandoned", change.gray));
+  if (action == AuditAction::config_rollback) marks.push_back(translated("rollback"));
+  if (action == AuditAction::config_import) marks.push_back(translated("import"));
+  if (action == AuditAction::config_restore) marks.push_back(translated("restore from a backup"));
+  if (action == AuditAction::gray_promote) marks.push_back(translated("gray release {} promoted", change.gray));
+  if (action == AuditAction::gray_abandon) marks.push_back(translated("gray release {} abandoned", change.gray));
   if (!change.gray_percent.empty())
     marks.push_back(translated("gray release {} for {} %", change.gray, change.gray_percent));
   if (change.change_request != 0) marks.push_back(translated("change request {}", change.change_request));

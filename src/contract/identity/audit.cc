@@ -2,6 +2,8 @@
 
 #include <boost/json.hpp>
 
+#include "model/audit_action.h"
+
 namespace cc::contract {
 
 namespace {
@@ -36,6 +38,11 @@ const Type& audit_count_type() {
   return kType;
 }
 
+json::object audit_action_schema(json::object& named) {
+  return words_schema(named, "AuditAction", "What was done, or was refused",
+                      {kAuditActionNames.begin(), kAuditActionNames.end()});
+}
+
 }  // namespace
 
 Record describe(Of<AuditRecord> of) {
@@ -47,7 +54,7 @@ Record describe(Of<AuditRecord> of) {
       member<&T::id>("id", "Increases with time"), member<&T::time>("time"),
       member<&T::actor>("actor", "A user, key:<id>, system, or anonymous"),
       member<&T::address>("address", "The address of the client"), member<&T::request_id>("request_id"),
-      member<&T::action>("action", "config.publish, user.create, login, and others"),
+      member<&T::action>("action").as(with_schema<std::string, audit_action_schema>()),
       member<&T::target>("target", "A config key, a user, an application, and others"),
       member<&T::outcome>("outcome", "done, or the error code"),
       member<&T::message>("message", "The error message, and the workload that has acted as the access key").if_set(),

@@ -104,7 +104,7 @@ void record_refusal(service::Context& context, const http::Request& request, con
                         .actor = "anonymous",
                         .address = request.remote_address,
                         .request_id = request.request_id,
-                        .action = "authenticate",
+                        .action = std::string(to_string(AuditAction::authenticate)),
                         .target = fmt::format("{} {}", http::to_string(request.method), request.route),
                         .outcome = std::string(to_string(error.code)),
                         .message = error.message});

@@ -72,7 +72,7 @@ void admit_nodes(const AdmissionRules& rules, consensus::Log& log, service::Audi
         audit.record({.time = clock.wall(),
                       .actor = "system",
                       .request_id = random_id(),
-                      .action = "node.add",
+                      .action = std::string(to_string(AuditAction::node_add)),
                       .target = fmt::format("node {} at {}", applicant.id, applicant.address),
                       .outcome = "done",
                       .message = fmt::format("it asked to join as {}", as)});

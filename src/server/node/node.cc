@@ -249,7 +249,7 @@ Result<> Node::Impl::open(const std::stop_token& stop, bool fetch_state) {
     audit->record({.time = clock.wall(),
                    .actor = "system",
                    .request_id = random_id(),
-                   .action = "node.recover",
+                   .action = std::string(to_string(AuditAction::node_recover)),
                    .target = settings.raft.recover,
                    .outcome = "done"});
   }

@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 
 #include "base/text/text.h"
+#include "model/audit_action.h"
 #include "server/notifications/detail_lines.h"
 #include "server/notifications/public_details.h"
 
@@ -18,76 +19,83 @@ namespace {
 constexpr std::size_t kLongestComment = 500, kLongestTitle = 120;
 
 struct Wording {
-  std::string_view action, english, chinese;  // {} is replaced by the target
+  AuditAction action;
+  std::string_view english, chinese;  // {} is replaced by the target
 };
 constexpr auto kWordings = std::to_array<Wording>({
-    {"config.publish", "published {}", "发布了 {}"},
-    {"config.import", "imported {}", "导入了 {}"},
-    {"config.delete", "deleted {}", "删除了 {}"},
-    {"config.rollback", "rolled back {}", "回滚了 {}"},
-    {"config.restore", "restored the configs of {} from a backup", "从备份恢复了 {} 的配置"},
-    {"draft.save", "saved a draft of {}", "保存了 {} 的草稿"},
-    {"draft.discard", "discarded the draft of {}", "丢弃了 {} 的草稿"},
-    {"draft.promote", "prepared a draft of {} from another environment", "从其他环境同步了 {} 的草稿"},
-    {"gray.start", "started a gray release of {}", "开始了 {} 的灰度发布"},
-    {"gray.change", "changed the gray release of {}", "修改了 {} 的灰度发布"},
-    {"gray.hold", "paused the gray release of {}", "暂停了 {} 的灰度发布"},
-    {"gray.resume", "resumed the gray release of {}", "恢复了 {} 的灰度发布"},
-    {"gray.wait", "cannot continue the gray release of {}", "暂时无法推进 {} 的灰度发布"},
-    {"gray.promote", "promoted the gray release of {}", "全量发布了 {} 的灰度版本"},
-    {"gray.abandon", "abandoned the gray release of {}", "放弃了 {} 的灰度发布"},
-    {"change_request.open", "opened the change request {}", "提交了变更申请 {}"},
-    {"change_request.update", "updated the change request {}", "更新了变更申请 {}"},
-    {"change_request.comment", "commented on the change request {}", "评论了变更申请 {}"},
-    {"change_request.approve", "approved the change request {}", "批准了变更申请 {}"},
-    {"change_request.send_back", "sent back the change request {}", "退回了变更申请 {}"},
-    {"change_request.resolve", "resolved a thread of the change request {}", "解决了变更申请 {} 的一个讨论"},
-    {"change_request.unresolve", "reopened a thread of the change request {}", "重新打开了变更申请 {} 的一个讨论"},
-    {"change_request.schedule", "scheduled the publish of the change request {}", "设置了变更申请 {} 的定时发布"},
-    {"change_request.fail", "could not publish the change request {} at its scheduled time", "未能定时发布变更申请 {}"},
-    {"change_request.unschedule", "cancelled the scheduled publish of the change request {}",
+    {AuditAction::config_publish, "published {}", "发布了 {}"},
+    {AuditAction::config_import, "imported {}", "导入了 {}"},
+    {AuditAction::config_delete, "deleted {}", "删除了 {}"},
+    {AuditAction::config_rollback, "rolled back {}", "回滚了 {}"},
+    {AuditAction::config_restore, "restored the configs of {} from a backup", "从备份恢复了 {} 的配置"},
+    {AuditAction::draft_save, "saved a draft of {}", "保存了 {} 的草稿"},
+    {AuditAction::draft_discard, "discarded the draft of {}", "丢弃了 {} 的草稿"},
+    {AuditAction::draft_promote, "prepared a draft of {} from another environment", "从其他环境同步了 {} 的草稿"},
+    {AuditAction::gray_start, "started a gray release of {}", "开始了 {} 的灰度发布"},
+    {AuditAction::gray_change, "changed the gray release of {}", "修改了 {} 的灰度发布"},
+    {AuditAction::gray_wait, "cannot continue the gray release of {}", "暂时无法推进 {} 的灰度发布"},
+    {AuditAction::gray_promote, "promoted the gray release of {}", "全量发布了 {} 的灰度版本"},
+    {AuditAction::gray_abandon, "abandoned the gray release of {}", "放弃了 {} 的灰度发布"},
+    {AuditAction::change_request_open, "opened the change request {}", "提交了变更申请 {}"},
+    {AuditAction::change_request_update, "updated the change request {}", "更新了变更申请 {}"},
+    {AuditAction::change_request_comment, "commented on the change request {}", "评论了变更申请 {}"},
+    {AuditAction::change_request_approve, "approved the change request {}", "批准了变更申请 {}"},
+    {AuditAction::change_request_send_back, "sent back the change request {}", "退回了变更申请 {}"},
+    {AuditAction::change_request_resolve, "resolved a thread of the change request {}", "解决了变更申请 {} 的一个讨论"},
+    {AuditAction::change_request_unresolve, "reopened a thread of the change request {}",
+     "重新打开了变更申请 {} 的一个讨论"},
+    {AuditAction::change_request_schedule, "scheduled the publish of the change request {}",
+     "设置了变更申请 {} 的定时发布"},
+    {AuditAction::change_request_fail, "could not publish the change request {} at its scheduled time",
+     "未能定时发布变更申请 {}"},
+    {AuditAction::change_request_unschedule, "cancelled the scheduled publish of the change request {}",
      "取消了变更申请 {} 的定时发布"},
-    {"change_request.withdraw", "withdrew the change request {}", "撤回了变更申请 {}"},
-    {"change_request.gray", "published the change request {} for some instances", "对部分实例发布了变更申请 {}"},
-    {"change_request.gray_hold", "paused the gray release of the change request {}", "暂停了变更申请 {} 的灰度发布"},
-    {"change_request.gray_abandon", "abandoned the gray release of the change request {}",
+    {AuditAction::change_request_withdraw, "withdrew the change request {}", "撤回了变更申请 {}"},
+    {AuditAction::change_request_gray, "published the change request {} for some instances",
+     "对部分实例发布了变更申请 {}"},
+    {AuditAction::change_request_gray_hold, "paused the gray release of the change request {}",
+     "暂停了变更申请 {} 的灰度发布"},
+    {AuditAction::change_request_gray_abandon, "abandoned the gray release of the change request {}",
      "放弃了变更申请 {} 的灰度发布"},
-    {"change_request.publish", "published the change request {}", "发布了变更申请 {}"},
-    {"schema.put", "saved the schema {}", "保存了 Schema {}"},
-    {"schema.delete", "deleted the schema {}", "删除了 Schema {}"},
-    {"mapping.put", "set the mapping {}", "设置了名称映射 {}"},
-    {"mapping.delete", "deleted the mapping {}", "删除了名称映射 {}"},
-    {"environment.create", "created the environment {}", "创建了环境 {}"},
-    {"environment.update", "changed the environment {}", "修改了环境 {}"},
-    {"environment.weaken", "weakened the rules of the environment {}", "放宽了环境 {} 的规则"},
-    {"environment.delete", "deleted the environment {}", "删除了环境 {}"},
-    {"environment_keys.update", "changed the environment-specific keys of {}", "修改了 {} 的环境专属键"},
-    {"application.create", "created the application {}", "创建了应用 {}"},
-    {"application.update", "changed the application {}", "修改了应用 {}"},
-    {"application.delete", "deleted the application {}", "删除了应用 {}"},
-    {"cluster.create", "created the cluster {}", "创建了集群 {}"},
-    {"cluster.update", "changed the cluster {}", "修改了集群 {}"},
-    {"cluster.delete", "deleted the cluster {}", "删除了集群 {}"},
-    {"cluster.restore", "restored a backup: {}", "恢复了备份：{}"},
-    {"user.create", "created the user {}", "创建了用户 {}"},
-    {"user.update", "changed the user {}", "修改了用户 {}"},
-    {"user.delete", "deleted the user {}", "删除了用户 {}"},
-    {"user.password", "changed the password of {}", "修改了 {} 的密码"},
-    {"user.reset-password", "reset the password of {}", "重置了 {} 的密码"},
-    {"grant.add", "granted a role to {}", "授予了 {} 一个角色"},
-    {"grant.revoke", "revoked a role of {}", "收回了 {} 的一个角色"},
-    {"key.create", "created the access key {}", "创建了访问密钥 {}"},
-    {"key.revoke", "revoked the access key {}", "吊销了访问密钥 {}"},
-    {"subscription.create", "created the subscription {}", "创建了订阅 {}"},
-    {"subscription.update", "changed the subscription {}", "修改了订阅 {}"},
-    {"subscription.delete", "deleted the subscription {}", "删除了订阅 {}"},
-    {"subscription.retry", "retried messages of the subscription {}", "重发了订阅 {} 的消息"},
-    {"subscription.test", "tests the subscription {}", "测试了订阅 {}"},
+    {AuditAction::change_request_publish, "published the change request {}", "发布了变更申请 {}"},
+    {AuditAction::schema_put, "saved the schema {}", "保存了 Schema {}"},
+    {AuditAction::schema_delete, "deleted the schema {}", "删除了 Schema {}"},
+    {AuditAction::mapping_put, "set the mapping {}", "设置了名称映射 {}"},
+    {AuditAction::mapping_delete, "deleted the mapping {}", "删除了名称映射 {}"},
+    {AuditAction::environment_create, "created the environment {}", "创建了环境 {}"},
+    {AuditAction::environment_update, "changed the environment {}", "修改了环境 {}"},
+    {AuditAction::environment_delete, "deleted the environment {}", "删除了环境 {}"},
+    {AuditAction::environment_keys_update, "changed the environment-specific keys of {}", "修改了 {} 的环境专属键"},
+    {AuditAction::application_create, "created the application {}", "创建了应用 {}"},
+    {AuditAction::application_update, "changed the application {}", "修改了应用 {}"},
+    {AuditAction::application_delete, "deleted the application {}", "删除了应用 {}"},
+    {AuditAction::cluster_create, "created the cluster {}", "创建了集群 {}"},
+    {AuditAction::cluster_update, "changed the cluster {}", "修改了集群 {}"},
+    {AuditAction::cluster_delete, "deleted the cluster {}", "删除了集群 {}"},
+    {AuditAction::cluster_restore, "restored a backup: {}", "恢复了备份：{}"},
+    {AuditAction::user_create, "created the user {}", "创建了用户 {}"},
+    {AuditAction::user_update, "changed the user {}", "修改了用户 {}"},
+    {AuditAction::user_delete, "deleted the user {}", "删除了用户 {}"},
+    {AuditAction::user_password, "changed the password of {}", "修改了 {} 的密码"},
+    {AuditAction::user_reset_password, "reset the password of {}", "重置了 {} 的密码"},
+    {AuditAction::grant_add, "granted a role to {}", "授予了 {} 一个角色"},
+    {AuditAction::grant_revoke, "revoked a role of {}", "收回了 {} 的一个角色"},
+    {AuditAction::key_create, "created the access key {}", "创建了访问密钥 {}"},
+    {AuditAction::key_revoke, "revoked the access key {}", "吊销了访问密钥 {}"},
+    {AuditAction::subscription_create, "created the subscription {}", "创建了订阅 {}"},
+    {AuditAction::subscription_update, "changed the subscription {}", "修改了订阅 {}"},
+    {AuditAction::subscription_delete, "deleted the subscription {}", "删除了订阅 {}"},
+    {AuditAction::subscription_retry, "retried messages of the subscription {}", "重发了订阅 {} 的消息"},
+    {AuditAction::subscription_test, "tests the subscription {}", "测试了订阅 {}"},
 });
+constexpr Wording kGrayPaused{AuditAction::gray_change, "paused the gray release of {}", "暂停了 {} 的灰度发布"};
+constexpr Wording kGrayResumed{AuditAction::gray_change, "resumed the gray release of {}", "恢复了 {} 的灰度发布"};
+constexpr Wording kRulesWeakened{AuditAction::environment_update, "weakened the rules of the environment {}",
+                                 "放宽了环境 {} 的规则"};
 
 // After a restore, the targets are applications.
 bool is_of_configs(const AuditRecord& record) {
-  return (record.action.starts_with("config.") && record.action != "config.restore") ||
+  return (record.action.starts_with("config.") && record.action != AuditAction::config_restore) ||
          record.action.starts_with("gray.") || record.action.starts_with("draft.");
 }
 
@@ -115,7 +123,7 @@ std::string several_configs(const Change& change, Language language) {
 
 std::string version_text(const Change& change, Language language) {
   const bool chinese = language == Language::chinese;
-  if (change.version == 0 || change.record.action == "config.delete") return {};
+  if (change.version == 0 || change.record.action == AuditAction::config_delete) return {};
   if (change.rolled_back_from) {
     return chinese ? fmt::format("，到版本 {}（新版本 {}）", *change.rolled_back_from, change.version)
                    : fmt::format(" to version {}, as version {}", *change.rolled_back_from, change.version);
@@ -123,14 +131,18 @@ std::string version_text(const Change& change, Language language) {
   return chinese ? fmt::format("，版本 {}", change.version) : fmt::format(", version {}", change.version);
 }
 
-// Some actions have several wordings.
-std::string_view wording_for(const AuditRecord& record) {
-  if (weakens_rules(record)) return "environment.weaken";
-  if (record.action != "gray.change") return record.action;
-  const bool is_held = public_details(record.action, record.after).contains("held");
-  const bool was_held = public_details(record.action, record.before).contains("held");
-  if (is_held == was_held || emergency_of(record).is_one) return record.action;  // new content pauses the steps
-  return is_held ? "gray.hold" : "gray.resume";
+// Some actions have several wordings. Null if it has none.
+const Wording* wording_for(const AuditRecord& record) {
+  if (weakens_rules(record)) return &kRulesWeakened;
+  // New content, as in an emergency, also pauses the steps.
+  if (record.action == AuditAction::gray_change && !emergency_of(record).is_one) {
+    const bool is_held = public_details(record.action, record.after).contains("held");
+    const bool was_held = public_details(record.action, record.before).contains("held");
+    if (is_held != was_held) return is_held ? &kGrayPaused : &kGrayResumed;
+  }
+  const auto* const found =
+      std::ranges::find_if(kWordings, [&](const Wording& each) { return record.action == each.action; });
+  return found == kWordings.end() ? nullptr : found;
 }
 
 // "published prod/shop/default/a.yaml, version 7"
@@ -138,9 +150,9 @@ std::string deed_of(const Change& change, Language language) {
   const AuditRecord& record = change.record;
   const std::string what =
       change.count > 1 && is_of_configs(record) ? several_configs(change, language) : targets_of(change, 0);
-  const auto wording = std::ranges::find(kWordings, wording_for(record), &Wording::action);
+  const Wording* const wording = wording_for(record);
   const std::string done =
-      wording == kWordings.end()
+      wording == nullptr
           ? fmt::format("{} {}", on_one_line(record.action), what)
           : fmt::format(fmt::runtime(language == Language::chinese ? wording->chinese : wording->english), what);
   return change.count == 1 ? done + version_text(change, language) : done;
@@ -149,10 +161,10 @@ std::string deed_of(const Change& change, Language language) {
 // Which change of a commit gives the sentence: the one that has caused the others. 0 is the highest.
 int rank_of(const Change& change) {
   const std::string& action = change.record.action;
-  if (action == "change_request.unschedule") return 3;
-  if (action.starts_with("change_request.") || action == "cluster.restore") return 0;
+  if (action == AuditAction::change_request_unschedule) return 3;
+  if (action.starts_with("change_request.") || action == AuditAction::cluster_restore) return 0;
   if (action.starts_with("config.") || makes_version(change.record)) return 1;
-  if (action == "application.create" || action == "cluster.create") return 4;
+  if (action == AuditAction::application_create || action == AuditAction::cluster_create) return 4;
   return 2;
 }
 
@@ -212,8 +224,8 @@ std::string url_of(const AuditRecord& record, std::string_view console_url) {
   const KeyParts parts = parts_of(record.target);
   const bool is_config = !parts.name.empty() && !parts.cluster.empty() && group != "schema";
   if (is_config) {
-    const bool is_running =
-        group == "gray-release" && record.action != "gray.promote" && record.action != "gray.abandon";
+    const bool is_running = group == "gray-release" && record.action != AuditAction::gray_promote &&
+                            record.action != AuditAction::gray_abandon;
     return fmt::format("{}/console/apps/{}/{}/{}/{}{}", console_url, percent_encode(parts.application),
                        percent_encode(parts.environment), percent_encode(parts.cluster),
                        percent_encode(parts.name, true), is_running ? "?tab=gray" : "");

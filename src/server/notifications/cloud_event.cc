@@ -6,6 +6,7 @@
 #include <boost/json.hpp>
 
 #include "base/text/text.h"
+#include "model/audit_action.h"
 #include "server/notifications/change_text.h"
 #include "server/notifications/public_details.h"
 
@@ -42,7 +43,7 @@ json::array proposals_json(const std::vector<Proposal>& proposals) {
 
 void add_config(json::object& data, const Change& change) {
   // After a restore, the target is an application: "prod/shop".
-  const std::string key = change.record.target + (change.record.action == "config.restore" ? "//" : "");
+  const std::string key = change.record.target + (change.record.action == AuditAction::config_restore ? "//" : "");
   const KeyParts parts = parts_of(key);
   data["environment"] = std::string(parts.environment);
   data["application"] = std::string(parts.application);

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/text/text.h"
+#include "model/audit_action.h"
 #include "model/sealed.h"
 #include "server/notifications/harmless_values.h"
 
@@ -104,7 +105,7 @@ Result<> ChangeDescriber::describe_request(Change& change, const Deadline& until
   TRY(const auto request, feed_.change_request(number.value_or(0), until));
   // Newer contents can be of other applications than those of the subscription.
   if (!request || request->revision > record.revision) return {};
-  if (record.action == "change_request.open") change.comment = request->description;
+  if (record.action == AuditAction::change_request_open) change.comment = request->description;
   for (const ProposedConfig& config : request->configs | std::views::take(kNamedTargets)) {
     TRY(Proposal proposal, proposal_of(*request, config, until));
     change.proposals.push_back(std::move(proposal));
@@ -122,9 +123,9 @@ Result<> ChangeDescriber::describe(Change& change, const Subscription& subscript
     return {};
   }
   const std::lock_guard lock(mutex_);
-  if (record.action == "change_request.open" || record.action == "change_request.update") {
+  if (record.action == AuditAction::change_request_open || record.action == AuditAction::change_request_update) {
     TRYV(describe_request(change, until));
-  } else if (record.action == "config.delete" || makes_version(record)) {
+  } else if (record.action == AuditAction::config_delete || makes_version(record)) {
     TRYV(describe_release(change, until));
   }
   if (subscription.shows_values) return {};

@@ -10,6 +10,7 @@
 #include <fmt/format.h>
 
 #include "base/text/text.h"
+#include "model/audit_action.h"
 #include "server/notifications/public_details.h"
 
 namespace cc::notifications {
@@ -79,12 +80,12 @@ bool has_line(const Change& change, std::string_view member) {
 // Of an object that existed before, only what has changed. A gray release always has its name and percentage.
 Lines member_lines(const Change& change, Language language) {
   const AuditRecord& record = change.record;
-  const bool of_gray = record.action == "gray.change";
+  const bool of_gray = record.action == AuditAction::gray_change;
   const bool compares =
       of_gray || (record.action.ends_with(".update") && !record.action.starts_with("change_request."));
   const json::object before = compares ? public_details(record.action, record.before) : json::object();
   const json::object after =
-      public_details(record.action, record.action == "grant.revoke" ? record.before : record.after);
+      public_details(record.action, record.action == AuditAction::grant_revoke ? record.before : record.after);
   Lines lines;
   const auto add_difference = [&](std::string_view member, const json::value& any) {
     const std::string from = text_or_none(before.if_contains(member), any, language);

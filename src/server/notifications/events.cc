@@ -6,6 +6,7 @@
 
 #include <boost/json.hpp>
 
+#include "model/audit_action.h"
 #include "model/quote.h"
 #include "server/notifications/errors.h"
 
@@ -137,12 +138,12 @@ bool has_same_instances(const AuditRecord& record) {
 
 // Whether applications may get other configs after the change.
 bool may_change_configs(const AuditRecord& record) {
-  constexpr auto kOthers =
-      std::to_array<std::string_view>({"change_request.publish", "change_request.gray", "cluster.restore"});
-  if (record.action == "gray.change") return !has_same_instances(record);
-  if (record.action == "gray.wait") return false;
+  constexpr auto kOthers = std::to_array(
+      {AuditAction::change_request_publish, AuditAction::change_request_gray, AuditAction::cluster_restore});
+  if (record.action == AuditAction::gray_change) return !has_same_instances(record);
+  if (record.action == AuditAction::gray_wait) return false;
   return record.action.starts_with("config.") || record.action.starts_with("gray.") ||
-         std::ranges::find(kOthers, record.action) != kOthers.end();
+         std::ranges::any_of(kOthers, [&](AuditAction other) { return record.action == other; });
 }
 
 bool only_refreshes(MessageForm form) {
@@ -191,13 +192,13 @@ Emergency emergency_of(const AuditRecord& record) {
 }
 
 bool weakens_rules(const AuditRecord& record) {
-  return record.action == "environment.update" && object_in(record.after).contains("weakened");
+  return record.action == AuditAction::environment_update && object_in(record.after).contains("weakened");
 }
 
 bool makes_version(const AuditRecord& record) {
   // A gray release that ends with the publish of its change request has no version: that is in another record.
-  if (record.action == "gray.promote") return object_in(record.after).contains("version");
-  return record.action.starts_with("config.") && record.action != "config.delete";
+  if (record.action == AuditAction::gray_promote) return object_in(record.after).contains("version");
+  return record.action.starts_with("config.") && record.action != AuditAction::config_delete;
 }
 
 bool is_for(const Subscription& subscription, const AuditRecord& record) {

@@ -5,6 +5,8 @@
 
 #include <boost/json.hpp>
 
+#include "model/audit_action.h"
+
 namespace cc::notifications {
 namespace {
 
@@ -64,7 +66,7 @@ constexpr auto kPublicMembers = std::to_array<PublicMember>({
 });
 
 bool is_public(std::string_view action, std::string_view member) {
-  if (member == "why") return action == "change_request.unschedule";  // that of a failed publish is an error
+  if (member == "why") return action == AuditAction::change_request_unschedule;  // that of a failed publish is an error
   return std::ranges::find(kPublicMembers, member, &PublicMember::name) != kPublicMembers.end();
 }
 

@@ -6,7 +6,7 @@
 
 namespace cc::service {
 
-Result<> authorize(Context& context, const Call& call, Permission permission, std::string_view action,
+Result<> authorize(Context& context, const Call& call, Permission permission, AuditAction action,
                    std::string_view target, std::string_view environment, std::string_view application) {
   auto allowed = call.caller->require(permission, environment, application);
   if (allowed || call.dry_run) return allowed;
@@ -14,13 +14,13 @@ Result<> authorize(Context& context, const Call& call, Permission permission, st
   return allowed;
 }
 
-Result<> authorize(Context& context, const Call& call, Permission permission, std::string_view action,
+Result<> authorize(Context& context, const Call& call, Permission permission, AuditAction action,
                    const ConfigKey& key) {
   if (call.caller->may(permission, key.environment, key.application)) return {};
   return authorize(context, call, permission, action, key.to_string(), key.environment, key.application);
 }
 
-Result<> authorize_somewhere(Context& context, const Call& call, Permission permission, std::string_view action,
+Result<> authorize_somewhere(Context& context, const Call& call, Permission permission, AuditAction action,
                              std::string_view environment, std::string_view application) {
   if (call.caller->may_somewhere(permission, environment, application)) return {};
   return authorize(context, call, permission, action, environment, environment, application);

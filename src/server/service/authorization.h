@@ -5,17 +5,17 @@
 #include <string_view>
 
 #include "base/result.h"
+#include "model/audit_action.h"
 #include "server/service/context.h"
 
 namespace cc::service {
 
 // Checks a permission. Writes an audit record if it is refused, except for a dry run, which attempts no change.
-Result<> authorize(Context& context, const Call& call, Permission permission, std::string_view action,
+Result<> authorize(Context& context, const Call& call, Permission permission, AuditAction action,
                    std::string_view target, std::string_view environment = {}, std::string_view application = {});
-Result<> authorize(Context& context, const Call& call, Permission permission, std::string_view action,
-                   const ConfigKey& key);
+Result<> authorize(Context& context, const Call& call, Permission permission, AuditAction action, const ConfigKey& key);
 // For lists: refuses only callers who may see nothing at all.
-Result<> authorize_somewhere(Context& context, const Call& call, Permission permission, std::string_view action,
+Result<> authorize_somewhere(Context& context, const Call& call, Permission permission, AuditAction action,
                              std::string_view environment = {}, std::string_view application = {});
 // For an object whose scope is known only after it was looked up: turns a refusal into the error for a missing object,
 // which has the message `missing`. The refusal would show that the object exists, and name its application.

@@ -16,8 +16,9 @@ TEST(Authorize, AllowsPermittedRequestsAndRecordsRefusedOnes) {
   TestNode node;
   node.user("vera", {{.role = Role::viewer, .scope = {.environment = "dev"}}});
   const Call vera = node.as(node.token("vera"));
-  EXPECT_TRUE(authorize(node.context(), vera, Permission::read, "config.read", "dev/a/b/c", "dev", "a"));
-  const auto refused = authorize(node.context(), vera, Permission::publish, "config.publish", "dev/a/b/c", "dev", "a");
+  EXPECT_TRUE(authorize(node.context(), vera, Permission::read, AuditAction::config_read, "dev/a/b/c", "dev", "a"));
+  const auto refused =
+      authorize(node.context(), vera, Permission::publish, AuditAction::config_publish, "dev/a/b/c", "dev", "a");
   ASSERT_FALSE(refused);
   EXPECT_EQ(refused.error().code, Code::permission_denied);
 
@@ -32,14 +33,16 @@ TEST(Authorize, AllowsPermittedRequestsAndRecordsRefusedOnes) {
 
 TEST(Authorize, AsksAnonymousCallersToLogIn) {
   TestNode node;
-  const auto refused = authorize(node.context(), node.nobody(), Permission::read, "config.read", "dev/a/b/c");
+  const auto refused =
+      authorize(node.context(), node.nobody(), Permission::read, AuditAction::config_read, "dev/a/b/c");
   ASSERT_FALSE(refused);
   EXPECT_EQ(refused.error().code, Code::unauthenticated);
 }
 
 TEST(Authorize, RecordsInvalidTextSafely) {
   TestNode node;
-  EXPECT_FALSE(authorize(node.context(), node.nobody(), Permission::read, "config.read", "\xff", "\xff", "\xff"));
+  EXPECT_FALSE(
+      authorize(node.context(), node.nobody(), Permission::read, AuditAction::config_read, "\xff", "\xff", "\xff"));
   ASSERT_EQ(node.audited({.action = "config.read"}).size(), 1u);
   log::Command command;
   command.mutable_put_environment()->set_name("test");
@@ -50,10 +53,10 @@ TEST(Authorize, RefusesAListOnlyIfTheCallerMaySeeNothing) {
   TestNode node;
   node.user("vera", {{.role = Role::viewer, .scope = {.environment = "dev", .application = "shop"}}});
   const Call vera = node.as(node.token("vera"));
-  EXPECT_TRUE(authorize_somewhere(node.context(), vera, Permission::read, "config.list"));
-  EXPECT_TRUE(authorize_somewhere(node.context(), vera, Permission::read, "config.list", "dev"));
-  EXPECT_FALSE(authorize_somewhere(node.context(), vera, Permission::read, "config.list", "prod"));
-  EXPECT_FALSE(authorize_somewhere(node.context(), vera, Permission::edit_draft, "draft.list"));
+  EXPECT_TRUE(authorize_somewhere(node.context(), vera, Permission::read, AuditAction::config_list));
+  EXPECT_TRUE(authorize_somewhere(node.context(), vera, Permission::read, AuditAction::config_list, "dev"));
+  EXPECT_FALSE(authorize_somewhere(node.context(), vera, Permission::read, AuditAction::config_list, "prod"));
+  EXPECT_FALSE(authorize_somewhere(node.context(), vera, Permission::edit_draft, AuditAction::draft_list));
 }
 
 }  // namespace

@@ -36,7 +36,7 @@ Result<> authorize_watch(Context& context, const Call& call, std::span<const vie
     TRYV(check_interest(interest, context.limits));
     const KeyParts place = parts_of(interest.text);
     if (!is_one_place(interest) && call.caller->may_somewhere(Permission::read, place.environment)) continue;
-    TRYV(authorize(context, call, Permission::read, "config.watch", interest.text, place.environment,
+    TRYV(authorize(context, call, Permission::read, AuditAction::config_watch, interest.text, place.environment,
                    place.application));
   }
   return {};

@@ -1,4 +1,7 @@
-// Names of the actions of audit records. Without imports, so that a test can compare them with those of the node.
+// Names of the actions of audit records. An action of the API without a name here does not compile.
+import type { Schemas } from "../../api/client";
+
+type Names = Record<Schemas["AuditAction"], string>;
 
 // Changes, logins, and reading secrets.
 const recorded = {
@@ -115,6 +118,7 @@ const refused = {
   "environment.list": "List environments",
   "login.renew": "Renew login",
   logout: "Log out",
+  whoami: "Read own permissions",
   "user.list": "List users",
   "user.read": "Read user",
   "role.list": "List roles",
@@ -135,9 +139,9 @@ const refused = {
   request: "Repeat request",
 };
 
-export const en = { ...recorded, ...refused };
+export const en: Names = { ...recorded, ...refused };
 
-export const zh: Record<keyof typeof en, string> = {
+export const zh: Names = {
   "config.publish": "发布配置",
   "config.rollback": "回滚配置",
   "config.delete": "删除配置",
@@ -247,6 +251,7 @@ export const zh: Record<keyof typeof en, string> = {
   "environment.list": "列出环境",
   "login.renew": "登录续期",
   logout: "退出登录",
+  whoami: "查看自己的权限",
   "user.list": "列出用户",
   "user.read": "查看用户",
   "role.list": "列出角色",

@@ -82,7 +82,7 @@ Result<service::Call> call_of_client(service::Context& context, const http::Requ
   TRYV(check_name(environment, "environment", context.limits.name));
   TRYV(check_name(application, "application", context.limits.name));
   if (call.caller->may(Permission::read, environment, application)) return call;
-  TRYV(service::authorize(context, call, Permission::read, "config.read",
+  TRYV(service::authorize(context, call, Permission::read, AuditAction::config_read,
                           fmt::format("{}/{}", environment, application), environment, application));
   return call;
 }

@@ -277,7 +277,7 @@ struct OpenRoute {
   http::Method method;
   std::string path;
   Permission permission;
-  std::string_view action;  // in the audit record of a refusal
+  AuditAction action;  // in the audit record of a refusal
   OpenResult (*answer)(OpenRequest&);
 };
 
@@ -337,17 +337,17 @@ void add_open_api_routes(http::Router& router, service::Context& context) {
   const std::string environment = "/openapi/v1/envs/{env}";
   const std::string all = environment + "/apps/{app}/clusters/{cluster}/namespaces", one = all + "/{namespace}";
   std::vector<OpenRoute> routes{
-      {get, all, Permission::read_draft, "draft.list", list_namespaces},
-      {get, one, Permission::read_draft, "draft.read", get_namespace},
-      {get, one + "/items", Permission::read_draft, "draft.read", list_items},
-      {post, one + "/items", Permission::edit_draft, "draft.save", create_item},
-      {post, one + "/releases", Permission::publish, "config.publish", create_release},
-      {get, one + "/releases/latest", Permission::read, "config.read", latest_release},
-      {put, environment + "/releases/{id}/rollback", Permission::publish, "config.rollback", undo_release}};
+      {get, all, Permission::read_draft, AuditAction::draft_list, list_namespaces},
+      {get, one, Permission::read_draft, AuditAction::draft_read, get_namespace},
+      {get, one + "/items", Permission::read_draft, AuditAction::draft_read, list_items},
+      {post, one + "/items", Permission::edit_draft, AuditAction::draft_save, create_item},
+      {post, one + "/releases", Permission::publish, AuditAction::config_publish, create_release},
+      {get, one + "/releases/latest", Permission::read, AuditAction::config_read, latest_release},
+      {put, environment + "/releases/{id}/rollback", Permission::publish, AuditAction::config_rollback, undo_release}};
   for (const std::string& item : {one + "/items/{key}", one + "/encodedItems/{key...}"}) {
-    routes.push_back({get, item, Permission::read_draft, "draft.read", get_item});
-    routes.push_back({put, item, Permission::edit_draft, "draft.save", update_item});
-    routes.push_back({delete_, item, Permission::edit_draft, "draft.save", remove_item});
+    routes.push_back({get, item, Permission::read_draft, AuditAction::draft_read, get_item});
+    routes.push_back({put, item, Permission::edit_draft, AuditAction::draft_save, update_item});
+    routes.push_back({delete_, item, Permission::edit_draft, AuditAction::draft_save, remove_item});
   }
   for (const OpenRoute& route : routes) {
     router.add(route.method, route.path,

@@ -70,7 +70,7 @@ Task<Result<>> try_to_save_item(service::Context& context, const service::Call& 
 }  // namespace
 
 Task<Result<std::string>> permitted_environment(service::Context& context, const service::Call& call,
-                                                Permission permission, std::string_view action, std::string name,
+                                                Permission permission, AuditAction action, std::string name,
                                                 std::string application) {
   CO_TRYV(check_name(name, "environment", context.limits.name));
   if (!application.empty()) CO_TRYV(check_name(application, "application", context.limits.name));
@@ -122,7 +122,7 @@ Task<Result<Unreleased>> read_unreleased(service::Context& context, const servic
   if (draft) {
     // Saving a change would make the caller the author of the draft, who can see it.
     if (service::hides_draft(context, call, key, *draft))
-      CO_TRYV(service::authorize(context, call, Permission::reveal, "config.reveal", key));
+      CO_TRYV(service::authorize(context, call, Permission::reveal, AuditAction::config_reveal, key));
     found.content.format = draft->format;
     found.content.text = std::move(draft->content);
     found.draft = draft->revision;

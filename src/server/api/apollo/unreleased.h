@@ -8,6 +8,7 @@
 
 #include "base/async/task.h"
 #include "base/result.h"
+#include "model/audit_action.h"
 #include "model/types.h"
 #include "server/api/apollo/items.h"
 #include "server/api/apollo/request.h"
@@ -24,7 +25,7 @@ struct NamespaceAddress {
 // caller who lacks `permission` for the application, or for all applications if it is empty. invalid_argument if there
 // is no such environment.
 Task<Result<std::string>> permitted_environment(service::Context& context, const service::Call& call,
-                                                Permission permission, std::string_view action, std::string name,
+                                                Permission permission, AuditAction action, std::string name,
                                                 std::string application);
 
 // All functions below require that permitted_environment() has accepted the caller.

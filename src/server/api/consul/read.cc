@@ -63,9 +63,9 @@ Task<http::Response> value_answer(service::Context& context, http::Request& requ
 Result<> may_read(service::Context& context, const service::Call& call, std::string_view text) {
   if (text.empty()) return fail(Code::invalid_argument, "Missing key name");
   if (const auto key = ConfigKey::parse(text); key)
-    return service::authorize(context, call, Permission::read, "config.read", *key);
+    return service::authorize(context, call, Permission::read, AuditAction::config_read, *key);
   const KeyParts place = parts_of(text);
-  return service::authorize_somewhere(context, call, Permission::read, "config.read", place.environment,
+  return service::authorize_somewhere(context, call, Permission::read, AuditAction::config_read, place.environment,
                                       place.application);
 }
 

@@ -52,7 +52,7 @@ bool may_be_empty(Options options, const http::Request& request) {
 
 // A folder, or a prefix of one: nothing is stored for it, so any caller with write permission below it may create it.
 Result<> may_write_below(service::Context& context, const service::Call& call, Permission permission,
-                         std::string_view action, std::string_view text) {
+                         AuditAction action, std::string_view text) {
   const KeyParts place = parts_of(text);
   return service::authorize_somewhere(context, call, permission, action, place.environment, place.application);
 }
@@ -66,10 +66,10 @@ struct Done {
 void audit_plan(service::Context& context, const service::Call& call, const Plan& planned) {
   if (planned.refusal) {
     const auto& [permission, target] = *planned.refusal;
-    const std::string_view action = permission == Permission::read     ? "config.read"
-                                    : permission == Permission::reveal ? "config.reveal"
-                                    : permission == Permission::remove ? "config.delete"
-                                                                       : "config.publish";
+    const AuditAction action = permission == Permission::read     ? AuditAction::config_read
+                               : permission == Permission::reveal ? AuditAction::config_reveal
+                               : permission == Permission::remove ? AuditAction::config_delete
+                                                                  : AuditAction::config_publish;
     const KeyParts place = parts_of(target);
     static_cast<void>(
         service::authorize(context, call, permission, action, target, place.environment, place.application));
@@ -93,7 +93,7 @@ void note_gray_results(service::Context& context, const service::Call& call, con
 Task<Result<Done>> carry_out(service::Context& context, Options options, service::Call call, http::Request& request,
                              const std::vector<Operation>& operations) {
   // Each role that may change configs may also read them.
-  CO_TRYV(service::authorize_somewhere(context, call, Permission::read, "config.read"));
+  CO_TRYV(service::authorize_somewhere(context, call, Permission::read, AuditAction::config_read));
   for (int attempt = 1;; ++attempt) {
     CO_TRYV(co_await service::await_consistency(context, call.session, call.deadline, {.strong = true}));
     Done done{.plan = plan(operations, context.view, *call.caller, context.limits.transfer, call.instance),
@@ -145,7 +145,7 @@ Task<Result<http::Response>> put(service::Context& context, Options options, ser
   CO_TRY(const auto flags, number_of(request, "flags"));
   CO_TRY(const auto index, number_of(request, "cas"));
   if (key.ends_with('/') && request.body.empty()) {
-    CO_TRYV(may_write_below(context, call, Permission::publish, "config.publish", key));
+    CO_TRYV(may_write_below(context, call, Permission::publish, AuditAction::config_publish, key));
     co_return done_answer(true);
   }
   // `curl -d` also sends the content type of a form, and is the usual way to write to Consul; the body of `curl -F` has
@@ -173,7 +173,7 @@ Task<Result<http::Response>> remove(service::Context& context, Options options, 
     co_return fail(Code::invalid_argument, fmt::format("The key has an empty segment: use {}", quote(cleaned)));
   CO_TRY(const auto index, number_of(request, "cas"));
   if (show_of(request).recurse) {
-    CO_TRYV(may_write_below(context, call, Permission::remove, "config.delete", key));
+    CO_TRYV(may_write_below(context, call, Permission::remove, AuditAction::config_delete, key));
     const std::vector<Operation> operations{{.verb = "delete-tree", .key = std::string(key)}};
     CO_TRY(const Done done, co_await carry_out(context, options, call, request, operations));
     if (!done.plan.failures.empty()) co_return fail(Code::permission_denied, done.plan.failures.front().what);
@@ -182,7 +182,7 @@ Task<Result<http::Response>> remove(service::Context& context, Options options, 
   if (key.empty()) co_return fail(Code::invalid_argument, "Missing key name");
   auto parsed = ConfigKey::parse(key);
   if (!parsed) {  // no config can have this key
-    CO_TRYV(may_write_below(context, call, Permission::remove, "config.delete", key));
+    CO_TRYV(may_write_below(context, call, Permission::remove, AuditAction::config_delete, key));
     co_return done_answer(true);
   }
   service::Write write{.key = *std::move(parsed), .remove = true};

@@ -87,7 +87,7 @@ Result<Selection> selection_of(const Exchange& exchange) {
 // In order of key.
 Task<Result<std::vector<ListedConfig>>> find_listed(Exchange& exchange) {
   CO_TRY(const Selection selection, selection_of(exchange));
-  CO_TRYV(service::authorize_somewhere(exchange.context, exchange.call, Permission::read, "config.list",
+  CO_TRYV(service::authorize_somewhere(exchange.context, exchange.call, Permission::read, AuditAction::config_list,
                                        selection.environment(), selection.application()));
   const identity::Caller& caller = *exchange.call.caller;
   const std::string type = exchange.parameters.get("type");
@@ -175,7 +175,7 @@ json::object beta_json(Version version, const Address& address, const Release& r
 Task<Result<http::Response>> get_beta(Exchange& exchange) {
   auto& [context, names, request, parameters, version, authorization, call] = exchange;
   CO_TRY(const ConfigKey key, exchange.key());
-  CO_TRYV(service::authorize(context, call, Permission::read_draft, "config.read", key));
+  CO_TRYV(service::authorize(context, call, Permission::read_draft, AuditAction::config_read, key));
   CO_TRY(const auto all, co_await service::list_gray_releases(context, call, key.to_string(), false));
   const auto beta = std::ranges::find(all, kBeta, &GrayRelease::name);
   const ReleasePtr published = context.view.find(key.to_string());

@@ -229,7 +229,7 @@ Result<service::SessionPtr> Client::session_of(std::string_view authorization, s
                         .actor = "anonymous",
                         .address = peer_.address(),
                         .request_id = random_id(),
-                        .action = "authenticate",
+                        .action = std::string(to_string(AuditAction::authenticate)),
                         .target = fmt::format("gRPC {}", request),
                         .outcome = std::string(to_string(session.error().code)),
                         .message = session.error().message});
@@ -346,7 +346,7 @@ Task<Result<std::string>> Client::listen(const service::Call& call, const json::
         subscriber_->depend_on_mappings();
         // Only the first refusal of a request is audited.
         if (refused || refused.error().code == Code::invalid_argument)
-          refused = service::authorize(all_.context_, call, Permission::read, "config.watch", key);
+          refused = service::authorize(all_.context_, call, Permission::read, AuditAction::config_watch, key);
         continue;
       }
       any = true;

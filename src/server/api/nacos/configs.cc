@@ -88,7 +88,7 @@ Task<Result<std::optional<service::Expected>>> expected_of(service::Context& con
     CO_TRYV(co_await service::await_consistency(context, call.session, call.deadline, {.strong = true}));
   const ReleasePtr there = context.view.find(key.to_string());
   if (!there || there->deleted) co_return service::Expected(0);
-  if (there->secret) CO_TRYV(service::authorize(context, call, Permission::reveal, "config.publish", key));
+  if (there->secret) CO_TRYV(service::authorize(context, call, Permission::reveal, AuditAction::config_publish, key));
   if (service::with_values_for(*call.caller, there)->md5 != md5) {
     co_return fail(Code::conflict,
                    fmt::format("{} has changed: casMd5 is not the MD5 of what is published now", key.to_string()));
@@ -137,7 +137,7 @@ Result<ReleasePtr> read(service::Context& context, const service::Call& call, co
   if (is_dubbo_test(key) && !call.caller->may(Permission::read, key.environment, key.application) &&
       call.caller->may_somewhere(Permission::read, key.environment))
     return nullptr;
-  TRYV(service::authorize(context, call, Permission::read, "config.read", key));
+  TRYV(service::authorize(context, call, Permission::read, AuditAction::config_read, key));
   ReleasePtr release = context.view.find(key.to_string(), call.instance);
   if (!release || release->deleted) return nullptr;
   context.reads->add(release->key.environment);
@@ -158,7 +158,7 @@ std::optional<std::string> md5_for(const service::Context& context, const identi
 Task<Result<service::Change>> publish(service::Context& context, const service::Call& call, const ConfigKey& key,
                                       Publication publication) {
   if (is_blank_text(publication.content)) co_return fail(Code::invalid_argument, "content is blank");
-  CO_TRYV(service::authorize(context, call, Permission::publish, "config.publish", key));
+  CO_TRYV(service::authorize(context, call, Permission::publish, AuditAction::config_publish, key));
   if (!publication.beta_addresses.empty()) co_return co_await publish_beta(context, call, key, std::move(publication));
   CO_TRY(const auto expected, co_await expected_of(context, call, key, publication.expected));
   CO_TRY(const Format format, co_await find_format(context, call, key, publication));

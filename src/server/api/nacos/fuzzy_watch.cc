@@ -215,8 +215,8 @@ Task<Result<std::optional<FuzzyWatches::ExceededLimit>>> FuzzyWatches::watch(con
   cancel(request.pattern);
   CO_TRY(const Address patterns, parse_fuzzy_pattern(request.pattern));
   CO_TRY(Selection selection, Selection::of(context_, patterns));
-  CO_TRYV(service::authorize_somewhere(context_, call, Permission::read, "config.watch", selection.environment(),
-                                       selection.application()));
+  CO_TRYV(service::authorize_somewhere(context_, call, Permission::read, AuditAction::config_watch,
+                                       selection.environment(), selection.application()));
   const auto watch = std::make_shared<Watch>(context_, peer_, call.session, std::move(selection));
   CO_TRY(const bool is_complete, co_await watch->load(call.caller));
   if (!is_complete || request.known.size() > 2 * kMaxMatches) {

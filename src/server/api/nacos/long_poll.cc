@@ -46,7 +46,8 @@ Result<Poll> poll_of(service::Context& context, const NameMapping& names, http::
     if (!key || !call.caller->may(Permission::read, key->environment, key->application)) {
       // Only the first refusal of a request is audited.
       if (refused || (key && refused.error().code == Code::invalid_argument))
-        refused = key ? service::authorize(context, call, Permission::read, "config.watch", *key) : fail(key.error());
+        refused = key ? service::authorize(context, call, Permission::read, AuditAction::config_watch, *key)
+                      : fail(key.error());
       continue;
     }
     poll.interests.push_back({.text = key->to_string(), .prefix = false, .after = context.view.revision()});

@@ -112,7 +112,7 @@ Task<Result<contract::Token>> log_in(Context& context, const Call& call, std::st
   if (right && *right && hash_of(context, user) != hash) right = false;  // the password was changed meanwhile
   if (right && !*right) right = fail(errors::WrongUserOrPassword{});
   if (!right) {
-    record_audit(context, call, "anonymous", "login", target, &right.error());
+    record_audit(context, call, "anonymous", AuditAction::login, target, &right.error());
     co_return fail(std::move(right).error());
   }
   contract::Token login = begin_login(context, call, user, kTokenLifetimesOfALogin * context.jwt_expiration);
@@ -123,17 +123,17 @@ Task<Result<contract::Token>> log_in(Context& context, const Call& call, std::st
 
 contract::Token begin_login(Context& context, const Call& call, const std::string& user,
                             std::chrono::milliseconds longest) {
-  record_audit(context, call, user, "login", user);
+  record_audit(context, call, user, AuditAction::login, user);
   return issue(context, user, random_id(), context.clock.wall() + longest);
 }
 
 Result<contract::Token> renew_login(Context& context, const Call& call) {
-  TRYV(require_login(context, call, "login.renew"));
+  TRYV(require_login(context, call, AuditAction::login_renew));
   if (call.caller->token_id.empty()) return fail(errors::AccessKeyNotRenewable{});
   return issue(context, call.caller->name, call.caller->token_id, call.caller->renewable_until);
 }
 
-Result<> require_login(Context& context, const Call& call, std::string_view action) {
+Result<> require_login(Context& context, const Call& call, AuditAction action) {
   if (call.caller->kind != identity::Caller::Kind::anonymous) return {};
   Error error = errors::NotLoggedIn{};
   record_audit(context, call, "anonymous", action, "", &error);
@@ -141,7 +141,7 @@ Result<> require_login(Context& context, const Call& call, std::string_view acti
 }
 
 Task<Result<CommitResult>> log_out(Context& context, const Call& call) {
-  CO_TRYV(require_login(context, call, "logout"));
+  CO_TRYV(require_login(context, call, AuditAction::logout));
   if (call.caller->token_id.empty()) {
     co_return fail(errors::AccessKeyCannotLogOut{.id = "{id}"});
   }
@@ -159,7 +159,7 @@ Task<Result<CommitResult>> set_password(Context& context, const Call& call, std:
                                         std::optional<std::string> current) {
   const bool oneself = call.caller->kind == identity::Caller::Kind::user && call.caller->name == user;
   if (oneself && !current) co_return fail(errors::CurrentPasswordMissing{});
-  if (!oneself) CO_TRYV(authorize(context, call, Permission::manage_users, "user.password", user));
+  if (!oneself) CO_TRYV(authorize(context, call, Permission::manage_users, AuditAction::user_password, user));
   const User* found = context.directory->find_user(user);
   if (found == nullptr) co_return fail(errors::UserNotFound{.name = user});
   CO_TRYV(identity::check_password(password, user));
@@ -172,7 +172,7 @@ Task<Result<CommitResult>> set_password(Context& context, const Call& call, std:
     auto right = co_await verify(context, call, user, call.address, hash, *std::move(current));
     if (right && !*right) right = fail(errors::WrongCurrentPassword{});
     if (!right) {
-      record_audit(context, call, user, "user.password", user, &right.error());
+      record_audit(context, call, user, AuditAction::user_password, user, &right.error());
       co_return fail(std::move(right).error());
     }
   }

@@ -9,6 +9,7 @@
 #include "base/clock.h"
 #include "base/result.h"
 #include "contract/identity/login.h"
+#include "model/audit_action.h"
 #include "server/service/commit_result.h"
 #include "server/service/context.h"
 
@@ -34,7 +35,7 @@ contract::Token begin_login(Context& context, const Call& call, const std::strin
 Result<contract::Token> renew_login(Context& context, const Call& call);
 
 // unauthenticated, with an audit record, for the anonymous caller.
-Result<> require_login(Context& context, const Call& call, std::string_view action);
+Result<> require_login(Context& context, const Call& call, AuditAction action);
 
 // Revokes the caller's token, and those of renew_login() with its id, on all nodes.
 Task<Result<CommitResult>> log_out(Context& context, const Call& call);

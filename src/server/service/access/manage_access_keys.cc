@@ -82,7 +82,8 @@ Result<identity::NewAccessKey> make_workload_key(const Context& context, const W
 Result<> authorize_role(Context& context, const Call& call, Role role, bool secrets, const Scope& scope) {
   for (const Permission permission : permissions_to_create_key(role, secrets)) {
     if (call.caller->may_throughout(permission, scope)) continue;
-    TRYV(authorize(context, call, permission, "key.create", scope.application, scope.environment, scope.application));
+    TRYV(authorize(context, call, permission, AuditAction::key_create, scope.application, scope.environment,
+                   scope.application));
     return fail(errors::AccessKeyRoleNotHeld{.role = to_string(role), .scope = scope_phrase(scope)});
   }
   return {};
@@ -92,7 +93,7 @@ Result<> authorize_role(Context& context, const Call& call, Role role, bool secr
 
 Result<Page<AccessKey>> list_keys(Context& context, const Call& call, const PageRequest& page) {
   if (!call.caller->may_somewhere(Permission::manage_keys))
-    TRYV(authorize(context, call, Permission::manage_keys, "key.list", ""));
+    TRYV(authorize(context, call, Permission::manage_keys, AuditAction::key_list, ""));
   return page_by_name(
       context.directory->keys(), page, [](const AccessKey& key) -> const std::string& { return key.id; },
       [&](const AccessKey& key) { return may_manage_key(*call.caller, key); });
@@ -105,8 +106,8 @@ Task<Result<contract::CreatedKey>> create_key(Context& context, const Call& call
   request.applications.erase(std::ranges::unique(request.applications).begin(), request.applications.end());
   const std::vector<Scope> scopes = scopes_of_key(request.environment, request.applications);
   for (const Scope& scope : scopes) {
-    CO_TRYV(authorize(context, call, Permission::manage_keys, "key.create", scope.application, scope.environment,
-                      scope.application));
+    CO_TRYV(authorize(context, call, Permission::manage_keys, AuditAction::key_create, scope.application,
+                      scope.environment, scope.application));
   }
   CO_TRYV(check(request, role, context.limits, context.clock.wall()));
   const bool secrets =
@@ -155,7 +156,7 @@ Task<Result<PutResult<contract::ShownKey>>> revoke_key(Context& context, const C
   const AccessKey* key = find_key(context, id);
   // The refusal is the same as for a key that does not exist, and does not name its application.
   if (key == nullptr || !may_manage_key(*call.caller, *key)) {
-    CO_TRYV(authorize(context, call, Permission::manage_keys, "key.revoke", id));
+    CO_TRYV(authorize(context, call, Permission::manage_keys, AuditAction::key_revoke, id));
     co_return fail(errors::UnknownAccessKey{.id = id});
   }
   AccessKey revoked = *key;

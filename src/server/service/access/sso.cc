@@ -102,7 +102,7 @@ Task<Result<>> set_grants(Context& context, const Call& call, const User& user, 
 }  // namespace
 
 void record_refused_sso(Context& context, const Call& call, const Error& refusal) {
-  record_audit(context, call, "anonymous", "login", "(single sign-on)", &refusal);
+  record_audit(context, call, "anonymous", AuditAction::login, "(single sign-on)", &refusal);
 }
 
 Task<Result<contract::Token>> log_in_by_sso(Context& context, const Call& call, SsoIdentity identity,

@@ -14,7 +14,7 @@
 namespace cc::service {
 namespace {
 
-Result<> authorize_seeing(Context& context, const Call& call, std::string_view action, std::string_view target) {
+Result<> authorize_seeing(Context& context, const Call& call, AuditAction action, std::string_view target) {
   if (call.caller->may_somewhere(Permission::manage_users)) return {};
   return authorize(context, call, Permission::manage_users, action, target);
 }
@@ -22,7 +22,7 @@ Result<> authorize_seeing(Context& context, const Call& call, std::string_view a
 }  // namespace
 
 Result<Page<User>> list_users(Context& context, const Call& call, const PageRequest& page) {
-  TRYV(authorize_seeing(context, call, "user.list", ""));
+  TRYV(authorize_seeing(context, call, AuditAction::user_list, ""));
   return page_by_name(
       context.directory->users(), page, [](const User& user) -> const std::string& { return user.name; },
       [](const User&) { return true; });
@@ -30,14 +30,14 @@ Result<Page<User>> list_users(Context& context, const Call& call, const PageRequ
 
 Result<User> read_user(Context& context, const Call& call, const std::string& name) {
   const bool oneself = call.caller->kind == identity::Caller::Kind::user && call.caller->name == name;
-  if (!oneself) TRYV(authorize_seeing(context, call, "user.read", name));
+  if (!oneself) TRYV(authorize_seeing(context, call, AuditAction::user_read, name));
   if (const User* user = context.directory->find_user(name)) return *user;
   return fail(errors::UnknownUser{.name = name});
 }
 
 Task<Result<CommitResult>> put_user(Context& context, const Call& call, contract::UserChange change) {
   const User* there = context.directory->find_user(change.name);
-  const std::string_view action = there != nullptr ? "user.update" : "user.create";
+  const AuditAction action = there != nullptr ? AuditAction::user_update : AuditAction::user_create;
   CO_TRYV(authorize(context, call, Permission::manage_users, action, change.name));
   CO_TRYV(check_user_name(change.name, context.limits));
   if (there == nullptr) CO_TRYV(check_new_user_name(change.name, context.directory->users(), context.limits));
@@ -64,7 +64,7 @@ Task<Result<CommitResult>> put_user(Context& context, const Call& call, contract
 }
 
 Task<Result<CommitResult>> unlock_user(Context& context, const Call& call, std::string name) {
-  CO_TRYV(authorize(context, call, Permission::manage_users, "user.unlock", name));
+  CO_TRYV(authorize(context, call, Permission::manage_users, AuditAction::user_unlock, name));
   CO_TRYV(check_user_name(name, context.limits));
   log::Command command;
   command.mutable_record_audit()->set_unlocked_user(name);
@@ -72,7 +72,7 @@ Task<Result<CommitResult>> unlock_user(Context& context, const Call& call, std::
 }
 
 Task<Result<CommitResult>> delete_user(Context& context, const Call& call, std::string name) {
-  CO_TRYV(authorize(context, call, Permission::manage_users, "user.delete", name));
+  CO_TRYV(authorize(context, call, Permission::manage_users, AuditAction::user_delete, name));
   CO_TRYV(check_user_name(name, context.limits));
   log::Command command;
   command.mutable_delete_user()->set_name(name);
@@ -83,8 +83,9 @@ Task<Result<CommitResult>> change_grant(Context& context, const Call& call, std:
                                         bool revoke) {
   const Scope& scope = grant.scope;
   if (!call.caller->may_throughout(Permission::manage_users, scope)) {
-    CO_TRYV(authorize(context, call, Permission::manage_users, revoke ? "grant.revoke" : "grant.add", user,
-                      scope.environment, scope.application));
+    CO_TRYV(authorize(context, call, Permission::manage_users,
+                      revoke ? AuditAction::grant_revoke : AuditAction::grant_add, user, scope.environment,
+                      scope.application));
   }
   CO_TRYV(check_user_name(user, context.limits));
   for (const auto& [name, what] :

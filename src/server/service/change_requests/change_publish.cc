@@ -28,8 +28,8 @@ constexpr std::chrono::milliseconds kPublishedLate = std::chrono::hours(1);
 
 Result<> authorize_publishing(Context& context, const Call& call, const ChangeRequest& request) {
   for (const ProposedConfig& config : request.configs) {
-    TRYV(authorize(context, call, config.remove ? Permission::remove : Permission::publish, "change_request.publish",
-                   config.key));
+    TRYV(authorize(context, call, config.remove ? Permission::remove : Permission::publish,
+                   AuditAction::change_request_publish, config.key));
     TRYV(authorize_secrecy(context, call, config.key, config.secret));
   }
   return {};
@@ -46,14 +46,14 @@ Task<Result<ChangeRequest>> load_change_request(Context& context, const Call& ca
 // `seen`: the revision of the contents that the user has seen.
 Task<Result<ChangeRequest>> request_to_publish(Context& context, const Call& call, std::uint64_t number,
                                                std::optional<Revision> seen) {
-  CO_TRYV(authorize_somewhere(context, call, Permission::read_draft, "change_request.publish"));
+  CO_TRYV(authorize_somewhere(context, call, Permission::read_draft, AuditAction::change_request_publish));
   CO_TRY(ChangeRequest request, co_await load_change_request(context, call, number));
   if (seen.value_or(0) > request.revision) {  // on another node, which is ahead of this one
     // Without a leader, the proposal fails, too.
     static_cast<void>(co_await await_consistency(context, call.session, call.deadline, {.strong = true}));
     CO_TRY(request, co_await load_change_request(context, call, number));
   }
-  CO_TRYV(require_visible(context, call, "change_request.publish", request));
+  CO_TRYV(require_visible(context, call, AuditAction::change_request_publish, request));
   CO_TRYV(authorize_publishing(context, call, request));
   co_return request;
 }
@@ -102,7 +102,6 @@ Task<Result<log::Outcome>> propose_publishing(Context& context, const Call& call
     what.set_revision(wanted.revision.value_or(request.revision));
     log::PublishConfigs& publishing = *what.mutable_configs();
     publishing.set_comment(wanted.comment.empty() ? request.title : wanted.comment);
-    publishing.set_action("config.publish");
     for (const ProposedConfig& config : request.configs) {
       // The log detects whether this request is repeated, and refuses contents that the user has not seen.
       if (request.is_closed() || request.revision != what.revision()) break;

@@ -46,7 +46,7 @@ bool no_content(const ConfigKey&) {
   return false;
 }
 
-Result<> authorize_all(Context& context, const Call& call, Permission permission, std::string_view action,
+Result<> authorize_all(Context& context, const Call& call, Permission permission, AuditAction action,
                        const ChangeRequest& request) {
   for (const ProposedConfig& config : request.configs)
     TRYV(authorize(context, call, permission, action, config.key));
@@ -56,11 +56,11 @@ Result<> authorize_all(Context& context, const Call& call, Permission permission
 // Reads only the contents that `with_content` selects.
 Task<Result<ChangeRequest>> find_request(Context& context, const Call& call, std::uint64_t number,
                                          state::Visible with_content = no_content) {
-  CO_TRYV(authorize_somewhere(context, call, Permission::read_draft, "change_request.read"));
+  CO_TRYV(authorize_somewhere(context, call, Permission::read_draft, AuditAction::change_request_read));
   CO_TRY(ChangeRequest request, co_await query_state(context, call, Work::query, [&](const state::Queries& queries) {
            return queries.change_request(number, with_content);
          }));
-  CO_TRYV(require_visible(context, call, "change_request.read", request));
+  CO_TRYV(require_visible(context, call, AuditAction::change_request_read, request));
   co_return request;
 }
 
@@ -73,7 +73,7 @@ Task<Result<>> take_draft(Context& context, const Call& call, WantedConfig& want
   }
   // A secret draft becomes a secret config, also with a change request.
   if (draft.secret && !wanted.secret.value_or(true))
-    CO_TRYV(authorize(context, call, Permission::reveal, "change_request.open", wanted.key));
+    CO_TRYV(authorize(context, call, Permission::reveal, AuditAction::change_request_open, wanted.key));
   if (draft.secret && !wanted.secret) wanted.secret = true;
   hidden = hides_draft(context, call, wanted.key, draft);
   author = draft.author;
@@ -124,7 +124,7 @@ Task<Result<log::ChangeItem>> item_of(Context& context, const Call& call, Wanted
   co_return item;
 }
 
-Result<> check_wanted(Context& context, const Call& call, const ChangeRequestChange& change, std::string_view action) {
+Result<> check_wanted(Context& context, const Call& call, const ChangeRequestChange& change, AuditAction action) {
   if (change.configs.size() > kMaxProposed) {
     return fail(errors::ChangeRequestTooManyConfigs{.limit = kMaxProposed});
   }
@@ -294,14 +294,14 @@ std::uint32_t needed_in(const std::vector<Environment>& environments, const std:
 
 }  // namespace
 
-Result<> require_visible(Context& context, const Call& call, std::string_view action, const ChangeRequest& request) {
+Result<> require_visible(Context& context, const Call& call, AuditAction action, const ChangeRequest& request) {
   return hide_refusal(authorize_all(context, call, Permission::read_draft, action, request),
                       errors::ChangeRequestNotFound{.number = request.number});
 }
 
 Task<Result<ChangeRequestDone>> put_change_request(Context& context, const Call& call, ChangeRequestChange change) {
   const bool is_new = change.number == 0;
-  const std::string_view action = is_new ? "change_request.open" : "change_request.update";
+  const AuditAction action = is_new ? AuditAction::change_request_open : AuditAction::change_request_update;
   if (is_new && change.configs.empty()) co_return fail(errors::ChangeRequestWithoutConfigs{});
   if (is_new || change.title) CO_TRYV(check_title(change.title.value_or("")));
   if (change.description) CO_TRYV(check_text(context.limits, *change.description, "description"));
@@ -337,15 +337,13 @@ Task<Result<ChangeRequestDone>> put_change_request(Context& context, const Call&
 Task<Result<ChangeRequestDone>> review_change_request(Context& context, const Call& call, contract::Review review,
                                                       std::optional<Revision> seen) {
   const std::uint64_t number = review.request.number;
-  const std::string action = "change_request." + review.verdict;
   const auto has_comment = [&](const ConfigKey& key) { return review.line && key.to_string() == review.key; };
   CO_TRY(const ChangeRequest request, co_await find_request(context, call, number, has_comment));
+  const auto action = find_review_action(review.verdict);
+  if (!action) co_return fail(errors::UnknownReviewVerdict{.verdict = review.verdict});
   const bool own = request.author == call.caller->name;
   if (review.verdict == "approve" || review.verdict == "send_back" || (review.verdict == "withdraw" && !own)) {
-    CO_TRYV(authorize_all(context, call, Permission::publish, action, request));
-  } else if (review.verdict != "comment" && review.verdict != "withdraw" && review.verdict != "resolve" &&
-             review.verdict != "unresolve") {
-    co_return fail(errors::UnknownReviewVerdict{.verdict = review.verdict});
+    CO_TRYV(authorize_all(context, call, Permission::publish, *action, request));
   }
   CO_TRYV(check_text(context.limits, review.text, "comment"));
   if (trim(review.text).empty() && (review.verdict == "comment" || review.verdict == "send_back"))
@@ -367,8 +365,8 @@ Task<Result<Page<contract::ShownChangeRequest>>> list_change_requests(Context& c
                                                                       contract::ChangeRequestQuery query) {
   query.filter.caller = call.caller->name;
   const ChangeRequestFilter& filter = query.filter;
-  CO_TRYV(authorize_somewhere(context, call, Permission::read_draft, "change_request.list", filter.environment,
-                              filter.application));
+  CO_TRYV(authorize_somewhere(context, call, Permission::read_draft, AuditAction::change_request_list,
+                              filter.environment, filter.application));
   using Found = std::pair<Page<ChangeRequest>, std::vector<Environment>>;
   CO_TRY(Found found,
          co_await query_state(context, call, Work::scan, [&](const state::Queries& queries) -> Result<Found> {

@@ -16,6 +16,7 @@
 #include "base/async/task.h"
 #include "base/result.h"
 #include "contract/change_requests/change_requests.h"
+#include "model/audit_action.h"
 #include "model/change_request.h"
 #include "server/service/configs/configs.h"
 #include "server/service/configs/expected_revision.h"
@@ -41,7 +42,7 @@ struct ChangeRequestDone {
 };
 
 // not_found, as for a number that does not exist, unless the caller may read all its configs. The refusal is audited.
-Result<> require_visible(Context& context, const Call& call, std::string_view action, const ChangeRequest& request);
+Result<> require_visible(Context& context, const Call& call, AuditAction action, const ChangeRequest& request);
 
 // Contents are checked with the rules for publishing. conflict if a config has changed since its draft was created.
 // Each change requests a new review; new contents remove the approvals. With Call::dry_run it only checks the change,

@@ -71,7 +71,7 @@ Result<> put_emergency(Context& context, const Call& call, log::Command& command
   if (trim(call.emergency).empty()) return fail(errors::EmergencyReasonMissing{});
   TRYV(check_text(context.limits, call.emergency, "reason of the emergency"));
   for (const auto& [environment, application] : places) {
-    TRYV(authorize(context, call, Permission::emergency, "config.emergency", environment + "/" + application,
+    TRYV(authorize(context, call, Permission::emergency, AuditAction::config_emergency, environment + "/" + application,
                    environment, application));
   }
   command.set_emergency(call.emergency);

@@ -52,8 +52,8 @@ Task<Result<Answer<Page<AuditRecord>>>> audit_records(Context& context, const Ca
   const bool publishes =
       !place.application.empty() && call.caller->may(Permission::publish, place.environment, place.application);
   if (!publishes) {
-    auto allowed = authorize(context, call, Permission::read_audit, "audit.read", filter.target, place.environment,
-                             place.application);
+    auto allowed = authorize(context, call, Permission::read_audit, AuditAction::audit_read, filter.target,
+                             place.environment, place.application);
     if (!allowed && place.application.empty() && call.caller->may_somewhere(Permission::publish)) {
       co_return fail(std::move(allowed).error().with_advice(errors::AuditOfOwnApplications{}));
     }

@@ -60,7 +60,7 @@ bool is_strangers(const AuditRecord& record) {
 // Refusals with the same text are counted in one record. All attempts with wrong credentials from one address have one
 // text, since an attacker can vary the target.
 std::string refusal_of(const AuditRecord& record) {
-  if (is_strangers(record) && record.action == "authenticate")
+  if (is_strangers(record) && record.action == AuditAction::authenticate)
     return fmt::format("{}\n{}\n{}", record.actor, identity::network_of(record.address), record.action);
   return fmt::format("{}\n{}\n{}\n{}\n{}", record.actor, record.address, record.action, record.outcome, record.target);
 }
@@ -89,10 +89,10 @@ void AuditWriter::record(AuditRecord record) {
   record.message = clean(record.message);
   {
     const std::lock_guard lock(mutex_);
-    if (record.action == "login") ++counts_.logins[record.outcome];
+    if (record.action == AuditAction::login) ++counts_.logins[record.outcome];
     if (record.outcome == to_string(Code::permission_denied)) ++counts_.denials;
     const bool refused = record.outcome != "done";  // records of successful operations are never dropped
-    if (!refused && record.action == "login" && combine_login(record)) return;
+    if (!refused && record.action == AuditAction::login && combine_login(record)) return;
     if (refused) {
       // One caller must not fill the batch.
       if (!is_strangers(record) && batch_.of_actor[record.actor] >= kMaxRefusalsOfActor &&
@@ -206,7 +206,7 @@ std::string AuditWriter::encode(const std::string& request_id, const Batch& batc
     put_record({.time = clock_.wall(),
                 .actor = actor,
                 .request_id = request_id,
-                .action = "audit.overflow",
+                .action = std::string(to_string(AuditAction::audit_overflow)),
                 .outcome = "done",
                 .message = fmt::format("… and {} more", dropped)},
                audit);
@@ -230,14 +230,14 @@ Result<> AuditWriter::propose(const std::string& command) {
   return {};
 }
 
-void record_audit(const Context& context, const Call& call, std::string_view actor, std::string_view action,
+void record_audit(const Context& context, const Call& call, std::string_view actor, AuditAction action,
                   std::string_view target, const Error* refusal) {
   context.audit.record(
       {.time = context.clock.wall(),
        .actor = std::string(actor),
        .address = call.address,
        .request_id = call.request_id,
-       .action = std::string(action),
+       .action = std::string(to_string(action)),
        .target = std::string(target),
        .outcome = std::string(refusal != nullptr ? to_string(refusal->code) : "done"),
        .message = audit_message(refusal != nullptr ? refusal->message : "", call.caller ? call.caller->workload : "")});

@@ -23,6 +23,7 @@
 
 #include "base/clock.h"
 #include "base/result.h"
+#include "model/audit_action.h"
 #include "model/types.h"
 #include "store/consensus/log.h"
 
@@ -77,7 +78,7 @@ class AuditWriter {
 };
 
 // Records what `actor` did, or why it was refused. Not for changes that were made: their commands are audited.
-void record_audit(const Context& context, const Call& call, std::string_view actor, std::string_view action,
+void record_audit(const Context& context, const Call& call, std::string_view actor, AuditAction action,
                   std::string_view target, const Error* refusal = nullptr);
 
 }  // namespace cc::service

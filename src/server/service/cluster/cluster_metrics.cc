@@ -58,7 +58,7 @@ ClusterMetrics survey_metrics(Survey& survey, std::size_t max_samples) {
 }  // namespace
 
 Task<Result<ClusterMetrics>> cluster_metrics(Context& context, const Call& call, NodeId node, std::size_t samples) {
-  CO_TRYV(authorize(context, call, Permission::operate, "metrics.read", "metrics"));
+  CO_TRYV(authorize(context, call, Permission::operate, AuditAction::metrics_read, "metrics"));
   co_return co_await on_worker(context, call, Work::survey, [&](const Deadline& until) -> Result<ClusterMetrics> {
     Survey survey(context, until, node);
     if (!survey.has_remaining()) return fail(errors::MetricsOfUnknownNode{.node = node.text()});

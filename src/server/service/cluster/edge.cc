@@ -7,7 +7,7 @@
 namespace cc::service {
 
 Result<ProjectionStatus> edge_status(Context& context, const Call& call) {
-  TRYV(require_login(context, call, "edge.status"));
+  TRYV(require_login(context, call, AuditAction::edge_status));
   if (context.edge == nullptr) {
     return fail(errors::EdgeCopyNotConfigured{});
   }

@@ -18,19 +18,19 @@ using GroupChange = consensus::Change;
 using consensus::Membership;
 using Kind = GroupChange::Kind;
 
-std::string_view action_of(Kind kind) {
+AuditAction action_of(Kind kind) {
   switch (kind) {
     case Kind::add:
     case Kind::add_observer:
-      return "node.add";
+      return AuditAction::node_add;
     case Kind::promote:
-      return "node.promote";
+      return AuditAction::node_promote;
     case Kind::demote:
-      return "node.demote";
+      return AuditAction::node_demote;
     case Kind::remove:
-      return "node.remove";
+      return AuditAction::node_remove;
     case Kind::transfer:
-      return "node.transfer";
+      return AuditAction::node_transfer;
     case Kind::readdress:
     case Kind::step_down:
       break;  // not requested by users
@@ -89,7 +89,7 @@ Task<Result<>> ask_group(Context& context, const Call& call, const GroupChange& 
 }  // namespace
 
 Task<Result<>> change_group(Context& context, const Call& call, consensus::Change change) {
-  const std::string_view action = action_of(change.kind);
+  const AuditAction action = action_of(change.kind);
   const std::string target = target_of(change);
   CO_TRYV(authorize(context, call, Permission::operate, action, target));
   CO_TRYV(check(change));

@@ -84,7 +84,7 @@ contract::Group group_status(const consensus::Status& log) {
 
 Task<Result<contract::NodeStatus>> node_status(Context& context, const Call& call,
                                                contract::NodeStatusRequest request) {
-  CO_TRYV(require_login(context, call, "cluster.status"));
+  CO_TRYV(require_login(context, call, AuditAction::cluster_status));
   CO_TRY(const auto counts, co_await query_state(context, call, Work::query,
                                                  [](const state::Queries& queries) { return queries.counts(); }));
   const consensus::Status log = context.group->status();
@@ -112,7 +112,7 @@ Task<Result<contract::NodeStatus>> node_status(Context& context, const Call& cal
     if (!member.reachable.has_value()) status.missing_nodes.push_back(member.node);
   }
   if (!request.checksum) co_return status;
-  CO_TRYV(authorize(context, call, Permission::operate, "cluster.checksum", "state"));
+  CO_TRYV(authorize(context, call, Permission::operate, AuditAction::cluster_checksum, "state"));
   CO_TRY(const auto sum, co_await query_state(context, call, Work::scan,
                                               [](const state::Queries& queries) { return queries.checksum(); }));
   status.checksum = contract::NodeChecksum{.revision = sum.revision, .applied = sum.applied, .sha256 = sum.sha256};

@@ -303,8 +303,8 @@ class LineBlamer {
 
 Task<Result<contract::Blame>> blame_config(Context& context, const Call& call, contract::ConfigToBlame wanted) {
   const ConfigKey& key = wanted.key;
-  CO_TRYV(authorize(context, call, Permission::read, "config.history", key));
-  if (is_secret(context, key)) CO_TRYV(authorize(context, call, Permission::reveal, "config.history", key));
+  CO_TRYV(authorize(context, call, Permission::read, AuditAction::config_history, key));
+  if (is_secret(context, key)) CO_TRYV(authorize(context, call, Permission::reveal, AuditAction::config_history, key));
   ReleasePtr release = context.view.find(key.to_string());
   if (wanted.version) {
     CO_TRY(auto found, co_await query_history(context, call, Work::query, [&](const HistorySource& source) {
@@ -313,7 +313,7 @@ Task<Result<contract::Blame>> blame_config(Context& context, const Call& call, c
     release = std::move(found.value);
   }
   if (!release || release->deleted) co_return fail(errors::BlamedConfigNotPublished{.key = key.to_string()});
-  if (release->secret) CO_TRYV(authorize(context, call, Permission::reveal, "config.history", key));
+  if (release->secret) CO_TRYV(authorize(context, call, Permission::reveal, AuditAction::config_history, key));
   const WalkRules rules = walk_rules(context, call, key);
   co_return co_await query_history(
       context, call, Work::scan, [&](const HistorySource& source) -> Result<contract::Blame> {

@@ -210,7 +210,7 @@ Task<Result<Comparison>> compare(Context& context, const Call& call, contract::C
     const std::string text = place->place + (is_config(place->place) ? "" : "/");
     const KeyParts parts = parts_of(text);
     if (!call.caller->may_somewhere(Permission::read, parts.environment, parts.application))
-      CO_TRYV(authorize(context, call, Permission::read, "config.compare", place->place, parts.environment,
+      CO_TRYV(authorize(context, call, Permission::read, AuditAction::config_compare, place->place, parts.environment,
                         parts.application));
   }
   const auto depth = [](const ComparedPlace& place) { return std::min<long>(std::ranges::count(place.place, '/'), 3); };

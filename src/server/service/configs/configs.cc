@@ -20,7 +20,7 @@ state::Visible visible_to(const Call& call, Permission permission) {
 }
 
 Result<ReleasePtr> read_config(Context& context, const Call& call, const ConfigKey& key, Values values) {
-  TRYV(authorize(context, call, Permission::read, "config.read", key));
+  TRYV(authorize(context, call, Permission::read, AuditAction::config_read, key));
   ReleasePtr release = context.view.find(key.to_string(), call.instance);
   if (release && !release->deleted) context.reads->add(release->key.environment);
   if (values == Values::sealed && release && !release->secret) return release;
@@ -29,7 +29,7 @@ Result<ReleasePtr> read_config(Context& context, const Call& call, const ConfigK
 
 Task<Result<Answer<ReleasePtr>>> read_release(Context& context, const Call& call, const ConfigKey& key,
                                               Version version) {
-  CO_TRYV(authorize(context, call, Permission::read, "release.read", key));
+  CO_TRYV(authorize(context, call, Permission::read, AuditAction::release_read, key));
   ReleasePtr published = context.view.find(key.to_string());
   Answer<ReleasePtr> found;
   if (published && !published->deleted && published->version == version) {
@@ -51,7 +51,6 @@ log::Command command_of(const Context& context, const Call& call, const NewRelea
   log::Command command;
   log::PublishConfigs& publishing = *command.mutable_publish_configs();
   publishing.set_comment(release.comment);
-  publishing.set_action("config.publish");
   auto& one = *publishing.add_configs();
   put(key, *one.mutable_key());
   one.set_format(std::string(to_string(format)));
@@ -69,7 +68,7 @@ log::Command command_of(const Context& context, const Call& call, const NewRelea
 
 Task<Result<Change>> publish(Context& context, const Call& call, NewRelease release) {
   const ConfigKey& key = release.key;
-  CO_TRYV(authorize(context, call, Permission::publish, "config.publish", key));
+  CO_TRYV(authorize(context, call, Permission::publish, AuditAction::config_publish, key));
   CO_TRYV(authorize_secrecy(context, call, key, release.secret));
   CO_TRYV(check_text(context.limits, release.comment, "comment"));
   CO_TRYV(check_size(context.limits, release.content, key.name));
@@ -100,7 +99,7 @@ Task<Result<>> put_draft(Context& context, const Call& call, const ConfigKey& ke
                                     [&](const state::Queries& queries) { return queries.draft(key); });
   const bool makes_secret = draft && draft->secret;
   if (makes_secret && into.has_secret() && !into.secret())
-    CO_TRYV(authorize(context, call, Permission::reveal, "config.publish", key));
+    CO_TRYV(authorize(context, call, Permission::reveal, AuditAction::config_publish, key));
   const bool secret = into.has_secret() ? into.secret() : makes_secret || is_secret(context, key);
   Format format = Format::text;
   std::string kept_md5 = "no draft";
@@ -137,7 +136,7 @@ Task<Result<>> put_draft(Context& context, const Call& call, const ConfigKey& ke
 
 Task<Result<Change>> publish_draft(Context& context, const Call& call, DraftToPublish wanted) {
   const ConfigKey& key = wanted.key;
-  CO_TRYV(authorize(context, call, Permission::publish, "config.publish", key));
+  CO_TRYV(authorize(context, call, Permission::publish, AuditAction::config_publish, key));
   CO_TRYV(authorize_secrecy(context, call, key, wanted.secret));
   CO_TRYV(check_text(context.limits, wanted.comment, "comment"));
   CO_TRYV(take_as_published(context, call, key, wanted.expected));
@@ -148,7 +147,6 @@ Task<Result<Change>> publish_draft(Context& context, const Call& call, DraftToPu
     log::Command command;
     log::PublishConfigs& publishing = *command.mutable_publish_configs();
     publishing.set_comment(wanted.comment);
-    publishing.set_action("config.publish");
     auto& one = *publishing.add_configs();
     if (wanted.secret) one.set_secret(*wanted.secret);
     CO_TRYV(co_await put_draft(context, call, key, key.name, wanted.force, one, warnings));
@@ -163,7 +161,7 @@ Task<Result<Change>> publish_draft(Context& context, const Call& call, DraftToPu
 
 Task<Result<Change>> delete_config(Context& context, const Call& call, const ConfigKey& key, std::string comment,
                                    std::optional<Expected> expected) {
-  CO_TRYV(authorize(context, call, Permission::remove, "config.delete", key));
+  CO_TRYV(authorize(context, call, Permission::remove, AuditAction::config_delete, key));
   CO_TRYV(check_text(context.limits, comment, "comment"));
   CO_TRYV(take_as_published(context, call, key, expected));
   log::Command command;
@@ -177,7 +175,8 @@ Task<Result<Change>> delete_config(Context& context, const Call& call, const Con
 
 Task<Result<Page<state::FoundConfig>>> list_configs(Context& context, const Call& call, state::ConfigFilter filter,
                                                     PageRequest page) {
-  CO_TRYV(authorize_somewhere(context, call, Permission::read, "config.list", filter.environment, filter.application));
+  CO_TRYV(authorize_somewhere(context, call, Permission::read, AuditAction::config_list, filter.environment,
+                              filter.application));
   const state::Visible revealed = visible_to(call, Permission::reveal);
   filter.open = [&, keyring = context.keyring](std::string_view key, std::string_view content) {
     return revealed(ConfigKey::of(parts_of(key))) ? open_text(keyring.get(), key, content) : std::nullopt;

@@ -27,7 +27,7 @@ Result<Format> format_of(const state::Queries& queries, const ConfigKey& key, co
 }  // namespace
 
 Task<Result<Draft>> read_draft(Context& context, const Call& call, const ConfigKey& key) {
-  CO_TRYV(authorize(context, call, Permission::read_draft, "draft.read", key));
+  CO_TRYV(authorize(context, call, Permission::read_draft, AuditAction::draft_read, key));
   CO_TRY(Draft draft, co_await query_state(context, call, Work::query,
                                            [&](const state::Queries& queries) { return queries.draft(key); }));
   CO_TRY(draft, sealing::open_draft(context.keyring.get(), std::move(draft)));
@@ -42,7 +42,7 @@ Task<Result<Draft>> read_draft(Context& context, const Call& call, const ConfigK
 
 Task<Result<SavedDraft>> save_draft(Context& context, const Call& call, NewDraft draft) {
   const ConfigKey& key = draft.key;
-  CO_TRYV(authorize(context, call, Permission::edit_draft, "draft.save", key));
+  CO_TRYV(authorize(context, call, Permission::edit_draft, AuditAction::draft_save, key));
   CO_TRYV(check_size(context.limits, draft.content, key.name));
   CO_TRYV(check_new_key(context, key));
   if (is_secret(context, key)) CO_TRYV(check_not_masked(draft.content, key.name));
@@ -104,7 +104,7 @@ Task<Result<SavedDraft>> save_draft(Context& context, const Call& call, NewDraft
 
 Task<Result<SavedDraft>> discard_draft(Context& context, const Call& call, const ConfigKey& key,
                                        std::optional<Expected> expected, bool force) {
-  CO_TRYV(authorize(context, call, Permission::edit_draft, "draft.discard", key));
+  CO_TRYV(authorize(context, call, Permission::edit_draft, AuditAction::draft_discard, key));
   log::Command command;
   log::DiscardDraft& discarding = *command.mutable_discard_draft();
   put(key, *discarding.mutable_key());
@@ -117,8 +117,8 @@ Task<Result<SavedDraft>> discard_draft(Context& context, const Call& call, const
 
 Task<Result<Page<Draft>>> list_drafts(Context& context, const Call& call, state::ConfigFilter filter,
                                       PageRequest page) {
-  CO_TRYV(
-      authorize_somewhere(context, call, Permission::read_draft, "draft.list", filter.environment, filter.application));
+  CO_TRYV(authorize_somewhere(context, call, Permission::read_draft, AuditAction::draft_list, filter.environment,
+                              filter.application));
   filter.open = [keyring = context.keyring](std::string_view key, std::string_view content) {
     return open_text(keyring.get(), key, content);
   };

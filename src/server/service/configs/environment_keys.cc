@@ -42,14 +42,14 @@ std::vector<std::string> patterns_for(const std::vector<EnvironmentKeys>& all, c
 }
 
 Task<Result<AllEnvironmentKeys>> read_environment_keys(Context& context, const Call& call) {
-  CO_TRYV(authorize_somewhere(context, call, Permission::read, "environment_keys.list"));
+  CO_TRYV(authorize_somewhere(context, call, Permission::read, AuditAction::environment_keys_list));
   co_return co_await find_environment_keys(context, call);
 }
 
 Task<Result<PutResult<AllEnvironmentKeys>>> put_environment_keys(Context& context, const Call& call,
                                                                  contract::EnvironmentKeysChange change) {
   auto& [application, patterns] = change;
-  CO_TRYV(authorize(context, call, Permission::manage_applications, "environment_keys.update",
+  CO_TRYV(authorize(context, call, Permission::manage_applications, AuditAction::environment_keys_update,
                     application.empty() ? "*" : application, "", application));
   if (patterns) CO_TRYV(check_key_patterns(*patterns));
   if (!application.empty()) CO_TRYV(check_name(application, "application", context.limits.name));

@@ -113,7 +113,8 @@ Task<Result<bool>> has_history(Context& context, const Call& call, const std::st
            return queries.has_releases(name);
          }));
   if (published) co_return true;
-  const AuditFilter deletion{.action = "application.delete", .target = name, .outcome = "done"};
+  const AuditFilter deletion{
+      .action = std::string(to_string(AuditAction::application_delete)), .target = name, .outcome = "done"};
   CO_TRY(const auto found, co_await query_history(context, call, Work::scan, [&](const HistorySource& source) {
            return source.audit(deletion, {.limit = 1});
          }));
@@ -133,8 +134,8 @@ Task<Result<>> authorize_new_application(Context& context, const Call& call, con
       if (!was_deleted) co_return Result<>();
     }
   }
-  auto refused =
-      authorize(context, call, Permission::manage_applications, "application.put", what.name(), "", what.name());
+  auto refused = authorize(context, call, Permission::manage_applications, AuditAction::application_put, what.name(),
+                           "", what.name());
   if (!was_deleted) co_return refused;
   co_return fail(errors::ApplicationNameHasHistory{.name = what.name()});
 }
@@ -147,12 +148,12 @@ Result<> authorize_shared_application(Context& context, const Call& call, const 
   const auto at = departments.find(change.name);
   const std::string department = at == departments.end() ? std::string() : at->second;
   if (change.department.value_or(department) == department) return {};
-  return authorize(context, call, Permission::manage_applications, "application.put", change.name);
+  return authorize(context, call, Permission::manage_applications, AuditAction::application_put, change.name);
 }
 
 // Every logged-in user may list them: the result contains only items that the caller may read. Anonymous callers need
 // the permission to read.
-Result<> authorize_list(Context& context, const Call& call, std::string_view action) {
+Result<> authorize_list(Context& context, const Call& call, AuditAction action) {
   if (call.caller->kind != identity::Caller::Kind::anonymous || call.caller->may(Permission::read)) return {};
   return authorize(context, call, Permission::read, action, "");
 }
@@ -160,7 +161,7 @@ Result<> authorize_list(Context& context, const Call& call, std::string_view act
 }  // namespace
 
 Task<Result<Page<Environment>>> list_environments(Context& context, const Call& call, PageRequest page) {
-  CO_TRYV(authorize_list(context, call, "environment.list"));
+  CO_TRYV(authorize_list(context, call, AuditAction::environment_list));
   CO_TRY(auto all, co_await environments_of(context, call));
   std::ranges::sort(all, {}, place_in_list);
   co_return page_by_name(all, page, place_in_list, [&](const Environment& one) {
@@ -170,7 +171,7 @@ Task<Result<Page<Environment>>> list_environments(Context& context, const Call& 
 
 Task<Result<Environment>> read_environment(Context& context, const Call& call, std::string name) {
   if (!call.caller->may_somewhere(Permission::read, name))
-    CO_TRYV(authorize(context, call, Permission::read, "environment.read", name, name));
+    CO_TRYV(authorize(context, call, Permission::read, AuditAction::environment_read, name, name));
   CO_TRY(const auto found, co_await find_environment(context, call, name));
   if (!found) co_return fail(errors::UnknownEnvironment{.name = name});
   co_return *found;
@@ -180,7 +181,8 @@ Task<Result<Environment>> read_environment(Context& context, const Call& call, s
 // they return the given values, because the change was successful.
 
 Task<Result<PutResult<Environment>>> put_environment(Context& context, const Call& call, EnvironmentChange change) {
-  CO_TRYV(authorize(context, call, Permission::manage_environments, "environment.put", change.name, change.name));
+  CO_TRYV(authorize(context, call, Permission::manage_environments, AuditAction::environment_put, change.name,
+                    change.name));
   CO_TRYV(check_new_name(change.name, "environment", context.limits.name));
   if (change.description) CO_TRYV(check_text(context.limits, *change.description, "description"));
   CO_TRYV(check_look(change));
@@ -198,7 +200,7 @@ Task<Result<PutResult<Environment>>> put_environment(Context& context, const Cal
 }
 
 Task<Result<CommitResult>> delete_environment(Context& context, const Call& call, std::string name) {
-  CO_TRYV(authorize(context, call, Permission::manage_environments, "environment.delete", name, name));
+  CO_TRYV(authorize(context, call, Permission::manage_environments, AuditAction::environment_delete, name, name));
   CO_TRYV(check_name(name, "environment", context.limits.name));
   log::Command command;
   command.mutable_delete_environment()->set_name(name);
@@ -206,7 +208,7 @@ Task<Result<CommitResult>> delete_environment(Context& context, const Call& call
 }
 
 Task<Result<Page<Application>>> list_applications(Context& context, const Call& call, PageRequest page) {
-  CO_TRYV(authorize_list(context, call, "application.list"));
+  CO_TRYV(authorize_list(context, call, AuditAction::application_list));
   // Filtered before the page is cut: its cursor contains the last name.
   const auto visible = [&](const std::string& name) { return call.caller->may_somewhere(Permission::read, "", name); };
   co_return co_await query_state(
@@ -226,7 +228,7 @@ Task<Result<Page<Application>>> list_applications(Context& context, const Call& 
 
 Task<Result<Application>> read_application(Context& context, const Call& call, std::string name) {
   if (!call.caller->may_somewhere(Permission::read, "", name))
-    CO_TRYV(authorize(context, call, Permission::read, "application.read", name, "", name));
+    CO_TRYV(authorize(context, call, Permission::read, AuditAction::application_read, name, "", name));
   CO_TRY(const auto found, co_await find_application(context, call, name));
   if (!found) co_return fail(errors::UnknownApplication{.name = name});
   co_return *found;
@@ -267,7 +269,7 @@ Task<Result<PutResult<Application>>> put_application(Context& context, const Cal
 }
 
 Task<Result<CommitResult>> delete_application(Context& context, const Call& call, std::string name) {
-  CO_TRYV(authorize(context, call, Permission::manage_applications, "application.delete", name, "", name));
+  CO_TRYV(authorize(context, call, Permission::manage_applications, AuditAction::application_delete, name, "", name));
   CO_TRYV(check_name(name, "application", context.limits.name));
   log::Command command;
   command.mutable_delete_application()->set_name(name);
@@ -276,7 +278,7 @@ Task<Result<CommitResult>> delete_application(Context& context, const Call& call
 
 Task<Result<Page<Cluster>>> list_clusters(Context& context, const Call& call, std::string environment,
                                           std::string application, PageRequest page) {
-  CO_TRYV(authorize_list(context, call, "cluster.list"));
+  CO_TRYV(authorize_list(context, call, AuditAction::cluster_list));
   CO_TRY(auto all, co_await query_state(context, call, Work::scan, [&](const state::Queries& queries) {
            return queries.clusters(environment, application);
          }));
@@ -289,7 +291,7 @@ Task<Result<Page<Cluster>>> list_clusters(Context& context, const Call& call, st
 
 Task<Result<PutResult<Cluster>>> put_cluster(Context& context, const Call& call, ClusterName cluster,
                                              std::optional<std::string> description) {
-  CO_TRYV(authorize(context, call, Permission::manage_applications, "cluster.put", path_of(cluster),
+  CO_TRYV(authorize(context, call, Permission::manage_applications, AuditAction::cluster_put, path_of(cluster),
                     cluster.environment, cluster.application));
   CO_TRYV(check_cluster(cluster, context.limits));
   CO_TRYV(check_nfc(path_of(cluster), "cluster"));
@@ -312,7 +314,7 @@ Task<Result<PutResult<Cluster>>> put_cluster(Context& context, const Call& call,
 }
 
 Task<Result<CommitResult>> delete_cluster(Context& context, const Call& call, ClusterName cluster) {
-  CO_TRYV(authorize(context, call, Permission::manage_applications, "cluster.delete", path_of(cluster),
+  CO_TRYV(authorize(context, call, Permission::manage_applications, AuditAction::cluster_delete, path_of(cluster),
                     cluster.environment, cluster.application));
   CO_TRYV(check_cluster(cluster, context.limits));
   log::Command command;

@@ -237,8 +237,8 @@ Task<Result<contract::Explanation>> explain_key(Context& context, Call call, con
   CO_TRYV(check_name(wanted.environment, "environment", context.limits.name));
   CO_TRYV(check_name(wanted.application, "application", context.limits.name));
   CO_TRYV(check_name(wanted.cluster, "cluster", context.limits.name));
-  CO_TRYV(authorize(context, call, Permission::read, "config.read", wanted.environment + "/" + wanted.application,
-                    wanted.environment, wanted.application));
+  CO_TRYV(authorize(context, call, Permission::read, AuditAction::config_read,
+                    wanted.environment + "/" + wanted.application, wanted.environment, wanted.application));
   CO_TRY(IdentifiedInstance instance, co_await identify_instance(context, call, wanted));
   call.instance = std::move(instance.who);
   CO_TRY(const ClientSources given, co_await select(context, call, wanted));

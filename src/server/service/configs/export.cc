@@ -88,7 +88,7 @@ Task<Result<ExportPtr>> export_configs(Context& context, const Call& call, const
   std::vector<view::PackedPtr> releases = list_readable(context.view, *call.caller, prefix);
   show_all(context, call, releases);
   if (releases.empty()) {
-    CO_TRYV(authorize(context, call, Permission::read, "config.export", prefix, environment, application));
+    CO_TRYV(authorize(context, call, Permission::read, AuditAction::config_export, prefix, environment, application));
     CO_TRYV(co_await query_state(context, call, Work::query, [&](const state::Queries& queries) {
       return must_exist(queries, environment, application);
     }));

@@ -87,7 +87,7 @@ std::string Side::to_string() const {
 
 Task<Result<Answer<Page<ReleaseInfo>>>> history(Context& context, const Call& call, const ConfigKey& key,
                                                 PageRequest page) {
-  CO_TRYV(authorize(context, call, Permission::read, "config.history", key));
+  CO_TRYV(authorize(context, call, Permission::read, AuditAction::config_history, key));
   CO_TRY(auto found, co_await query_history(context, call, Work::query,
                                             [&](const HistorySource& source) { return source.history(key, page); }));
   for (ReleaseInfo& info : found.value.items)
@@ -98,13 +98,13 @@ Task<Result<Answer<Page<ReleaseInfo>>>> history(Context& context, const Call& ca
 }
 
 Task<Result<Sides>> contents(Context& context, const Call& call, const ConfigKey& key, Side before, Side after) {
-  CO_TRYV(authorize(context, call, Permission::read, "config.diff", key));
+  CO_TRYV(authorize(context, call, Permission::read, AuditAction::config_diff, key));
   if (before.kind == Side::Kind::draft || after.kind == Side::Kind::draft) {
-    CO_TRYV(authorize(context, call, Permission::read_draft, "config.diff", key));
+    CO_TRYV(authorize(context, call, Permission::read_draft, AuditAction::config_diff, key));
   }
   const ReleasePtr published = context.view.find(key.to_string());
   if (published && published->secret && call.caller->kind == identity::Caller::Kind::anonymous)
-    CO_TRYV(authorize(context, call, Permission::reveal, "config.diff", key));
+    CO_TRYV(authorize(context, call, Permission::reveal, AuditAction::config_diff, key));
   bool secret = false;
   CO_TRY(Sides sides,
          co_await query_history(context, call, Work::query, [&](const HistorySource& source) -> Result<Sides> {
@@ -121,7 +121,7 @@ Task<Result<Sides>> contents(Context& context, const Call& call, const ConfigKey
 
 Task<Result<Change>> roll_back(Context& context, const Call& call, const ConfigKey& key, Version to,
                                std::string comment, std::optional<Expected> expected) {
-  CO_TRYV(authorize(context, call, Permission::publish, "config.rollback", key));
+  CO_TRYV(authorize(context, call, Permission::publish, AuditAction::config_rollback, key));
   CO_TRYV(check_text(context.limits, comment, "comment"));
   CO_TRYV(take_as_published(context, call, key, expected));
   Result<log::Outcome> outcome;

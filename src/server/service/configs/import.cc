@@ -317,10 +317,11 @@ Result<> authorize_import(Context& context, const Call& call, const Import& impo
   std::set<std::string> applications;
   for (const File& file : files) {
     if (!file.key.application.empty()) applications.insert(file.key.application);
-    if (file.removed) TRYV(authorize(context, call, needed_for(call, Permission::remove), "config.import", file.key));
+    if (file.removed)
+      TRYV(authorize(context, call, needed_for(call, Permission::remove), AuditAction::config_import, file.key));
   }
   for (const std::string& application : applications) {
-    TRYV(authorize(context, call, needed_for(call, Permission::publish), "config.import",
+    TRYV(authorize(context, call, needed_for(call, Permission::publish), AuditAction::config_import,
                    prefix_of(import.environment, application), import.environment, application));
   }
   return {};
@@ -356,7 +357,7 @@ log::Command command_of(const Context& context, const Call& call, Import& import
   log::Command command;
   log::PublishConfigs& publishing = *command.mutable_publish_configs();
   publishing.set_comment(std::move(import.comment));
-  publishing.set_action("config.import");
+  publishing.set_action(std::string(to_string(AuditAction::config_import)));
   publishing.set_migration(import.migration);
   for (File& file : files) {
     auto& one = *publishing.add_configs();
@@ -407,7 +408,8 @@ Task<Result<Imported>> import_configs(Context& context, const Call& request, Imp
   // Checked before unpacking: without the permission, nothing in the zip is read.
   const Permission needed = needed_for(call, Permission::publish);
   if (!import.application.empty() || !call.caller->may_somewhere(needed, import.environment))
-    CO_TRYV(authorize(context, call, needed, "config.import", prefix, import.environment, import.application));
+    CO_TRYV(
+        authorize(context, call, needed, AuditAction::config_import, prefix, import.environment, import.application));
   CO_TRYV(check_text(context.limits, import.comment, "comment"));
 
   CO_TRY(const WorkerSlot place, WorkerSlot::take(context.imports, kImportsAtOnce));

@@ -12,7 +12,7 @@
 namespace cc::service {
 namespace {
 
-Result<> authorize_mapping(Context& context, const Call& call, std::string_view action, MappingKind kind,
+Result<> authorize_mapping(Context& context, const Call& call, AuditAction action, MappingKind kind,
                            std::string_view name) {
   return authorize(context, call, Permission::manage_environments, action, fmt::format("{}/{}", to_string(kind), name));
 }
@@ -20,7 +20,7 @@ Result<> authorize_mapping(Context& context, const Call& call, std::string_view 
 }  // namespace
 
 Result<std::vector<Mapping>> list_mappings(Context& context, const Call& call) {
-  TRYV(authorize_somewhere(context, call, Permission::read, "mapping.list"));
+  TRYV(authorize_somewhere(context, call, Permission::read, AuditAction::mapping_list));
   std::vector<Mapping> mappings = context.mappings->all();
   std::erase_if(mappings, [&](const Mapping& each) {
     // It could be the name of a secret config.
@@ -33,7 +33,7 @@ Result<std::vector<Mapping>> list_mappings(Context& context, const Call& call) {
 }
 
 Task<Result<CommitResult>> put_mapping(Context& context, const Call& call, Mapping mapping) {
-  CO_TRYV(authorize_mapping(context, call, "mapping.put", mapping.kind, mapping.name));
+  CO_TRYV(authorize_mapping(context, call, AuditAction::mapping_put, mapping.kind, mapping.name));
   CO_TRYV(check(mapping));
   CO_TRYV(check_nfc(mapping.target, "target"));
   log::Command command;
@@ -45,7 +45,7 @@ Task<Result<CommitResult>> put_mapping(Context& context, const Call& call, Mappi
 }
 
 Task<Result<CommitResult>> delete_mapping(Context& context, const Call& call, MappingKind kind, std::string name) {
-  CO_TRYV(authorize_mapping(context, call, "mapping.delete", kind, name));
+  CO_TRYV(authorize_mapping(context, call, AuditAction::mapping_delete, kind, name));
   CO_TRYV(check_mapped_name(kind, name));
   log::Command command;
   log::DeleteMapping& what = *command.mutable_delete_mapping();

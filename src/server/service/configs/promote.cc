@@ -166,10 +166,11 @@ Task<Result<Promotion>> plan_promotion(Context& context, const Call& call, const
   CO_TRYV(check_name(request.to, "environment", context.limits.name));
   const std::string target = key_in_environment(request.to, from.prefix);
   const std::string& application = from.parts.application;
+  CO_TRYV(authorize(context, call, Permission::read, AuditAction::config_promote, from.prefix, from.parts.environment,
+                    application));
+  CO_TRYV(authorize(context, call, Permission::read, AuditAction::config_promote, target, request.to, application));
   CO_TRYV(
-      authorize(context, call, Permission::read, "config.promote", from.prefix, from.parts.environment, application));
-  CO_TRYV(authorize(context, call, Permission::read, "config.promote", target, request.to, application));
-  CO_TRYV(authorize(context, call, Permission::edit_draft, "config.promote", target, request.to, application));
+      authorize(context, call, Permission::edit_draft, AuditAction::config_promote, target, request.to, application));
   CO_TRYV(check_promotion(from, request));
   CO_TRY(KnownOfTarget known, co_await query_state(context, call, Work::query, [&](const state::Queries& queries) {
            return look_up_target(queries, from, request.to);

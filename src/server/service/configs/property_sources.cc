@@ -201,7 +201,7 @@ Result<> authorize_sources(Context& context, const Call& call, const SourcesRequ
   for (const std::string& application : request.applications) {
     TRYV(check_name(application, "application", context.limits.name));
     if (call.caller->may(Permission::read, request.environment, application)) continue;
-    TRYV(authorize(context, call, Permission::read, "config.read", request.environment + "/" + application,
+    TRYV(authorize(context, call, Permission::read, AuditAction::config_read, request.environment + "/" + application,
                    request.environment, application));
   }
   return {};

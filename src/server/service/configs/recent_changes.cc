@@ -60,7 +60,8 @@ contract::RecentChange shown_change(const identity::Caller& caller, const sealin
                                .gray = change.gray_name,
                                .place_count = change.places.size(),
                                .config_count = change.config_count};
-  if (!change.has_releases && change.action != "gray.abandon") shown.gray_percent = percent_text(change.gray_share);
+  if (!change.has_releases && change.action != AuditAction::gray_abandon)
+    shown.gray_percent = percent_text(change.gray_share);
   for (const std::string& place : change.places | std::views::take(kListedPlaces))
     shown.places.push_back(place);
   for (const state::ChangedConfig& config : change.configs)
@@ -119,7 +120,8 @@ void summarize_keys(const Release& before, const Release& after, bool is_secret,
 Task<Result<Page<contract::RecentChange>>> list_recent_changes(Context& context, const Call& call,
                                                                contract::RecentChangesQuery query) {
   using Shown = Page<contract::RecentChange>;
-  CO_TRYV(authorize_somewhere(context, call, Permission::read, "revision.list", query.environment, query.application));
+  CO_TRYV(authorize_somewhere(context, call, Permission::read, AuditAction::revision_list, query.environment,
+                              query.application));
   if (query.page.limit <= PageRequest::kMaxItems) query.page.limit = std::min(query.page.limit, kMaxRecentChanges);
   const Work work = query.author.empty() && !query.until ? Work::query : Work::scan;  // these two have no index
   const auto read = [&, keyring = context.keyring](const state::Queries& queries) -> Result<Shown> {

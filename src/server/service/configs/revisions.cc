@@ -25,7 +25,7 @@ Task<Result<std::vector<state::ConfigChange>>> changes_in(Context& context, cons
 }  // namespace
 
 Task<Result<std::vector<state::ConfigChange>>> read_revision(Context& context, const Call& call, Revision revision) {
-  CO_TRYV(authorize_somewhere(context, call, Permission::read, "revision.read"));
+  CO_TRYV(authorize_somewhere(context, call, Permission::read, AuditAction::revision_read));
   CO_TRY(auto changes, co_await changes_in(context, call, revision));
   const state::Visible visible = visible_to(call, Permission::read);
   const bool anonymous = call.caller->kind == identity::Caller::Kind::anonymous;

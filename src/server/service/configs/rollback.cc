@@ -26,7 +26,6 @@ namespace {
 
 using contract::RollbackTarget;
 
-constexpr std::string_view kRollbackAction = "config.rollback";
 constexpr std::size_t kPreviewedConfigs = 1000, kPreviewedKeys = 50;
 constexpr std::size_t kLargestPreviewed = 512u << 10, kPreviewedBytes = 8u << 20;  // of contents that are parsed
 
@@ -97,8 +96,8 @@ Result<> require_readable(Context& context, const Call& call, Revision revision,
   if (changes.empty()) return fail(errors::RevisionWithoutVisibleChange{.revision = revision});
   const auto hidden = std::ranges::find_if_not(changes, is_readable);
   if (hidden == changes.end()) return {};
-  const auto refused =
-      authorize(context, call, Permission::publish, kRollbackAction, ConfigKey::of(parts_of(hidden->after.key_text)));
+  const auto refused = authorize(context, call, Permission::publish, AuditAction::config_rollback,
+                                 ConfigKey::of(parts_of(hidden->after.key_text)));
   if (std::ranges::none_of(changes, is_readable))
     TRYV(hide_refusal(refused, errors::RevisionWithoutVisibleChange{.revision = revision}));
   return fail(errors::RevisionHasHiddenConfigs{.revision = revision});
@@ -192,12 +191,12 @@ Task<Result<RollbackPlan>> plan_rollback(Context& context, const Call& call, con
       (target.version != 0 && !names_config(target)))
     co_return fail(errors::RollbackTargetInvalid{});
   if (target.place.empty()) {
-    CO_TRYV(authorize_somewhere(context, call, Permission::read, kRollbackAction));
+    CO_TRYV(authorize_somewhere(context, call, Permission::read, AuditAction::config_rollback));
   } else {
     CO_TRYV(check_place(target.place, context.limits));
     const std::string prefix = rollback_prefix(target);
     const KeyParts place = parts_of(prefix);
-    CO_TRYV(authorize(context, call, Permission::read, kRollbackAction, target.place, place.environment,
+    CO_TRYV(authorize(context, call, Permission::read, AuditAction::config_rollback, target.place, place.environment,
                       place.application));
   }
   if (previewed)
@@ -234,7 +233,7 @@ Task<Result<log::Outcome>> propose_rollback(Context& context, const Call& call, 
   log::Command command;
   log::PublishConfigs& publishing = *command.mutable_publish_configs();
   publishing.set_comment(wanted.comment);
-  publishing.set_action(std::string(kRollbackAction));
+  publishing.set_action(std::string(to_string(AuditAction::config_rollback)));
   const auto require_unchanged = [&](std::string text, bool is_prefix) {
     log::PublishConfigs::Read& read = *publishing.add_reads();
     read.set_text(std::move(text));
@@ -245,7 +244,8 @@ Task<Result<log::Outcome>> propose_rollback(Context& context, const Call& call, 
   std::vector<ContentPolicy> policies;  // copies, since the view may only be used on this thread
   for (const Reversal& reversal : plan.configs) {
     const ConfigKey& key = reversal.now->key;
-    CO_TRYV(authorize(context, call, reversal.then ? Permission::publish : Permission::remove, kRollbackAction, key));
+    CO_TRYV(authorize(context, call, reversal.then ? Permission::publish : Permission::remove,
+                      AuditAction::config_rollback, key));
     policies.push_back(content_policy(context, key, reversal.is_secret()));
     policies.back().hidden = reversal.is_hidden_from(*call.caller);
     if (target.revision != 0 && wanted.previewed) require_unchanged(reversal.now->key_text, false);
@@ -306,8 +306,8 @@ Task<Result<contract::RollbackPreview>> preview_rollback(Context& context, const
 Task<Result<Change>> roll_back_configs(Context& context, const Call& call, contract::Rollback wanted) {
   const std::string prefix = rollback_prefix(wanted.target);
   const KeyParts place = parts_of(prefix);
-  CO_TRYV(
-      authorize_somewhere(context, call, Permission::publish, kRollbackAction, place.environment, place.application));
+  CO_TRYV(authorize_somewhere(context, call, Permission::publish, AuditAction::config_rollback, place.environment,
+                              place.application));
   CO_TRYV(check_text(context.limits, wanted.comment, "comment"));
   Result<log::Outcome> outcome;
   ProposalRetry retry;
@@ -321,7 +321,7 @@ Task<Result<Change>> roll_back_configs(Context& context, const Call& call, contr
 
 Task<Result<ChangeRequestDone>> open_rollback_request(Context& context, const Call& call,
                                                       contract::RollbackRequest wanted) {
-  constexpr std::string_view kAction = "change_request.open";
+  constexpr auto kAction = AuditAction::change_request_open;
   CO_TRYV(authorize_somewhere(context, call, Permission::edit_draft, kAction));
   CO_TRY(const RollbackPlan plan, co_await plan_rollback(context, call, wanted.target, wanted.previewed));
   ChangeRequestChange change{.title = std::move(wanted.title), .description = std::move(wanted.description)};

@@ -13,15 +13,14 @@ namespace cc::service {
 namespace {
 
 Result<> authorize_write(Context& context, const Call& call, const Write& write) {
-  return write.remove ? authorize(context, call, Permission::remove, "config.delete", write.key)
-                      : authorize(context, call, Permission::publish, "config.publish", write.key);
+  return write.remove ? authorize(context, call, Permission::remove, AuditAction::config_delete, write.key)
+                      : authorize(context, call, Permission::publish, AuditAction::config_publish, write.key);
 }
 
 Task<Result<log::Command>> command_of(Context& context, const Call& call, const Transaction& transaction,
                                       Warnings& warnings) {
   log::Command command;
   log::PublishConfigs& publishing = *command.mutable_publish_configs();
-  publishing.set_action("config.publish");
   publishing.set_comment(transaction.comment);
   for (const Write& write : transaction.writes) {
     auto& one = *publishing.add_configs();

@@ -163,7 +163,7 @@ Task<Result<GrayRelease>> stored_gray_release(Context& context, const Call& call
 
 // Returns the other configs whose gray releases change together with this one. The caller needs the permission to
 // publish for all of them.
-Result<std::vector<ConfigKey>> authorize_others(Context& context, const Call& call, std::string_view action,
+Result<std::vector<ConfigKey>> authorize_others(Context& context, const Call& call, AuditAction action,
                                                 const GrayRelease& gray) {
   std::vector<ConfigKey> others;
   for (const std::string& other : gray.together_with) {
@@ -195,7 +195,7 @@ Task<Result<Revision>> check_gray_contents(Context& context, const Call& call, c
 // Promotes or abandons it, with the gray releases that change together with it.
 Task<Result<log::Outcome>> propose_end(Context& context, const Call& call, const ConfigKey& key,
                                        const log::EndGrayRelease& end, Warnings& warnings) {
-  const std::string_view action = end.promote() ? "gray.promote" : "gray.abandon";
+  const AuditAction action = end.promote() ? AuditAction::gray_promote : AuditAction::gray_abandon;
   Result<log::Outcome> outcome;
   ProposalRetry retry;
   do {
@@ -237,7 +237,7 @@ void show_sums(const Context& context, const identity::Caller& caller, GrayRelea
 
 Task<Result<ChangedGray>> put_gray_release(Context& context, const Call& call, GrayChange change) {
   const ConfigKey& key = change.key;
-  CO_TRYV(authorize(context, call, Permission::publish, "gray.change", key));
+  CO_TRYV(authorize(context, call, Permission::publish, AuditAction::gray_change, key));
   CO_TRYV(check_gray_name(change.name));
   CO_TRYV(check_text(context.limits, change.comment.value_or(""), "comment"));
   if (change.content) CO_TRYV(check_size(context.limits, *change.content, key.name));
@@ -253,7 +253,7 @@ Task<Result<ChangedGray>> put_gray_release(Context& context, const Call& call, G
     CO_TRYV(co_await check_resumed_steps(context, call, change, gray));
     CO_TRY(log::Command command, co_await command_of(context, call, change, changed.warnings));
     log::PutGrayRelease& what = *command.mutable_put_gray_release();
-    CO_TRY(std::vector<ConfigKey> keys, authorize_others(context, call, "gray.change", gray));
+    CO_TRY(std::vector<ConfigKey> keys, authorize_others(context, call, AuditAction::gray_change, gray));
     for (const ConfigKey& other : keys)
       put(other, *what.add_others());
     if (change.rule || change.share.value_or(0) > gray.rule.share()) {
@@ -297,7 +297,7 @@ Task<bool> selects_no_instance(Context& context, const Call& call, std::vector<s
 
 Task<Result<Change>> promote_gray_release(Context& context, const Call& call, const ConfigKey& key, std::string name,
                                           std::string comment, std::optional<Expected> expected) {
-  CO_TRYV(authorize(context, call, Permission::publish, "gray.promote", key));
+  CO_TRYV(authorize(context, call, Permission::publish, AuditAction::gray_promote, key));
   CO_TRYV(check_text(context.limits, comment, "comment"));
   Warnings warnings;
   const log::EndGrayRelease end = end_of(key, std::move(name), std::move(comment), expected, true);
@@ -310,7 +310,7 @@ Task<Result<Change>> promote_gray_release(Context& context, const Call& call, co
 
 Task<Result<Change>> abandon_gray_release(Context& context, const Call& call, const ConfigKey& key, std::string name,
                                           std::string comment, std::optional<Expected> expected) {
-  CO_TRYV(authorize(context, call, Permission::publish, "gray.abandon", key));
+  CO_TRYV(authorize(context, call, Permission::publish, AuditAction::gray_abandon, key));
   CO_TRYV(check_text(context.limits, comment, "comment"));
   Warnings none;
   const log::EndGrayRelease end = end_of(key, std::move(name), std::move(comment), expected, false);
@@ -339,7 +339,8 @@ Task<Result<Revision>> check_gray_step(Context& context, std::string key, std::s
 Task<Result<std::vector<GrayRelease>>> list_gray_releases(Context& context, const Call& call, std::string key,
                                                           bool prefix) {
   const KeyParts place = parts_of(key);
-  CO_TRYV(authorize_somewhere(context, call, Permission::read, "gray.list", place.environment, place.application));
+  CO_TRYV(authorize_somewhere(context, call, Permission::read, AuditAction::gray_list, place.environment,
+                              place.application));
   CO_TRY(auto found, co_await query_state(context, call, Work::query, [&](const state::Queries& queries) {
            return queries.gray_releases(key, prefix, visible_to(call, Permission::read));
          }));
@@ -355,7 +356,8 @@ Task<Result<std::vector<GrayRelease>>> list_gray_releases(Context& context, cons
 
 Result<ReleasePtr> read_gray_release(Context& context, const Call& call, const ConfigKey& key, std::string_view name,
                                      Values values) {
-  TRYV(authorize(context, call, name == "main" ? Permission::read : Permission::read_draft, "config.read", key));
+  TRYV(authorize(context, call, name == "main" ? Permission::read : Permission::read_draft, AuditAction::config_read,
+                 key));
   ReleasePtr release = name == "main" ? context.view.find(key.to_string()) : find_gray(context, key, name);
   if (!release && name != "main") return no_gray_release(key, name);
   if (values == Values::sealed && release && !release->secret) return release;

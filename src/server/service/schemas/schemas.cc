@@ -35,7 +35,7 @@ std::string place_in(const std::string& part) {
   return part.contains('*') ? "" : part;
 }
 
-Result<> authorize_schema(Context& context, const Call& call, std::string_view action, const ConfigKey& pattern) {
+Result<> authorize_schema(Context& context, const Call& call, AuditAction action, const ConfigKey& pattern) {
   return authorize(context, call, Permission::manage_applications, action, pattern.to_string(),
                    place_in(pattern.environment), place_in(pattern.application));
 }
@@ -99,7 +99,7 @@ const state::Schema* find_schema(const Context& context, const std::string& patt
 
 Task<Result<SavedSchema>> put_schema(Context& context, const Call& call, NewSchema wanted) {
   const std::string pattern = wanted.pattern.to_string();
-  CO_TRYV(authorize_schema(context, call, "schema.put", wanted.pattern));
+  CO_TRYV(authorize_schema(context, call, AuditAction::schema_put, wanted.pattern));
   CO_TRYV(check(wanted.pattern));
   CO_TRYV(check_nfc(pattern, "pattern"));
   if (format_of_name(wanted.pattern.name) == Format::xml) co_return fail(errors::SchemaNotForXml{});
@@ -126,7 +126,7 @@ Task<Result<SavedSchema>> put_schema(Context& context, const Call& call, NewSche
 
 Task<Result<CommitResult>> delete_schema(Context& context, const Call& call, const ConfigKey& pattern,
                                          std::optional<Expected> expected) {
-  CO_TRYV(authorize_schema(context, call, "schema.delete", pattern));
+  CO_TRYV(authorize_schema(context, call, AuditAction::schema_delete, pattern));
   log::Command command;
   command.mutable_delete_schema()->set_pattern(pattern.to_string());
   if (expected) put(*expected, *command.mutable_delete_schema()->mutable_expected());
@@ -134,7 +134,7 @@ Task<Result<CommitResult>> delete_schema(Context& context, const Call& call, con
 }
 
 Result<Page<SchemaInfo>> list_schemas(Context& context, const Call& call, const PageRequest& page) {
-  TRYV(authorize_somewhere(context, call, Permission::read, "schema.list"));
+  TRYV(authorize_somewhere(context, call, Permission::read, AuditAction::schema_list));
   std::vector<SchemaInfo> all;
   for (const state::Schema& each : context.schemas->all) {
     if (!may_see_schema(*call.caller, each)) continue;
@@ -150,7 +150,7 @@ Result<Page<SchemaInfo>> list_schemas(Context& context, const Call& call, const 
 
 Result<state::Schema> read_schema(Context& context, const Call& call, const ConfigKey& pattern) {
   const std::string text = pattern.to_string();
-  TRYV(authorize_somewhere(context, call, Permission::read, "schema.read", place_in(pattern.environment),
+  TRYV(authorize_somewhere(context, call, Permission::read, AuditAction::schema_read, place_in(pattern.environment),
                            place_in(pattern.application)));
   const state::Schema* const found = find_schema(context, text);
   if (found == nullptr) return fail(errors::NoSchemaApplies{.key = text});
@@ -158,7 +158,7 @@ Result<state::Schema> read_schema(Context& context, const Call& call, const Conf
 }
 
 Result<EffectiveSchema> read_effective_schema(Context& context, const Call& call, const ConfigKey& key) {
-  TRYV(authorize(context, call, Permission::read, "schema.read", key));
+  TRYV(authorize(context, call, Permission::read, AuditAction::schema_read, key));
   const std::string text = key.to_string();
   std::vector<std::string_view> contents;
   std::vector<Revision> revisions;
@@ -175,8 +175,8 @@ Task<Result<std::string>> generate_schema(Context& context, const Call& call, st
   std::vector<view::PackedPtr> configs;
   for (const std::string& pattern : patterns) {
     CO_TRY(const ConfigKey place, ConfigKey::parse(pattern));
-    CO_TRYV(authorize_somewhere(context, call, Permission::read, "schema.propose", place_in(place.environment),
-                                place_in(place.application)));
+    CO_TRYV(authorize_somewhere(context, call, Permission::read, AuditAction::schema_propose,
+                                place_in(place.environment), place_in(place.application)));
     const auto found = published_configs(context, call, pattern);
     if (found.empty()) {
       co_return fail(errors::SchemaSampleNotFound{.pattern = pattern});

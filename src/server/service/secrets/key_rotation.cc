@@ -32,13 +32,13 @@ Error no_encryption_yet() {
 }
 
 Task<Result<contract::EncryptionStatus>> encryption_status(Context& context, const Call& call) {
-  CO_TRYV(authorize(context, call, Permission::operate, "encryption.status", ""));
+  CO_TRYV(authorize(context, call, Permission::operate, AuditAction::encryption_status, ""));
   CO_TRY(const state::Sealing now, co_await read_sealing(context, call));
   co_return status_of(context, now);
 }
 
 Task<Result<PutResult<contract::EncryptionStatus>>> rotate_encryption(Context& context, const Call& call) {
-  CO_TRYV(authorize(context, call, Permission::operate, "encryption.rotate", ""));
+  CO_TRYV(authorize(context, call, Permission::operate, AuditAction::encryption_rotate, ""));
   CO_TRY(const state::Sealing now, co_await read_sealing(context, call));
   if (!context.keyring) {
     co_return fail(no_encryption_yet());
@@ -50,7 +50,7 @@ Task<Result<PutResult<contract::EncryptionStatus>>> rotate_encryption(Context& c
   log::PutKeyring& what = *command.mutable_put_keyring();
   what.set_wrapped(context.keyring->with_new_key().wrap(std::vector{context.encryption_key}));
   what.set_after(now.number);
-  what.set_action("encryption.rotate");
+  what.set_action(std::string(to_string(AuditAction::encryption_rotate)));
   for (const AccessKey& key : context.directory->keys()) {
     const auto text = identity::text_of_access_key(context.directory->policy().key_secrets, key);
     if (!text) continue;  // encrypted with a secret that no longer exists

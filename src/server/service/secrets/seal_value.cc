@@ -23,7 +23,7 @@ Result<std::string> seal_value(Context& context, const Call& call, const std::st
   const std::string place = environment + "/" + application;
   TRYV(check_name(environment, "environment", context.limits.name));
   TRYV(check_name(application, "application", context.limits.name));
-  TRYV(authorize(context, call, Permission::edit_draft, "value.seal", place, environment, application));
+  TRYV(authorize(context, call, Permission::edit_draft, AuditAction::value_seal, place, environment, application));
   if (value.empty()) return fail(errors::SealValueEmpty{});
   if (value.size() > kLongestValue) {
     return fail(errors::SealValueTooLarge{.limit = format_size(kLongestValue)},
@@ -43,14 +43,14 @@ Result<std::string> unseal_value(Context& context, const Call& call, const std::
   const std::string place = environment + "/" + application;
   TRYV(check_name(environment, "environment", context.limits.name));
   TRYV(check_name(application, "application", context.limits.name));
-  TRYV(authorize(context, call, Permission::reveal, "config.reveal", place, environment, application));
+  TRYV(authorize(context, call, Permission::reveal, AuditAction::config_reveal, place, environment, application));
   if (!context.keyring) return fail(no_encryption_yet());
   const ConfigKey scope{.environment = environment, .application = application, .cluster = {}, .name = {}};
   const bool is_too_long = sealed.size() > 2 * kLongestValue;
   std::string value = is_too_long ? "" : sealing::open_values(*context.keyring, scope, Format::text, sealed);
   if (value.empty() || value == sealed || find_invalid_utf8(value) != std::string_view::npos)
     return fail(errors::UnsealValueForeign{.place = place});
-  record_audit(context, call, call.caller->name, "config.reveal", place);
+  record_audit(context, call, call.caller->name, AuditAction::config_reveal, place);
   return value;
 }
 

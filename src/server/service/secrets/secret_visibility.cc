@@ -69,14 +69,14 @@ Result<ReleasePtr> show(Context& context, const Call& call, ReleasePtr release) 
 
 Result<ReleasePtr> reveal(Context& context, const Call& call, ReleasePtr release) {
   if (!release || !(release->secret || release->with_values) || release->deleted) return release;
-  if (release->secret) TRYV(authorize(context, call, Permission::reveal, "config.reveal", release->key));
+  if (release->secret) TRYV(authorize(context, call, Permission::reveal, AuditAction::config_reveal, release->key));
   if (may_reveal(*call.caller, release->key)) record_reveal(context, call, release->key_text);
   return with_values_for(*call.caller, std::move(release));
 }
 
 void record_reveal(const Context& context, const Call& call, const std::string& key) {
   if (call.caller->kind != identity::Caller::Kind::user) return;
-  record_audit(context, call, call.caller->name, "config.reveal", key);
+  record_audit(context, call, call.caller->name, AuditAction::config_reveal, key);
 }
 
 bool is_secret(const Context& context, const ConfigKey& key) {
@@ -86,7 +86,7 @@ bool is_secret(const Context& context, const ConfigKey& key) {
 
 Result<> authorize_secrecy(Context& context, const Call& call, const ConfigKey& key, std::optional<bool> secret) {
   if (secret.value_or(true) || !is_secret(context, key)) return {};
-  return authorize(context, call, Permission::reveal, "config.publish", key);
+  return authorize(context, call, Permission::reveal, AuditAction::config_publish, key);
 }
 
 bool may_skip_unchanged(const Context& context, const Call& call, const ConfigKey& key) {

@@ -30,7 +30,7 @@ bool may_manage(const identity::Caller& caller, const Subscription& subscription
 
 // The messages contain all changes in the scope, so the permission is required for the whole scope.
 Result<> authorize_subscription(Context& context, const Call& call, const Subscription& subscription,
-                                std::string_view action) {
+                                AuditAction action) {
   if (may_manage(*call.caller, subscription)) return {};
   TRYV(authorize(context, call, Permission::manage_applications, action, subscription.name, subscription.environment,
                  subscription.application));
@@ -65,7 +65,7 @@ Task<Result<std::optional<Subscription>>> find_subscription(Context& context, co
 
 // A subscription that the caller may manage. The error does not show whether another one exists.
 Task<Result<Subscription>> require_subscription(Context& context, const Call& call, const std::string& name,
-                                                std::string_view action) {
+                                                AuditAction action) {
   CO_TRYV(authorize_somewhere(context, call, Permission::manage_applications, action));
   CO_TRY(auto found, co_await find_subscription(context, call, name));
   if (!found) co_return fail(errors::UnknownSubscription{.name = name});
@@ -156,7 +156,7 @@ Task<> repeat_failing(Context& context, Call call, const Subscription& subscript
 
 Task<Result<Page<contract::ShownSubscription>>> list_subscriptions(Context& context, const Call& call,
                                                                    PageRequest page) {
-  CO_TRYV(authorize_somewhere(context, call, Permission::manage_applications, "subscription.list"));
+  CO_TRYV(authorize_somewhere(context, call, Permission::manage_applications, AuditAction::subscription_list));
   CO_TRY(const auto all, co_await query_state(context, call, Work::query,
                                               [](const state::Queries& queries) { return queries.subscriptions(); }));
   CO_TRY(auto found, page_by_name(
@@ -169,13 +169,13 @@ Task<Result<Page<contract::ShownSubscription>>> list_subscriptions(Context& cont
 }
 
 Task<Result<contract::ShownSubscription>> read_subscription(Context& context, const Call& call, std::string name) {
-  CO_TRY(const auto found, co_await require_subscription(context, call, name, "subscription.read"));
+  CO_TRY(const auto found, co_await require_subscription(context, call, name, AuditAction::subscription_read));
   co_return shown(context.keyring.get(), found);
 }
 
 Task<Result<PutResult<contract::ChangedSubscription>>> put_subscription(Context& context, const Call& call,
                                                                         contract::SubscriptionChange change) {
-  CO_TRYV(authorize_somewhere(context, call, Permission::manage_applications, "subscription.put"));
+  CO_TRYV(authorize_somewhere(context, call, Permission::manage_applications, AuditAction::subscription_put));
   if (!context.keyring) co_return fail(no_encryption_yet());
   Result<log::Outcome> outcome;
   ProposalRetry retry;
@@ -185,8 +185,8 @@ Task<Result<PutResult<contract::ChangedSubscription>>> put_subscription(Context&
     const bool is_hidden = before && !may_manage(*call.caller, *before);
     CO_TRY(const Planned planned,
            plan_subscription(context, change, is_hidden ? std::optional<Subscription>() : before));
-    CO_TRYV(authorize_subscription(context, call, planned.subscription, "subscription.put"));
-    if (is_hidden && !authorize_subscription(context, call, *before, "subscription.put")) {
+    CO_TRYV(authorize_subscription(context, call, planned.subscription, AuditAction::subscription_put));
+    if (is_hidden && !authorize_subscription(context, call, *before, AuditAction::subscription_put)) {
       co_return fail(errors::SubscriptionNameTaken{.name = change.name});
     }
     outcome = co_await propose(context, call, put_command(*context.keyring, planned));
@@ -207,7 +207,7 @@ Task<Result<PutResult<contract::ChangedSubscription>>> put_subscription(Context&
 }
 
 Task<Result<CommitResult>> delete_subscription(Context& context, const Call& call, std::string name) {
-  CO_TRYV(authorize_somewhere(context, call, Permission::manage_applications, "subscription.delete"));
+  CO_TRYV(authorize_somewhere(context, call, Permission::manage_applications, AuditAction::subscription_delete));
   log::Command command;
   command.mutable_delete_subscription()->set_name(name);
   Call dry = call;
@@ -217,13 +217,13 @@ Task<Result<CommitResult>> delete_subscription(Context& context, const Call& cal
   // Accepted although there is no such subscription: the request is repeated, and the log has its first result.
   if (!found && !accepted) co_return fail(errors::UnknownSubscription{.name = name});
   if (found)
-    CO_TRYV(hide_refusal(authorize_subscription(context, call, *found, "subscription.delete"),
+    CO_TRYV(hide_refusal(authorize_subscription(context, call, *found, AuditAction::subscription_delete),
                          errors::UnknownSubscription{.name = name}));
   co_return co_await propose_done(context, call, std::move(command));
 }
 
 Task<Result<contract::TestedSubscription>> test_subscription(Context& context, const Call& call, std::string name) {
-  CO_TRY(const Subscription found, co_await require_subscription(context, call, name, "subscription.test"));
+  CO_TRY(const Subscription found, co_await require_subscription(context, call, name, AuditAction::subscription_test));
   if (context.notifications == nullptr || !context.notifications->enabled)
     co_return fail(errors::NotificationsDisabledOnNode{});
   CO_TRY(const auto receiver, notifications::open_receiver(context.keyring.get(), found));
@@ -231,7 +231,7 @@ Task<Result<contract::TestedSubscription>> test_subscription(Context& context, c
                                                 .actor = call.caller->name,
                                                 .address = {},
                                                 .request_id = call.request_id,
-                                                .action = "subscription.test",
+                                                .action = std::string(to_string(AuditAction::subscription_test)),
                                                 .target = name,
                                                 .outcome = "done",
                                                 .message = {},
@@ -250,14 +250,14 @@ Task<Result<contract::TestedSubscription>> test_subscription(Context& context, c
 
 Task<Result<Page<Delivery>>> list_deliveries(Context& context, const Call& call, std::string name,
                                              std::optional<Delivery::State> state, PageRequest page) {
-  CO_TRYV(co_await require_subscription(context, call, name, "subscription.read"));
+  CO_TRYV(co_await require_subscription(context, call, name, AuditAction::subscription_read));
   co_return co_await query_state(context, call, Work::query,
                                  [&](const state::Queries& queries) { return queries.deliveries(name, state, page); });
 }
 
 Task<Result<CommitResult>> repeat_deliveries(Context& context, const Call& call, std::string name,
                                              std::vector<std::uint64_t> deliveries) {
-  CO_TRYV(co_await require_subscription(context, call, name, "subscription.retry"));
+  CO_TRYV(co_await require_subscription(context, call, name, AuditAction::subscription_retry));
   log::Command command;
   command.mutable_repeat_deliveries()->set_name(name);
   for (const std::uint64_t each : deliveries)

@@ -142,7 +142,7 @@ Result<std::string> apply_command(Database& database, ApplyCursor& cursor, const
     return outcome.SerializeAsString();
   }
   const bool id_used_before = !earlier;
-  if (id_used_before) context.set_action("request", command.idempotency_key());
+  if (id_used_before) context.set_action(AuditAction::request, command.idempotency_key());
   Result<> done = id_used_before ? Result<>(fail(std::move(earlier).error())) : dispatch(context);
   if (!done) {
     if (!context.outdated) context.audit_refusal(done.error());

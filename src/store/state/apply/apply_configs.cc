@@ -27,7 +27,7 @@ struct PlannedRelease {
   bool unchanged = false;
 };
 
-void audit_release(ApplyContext& context, const std::string& action, const std::optional<LatestRelease>& before) {
+void audit_release(ApplyContext& context, AuditAction action, const std::optional<LatestRelease>& before) {
   const Release& release = *context.cursor.changes.events.back().release;
   context.audit_change(action, release.key_text, state::describe(before), state::describe(release));
 }
@@ -160,7 +160,7 @@ void note_imported(ApplyContext& context, const log::PublishConfigs& what) {
 }  // namespace
 
 Result<> apply(ApplyContext& context, const log::PublishConfigs& what) {
-  const std::string action = what.action().empty() ? "config.publish" : what.action();
+  const AuditAction action = find_audit_action(what.action()).value_or(AuditAction::config_publish);
   std::vector<PlannedRelease> all;
   std::set<std::string> keys;
   all.reserve(static_cast<std::size_t>(what.configs_size()));
@@ -193,7 +193,7 @@ Result<> apply(ApplyContext& context, const log::PublishConfigs& what) {
       if (planned.draft) context.db.run("DELETE FROM draft WHERE key = ?", planned.release.key_text);
       const bool deleted = planned.release.deleted;
       add_release(context, planned.before, std::move(planned.release), planned.flags);
-      audit_release(context, deleted ? "config.delete" : action, planned.before);
+      audit_release(context, deleted ? AuditAction::config_delete : action, planned.before);
     }
   }
   if (what.migration()) note_imported(context, what);
@@ -204,21 +204,21 @@ Result<> apply(ApplyContext& context, const log::PublishConfigs& what) {
 Result<> apply(ApplyContext& context, const log::DeleteConfig& what) {
   Release tombstone = release_of(what.key());
   const std::string key = tombstone.key_text;
-  context.set_action("config.delete", key);
+  context.set_action(AuditAction::config_delete, key);
   TRY(const std::optional<LatestRelease> before, require_published(context, key));
   if (what.has_expected()) TRYV(check_expected(context, what.expected(), key, before));
   TRYV(check_change_allowed(context, tombstone.key.environment));
   make_tombstone(*before, tombstone);
   tombstone.comment = what.comment();
   add_release(context, before, std::move(tombstone));
-  audit_release(context, "config.delete", before);
+  audit_release(context, AuditAction::config_delete, before);
   return {};
 }
 
 Result<> apply(ApplyContext& context, const log::RollBackConfig& what) {
   Release release = release_of(what.key());
   const std::string key = release.key_text;
-  context.set_action("config.rollback", key);
+  context.set_action(AuditAction::config_rollback, key);
   const auto before = find_latest_release(context, key);
   if (!before) return fail(errors::ConfigNotFound{.key = key});
   TRYV(require_environment(context, release.key.environment));
@@ -268,7 +268,7 @@ Result<> apply(ApplyContext& context, const log::RollBackConfig& what) {
   if (!published(before))
     ensure_application_and_cluster(context, release.key.environment, release.key.application, release.key.cluster);
   add_release(context, before, std::move(release));
-  audit_release(context, "config.rollback", before);
+  audit_release(context, AuditAction::config_rollback, before);
   return {};
 }
 

@@ -64,7 +64,7 @@ std::unexpected<Error> ApplyContext::refuse_outdated(const Phrase& change) {
   return fail(errors::Outdated{.change = change}, R"({"outdated":true})");
 }
 
-void ApplyContext::set_action(std::string_view action, std::string target) {
+void ApplyContext::set_action(AuditAction action, std::string target) {
   action_ = action;
   target_ = std::move(target);
 }
@@ -74,7 +74,7 @@ AuditRecord ApplyContext::record() const {
           .actor = command.actor(),
           .address = command.address(),
           .request_id = command.request_id(),
-          .action = action_,
+          .action = std::string(to_string(action_)),
           .target = target_,
           .outcome = "done",
           .message = audit_message("", command.workload())};
@@ -84,7 +84,7 @@ void ApplyContext::audit_change(const std::string& before, const std::string& af
   audit_change(action_, target_, before, after);
 }
 
-void ApplyContext::audit_change(const std::string& action, const std::string& target, const std::string& before,
+void ApplyContext::audit_change(AuditAction action, const std::string& target, const std::string& before,
                                 const std::string& after) {
   std::string how;
   if (reviewed) how = fmt::format(R"("change_request":{})", reviewed->number);
@@ -94,8 +94,8 @@ void ApplyContext::audit_change(const std::string& action, const std::string& ta
   }
   const std::string message = audit_message("", command.workload());
   db.insert_later("audit", {++cursor.last_audit, command.time_ms(), command.actor(), command.address(),
-                            command.request_id(), action, target, "done"sv, std::string_view(message), before,
-                            how.empty() ? std::string_view(after) : with_members(after, how), revision(),
+                            command.request_id(), to_string(action), target, "done"sv, std::string_view(message),
+                            before, how.empty() ? std::string_view(after) : with_members(after, how), revision(),
                             ++cursor.changes_audited.last});
   cursor.audit_has_grown = true;
   if (cursor.changes_audited.last % kDeleteEvery == 0) delete_oldest_audited_changes(db, cursor, options);
@@ -122,7 +122,8 @@ void ApplyContext::audit_attempt(const AuditRecord& record) {
                   "DELETE FROM stranger_attempt WHERE id IN (SELECT id FROM stranger_attempt WHERE id <= ?2 ORDER BY "
                   "id LIMIT ?1)");
   } else {
-    const bool is_access = record.outcome == "done" && (record.action == "login" || record.action == "config.reveal");
+    const bool is_access = record.outcome == "done" &&
+                           (record.action == AuditAction::login || record.action == AuditAction::config_reveal);
     AttemptRows& rows = is_access ? cursor.accesses_audited : cursor.attempts_audited;
     db.run("INSERT INTO attempt VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)", id, ++rows.by_actor[record.actor].last,
            milliseconds(record.time), record.actor, record.address, record.request_id, record.action, record.target,

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "base/result.h"
+#include "model/audit_action.h"
 #include "model/types.h"
 #include "store/proto/command.pb.h"
 #include "store/state/apply/apply_cursor.h"
@@ -29,7 +30,7 @@ struct ReviewedChange {
 // A row of the table change_log, without the values of its command.
 struct ChangedPart {
   std::string environment, application;
-  std::string_view action;  // a literal
+  AuditAction action;
   std::string comment;
   std::uint64_t change_request = 0, first_id = 0, configs = 1;
   std::string gray_key{}, gray_name{};
@@ -62,15 +63,14 @@ class ApplyContext {
   bool changed() const { return revision_ != 0; }
 
   // The action and the target of the command, for its audit records, including that of a refusal.
-  void set_action(std::string_view action, std::string target);
-  const std::string& action() const { return action_; }
+  void set_action(AuditAction action, std::string target);
+  AuditAction action() const { return action_; }
   const std::string& target() const { return target_; }
 
   // Write audit records. `before` and `after` are JSON objects without secrets and contents, or "". `after` also shows
   // whether the change belongs to an emergency or a change request.
   void audit_change(const std::string& before, const std::string& after);  // with the action and target of set_action()
-  void audit_change(const std::string& action, const std::string& target, const std::string& before,
-                    const std::string& after);
+  void audit_change(AuditAction action, const std::string& target, const std::string& before, const std::string& after);
   void audit_unchanged();  // the command was successful, but changed nothing
   void audit_refusal(const Error& error);
   void audit_attempt(const AuditRecord& record);  // of something that changed nothing; assigns its id
@@ -78,7 +78,8 @@ class ApplyContext {
  private:
   AuditRecord record() const;
 
-  std::string action_, target_;
+  AuditAction action_ = AuditAction::request;
+  std::string target_;
   Revision revision_ = 0;
 };
 

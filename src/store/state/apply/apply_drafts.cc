@@ -46,7 +46,7 @@ std::optional<Draft> find_draft(Database& database, const std::string& key) {
 void discard(ApplyContext& context, const Draft& draft) {
   context.db.run("DELETE FROM draft WHERE key = ?", draft.key);
   const auto current = find_latest_release(context, draft.key);
-  context.audit_change("draft.discard", draft.key,
+  context.audit_change(AuditAction::draft_discard, draft.key,
                        describe(context, draft, draft.secret || (current && current->secret)), "");
 }
 
@@ -95,7 +95,7 @@ std::string describe_after(const ApplyContext& context, const PlannedDraft& plan
 }
 
 Result<> apply(ApplyContext& context, const log::SaveDraft& what) {
-  context.set_action("draft.save", key_of(what.key()).to_string());
+  context.set_action(AuditAction::draft_save, key_of(what.key()).to_string());
   TRY(PlannedDraft planned, plan_draft(context, what, false));
   store(context, planned);
   context.audit_change(describe_before(context, planned), describe_after(context, planned));
@@ -104,7 +104,7 @@ Result<> apply(ApplyContext& context, const log::SaveDraft& what) {
 
 Result<> apply(ApplyContext& context, const log::DiscardDraft& what) {
   const std::string key = key_of(what.key()).to_string();
-  context.set_action("draft.discard", key);
+  context.set_action(AuditAction::draft_discard, key);
   auto before = find_draft(context.db, key);
   if (!before) return fail(errors::DraftNotFound{.key = key});
   TRYV(check_draft(context, what.has_expected() ? &what.expected() : nullptr, what.only_own(), key, before));

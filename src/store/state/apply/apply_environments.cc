@@ -244,7 +244,7 @@ Result<> require_environment(ApplyContext& context, const std::string& name) {
 void ensure_application(ApplyContext& context, const std::string& name) {
   if (context.db.query("SELECT 1 FROM application WHERE name = ?", name).next()) return;
   save_record<kApplicationTable>(context, new_record<Application>(context, name));
-  context.audit_change("application.create", name, "", "{}");
+  context.audit_change(AuditAction::application_create, name, "", "{}");
 }
 
 void ensure_application_and_cluster(ApplyContext& context, const std::string& environment,
@@ -256,7 +256,8 @@ void ensure_application_and_cluster(ApplyContext& context, const std::string& en
     return;
   ensure_application(context, application);
   save_record<kClusterTable>(context, new_cluster(context, environment, application, cluster));
-  context.audit_change("cluster.create", fmt::format("{}/{}/{}", environment, application, cluster), "", "{}");
+  context.audit_change(AuditAction::cluster_create, fmt::format("{}/{}/{}", environment, application, cluster), "",
+                       "{}");
 }
 
 void put(const EnvironmentChange& change, log::PutEnvironment& into) {
@@ -290,7 +291,8 @@ Environment changed_by(const log::PutEnvironment& what, Environment after) {
 
 Result<> apply(ApplyContext& context, const log::PutEnvironment& what) {
   const auto before = find_environment(context.db, what.name());
-  context.set_action(before && !what.create_only() ? "environment.update" : "environment.create", what.name());
+  context.set_action(before && !what.create_only() ? AuditAction::environment_update : AuditAction::environment_create,
+                     what.name());
   if (before && what.create_only()) return fail(errors::EnvironmentExists{.name = what.name()});
   context.outcome.set_created(!before);
   Environment after = changed_by(what, before.value_or(new_record<Environment>(context, what.name())));
@@ -310,7 +312,7 @@ Result<> apply(ApplyContext& context, const log::PutEnvironment& what) {
 }
 
 Result<> apply(ApplyContext& context, const log::DeleteEnvironment& what) {
-  context.set_action("environment.delete", what.name());
+  context.set_action(AuditAction::environment_delete, what.name());
   const auto before = find_environment(context.db, what.name());
   if (!before) return require_environment(context, what.name());
   TRYV(require_empty(count_below(context.db, what.name() + "/"), errors::NamedEnvironment{.name = what.name()}));
@@ -334,7 +336,8 @@ Result<> apply(ApplyContext& context, const log::DeleteEnvironment& what) {
 
 Result<> apply(ApplyContext& context, const log::PutApplication& what) {
   const auto before = find_application(context.db, what.name());
-  context.set_action(before && !what.create_only() ? "application.update" : "application.create", what.name());
+  context.set_action(before && !what.create_only() ? AuditAction::application_update : AuditAction::application_create,
+                     what.name());
   if (before && what.create_only()) return fail(errors::ApplicationExists{.name = what.name()});
   context.outcome.set_created(!before);
   Application after = before.value_or(new_record<Application>(context, what.name()));
@@ -356,7 +359,7 @@ Result<> apply(ApplyContext& context, const log::PutApplication& what) {
 }
 
 Result<> apply(ApplyContext& context, const log::DeleteApplication& what) {
-  context.set_action("application.delete", what.name());
+  context.set_action(AuditAction::application_delete, what.name());
   const auto before = find_application(context.db, what.name());
   if (!before) return fail(errors::NoApplicationToDelete{.name = what.name()});
   ConfigCount held;
@@ -390,7 +393,7 @@ Result<> apply(ApplyContext& context, const log::DeleteApplication& what) {
 
 Result<> apply(ApplyContext& context, const log::PutCluster& what) {
   const auto before = find_cluster(context.db, what.environment(), what.application(), what.name());
-  context.set_action(before && !what.create_only() ? "cluster.update" : "cluster.create",
+  context.set_action(before && !what.create_only() ? AuditAction::cluster_update : AuditAction::cluster_create,
                      fmt::format("{}/{}/{}", what.environment(), what.application(), what.name()));
   if (before && what.create_only()) return fail(errors::ClusterExists{.name = context.target()});
   TRYV(require_environment(context, what.environment()));
@@ -410,7 +413,7 @@ Result<> apply(ApplyContext& context, const log::PutCluster& what) {
 
 Result<> apply(ApplyContext& context, const log::DeleteCluster& what) {
   const std::string place = fmt::format("{}/{}/{}", what.environment(), what.application(), what.name());
-  context.set_action("cluster.delete", place);
+  context.set_action(AuditAction::cluster_delete, place);
   const auto before = find_cluster(context.db, what.environment(), what.application(), what.name());
   if (!before) return fail(errors::NoClusterToDelete{.name = place});
   TRYV(require_empty(count_below(context.db, place + "/"), errors::NamedCluster{.name = place}));

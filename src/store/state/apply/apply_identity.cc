@@ -109,7 +109,7 @@ std::string lines(const google::protobuf::RepeatedPtrField<std::string>& items) 
 }  // namespace
 
 Result<> apply(ApplyContext& context, const log::InitializeCluster& what) {
-  context.set_action("initialize", what.cluster_id());
+  context.set_action(AuditAction::initialize, what.cluster_id());
   if (!context.cursor.position.cluster_id.empty()) return fail(errors::InstallationExists{});
   context.cursor.position.cluster_id = what.cluster_id();
   context.cursor.position.version = std::max(context.cursor.position.version, what.version());
@@ -135,7 +135,7 @@ Result<> apply(ApplyContext& context, const log::InitializeCluster& what) {
 
 Result<> apply(ApplyContext& context, const log::PutUser& what) {
   const auto before = find_user(context.db, what.name());
-  context.set_action(before && !what.create_only() ? "user.update" : "user.create", what.name());
+  context.set_action(before && !what.create_only() ? AuditAction::user_update : AuditAction::user_create, what.name());
   if (!before) {
     const std::string& account = what.sso_account();
     if (what.password_hash().empty() && account.empty())
@@ -176,7 +176,7 @@ Result<> apply(ApplyContext& context, const log::PutUser& what) {
 }
 
 Result<> apply(ApplyContext& context, const log::DeleteUser& what) {
-  context.set_action("user.delete", what.name());
+  context.set_action(AuditAction::user_delete, what.name());
   TRY(const StoredUser before, require_user(context, what.name()));
   TRYV(require_other_administrator(context, what.name()));
   list_dependents_of_user(context, what.name(), UserEnd::deleted);
@@ -191,7 +191,7 @@ Result<> apply(ApplyContext& context, const log::DeleteUser& what) {
 }
 
 Result<> apply(ApplyContext& context, const log::SetPassword& what) {
-  context.set_action(what.reset() ? "user.reset-password" : "user.password", what.name());
+  context.set_action(what.reset() ? AuditAction::user_reset_password : AuditAction::user_password, what.name());
   TRY(const StoredUser before, require_user(context, what.name()));
   if (what.epoch() != 0 && what.epoch() != before.token_epoch) {
     return fail(errors::PasswordChangedMeanwhile{.user = what.name()});
@@ -208,7 +208,7 @@ Result<> apply(ApplyContext& context, const log::SetPassword& what) {
 }
 
 Result<> apply(ApplyContext& context, const log::ChangeGrant& what) {
-  context.set_action(what.revoke() ? "grant.revoke" : "grant.add", what.user());
+  context.set_action(what.revoke() ? AuditAction::grant_revoke : AuditAction::grant_add, what.user());
   TRYV(require_user(context, what.user()));
   TRY(const Role role, parse_role(what.role()));
   const Grant grant{role, {what.scope().environment(), what.scope().application(), what.scope().department()}};
@@ -246,7 +246,7 @@ Result<> apply(ApplyContext& context, const log::ChangeGrant& what) {
 }
 
 Result<> apply(ApplyContext& context, const log::CreateAccessKey& what) {
-  context.set_action("key.create", what.id());
+  context.set_action(AuditAction::key_create, what.id());
   if (context.db.query("SELECT 1 FROM access_key WHERE id = ?", what.id()).next())
     return fail(errors::AccessKeyExists{.id = what.id()});
   if (!what.environment().empty()) TRYV(require_environment(context, what.environment()));
@@ -276,7 +276,7 @@ Result<> apply(ApplyContext& context, const log::CreateAccessKey& what) {
 }
 
 Result<> apply(ApplyContext& context, const log::RevokeAccessKey& what) {
-  context.set_action("key.revoke", what.id());
+  context.set_action(AuditAction::key_revoke, what.id());
   {
     Rows rows = context.db.query("SELECT revoked FROM access_key WHERE id = ?", what.id());
     if (!rows.next()) return fail(errors::AccessKeyNotFound{.id = what.id()});
@@ -294,7 +294,7 @@ Result<> apply(ApplyContext& context, const log::RevokeAccessKey& what) {
 }
 
 Result<> apply(ApplyContext& context, const log::RevokeToken& what) {
-  context.set_action("token.revoke", what.user());
+  context.set_action(AuditAction::token_revoke, what.user());
   context.db.run("INSERT OR REPLACE INTO revoked_token VALUES (?, ?, ?, ?)", what.token_id(), what.user(),
                  what.expires_ms(), context.revision());
   boost::json::object after{{"token_id", what.token_id()}};
@@ -314,7 +314,8 @@ Result<> apply(ApplyContext& context, const log::RaiseVersion& what) {
 }
 
 Result<> apply(ApplyContext& context, const log::RecordAudit& what) {
-  context.set_action(what.unlocked_user().empty() ? "audit.record" : "user.unlock", what.unlocked_user());
+  context.set_action(what.unlocked_user().empty() ? AuditAction::audit_record : AuditAction::user_unlock,
+                     what.unlocked_user());
   for (const auto& one : what.records()) {
     context.audit_attempt({.time = wall(one.time_ms()),
                            .actor = one.actor(),
@@ -325,7 +326,7 @@ Result<> apply(ApplyContext& context, const log::RecordAudit& what) {
                            .outcome = one.outcome(),
                            .message = one.message(),
                            .count = std::max<std::uint64_t>(one.count(), 1)});
-    if (one.action() == "login" && one.outcome() == "done")
+    if (one.action() == AuditAction::login && one.outcome() == "done")
       context.cursor.changes.logins.push_back({.user = one.actor(), .address = one.address()});
   }
   if (!what.unlocked_user().empty()) {

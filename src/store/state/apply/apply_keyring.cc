@@ -19,7 +19,7 @@ Result<> check_sealed(ApplyContext& context, const std::string& key, std::string
 }
 
 Result<> apply(ApplyContext& context, const log::PutKeyring& what) {
-  context.set_action(what.action().empty() ? "encryption.begin" : what.action(), "");
+  context.set_action(find_audit_action(what.action()).value_or(AuditAction::encryption_begin), "");
   if (what.after() != context.cursor.keyring) return fail(errors::KeyringChangedMeanwhile{});
   put_keyring(context, what.wrapped());
   for (const auto& key : what.access_keys())

@@ -76,7 +76,7 @@ void store_mapping(ApplyContext& context, const log::PutMapping& what) {
 }
 
 Result<> apply(ApplyContext& context, const log::PutMapping& what) {
-  context.set_action("mapping.put", fmt::format("{}/{}", what.kind(), what.name()));
+  context.set_action(AuditAction::mapping_put, fmt::format("{}/{}", what.kind(), what.name()));
   TRY(const MappingKind kind, parse_mapping_kind(what.kind()));
   if (kind == MappingKind::nacos_namespace) TRYV(require_environment(context, what.target()));
   const auto before = find_mapping_target(context.db, what.kind(), what.name());
@@ -94,7 +94,7 @@ Result<> apply(ApplyContext& context, const log::PutMapping& what) {
 }
 
 Result<> apply(ApplyContext& context, const log::DeleteMapping& what) {
-  context.set_action("mapping.delete", fmt::format("{}/{}", what.kind(), what.name()));
+  context.set_action(AuditAction::mapping_delete, fmt::format("{}/{}", what.kind(), what.name()));
   TRY(const MappingKind kind, parse_mapping_kind(what.kind()));
   const auto before = find_mapping_target(context.db, what.kind(), what.name());
   if (!before) return fail(errors::MappingNotFound{.kind = what.kind(), .name = what.name()});

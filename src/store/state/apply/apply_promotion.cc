@@ -31,7 +31,7 @@ std::string describe_promoted(const ApplyContext& context, const PlannedDraft& p
 }  // namespace
 
 Result<> apply(ApplyContext& context, const log::PutEnvironmentKeys& what) {
-  context.set_action("environment_keys.update", what.application().empty() ? "*" : what.application());
+  context.set_action(AuditAction::environment_keys_update, what.application().empty() ? "*" : what.application());
   if (!what.application().empty() &&
       !context.db.query("SELECT 1 FROM application WHERE name = ?", what.application()).next())
     return fail(errors::UnknownApplication{.name = what.application()});
@@ -55,7 +55,7 @@ Result<> apply(ApplyContext& context, const log::PutEnvironmentKeys& what) {
 }
 
 Result<> apply(ApplyContext& context, const log::PromoteConfigs& what) {
-  constexpr auto kAction = "draft.promote";
+  constexpr auto kAction = AuditAction::draft_promote;
   std::vector<PlannedDraft> all;
   std::set<std::string> keys;
   for (const auto& one : what.configs()) {

@@ -3,19 +3,19 @@
 namespace cc::state {
 namespace {
 
-std::string_view logged_action(std::string_view of_command, const Release& release) {
-  if (of_command == "cluster.restore") return "config.restore";
-  if (release.rolled_back_from) return "config.rollback";
-  for (const std::string_view own : {"config.rollback", "config.import", "gray.promote"}) {
+AuditAction logged_action(AuditAction of_command, const Release& release) {
+  if (of_command == AuditAction::cluster_restore) return AuditAction::config_restore;
+  if (release.rolled_back_from) return AuditAction::config_rollback;
+  for (const AuditAction own : {AuditAction::config_rollback, AuditAction::config_import, AuditAction::gray_promote}) {
     if (of_command == own) return own;
   }
-  return release.deleted ? "config.delete" : "config.publish";
+  return release.deleted ? AuditAction::config_delete : AuditAction::config_publish;
 }
 
 }  // namespace
 
 void log_release(ApplyContext& context, const Release& release, std::uint64_t id) {
-  const std::string_view action = logged_action(context.action(), release);
+  const AuditAction action = logged_action(context.action(), release);
   std::vector<ChangedPart>& parts = context.changed_parts;
   if (!parts.empty()) {
     ChangedPart& last = parts.back();
@@ -33,8 +33,7 @@ void log_release(ApplyContext& context, const Release& release, std::uint64_t id
                    .first_id = id});
 }
 
-void log_gray_change(ApplyContext& context, std::string_view action, const GrayRelease& gray,
-                     std::string_view comment) {
+void log_gray_change(ApplyContext& context, AuditAction action, const GrayRelease& gray, std::string_view comment) {
   const KeyParts place = parts_of(gray.key);
   context.changed_parts.push_back({.environment = std::string(place.environment),
                                    .application = std::string(place.application),
@@ -49,10 +48,10 @@ void log_gray_change(ApplyContext& context, std::string_view action, const GrayR
 void write_change_log(ApplyContext& context) {
   const log::Command& command = context.command;
   for (std::uint64_t number = 0; const ChangedPart& part : context.changed_parts) {
-    context.db.insert_later("change_log",
-                            {context.revision(), ++number, part.environment, part.application, command.time_ms(),
-                             command.actor(), part.action, command.emergency(), part.change_request, part.first_id,
-                             part.configs, part.gray_key, part.gray_name, part.gray_share, part.comment});
+    context.db.insert_later(
+        "change_log", {context.revision(), ++number, part.environment, part.application, command.time_ms(),
+                       command.actor(), to_string(part.action), command.emergency(), part.change_request, part.first_id,
+                       part.configs, part.gray_key, part.gray_name, part.gray_share, part.comment});
   }
 }
 

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <string_view>
 
+#include "model/audit_action.h"
 #include "model/gray.h"
 #include "store/state/apply/apply_context.h"
 
@@ -12,7 +13,7 @@ namespace cc::state {
 
 // These two add to ApplyContext::changed_parts. `id`: release.id.
 void log_release(ApplyContext& context, const Release& release, std::uint64_t id);
-void log_gray_change(ApplyContext& context, std::string_view action, const GrayRelease& gray, std::string_view comment);
+void log_gray_change(ApplyContext& context, AuditAction action, const GrayRelease& gray, std::string_view comment);
 // At the end of a command.
 void write_change_log(ApplyContext& context);
 

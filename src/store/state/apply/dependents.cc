@@ -163,7 +163,7 @@ void end_dependents_of_user(ApplyContext& context, const std::string& user, User
     if (!key.depends_on_creator()) continue;
     if (is_deleted) {
       context.db.run("UPDATE access_key SET revoked = 1, revision = ? WHERE id = ?", context.revision(), key.id);
-      context.audit_change("key.revoke", key.id, R"({"revoked":false})", R"({"revoked":true})");
+      context.audit_change(AuditAction::key_revoke, key.id, R"({"revoked":false})", R"({"revoked":true})");
     }
     cancel_schedules_of(context, "key:" + key.id, is_deleted ? "revoked" : "disabled");
   }

@@ -250,7 +250,8 @@ Revision correct_draft(ApplyContext& context, const log::ChangeItem& old, const 
   corrected.author = item.author();
   corrected.secret = draft->secret || item.hidden();
   store(context, planned);
-  context.audit_change("draft.save", draft->key, describe_before(context, planned), describe_after(context, planned));
+  context.audit_change(AuditAction::draft_save, draft->key, describe_before(context, planned),
+                       describe_after(context, planned));
   return corrected.revision;
 }
 
@@ -307,11 +308,10 @@ void close_as_published(ApplyContext& context, StoredChangeRequest& request) {
   if (std::ranges::any_of(request.body.items(), is_new)) request.body.set_published_revision(context.revision());
 }
 
-// Writes the change request, and an audit record for the action `what`.
-void finish(ApplyContext& context, StoredChangeRequest& request, std::string_view what, const std::string& before,
+// Writes the change request, and an audit record.
+void finish(ApplyContext& context, StoredChangeRequest& request, AuditAction action, const std::string& before,
             const std::string& after) {
-  context.audit_change("change_request." + std::string(what), request.target(), before,
-                       with_approvals(context, request, after));
+  context.audit_change(action, request.target(), before, with_approvals(context, request, after));
   write_change_request(context.db, request);
   context.outcome.set_id(std::to_string(request.number));
 }
@@ -374,7 +374,7 @@ Result<> publish_for_some(ApplyContext& context, StoredChangeRequest& request, c
   TRY(const std::vector<PlannedGrayRelease> all, start_gray_releases(context, request, what));
   const std::string percent = percent_text(all.front().release.rule.share());
   add_event(context, request, "gray", fmt::format("{}, {} %", gray.name(), percent));
-  finish(context, request, "gray", "",
+  finish(context, request, AuditAction::change_request_gray, "",
          event_details(request, {{"title", request.body.title()}, {"gray", gray.name()}, {"percent", percent}}));
   return {};
 }
@@ -408,7 +408,7 @@ void note_promoted_configs(ApplyContext& context, std::uint64_t number, Revision
     end_gray_releases_of(context, key_of(item.key()).to_string(), request->number);
   close_as_published(context, *request);
   add_event(context, *request, "publish");
-  finish(context, *request, "publish", "", describe(*request));
+  finish(context, *request, AuditAction::change_request_publish, "", describe(*request));
 }
 
 }  // namespace
@@ -425,17 +425,17 @@ void note_promoted(ApplyContext& context, const std::vector<GrayRelease>& promot
 Result<> apply(ApplyContext& context, const log::PutChangeRequest& what) {
   StoredChangeRequest request;
   const bool is_new = what.number() == 0;
-  context.set_action(is_new ? "change_request.open" : "change_request.update", "");
+  context.set_action(is_new ? AuditAction::change_request_open : AuditAction::change_request_update, "");
   if (is_new) {
     if (what.items().empty()) return fail(errors::ChangeRequestWithoutConfigs{});
     request.environment = what.items(0).key().environment();
-    context.set_action("change_request.open", request.environment);
+    context.set_action(AuditAction::change_request_open, request.environment);
     TRYV(require_environment(context, request.environment));
     request.author = context.command.actor();
     request.created = context.command.time_ms();
   } else {
     TRY(request, require_request(context, what.number()));
-    context.set_action("change_request.update", request.target());
+    context.set_action(AuditAction::change_request_update, request.target());
     TRYV(require_not_closed(request));
     if (what.has_expected() && !what.expected().any()) TRYV(require_contents(request, what.expected().revision()));
   }
@@ -471,15 +471,18 @@ Result<> apply(ApplyContext& context, const log::PutChangeRequest& what) {
   }
   request.status = kOpen;  // also if it was sent back: an update requests a new review
   add_update_events(context, what, before, request);
-  finish(context, request, is_new ? "open" : "update", is_new ? "" : describe(before), describe(request));
+  finish(context, request, is_new ? AuditAction::change_request_open : AuditAction::change_request_update,
+         is_new ? "" : describe(before), describe(request));
   return {};
 }
 
 Result<> apply(ApplyContext& context, const log::ReviewChangeRequest& what) {
   const std::string& verdict = what.verdict();
-  context.set_action("change_request." + verdict, std::to_string(what.number()));
+  const auto action = find_review_action(verdict);
+  if (!action) return fail(errors::ReviewVerdictUnknown{.verdict = printable(verdict)});
+  context.set_action(*action, std::to_string(what.number()));
   TRY(StoredChangeRequest request, require_request(context, what.number()));
-  context.set_action("change_request." + verdict, request.target());
+  context.set_action(*action, request.target());
   TRYV(require_not_closed(request));
   if (verdict == "resolve" || verdict == "unresolve") return resolve_thread(context, request, what);
   if (what.revision() != 0 && verdict != "comment") TRYV(require_contents(request, what.revision()));
@@ -500,8 +503,6 @@ Result<> apply(ApplyContext& context, const log::ReviewChangeRequest& what) {
     request.body.clear_approvals();
   } else if (verdict == "withdraw") {
     close_request(request, kWithdrawn);
-  } else if (verdict != "comment") {
-    return fail(errors::ReviewVerdictUnknown{.verdict = printable(verdict)});
   }
   *request.body.add_events() = event;
   request.updated = event.time_ms();
@@ -515,14 +516,14 @@ Result<> apply(ApplyContext& context, const log::ReviewChangeRequest& what) {
   if (!event.key().empty()) review["key"] = event.key();
   if (event.line() != 0) review["line"] = event.line();
   if (event.thread() != 0) review["thread"] = event.thread();
-  finish(context, request, verdict, "", event_details(request, std::move(review)));
+  finish(context, request, *action, "", event_details(request, std::move(review)));
   return {};
 }
 
 Result<> apply(ApplyContext& context, const log::PublishChangeRequest& what) {
-  context.set_action("change_request.publish", std::to_string(what.number()));
+  context.set_action(AuditAction::change_request_publish, std::to_string(what.number()));
   TRY(StoredChangeRequest request, require_request(context, what.number()));
-  context.set_action("change_request.publish", request.target());
+  context.set_action(AuditAction::change_request_publish, request.target());
   TRYV(require_not_closed(request));
   TRYV(require_not_sent_back(request));
   TRYV(require_contents(request, what.revision()));
@@ -549,15 +550,17 @@ Result<> apply(ApplyContext& context, const log::PublishChangeRequest& what) {
   }
   close_as_published(context, request);
   add_event(context, request, "publish", context.command.emergency());
-  finish(context, request, "publish", "", describe(request));
+  finish(context, request, AuditAction::change_request_publish, "", describe(request));
   return {};
 }
 
 Result<> apply(ApplyContext& context, const log::ScheduleChangeRequest& what) {
-  const std::string action = !what.failure().empty() ? "fail" : what.at_ms() == 0 ? "unschedule" : "schedule";
-  context.set_action("change_request." + action, std::to_string(what.number()));
+  const AuditAction action = !what.failure().empty() ? AuditAction::change_request_fail
+                             : what.at_ms() == 0     ? AuditAction::change_request_unschedule
+                                                     : AuditAction::change_request_schedule;
+  context.set_action(action, std::to_string(what.number()));
   TRY(StoredChangeRequest request, require_request(context, what.number()));
-  context.set_action("change_request." + action, request.target());
+  context.set_action(action, request.target());
   TRYV(require_not_closed(request));
   if (what.at_ms() != 0) {
     TRYV(require_not_sent_back(request));
@@ -573,7 +576,7 @@ Result<> apply(ApplyContext& context, const log::ScheduleChangeRequest& what) {
   }
   request.due = what.at_ms();
   const std::string when = what.at_ms() == 0 ? "" : format_time(wall(what.at_ms()));
-  add_event(context, request, action, what.failure().empty() ? when : what.failure());
+  add_event(context, request, verb_of(action), what.failure().empty() ? when : what.failure());
   boost::json::object after{{"title", request.body.title()}};
   if (!when.empty()) after["publish_at"] = when;
   if (!what.failure().empty()) after["why"] = what.failure();

@@ -196,7 +196,7 @@ void cancel_schedule(ApplyContext& context, StoredChangeRequest& request, const 
   if (request.due == 0) return;
   request.due = 0;
   add_event(context, request, "unschedule", why);
-  context.audit_change("change_request.unschedule", request.target(), "",
+  context.audit_change(AuditAction::change_request_unschedule, request.target(), "",
                        event_details(request, {{"title", request.body.title()}, {"why", why}}));
 }
 
@@ -263,7 +263,7 @@ void cancel_scheduled_publishes(ApplyContext& context, const std::string& why) {
     boost::json::array configs;
     for (const log::ChangeItem& item : request.body.items())
       configs.emplace_back(key_of(item.key()).to_string());
-    context.audit_change("change_request.unschedule", request.target(), "",
+    context.audit_change(AuditAction::change_request_unschedule, request.target(), "",
                          json_text({{"title", request.body.title()}, {"configs", std::move(configs)}, {"why", why}}));
     write_without_contents(context.db, request);
   }

@@ -108,7 +108,7 @@ Result<std::vector<PlannedGrayRelease>> plan_other_members(ApplyContext& context
   std::vector<PlannedGrayRelease> all;
   for (const GrayRelease& member : group.members) {
     if (member.key == changed.key || common_part(member) == common_part(changed)) continue;
-    context.set_action("gray.change", member.key);
+    context.set_action(AuditAction::gray_change, member.key);
     TRY(const ConfigWithGray of, find_config_with_gray(context, member.key, member.name));
     take_approvals(context, member);
     const std::string environment(parts_of(member.key).environment);
@@ -128,10 +128,10 @@ Result<PlannedGrayRelease> plan_gray_release(ApplyContext& context, const log::P
                                              const log::Key& config, const log::PublishConfigs::One* content,
                                              const GrayGroup& group) {
   const std::string& environment = config.environment();
-  context.set_action("gray.start", key_of(config).to_string());
+  context.set_action(AuditAction::gray_start, key_of(config).to_string());
   TRY(const ConfigWithGray of, find_config_with_gray(context, context.target(), what.name()));
   const bool starts = !of.named;
-  if (!starts) context.set_action("gray.change", of.key);
+  if (!starts) context.set_action(AuditAction::gray_change, of.key);
   if (!starts && content == nullptr) take_approvals(context, *of.named);
   if (!only_pauses(what, content)) TRYV(check_change_allowed(context, environment));
   TRYV(check_steps_allowed(context, what, environment));
@@ -190,10 +190,10 @@ void store_gray_release(ApplyContext& context, PlannedGrayRelease& planned) {
     write_without_content(context, gray);
   }
   context.outcome.set_created(starts);
-  log_gray_change(context, starts ? "gray.start" : "gray.change", gray, gray.comment);
+  log_gray_change(context, starts ? AuditAction::gray_start : AuditAction::gray_change, gray, gray.comment);
   tell_of_gray_releases(context, gray.key, planned.content != nullptr);
-  context.audit_change(starts ? "gray.start" : "gray.change", gray.key, starts ? "" : describe(*planned.before),
-                       describe(gray));
+  context.audit_change(starts ? AuditAction::gray_start : AuditAction::gray_change, gray.key,
+                       starts ? "" : describe(*planned.before), describe(gray));
 }
 
 Result<> apply(ApplyContext& context, const log::PutGrayRelease& what) {

@@ -35,7 +35,7 @@ struct PlannedPromotion {
 
 Result<PlannedPromotion> plan_promotion(ApplyContext& context, const log::EndGrayRelease& what,
                                         const GrayRelease& gray) {
-  context.set_action("gray.promote", gray.key);
+  context.set_action(AuditAction::gray_promote, gray.key);
   TRY(ConfigWithGray of, find_config_with_gray(context, gray.key, gray.name));
   take_approvals(context, gray);
   if (auto allowed = check_promotion(context, what, gray, of.current); !allowed) {
@@ -79,7 +79,7 @@ void promote(ApplyContext& context, const log::EndGrayRelease& what, PlannedProm
   boost::json::object after = describe_end(what);
   after["version"] = made.version;
   after["revision"] = made.revision;
-  context.audit_change("gray.promote", gray.key, state::describe(gray), json_text(after));
+  context.audit_change(AuditAction::gray_promote, gray.key, state::describe(gray), json_text(after));
 }
 
 void abandon(ApplyContext& context, const log::EndGrayRelease& what, const GrayRelease& gray) {
@@ -87,14 +87,14 @@ void abandon(ApplyContext& context, const log::EndGrayRelease& what, const GrayR
   if (!what.comment().empty()) after["comment"] = what.comment();
   delete_gray_release(context, gray);
   tell_of_gray_releases(context, gray.key);
-  log_gray_change(context, "gray.abandon", gray, what.comment().empty() ? what.reason() : what.comment());
-  context.audit_change("gray.abandon", gray.key, state::describe(gray), json_text(after));
+  log_gray_change(context, AuditAction::gray_abandon, gray, what.comment().empty() ? what.reason() : what.comment());
+  context.audit_change(AuditAction::gray_abandon, gray.key, state::describe(gray), json_text(after));
 }
 
 // Without the problem, which can quote a value of the config.
 void audit_waiting(ApplyContext& context, const GrayRelease& gray, const std::string& cause) {
   context.audit_change(
-      "gray.wait", gray.key, "",
+      AuditAction::gray_wait, gray.key, "",
       json_text({{"name", gray.name}, {"percent", percent_text(gray.rule.share())}, {"waits_for", cause}}));
 }
 
@@ -134,7 +134,8 @@ void take_next_step(const ApplyContext& context, const GrayGroup& group, GrayRel
 }  // namespace
 
 Result<> apply(ApplyContext& context, const log::EndGrayRelease& what) {
-  context.set_action(what.promote() ? "gray.promote" : "gray.abandon", key_of(what.key()).to_string());
+  context.set_action(what.promote() ? AuditAction::gray_promote : AuditAction::gray_abandon,
+                     key_of(what.key()).to_string());
   TRY(const ConfigWithGray of, find_config_with_gray(context, context.target(), what.name()));
   if (what.has_expected()) TRYV(check_expected_gray(what.expected(), of, what.name()));
   if (!of.named) return no_such_gray_release(of.key, what.name());
@@ -153,7 +154,8 @@ Result<> apply(ApplyContext& context, const log::EndGrayRelease& what) {
   } else {
     for (const GrayRelease& member : group.members)
       abandon(context, what, member);
-    note_stopped(context, group.members, "gray_abandon", by_leader ? what.reason() : what.comment(), by_leader);
+    note_stopped(context, group.members, AuditAction::change_request_gray_abandon,
+                 by_leader ? what.reason() : what.comment(), by_leader);
   }
   for (std::size_t i = 1; i < group.members.size(); ++i)
     context.outcome.add_others(group.members[i].key);
@@ -161,7 +163,7 @@ Result<> apply(ApplyContext& context, const log::EndGrayRelease& what) {
 }
 
 Result<> apply(ApplyContext& context, const log::StepGrayRelease& what) {
-  context.set_action("gray.change", key_of(what.key()).to_string());
+  context.set_action(AuditAction::gray_change, key_of(what.key()).to_string());
   const auto of = find_config_with_gray(context, context.target(), what.name());
   if (!of || !of->named || of->named->revision != what.revision()) return {};  // it was changed, or has ended
   const GrayGroup group = find_gray_group(context.db, of->key, what.name());
@@ -190,10 +192,10 @@ Result<> apply(ApplyContext& context, const log::StepGrayRelease& what) {
     changed.revision = context.revision();
     write_without_content(context, changed);
     tell_of_gray_releases(context, member.key);
-    log_gray_change(context, "gray.change", changed, changed.comment);
-    context.audit_change("gray.change", member.key, describe(member), describe(changed));
+    log_gray_change(context, AuditAction::gray_change, changed, changed.comment);
+    context.audit_change(AuditAction::gray_change, member.key, describe(member), describe(changed));
   }
-  if (what.hold()) note_stopped(context, group.members, "gray_hold", what.problem(), true);
+  if (what.hold()) note_stopped(context, group.members, AuditAction::change_request_gray_hold, what.problem(), true);
   return {};
 }
 

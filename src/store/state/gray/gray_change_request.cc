@@ -101,7 +101,7 @@ Result<std::vector<PlannedGrayRelease>> start_gray_releases(ApplyContext& contex
   return all;
 }
 
-void note_stopped(ApplyContext& context, const std::vector<GrayRelease>& stopped, const std::string& what,
+void note_stopped(ApplyContext& context, const std::vector<GrayRelease>& stopped, AuditAction action,
                   const std::string& reason, bool failed) {
   std::set<std::uint64_t> noted;
   for (const GrayRelease& gray : stopped) {
@@ -109,15 +109,15 @@ void note_stopped(ApplyContext& context, const std::vector<GrayRelease>& stopped
     auto request = find_change_request_body(context.db, gray.change_request);
     if (!request || request->is_closed()) continue;
     const std::string& title = request->body.title();
-    add_event(context, *request, what, reason.empty() ? gray.name : gray.name + ": " + reason);
+    add_event(context, *request, verb_of(action), reason.empty() ? gray.name : gray.name + ": " + reason);
     request->body.mutable_events()->rbegin()->set_revision(gray.reviewed);  // the request can have newer contents
-    context.audit_change("change_request." + what, request->target(), "",
+    context.audit_change(action, request->target(), "",
                          event_details(*request, {{"title", title}, {"gray", gray.name}, {"text", reason}}));
     if (failed && request->due != 0 && request->revision == gray.reviewed) {
       const std::string why = "its gray release was stopped";
       request->due = 0;
       add_event(context, *request, "unschedule", why);
-      context.audit_change("change_request.unschedule", request->target(), "",
+      context.audit_change(AuditAction::change_request_unschedule, request->target(), "",
                            event_details(*request, {{"title", title}, {"why", why}}));
     }
     write_change_request(context.db, *request);

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "base/result.h"
+#include "model/audit_action.h"
 #include "store/proto/command.pb.h"
 #include "store/state/apply/apply_context.h"
 #include "store/state/change_requests/change_request_rows.h"
@@ -17,10 +18,10 @@ namespace cc::state {
 Result<std::vector<PlannedGrayRelease>> start_gray_releases(ApplyContext& context, const StoredChangeRequest& request,
                                                             const log::PublishChangeRequest& what);
 
-// Adds the event `what` to the open change requests whose contents these gray releases have: they were paused or
+// Adds the event of `action` to the open change requests whose contents these gray releases have: they were paused or
 // abandoned. `reason` can be empty. `failed`: no user has decided this, so a scheduled publish for all instances is
 // cancelled.
-void note_stopped(ApplyContext& context, const std::vector<GrayRelease>& stopped, const std::string& what,
+void note_stopped(ApplyContext& context, const std::vector<GrayRelease>& stopped, AuditAction action,
                   const std::string& reason, bool failed);
 
 }  // namespace cc::state

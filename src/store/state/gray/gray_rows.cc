@@ -98,8 +98,8 @@ Revision end_reviewed_releases(ApplyContext& context, const Release& release) {
     if (each.change_request != context.reviewed->number) continue;
     const bool is_same = has_same_content(context, each, release);
     if (is_same) promoted = each.content_id;
-    context.audit_change(is_same ? "gray.promote" : "gray.abandon", release.key_text, state::describe(each),
-                         R"({"reason":"the change request was published"})");
+    context.audit_change(is_same ? AuditAction::gray_promote : AuditAction::gray_abandon, release.key_text,
+                         state::describe(each), R"({"reason":"the change request was published"})");
     context.db.run("DELETE FROM gray_release WHERE key = ? AND name = ?", each.key, each.name);
   }
   return promoted;
@@ -221,7 +221,7 @@ std::shared_ptr<const GrayReleases> gray_releases_after(ApplyContext& context, c
   const auto left = find_gray_releases(context.db, key);
   if (release.deleted) {
     for (const GrayRelease& each : left)
-      context.audit_change("gray.abandon", key, describe(each), R"({"reason":"the config was deleted"})");
+      context.audit_change(AuditAction::gray_abandon, key, describe(each), R"({"reason":"the config was deleted"})");
     context.db.run("DELETE FROM gray_release WHERE key = ?", key);
   }
   if (release.deleted || (left.empty() && promoted == 0)) {  // all instances get this

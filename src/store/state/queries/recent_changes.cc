@@ -95,7 +95,7 @@ class ChangeLogReader {
         change.gray_name = rows.text(11);
         change.gray_share = static_cast<std::uint32_t>(rows.number(12));
       }
-      if (change.places.empty() || change.action == "config.delete") change.action = rows.text(4);
+      if (change.places.empty() || change.action == AuditAction::config_delete) change.action = rows.text(4);
       change.places.insert(fmt::format("{}/{}", environment, application));
       change.config_count += rows.number(9);
       change.has_releases = rows.number(8) != 0;
@@ -161,7 +161,8 @@ class ChangeLogReader {
         config.version_before = previous.number(1);
         config.secret = config.secret || previous.flag(4);
         // What a restore has replaced is not in this history.
-        if (deleted || change.action == "config.restore" || !take_room(rows.number(4) + previous.number(3))) continue;
+        if (deleted || change.action == AuditAction::config_restore || !take_room(rows.number(4) + previous.number(3)))
+          continue;
         config.before = release_with_id(previous.number(0), config.key);
         config.after = release_with_id(id, config.key);
       }

@@ -91,7 +91,7 @@ Result<> check_schemas(ApplyContext& context, const std::string& key, Revision c
 
 Result<> apply(ApplyContext& context, const log::PutSchema& what) {
   const std::string& pattern = what.pattern();
-  context.set_action("schema.put", pattern);
+  context.set_action(AuditAction::schema_put, pattern);
   const std::string environment(parts_of(pattern).environment);
   if (!environment.contains('*')) TRYV(require_environment(context, environment));
   const auto before = find_schema(context.db, pattern);
@@ -113,7 +113,7 @@ Result<> apply(ApplyContext& context, const log::PutSchema& what) {
 
 Result<> apply(ApplyContext& context, const log::DeleteSchema& what) {
   const std::string& pattern = what.pattern();
-  context.set_action("schema.delete", pattern);
+  context.set_action(AuditAction::schema_delete, pattern);
   const auto before = find_schema(context.db, pattern);
   if (!before) return fail(errors::SchemaNotFound{.pattern = pattern});
   TRYV(check_expected_schema(what.has_expected() ? &what.expected() : nullptr, pattern, before));

@@ -73,7 +73,7 @@ void remove_ended_grants(ApplyContext& context, const LaterAccess& later, const 
         "DELETE FROM role_grant WHERE user = ? AND role = ? AND environment = ? AND application = ? AND department = ?",
         grant.user, grant.role, grant.environment, grant.application, grant.department);
     context.db.run("UPDATE user SET revision = ? WHERE name = ?", context.revision(), grant.user);
-    context.audit_change("grant.revoke", grant.user,
+    context.audit_change(AuditAction::grant_revoke, grant.user,
                          json_text({{"role", grant.role},
                                     {"environment", grant.environment},
                                     {"application", grant.application},

@@ -151,7 +151,7 @@ void pause_gray_steps(ApplyContext& context) {
       each.problem = "restored from a backup: --resume lets it go on";
       context.db.run("UPDATE gray_release SET held = 1, problem = ? WHERE key = ? AND name = ?", each.problem, key,
                      each.name);
-      context.audit_change("gray.change", key, before, state::describe(each));
+      context.audit_change(AuditAction::gray_change, key, before, state::describe(each));
     }
   }
 }
@@ -165,7 +165,7 @@ void audit_restored_configs(ApplyContext& context, const ChangesSince& since, co
     ++configs[fmt::format("{}/{}", parts.environment, parts.application)];
   }
   for (const auto& [place, count] : configs)
-    context.audit_change("config.restore", place, "", json_text({{"backup", backup}, {"configs", count}}));
+    context.audit_change(AuditAction::config_restore, place, "", json_text({{"backup", backup}, {"configs", count}}));
 }
 
 Result<> restore(Database& database, ApplyCursor& cursor, const RestoreOptions& how, const ChangesSince& since) {
@@ -179,7 +179,7 @@ Result<> restore(Database& database, ApplyCursor& cursor, const RestoreOptions& 
   cursor.last_audit = since.last_audit + kMaxAttemptsSince;
   raise_number_floors(database, cursor, since);
   if (how.seen != RestoreOptions::Seen::unknown) TRYV(limit_access_to(context, since.access));
-  context.set_action("cluster.restore", how.what);
+  context.set_action(AuditAction::cluster_restore, how.what);
   const std::string comment = "restored: " + how.what;
   restore_configs(context, since, comment);
   tell_of_gray_releases_anew(context);

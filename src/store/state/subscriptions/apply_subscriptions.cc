@@ -119,7 +119,7 @@ void end_subscriptions(ApplyContext& context, const std::string& environment, co
 
 Result<> apply(ApplyContext& context, const log::PutSubscription& what) {
   const auto before = find_subscription(context.db, what.name());
-  context.set_action(before ? "subscription.update" : "subscription.create", what.name());
+  context.set_action(before ? AuditAction::subscription_update : AuditAction::subscription_create, what.name());
   if ((before ? before->revision : 0) != what.after())
     return context.refuse_outdated(errors::SubscriptionWasChanged{.name = what.name()});
   TRYV(check(context, what));
@@ -153,7 +153,7 @@ Result<> apply(ApplyContext& context, const log::PutSubscription& what) {
 }
 
 Result<> apply(ApplyContext& context, const log::DeleteSubscription& what) {
-  context.set_action("subscription.delete", what.name());
+  context.set_action(AuditAction::subscription_delete, what.name());
   TRY(const Subscription before, require_subscription(context, what.name()));
   remove_subscription(context.db, what.name());
   context.audit_change(describe(before), "");
@@ -161,7 +161,7 @@ Result<> apply(ApplyContext& context, const log::DeleteSubscription& what) {
 }
 
 Result<> apply(ApplyContext& context, const log::RepeatDeliveries& what) {
-  context.set_action("subscription.retry", what.name());
+  context.set_action(AuditAction::subscription_retry, what.name());
   TRY(const Subscription subscription, require_subscription(context, what.name()));
   for (const std::uint64_t first : what.deliveries()) {
     if (!context.db.query("SELECT 1 FROM delivery WHERE subscription = ? AND first = ?", what.name(), first).next()) {

@@ -11,7 +11,7 @@ namespace {
 
 Task<Result<contract::BackupReport>> list_backups(service::Context& context, const service::Call& call,
                                                   contract::Nothing) {
-  CO_TRYV(service::authorize(context, call, Permission::operate, "backup.list", "backups"));
+  CO_TRYV(service::authorize(context, call, Permission::operate, AuditAction::backup_list, "backups"));
   if (context.backups == nullptr) co_return fail(errors::BackupListMissing{});
   // An object store can be as slow as a database.
   co_return co_await service::on_worker(context, call, service::Work::archive_query,

@@ -31,7 +31,7 @@ contract::Instance shown_instance(const service::Context& context, const service
 
 Task<Result<contract::InstancePage>> instance_page(service::Context& context, const service::Call& call,
                                                    contract::InstanceFilter filter) {
-  CO_TRYV(service::authorize_somewhere(context, call, Permission::read, "instances.list"));
+  CO_TRYV(service::authorize_somewhere(context, call, Permission::read, AuditAction::instances_list));
   const auto after = from_base64url(filter.page.cursor);
   if (!after) co_return fail(errors::InstanceCursorInvalid{});
   const service::InstanceRange range{
@@ -45,7 +45,7 @@ Task<Result<contract::InstancePage>> instance_page(service::Context& context, co
 
 Task<Result<contract::InstanceCounts>> instance_counts(service::Context& context, const service::Call& call,
                                                        contract::InstanceCountsRequest request) {
-  CO_TRYV(service::authorize_somewhere(context, call, Permission::read, "instances.list"));
+  CO_TRYV(service::authorize_somewhere(context, call, Permission::read, AuditAction::instances_list));
   CO_TRY(service::InstanceCounts found, co_await service::count_instances(context, call, {request.key}));
   contract::InstanceCounts counts{.missing_nodes = std::move(found.missing_nodes)};
   for (const service::InstanceCount& each : found.items)

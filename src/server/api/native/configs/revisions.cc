@@ -49,7 +49,7 @@ Result<AwaitedRevision> revision_in_query(service::Context& context, const http:
   TRY(service::Call call, call_of(context, request));
   contract::RevisionWait wanted;
   TRYV(read_request(contract::kWatchRevisions, request, {}, &wanted, call));
-  TRYV(service::require_login(context, call, "revision.watch"));
+  TRYV(service::require_login(context, call, AuditAction::revision_watch));
   AwaitedRevision awaited{.session = std::move(call.session), .until = context.clock.now(), .fresh = {}};
   awaited.after = wanted.after.value_or(0);
   if (wanted.wait) {

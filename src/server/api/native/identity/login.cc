@@ -44,7 +44,7 @@ std::string_view word_of_caller(identity::Caller::Kind kind) {
 }
 
 Result<contract::CallerSummary> who_am_i(Context& context, const Call& call, contract::Nothing) {
-  TRYV(service::require_login(context, call, "whoami"));
+  TRYV(service::require_login(context, call, AuditAction::whoami));
   const identity::Caller& caller = *call.caller;
   return contract::CallerSummary{.name = caller.name,
                                  .kind = std::string(word_of_caller(caller.kind)),

@@ -95,7 +95,7 @@ constexpr std::array<RoleText, 8> kRoles{
      {Role::keys, "Together with another role: creates access keys with at most these permissions, and revokes them"}}};
 
 Result<contract::Roles> list_roles(Context& context, const Call& call, contract::Nothing) {
-  TRYV(service::require_login(context, call, "role.list"));
+  TRYV(service::require_login(context, call, AuditAction::role_list));
   contract::Roles roles;
   for (const auto& [role, description] : kRoles) {
     contract::RoleSummary summary{.name = std::string(to_string(role)), .description = std::string(description)};
