@@ -199,7 +199,7 @@ test("the audit log shows refused requests with their user and reason", async ()
   await assert.rejects(console.node.ask("PUT", "configs/prod/shop/default/application.yaml", "port: 1\n", viewers));
   const page = await console.open("/audit?actor=viewer");
   await page.getByRole("row", { name: /No permission/ }).click();
-  await page.getByText("viewer may not publish in environment prod").waitFor();
+  await page.getByText('viewer may not publish in environment "prod"').waitFor();
 
   // The filter is in the address.
   await page.getByRole("combobox", { name: "Target" }).fill("prod/shop");

@@ -280,3 +280,17 @@ test("names full of markup are only text, and long ones break nothing", async ()
   assert.match(await page.title(), /^<img/);
   assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth), "the page scrolls sideways");
 });
+
+test("the shared application is marked in the list, on its page and in a picker", async () => {
+  await node.addApplication("application");
+  const page = await console.open("/apps");
+  const marked = page.getByRole("row").filter({ has: page.getByText("shared", { exact: true }) });
+  await marked.getByRole("link", { name: "application" }).waitFor();
+  assert.equal(await marked.count(), 1);
+  await marked.getByRole("link").click();
+  await page.getByRole("heading", { level: 1 }).getByText("shared").waitFor();
+
+  const instances = await console.open("/instances");
+  await instances.getByPlaceholder("All applications").click();
+  await instances.getByRole("option", { name: "application (shared)" }).waitFor();
+});

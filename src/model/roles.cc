@@ -97,7 +97,7 @@ bool allows(Role role, Permission permission) noexcept {
 std::string Scope::to_string() const {
   std::string text;
   const auto add = [&](std::string_view what, const std::string& name) {
-    if (!name.empty()) text += fmt::format("{}{} {}", text.empty() ? "" : ", ", what, name);
+    if (!name.empty()) text += fmt::format("{}{} \"{}\"", text.empty() ? "" : ", ", what, name);
   };
   add("environment", environment);
   add("application", application);

@@ -44,8 +44,9 @@ TEST(Roles, HaveNamesThatParse) {
 
 TEST(Scopes, DescribeWhereTheyApply) {
   EXPECT_EQ(Scope{}.to_string(), "everywhere");
-  EXPECT_EQ((Scope{.environment = "prod"}).to_string(), "environment prod");
-  EXPECT_EQ((Scope{.environment = "prod", .application = "shop"}).to_string(), "environment prod, application shop");
+  EXPECT_EQ((Scope{.environment = "prod"}).to_string(), R"(environment "prod")");
+  EXPECT_EQ((Scope{.environment = "prod", .application = "shop"}).to_string(),
+            R"(environment "prod", application "shop")");
   EXPECT_EQ((Scope{.department = "支付"}).to_string(), "department 支付");
 }
 

@@ -5,7 +5,7 @@ import json
 import pytest
 
 from command import Command
-from node import wait_until
+from node import ADMIN_PASSWORD, wait_until
 
 
 def test_environments(cli, app):
@@ -49,6 +49,21 @@ def test_applications_and_clusters(cli, app):
     cli("app", "cluster", "delete", "dev", app, "beijing", "--yes")
     cli("app", "delete", app, "--yes")
     cli("app", "show", app, expect=1)
+
+
+def test_the_shared_application_is_marked(make_node, tmp_path):
+    run = Command(tmp_path, make_node())
+    run("login", "--username", "admin", "--password-stdin", input=ADMIN_PASSWORD)
+    for application in ("application", "shop"):
+        run("publish", f"dev/{application}/default/a.yaml", "--file", "-", "--yes", input="a: 1\n")
+        run("key", "add", application)
+    for table in (("app", "list"), ("app", "cluster", "list", "dev"), ("key", "list")):
+        printed = run(*table).stdout
+        assert "application (shared)" in printed and printed.count("(shared)") == 1, table
+    assert "the shared application" in run("app", "show", "application").stdout
+    assert "shared" not in run("app", "show", "shop").stdout
+    granted = run("user", "grant", "admin", "viewer", "--environment", "dev", "--application", "application")
+    assert "viewer in environment dev, the shared application" in granted.stdout
 
 
 def test_users_grants_and_passwords(cli, command, app, tmp_path):

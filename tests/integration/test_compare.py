@@ -100,7 +100,7 @@ def test_mistyped_names_are_an_error(admin, cli, places):
     """Otherwise there would be no differences, and a check in a pipeline would always succeed."""
     test, prod = places
     for left, right, missing in (
-        (test + "x", prod + "x", f"no application {test.split('/')[1]}x"),
+        (test + "x", prod + "x", 'no application "{}x"'.format(test.split("/")[1])),
         (test, prod + "x", "no application"),
         (f"{test}/defualt", f"{prod}/defualt", f"no cluster {test}/defualt"),
         (

@@ -39,6 +39,11 @@ def test_start_page_needs_one_request(anyone):
     assert answer.headers["Cache-Control"] == "no-store"
 
 
+def test_only_readers_get_the_name_of_the_shared_application(anyone, admin):
+    assert admin.get("/v1/session", expect=200).json()["shared_application"] == "application"
+    assert "shared_application" not in anyone.get("/v1/session", expect=200).json()
+
+
 def test_scripts_and_other_sites_cannot_read_the_cookie(anyone):
     answer = anyone.post("/v1/session", LOGIN, expect=200)
     name, _, rest = answer.headers["Set-Cookie"].partition("=")

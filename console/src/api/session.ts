@@ -9,6 +9,7 @@ export interface Session {
   password: boolean;
   sso: null | { name: string };
   version: string;
+  shared_application?: string;
 }
 
 // A page belongs to the user who opened it. If another user logs in on another tab, with the same cookie, that user gets
@@ -69,6 +70,9 @@ export async function logOut() {
   if (!response.ok) throw await errorOf(response);
   window.location.assign("/console/"); // nothing that was shown stays in memory
 }
+
+// The application whose configs all others can read, if there is one.
+export const useSharedApplication = () => useStore(session)?.shared_application;
 
 export function useUser() {
   const user = useStore(session)?.user;

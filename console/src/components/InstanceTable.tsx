@@ -5,6 +5,7 @@ import { IconPlugConnected } from "@tabler/icons-react";
 
 import { isComplete, isQuiet, useInstances, type Instance, type Instances, type Readers } from "../api/instances";
 import { parseKey } from "../api/keys";
+import { ApplicationName } from "./ApplicationName";
 import { defineTexts, useTexts } from "../i18n";
 import { DataTable, type Column } from "./DataTable";
 import { EnvironmentBadge } from "./EnvironmentBadge";
@@ -69,7 +70,7 @@ function useColumns(ofOneConfig: boolean): Column<Instance>[] {
               <EnvironmentBadge name={place.env} size="sm" />
               <span className="ellipsis" title={key}>
                 <Text span inherit c="dimmed">
-                  {place.app} /{" "}
+                  <ApplicationName name={place.app} /> /{" "}
                 </Text>
                 <ConfigLink to={place} tab="instances" />
               </span>

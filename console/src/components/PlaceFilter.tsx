@@ -2,6 +2,7 @@ import { Select } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 
 import { applicationsQuery, environmentsQuery } from "../api/rights";
+import { useApplicationOption } from "./ApplicationName";
 import { defineTexts, useTexts } from "../i18n";
 
 const texts = defineTexts("filter", {
@@ -31,6 +32,7 @@ interface Props {
 // Narrows a list to an environment and an application; the page keeps the choice in its address.
 export function PlaceFilter({ environment, application, onChange, needsEnvironment }: Props) {
   const t = useTexts(texts);
+  const applicationOption = useApplicationOption();
   const environments = useQuery(environmentsQuery).data ?? [];
   const applications = useQuery(applicationsQuery).data ?? [];
   return (
@@ -47,7 +49,7 @@ export function PlaceFilter({ environment, application, onChange, needsEnvironme
       <Select
         aria-label={t("application")}
         placeholder={t("any_application")}
-        data={applications.map(({ name }) => name)}
+        data={applications.map(({ name }) => applicationOption(name))}
         value={application ?? null}
         onChange={(chosen) => onChange({ application: chosen ?? undefined })}
         clearable

@@ -5,6 +5,7 @@ import { useMutation, useQuery } from "@tanstack/react-query";
 import { api, ask } from "../api/client";
 import { isConflict, messageOf } from "../api/errors";
 import { applicationsQuery, environmentsQuery, useMay } from "../api/rights";
+import { useApplicationOption } from "../components/ApplicationName";
 import { Failure } from "../components/Failure";
 import { notifyDone } from "../components/notify";
 import { useTexts } from "../i18n";
@@ -34,6 +35,7 @@ function send(zip: Blob, { env, app, force }: Target, dry_run: boolean) {
 // Files become configs of an application; what would change is shown before anything does.
 export default function Import({ app: given, close }: { app?: string; close: () => void }) {
   const t = useTexts(texts);
+  const applicationOption = useApplicationOption();
   const may = useMay();
   const [chosen, setChosen] = useState<Chosen[]>();
   const [env, setEnv] = useState<string>();
@@ -84,7 +86,7 @@ export default function Import({ app: given, close }: { app?: string; close: () 
           {needsApplication && (
             <Select
               label={t("application")}
-              data={applications.map((one) => one.name)}
+              data={applications.map((one) => applicationOption(one.name))}
               value={application}
               onChange={setApplication}
               searchable

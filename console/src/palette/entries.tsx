@@ -24,6 +24,7 @@ import { useRecent } from "../api/recent";
 import { applicationsQuery, useMay, useMayEverywhere } from "../api/rights";
 import { wordsOf, type Hit } from "../api/search";
 import { logOut } from "../api/session";
+import { ApplicationName } from "../components/ApplicationName";
 import { EnvironmentBadge } from "../components/EnvironmentBadge";
 import { HitLine } from "../components/HitLine";
 import { useNavigation } from "../components/navigation";
@@ -124,7 +125,7 @@ function ConfigName({ to }: { to: ConfigKey }) {
       <EnvironmentBadge name={to.env} size="sm" />
       <span className="ellipsis">
         <Text span inherit c="dimmed">
-          {to.app} / {to.cluster !== "default" && `${to.cluster} / `}
+          <ApplicationName name={to.app} /> / {to.cluster !== "default" && `${to.cluster} / `}
         </Text>
         {to.name}
       </span>
@@ -160,7 +161,7 @@ export function useEntries(
     .map(({ name }) => ({
       id: `application ${name}`,
       icon: IconApps,
-      content: name,
+      content: <ApplicationName name={name} />,
       act: () => void navigate({ to: "/apps/$app", params: { app: name } }),
     }));
   const isNew = (hit: Hit) =>

@@ -1,6 +1,7 @@
 #include <CLI/CLI.hpp>
 #include <boost/json.hpp>
 
+#include "cli/administration/application_names.h"
 #include "cli/commands.h"
 #include "cli/session.h"
 #include "cli/translated.h"
@@ -25,17 +26,22 @@ contract::ApplicationChange application_change(const AppOptions& options) {
 
 Result<> list_applications(Session& session, const AppOptions& options) {
   TRY(const auto items, session.list(contract::kListApplications, {}, options.page));
+  const ApplicationNames names(session);
   return session.print_list(
       items, columns({"NAME", "DEPARTMENT", "OWNER", "DESCRIPTION", "CREATED"}),
-      [](const Application& each) {
-        return cells(each.name, each.department, each.owner, each.description, each.created);
+      [&](const Application& each) {
+        return cells(names.marked(each.name), each.department, each.owner, each.description, each.created);
       },
       translated("no applications; the first publish creates one. To add one: config-center app add NAME"));
 }
 
 Result<> show_application(Session& session, const std::string& name) {
   TRY(const auto item, session.call(contract::kReadApplication, {name}));
-  return session.print(item.json, [&] { return to_yaml(item.json); });
+  return session.print(item.json, [&] {
+    const bool is_shared = ApplicationNames(session).is_shared(name);
+    return to_yaml(item.json) +
+           (is_shared ? translated("# the shared application: all applications can read its configs\n") : "");
+  });
 }
 
 Result<> add_application(Session& session, const AppOptions& options) {
@@ -46,7 +52,8 @@ Result<> add_application(Session& session, const AppOptions& options) {
                 translated("the application \"{0}\" already exists; to change it: config-center app set {0}", name));
   }
   return session.change(contract::kPutApplication, application_change(options),
-                        translated("add the application \"{}\"", name), translated("added the application {}\n", name));
+                        translated("add the application \"{}\"", name),
+                        translated("added the application \"{}\"\n", name));
 }
 
 Result<> set_application(Session& session, const AppOptions& options) {
@@ -55,13 +62,14 @@ Result<> set_application(Session& session, const AppOptions& options) {
     return wrong_usage(translated("give the changes: --department, --owner, --description or --reader"));
   TRYV(session.call(contract::kReadApplication, {change.name}));
   return session.change(contract::kPutApplication, change, translated("change the application \"{}\"", change.name),
-                        translated("changed the application {}\n", change.name));
+                        translated("changed the application \"{}\"\n", change.name));
 }
 
 Result<> remove_application(Session& session, const std::string& name) {
   const std::string what = translated("delete the application \"{}\"", name);
   TRYV(session.confirm(what));
-  return session.change(contract::kDeleteApplication, {name}, what, translated("deleted the application {}\n", name));
+  return session.change(contract::kDeleteApplication, {name}, what,
+                        translated("deleted the application \"{}\"\n", name));
 }
 
 void add_members(CLI::App& command, AppOptions& options) {

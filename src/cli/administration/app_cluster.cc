@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include "cli/address.h"
+#include "cli/administration/application_names.h"
 #include "cli/commands.h"
 #include "cli/session.h"
 #include "cli/translated.h"
@@ -25,10 +26,11 @@ Result<> list_clusters(Session& session, const AppClusterOptions& options) {
   if (!where.cluster.empty())
     return wrong_usage(translated("list the clusters of ENVIRONMENT or ENVIRONMENT/APPLICATION"));
   TRY(const auto items, session.list(contract::kListClusters, {where.environment, where.application}));
+  const ApplicationNames names(session);
   return session.print_list(
       items, columns({"ENVIRONMENT", "APPLICATION", "CLUSTER", "DESCRIPTION", "CREATED"}),
-      [](const Cluster& each) {
-        return cells(each.environment, each.application, each.name, each.description, each.created);
+      [&](const Cluster& each) {
+        return cells(each.environment, names.marked(each.application), each.name, each.description, each.created);
       },
       translated("no clusters; the first publish creates one"));
 }

@@ -2,6 +2,7 @@
 
 #include <CLI/CLI.hpp>
 
+#include "cli/administration/application_names.h"
 #include "cli/commands.h"
 #include "cli/session.h"
 #include "cli/table_output.h"
@@ -19,12 +20,13 @@ struct EnvKeysOptions {
 
 Result<> print_environment_keys(Session& session, const client::Received<contract::AllEnvironmentKeys>& keys) {
   return session.print(keys.json, [&] {
+    const ApplicationNames names(session);
     Table table(columns({"APPLICATION", "KEY"}));
     for (const std::string& pattern : keys.patterns)
       table.add({translated("(all)"), pattern});
     for (const EnvironmentKeys& each : keys.applications) {
       for (const std::string& pattern : each.patterns)
-        table.add({each.application, pattern});
+        table.add({names.marked(each.application), pattern});
     }
     return (table.rows() == 0 ? "" : table_text(table)) +
            translated("addresses, credentials and secrets are recognised without patterns\n");

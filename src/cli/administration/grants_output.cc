@@ -9,22 +9,25 @@
 namespace cc::cli {
 namespace {
 
-std::string scope_text(const Scope& scope) {
+std::string scope_text(const Scope& scope, const ApplicationNames& names) {
   std::vector<std::string> parts;
   if (!scope.environment.empty()) parts.push_back(translated("environment {}", scope.environment));
-  if (!scope.application.empty()) parts.push_back(translated("application {}", scope.application));
+  if (names.is_shared(scope.application))
+    parts.push_back(translated("the shared application"));
+  else if (!scope.application.empty())
+    parts.push_back(translated("application {}", scope.application));
   if (!scope.department.empty()) parts.push_back(translated("department {}", scope.department));
   return list_text(parts);
 }
 
 }  // namespace
 
-std::string grants_text(const std::vector<Grant>& grants) {
+std::string grants_text(const std::vector<Grant>& grants, const ApplicationNames& names) {
   std::vector<std::string> all;
   for (const auto& [granted, scope] : grants) {
     const std::string_view role = to_string(granted);
     all.push_back(scope == Scope{} ? translated("{} everywhere", role)
-                                   : translated("{} in {}", role, scope_text(scope)));
+                                   : translated("{} in {}", role, scope_text(scope, names)));
   }
   const std::string separator = translation_of("; ");
   return fmt::format("{}", fmt::join(all, separator));

@@ -4,6 +4,7 @@
 
 #include "base/text/text.h"
 #include "cli/address.h"
+#include "cli/administration/application_names.h"
 #include "cli/administration/dependents_output.h"
 #include "cli/commands.h"
 #include "cli/configs/time_option.h"
@@ -52,9 +53,12 @@ Result<WorkloadRule> workload_rule_of(const KeyOptions& options) {
   return rule;
 }
 
-std::vector<std::string> access_key_row(const contract::ShownKey& shown) {
+std::vector<std::string> access_key_row(const contract::ShownKey& shown, const ApplicationNames& names) {
   const AccessKey& key = shown.key;
-  return cells(key.id, key.applications.empty() ? translated("all") : access_key_list(key.applications),
+  std::vector<std::string> applications = key.applications;
+  for (std::string& each : applications)
+    each = names.marked(each);
+  return cells(key.id, applications.empty() ? translated("all") : access_key_list(applications),
                key.environment.empty() ? translated("all") : key.environment, to_string(key.role),
                key.secrets ? translated("yes") : translated("no"),
                key.addresses.empty() ? translated("any") : access_key_list(key.addresses), access_key_state(key),
@@ -65,10 +69,11 @@ std::vector<std::string> access_key_row(const contract::ShownKey& shown) {
 Result<> list_keys(Session& session, const KeyOptions& options) {
   TRY(const auto keys, session.list(contract::kListKeys, {}, options.page));
   return session.print(keys.json, [&] {
+    const ApplicationNames names(session);
     Table table(columns({"ID", "APPLICATIONS", "ENVIRONMENT", "ROLE", "SECRETS", "ADDRESSES", "STATE", "EXPIRES",
                          "CREATED BY", "DESCRIPTION", "WORKLOAD"}));
     for (const contract::ShownKey& each : keys)
-      table.add(access_key_row(each));
+      table.add(access_key_row(each, names));
     return keys.empty() ? translated("no access keys\n") : table_text(table);
   });
 }

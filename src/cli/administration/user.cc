@@ -2,6 +2,7 @@
 #include <boost/json.hpp>
 
 #include "base/crypto/crypto.h"
+#include "cli/administration/application_names.h"
 #include "cli/administration/dependents_output.h"
 #include "cli/administration/grants_output.h"
 #include "cli/administration/password_option.h"
@@ -40,9 +41,10 @@ std::string state_of(const contract::ShownUser& user) {
 Result<> list_users(Session& session, const UserOptions& options) {
   TRY(const auto users, session.list(contract::kListUsers, {}, options.page));
   return session.print(users.json, [&] {
+    const ApplicationNames names(session);
     Table table(columns({"NAME", "DISPLAY NAME", "STATE", "FAILED LOGINS", "GRANTS", "CREATED"}));
     for (const contract::ShownUser& each : users)
-      table.add(cells(each.name, each.display_name, state_of(each), each.failed_logins, grants_text(each.grants),
+      table.add(cells(each.name, each.display_name, state_of(each), each.failed_logins, grants_text(each.grants, names),
                       time_text(each.created)));
     return table_text(table);
   });
@@ -156,7 +158,7 @@ Result<> change_grants(Session& session, const UserOptions& options, bool takes)
   if (takes) TRYV(session.confirm(what));
   TRY(const auto user, session.call(operation, request));
   return session.print(user.json, [&] {
-    const std::string grants = grants_text(user.grants);
+    const std::string grants = grants_text(user.grants, ApplicationNames(session));
     return translated("{} is now: {}\n", options.name, grants.empty() ? translated("none") : grants) +
            dependents_text(user.dependents);
   });

@@ -1,6 +1,7 @@
 #include <CLI/CLI.hpp>
 
 #include "base/text/text.h"
+#include "cli/administration/application_names.h"
 #include "cli/administration/grants_output.h"
 #include "cli/commands.h"
 #include "cli/session.h"
@@ -15,7 +16,7 @@ Result<> whoami(Session& session) {
   TRY(const auto who, session.call(contract::kWhoAmI));
   return session.print(who.json, [&] {
     return translated("server   {}\nname     {} ({})\ngrants   {}\nexpires  {}\n", url, who.name,
-                      translated_word("caller", who.kind), grants_text(who.grants),
+                      translated_word("caller", who.kind), grants_text(who.grants, ApplicationNames(session)),
                       who.expires == Wall{} ? translated("never") : format_time(who.expires)) +
            (who.workload.empty() ? "" : translated("workload {}\n", who.workload));
   });

@@ -72,7 +72,7 @@ std::string unread_source_warning(const contract::UnreadSource& unread) {
   if (unread.reason == contract::kUnreadSecret)
     return translated("The instance may get another value: {} is secret, and requires the permission reveal", name);
   if (unread.reason == contract::kUnreadShared)
-    return translated("The instance may get another value: you may not read the shared application {}", name);
+    return translated("The instance may get another value: you may not read the shared application ({})", name);
   return translated("The instance may get another value: an encrypted value in {} selects profiles or imports", name);
 }
 

@@ -99,6 +99,7 @@ struct ConsoleSession {
   bool password = true;
   std::optional<SsoProvider> sso{};
   std::string version;
+  std::string shared_application{};
 };
 Record describe(Of<ConsoleSession>);
 

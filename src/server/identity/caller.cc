@@ -87,7 +87,7 @@ Phrase advice_for_key(const Caller& key, Permission permission) {
   if (!key.grants.empty() && key.grants.front().role != Role::viewer) {
     const Role role = key.grants.front().role;
     const auto others = std::ranges::count(key.grants, role, &Grant::role) - 1;
-    const ErrorValue scope = scope_phrase(key.grants.front().scope);
+    const ErrorValue scope = key.phrase_of(key.grants.front().scope);
     if (others == 0) return errors::KeyHasRole{.role = to_string(role), .scope = scope};
     return errors::KeyHasRoleInSeveral{.role = to_string(role), .scope = scope, .count = others};
   }
@@ -126,24 +126,29 @@ bool Caller::may_throughout(Permission permission, const Scope& scope) const {
   });
 }
 
+ErrorValue Caller::phrase_of(const Scope& scope) const {
+  if (scope.application.empty() || scope.application != shared_application) return scope_phrase(scope);
+  if (scope.environment.empty()) return errors::SharedApplication{};
+  return errors::SharedApplicationIn{.environment = scope.environment};
+}
+
 Result<> Caller::require(Permission permission, std::string_view environment, std::string_view application) const {
   if (may(permission, environment, application)) return {};
   const Scope scope{.environment = std::string(environment), .application = std::string(application), .department = {}};
   const bool everywhere = scope == Scope{};
-  const ErrorValue action = phrase(permission);
+  const ErrorValue action = phrase(permission), where = phrase_of(scope);
   if (kind == Kind::anonymous) {
     return fail(errors::LoginRequired{.action = action});
   }
   if (kind == Kind::access_key) {
     return fail(errors::AccessKeyLacksPermission{
         .name = std::string_view(name).substr(name.find(':') + 1),
-        .action = everywhere ? action : errors::ActionInScope{.action = action, .scope = scope_phrase(scope)},
+        .action = everywhere ? action : errors::ActionInScope{.action = action, .scope = where},
         .why = advice_for_key(*this, permission)});
   }
   const std::string_view role = to_string(least_role(permission));
   if (everywhere) return fail(errors::UserLacksPermission{.name = name, .action = action, .role = role});
-  return fail(
-      errors::UserLacksPermissionInScope{.name = name, .action = action, .scope = scope_phrase(scope), .role = role});
+  return fail(errors::UserLacksPermissionInScope{.name = name, .action = action, .scope = where, .role = role});
 }
 
 }  // namespace cc::identity

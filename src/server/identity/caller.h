@@ -26,6 +26,7 @@ struct Caller {
   bool anonymous_may_read = false;     // setting security.anonymous_read; not for secret configs
   bool reveals_what_it_reads = false;  // AccessKey::secrets, unless it is delegated: then it has grants of secrets
   std::string workload{};              // the pod or job whose token stands for the access key: Workload::description
+  std::string shared_application{};    // setting security.shared_application, for messages
 
   // Whether the caller has the permission there. Empty environment or application: not for a specific one.
   bool may(Permission permission, std::string_view environment = {}, std::string_view application = {}) const;
@@ -36,6 +37,8 @@ struct Caller {
   // Like may(), with an error: permission_denied names the permission, the place and the role that includes it;
   // unauthenticated for the anonymous caller.
   Result<> require(Permission permission, std::string_view environment = {}, std::string_view application = {}) const;
+  // A scope without a department, for an error. The shared application is named by what it is.
+  ErrorValue phrase_of(const Scope& scope) const;
 };
 using CallerPtr = std::shared_ptr<const Caller>;
 

@@ -96,18 +96,25 @@ TEST(Caller, HasAPermissionThroughoutAScopeOnlyIfAGrantCoversAllOfIt) {
   EXPECT_FALSE(of_sales.may_throughout(Permission::manage_users, {}));
 }
 
+TEST(Caller, IsToldThatAnApplicationIsTheSharedOne) {
+  Caller ann = user_with({grant(Role::viewer)});
+  ann.shared_application = "application";
+  EXPECT_THAT(ann.require(Permission::publish, "prod", "application").error().message,
+              HasSubstr("may not publish in environment \"prod\", the shared application;"));
+}
+
 TEST(Caller, GetsAnErrorWithPermissionPlaceAndSufficientRole) {
   const auto refused = user_with({grant(Role::viewer)}).require(Permission::publish, "prod", "shop");
   ASSERT_FALSE(refused);
   EXPECT_EQ(refused.error().code, Code::permission_denied);
-  EXPECT_EQ(
-      refused.error().message,
-      "ann may not publish in environment prod, application shop; an administrator can grant the role publisher there");
+  EXPECT_EQ(refused.error().message,
+            "ann may not publish in environment \"prod\", application \"shop\"; an administrator can grant the role "
+            "publisher there");
   EXPECT_EQ(user_with({}).require(Permission::manage_users).error().message,
             "ann may not manage users and roles; an administrator can grant the role admin");
   const Caller key{.kind = Caller::Kind::access_key, .name = "key:ck_1", .grants = {}, .departments = {}};
   EXPECT_THAT(key.require(Permission::publish, "prod", "shop").error().message,
-              HasSubstr("the access key ck_1 may not publish in environment prod, application shop"));
+              HasSubstr("the access key ck_1 may not publish in environment \"prod\", application \"shop\""));
 }
 
 TEST(Caller, MayDoEverythingAsTheSystem) {

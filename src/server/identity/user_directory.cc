@@ -146,7 +146,8 @@ Caller UserDirectory::caller_of(const AccessKey& key) const {
           .expires = key.expires.value_or(Wall{}),
           .departments = content_.departments,
           .anonymous_may_read = policy_.anonymous_may_read,
-          .reveals_what_it_reads = secrets && !key.delegated};
+          .reveals_what_it_reads = secrets && !key.delegated,
+          .shared_application = policy_.shared_application};
 }
 
 CallerPtr UserDirectory::caller_of_token(const Claims& claims, Wall now, const RevokedTokens& revoked_since) const {
@@ -182,7 +183,8 @@ Caller UserDirectory::caller_of(const User& user) const {
           .grants = std::move(grants),
           .token_id = {},
           .departments = content_.departments,
-          .anonymous_may_read = policy_.anonymous_may_read};
+          .anonymous_may_read = policy_.anonymous_may_read,
+          .shared_application = policy_.shared_application};
 }
 
 CallerPtr UserDirectory::find_by_name(std::string_view name, Wall now) const {

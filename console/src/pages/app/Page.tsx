@@ -5,6 +5,7 @@ import { getRouteApi, useNavigate } from "@tanstack/react-router";
 import { IconApps } from "@tabler/icons-react";
 
 import { applicationsQuery, useMay } from "../../api/rights";
+import { SharedBadge } from "../../components/ApplicationName";
 import { Page } from "../../components/Page";
 import { useTexts } from "../../i18n";
 import { ConfigActions } from "./configs/ConfigActions";
@@ -59,7 +60,12 @@ export default function App() {
   return (
     <Page
       key={app}
-      title={app}
+      title={
+        <>
+          {app}
+          <SharedBadge application={app} />
+        </>
+      }
       name={app}
       above={[{ label: t("applications"), to: "/apps" }]}
       note={note}

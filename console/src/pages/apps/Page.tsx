@@ -7,6 +7,7 @@ import { IconPlus, IconSearch, IconStar, IconStarFilled, IconUpload } from "@tab
 import type { Schemas } from "../../api/client";
 import { toggleFavourite, useFavourites } from "../../api/favourites";
 import { applicationsQuery, useMay } from "../../api/rights";
+import { SharedBadge } from "../../components/ApplicationName";
 import { DataTable, type Column } from "../../components/DataTable";
 import { Failure } from "../../components/Failure";
 import { Page } from "../../components/Page";
@@ -52,9 +53,12 @@ function useColumns(drafts: Map<string, number>, favourites: ReadonlySet<string>
       title: t("name"),
       sort: (row) => row.name,
       cell: ({ name, description }) => (
-        <Link to="/apps/$app" params={{ app: name }} className={classes.name} title={description || name}>
-          {name}
-        </Link>
+        <>
+          <Link to="/apps/$app" params={{ app: name }} className={classes.name} title={description || name}>
+            {name}
+          </Link>
+          <SharedBadge application={name} />
+        </>
       ),
     },
     {

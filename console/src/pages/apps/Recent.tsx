@@ -3,6 +3,7 @@ import { Link } from "@tanstack/react-router";
 
 import { formatKey, linkTo } from "../../api/keys";
 import { useRecent } from "../../api/recent";
+import { ApplicationName } from "../../components/ApplicationName";
 import { EnvironmentBadge } from "../../components/EnvironmentBadge";
 import { useTexts } from "../../i18n";
 import classes from "./Apps.module.css";
@@ -33,7 +34,7 @@ export function Recent({ filter }: { filter: string }) {
                 {key.name}
               </Text>
               <Text span size="sm" c="dimmed" ml={6}>
-                {key.app}
+                <ApplicationName name={key.app} />
                 {key.cluster !== "default" && ` / ${key.cluster}`}
               </Text>
             </span>

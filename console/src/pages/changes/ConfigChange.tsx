@@ -4,6 +4,7 @@ import { useQuery } from "@tanstack/react-query";
 
 import { isClosed, type OpenedRequest, type Proposed, type ReviewEvent } from "../../api/changeRequests";
 import { parseKey } from "../../api/keys";
+import { ApplicationName } from "../../components/ApplicationName";
 import { Failure } from "../../components/Failure";
 import { ConfigLink } from "../../components/links";
 import { Difference } from "../../editor/Difference";
@@ -144,7 +145,7 @@ export function ConfigChange({ request, config, onShown }: Props & { onShown: ()
     <Box component="section" aria-label={config.key} id={config.key} style={{ scrollMarginTop: 72 }}>
       <Group gap="xs" mb={6}>
         <Text size="sm" fw={600} component="h2">
-          {key.app} / {key.cluster !== "default" && `${key.cluster} / `}
+          <ApplicationName name={key.app} /> / {key.cluster !== "default" && `${key.cluster} / `}
           <ConfigLink to={key} />
         </Text>
         {config.delete && <Badge color="red">{t("deletes")}</Badge>}

@@ -11,6 +11,7 @@ import {
 } from "../../api/changeRequests";
 import { parseKey } from "../../api/keys";
 import { useUser } from "../../api/session";
+import { useApplicationLabel } from "../../components/ApplicationName";
 import { DataTable, type Column } from "../../components/DataTable";
 import { EnvironmentBadge } from "../../components/EnvironmentBadge";
 import { Failure } from "../../components/Failure";
@@ -27,6 +28,7 @@ const linkOf = ({ number }: ChangeRequest) => ({ to: "/changes/$number", params:
 
 export default function Page() {
   const t = useTexts(texts);
+  const applicationLabel = useApplicationLabel();
   const { name: user } = useUser();
   const { show } = route.useSearch();
   const navigate = route.useNavigate();
@@ -54,7 +56,9 @@ export default function Page() {
       title: t("configs"),
       wide: true,
       cell: ({ configs }) => {
-        const names = configs.map(({ key }) => parseKey(key)).map(({ app, name }) => `${app} / ${name}`);
+        const names = configs
+          .map(({ key }) => parseKey(key))
+          .map(({ app, name }) => `${applicationLabel(app)} / ${name}`);
         return (
           <span title={names.join("\n")}>
             {names[0]} {names.length > 1 && <Badge color="gray">+{names.length - 1}</Badge>}

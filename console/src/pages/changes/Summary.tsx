@@ -2,6 +2,7 @@ import { Anchor, Badge, Box, Code, Group, Spoiler, Stack, Text, Title } from "@m
 
 import type { OpenedRequest } from "../../api/changeRequests";
 import { parseKey } from "../../api/keys";
+import { ApplicationName } from "../../components/ApplicationName";
 import { useTexts } from "../../i18n";
 import { texts } from "./texts";
 import { beginsThread } from "./Thread";
@@ -56,7 +57,7 @@ export function Summary({ request: { summary, configs, events } }: { request: Op
                     size="sm"
                     onClick={() => document.getElementById(config.key)?.scrollIntoView()}
                   >
-                    {app} / {cluster !== "default" && `${cluster} / `}
+                    <ApplicationName name={app} /> / {cluster !== "default" && `${cluster} / `}
                     {name}
                   </Anchor>{" "}
                   {config.delete && <Badge color="red">{t("deletes")}</Badge>}

@@ -4,6 +4,7 @@ import { IconArrowsExchange } from "@tabler/icons-react";
 
 import { api, askAll } from "../../api/client";
 import { applicationsQuery, environmentsQuery } from "../../api/rights";
+import { useApplicationOption } from "../../components/ApplicationName";
 import { useTexts } from "../../i18n";
 import classes from "./Compare.module.css";
 import type { Place } from "./places";
@@ -19,6 +20,7 @@ const clustersQuery = (environment: string, application: string) => ({
 
 function Side({ name, place, change }: { name: string; place: Place | undefined; change: (place: Place) => void }) {
   const t = useTexts(texts);
+  const applicationOption = useApplicationOption();
   const environments = useQuery(environmentsQuery).data ?? [];
   const applications = useQuery(applicationsQuery).data ?? [];
   const clusters =
@@ -40,7 +42,7 @@ function Side({ name, place, change }: { name: string; place: Place | undefined;
       <Select
         aria-label={t("application")}
         placeholder={t("all_applications")}
-        data={applications.map((one) => one.name)}
+        data={applications.map((one) => applicationOption(one.name))}
         value={place?.app ?? null}
         onChange={(app) => place && change({ env: place.env, app: app ?? undefined })}
         disabled={!place}

@@ -3,6 +3,7 @@ import { Badge, Group, Text } from "@mantine/core";
 import { IconLock } from "@tabler/icons-react";
 
 import type { ConfigKey } from "../../api/keys";
+import { useApplicationLabel } from "../../components/ApplicationName";
 import { Page } from "../../components/Page";
 import { Time } from "../../components/Time";
 import { useTexts } from "../../i18n";
@@ -44,6 +45,7 @@ function Facts({ configKey, newest }: { configKey: ConfigKey; newest: Release | 
 
 export function Frame({ configKey, newest, actions, children }: Props) {
   const t = useTexts(texts);
+  const applicationLabel = useApplicationLabel();
   const { app, env, cluster, name } = configKey;
   return (
     <Page
@@ -51,7 +53,7 @@ export function Frame({ configKey, newest, actions, children }: Props) {
       name={`${name} · ${env} · ${app}`}
       above={[
         { label: t("applications"), to: "/apps" },
-        { label: app, to: `/apps/${encodeURIComponent(app)}` },
+        { label: applicationLabel(app), to: `/apps/${encodeURIComponent(app)}` },
         ...(cluster === "default"
           ? []
           : [{ label: cluster, to: `/apps/${encodeURIComponent(app)}?cluster=${encodeURIComponent(cluster)}` }]),

@@ -3,6 +3,7 @@ import { Highlight, Text } from "@mantine/core";
 
 import { formatKey } from "../../api/keys";
 import type { Hit } from "../../api/search";
+import { ApplicationName } from "../../components/ApplicationName";
 import { DataTable, type Column } from "../../components/DataTable";
 import { EnvironmentBadge } from "../../components/EnvironmentBadge";
 import { AnchorLink, ConfigLink } from "../../components/links";
@@ -59,7 +60,7 @@ export function Results({ hits, words }: { hits: readonly Hit[]; words: string[]
       sort: ({ to }) => to.app,
       cell: ({ to }) => (
         <AnchorLink to="/apps/$app" params={{ app: to.app }} c="inherit" inherit>
-          {to.app}
+          <ApplicationName name={to.app} />
         </AnchorLink>
       ),
     },
@@ -78,7 +79,7 @@ export function Results({ hits, words }: { hits: readonly Hit[]; words: string[]
       cell: (hit) => (
         <>
           <Text size="xs" c="dimmed" hiddenFrom="sm" truncate>
-            {hit.to.env} · {hit.to.app}
+            {hit.to.env} · <ApplicationName name={hit.to.app} />
           </Text>
           <ConfigLink to={hit.to} line={hit.line}>
             {configOf(hit)}

@@ -3,6 +3,7 @@ import { Badge, Group, Stack, Text } from "@mantine/core";
 import { parseKey } from "../../api/keys";
 import { useMay } from "../../api/rights";
 import { canBeRolledBack } from "../../api/rollback";
+import { ApplicationName } from "../../components/ApplicationName";
 import { EnvironmentBadge } from "../../components/EnvironmentBadge";
 import { KeyChanges } from "../../components/KeyChanges";
 import { AnchorLink, ConfigLink } from "../../components/links";
@@ -39,7 +40,7 @@ function Where({ change: { places, place_count, configs, config_count, action } 
       ))}
       {[...new Set(shown.map(({ app }) => app))].map((app) => (
         <AnchorLink key={app} to="/apps/$app" params={{ app }} inherit fw={600}>
-          {app}
+          <ApplicationName name={app} />
         </AnchorLink>
       ))}
       {place_count > shown.length && <span>+{place_count - shown.length}</span>}

@@ -6,7 +6,6 @@
 
 #include "base/crypto/crypto.h"
 #include "model/name_check.h"
-#include "model/scope_phrase.h"
 #include "server/identity/address.h"
 #include "server/identity/token.h"
 #include "server/identity/workload_rules.h"
@@ -84,7 +83,7 @@ Result<> authorize_role(Context& context, const Call& call, Role role, bool secr
     if (call.caller->may_throughout(permission, scope)) continue;
     TRYV(authorize(context, call, permission, AuditAction::key_create, scope.application, scope.environment,
                    scope.application));
-    return fail(errors::AccessKeyRoleNotHeld{.role = to_string(role), .scope = scope_phrase(scope)});
+    return fail(errors::AccessKeyRoleNotHeld{.role = to_string(role), .scope = call.caller->phrase_of(scope)});
   }
   return {};
 }

@@ -4,6 +4,7 @@ import { useMutation, useQuery } from "@tanstack/react-query";
 
 import type { Schemas } from "../../../api/client";
 import { applicationsQuery, environmentsQuery, useMay, useMayEverywhere } from "../../../api/rights";
+import { useApplicationLabel } from "../../../components/ApplicationName";
 import { Failure } from "../../../components/Failure";
 import { notifyDone, notifyFailed } from "../../../components/notify";
 import { language, useTexts } from "../../../i18n";
@@ -31,6 +32,7 @@ interface Props {
 // Several people, environments and applications in one go.
 export function GrantRow({ users, people, setPeople }: Props) {
   const t = useTexts(texts);
+  const applicationLabel = useApplicationLabel();
   const tRole = useTexts(roleTexts);
   const meaning = useRoleMeaning();
   const may = useMay();
@@ -124,7 +126,10 @@ export function GrantRow({ users, people, setPeople }: Props) {
           placeholder={places.length > 0 ? undefined : t("places_all")}
           data={[
             { group: t("department"), items: departments.map((name) => ({ value: `d:${name}`, label: name })) },
-            { group: t("application"), items: applications.map(({ name }) => ({ value: `a:${name}`, label: name })) },
+            {
+              group: t("application"),
+              items: applications.map(({ name }) => ({ value: `a:${name}`, label: applicationLabel(name) })),
+            },
           ]}
           value={places}
           onChange={setPlaces}

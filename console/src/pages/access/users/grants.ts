@@ -1,4 +1,5 @@
 import { api, ask, type Schemas } from "../../../api/client";
+import { useApplicationLabel } from "../../../components/ApplicationName";
 import { useTexts } from "../../../i18n";
 import { roleTexts } from "../roles";
 import { texts } from "./texts";
@@ -20,10 +21,11 @@ export const revokeGrant = (name: string, grant: Grant) =>
 // "Publisher · prod · order-service"
 export function useGrantName(): (grant: Grant) => string {
   const t = useTexts(texts);
+  const applicationLabel = useApplicationLabel();
   const role = useTexts(roleTexts);
   return (grant) => {
     const department = grant.department && t("department_of", { name: grant.department });
-    const places = [grant.environment, grant.application, department].filter(Boolean);
+    const places = [grant.environment, applicationLabel(grant.application), department].filter(Boolean);
     return [role(grant.role), ...(places.length > 0 ? places : [t("everywhere")])].join(" · ");
   };
 }

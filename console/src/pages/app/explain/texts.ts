@@ -42,7 +42,7 @@ export const texts = defineTexts("explain", {
     reveal: "Reveal",
     uncertain: "The instance may get another value",
     unread_secret: "{{name}} is secret, and you may not see it.",
-    unread_shared: "You may not read the shared application {{name}}.",
+    unread_shared: "You may not read the shared application ({{name}}).",
     unread_directive: "An encrypted value in {{name}} selects profiles or imports.",
   },
   zh: {
@@ -85,7 +85,7 @@ export const texts = defineTexts("explain", {
     reveal: "显示明文",
     uncertain: "实例得到的值可能不同",
     unread_secret: "{{name}} 是机密配置，您无权查看。",
-    unread_shared: "您无权读取公共应用 {{name}}。",
+    unread_shared: "您无权读取共享应用（{{name}}）。",
     unread_directive: "{{name}} 中有加密的值用于选择 profile 或导入配置。",
   },
 });

@@ -5,6 +5,7 @@ import { IconKey, IconPlus } from "@tabler/icons-react";
 
 import { accessKeysQuery } from "../../../api/accessKeys";
 import { api, ask, type Schemas } from "../../../api/client";
+import { ApplicationName } from "../../../components/ApplicationName";
 import { DataTable, type Column } from "../../../components/DataTable";
 import { useNotifyDependents } from "../../../components/dependents";
 import { EnvironmentBadge } from "../../../components/EnvironmentBadge";
@@ -58,7 +59,7 @@ function Applications({ applications }: Key) {
         <Fragment key={app}>
           {index > 0 && ", "}
           <AnchorLink to="/apps/$app" params={{ app }} search={{ tab: "keys" }} inherit>
-            {app}
+            <ApplicationName name={app} />
           </AnchorLink>
         </Fragment>
       ))}

@@ -5,6 +5,7 @@ import { useMutation, useQuery } from "@tanstack/react-query";
 import { api, ask } from "../../../api/client";
 import { applicationsQuery, environmentsQuery, useMay } from "../../../api/rights";
 import { useUser } from "../../../api/session";
+import { useApplicationOption } from "../../../components/ApplicationName";
 import { Failure } from "../../../components/Failure";
 import { useTexts } from "../../../i18n";
 import { texts } from "./texts";
@@ -19,6 +20,7 @@ export function NewKey({
   made: (id: string, key: string) => void;
 }) {
   const t = useTexts(texts);
+  const applicationOption = useApplicationOption();
   const may = useMay();
   const environments = (useQuery(environmentsQuery).data ?? []).map((one) => one.name);
   const applications = useQuery({ ...applicationsQuery, enabled: fixed === undefined }).data ?? [];
@@ -71,7 +73,10 @@ export function NewKey({
           {fixed === undefined && (
             <Select
               label={t("application")}
-              data={applications.map((one) => one.name).filter((one) => may("manage_keys", { application: one }))}
+              data={applications
+                .map((one) => one.name)
+                .filter((one) => may("manage_keys", { application: one }))
+                .map(applicationOption)}
               value={app}
               onChange={setApp}
               searchable

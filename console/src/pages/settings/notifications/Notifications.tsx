@@ -12,6 +12,7 @@ import {
   IconTrash,
 } from "@tabler/icons-react";
 
+import { ApplicationName } from "../../../components/ApplicationName";
 import { ConfirmPopover } from "../../../components/ConfirmPopover";
 import { DataTable, type Column } from "../../../components/DataTable";
 import { EnvironmentBadge } from "../../../components/EnvironmentBadge";
@@ -105,7 +106,7 @@ export default function Notifications() {
         environment || application ? (
           <Group gap={6} wrap="nowrap">
             {environment && <EnvironmentBadge name={environment} size="sm" />}
-            {application || t("any_application")}
+            {application ? <ApplicationName name={application} /> : t("any_application")}
           </Group>
         ) : (
           t("everywhere")

@@ -3,6 +3,7 @@ import { Button, Group, Modal, MultiSelect, NativeSelect, Select, Stack, Switch,
 import { useMutation, useQuery, useQueryClient } from "@tanstack/react-query";
 
 import { applicationsQuery, environmentsQuery, useMay, useMayEverywhere } from "../../../api/rights";
+import { useApplicationOption } from "../../../components/ApplicationName";
 import { Failure } from "../../../components/Failure";
 import { language, languages, useTexts } from "../../../i18n";
 import {
@@ -24,6 +25,7 @@ interface Props {
 
 export function SubscriptionForm({ subscription, close, made }: Props) {
   const t = useTexts(texts);
+  const applicationOption = useApplicationOption();
   const client = useQueryClient();
   const may = useMay();
   const everywhere = useMayEverywhere()("manage_applications");
@@ -94,7 +96,7 @@ export function SubscriptionForm({ subscription, close, made }: Props) {
             <Select
               label={t("application")}
               placeholder={everywhere ? t("any_application") : undefined}
-              data={applications}
+              data={applications.map(applicationOption)}
               value={fields.application || null}
               onChange={(application) => set({ application: application ?? "" })}
               required={!everywhere}

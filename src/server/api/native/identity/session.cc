@@ -20,8 +20,10 @@ using SessionReply = Reply<contract::ConsoleSession>;
 SessionReply session_reply(const Context& context, const User* user, Wall expires) {
   contract::ConsoleSession session{.version = std::string(context.node_version)};
   if (!context.sso_name.empty()) session.sso = {.name = context.sso_name};
-  if (user != nullptr)
+  if (user != nullptr) {
     session.user = {.name = user->name, .display_name = user->display_name, .expires = expires, .grants = user->grants};
+    session.shared_application = context.directory->policy().shared_application;
+  }
   return {std::move(session), {.headers = {{"Cache-Control", "no-store"}}}};
 }
 
@@ -48,8 +50,10 @@ Task<Result<http::Response>> show_session(Context& context, const Call&, contrac
   }
   const identity::Caller& caller = *call.caller;
   const bool is_user = caller.kind == identity::Caller::Kind::user;
-  const SessionReply reply =
+  SessionReply reply =
       session_reply(context, is_user ? context.directory->find_user(caller.name) : nullptr, caller.expires);
+  if (caller.may_somewhere(Permission::read))  // also access keys, and anonymous readers
+    reply.body.shared_application = context.directory->policy().shared_application;
   http::Response response = write_response(contract::kGetSession, call, &reply.body, reply.head);
   mark_stale(context, response);
   co_return response;
