@@ -14,7 +14,7 @@ int main(int argc, char** argv) {
   return cc::cli::run(
       argc, argv,
       {.meaning = "Files and environment variables from configs of a config-center server.",
-       .start = "Start here:\n  config-center-agent run --key dev/shop/default/application.yaml -- env\n"
+       .start = "Start here:\n  config-center-agent run --from dev/shop/default/application.yaml -- env\n"
                 "  config-center-agent --config /etc/config-center/agent.yaml",
        .groups = kGroups,
        .usual_command = "agent"});

@@ -211,7 +211,7 @@ test("the audit log shows refused requests with their user and reason", async ()
     .getByRole("row", { name: /Publish config/ })
     .first()
     .click();
-  await page.getByRole("row", { name: "Version 1 2" }).waitFor();
+  await page.getByRole("row", { name: "Release 1 2" }).waitFor();
   await page.getByRole("button", { name: "Export" }).click();
   const download = page.waitForEvent("download");
   await page.getByRole("menuitem", { name: "As JSON" }).click();

@@ -123,7 +123,7 @@ test("a new config has the format that was chosen for it", async () => {
   await page.keyboard.type("port: 1");
   await page.getByRole("button", { name: "Publish", exact: true }).click();
   await page.getByRole("button", { name: "Publish to dev" }).click();
-  await page.getByText("Version 1 is live in dev.").waitFor();
+  await page.getByText("Release 1 is live in dev.").waitFor();
   const { items } = await node.ask<{ items: { format: string }[] }>("GET", "releases/dev/shop/default/gateway");
   assert.equal(items[0]?.format, "yaml");
 });
@@ -162,8 +162,8 @@ test("the lines to connect a program have its key, and the page says when it has
   await node.addApplication("unread");
   const page = await console.open("/apps/unread?tab=connect");
   await page.getByText("Waiting for the first request").waitFor();
-  await page.getByRole("button", { name: "Create a key" }).click();
-  const exported = await page.getByText("export CONFIG_CENTER_KEY=").first().textContent();
+  await page.getByRole("button", { name: "Create an access key" }).click();
+  const exported = await page.getByText("export CONFIG_CENTER_TOKEN=").first().textContent();
   const key = /'(ck_\w+)'/.exec(exported ?? "")?.[1];
   await page.getByText(`config.import: configserver:${console.url}/spring/dev`).waitFor();
   await node.publish("dev/unread/default/application.yaml", "port: 1\n");
@@ -227,10 +227,10 @@ test("a new access key is not lost by leaving the page", async () => {
 
 test("keys to connect a program are not lost by choosing another environment or leaving the tab", async () => {
   const page = await console.open("/apps/shop?tab=connect");
-  const keys = page.getByText("export CONFIG_CENTER_KEY='ck_");
+  const keys = page.getByText("export CONFIG_CENTER_TOKEN='ck_");
   for (const env of ["dev", "prod"]) {
     await page.getByRole("combobox", { name: "Environment" }).selectOption(env);
-    await page.getByRole("button", { name: "Create a key" }).click();
+    await page.getByRole("button", { name: "Create an access key" }).click();
     await page.getByText(`Access key for ${env}`).waitFor();
   }
   assert.equal(await keys.count(), 2);

@@ -108,19 +108,19 @@ test("a roll back shows what it changes, is stopped by another publish, and can 
   const key = "prod/shop/default/app.yaml";
   await node.publish(key, settings(1111, 20), "comment=wrong+port");
   const page = await console.open(`/apps/${key.replace(/^(\w+)\/(\w+)/, "$2/$1")}?tab=history`);
-  await page.getByRole("button", { name: "Roll back to version 1" }).click();
+  await page.getByRole("button", { name: "Roll back to release 1" }).click();
   await page.getByText("1 difference", { exact: true }).waitFor();
   assert.deepEqual(await sides(page), [settings(1111, 20), settings(8080, 20)]);
 
   await justBefore(page, "POST", "/v1/releases/", () => node.publish(key, settings(2222, 20)));
-  await page.getByRole("button", { name: "Roll back prod to version 1" }).click();
-  await page.getByRole("alert").getByText("admin has published version 3 in the meantime").waitFor();
+  await page.getByRole("button", { name: "Roll back prod to release 1" }).click();
+  await page.getByRole("alert").getByText("admin has published release 3 in the meantime").waitFor();
   await page.locator(".cm-merge-a").getByText("port: 2222").waitFor();
   assert.equal(await published(key), settings(2222, 20));
 
   await page.getByRole("button", { name: "Continue" }).click();
-  await page.getByRole("button", { name: "Roll back prod to version 1" }).click();
-  await page.getByText("Version 1 is live again, as version 4").waitFor();
+  await page.getByRole("button", { name: "Roll back prod to release 1" }).click();
+  await page.getByText("Release 1 is live again, as release 4").waitFor();
   assert.equal(await published(key), settings(8080, 20));
   await page.getByRole("button", { name: "Undo" }).click();
   await eventually("the roll back is undone", async () => (await published(key)) === settings(2222, 20));
@@ -130,11 +130,11 @@ test("any two versions are compared, and their address shows the same to others"
   const key = "test-app/default/history.properties";
   for (let version = 1; version <= 60; version++) await node.publish(`prod/${key}`, `version=${version}\n`);
   const page = await console.open("/apps/test-app/prod/default/history.properties?tab=history");
-  await page.getByRole("checkbox", { name: "Compare Version 58" }).click();
+  await page.getByRole("checkbox", { name: "Compare Release 58" }).click();
   // Older ones are loaded on the way down.
-  const list = page.getByRole("list", { name: "Versions" });
-  await list.getByText("Version 11", { exact: true }).scrollIntoViewIfNeeded();
-  await page.getByRole("checkbox", { name: "Compare Version 2", exact: true }).click();
+  const list = page.getByRole("list", { name: "Releases" });
+  await list.getByText("Release 11", { exact: true }).scrollIntoViewIfNeeded();
+  await page.getByRole("checkbox", { name: "Compare Release 2", exact: true }).click();
   await page.getByText("version=58").waitFor();
   assert.deepEqual(await sides(page), ["version=2\n", "version=58\n"]);
   assert.deepEqual(await violations(page), []);
@@ -144,7 +144,7 @@ test("any two versions are compared, and their address shows the same to others"
   await other.getByText("version=2", { exact: true }).waitFor();
 
   await node.publish(`prod/${key}`, "version=61\n");
-  await list.getByText("Version 61").waitFor();
+  await list.getByText("Release 61").waitFor();
 });
 
 test("when the sides are swapped, the draft of the other side cannot be undone", async () => {

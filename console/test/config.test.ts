@@ -57,7 +57,7 @@ test("a changed value is live four clicks after the start page", async () => {
   await page.keyboard.type("1");
   await publish(page);
   await publishTo(page, "prod");
-  await page.getByText("Version 2 is live in prod.").waitFor();
+  await page.getByText("Release 2 is live in prod.").waitFor();
   assert.equal(clicks, 4);
   assert.equal(await live(key), yaml.replace("8080", "8081"));
 });
@@ -70,14 +70,14 @@ test("by keyboard alone: Ctrl-S saves the draft, Ctrl-Enter twice publishes it w
   await page.keyboard.press("End");
   await page.keyboard.type("0");
   await page.keyboard.press("Control+S");
-  await page.getByText("Draft by admin, based on version 1").waitFor();
+  await page.getByText("Draft by admin, based on release 1").waitFor();
   assert.equal(await live(key), yaml);
   await page.keyboard.press("Control+Enter");
   await page.getByRole("textbox", { name: "Comment" }).and(page.locator(":focus")).waitFor();
   assert.deepEqual(await violations(page), []);
   await page.keyboard.type("more room");
   await page.keyboard.press("Control+Enter");
-  await page.getByText("Version 2 is live in dev.").waitFor();
+  await page.getByText("Release 2 is live in dev.").waitFor();
   assert.equal(await live(key), yaml.replace("10", "100"));
   const { items } = await node.ask<{ items: { comment: string }[] }>("GET", `releases/${key}`);
   assert.equal(items[0]?.comment, "more room");
@@ -111,7 +111,7 @@ test("two people edit at once: what is on different lines is joined, for the sam
   await anna.keyboard.type("1");
   await publish(anna);
   await publishTo(anna, "staging");
-  await ben.getByText("anna has published version 2 in the meantime.").waitFor();
+  await ben.getByText("anna has published release 2 in the meantime.").waitFor();
   await publish(ben);
   await publishTo(ben, "staging");
   await becomesLive(key, yaml.replace("8080", "80801").replace("10", "100"));
@@ -123,7 +123,7 @@ test("two people edit at once: what is on different lines is joined, for the sam
   await anna.keyboard.type("-a");
   await publish(anna);
   await publishTo(anna, "staging");
-  await ben.getByText("anna has published version 4 in the meantime.").waitFor();
+  await ben.getByText("anna has published release 4 in the meantime.").waitFor();
   await publish(ben);
   for (const side of ["  name: shop", "  name: shop-a", "  name: shop-b"])
     await ben.locator("pre").getByText(side, { exact: true }).waitFor();
@@ -138,14 +138,14 @@ test("another person's draft is looked at before it is replaced", async () => {
   await node.publish(key, yaml);
   await node.ask("PUT", `drafts/${key}`, yaml.replace("8080", "9090"), await node.logIn("anna", "a password of anna"));
   const page = await console.open(pageOf(key));
-  await page.getByText("anna has a draft, based on version 1.").waitFor();
+  await page.getByText("anna has a draft, based on release 1.").waitFor();
   await goToLine(page, "size: 10");
   await page.keyboard.type("0");
   await page.keyboard.press("Control+S");
   await page.getByRole("region", { name: "Draft by anna" }).getByRole("button", { name: "Merge into my text" }).click();
   await page.locator(".cm-line", { hasText: "port: 9090" }).first().waitFor();
   await page.getByRole("button", { name: "Save draft" }).click();
-  await page.getByText("Draft by admin, based on version 1").waitFor();
+  await page.getByText("Draft by admin, based on release 1").waitFor();
   assert.equal(await node.ask("GET", `drafts/${key}`), yaml.replace("8080", "9090").replace("10", "100"));
 });
 
@@ -161,7 +161,7 @@ test("a publish waits for a node that is away, and for a new login", async () =>
   await publishTo(page, "dev");
   await page.getByText("The config is published as soon as one does.").waitFor();
   await node.start();
-  await page.getByText("Version 2 is live in dev.").waitFor();
+  await page.getByText("Release 2 is live in dev.").waitFor();
   assert.equal(await live(key), yaml.replace("8080", "80801"));
 
   await goToLine(page, "port: 80801");
@@ -172,7 +172,7 @@ test("a publish waits for a node that is away, and for a new login", async () =>
   const login = page.getByRole("dialog", { name: "Your login has expired" });
   await login.getByRole("textbox", { name: "Password" }).fill("a password of ben");
   await login.getByRole("button", { name: "Log in" }).click();
-  await page.getByText("Version 3 is live in dev.").waitFor();
+  await page.getByText("Release 3 is live in dev.").waitFor();
   assert.equal(await live(key), yaml.replace("8080", "808012"));
 });
 
@@ -210,7 +210,7 @@ test("what was typed is still there after a look at another tab, and can be undo
   await goToLine(page, "port: 8080");
   await page.keyboard.type("1");
   await page.getByRole("tab", { name: "History" }).click();
-  await page.getByRole("list", { name: "Versions" }).waitFor();
+  await page.getByRole("list", { name: "Releases" }).waitFor();
   await page.getByRole("tab", { name: "Text" }).click();
   await page.locator(".cm-line", { hasText: "port: 80801" }).click();
   await page.keyboard.press("Control+Z");
@@ -302,11 +302,11 @@ test("a new config begins with an empty text; a deleted one can be restored", as
   await page.keyboard.type("a: 1");
   await publish(page);
   await publishTo(page, "test");
-  await page.getByText("Version 1 is live in test.").waitFor();
+  await page.getByText("Release 1 is live in test.").waitFor();
   await node.ask("DELETE", `configs/${key}`);
   await page.getByText("admin has deleted this config.").waitFor();
   await page.getByRole("button", { name: "Restore" }).click();
-  await page.getByRole("button", { name: "Roll back test to version 1" }).click();
+  await page.getByRole("button", { name: "Roll back test to release 1" }).click();
   await becomesLive(key, "a: 1");
 });
 

@@ -130,7 +130,7 @@ test("a config says how many instances read it only when the node has answered",
   });
   await page.goto(`${console.url}/console/apps/shop/dev/default/unread.txt`);
   const answer = await asked;
-  await page.getByText("Version 1").first().waitFor();
+  await page.getByText("Release 1").first().waitFor();
   assert.equal(await page.getByText("No instance reads it.").count(), 0);
   await answer();
   await page.getByText("No instance reads it.").waitFor();

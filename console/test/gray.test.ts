@@ -21,7 +21,7 @@ test("the config, its application and the list show a gray release, and its inst
 
   const page = await console.open("/apps/shop");
   await page.getByRole("img", { name: "gray release canary" }).click();
-  await page.getByText("2 have version 1 · 1 has canary (100 % of blue)").waitFor();
+  await page.getByText("2 have release 1 · 1 has canary (100 % of blue)").waitFor();
   await page.getByRole("link", { name: "Show the gray release" }).waitFor();
   assert.deepEqual(await violations(page), []);
 

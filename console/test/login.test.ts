@@ -54,7 +54,7 @@ test("a page never acts as another user who has logged in on another tab", async
   await dialog.getByRole("textbox", { name: "Password" }).fill("a password of 王芳");
   assert.deepEqual((await console.node.ask<{ items: object[] }>("GET", "drafts")).items, []);
   await dialog.getByRole("button", { name: "Log in" }).click();
-  await page.getByText("Draft by 王芳, based on version 1").waitFor();
+  await page.getByText("Draft by 王芳, based on release 1").waitFor();
 
   await other
     .getByRole("dialog", { name: "王芳 has logged in" })

@@ -151,13 +151,13 @@ test("on a phone, the panel of a rollback comes into view; the header then names
   await setSize([keyOf("dev", "unit-050")], 2);
   const page = await console.open("/apps/unit-050/dev/default/service.yaml", { width: 390 });
   await page.getByRole("button", { name: "Roll back", exact: true }).click();
-  const button = page.getByRole("button", { name: "Roll back dev to version 1" });
+  const button = page.getByRole("button", { name: "Roll back dev to release 1" });
   await page.waitForFunction(
     (it) => it && it.getBoundingClientRect().bottom <= innerHeight,
     await button.elementHandle(),
   );
   await button.click();
-  await page.getByText("rollback to version 1", { exact: true }).waitFor();
+  await page.getByText("rollback to release 1", { exact: true }).waitFor();
 });
 
 test("with approvals, a rollback is a change request that waits for others, or an emergency", async () => {

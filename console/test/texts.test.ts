@@ -34,7 +34,7 @@ const said = (page: Page) =>
 
 const chinese = /[\p{Script=Han}，。：；！？（）]/u;
 
-// Abbreviations, identifiers and paths (YAML, server.port, CONFIG_CENTER_KEY, /data) are no English.
+// Abbreviations, identifiers and paths (YAML, server.port, CONFIG_CENTER_TOKEN, /data) are no English.
 const isWord = (word: string) => /^[A-Za-z]?[a-z]{2,}$/.test(word) && !terms.includes(word) && !names.includes(word);
 const hasEnglish = (text: string) => (text.replace(/(^|\s)\/\S+/g, "").match(/[A-Za-z][\w.-]*\w/g) ?? []).some(isWord);
 

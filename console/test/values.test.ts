@@ -36,7 +36,7 @@ test("blame names the author of each line, also while one types, and leads to th
   await page.keyboard.press("ArrowUp");
   await note.getByText("This line is not published.").waitFor();
   await page.locator(".cm-blame").getByText("lin").click();
-  await note.getByText(/version 2 · “fewer”/).waitFor();
+  await note.getByText(/release 2 · “fewer”/).waitFor();
   assert.match(await page.locator(".cm-activeLine").innerText(), /size: 3/);
 
   await page.getByRole("button", { name: "Explain", exact: true }).click();
@@ -83,7 +83,7 @@ test("a plain password in prod gets a hint, becomes a chip, and is revealed only
   assert.doesNotMatch(await page.locator(".cm-content").innerText(), /hunter|SEALED/);
   await page.keyboard.press("Control+Enter");
   await page.getByRole("button", { name: /^Publish to prod/ }).click();
-  await page.getByText("Version 2 is live").waitFor();
+  await page.getByText("Release 2 is live").waitFor();
 
   await page.locator(".cm-sealed").click();
   await page.getByRole("button", { name: "Reveal" }).click();

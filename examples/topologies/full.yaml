@@ -202,7 +202,7 @@ security:
   #   key_file: example.org.key
   #   enabled: true
 
-# Of the nodes' state, sealed, each of them verified; the leader makes them, on its host. These are settings of the nodes.
+# Of the nodes' state, encrypted, each of them verified; the leader makes them, on its host. These are settings of the nodes.
 backup:
   schedule: {cron: "0 3 * * *", enabled: true}    # five fields, or @daily; TZ=Europe/Berlin before them
   retention: {max_backups: 7, max_age: 30d}

@@ -26,7 +26,7 @@ Result<ConfigKey> parse_key(std::string_view text) {
   if (parts.size() != 3 || parts[2] == "default") return wrong_usage(std::move(key).error());
   const std::string meant = fmt::format("{}/{}/default/{}", parts[0], parts[1], parts[2]);
   if (!ConfigKey::parse(meant)) return wrong_usage(std::move(key).error());
-  return wrong_usage(translated("\"{}\" is not a config key, which is environment/application/cluster/name", text) +
+  return wrong_usage(translated("\"{}\" is not the address of a config, which is environment/application/cluster/name", text) +
                      did_you_mean(meant));
 }
 
@@ -40,7 +40,7 @@ Result<Where> parse_where(std::string_view text) {
     *member = rest.substr(0, slash);
     if (member->empty()) {
       return wrong_usage(
-          translated("\"{}\" is not a part of a config key; use dev, dev/shop or dev/shop/default", text));
+          translated("\"{}\" is not the start of a config's address; use dev, dev/shop or dev/shop/default", text));
     }
     rest = slash == std::string_view::npos ? "" : rest.substr(slash + 1);
   }
@@ -56,7 +56,7 @@ Result<VersionRange> parse_range(std::string_view text) {
                            : VersionRange{std::string(text.substr(0, dots)), std::string(text.substr(dots + 2))};
   if (!is_version(range.from) || !is_version(range.to)) {
     return wrong_usage(translated(
-        "\"{}\" is not a range of versions; use 3..5, 3 (compared with the published version) or published..draft",
+        "\"{}\" is not a range of releases; use 3..5, 3 (compared with the published release) or published..draft",
         text));
   }
   return range;

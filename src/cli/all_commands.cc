@@ -15,7 +15,7 @@ constexpr Command kConfigCommands[] = {
     {"list", add_list, "List configs"},
     {"search", add_search, "Find text in configs"},
     {"history", add_history, "List changes and releases"},
-    {"diff", add_diff, "Compare versions, files or environments"},
+    {"diff", add_diff, "Compare releases, files or environments"},
     {"explain", add_explain, "Show who set a value or a line"},
     {"rollback", add_rollback, "Go back to an earlier state"},
     {"lint", add_lint, "Check files before you publish them"},

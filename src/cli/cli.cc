@@ -119,7 +119,7 @@ int run(int argc, char** argv, const Program& program) {
   root.fallthrough();
   root.require_subcommand(1);
   const auto version = [&root] {
-    // `rollback KEY --version 7` must not print it and succeed.
+    // `rollback CONFIG --version 7` must not print it and succeed.
     if (!root.get_subcommands().empty())
       throw CLI::ParseError(translated("unknown option \"{}\"", "--version"), CLI::ExitCodes::ExtrasError);
     return std::string("config-center " CC_VERSION);

@@ -14,7 +14,7 @@ namespace {
 
 // The completion for options and arguments, by the value name in --help.
 const std::map<std::string_view, Completion::Ask> kAsked = {
-    {"KEY", Completion::Ask::config_keys},   {"KEY|PREFIX", Completion::Ask::config_keys},
+    {"CONFIG", Completion::Ask::config_keys},   {"CONFIG|PREFIX", Completion::Ask::config_keys},
     {"WHERE", Completion::Ask::config_keys}, {"PLACE", Completion::Ask::config_keys},
     {"FILE", Completion::Ask::files},        {"DIR|ZIP", Completion::Ask::files},
     {"ENV", Completion::Ask::environments},  {"APP", Completion::Ask::applications},

@@ -22,15 +22,15 @@ class Complete : public testing::Test {
     root.add_option("--server", text)->type_name("URL")->group("Options of every command");
     root.add_option("-o,--output", text)->type_name("FORM")->group("Options of every command");
     CLI::App* get = root.add_subcommand("get", "Print the content; more");
-    get->add_option("key", text)->type_name("KEY");
+    get->add_option("config", text)->type_name("CONFIG");
     get->add_option("--output-file", text, "Write here")->type_name("FILE");
     CLI::App* draft = root.add_subcommand("draft", "Edit content");
     CLI::App* save = draft->add_subcommand("save", "Save");
-    save->add_option("key", text)->type_name("KEY");
+    save->add_option("config", text)->type_name("CONFIG");
     save->add_option("--format", text)->check(CLI::IsMember({"text"}))->type_name("FORMAT");
     save->add_flag("--dry-run", flag);
     draft->add_subcommand("show", "Show");
-    root.add_subcommand("watch", "Watch")->add_option("what", texts)->type_name("KEY|PREFIX");
+    root.add_subcommand("watch", "Watch")->add_option("what", texts)->type_name("CONFIG|PREFIX");
     root.add_subcommand("hidden", "Hidden")->group("");
   }
 

@@ -25,7 +25,7 @@ std::shared_ptr<CLI::FormatterBase> help_format(const Program* program = nullptr
 // For `help options`: the options and the footer of the program itself.
 std::string options_help(const CLI::App& root);
 
-// The name of an option's or argument's value: "FILE", "KEY".
+// The name of an option's or argument's value: "FILE", "CONFIG".
 std::string value_name(const CLI::Option& option);
 
 // All translatable texts in the help of a command and its subcommands, without line ends and duplicates.

@@ -148,7 +148,7 @@ Result<TlsFiles> Session::tls_files() {
   return TlsFiles{
       .ca = first(tls_option.ca, variable("CONFIG_CENTER_CA_FILE"), of_server.ca),
       .certificate = first(tls_option.certificate, variable("CONFIG_CENTER_CERT_FILE"), of_server.certificate),
-      .key = first(tls_option.key, variable("CONFIG_CENTER_KEY_FILE"), of_server.key)};
+      .key = first(tls_option.key, variable("CONFIG_CENTER_CERT_KEY_FILE"), of_server.key)};
 }
 
 Result<http::Client> Session::client_to(const std::string& url, client::TokenSource bearer,
@@ -418,8 +418,8 @@ void add_shared_options(CLI::App& root, Session& session) {
       ->type_name("FORM")
       ->group(group);
   root.add_option("--idempotency-key", session.idempotency_key,
-                  "Repeat a change whose result is unknown, with the key from the error message")
-      ->type_name("KEY")
+                  "Repeat a change whose result is unknown, with the ID from the error message")
+      ->type_name("ID")
       ->group(group);
   root.add_option("--ca-file", session.tls_option.ca,
                   "PEM file with CA certificates for the server (https; or CONFIG_CENTER_CA_FILE; login saves it)")
@@ -429,8 +429,8 @@ void add_shared_options(CLI::App& root, Session& session) {
                   "PEM file with a client certificate (or CONFIG_CENTER_CERT_FILE; login saves it)")
       ->type_name("FILE")
       ->group(group);
-  root.add_option("--key-file", session.tls_option.key,
-                  "PEM file with the key of the client certificate (or CONFIG_CENTER_KEY_FILE; login saves it)")
+  root.add_option("--cert-key-file", session.tls_option.key,
+                  "PEM file with the key of the client certificate (or CONFIG_CENTER_CERT_KEY_FILE; login saves it)")
       ->type_name("FILE")
       ->group(group);
 }

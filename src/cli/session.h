@@ -47,7 +47,7 @@ class Session {
  public:
   // Values of options, set by add_shared_options().
   std::string server_option;    // --server, several separated by commas; empty: not given
-  TlsFiles tls_option;          // --ca-file, --cert-file, --key-file
+  TlsFiles tls_option;          // --ca-file, --cert-file, --cert-key-file
   std::string idempotency_key;  // --idempotency-key; empty: each change has its own
   Output output = Output::table;
   bool yes = false;      // --yes: destructive commands do not ask

@@ -116,7 +116,7 @@ TEST(ConfigKeys, ReportTheInvalidPart) {
     return key ? "accepted" : key.error().message;
   };
   EXPECT_EQ(message("prod/shop/default"),
-            "\"prod/shop/default\" is not a config key; write environment/application/cluster/name, such as "
+            "\"prod/shop/default\" is not the address of a config; write environment/application/cluster/name, such as "
             "prod/order-service/default/application.yaml");
   EXPECT_EQ(message("/shop/default/a"), "environment is empty; give it a name");
   EXPECT_EQ(message("prod//default/a"), "application is empty; give it a name");

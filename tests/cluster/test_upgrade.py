@@ -89,7 +89,7 @@ def test_old_release_is_refused_after_the_upgrade(make_group):
     old.wipe()
     old.start(wait=False)
     wait_until(
-        lambda: "install the release that the other nodes run" in old.log_since_start(), "the node logs what to do"
+        lambda: "install the version that the other nodes run" in old.log_since_start(), "the node logs what to do"
     )
     assert old.probe("/readyz") != 200
     old.kill()

@@ -273,7 +273,7 @@ def test_secrets_are_not_in_files_logs_databases_or_network_traffic(play, home):
         assert use("get", "dev/shop/default/password.txt", variables=reading) == secrets["published"]
         assert secrets["sealed"] in use("get", KEY, variables=reading)
         wait_until(lambda: full.has_arrived(balancer), "it is in the archive and in Redis", 60)
-        use("backup", "create", home / "backup.tar.zst", "--unsealed", "--data-dir", f"{full.folder}/node1/data")
+        use("backup", "create", home / "backup.tar.zst", "--unencrypted", "--data-dir", f"{full.folder}/node1/data")
         subprocess.run(["zstd", "-q", "-d", home / "backup.tar.zst"], check=True)
         # Generated secrets are in the folder of the installation, and in the settings files of programs.
         own = {file.read_text().strip() for file in pathlib.Path(full.folder, "secrets").iterdir() if file.is_file()}

@@ -188,7 +188,7 @@ def restore_a_backup(small, folder, key):
 
     other = folder / "other.ccbackup"
     subprocess.run(
-        [binary, "backup", "create", other, "--data-dir", data_of_another(small, folder, binary), "--unsealed"],
+        [binary, "backup", "create", other, "--data-dir", data_of_another(small, folder, binary), "--unencrypted"],
         check=True,
         capture_output=True,
     )

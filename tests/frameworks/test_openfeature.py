@@ -74,7 +74,7 @@ def test_page(center, start, flagd, python, npm, tmp_path):
 
     def start_readers(labels):
         """flagd, and both providers with one agent."""
-        variables = {"PATH": path, "SERVER": center.url, "KEY": key, "LABELS": labels}
+        variables = {"PATH": path, "SERVER": center.url, "ACCESS_KEY": key, "LABELS": labels}
         folder = tmp_path / f"host-{labels}"
         folder.mkdir()
         (folder / "node_modules").symlink_to(npm / "node_modules")

@@ -119,15 +119,15 @@ def variables_in(text):
 def test_run_starts_a_program_with_configs_as_variables(reader, admin, key, app):
     admin.publish(f"dev/{app}/default/base.properties", b"server.port=1\ndb-url=jdbc:${server.port}\n")
     admin.publish(key, b"server:\n  port: 80\nhosts:\n- name: one\n- name: two\n")
-    seen = variables_in(reader("run", "--key", f"dev/{app}/default/base.properties", "--key", key, "--", "env").stdout)
+    seen = variables_in(reader("run", "--from", f"dev/{app}/default/base.properties", "--from", key, "--", "env").stdout)
     assert (seen["SERVER_PORT"], seen["DBURL"], seen["HOSTS_1_NAME"]) == ("80", "jdbc:80", "two")
     # The last given config takes precedence.
     seen = variables_in(
         reader(
             "run",
-            "--prefix",
+            "--from",
             f"dev/{app}/default/",
-            "--key",
+            "--from",
             f"dev/{app}/default/base.properties",
             "--variable-prefix",
             "SHOP_",
@@ -149,7 +149,7 @@ def test_run_gives_the_values_that_the_server_merges(reader, admin, app):
     merged = admin.get(f"/v1/merged/dev/{app}/default?profiles=prod&resolve=true", expect=200).json()["keys"]
     expected = {name.upper().replace(".", "_").replace("[", "_").strip("]"): value for name, value in merged.items()}
     assert (expected["DB"], expected["QUEUE"], expected["URL"]) == ("prod", "q", "//local")
-    run = ["run", "--prefix", f"dev/{app}/default/", "--profile", "prod", "--variable-prefix", "X_", "--", "env"]
+    run = ["run", "--from", f"dev/{app}/default/", "--profile", "prod", "--variable-prefix", "X_", "--", "env"]
     seen = variables_in(reader(*run).stdout)
     assert {name[2:]: value for name, value in seen.items() if name.startswith("X_")} == expected
     reader.variables["DB_HOST"] = "db.example.com"
@@ -158,42 +158,42 @@ def test_run_gives_the_values_that_the_server_merges(reader, admin, app):
 
 def test_program_replaces_the_process_of_run(reader, admin, key):
     admin.publish(key, b"a: 1\n")
-    assert reader("run", "--key", key, "--", "sh", "-c", "exit 7", expect=7).stdout == ""
-    assert "No such file" in reader("run", "--key", key, "--", "no-such-program", expect=127).stderr
-    reader("run", "--key", key, "--", "/etc/passwd", expect=126)
-    done = reader("run", "--key", key, "--", "sh", "-c", "ls /proc/self/fd | wc -l")
+    assert reader("run", "--from", key, "--", "sh", "-c", "exit 7", expect=7).stdout == ""
+    assert "No such file" in reader("run", "--from", key, "--", "no-such-program", expect=127).stderr
+    reader("run", "--from", key, "--", "/etc/passwd", expect=126)
+    done = reader("run", "--from", key, "--", "sh", "-c", "ls /proc/self/fd | wc -l")
     assert int(done.stdout) <= 4, "the connection to the server is closed"
 
 
 def test_run_keeps_existing_variables_unless_requested(reader, admin, key):
     admin.publish(key, b"home: /shop\npath: /bin\nld.preload: /tmp/x.so\n")
-    kept = reader("run", "--key", key, "--", "env")
+    kept = reader("run", "--from", key, "--", "env")
     assert variables_in(kept.stdout)["HOME"] == str(reader.home)
     assert "HOME, PATH" in kept.stderr and "LD_PRELOAD is not set" in kept.stderr and "LD_PRELOAD" not in kept.stdout
-    assert variables_in(reader("run", "--override", "--key", key, "--", "env").stdout)["HOME"] == "/shop"
+    assert variables_in(reader("run", "--override", "--from", key, "--", "env").stdout)["HOME"] == "/shop"
 
 
 def test_run_reports_unreadable_configs(reader, admin, key, app):
-    assert f"there is no config {key}" in reader("run", "--key", key, "--", "env", expect=1).stderr
+    assert f"there is no config {key}" in reader("run", "--from", key, "--", "env", expect=1).stderr
     admin.publish(f"dev/{app}/default/motd.txt", b"hello")
-    assert "has the format text" in reader("run", "--key", f"dev/{app}/default/motd.txt", "--", "env", expect=1).stderr
-    assert "may not read" in reader("run", "--key", "dev/another/default/a.yaml", "--", "env", expect=1).stderr
+    assert "has the format text" in reader("run", "--from", f"dev/{app}/default/motd.txt", "--", "env", expect=1).stderr
+    assert "may not read" in reader("run", "--from", "dev/another/default/a.yaml", "--", "env", expect=1).stderr
     reader.variables["CONFIG_CENTER_TOKEN"] = "cck_unknown"
-    reader("run", "--key", key, "--start-timeout", "1h", "--", "env", expect=1)
+    reader("run", "--from", key, "--start-timeout", "1h", "--", "env", expect=1)
     for wrong in (
         ["--", "env"],
-        ["--key", key],
-        ["--key", "dev", "--", "env"],
-        ["--key", key, "--signal", "HUPP", "--", "env"],
+        ["--from", key],
+        ["--from", "dev", "--", "env"],
+        ["--from", key, "--signal", "HUPP", "--", "env"],
     ):
         reader("run", *wrong, expect=2)
 
 
 def test_run_uses_the_last_copy_while_no_server_answers(reader, away, admin, key):
     admin.publish(key, b"port: 80\n")
-    arguments = ["run", "--start-timeout", "1ms", "--key", key, "--", "env"]
+    arguments = ["run", "--start-timeout", "1ms", "--from", key, "--", "env"]
     assert "there is no copy" in away(*arguments, expect=1).stderr
-    reader("run", "--key", key, "--", "env")
+    reader("run", "--from", key, "--", "env")
     copies = list((reader.home / ".cache/config-center").iterdir())
     assert [oct(copy.stat().st_mode & 0o777) for copy in copies] == ["0o600"]
     done = away(*arguments)
@@ -207,7 +207,7 @@ def test_instances_with_other_labels_or_names_do_not_share_a_copy(reader, admin,
     admin.publish(key, b"port: 80\n")
     for variables in ({}, {"CONFIG_CENTER_LABELS": "canary"}, {"CONFIG_CENTER_INSTANCE": "two"}):
         reader.variables.update(variables)
-        reader("run", "--key", key, "--", "true")
+        reader("run", "--from", key, "--", "true")
     assert len(list((reader.home / ".cache/config-center").iterdir())) == 3
 
 
@@ -216,7 +216,7 @@ def test_run_restarts_the_program_when_its_variables_change(start, admin, key):
     running = start(
         "run",
         "--restart",
-        "--key",
+        "--from",
         key,
         "--",
         "sh",
@@ -240,7 +240,7 @@ def test_run_kills_a_program_that_does_not_stop_for_a_restart(start, admin, key)
         "--restart",
         "--stop-timeout",
         "10ms",
-        "--key",
+        "--from",
         key,
         "--",
         "sh",
@@ -259,7 +259,7 @@ def test_run_forwards_signals_and_restarts_once_per_change(start, admin, key):
         "run",
         "--signal",
         "USR2",
-        "--key",
+        "--from",
         key,
         "--",
         "sh",
@@ -286,7 +286,7 @@ def test_run_stops_the_service_of_a_start_script(start, admin, key, service):
     admin.publish(key, b"port: 1\n")
     script = f"sh -c '{service} echo $$; exec sleep 1000'; echo ended"
     running = start(
-        "run", "--restart", "--stop-timeout", "10ms" if service else "1h", "--key", key, "--", "sh", "-c", script
+        "run", "--restart", "--stop-timeout", "10ms" if service else "1h", "--from", key, "--", "sh", "-c", script
     )
     running.wait_for(lambda: running.output().count("\n") == 1, "it runs")
     admin.publish(key, b"port: 2\n")
@@ -299,7 +299,7 @@ def test_run_stops_the_service_of_a_start_script(start, admin, key, service):
 
 def test_run_leaves_no_process_when_the_program_ends_or_run_is_killed(reader, start, admin, key):
     admin.publish(key, b"port: 1\n")
-    run = ["run", "--restart", "--key", key, "--", "sh", "-c"]
+    run = ["run", "--restart", "--from", key, "--", "sh", "-c"]
     assert not is_running(reader(*run, "sleep 1000 & echo $!; exit 4", expect=4).stdout.strip())
     running = start(*run, "echo $$; exec sleep 1000")
     running.wait_for(lambda: running.output().endswith("\n"), "it runs")
@@ -359,7 +359,7 @@ os._exit(5)
 def test_program_uses_the_terminal_as_without_run(reader, admin, key, tmp_path, kind):
     admin.publish(key, b"port: 1\n")
     (tmp_path / "program.py").write_text(INTERACTIVE_PROGRAM)
-    run = [BINARY, "run", "--restart", "--key", key, "--", "/usr/bin/python3", tmp_path / "program.py", kind]
+    run = [BINARY, "run", "--restart", "--from", key, "--", "/usr/bin/python3", tmp_path / "program.py", kind]
     shell = Shell(reader)
     try:
         shell.type("", until="prompt>")

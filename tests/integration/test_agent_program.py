@@ -111,5 +111,5 @@ def test_connects_by_dns_and_https(make_node, in_root, name_server, tmp_path, ce
     in_root(*write, **variables)
     assert (root / "shop.yaml").read_text() == "port: 80\n"
     for more in ([], ["--restart"]):
-        done = in_root("run", *more, "--key", "dev/shop/default/shop.yaml", "--", "/program", "--version", **variables)
+        done = in_root("run", *more, "--from", "dev/shop/default/shop.yaml", "--", "/program", "--version", **variables)
         assert done.stdout.startswith("config-center ")

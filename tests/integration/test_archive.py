@@ -399,9 +399,9 @@ def test_reports_each_difference_and_repairs_it_in_a_rebuild(place, tmp_path):
         postgres.sql(statement)
     report = verified(admin, tmp_path)
     assert len(report["differences"]) == 5, report
-    assert f"release 1 ({KEY} version 1) is not in the archive" in report["differences"][0]
-    assert report["differences"][1].startswith(f"release 2 ({KEY} version 2): content's sha256 is")
-    assert report["differences"][2].startswith(f"release 3 ({KEY} version 3): secret is")
+    assert f"row 1 ({KEY} release 1) is not in the archive" in report["differences"][0]
+    assert report["differences"][1].startswith(f"row 2 ({KEY} release 2): content's sha256 is")
+    assert report["differences"][2].startswith(f"row 3 ({KEY} release 3): secret is")
     assert any("actor is" in difference and 'in the archive "li"' in difference for difference in report["differences"])
     assert any("more than once" in difference for difference in report["differences"])
 
@@ -542,7 +542,7 @@ def test_commands(place, tmp_path):
     assert "--yes" in command("cluster", "archive", "rebuild", expect=2).stderr
     postgres.sql("DELETE FROM config_center.release WHERE id = 1")
     assert (
-        "release 1 (dev/shop/default/application.yaml version 1) is not in the archive\n"
+        "row 1 (dev/shop/default/application.yaml release 1) is not in the archive\n"
         in command("cluster", "archive", "verify", expect=1).stdout
     )
     command("cluster", "archive", "rebuild", "--yes")

@@ -83,12 +83,12 @@ def test_is_encrypted_unless_disabled(cli, node, tmp_path):
     admin = log_in(node)
     admin.publish("dev/shop/default/a", b"the content of a config that is secret " * 50)
     made = back_up(cli, node, tmp_path / "backups")
-    assert "sealed: use the settings" in cli("backup", "show", made["file"], expect=1).stderr
+    assert "encrypted: use the settings" in cli("backup", "show", made["file"], expect=1).stderr
     other = Command(
         tmp_path / "other", CONFIG_CENTER_SECURITY_ENCRYPTION_KEY="the key of another installation altogether"
     )
-    assert "another key" in other("backup", "verify", made["file"], expect=1).stderr
-    cli("backup", "create", tmp_path / "open.tar.zst", "--data-dir", node.data, "--unsealed")
+    assert "another encryption key" in other("backup", "verify", made["file"], expect=1).stderr
+    cli("backup", "create", tmp_path / "open.tar.zst", "--data-dir", node.data, "--unencrypted")
     unpacked = subprocess.run(
         ["tar", "--zstd", "-xOf", tmp_path / "open.tar.zst", "manifest.json"], capture_output=True, check=True
     )
@@ -243,7 +243,7 @@ def test_restores_a_backup_from_before_the_encryption_key_was_changed(make_node,
     assert "is good" in with_both("backup", "verify", *backup).stdout
     assert "1 config" in with_both("backup", "compare", *backup).stdout
     restore = ("backup", "restore", *backup, "--replace", "--yes")
-    assert "sealed with another key" in with_new(*restore, expect=1).stderr
+    assert "needs another encryption key" in with_new(*restore, expect=1).stderr
     assert "they would be lost" in with_old(*restore, expect=1).stderr
     with_both(*restore)
     node.start()
@@ -259,7 +259,7 @@ def test_single_node_keeps_ended_access_without_a_comparison(cli, make_node, tmp
     subscription = "/v1/notifications/subscriptions/former"
     admin.put(subscription, {"form": "webhook", "address": f"http://127.0.0.1:{free_port()}/"}, expect=201)
     backup = tmp_path / "one.ccbackup"
-    cli("backup", "create", backup, "--data-dir", node.data, "--unsealed")
+    cli("backup", "create", backup, "--data-dir", node.data, "--unencrypted")
     admin.delete("/v1/keys/" + key.get("/v1/whoami").json()["name"].removeprefix("key:"), expect=200)
     admin.delete(subscription, expect=200)
     node.stop()
@@ -277,7 +277,7 @@ def test_creates_new_keys_after_a_restore_without_the_encryption_key(cli, node, 
     """Nothing in the backup is encrypted, so its keyring is not needed."""
     log_in(node).publish("dev/shop/default/a", b"then")
     backup = tmp_path / "plain.ccbackup"
-    cli("backup", "create", backup, "--data-dir", node.data, "--unsealed")
+    cli("backup", "create", backup, "--data-dir", node.data, "--unencrypted")
     there = make_node(start=False, name="there")
     cli("backup", "restore", backup, "--data-dir", there.data, "--yes")
     admin = log_in(there.start())
@@ -438,9 +438,9 @@ def test_warns_of_an_encryption_key_that_exists_only_on_this_machine(cli, make_n
     node = make_node()
     key = node.data / "secrets" / "encryption_key"
     told = cli("backup", "create", "--data-dir", node.data, tmp_path / "one.ccbackup")
-    assert f"decryption key of this backup is only in {key}" in told.stderr and "elsewhere" in told.stderr
+    assert f"encryption key of this backup is only in {key}" in told.stderr and "elsewhere" in told.stderr
     assert cli.json("backup", "create", "--data-dir", node.data, tmp_path / "two.ccbackup")["key_file"] == str(key)
-    assert not cli("backup", "create", "--data-dir", node.data, tmp_path / "open.tar.zst", "--unsealed").stderr
+    assert not cli("backup", "create", "--data-dir", node.data, tmp_path / "open.tar.zst", "--unencrypted").stderr
     given = Command(tmp_path / "given", CONFIG_CENTER_SECURITY_ENCRYPTION_KEY_FILE=str(key))
     assert not given("backup", "create", "--data-dir", node.data, tmp_path / "three.ccbackup").stderr
     wait_until(lambda: any(record.get("key_file") == str(key) for record in node.records()), "the log says so, too")

@@ -274,7 +274,7 @@ def test_rejects_a_dump_of_a_newer_version_and_keeps_the_archive(place, command_
     postgres, node, admin = place()
     publish_and_forget(admin)
     cli = command_of(node)
-    create = ("backup", "create", tmp_path / "newer.tar.zst", "--archive", "included", "--unsealed")
+    create = ("backup", "create", tmp_path / "newer.tar.zst", "--archive", "included", "--unencrypted")
     node.stop()
     postgres.sql("UPDATE config_center.migration SET version = version + 100")
     assert "this program knows" in cli(*create, expect=1).stderr
@@ -353,7 +353,7 @@ def test_verification_finds_a_dump_that_cannot_be_restored(place, command_of, tm
     }.items():
         backup = tmp_path / says / "today.tar.zst"
         backup.parent.mkdir()
-        cli("backup", "create", backup, "--archive", "included", "--unsealed")
+        cli("backup", "create", backup, "--archive", "included", "--unencrypted")
         with_changed_dump(backup, change)
         assert "is good" in cli("backup", "verify", backup, "--level", "checksums").stdout
         assert says in cli("backup", "verify", backup, expect=1).stderr
@@ -391,7 +391,7 @@ def test_failed_restore_changes_nothing(place, command_of, tmp_path, empty):
     for number in range(5):
         admin.publish(f"dev/shop/default/{number}", os.urandom(50_000).hex(), format="text")
     archived(admin)
-    cli("backup", "create", tmp_path / "today.tar.zst", "--archive", "included", "--unsealed")
+    cli("backup", "create", tmp_path / "today.tar.zst", "--archive", "included", "--unencrypted")
     with_changed_dump(tmp_path / "today.tar.zst", lambda lines: lines[:-1])
     node.stop()
     if empty:

@@ -118,7 +118,7 @@ def test_publishes_exactly_the_approved_content(admin, make_user, guarded):
     admin.put(config(guarded), b"a: 7\n", headers={"X-Config-Emergency": "hotfix"}, expect=200)
     assert read(li, request)["configs"][0]["outdated"]
     refused = publish(li, request, expect=412)
-    assert "admin published version 3" in refused.error[1] and "update" in refused.error[1]
+    assert "admin published release 3" in refused.error[1] and "update" in refused.error[1]
     newer = li.put(
         f"{REQUESTS}/{request['number']}", {"configs": [{"key": guarded, "content": "a: 666\n"}]}, expect=200
     ).json()
@@ -353,7 +353,7 @@ def test_remains_open_with_a_reason_if_it_cannot_be_published_at_its_time(admin,
     li.post(f"{REQUESTS}/{request['number']}/publish", {"at": in_an_hour()}, expect=202)
     admin.put(config(guarded), b"a: 7\n", headers={"X-Config-Emergency": "hotfix"}, expect=200)
     clock.set(3601)
-    assert "published version" in wait_failed(admin, request)
+    assert "published release" in wait_failed(admin, request)
     now = read(admin, request)
     assert now["status"] == "open" and "publish_at" not in now
     assert admin.read(guarded).body == b"a: 7\n"

@@ -208,7 +208,7 @@ def test_output_formats(cli, admin, key):
     as_yaml = yaml.safe_load(cli("history", key, "-o", "yaml").stdout)
     assert as_yaml == as_json
     table = cli("history", key).stdout.splitlines()
-    assert table[0].split()[0] == "VERSION"
+    assert table[0].split()[0] == "RELEASE"
     assert yaml.safe_load(cli("get", key, "-o", "yaml").stdout)["content"] == "a: 1\n"
 
 

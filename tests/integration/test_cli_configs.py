@@ -26,12 +26,12 @@ def test_publish_get_history_diff_rollback_delete(cli, key, file, tmp_path):
     assert (first["key"], first["version"]) == (key, 1)
     assert cli("get", key).stdout == CONTENT
     file.write_text(CONTENT.replace("8080", "9090"))
-    assert "version 2" in cli("publish", key, "-f", file, "-m", "another port").stdout
+    assert "release 2" in cli("publish", key, "-f", file, "-m", "another port").stdout
     history = cli.json("history", key)
     assert [(r["version"], r["comment"]) for r in history] == [(2, "another port"), (1, "the first")]
     difference = cli("diff", key, "1..2").stdout
     assert "-  port: 8080" in difference and "+  port: 9090" in difference
-    assert cli("get", key, "--version", "1").stdout == CONTENT
+    assert cli("get", key, "--release", "1").stdout == CONTENT
     cli("rollback", key, "1", "-m", "back")
     assert cli("get", key).stdout == CONTENT
     cli("delete", key, "--yes")
@@ -158,7 +158,7 @@ def test_several_drafts_are_published_in_one_revision(cli, app):
 def test_edit_publishes_or_saves_a_draft(cli, admin, key):
     admin.publish(key, b"pool: 5 # small\n")
     cli.variables["EDITOR"] = "sed -i s/5/20/"
-    assert "version 2" in cli("edit", key, "-m", "more").stdout
+    assert "release 2" in cli("edit", key, "-m", "more").stdout
     assert admin.read(key).body == b"pool: 20 # small\n"
     assert "nothing was changed" in cli("edit", key).stdout
     cli.variables["EDITOR"] = "sed -i s/20/30/"

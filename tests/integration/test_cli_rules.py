@@ -134,7 +134,7 @@ def test_an_old_word_fails_and_names_the_new_command(tmp_path, language, hint):
         ("app mapping delete nacos-gruop a --yes", 'did you mean "nacos-group"?'),
         ("get prod/shop/application.yaml", f'did you mean "{KEY}"?'),
         ("diff prod/shop/application.yaml 1..2", f'did you mean "{KEY}"?'),
-        ("explain prod/shop", "NAME is required"),
+        ("explain prod/shop", "KEY is required"),
         (f"explain {KEY} --instance shop-3", "--instance requires name"),
         ("audit --action publish", 'did you mean "config.publish"?'),
         ("audit --action config.publsh", 'did you mean "config.publish"?'),
@@ -257,7 +257,7 @@ def test_no_command_that_reads_a_place_answers_a_mistyped_one(run, every):
     others = {("backup", "export"), ("secret", "encrypt"), ("secret", "decrypt"), ("watch",), ("promote",)}
     values = {"WORDS": "pool", "DIR|ZIP": "out"}
     more = {("diff",): ["--left-at", "1"], ("explain",): ["pool.size"], ("rollback",): ["--to", "1h"]}
-    places = {"WHERE", "PLACE", "KEY|PREFIX"}
+    places = {"WHERE", "PLACE", "CONFIG|PREFIX"}
     tried = 0
     for path, text in every.items():
         arguments = arguments_in(text)
@@ -439,10 +439,10 @@ def test_diff_without_a_draft_says_how_to_compare_versions(run):
 
 def test_rollback_without_a_version_goes_to_the_previous_one(run, admin, key):
     admin.publish(key, b"a: 1\n")
-    assert "no earlier version" in run("rollback", key, expect=1).stderr
+    assert "no earlier release" in run("rollback", key, expect=1).stderr
     admin.publish(key, b"a: 2\n")
     admin.publish(key, b"a: 3\n")
-    assert "to version 2" in run("rollback", key, "--dry-run").stdout
+    assert "to release 2" in run("rollback", key, "--dry-run").stdout
     run("rollback", key)
     assert "admin has already rolled" in run("rollback", key, expect=1).stderr
     assert run("get", key, "a").stdout == "2\n"

@@ -388,7 +388,7 @@ def test_sends_a_client_certificate(make_node, certificates, tmp_path):
         "--password-stdin",
         "--cert-file",
         certificates / "client.pem",
-        "--key-file",
+        "--cert-key-file",
         certificates / "client.key",
         input=ADMIN_PASSWORD,
     )
@@ -398,7 +398,7 @@ def test_sends_a_client_certificate(make_node, certificates, tmp_path):
         "dev/a/b/c",
         "--cert-file",
         certificates / "client.pem",
-        "--key-file",
+        "--cert-key-file",
         certificates / "server.key",
         expect=2,
     ).stderr

@@ -27,7 +27,7 @@ def test_prints_each_change(cli, admin, key):
 def test_runs_a_command_with_the_content(cli, admin, key, tmp_path):
     out = tmp_path / "out"
     admin.publish(key, b"a: 1\n")
-    script = f'cat >> {out}; echo "$CONFIG_CENTER_KEY $CONFIG_CENTER_VERSION $CONFIG_CENTER_DELETED" >> {out}; cat "$CONFIG_CENTER_FILE" >> {out}'
+    script = f'cat >> {out}; echo "$CONFIG_CENTER_CONFIG $CONFIG_CENTER_RELEASE $CONFIG_CENTER_DELETED" >> {out}; cat "$CONFIG_CENTER_FILE" >> {out}'
     cli("watch", key, "--initial", "--once", "--exec", script)
     assert out.read_text() == f"a: 1\n{key} 1 false\na: 1\n"
 

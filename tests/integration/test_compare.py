@@ -85,7 +85,7 @@ def test_compares_only_places_of_the_same_kind(admin, cli, places):
 def test_shows_the_texts_of_configs_with_the_same_keys(admin, cli, places):
     left, right = (f"{place}/default/log.properties" for place in places)
     shown = cli("diff", left, right, "--text").stdout
-    assert f"--- {left} (version 1)\n+++ {right} (version 1)\n" in shown and "+# in production\n" in shown
+    assert f"--- {left} (release 1)\n+++ {right} (release 1)\n" in shown and "+# in production\n" in shown
     found = {one["name"]: one["diff"] for one in cli.json("diff", *places, "--text")["configs"]}
     assert found["default/new.txt"].endswith("\n-x\n")
     for place in places:

@@ -45,7 +45,7 @@ def environment(tmp_path, node, admin):
         **os.environ,
         "HOME": str(tmp_path),
         "LANG": "C.UTF-8",
-        "CONFIG_CENTER_KEY": key,
+        "CONFIG_CENTER_TOKEN": key,
         "PATH": f"{os.path.dirname(BINARY)}:{os.environ['PATH']}",
     }
 

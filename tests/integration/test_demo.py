@@ -93,16 +93,16 @@ def test_instances_follow_what_the_visitor_does(start):
     demo.ask("change", "approve", str(waiting["number"]), "--if-match", str(waiting["revision"]))
     demo.ask("change", "publish", str(waiting["number"]), "--yes")
     for number in (1, 2, 3):
-        demo.said(f"  visits-{number} has version 2 of {visits}")
+        demo.said(f"  visits-{number} has release 2 of {visits}")
 
     [canary] = [each["instance"] for each in demo.ask("instances", gateway) if each.get("gray")]
     demo.ask("gray", "abandon", gateway, "canary")
-    demo.said(f"{canary} has version 1 of {gateway}")
+    demo.said(f"{canary} has release 1 of {gateway}")
 
     demo.ask("rollback", visits, "1", "--change-request", "Not yet", "--yes")
     number = re.search(r"maria has approved change request (\d+)", demo.said("maria has approved"))[1]
     demo.ask("change", "publish", number, "--yes")
-    demo.said(f"  visits-1 has version 3 of {visits}")
+    demo.said(f"  visits-1 has release 3 of {visits}")
 
 
 def test_ignores_the_settings_of_real_nodes_and_a_taken_port(start, tmp_path):

@@ -81,7 +81,7 @@ def test_names_the_source_and_what_it_overrides(admin, cli, env, app, place, key
     assert found["unread"] == []
 
     shown = cli("explain", f"{env}/{app}/north", "pool.size", "--profiles", "eu").stdout
-    assert shown.startswith("pool.size = 3\n") and f"{north}:4" in shown and "version 2: fewer connections" in shown
+    assert shown.startswith("pool.size = 3\n") and f"{north}:4" in shown and "release 2: fewer connections" in shown
     assert "Similar:   pool.size" in cli("explain", f"{env}/{app}", "pool", expect=1).stdout
 
 

@@ -275,7 +275,7 @@ def test_promotion_does_not_revert_a_later_publish(admin, key):
     start(admin, key)
     admin.publish(key, b"color=main\nfix=1\n")
     refused = admin.post(gray(key), query={"gray": "canary"}, expect=412)
-    assert "version 1" in refused.text and refused.json()["error"]["details"]["version"] == 2
+    assert "release 1" in refused.text and refused.json()["error"]["details"]["version"] == 2
     assert admin.read(key).body == b"color=main\nfix=1\n"
     admin.put(gray(key), {"content": "color=gray\nfix=1\n"}, query={"gray": "canary"}, expect=200)
     admin.post(gray(key), query={"gray": "canary"}, expect=200)
@@ -711,10 +711,10 @@ def test_works_on_the_command_line(cli, admin, instance, key, tmp_path):
     cli("gray", "change", key, "canary", "--for-all", "--no-steps", "--percent", "12.5")
     assert "12.5" in cli("gray", "list", key).stdout
     assert "+color=gray" in cli("gray", "promote", key, "canary", "--dry-run").stdout
-    assert "version 2" in cli("gray", "promote", key, "canary").stdout
+    assert "release 2" in cli("gray", "promote", key, "canary").stdout
     assert "no gray releases" in cli("gray", "list", key).stdout
     cli("gray", "start", key, "--name", "again", "--file", new)
-    assert "all instances get the published version" in cli("gray", "abandon", key, "again", "-m", "errors").stdout
+    assert "all instances get the published release" in cli("gray", "abandon", key, "again", "-m", "errors").stdout
     assert "no gray release" in cli("gray", "abandon", key, "again", expect=1).stderr
     cli("gray", "start", key, "--name", "x", "--file", new, "--percent", "200", expect=2)
     cli("gray", "start", key, "--name", "x", "--file", new, "--steps", "5,10", expect=2)

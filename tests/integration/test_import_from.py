@@ -122,7 +122,7 @@ def test_export_of_consul_is_listed_before_the_import(cli, environment, tmp_path
     )
     seen = cli("apply", export, "--to", environment, "--from", "consul", "--dry-run")
     assert rows(seen.stdout)[:4] == [
-        ["SOURCE", "KEY", "FORMAT", "CHANGE"],
+        ["SOURCE", "CONFIG", "FORMAT", "CHANGE"],
         ["config/application/data", f"{environment}/application/default/application.properties", "properties", "new"],
         ["config/shop,dev/data", f"{environment}/shop/default/application-dev.yml", "yaml", "new"],
         ["config/shop/data", f"{environment}/shop/default/application.yml", "yaml", "new"],

@@ -25,7 +25,7 @@ def test_every_text_has_a_translation():
 
 def test_help_is_in_chinese(chinese):
     usage = chinese("publish", "--help").stdout
-    assert usage.startswith("用文件或草稿发布配置的新版本\n用法：config-center publish [选项] KEY\n")
+    assert usage.startswith("用文件或草稿发布配置的新版本\n用法：config-center publish [选项] CONFIG\n")
     assert "\n参数：\n" in usage and "\n选项：\n" in usage and "\n示例：\n" in usage
     assert "\n  config-center publish dev/shop/default/application.yaml --from-draft\n" in usage
     examples = chinese("gray", "start", "--help").stdout + chinese("completion", "--help").stdout
@@ -69,7 +69,7 @@ def test_violations_of_a_schema_are_in_chinese(chinese, admin, key):
         told = chinese("publish", key, "--file", "-", *dry_run, input="a: x\n", expect=1).stderr
         assert "缺少“q”" in told and "“a”必须是整数，实际为“x”" in told
     error = admin.post(f"/v1/releases/{key}", query={"rollback": 1}, expect=400).json()["error"]
-    assert error["message"].startswith("version 1 of ")
+    assert error["message"].startswith("release 1 of ")
     assert [context["reason"] for context in error["values"]["context"]] == ["version_of_config"]
 
 

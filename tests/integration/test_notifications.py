@@ -513,7 +513,7 @@ def test_sends_mails_after_starttls_and_a_login(make_node, tmp_path):
         subscribe(admin, "ops", "ops@example.com, lead@example.com", form="email")
         admin.publish("prod/shop/default/a.yaml", "a: 1", comment="über Nacht")
         mail = server.wait_for(lambda mail: True, "a mail comes")
-        assert mail["Subject"] == "[config-center] admin published prod/shop/default/a.yaml, version 1"
+        assert mail["Subject"] == "[config-center] admin published prod/shop/default/a.yaml, release 1"
         assert mail["To"] == "ops@example.com, lead@example.com" and mail["From"] == "center@example.com"
         assert "über Nacht" in mail.get_content()
         assert server.logins[0] == ("center", "a password for mails")

@@ -230,7 +230,7 @@ def test_node_and_command_line_run_in_an_empty_root(empty_root, tmp_path):
 def test_programs_that_it_starts_get_nothing_of_its_libraries(unpacked, cli):
     cli("app", "add", "shop")
     cli("publish", key := "dev/shop/default/a.properties", "--file", "-", input="a=1")
-    shown = run(unpacked / "bin/config-center", "run", "--key", key, "--", "env", env=cli.environment())
+    shown = run(unpacked / "bin/config-center", "run", "--from", key, "--", "env", env=cli.environment())
     assert "A=1" in shown and str(unpacked) not in shown
 
 

@@ -196,7 +196,7 @@ def test_restore_reads_a_state_that_was_set_aside(node, tmp_path):
     admin, cli = log_in(node), Command(tmp_path / "home")
     key = admin.post("/v1/keys", {"application": "shop"}, expect=201).json()
     backup = tmp_path / "one.ccbackup"
-    cli("backup", "create", backup, "--data-dir", node.data, "--unsealed")
+    cli("backup", "create", backup, "--data-dir", node.data, "--unencrypted")
     restore = ("backup", "restore", backup, "--data-dir", node.data, "--replace", "--yes")
     node.stop()
     cli(*restore)

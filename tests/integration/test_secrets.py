@@ -293,7 +293,7 @@ def test_files_of_a_node_contain_no_secret(make_node, tmp_path):
         admin.publish("dev/shop/default/plain.txt", f"{number}".encode())
     wait_until(lambda: list((node.data / "raft/snapshots").glob("*")), "there is a snapshot")
     backup = Command(tmp_path / "home", node)
-    backup("backup", "create", tmp_path / "backup.tar.zst", "--unsealed", "--data-dir", node.data)
+    backup("backup", "create", tmp_path / "backup.tar.zst", "--unencrypted", "--data-dir", node.data)
     subprocess.run(["zstd", "-q", "-d", tmp_path / "backup.tar.zst", "-o", tmp_path / "backup.tar"], check=True)
     secrets = WORDS + sums_of(b"correct-horse-2") + sums_of(b"correct-horse-4")
     assert files_with(tmp_path, secrets) == set()
@@ -336,7 +336,7 @@ def test_encryption_key_can_be_changed_while_the_node_runs(make_node, tmp_path):
     node.settings["security_previous_encryption_key"] = old
     node.start()
     command = Command(tmp_path / "home", node, CONFIG_CENTER_TOKEN=admin.token)
-    assert "another key can also decrypt them" in command("cluster", "encryption", "status").stdout
+    assert "another encryption key can also decrypt them" in command("cluster", "encryption", "status").stdout
     assert (
         "security.previous_encryption_key can be removed" in command("cluster", "encryption", "rotate", "--yes").stdout
     )
@@ -369,7 +369,7 @@ def with_value(admin, cli, app, key):
 
 
 def test_dry_runs_print_no_secret_into_the_log_of_a_pipeline(admin, cli, with_value):
-    key, sealed = with_value, cli("get", with_value, "--sealed").stdout
+    key, sealed = with_value, cli("get", with_value, "--encrypted").stdout
     admin.publish(key, b"token: correct-horse\n", secret="true")
     admin.publish(key, b"pool: 30\n", secret="false")
     assert "secret, content not shown" in cli("rollback", key, 2, "--dry-run").stdout
@@ -427,7 +427,7 @@ def test_a_dry_run_checks_the_format_that_would_be_published(admin, cli, secret)
 
 
 def test_the_dry_run_of_a_gray_change_compares_with_the_gray_content(admin, cli, with_value):
-    key, sealed = with_value, cli("get", with_value, "--sealed").stdout
+    key, sealed = with_value, cli("get", with_value, "--encrypted").stdout
     admin.publish(key, b"pool: 10\n")
     admin.put(f"/v1/gray/{key}", {"content": sealed, "percent": 1}, query={"gray": "canary"}, expect=201)
 
@@ -477,7 +477,7 @@ def test_commands_do_not_take_the_mask_for_the_content(admin, publisher, secret,
         ("diff", secret, "--file", file),
         ("draft", "show", secret),
         ("get", secret),
-        ("get", secret, "--version", 1),
+        ("get", secret, "--release", 1),
         ("get", secret, "--gray", "canary"),
         ("get", secret, "--output-file", "-"),
         ("get", secret, "--output-file", file),
@@ -590,7 +590,7 @@ def test_value_that_is_read_and_published_again_stays_encrypted(admin, viewer, c
     cli("set", with_value, "pool=40")
     assert viewer.get(config(with_value), expect=200).text == before.replace("pool: 20", "pool: 40")
     refused = admin.put(config(with_value), b"pool: 20\npassword: staple\n", expect=400)
-    assert '"password" was sealed, but the new value is in plain text' in refused.error[1]
+    assert '"password" was encrypted, but the new value is in plain text' in refused.error[1]
     admin.put(config(with_value), b"pool: 20\npassword: staple\n", query={"force": "true"}, expect=200)
 
 
@@ -605,7 +605,7 @@ def test_responses_do_not_confirm_a_guess_of_a_single_value(admin, make_user, ap
     assert "correct" not in refused.text
     right, wrong = (f"pool: 20\npassword: {json.dumps(guess)}\n".encode() for guess in (PASSWORD, "staple"))
     refused = {publisher.put(config(with_value), content, expect=400).error[1] for content in (right, wrong)}
-    assert len(refused) == 1 and '"password" was sealed, but the new value is in plain text' in refused.pop()
+    assert len(refused) == 1 and '"password" was encrypted, but the new value is in plain text' in refused.pop()
     assert not publisher.put(config(with_value), right, query={"force": "true"}, expect=200).json().get("unchanged")
 
 
@@ -652,7 +652,7 @@ def test_encrypted_value_belongs_to_its_application(admin, make_user, app, key, 
     """Users who can publish in other places could otherwise read it there."""
     sealed = admin.get(config(with_value), headers={"X-Config-Values": "sealed"}, expect=200).body
     refused = admin.put(config(f"staging/{app}/default/application.yaml"), sealed, expect=400)
-    assert f"line 2: the sealed value is not valid in staging/{app}" in refused.error[1]
+    assert f"line 2: the encrypted value is not valid in staging/{app}" in refused.error[1]
     make_user("viewer", application=app).post(f"/v1/seal/dev/{app}", b"x", expect=403)
 
 

@@ -243,8 +243,8 @@ def test_import_does_not_overwrite_later_changes_of_others(cli, node, admin, app
         refused = cli("apply", to, "--to", where, *more, expect=1).stderr
         assert "2 of 3 files were changed since they were exported" in refused and "(hotfix)" in refused
         assert (
-            "default/a.txt: anna published version 2" in refused
-            and "default/b.txt: anna published version 2" in refused
+            "default/a.txt: anna published release 2" in refused
+            and "default/b.txt: anna published release 2" in refused
         )
     assert cli("get", f"{where}/a.txt").stdout == "hers\n"
     cli("apply", to, "--to", where, "--force")

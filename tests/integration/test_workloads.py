@@ -301,5 +301,5 @@ def test_a_job_in_github_actions_fetches_and_renews_its_token(node, admin, issue
             output, errors = watch.communicate()
         finally:
             watch.kill()
-    assert "version 2" in output and errors == ""
+    assert "release 2" in output and errors == ""
     assert audiences == [node.url] * 2

@@ -77,7 +77,7 @@ def test_a_pod_reads_with_its_projected_token_until_the_key_is_revoked(release, 
     Client(release, other, checked=False).get(config(KEY), expect=401)
 
     release.cli("key", "revoke", key_id, "--yes")
-    eventually(lambda: "its key is revoked" in namespace.logs("web", "web"), "the watch of the agent has ended")
+    eventually(lambda: "its access key is revoked" in namespace.logs("web", "web"), "the watch of the agent has ended")
     assert "eyJ" not in namespace.logs("web", "web") + release.namespace.logs(release.pods[0])
 
 

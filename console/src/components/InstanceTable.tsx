@@ -23,7 +23,7 @@ const texts = defineTexts("instances-table", {
     protocol: "Protocol",
     node: "Node",
     cut: "Only the first {{number}} are shown. The command “config-center instances” lists all.",
-    version: "Version",
+    version: "Release",
     seen: "Last seen",
     outdated: "outdated",
     gray: "Uses the gray release {{name}}",

@@ -9,9 +9,9 @@ export type Change = Schemas["LastChange"];
 
 const texts = defineTexts("last_change", {
   en: {
-    version: "version {{version}}",
+    version: "release {{version}}",
     gray: "gray release {{name}}",
-    rollback: "rollback to version {{version}}",
+    rollback: "rollback to release {{version}}",
     request: "change request {{number}}",
     published_by: "published by {{name}}",
     emergency: "emergency: {{reason}}",

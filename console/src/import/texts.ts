@@ -24,7 +24,7 @@ export const texts = defineTexts("import", {
     show_equal: "Show unchanged",
     as_text: "as text, because it contains comments",
     left_out: "Skipped: {{names}}",
-    published: "Version {{version}}",
+    published: "Release {{version}}",
     imported: "Imported",
     secret: "The content of a secret config is not shown here.",
     config: "Config",

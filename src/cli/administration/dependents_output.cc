@@ -24,11 +24,11 @@ std::string dependents_text(const std::vector<contract::Dependent>& all) {
   std::string text = table_text(table);
   if (has("access_key", "kept")) {
     text += translated(
-        "Keys of applications stay valid, and the user may have copies. Give the applications new keys, then run: "
+        "Access keys of applications stay valid, and the user may have copies. Give the applications new ones, then run: "
         "config-center key delete ID\n");
   }
   if (has("access_key", "ended") || has("access_key", "paused"))
-    text += translated("Pipelines need new keys: config-center key add APP --role ROLE\n");
+    text += translated("Pipelines need new access keys: config-center key add APP --role ROLE\n");
   if (has("subscription", "paused"))
     text += translated(
         "Check the receiver of each paused subscription, then run: config-center notify set NAME --resume\n");

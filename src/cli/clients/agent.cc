@@ -25,7 +25,7 @@ constexpr Logger kAgentLog{"agent"};
 struct FileAgentOptions {
   AgentOptions agent;
   std::string config;
-  std::vector<std::string> files;  // KEY=PATH
+  std::vector<std::string> files;  // CONFIG=PATH
   std::string mode, check, command, signal, process, url;
   std::string ready_file, is_ready;
   bool once = false;
@@ -55,7 +55,7 @@ Result<agent::AgentSettings> settings_of_options(const FileAgentOptions& options
     const std::size_t equals = each.find('=');
     if (equals == std::string::npos) {
       return wrong_usage(
-          translated("\"{}\" is not KEY=PATH, for example dev/shop/default/nginx.conf=/etc/nginx/nginx.conf", each));
+          translated("\"{}\" is not CONFIG=PATH, for example dev/shop/default/nginx.conf=/etc/nginx/nginx.conf", each));
     }
     agent::FileSettings& file = settings.files.emplace_back(*common);
     file.configs = {each.substr(0, equals)};
@@ -95,7 +95,7 @@ Result<PreparedAgent> prepare_agent(Session& session, const FileAgentOptions& op
   use(session.server_option, "CONFIG_CENTER_SERVER", fmt::format("{}", fmt::join(settings.servers, ",")));
   use(session.tls_option.ca, "CONFIG_CENTER_CA_FILE", settings.ca_file);
   use(session.tls_option.certificate, "CONFIG_CENTER_CERT_FILE", settings.cert_file);
-  use(session.tls_option.key, "CONFIG_CENTER_KEY_FILE", settings.key_file);
+  use(session.tls_option.key, "CONFIG_CENTER_CERT_KEY_FILE", settings.key_file);
   TRY(agent::ServerOptions servers, server_options(session, shared, settings.start_timeout));
   agent::LastCopy copy = last_copy(shared, servers.urls, settings.all_configs());
   return PreparedAgent{.settings = std::move(settings), .servers = std::move(servers), .copy = std::move(copy)};
@@ -156,7 +156,7 @@ void add_agent(CLI::App& root, Session& session) {
   command->add_option("--file", options->files, "Write this config to this file, instead of --config; may be repeated")
       ->allow_extra_args(false)
       ->excludes(config)
-      ->type_name("KEY=PATH");
+      ->type_name("CONFIG=PATH");
   command
       ->add_option("--check", options->check,
                    "With --file: a check, run with sh before the file is replaced. $CONFIG_CENTER_FILE is the new "
@@ -204,7 +204,7 @@ void add_agent(CLI::App& root, Session& session) {
                   translated("not ready: {} does not exist yet; the log of the agent says why", options->is_ready));
     }
     if (options->config.empty() && options->files.empty())
-      return wrong_usage(translated("give the files to update: --config FILE, or --file KEY=PATH"));
+      return wrong_usage(translated("give the files to update: --config FILE, or --file CONFIG=PATH"));
     return keep_files(session, *options);
   });
 }

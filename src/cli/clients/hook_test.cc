@@ -19,19 +19,19 @@ TEST(Hook, GetsVariablesAndTheContentAsInput) {
   const TempDirectory folder;
   const Path input = folder.path() / "in", output = folder.path() / "out";
   ASSERT_TRUE(write_file(input, "pool: 5\n"));
-  const auto status = run("{ echo \"$CONFIG_CENTER_KEY\"; cat; } > " + output.string(),
-                          {{"CONFIG_CENTER_KEY", "dev/shop/default/a b.yaml"}}, input);
+  const auto status = run("{ echo \"$CONFIG_CENTER_CONFIG\"; cat; } > " + output.string(),
+                          {{"CONFIG_CENTER_CONFIG", "dev/shop/default/a b.yaml"}}, input);
   EXPECT_EQ(status.value(), 0);
   EXPECT_EQ(read_file(output).value(), "dev/shop/default/a b.yaml\npool: 5\n");
 }
 
 TEST(Hook, KeepsTheEnvironmentAndReplacesGivenVariables) {
   const TempDirectory folder;
-  ::setenv("CONFIG_CENTER_KEY", "old", 1);
+  ::setenv("CONFIG_CENTER_CONFIG", "old", 1);
   const Path output = folder.path() / "out";
-  ASSERT_TRUE(run("test -n \"$PATH\" && echo \"$CONFIG_CENTER_KEY\" > " + output.string(),
-                  {{"CONFIG_CENTER_KEY", "new"}}, "/dev/null"));
-  ::unsetenv("CONFIG_CENTER_KEY");
+  ASSERT_TRUE(run("test -n \"$PATH\" && echo \"$CONFIG_CENTER_CONFIG\" > " + output.string(),
+                  {{"CONFIG_CENTER_CONFIG", "new"}}, "/dev/null"));
+  ::unsetenv("CONFIG_CENTER_CONFIG");
   EXPECT_EQ(read_file(output).value(), "new\n");
 }
 

@@ -73,7 +73,7 @@ Result<> list_instances(Session& session, const InstancesOptions& options) {
   warn_of_missing_nodes(session, missing);
   return session.print_list(
       shown,
-      columns({"KEY", "VERSION", "BEHIND", "GRAY RELEASE", "ADDRESS", "INSTANCE", "CLIENT", "PROTOCOL", "NODE", "SITE",
+      columns({"CONFIG", "RELEASE", "BEHIND", "GRAY RELEASE", "ADDRESS", "INSTANCE", "CLIENT", "PROTOCOL", "NODE", "SITE",
                "SEEN"}),
       [](const contract::Instance& each) {
         return cells(each.key, each.version, each.behind, each.gray, each.address, each.name, each.client,
@@ -81,16 +81,16 @@ Result<> list_instances(Session& session, const InstancesOptions& options) {
       },
       !missing.empty() ? translated("none on the nodes that answered")
       : all.empty()    ? translated("no client has requested it in the last 15 minutes")
-                       : translated("all have the latest version"));
+                       : translated("all have the latest release"));
 }
 
 }  // namespace
 
 void add_instances(CLI::App& root, Session& session) {
   auto options = std::make_shared<InstancesOptions>();
-  CLI::App* command = add_command(root, "instances", "Show the clients that read a config, and their versions");
+  CLI::App* command = add_command(root, "instances", "Show the clients that read a config, and their releases");
   command->add_option("where", options->where, "Config, or environment[/application[/cluster]]")->type_name("PLACE");
-  command->add_flag("--behind", options->behind, "Only clients with an outdated version");
+  command->add_flag("--behind", options->behind, "Only clients with an outdated release");
   command->footer(examples({
       "config-center instances prod/shop/default/application.yaml",
       "config-center instances prod/shop --behind",

@@ -55,11 +55,11 @@ void add_run(CLI::App& root, Session& session) {
   auto options = std::make_shared<RunOptions>();
   CLI::App* command = add_command(root, "run", "Start a program with configs as environment variables");
   command
-      ->add_option("--key,--prefix", options->program.configs,
-                   "Config key, or key prefix that ends in '/'; may be repeated: later configs have priority")
+      ->add_option("--from", options->program.configs,
+                   "Config, or prefix that ends in '/'; may be repeated: later configs have priority")
       ->required()
       ->allow_extra_args(false)
-      ->type_name("KEY|PREFIX/");
+      ->type_name("CONFIG|PREFIX/");
   command->add_option("command", options->program.command, "The program and its arguments, after --")
       ->required()
       ->type_name("COMMAND");
@@ -95,9 +95,9 @@ void add_run(CLI::App& root, Session& session) {
       "The key server.max-threads becomes SERVER_MAXTHREADS, hosts[0].name becomes HOSTS_0_NAME.\n"
       "Exit status: that of the program; 128 + N if signal N ended it; 127 if the program does not exist.\n" +
       examples({
-          "config-center run --key prod/shop/default/application.yaml -- java -jar shop.jar",
-          "config-center run --prefix prod/shop/default/ --restart --splay 10s -- ./shop --port 80",
-          "config-center run --key dev/shop/default/shop.properties -- env",
+          "config-center run --from prod/shop/default/application.yaml -- java -jar shop.jar",
+          "config-center run --from prod/shop/default/ --restart --splay 10s -- ./shop --port 80",
+          "config-center run --from dev/shop/default/shop.properties -- env",
       }));
   on_run(*command, session, [&session, options] { return run_with_configs(session, *options); });
 }

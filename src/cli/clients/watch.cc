@@ -59,7 +59,7 @@ Result<std::vector<contract::WatchItem>> items_of(const WatchOptions& options) {
       TRY(const Where where, parse_where(each));
       if (where.environment.empty()) {
         return wrong_usage(
-            translated("give configs to watch: a config key, or a prefix such as dev, dev/shop or dev/shop/default/"));
+            translated("give configs to watch: a config, or a prefix such as dev, dev/shop or dev/shop/default/"));
       }
       items.push_back({.prefix = each.ends_with('/') ? each : each + "/"});
     } else {
@@ -195,7 +195,7 @@ class Watch {
     if (session_.output == Output::yaml) return write_output("---\n" + to_yaml(as_sent));
     return write_output(fmt::format("{}  {}  {}  {}\n", time_text(clock_.wall()),
                                     change.deleted ? translated("deleted  ") : translated("published"), change.key,
-                                    translated("version {}  revision {}", change.version, change.revision)));
+                                    translated("release {}  revision {}", change.version, change.revision)));
   }
 
   // The published content, as applications get it: with decrypted values, and that of a gray release if this instance
@@ -238,9 +238,9 @@ class Watch {
   Result<> run_command(const contract::Change& change) {
     const bool deleted = change.deleted;
     std::map<std::string, std::string> variables = {
-        {"CONFIG_CENTER_KEY", change.key},
+        {"CONFIG_CENTER_CONFIG", change.key},
         {"CONFIG_CENTER_REVISION", std::to_string(change.revision)},
-        {"CONFIG_CENTER_VERSION", std::to_string(change.version)},
+        {"CONFIG_CENTER_RELEASE", std::to_string(change.version)},
         {"CONFIG_CENTER_DELETED", deleted ? "true" : "false"},
         {"CONFIG_CENTER_FILE", ""},
     };
@@ -249,7 +249,7 @@ class Watch {
       TRY(auto answer, content_for_command(change));
       if (!answer) return {};
       variables["CONFIG_CENTER_REVISION"] = answer->header("X-Config-Revision");
-      variables["CONFIG_CENTER_VERSION"] = answer->header("X-Config-Version");
+      variables["CONFIG_CENTER_RELEASE"] = answer->header("X-Config-Version");
       content = std::move(answer->body);
     }
     // Signals are deferred until the folder is deleted, because it contains configs.
@@ -290,13 +290,13 @@ void add_watch(CLI::App& root, Session& session) {
   auto options = std::make_shared<WatchOptions>();
   CLI::App* command =
       add_command(root, "watch", "Print the latest content of configs whenever it changes, or run a command with it");
-  command->add_option("what", options->what, "Config keys or prefixes: dev, dev/shop, dev/shop/default/conf.d/")
+  command->add_option("what", options->what, "Configs or prefixes: dev, dev/shop, dev/shop/default/conf.d/")
       ->required()
-      ->type_name("KEY|PREFIX");
+      ->type_name("CONFIG|PREFIX");
   command
       ->add_option("--exec", options->command,
                    "Command to run with sh after each change. The content is on standard input and in "
-                   "$CONFIG_CENTER_FILE; other variables: $CONFIG_CENTER_KEY, _REVISION, _VERSION, _DELETED")
+                   "$CONFIG_CENTER_FILE; other variables: $CONFIG_CENTER_CONFIG, _REVISION, _RELEASE, _DELETED")
       ->type_name("COMMAND");
   command->add_flag("--once", options->once, "Exit after the first change");
   command->add_option("--timeout", options->timeout, "Exit after this time: 30s, 5m; with --once that is a failure")

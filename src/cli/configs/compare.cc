@@ -22,7 +22,7 @@ std::string place(std::string text) {
 }
 
 std::string version_cell(std::optional<Version> version) {
-  return version ? translated("version {}", *version) : "-";
+  return version ? translated("release {}", *version) : "-";
 }
 
 // One line for each key that differs, or one for the config if it has no keys.
@@ -51,7 +51,7 @@ Result<std::optional<std::string>> text_of_side(Session& session, const std::str
 }
 
 std::string title_of_side(const std::string& name, std::optional<Version> version) {
-  return version ? translated("{} (version {})", name, *version) : translated("(nothing published)");
+  return version ? translated("{} (release {})", name, *version) : translated("(nothing published)");
 }
 
 // The unified diff of both texts; nullopt if one is secret.

@@ -29,7 +29,7 @@ Result<std::string> newest_change(Session& session, const ConfigKey& key) {
   const std::string time = format_time(newest.time);
   const std::string change = newest.deleted
                                  ? translated("{} deleted the config at {}", newest.author, time)
-                                 : translated("{} published version {} at {}", newest.author, newest.version, time);
+                                 : translated("{} published release {} at {}", newest.author, newest.version, time);
   return newest.comment.empty() ? change : translated("{} ({})", change, newest.comment);
 }
 

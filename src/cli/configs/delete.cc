@@ -27,7 +27,7 @@ Result<> delete_config(Session& session, const DeleteOptions& options) {
   TRYV(session.confirm(what));
   TRY(const auto deleted, session.call(contract::kDeleteConfig, config));
   return session.print(deleted.json, [&] {
-    return translated("deleted {}: version {}, revision {}\n", deleted.key, cell(deleted.version), deleted.revision);
+    return translated("deleted {}: release {}, revision {}\n", deleted.key, cell(deleted.version), deleted.revision);
   });
 }
 
@@ -37,7 +37,7 @@ void add_delete(CLI::App& root, Session& session) {
   auto options = std::make_shared<DeleteOptions>();
   CLI::App* command =
       add_command(root, "delete", "Delete a config; watching clients are notified, and the history is kept");
-  command->add_option("key", options->key, "environment/application/cluster/name")->required()->type_name("KEY");
+  command->add_option("config", options->key, "environment/application/cluster/name")->required()->type_name("CONFIG");
   command->add_option("-m,--message", options->message, "Reason, for the history")->type_name("TEXT");
   add_if_match(*command, options->if_match, "Only if the config still has this revision");
   add_emergency(*command, session);

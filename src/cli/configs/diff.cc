@@ -35,7 +35,7 @@ Result<bool> diff_with_file(Session& session, const DiffOptions& options, const 
   TRY(const auto before, published(session, key, options.read_consistency));
   if (!before) return fail(Code::not_found, translated("{} is not published", options.left));
   if (before->masked) return fail(reveal_required(options.left));
-  const std::string from = translated("{} (version {})", options.left, before->version);
+  const std::string from = translated("{} (release {})", options.left, before->version);
   return print_unified(session, unified_diff(before->content, content, from, options.file), from, options.file);
 }
 
@@ -52,7 +52,7 @@ Result<DraftSides> sides_of(Session& session, const ConfigKey& key, const ReadCo
   DraftSides sides;
   auto answer = session.call(client::consistent(client::request_of(contract::kReadDraft, {key}), read_consistency));
   if (!answer && answer.error().reason == "draft_not_found")
-    return fail(std::move(answer).error().with_advice(translated("; to compare two versions, add them, such as 1..2")));
+    return fail(std::move(answer).error().with_advice(translated("; to compare two releases, add them, such as 1..2")));
   TRY(http::ClientResponse draft, std::move(answer));
   sides.revision = draft.header("X-Config-Revision");
   sides.base_version = draft.header("X-Config-Base-Version");
@@ -72,8 +72,8 @@ Result<DraftSides> sides_of(Session& session, const ConfigKey& key, const ReadCo
 // draft.
 Result<bool> diff_three_sides(Session& session, const DiffOptions& options, const DraftSides& sides) {
   const std::string base =
-      sides.base_version == "0" ? translated("nothing") : translated("version {}", sides.base_version);
-  const std::string now = sides.published ? translated("version {}", sides.published->version) : translated("deleted");
+      sides.base_version == "0" ? translated("nothing") : translated("release {}", sides.base_version);
+  const std::string now = sides.published ? translated("release {}", sides.published->version) : translated("deleted");
   const std::string theirs = unified_diff(sides.base, sides.published ? sides.published->content : "", base, now);
   const std::string yours = unified_diff(sides.base, sides.draft, base, translated("draft"));
   TRYV(session.print(
@@ -95,7 +95,7 @@ Result<bool> diff_versions(Session& session, const DiffOptions& options) {
   TRY(const ConfigKey key, parse_key(options.left));
   if (!options.file.empty()) {
     if (!options.right.empty())
-      return wrong_usage(translated("--file compares with the published version; omit the range"));
+      return wrong_usage(translated("--file compares with the published release; omit the range"));
     return diff_with_file(session, options, key);
   }
   if (options.right.empty()) {
@@ -139,13 +139,13 @@ Result<int> diff(Session& session, const DiffOptions& options) {
 void add_diff(CLI::App& root, Session& session) {
   auto options = std::make_shared<DiffOptions>();
   CLI::App* command = add_command(
-      root, "diff", "Compare a config with its versions, its draft or a file; or two places or times, key by key");
+      root, "diff", "Compare a config with its releases, its draft or a file; or two places or times, key by key");
   command->add_option("left", options->left, "environment[/application[/cluster[/name]]]")
       ->required()
       ->type_name("PLACE");
   command
       ->add_option("right", options->right,
-                   "A second place. Or, for a config, A..B: each a version, draft or published; A alone: compared with "
+                   "A second place. Or, for a config, A..B: each a release, draft or published; A alone: compared with "
                    "published; default: published..draft")
       ->type_name("PLACE|A..B");
   command->add_option("--left-at", options->left_at, "Compare the first part at this revision or time")

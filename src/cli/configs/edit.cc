@@ -174,7 +174,7 @@ Result<> edit(Session& session, const EditOptions& options) {
 void add_edit(CLI::App& root, Session& session) {
   auto options = std::make_shared<EditOptions>();
   CLI::App* command = add_command(root, "edit", "Edit a config in an editor ($VISUAL, $EDITOR or vi), and publish it");
-  command->add_option("key", options->key, "environment/application/cluster/name")->required()->type_name("KEY");
+  command->add_option("config", options->key, "environment/application/cluster/name")->required()->type_name("CONFIG");
   command->add_option("-m,--message", options->message, "Reason, for the history")->type_name("TEXT");
   command->add_flag("--draft", options->draft, "Edit the draft, or create one, instead of publishing");
   add_empty(*command, options->empty);

@@ -29,7 +29,7 @@ std::string why_change_is_unknown(const LastChange& change) {
 }
 
 std::string changed_release_name(Version version, const std::string& gray) {
-  return gray.empty() ? translated("version {}", version) : translated("gray release {}", gray);
+  return gray.empty() ? translated("release {}", version) : translated("gray release {}", gray);
 }
 
 // "li, 2026-01-02 04:04:05, version 3, change request 12, published by zhang: raise the pool"
@@ -39,7 +39,7 @@ std::string last_change_text(const LastChange& change) {
     return translated("unknown; unchanged at least since {}: {}", release, why_change_is_unknown(change));
   std::vector<std::string> parts{change.draft_author.empty() ? change.author : change.draft_author,
                                  time_text(change.time), release};
-  if (change.rolled_back_from) parts.push_back(translated("rollback to version {}", *change.rolled_back_from));
+  if (change.rolled_back_from) parts.push_back(translated("rollback to release {}", *change.rolled_back_from));
   if (change.change_request != 0) parts.push_back(translated("change request {}", change.change_request));
   if (!change.draft_author.empty()) parts.push_back(translated("published by {}", change.author));
   if (!change.emergency.empty()) parts.push_back(translated("emergency: {}", change.emergency));
@@ -134,7 +134,7 @@ Result<int> explain_value(Session& session, const ExplainOptions& options) {
 
 std::string blame_text(const contract::Blame& blame, std::string_view content) {
   const std::vector<std::string_view> lines = split(content, '\n');
-  Table table(columns({"VERSION", "TIME", "AUTHOR", "CHANGE REQUEST", "LINE", "TEXT"}));
+  Table table(columns({"RELEASE", "TIME", "AUTHOR", "CHANGE REQUEST", "LINE", "TEXT"}));
   for (const contract::BlamedLines& range : blame.lines) {
     const LastChange& change = blame.changes.at(range.change);
     const bool is_known = change.unknown.empty();
@@ -167,7 +167,7 @@ Result<> blame(Session& session, const ExplainOptions& options) {
 
 Result<int> explain(Session& session, const ExplainOptions& options) {
   if (!options.wanted.key.empty()) return explain_value(session, options);
-  if (std::ranges::count(options.place, '/') < 2) return wrong_usage(translated("{} is required", "NAME"));
+  if (std::ranges::count(options.place, '/') < 2) return wrong_usage(translated("{} is required", "KEY"));
   TRYV(blame(session, options));
   return 0;
 }
@@ -180,13 +180,13 @@ void add_explain(CLI::App& root, Session& session) {
   CLI::App* command = add_command(
       root, "explain",
       "Show where a value comes from and who changed it, or who last changed each line of a config (blame)");
-  command->add_option("place", options->place, "environment/application[/cluster]; without NAME a config")
+  command->add_option("place", options->place, "environment/application[/cluster]; without KEY a config")
       ->required()
       ->type_name("PLACE");
   CLI::Option* name = command
-                          ->add_option("name", wanted.key,
+                          ->add_option("key", wanted.key,
                                        "The full name of the key, such as pool.size; exit status 1 if it has no value")
-                          ->type_name("NAME");
+                          ->type_name("KEY");
   CLI::Option* apollo =
       command->add_option("--namespace", wanted.apollo_namespace, "As a client of Apollo reads this namespace")
           ->type_name("NAME");
@@ -216,7 +216,7 @@ void add_explain(CLI::App& root, Session& session) {
   for (const char* of_value :
        {"--namespace", "--profiles", "--configs", "--instance", "--labels", "--address", "--reveal"})
     command->get_option(of_value)->needs(name);
-  command->add_option("--version", options->version, "Without NAME: this version instead of the published one")
+  command->add_option("--release", options->version, "Without KEY: this release instead of the published one")
       ->excludes(name)
       ->check(positive())
       ->type_name("N");

@@ -119,7 +119,7 @@ Result<> get(Session& session, const GetOptions& options) {
     TRYV(write_output_file(options.output_file, answer.body, secret ? kForOwner : kForAll));
     if (for_person) {
       fmt::print(stderr, "{}",
-                 translated("wrote {}: version {}, revision {}\n", options.output_file,
+                 translated("wrote {}: release {}, revision {}\n", options.output_file,
                             answer.header("X-Config-Version"), answer.header("X-Config-Revision")));
       return {};
     }
@@ -149,17 +149,17 @@ void add_get(CLI::App& root, Session& session) {
   auto options = std::make_shared<GetOptions>();
   CLI::App* command =
       add_command(root, "get", "Print the unchanged content of a config; with -o json also its metadata");
-  command->add_option("key", options->key, "environment/application/cluster/name; with --merged without the name")
+  command->add_option("config", options->key, "environment/application/cluster/name; with --merged without the name")
       ->required()
-      ->type_name("KEY");
+      ->type_name("CONFIG");
   CLI::Option* name = command
-                          ->add_option("name", options->name,
+                          ->add_option("key", options->name,
                                        "Print only the value of this key, such as pool.size, or the keys below it")
-                          ->type_name("NAME");
-  CLI::Option* version = command->add_option("--version", options->version, "This version instead of the published one")
+                          ->type_name("KEY");
+  CLI::Option* version = command->add_option("--release", options->version, "This release instead of the published one")
                              ->check(positive())
                              ->type_name("N");
-  command->add_option("--gray", options->gray, "This gray release; main: the version for all instances")
+  command->add_option("--gray", options->gray, "This gray release; main: the release for all instances")
       ->excludes(version)
       ->type_name("NAME");
   command->add_option("--if-none-match", options->if_none_match, "Print nothing if the config still has this revision")
@@ -171,7 +171,7 @@ void add_get(CLI::App& root, Session& session) {
                    "with a secret config has mode 0600; - is standard output")
       ->excludes(name)
       ->type_name("FILE");
-  command->add_flag("--sealed", options->sealed,
+  command->add_flag("--encrypted", options->sealed,
                     "Keep single secret values encrypted, as they are published, to copy them elsewhere");
   CLI::Option* merged = command->add_flag(
       "--merged", options->merged, "All configs of an application as keys and values, in the same way as Spring Boot");
@@ -198,7 +198,7 @@ void add_get(CLI::App& root, Session& session) {
   command->footer(examples({
       "config-center get dev/shop/default/application.yaml",
       "config-center get dev/shop/default/application.yaml server.port",
-      "config-center get dev/shop/default/application.yaml --version 1",
+      "config-center get dev/shop/default/application.yaml --release 1",
       "config-center get dev/shop/default/application.yaml --gray canary",
       "config-center get dev/shop/default/application.yaml --output-file application.yaml",
       "config-center get dev/shop/default/application.yaml -o json",

@@ -48,7 +48,7 @@ Result<> history_of_config(Session& session, const HistoryOptions& options) {
   return session.print(releases.json, [&] {
     const bool any_warnings =
         std::ranges::any_of(releases, [](const ReleaseInfo& each) { return !each.warnings.empty(); });
-    std::vector<std::string> header = columns({"VERSION", "REVISION", "TIME", "AUTHOR", "SIZE", "MD5", "COMMENT"});
+    std::vector<std::string> header = columns({"RELEASE", "REVISION", "TIME", "AUTHOR", "SIZE", "MD5", "COMMENT"});
     if (any_warnings) header.push_back(translated("WARNINGS"));
     Table table(header);
     for (const ReleaseInfo& each : releases) {

@@ -26,7 +26,7 @@ Result<> list_configs(Session& session, const ConfigListOptions& options) {
                    {.where = where, .text = options.search, .in = options.in_content ? "content" : ""}, options.page,
                    options.read_consistency));
   return session.print_list(
-      configs, columns({"KEY", "FORMAT", "SECRET", "VERSION", "REVISION", "SIZE", "AUTHOR", "TIME", "COMMENT"}),
+      configs, columns({"CONFIG", "FORMAT", "SECRET", "RELEASE", "REVISION", "SIZE", "AUTHOR", "TIME", "COMMENT"}),
       [](const contract::Config& each) {
         return cells(each.key, to_string(each.format), each.secret, each.version, each.revision, format_size(each.size),
                      each.author, each.time, each.comment);
@@ -41,8 +41,8 @@ void add_list(CLI::App& root, Session& session) {
   CLI::App* command = add_command(root, "list", "List and search published configs");
   command->add_option("where", options->where, "environment[/application[/cluster[/prefix of the name]]]; default: all")
       ->type_name("WHERE");
-  command->add_option("-s,--search", options->search, "Only keys that contain this text")->type_name("WORDS");
-  command->add_flag("--content", options->in_content, "Search the content instead of the keys");
+  command->add_option("-s,--search", options->search, "Only configs whose address contains this text")->type_name("WORDS");
+  command->add_flag("--content", options->in_content, "Search the content instead of the addresses");
   add_page_options(*command, options->page);
   add_consistency_options(*command, options->read_consistency);
   command->footer(examples({

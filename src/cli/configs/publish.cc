@@ -109,8 +109,8 @@ Result<> publish_config(Session& session, const PublishOptions& options) {
 
 void add_publish(CLI::App& root, Session& session) {
   auto options = std::make_shared<PublishOptions>();
-  CLI::App* command = add_command(root, "publish", "Publish a new version of a config from a file or from its draft");
-  command->add_option("key", options->key, "environment/application/cluster/name")->required()->type_name("KEY");
+  CLI::App* command = add_command(root, "publish", "Publish a new release of a config from a file or from its draft");
+  command->add_option("config", options->key, "environment/application/cluster/name")->required()->type_name("CONFIG");
   command->add_option("-f,--file", options->file, "File with the content; - is standard input")->type_name("FILE");
   command->add_option("-m,--message", options->message, "Reason, for the history")->type_name("TEXT");
   command->add_option("--format", options->format, "Format; default: that of the config, or from its name")
@@ -118,7 +118,7 @@ void add_publish(CLI::App& root, Session& session) {
       ->type_name("FORMAT");
   auto* secret =
       command->add_flag("--secret", options->secret,
-                        "Make the config secret, also for later versions: it is not copied to Redis in plain text");
+                        "Make the config secret, also for later releases: it is not copied to Redis in plain text");
   command->add_flag("--not-secret", options->not_secret, "Make the config no longer secret")->excludes(secret);
   add_if_match(*command, options->if_match, "Only if the config still has this revision");
   command->add_flag("--new", options->only_new, "Only if the config does not exist yet");
@@ -126,7 +126,7 @@ void add_publish(CLI::App& root, Session& session) {
   command->add_flag("--from-draft", options->from_draft, "Publish the draft");
   command->add_flag(
       "--force", options->force,
-      "Publish even if the content is unchanged, or if the config has a newer version than the draft is based on");
+      "Publish even if the content is unchanged, or if the config has a newer release than the draft is based on");
   add_emergency(*command, session);
   add_change_request(*command, options->change_request)->excludes("--force");
   add_yes(*command, session);

@@ -137,7 +137,7 @@ std::string config_summary_text(const contract::ConfigSummary& config) {
   if (config.difference == Difference::hidden) lines.push_back(translated("(secret, not compared)"));
   if (config.difference == Difference::text) lines.push_back(translated("(same keys, other text)"));
   if (lines.empty() && config.left != config.right)
-    lines.push_back(translated("version {} → {}", config.left.value_or(0), config.right.value_or(0)));
+    lines.push_back(translated("release {} → {}", config.left.value_or(0), config.right.value_or(0)));
   std::string text = lines.empty() ? "  " + config.name + '\n' : "";
   for (const std::string& line : lines)
     text += "  " + config.name + "  " + line + '\n';

@@ -52,7 +52,7 @@ Result<> print_release(Session& session, const client::Received<contract::Publis
   return session.print(outcome.json, [&] {
     if (!outcome.unchanged) return done;
     return translated(
-        "unchanged {}: same content as version {}; nothing was published (to publish it anyway: --force)\n",
+        "unchanged {}: same content as release {}; nothing was published (to publish it anyway: --force)\n",
         outcome.key, outcome.version);
   });
 }
@@ -60,13 +60,13 @@ Result<> print_release(Session& session, const client::Received<contract::Publis
 Result<> print_published(Session& session, const client::Received<contract::Published>& outcome) {
   return print_release(
       session, outcome,
-      translated("published {}: version {}, revision {}\n", outcome.key, outcome.version, outcome.revision));
+      translated("published {}: release {}, revision {}\n", outcome.key, outcome.version, outcome.revision));
 }
 
 Result<> print_commit(Session& session, const client::Received<contract::Committed>& outcome) {
   print_warnings(session, outcome.published);
   return session.print(outcome.json, [&] {
-    Table table(columns({"KEY", "VERSION"}));
+    Table table(columns({"CONFIG", "RELEASE"}));
     for (const contract::Published& each : outcome.published)
       table.add(cells(each.key, each.version));
     const std::size_t count = outcome.published.size();
@@ -157,7 +157,7 @@ std::string planned_diff(const std::string& key, const std::optional<Published>&
   if (before && may_reveal(*before, content)) secret = true;
   if (masked || (secret && !output_is_terminal())) return hidden_diff(key);
   if (!before) return unified_diff("", content, translated("(nothing published)"), key);
-  const std::string label = before->gray.empty() ? translated("{} (version {})", key, before->version)
+  const std::string label = before->gray.empty() ? translated("{} (release {})", key, before->version)
                                                  : translated("{} (gray release {})", key, before->gray);
   return unified_diff(before->content, content, label, key);
 }

@@ -73,12 +73,12 @@ Result<> roll_back_config(Session& session, const RollbackOptions& options) {
     TRYV(session.check_change(client::request_of(contract::kRollBackConfig, wanted)));
     TRY(const http::ClientResponse old,
         session.call(client::request_of(contract::kReadConfig, {key, options.version})));
-    return print_planned_release(session, translated("roll back {} to version {}", options.key, version), key, old);
+    return print_planned_release(session, translated("roll back {} to release {}", options.key, version), key, old);
   }
   TRY(auto release, session.call(contract::kRollBackConfig, wanted));
   const Result<> abandoned = abandon_gray_releases(session, options, release, release.json);
   TRYV(print_release(session, release,
-                     translated("rolled back {}: version {}, revision {} (the content of version {})\n", release.key,
+                     translated("rolled back {}: release {}, revision {} (the content of release {})\n", release.key,
                                 release.version, release.revision, version)));
   return abandoned;
 }
@@ -114,7 +114,7 @@ Result<> print_rollback(Session& session, const RollbackOptions& options, client
     std::string text;
     for (const contract::Published& each : commit.published) {
       text += each.deleted.value_or(false) ? translated("deleted {}\n", each.key)
-                                           : translated("rolled back {}: version {}\n", each.key, each.version);
+                                           : translated("rolled back {}: release {}\n", each.key, each.version);
     }
     return text + done;
   };
@@ -132,8 +132,8 @@ Result<> roll_back_revision(Session& session, const RollbackOptions& options) {
     Table table(columns({"CONFIG", "IS NOW", "WOULD BE"}));
     for (const contract::HistoryEntry& each : changed.changes) {
       const Version before = each.version_before.value_or(0);
-      table.add({each.key_text, each.deleted ? translated("deleted") : translated("version {}", each.version),
-                 before == 0 ? translated("deleted") : translated("as version {}", before)});
+      table.add({each.key_text, each.deleted ? translated("deleted") : translated("release {}", each.version),
+                 before == 0 ? translated("deleted") : translated("as release {}", before)});
     }
     const std::string what = translated("revert the changes of revision {}", options.revision);
     return session.print({{"dry_run", true}, {"would", what}, {"changes", changed.json.at("changes")}},
@@ -210,11 +210,11 @@ Result<RollbackOptions> with_previous_version(Session& session, RollbackOptions 
   const auto& all = history.items;
   const auto previous = std::find_if(all.begin() + (all.empty() ? 0 : 1), all.end(),
                                      [](const ReleaseInfo& each) { return !each.deleted; });
-  if (previous == all.end()) return fail(Code::conflict, translated("{} has no earlier version", options.key));
+  if (previous == all.end()) return fail(Code::conflict, translated("{} has no earlier release", options.key));
   // Two people who react to one incident must not publish the bad version again.
   if (const ReleaseInfo& newest = all.front(); newest.rolled_back_from) {
     return fail(Code::conflict,
-                translated("{0} has already rolled {1} back to version {2}. To go to another version, add its number; "
+                translated("{0} has already rolled {1} back to release {2}. To go to another release, add its number; "
                            "to list them: config-center history {1}",
                            newest.author, options.key, *newest.rolled_back_from));
   }
@@ -228,7 +228,7 @@ Result<> roll_back(Session& session, RollbackOptions options) {
   // People mean a version here. As a revision, the number would usually delete the config, which did not exist then.
   if (parse_key(options.key) && parse_uint(options.to, "revision")) {
     return wrong_usage(
-        translated("--to does not select a version. For version {1}, run: config-center rollback {0} {1}", options.key,
+        translated("--to does not select a release. For release {1}, run: config-center rollback {0} {1}", options.key,
                    options.to));
   }
   if (options.version == 0 && options.revision == 0 && options.to.empty() && std::ranges::count(options.key, '/') > 1) {
@@ -250,11 +250,11 @@ Result<> roll_back(Session& session, RollbackOptions options) {
 void add_rollback(CLI::App& root, Session& session) {
   auto options = std::make_shared<RollbackOptions>();
   CLI::App* command =
-      add_command(root, "rollback", "Publish an earlier version again, revert one revision, or go back to a time");
-  command->add_option("key", options->key, "environment[/application[/cluster[/name]]]")->type_name("PLACE");
-  command->add_option("version", options->version, "Version to publish again; default: the previous one")
+      add_command(root, "rollback", "Publish an earlier release again, revert one revision, or go back to a time");
+  command->add_option("place", options->key, "environment[/application[/cluster[/name]]]")->type_name("PLACE");
+  command->add_option("release", options->version, "Release to publish again; default: the previous one")
       ->check(positive())
-      ->type_name("VERSION");
+      ->type_name("RELEASE");
   command
       ->add_option("--revision", options->revision,
                    "Revert all changes of this revision, such as an import, in one revision")
@@ -277,7 +277,7 @@ void add_rollback(CLI::App& root, Session& session) {
   add_dry_run(*command, session);
   add_yes(*command, session);
   command->footer(examples({
-      "config-center rollback dev/shop/default/application.yaml   to the previous version",
+      "config-center rollback dev/shop/default/application.yaml   to the previous release",
       "config-center rollback dev/shop/default/application.yaml 1 -m \"the new pool size was too large\"",
       "config-center rollback dev/shop/default/application.yaml 1 --dry-run",
       "config-center rollback --revision 42 --dry-run",

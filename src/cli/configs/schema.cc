@@ -2,6 +2,7 @@
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
+#include "base/text/text.h"
 #include "cli/address.h"
 #include "cli/commands.h"
 #include "cli/configs/content_option.h"
@@ -107,13 +108,13 @@ void add_schema(CLI::App& root, Session& session) {
     CLI::App* command = add_command(*group, name, meaning);
     command
         ->add_option("pattern", options->pattern,
-                     "Pattern of config keys; * matches any characters except /: '*/shop/*/application.yaml'")
+                     "Pattern of config addresses; * matches any characters except /: '*/shop/*/application.yaml'")
         ->required()
         ->type_name("PATTERN");
     return command;
   };
 
-  CLI::App* command = with_pattern("set", "Save a schema for all configs whose keys match a pattern");
+  CLI::App* command = with_pattern("set", "Save a schema for all configs whose addresses match a pattern");
   command->add_option("-f,--file", options->file, "The schema, as JSON; - reads standard input")
       ->required()
       ->type_name("FILE");
@@ -127,7 +128,7 @@ void add_schema(CLI::App& root, Session& session) {
 
   command = with_pattern("show", "Print the schema of a pattern, or with --effective the combined schema of a config");
   command->add_flag("--effective", options->effective,
-                    "PATTERN is a config key: print one schema that combines all matching ones");
+                    "PATTERN is a config: print one schema that combines all matching ones");
   command->footer(examples({"config-center schema show '*/shop/*/application.yaml'",
                             "config-center schema show prod/shop/default/application.yaml --effective"}));
   on_run(*command, session, [&session, options] { return get_schema(session, *options); });
@@ -146,10 +147,10 @@ void add_schema(CLI::App& root, Session& session) {
 
   command = add_command(*group, "propose", "Generate a schema from published configs and print it, without saving");
   command
-      ->add_option("keys", options->keys,
+      ->add_option("configs", options->keys,
                    "Published configs or patterns, for example one config in several environments")
       ->required()
-      ->type_name("KEY");
+      ->type_name("CONFIG");
   command->footer(examples({"config-center schema propose prod/shop/default/application.yaml",
                             "config-center schema propose '*/shop/default/application.yaml' > schema.json"}));
   on_run(*command, session, [&session, options] { return generate_schema(session, *options); });

@@ -133,7 +133,7 @@ Result<> set_values(Session& session, const SetOptions& options) {
   }
   for (const std::string& each : options.unset)
     values.push_back({each, std::nullopt});
-  if (keys.empty() || values.empty()) return wrong_usage(translated("give configs and values: KEY… NAME=VALUE…"));
+  if (keys.empty() || values.empty()) return wrong_usage(translated("give configs and values: CONFIG… KEY=VALUE…"));
 
   std::vector<Edited> edited;
   ProposedContents proposed(session, options.change_request);
@@ -180,14 +180,14 @@ void add_set(CLI::App& root, Session& session) {
       add_command(root, "set", "Change single values in one or more configs, and publish them in one revision");
   command
       ->add_option("arguments", options->arguments,
-                   "Configs or patterns, and values as NAME=VALUE; other values stay unchanged")
+                   "Configs or patterns, and values as KEY=VALUE; other values stay unchanged")
       ->required()
-      ->type_name("KEY… NAME=VALUE…");
+      ->type_name("CONFIG… KEY=VALUE…");
   command->add_option("-m,--message", options->message, "Reason, for the history")->type_name("TEXT");
   command->add_flag("--add", options->add, "Add missing properties");
   command->add_option("--unset", options->unset, "Remove this key; may be repeated")
       ->allow_extra_args(false)
-      ->type_name("NAME");
+      ->type_name("KEY");
   add_empty(*command, options->empty);
   add_emergency(*command, session);
   add_change_request(*command, options->change_request);

@@ -193,14 +193,14 @@ std::string changes_besides_text(const ShownConfig& config) {
 std::string config_text(const ShownConfig& config) {
   const std::string key = config.key.to_string();
   if (config.version != 0) {
-    return translated("{}: version {}\n", key, config.version) +
+    return translated("{}: release {}\n", key, config.version) +
            (config.masked ? hidden_diff(key) : printed_diff(config.diff.value_or("")));
   }
   std::string text;
   if (config.outdated.value_or(false)) {
     text = config.published_version == 0
                ? translated("{}: deleted after the request was opened; update the change request\n", key)
-               : translated("{}: version {} was published after the request was opened; update the change request\n",
+               : translated("{}: release {} was published after the request was opened; update the change request\n",
                             key, config.published_version);
   }
   const std::string others = changes_besides_text(config);
@@ -420,12 +420,12 @@ void add_contents(CLI::App& command, ChangeOptions& options) {
       .add_option(
           "key", options.keys,
           "Configs whose drafts to publish: environment/application/cluster/name, or a pattern: 'prod/shop/*/*'")
-      ->type_name("KEY");
+      ->type_name("CONFIG");
   command.add_option("-f,--file", options.file, "New content of a single config, instead of its draft")
       ->type_name("FILE");
   command.add_option("--delete", options.deleted, "Config to delete; may be repeated")
       ->allow_extra_args(false)
-      ->type_name("KEY");
+      ->type_name("CONFIG");
   command.add_option("--format", options.format, "With --file: format of the content")
       ->check(one_of({"properties", "yaml", "json", "toml", "xml", "text"}))
       ->type_name("FORMAT");
@@ -453,7 +453,7 @@ void add_reviews(CLI::App& group, Session& session, const std::shared_ptr<Change
   CLI::App* command = add_numbered(group, "comment", "Comment on a change request, or on a line of a config", *options);
   command->add_option("text", options->text, "Text of the comment")->required()->type_name("TEXT");
   command->add_option("--on", options->on, "Config in the change request, and a line of its new content")
-      ->type_name("KEY[:LINE]");
+      ->type_name("CONFIG[:LINE]");
   command->add_option("--reply-to", options->thread, "Number of a comment, from change show")
       ->check(positive())
       ->excludes("--on")
@@ -542,7 +542,7 @@ void add_change(CLI::App& root, Session& session) {
   add_contents(*command, *options);
   command->add_option("--without", options->without, "Remove this config from the change request; may be repeated")
       ->allow_extra_args(false)
-      ->type_name("KEY");
+      ->type_name("CONFIG");
   command->add_option("-t,--title", options->title, "Title of the change request")->type_name("TITLE");
   command->add_option("-d,--description", options->description, "Reasons, and notes for reviewers")->type_name("TEXT");
   add_reviewer_option(*command, *options);

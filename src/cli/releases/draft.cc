@@ -78,7 +78,7 @@ Result<> save(Session& session, const DraftOptions& options) {
   return session.print(draft.json, [&] {
     const std::string saved = draft.base_version == 0
                                   ? translated("saved the draft of {}: revision {}\n", options.key, draft.revision)
-                                  : translated("saved the draft of {}, based on version {}: revision {}\n", options.key,
+                                  : translated("saved the draft of {}, based on release {}: revision {}\n", options.key,
                                                draft.base_version, draft.revision);
     return saved + translated("to see the changes: config-center diff {}\n", options.key);
   });
@@ -118,7 +118,7 @@ Result<> list_drafts(Session& session, const DraftOptions& options) {
   TRY(const Where where, parse_where(options.where));
   TRY(const auto drafts, session.list(contract::kListDrafts, {.where = where}, options.page, options.read_consistency));
   return session.print_list(
-      drafts, columns({"KEY", "FORMAT", "FROM VERSION", "REVISION", "SIZE", "AUTHOR", "TIME"}),
+      drafts, columns({"CONFIG", "FORMAT", "FROM RELEASE", "REVISION", "SIZE", "AUTHOR", "TIME"}),
       [](const Draft& each) {
         return cells(each.key, to_string(each.format), each.base_version, each.revision, format_size(each.size),
                      each.author, each.time);
@@ -199,7 +199,7 @@ Result<> publish_named(Session& session, DraftOptions& options) {
 
 CLI::App* add_with_key(CLI::App& group, const std::string& name, const std::string& meaning, DraftOptions& options) {
   CLI::App* command = add_command(group, name, meaning);
-  command->add_option("key", options.key, "environment/application/cluster/name")->required()->type_name("KEY");
+  command->add_option("config", options.key, "environment/application/cluster/name")->required()->type_name("CONFIG");
   return command;
 }
 
@@ -224,17 +224,17 @@ void add_draft(CLI::App& root, Session& session) {
       ->type_name("FORMAT");
   add_if_match(*command, options->if_match, "Only if the draft still has this revision");
   command
-      ->add_option("--base-version", options->base_version,
-                   "Version on which the content is based; default: the latest")
+      ->add_option("--base-release", options->base_version,
+                   "Release on which the content is based; default: the latest")
       ->check(whole_number())
-      ->type_name("VERSION");
+      ->type_name("RELEASE");
   command->add_flag("--force", options->force, "Also replace another user's draft");
   add_empty(*command, options->empty);
   add_yes(*command, session);
   add_dry_run(*command, session);
   command->footer(examples({
       "config-center draft save dev/shop/default/application.yaml --file application.yaml",
-      "config-center draft save dev/shop/default/application.yaml --file application.yaml --base-version 3",
+      "config-center draft save dev/shop/default/application.yaml --file application.yaml --base-release 3",
   }));
   on_run(*command, session, [&session, options] { return save(session, *options); });
 
@@ -260,15 +260,15 @@ void add_draft(CLI::App& root, Session& session) {
   on_run(*command, session, [&session, options] { return list_drafts(session, *options); });
 
   command = add_command(*group, "publish", "Publish one or more drafts in one revision");
-  command->add_option("key", options->keys, "environment/application/cluster/name; or a pattern: 'dev/shop/*/*'")
+  command->add_option("config", options->keys, "environment/application/cluster/name; or a pattern: 'dev/shop/*/*'")
       ->required()
-      ->type_name("KEY");
+      ->type_name("CONFIG");
   command->add_option("-m,--message", options->message, "Reason, for the history")->type_name("TEXT");
   add_if_match(*command, options->if_match, "Only if the config still has this revision");
   command->add_option("--draft-revision", options->draft_revision, "Only if the draft still has this revision")
       ->type_name("REVISION");
   command->add_flag("--force", options->force,
-                    "Publish even if a newer version exists than the one on which the draft is based");
+                    "Publish even if a newer release exists than the one on which the draft is based");
   add_emergency(*command, session);
   add_change_request(*command, options->change_request)->excludes("--force");
   add_yes(*command, session);

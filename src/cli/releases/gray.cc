@@ -180,7 +180,7 @@ Result<> list_gray(Session& session, const GrayOptions& options) {
   return session.print(found.json.at("items"), [&]() -> std::string {
     if (found.items.empty()) return translated("no gray releases\n");
     Table table(
-        columns({"KEY", "NAME", "PERCENT", "OF", "INSTANCES", "NEXT", "STARTED", "STARTED BY", "AUTHOR", "COMMENT"}));
+        columns({"CONFIG", "NAME", "PERCENT", "OF", "INSTANCES", "NEXT", "STARTED", "STARTED BY", "AUTHOR", "COMMENT"}));
     for (const ShownGrayRelease& each : found.items) {
       table.add(cells(each.key, each.name, percent_text(each.rule.share()), audience(each.rule), each.instances,
                       next_of(each), each.started, each.started_by, each.author, each.comment));
@@ -215,7 +215,7 @@ Result<> promote_gray(Session& session, const GrayOptions& options) {
   TRY(const auto promoted, session.call(contract::kPromoteGrayRelease, end));
   note_other_configs(session, promoted.together_with);
   return print_release(session, promoted,
-                       translated("promoted {}: version {}, revision {} (the gray release {})\n", promoted.key,
+                       translated("promoted {}: release {}, revision {} (the gray release {})\n", promoted.key,
                                   promoted.version, promoted.revision, options.name));
 }
 
@@ -229,7 +229,7 @@ Result<> abandon_gray(Session& session, const GrayOptions& options) {
   TRY(const auto abandoned, session.call(contract::kAbandonGrayRelease, end));
   note_other_configs(session, abandoned.together_with);
   return session.print(abandoned.json, [&] {
-    return translated("abandoned the gray release {} of {}: all instances get the published version\n", options.name,
+    return translated("abandoned the gray release {} of {}: all instances get the published release\n", options.name,
                       options.key);
   });
 }
@@ -247,7 +247,7 @@ void add_rule_options(CLI::App& command, GrayOptions& options) {
 
 CLI::App* add_with_name(CLI::App& group, const std::string& name, const std::string& meaning, GrayOptions& options) {
   CLI::App* command = add_command(group, name, meaning);
-  command->add_option("key", options.key, "environment/application/cluster/name")->required()->type_name("KEY");
+  command->add_option("config", options.key, "environment/application/cluster/name")->required()->type_name("CONFIG");
   command->add_option("name", options.name, "Name of the gray release")->required()->type_name("NAME");
   return command;
 }
@@ -267,7 +267,7 @@ void add_gray(CLI::App& root, Session& session) {
   }));
 
   CLI::App* command = add_command(*group, "start", "Publish other content to some instances");
-  command->add_option("key", options->key, "environment/application/cluster/name")->required()->type_name("KEY");
+  command->add_option("config", options->key, "environment/application/cluster/name")->required()->type_name("CONFIG");
   command->add_option("--name", options->name, "Name of the gray release, such as canary")
       ->required()
       ->type_name("NAME");
@@ -329,7 +329,7 @@ void add_gray(CLI::App& root, Session& session) {
   }));
   on_run(*command, session, [&session, options] { return promote_gray(session, *options); });
 
-  command = add_with_name(*group, "abandon", "End the gray release: all instances get the published version", *options);
+  command = add_with_name(*group, "abandon", "End the gray release: all instances get the published release", *options);
   command->add_option("-m,--message", options->message, "Reason, for the audit log")->type_name("TEXT");
   add_if_match(*command, options->if_match, "Only if the gray release still has this revision");
   add_dry_run(*command, session);

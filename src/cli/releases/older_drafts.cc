@@ -18,8 +18,8 @@ void name_older_drafts(Session& session, const std::vector<Draft>& drafts,
   if (older.empty()) return;
   if (!session.notice.empty()) session.notice += '\n';
   session.notice += translated_plural(
-      older.size(), "you have an older draft of {}; to discard it: config-center draft discard KEY",
-      "you have older drafts of {}; to discard one: config-center draft discard KEY", list_text(older));
+      older.size(), "you have an older draft of {}; to discard it: config-center draft discard CONFIG",
+      "you have older drafts of {}; to discard one: config-center draft discard CONFIG", list_text(older));
 }
 
 }  // namespace cc::cli

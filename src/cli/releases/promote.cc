@@ -89,7 +89,7 @@ Counts add_promoted(Table& table, const std::vector<PromotedConfig>& configs, bo
   for (const PromotedConfig& config : configs) {
     const std::string name = name_in_application(config);
     const Promoted result = config.result;
-    const std::string now = config.version ? translated("version {}", *config.version) : "-";
+    const std::string now = config.version ? translated("release {}", *config.version) : "-";
     if (result == Promoted::unchanged) {
       ++counts.unchanged;
     } else if (result == Promoted::hidden) {
@@ -106,7 +106,7 @@ Counts add_promoted(Table& table, const std::vector<PromotedConfig>& configs, bo
         table.add({name, key.key, key.before.value_or("-"), key.after.value_or("-")});
       if (result != Promoted::keys) {
         table.add({name, result == Promoted::created ? translated("(new)") : translated("(other text)"), now,
-                   translated("version {} of {}", cell(config.from_version), config.from.environment)});
+                   translated("release {} of {}", cell(config.from_version), config.from.environment)});
       }
     }
   }
@@ -127,7 +127,7 @@ void warn_of_later_changes(Session& session, const PromotedConfig& config) {
   const auto warn = [&](const std::string& key, const std::optional<contract::ChangeInTarget>& change) {
     if (!change) return;
     session.add_notice(
-        translated("warning: {0} changed {1} in version {2} of {3}, after the source. To keep it: --keep {1}",
+        translated("warning: {0} changed {1} in release {2} of {3}, after the source. To keep it: --keep {1}",
                    change->author, visible(key), change->version, config.key.to_string()));
   };
   warn(config.key.name, config.changed_in_target);
@@ -299,7 +299,7 @@ void add_promote(CLI::App& root, Session& session) {
       add_command(root, "promote", "Copy configs or keys from one environment to another as drafts; publishes nothing");
   command->add_option("from", options->from, "environment/application[/cluster[/name]]")
       ->required()
-      ->type_name("KEY|PREFIX");
+      ->type_name("CONFIG|PREFIX");
   command->add_option("to", options->to, "Target environment")->required()->type_name("ENV");
   command->add_option("--config", options->configs, "Only configs with this name; may be repeated")
       ->allow_extra_args(false)
@@ -310,16 +310,16 @@ void add_promote(CLI::App& root, Session& session) {
       ->type_name("KEY...");
   command->add_option("--take", options->take, "Promote this key although it is environment-specific; may be repeated")
       ->allow_extra_args(false)
-      ->type_name("NAME");
+      ->type_name("KEY");
   command->add_option("--keep", options->keep, "Leave this key as it is in the target; may be repeated")
       ->allow_extra_args(false)
-      ->type_name("NAME");
+      ->type_name("KEY");
   command->add_option("--set", options->set, "Value of a key in the target, such as an address; may be repeated")
       ->allow_extra_args(false)
       ->type_name("KEY=VALUE");
   command->add_option("--unset", options->unset, "Promote without this key; may be repeated")
       ->allow_extra_args(false)
-      ->type_name("NAME");
+      ->type_name("KEY");
   command->add_flag("--force", options->force, "Replace drafts of other users, and your own outdated ones");
   command->add_flag("--diff", options->diff, "Also show the differences of the texts");
   CLI::Option* request = add_change_request(*command, options->change_request);

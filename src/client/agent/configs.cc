@@ -109,7 +109,7 @@ Result<> check_name_of_configs(std::string_view name) {
     return {};
   }
   for (const std::string_view part : split(name.substr(0, name.size() - 1), '/'))
-    TRYV(check_name(part, "a config key prefix"));
+    TRYV(check_name(part, "a prefix of config addresses"));
   return {};
 }
 

@@ -136,8 +136,7 @@ class ConfigSelector {
       });
       if (base != stems.end()) {
         warnings.push_back(
-            fmt::format("{} is left out, because it looks like \"{}\" for another profile; to use it, name it by its "
-                        "key",
+            fmt::format("{} is left out, because it looks like \"{}\" for another profile; to use it, give its full address",
                         key, *base));
         continue;
       }

@@ -121,7 +121,7 @@ void read_agent_settings(YamlFields& root, AgentSettings& settings) {
   root.read("servers", settings.servers);
   root.read("ca_file", settings.ca_file);
   root.read("cert_file", settings.cert_file);
-  root.read("key_file", settings.key_file);
+  root.read("cert_key_file", settings.key_file);
   root.read("token_file", settings.token_file);
   root.read("copies", settings.copies);
   root.read("ready_file", settings.ready_file);

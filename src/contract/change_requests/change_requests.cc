@@ -108,12 +108,12 @@ Record describe(Of<ListedConfig> of) {
   return record(
       of, {.name = "ProposedConfig", .description = "The proposed change of a config"},
       member<&T::key>("key", "environment/application/cluster/name"),
-      member<&T::base_version>("base_version", "The published version when the content was written; 0: none"),
+      member<&T::base_version>("base_version", "The published release when the content was written; 0: none"),
       member<&T::author>("author", "The author of the content"),
       member<&T::remove>("delete", "true: the config is deleted").if_set(), member<&T::format>("format"),
       member<&T::secret>("secret", "Whether the config becomes secret or stops being secret. Absent: unchanged"),
       member<&T::masked>("masked", "true: the content is secret, and the caller has no permission to see it").if_set(),
-      member<&T::version>("version", "The version with which it was published").if_set().schema(kFromOne),
+      member<&T::version>("version", "The release with which it was published").if_set().schema(kFromOne),
       member<&T::draft>(
           "draft_revision",
           "The revision of the draft with this content. It follows corrections, and is removed by the publish")
@@ -162,9 +162,9 @@ Record describe(Of<ShownConfig> of) {
       of,
       {.name = "ProposedConfigWithContent",
        .description = "The proposed change with its content, as far as the caller may see it; only until the change "
-                      "request is closed. A published one has `diff`, as long as the history has both versions"},
+                      "request is closed. A published one has `diff`, as long as the history has both releases"},
       base<ListedConfig>(of),
-      member<&T::published_version>("published_version", "The currently published version; 0: none"),
+      member<&T::published_version>("published_version", "The currently published release; 0: none"),
       member<&T::outdated>("outdated", "The config has been published since base_version: update the change request"),
       member<&T::published_format>("published_format"),
       member<&T::published_secret>("published_secret",

@@ -30,8 +30,8 @@ inline constexpr Operation<Nothing, EncryptionStatus> kRotateEncryption{
      .path = "/v1/encryption/rotate",
      .id = "rotateEncryption",
      .tag = "Node",
-     .summary = "Encrypt secret configs with a new key",
-     .description = "From now on, a new key is used for encryption, and only this node's security.encryption_key can "
+     .summary = "Use a new encryption key for secret configs",
+     .description = "From now on, a new encryption key is used, and only this node's security.encryption_key can "
                     "decrypt the keyring. Before this, set it on all nodes, and the previous one as "
                     "security.previous_encryption_key. Requires `operate`.",
      .accepts = kIdempotencyKey,

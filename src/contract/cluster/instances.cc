@@ -27,11 +27,11 @@ Record describe(Of<Instance> of) {
       member<&T::client>("client", "The User-Agent of the client"),
       member<&T::name>("instance", "The name of the instance in X-Config-Instance; can be empty"),
       member<&T::protocol>("protocol", "config-center, or the product whose protocol it uses, such as apollo"),
-      member<&T::version>("version", "The version of the config that the instance has"),
+      member<&T::version>("version", "The release of the config that the instance has"),
       member<&T::revision>("revision"),
       member<&T::gray>("gray",
                        "The gray release that the instance has; empty: the content published for all instances"),
-      member<&T::behind>("behind", "Whether there is a newer version"),
+      member<&T::behind>("behind", "Whether there is a newer release"),
       member<&T::seen>("seen", "The time of its latest request"),
       member<&T::node>("node", "The node that got this request").if_set(),
       member<&T::site>("site", "The site of that node; absent: the default site").if_set());
@@ -70,7 +70,7 @@ Record describe(Of<InstanceFilter> of) {
   using T = InstanceFilter;
   return checked_by<T, check_instance_filter>(record(
       of, {}, in_query<&T::key>("key", "Only instances that read this config"),
-      in_query<&T::prefix>("prefix", "Only instances that read configs whose keys begin with this"), flat<&T::page>()));
+      in_query<&T::prefix>("prefix", "Only instances that read configs whose addresses begin with this"), flat<&T::page>()));
 }
 
 }  // namespace cc::contract

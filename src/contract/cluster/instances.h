@@ -59,7 +59,7 @@ inline constexpr Operation<InstanceFilter, InstancePage> kListInstances{
     {.path = "/v1/instances",
      .id = "listInstances",
      .tag = "Configs",
-     .summary = "List the programs that read configs, and their versions",
+     .summary = "List the programs that read configs, and their releases",
      .accepts = kConsistency,
      .login = Login::unless_anonymous_read,
      .successes = {
@@ -70,7 +70,7 @@ inline constexpr Operation<InstanceCountsRequest, InstanceCounts> kCountInstance
     {.path = "/v1/instances/counts",
      .id = "countInstances",
      .tag = "Configs",
-     .summary = "Count the programs that read a config, by version",
+     .summary = "Count the programs that read a config, by release",
      .accepts = kConsistency,
      .login = Login::unless_anonymous_read,
      .successes = {{{200, "The numbers for all nodes; none if the caller may not read the config"}}}}};

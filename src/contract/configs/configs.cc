@@ -79,7 +79,7 @@ Record describe(Of<ConfigSearch> of) {
       in_query<&T::text>("q", "Only configs that contain this text; the parameter in selects where", R"("pool")"),
       in_query<&T::in>(
           "in",
-          "Where to search for q. Default: in config keys. content: in the content. keys: in the keys of the document, "
+          "Where to search for q. Default: in the addresses of configs. content: in the content. keys: in the keys of the document, "
           "nested ones with their full name (server.port). all: in all of these, and server.port=80 also as a key with "
           "its value. keys and all ignore case.",
           R"("content")")
@@ -138,7 +138,7 @@ Record describe(Of<ConfigToRead> of) {
                     "Accept-Encoding: dcz, the response can be the difference from it (RFC 9842).",
                     R"(":pZGm1Av0IEBKARczz7exkNYsZb8LzaMrV7J32a2fFG4=:")"),
                 in_header<&T::dictionary_id>(
-                    "Dictionary-ID", "The version of that content, in quotation marks. Default: the previous version",
+                    "Dictionary-ID", "The release of that content, in quotation marks. Default: the previous release",
                     R"("\"3\"")"));
 }
 

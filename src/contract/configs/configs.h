@@ -70,7 +70,7 @@ inline constexpr Operation<ConfigSearch, Page<Config>> kListConfigs{
      .summary = "List and search published configs",
      .accepts = kConsistency,
      .login = Login::unless_anonymous_read,
-     .successes = {{{200, "The configs that the caller may read, by key"}}}}};
+     .successes = {{{200, "The configs that the caller may read, by address"}}}}};
 
 struct ConfigToRead {
   ConfigKey key;
@@ -86,7 +86,7 @@ Record describe(Of<ConfigToRead>);
 inline constexpr const char* kSealedValues = "sealed";
 
 inline constexpr Success kConfigNotModified{
-    304, "The client has the latest version, or no newer one was published in time",
+    304, "The client has the latest release, or no newer one was published in time",
     "ETag X-Config-Revision X-Config-Version X-Config-Missing X-Config-Deleted"};
 
 inline constexpr Operation<ConfigToRead, Raw> kReadConfig{

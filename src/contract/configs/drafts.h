@@ -25,7 +25,7 @@ inline constexpr Operation<DraftFilter, Page<Draft>> kListDrafts{
      .tag = "Drafts",
      .summary = "List drafts",
      .accepts = kConsistency,
-     .successes = {{{200, "The drafts that the caller may read, by key"}}}}};
+     .successes = {{{200, "The drafts that the caller may read, by address"}}}}};
 
 struct DraftToRead {
   ConfigKey key;

@@ -26,7 +26,7 @@ Record describe(Of<LastChange> of) {
                           "history_too_long: the limit of work was reached. history_secret: the release before is "
                           "secret")
           .if_set(),
-      member<&T::version>("version", "For a gray release: the version on which it is based"),
+      member<&T::version>("version", "For a gray release: the release on which it is based"),
       member<&T::revision>("revision").if_set(),
       member<&T::time>("time", "For a gray release: when it was started").if_set(),
       member<&T::author>("author", "Who published it; for a gray release: who last set its content").if_set(),
@@ -34,7 +34,7 @@ Record describe(Of<LastChange> of) {
           .if_set(),
       member<&T::comment>("comment").if_set(), member<&T::change_request>("change_request").if_set(),
       member<&T::emergency>("emergency", "The reason, if it was published as an emergency").if_set(),
-      member<&T::rolled_back_from>("rolled_back_from", "For a rollback: the version whose content was published again"),
+      member<&T::rolled_back_from>("rolled_back_from", "For a rollback: the release whose content was published again"),
       member<&T::gray>("gray", "The running gray release that made the change").if_set());
 }
 
@@ -65,7 +65,7 @@ Record describe(Of<KeySource> of) {
       of, {.name = "KeySource", .description = "A key in one config"},
       member<&T::config>("config", "environment/application/cluster/name"),
       member<&T::line>("line", "The line of the value; for an alias of YAML that of its anchor").schema(kFromOne),
-      member<&T::version>("version", "For a gray release: the version on which it is based"),
+      member<&T::version>("version", "For a gray release: the release on which it is based"),
       member<&T::gray>("gray", "The gray release that has this content").if_set(),
       member<&T::value>("value", "Absent if it is secret and was not revealed"),
       member<&T::secret>("secret", "Whether the config is secret, or the value is encrypted").if_set(),
@@ -121,7 +121,7 @@ Record describe(Of<Explanation> of) {
 Record describe(Of<ConfigToBlame> of) {
   using T = ConfigToBlame;
   return record(of, {}, flat<&T::key>(key_in_path()),
-                in_query<&T::version>("version", "Default: the published version").schema(kFromOne));
+                in_query<&T::version>("version", "Default: the published release").schema(kFromOne));
 }
 
 Record describe(Of<BlamedLines> of) {

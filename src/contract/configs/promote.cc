@@ -110,7 +110,7 @@ Record describe(Of<DraftInTarget> of) {
 Record describe(Of<PromotedConfig> of) {
   using T = PromotedConfig;
   return record(
-      of, {.name = "PromotedConfig"}, member<&T::key>("key", "The key of the config in the target"),
+      of, {.name = "PromotedConfig"}, member<&T::key>("key", "The address of the config in the target"),
       member<&T::from>("from"),
       member<&T::result>(
           "result",
@@ -118,7 +118,7 @@ Record describe(Of<PromotedConfig> of) {
           "text without keys. hidden: a secret config that is not promoted, because the caller lacks the permission "
           "`reveal`. target_only: the source has no such config; it is not changed."),
       member<&T::secret>("secret"), member<&T::from_version>("from_version").schema(kFromOne),
-      member<&T::version>("version", "The published version in the target; absent: none").schema(kFromOne),
+      member<&T::version>("version", "The published release in the target; absent: none").schema(kFromOne),
       member<&T::keys>(
           "keys",
           "The keys whose values differ from those published in the target; values of secret configs are masked"),

@@ -186,7 +186,7 @@ Record describe(Of<Deleted> of) {
                  .example = R"({"key": "prod/order-service/default/application.yaml", "revision": 43, "version": 3})"},
                 member<&T::key>("key"),
                 member<&T::revision>("revision", "The revision of the deletion, which watchers get"),
-                member<&T::version>("version", "The version of the last release before the deletion"),
+                member<&T::version>("version", "The number of the last release before the deletion"),
                 emergency_member<&T::emergency>());
 }
 

@@ -7,7 +7,7 @@ Record describe(Of<ConfigSummary> of) {
   return record(
       of,
       {.name = "ConfigSummary",
-       .description = "The change of a config: left is before it, right after it, and name is the whole key. "
+       .description = "The change of a config: left is before it, right after it, and name is the whole address. "
                       "Long values are cut; secret and encrypted ones are masked."},
       base<ComparedConfig>(of),
       member<&T::more_keys>("more_keys", "The number of changed keys that are not listed").if_set(),
@@ -17,7 +17,7 @@ Record describe(Of<ConfigSummary> of) {
 
 Record describe(Of<InstancesWithChange> of) {
   using T = InstancesWithChange;
-  return record(of, {}, member<&T::have>("have", "Those with exactly this version, or with this gray release"),
+  return record(of, {}, member<&T::have>("have", "Those with exactly this release, or with this gray release"),
                 member<&T::total>("total"), member<&T::incomplete>("incomplete", "A node has not answered").if_set());
 }
 

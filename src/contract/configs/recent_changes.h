@@ -11,7 +11,7 @@
 
 namespace cc::contract {
 
-// Left is before the change, right after it. The name is the whole key.
+// Left is before the change, right after it. The name is the whole address.
 struct ConfigSummary : ComparedConfig {
   std::uint64_t more_keys = 0;
   bool changed_since = false;

@@ -23,7 +23,7 @@ auto revision_in_path() {
 
 template <auto pointer>
 auto diff_in_query() {
-  return in_query<pointer>("diff", "Two of: a version, draft, published; in the form A..B", R"("2..draft")")
+  return in_query<pointer>("diff", "Two of: a release, draft, published; in the form A..B", R"("2..draft")")
       .schema(R"({"pattern": "^.+\\.\\..+$"})");
 }
 
@@ -48,7 +48,7 @@ std::vector<ReleaseWarning> warnings_of(const ReleaseInfo& release) {
 Record describe(Of<ReleaseInfo> of) {
   using T = ReleaseInfo;
   return record(
-      of, {}, member<&T::key_text>("key", "The config key: environment/application/cluster/name"),
+      of, {}, member<&T::key_text>("key", "The address of the config: environment/application/cluster/name"),
       member<&T::version>(
           "version",
           "The number of the release within its config: 1, 2, 3; for a deletion: that of the last release before it"),
@@ -57,7 +57,7 @@ Record describe(Of<ReleaseInfo> of) {
       member<&T::secret>("secret"), member<&T::size>("size", "The size of the content in bytes"), md5_member<&T::md5>(),
       sha256_member<&T::sha256>(), member<&T::author>("author", "The user who published it"),
       member<&T::comment>("comment", "The comment of the author"), member<&T::time>("time", "The time of the commit"),
-      member<&T::rolled_back_from>("rolled_back_from", "For a rollback: the version whose content was published again"),
+      member<&T::rolled_back_from>("rolled_back_from", "For a rollback: the release whose content was published again"),
       member<&T::draft_author>("draft_author", "The author of the draft, if another user published it.").if_set(),
       member<&T::warnings>("warnings", "The warnings when it was published; absent if there were none")
           .if_set()
@@ -73,7 +73,7 @@ Record describe(Of<HistoryEntry> of) {
   return record(of, {.name = "Release", .description = "An entry of the history: a release without its content"},
                 base<ReleaseInfo>(of),
                 member<&HistoryEntry::version_before>(
-                    "version_before", "In the changes of a revision: the previously published version; 0: none"));
+                    "version_before", "In the changes of a revision: the previously published release; 0: none"));
 }
 
 Record describe(Of<ReleaseWithContent> of) {
@@ -93,8 +93,8 @@ Record describe(Of<ComparedLine> of) {
 Record describe(Of<ComparedLines> of) {
   using T = ComparedLines;
   return record(of, {.name = "Diff", .description = "The differences, line by line"},
-                member<&T::from>("from", "A version, draft or published"),
-                member<&T::to>("to", "A version, draft or published"), member<&T::equal>("equal"),
+                member<&T::from>("from", "A release, draft or published"),
+                member<&T::to>("to", "A release, draft or published"), member<&T::equal>("equal"),
                 member<&T::lines>("lines"));
 }
 
@@ -117,7 +117,7 @@ Record describe(Of<DiffQuery> of) {
 Record describe(Of<ConfigRollback> of) {
   using T = ConfigRollback;
   return record(of, {}, flat<&T::key>(key_in_path()),
-                in_query<&T::version>("rollback", "The version whose content is published again", "2")
+                in_query<&T::version>("rollback", "The release whose content is published again", "2")
                     .required()
                     .schema(kFromOne),
                 comment_in_query<&T::comment>(), flat<&T::precondition>());

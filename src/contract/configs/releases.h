@@ -154,8 +154,7 @@ inline constexpr Operation<RevisionWait, NewestRevision> kWatchRevisions{
      .summary = "Wait for the next commit of any kind",
      .accepts = kConsistency,
      .successes = {{{200,
-                     "The latest revision of this node, as soon as it is newer than after, also for changes of drafts, "
-                     "users and keys. After the time: the value of after"}}},
+                     "The latest revision of this node, as soon as it is newer than after, also for changes of drafts, users and access keys. After the time: the value of after"}}},
      .never = {403}}};
 
 inline constexpr Operation<OfRevision, RevisionChanges> kReadRevision{
@@ -164,7 +163,7 @@ inline constexpr Operation<OfRevision, RevisionChanges> kReadRevision{
      .tag = "Releases",
      .summary = "List the configs changed by a commit",
      .accepts = kConsistency,
-     .successes = {{{200, "The changed configs, with their previous versions"}}},
+     .successes = {{{200, "The changed configs, with their previous releases"}}},
      .further_errors = {404}}};
 
 inline constexpr Operation<RevisionToRollBack, Committed> kRollBackRevision{

@@ -17,7 +17,7 @@ Record describe(Of<RollbackTarget> of) {
       in_query<&T::revision>("revision", "Revert the changes of this revision; with place only those there", "42"),
       in_query<&T::to>("to", "Make the place as it was after this revision, or at this time",
                        R"("2026-01-02T03:04:05Z")"),
-      in_query<&T::version>("version", "If the place is a config: go back to this version", "2"),
+      in_query<&T::version>("version", "If the place is a config: go back to this release", "2"),
       in_query<&T::force>("force", "With revision: also configs that have changed since", "false"));
 }
 

@@ -54,14 +54,14 @@ Record describe(Of<Imported> of) {
          "format": "yaml"}], "deleted": [], "left_out": [], "as_text": [], "compared": true})"},
       member<&T::revision>("revision", "The revision of the commit; the latest one if nothing changed"),
       member<&T::published>("published"),
-      member<&T::deleted>("deleted", "Keys of the deleted configs, which .config-center.json marks as removed"),
+      member<&T::deleted>("deleted", "The deleted configs, which .config-center.json marks as removed"),
       member<&T::left_out>("left_out", "Skipped files of operating systems, such as .DS_Store"),
-      member<&T::as_text>("as_text", "Keys of configs that contain JSON with comments, and were published as text"),
+      member<&T::as_text>("as_text", "The configs that contain JSON with comments, and were published as text"),
       member<&T::compared>("compared",
                            "Whether the revisions in the zip were compared: it was exported from the same place in the "
                            "same cluster of nodes"),
       member<&T::kept>("kept",
-                       "With migration: keys of the configs that were skipped, because they have changed only here"),
+                       "With migration: the configs that were skipped, because they have changed only here"),
       member<&T::refusal>("refused",
                           "Only of a dry run: why the import would be refused, such as a missing permission, approvals "
                           "or a freeze time. A change request may be possible"),

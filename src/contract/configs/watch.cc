@@ -7,11 +7,11 @@ namespace {
 
 // A table cannot say that an item has one of two forms.
 constexpr std::string_view kWatchItems = R"({"maxItems": 10000, "items": {"oneOf": [
-  {"type": "object", "required": ["key"], "properties": {"key": {"type": "string", "description": "A config key"},
+  {"type": "object", "required": ["key"], "properties": {"key": {"type": "string", "description": "The address of a config"},
     "revision": {"type": "integer", "minimum": 0,
       "description": "The revision that the client has; absent or 0: none"}}},
   {"type": "object", "required": ["prefix"], "properties": {
-    "prefix": {"type": "string", "description": "The beginning of the keys: prod/shop/"},
+    "prefix": {"type": "string", "description": "The beginning of the addresses: prod/shop/"},
     "revision": {"type": "integer", "minimum": 0,
       "description": "The revision that the client has; absent or 0: none"}}}]}})";
 
@@ -33,7 +33,7 @@ Record describe(Of<WatchRequest> of) {
   return record(
       of,
       {.name = "WatchRequest",
-       .description = "The configs to watch. A prefix includes all keys that begin with it.",
+       .description = "The configs to watch. A prefix includes all configs whose addresses begin with it.",
        .example = R"({"wait": "30s", "items": [
                    {"key": "prod/order-service/default/application.yaml", "revision": 41},
                    {"prefix": "prod/shop/", "revision": 0}]})"},

@@ -185,7 +185,7 @@ Record describe(Of<GrayRelease> of) {
                 member<&T::format>("format"), member<&T::secret>("secret"), member<&T::size>("size"),
                 member<&T::md5>("md5", "Empty for a secret config without permission to see it"),
                 member<&T::sha256>("sha256"),
-                member<&T::base_version>("base_version", "The published version when this content was set"),
+                member<&T::base_version>("base_version", "The published release when this content was set"),
                 member<&T::author>("author", "The author of the content"), member<&T::comment>("comment"),
                 member<&T::started>("started"),
                 member<&T::started_by>("started_by", "The user or access key that started it").if_set(),
@@ -252,7 +252,7 @@ ShownGrayRelease shown_gray_release(const GrayRelease& release, std::uint64_t in
 Record describe(Of<GrayFilter> of) {
   return checked_by<GrayFilter, check_gray_filter>(
       record(of, {}, in_query<&GrayFilter::key>("key", "Only gray releases of this config"),
-             in_query<&GrayFilter::prefix>("prefix", "Only gray releases of configs whose keys begin with this")));
+             in_query<&GrayFilter::prefix>("prefix", "Only gray releases of configs whose addresses begin with this")));
 }
 
 Record describe(Of<GrayList> of) {

@@ -121,7 +121,7 @@ inline constexpr Operation<GrayFilter, GrayList> kListGrayReleases{
      .tag = "Releases",
      .summary = "List gray releases: content for some instances first",
      .description =
-         "Sorted by key, then in the order in which they are matched: first gray releases with labels or addresses, "
+         "Sorted by config, then in the order in which they are matched: first gray releases with labels or addresses, "
          "then those for all instances, each by start time. An instance gets the first one that matches.",
      .accepts = kConsistency,
      .login = Login::unless_anonymous_read,

@@ -55,7 +55,7 @@ Record describe(Of<AuditRecord> of) {
       member<&T::actor>("actor", "A user, key:<id>, system, or anonymous"),
       member<&T::address>("address", "The address of the client"), member<&T::request_id>("request_id"),
       member<&T::action>("action").as(with_schema<std::string, audit_action_schema>()),
-      member<&T::target>("target", "A config key, a user, an application, and others"),
+      member<&T::target>("target", "A config, a user, an application, and others"),
       member<&T::outcome>("outcome", "done, or the error code"),
       member<&T::message>("message", "The error message, and the workload that has acted as the access key").if_set(),
       member<&T::comment>("comment",

@@ -43,7 +43,7 @@ Record describe(Of<CallerSummary> of) {
                    "environment": "prod", "application": "order-service", "department": ""}]})"},
                 member<&T::name>("name", "The user, or key:<id> for an access key"),
                 member<&T::kind>("kind").schema(R"({"enum": ["user", "access_key"]})"),
-                member<&T::expires>("expires_at", "When the token or key expires; absent: never").if_set(),
+                member<&T::expires>("expires_at", "When the token or access key expires; absent: never").if_set(),
                 member<&T::grants>("grants"),
                 member<&T::workload>("workload", "The pod or job whose token stands for the access key").if_set());
 }

@@ -16,7 +16,7 @@ Record describe(Of<SchemaInfo> of) {
   using T = SchemaInfo;
   return record(of, {.name = "SchemaInfo", .example = R"({"pattern": "*/shop/*/application.yaml", "revision": 42,
                    "author": "zhang", "time": "2026-01-02T03:04:05.678Z", "size": 812})"},
-                member<&T::pattern>("pattern", "The pattern of config keys"),
+                member<&T::pattern>("pattern", "The pattern of config addresses"),
                 member<&T::revision>("revision").schema(kFromOne), member<&T::author>("author"),
                 member<&T::time>("time"), member<&T::size>("size", "The size in bytes"));
 }
@@ -31,7 +31,7 @@ Record describe(Of<SchemaToRead> of) {
   using T = SchemaToRead;
   return record(of, {}, flat<&T::pattern>(key_in_path()),
                 in_query<&T::effective>("effective",
-                                        "true: the path is the key of a config, and the response is one schema that "
+                                        "true: the path is the address of a config, and the response is one schema that "
                                         "combines all schemas whose patterns match it; {} if there is none",
                                         "true"),
                 in_header<&T::if_none_match>(
@@ -92,7 +92,7 @@ Record describe(Of<SamplesOfSchema> of) {
       record(of, {.name = "SamplesOfSchema", .example = R"({"configs": ["*/order-service/default/application.yaml"]})"},
              member<&SamplesOfSchema::configs>(
                  "configs",
-                 "Keys of published configs, or patterns of keys, for example the same config in several environments")
+                 "Published configs, or patterns of addresses, for example the same config in several environments")
                  .schema(R"({"minItems": 1})")));
 }
 

@@ -94,7 +94,7 @@ inline constexpr Operation<SchemaToRead, Raw> kReadSchema{
      .tag = "Configs",
      .summary = "Read the schema of a pattern, or the combined schema of a config",
      .description =
-         "A pattern is a config key in which * matches any characters except '/': */shop/*/application.yaml.",
+         "A pattern is the address of a config in which * matches any characters except '/': */shop/*/application.yaml.",
      .accepts = kConsistency,
      .login = Login::unless_anonymous_read,
      .successes = {{{200, "The schema as it was saved", "ETag", {}, kSchemaContent},
@@ -106,8 +106,8 @@ inline constexpr Operation<SchemaToPut, SavedSchema> kPutSchema{
      .path = kSchemaPath,
      .id = "putSchema",
      .tag = "Configs",
-     .summary = "Save a JSON Schema for all configs whose keys match a pattern",
-     .description = "A config must satisfy all schemas whose patterns match its key, with every way of publishing. "
+     .summary = "Save a JSON Schema for all configs whose addresses match a pattern",
+     .description = "A config must satisfy all schemas whose patterns match its address, with every way of publishing. "
                     "Published configs are not changed; the response lists those that violate the schema. Requires "
                     "`manage_applications` for everything that the pattern covers.",
      .accepts = kIdempotencyKey,

@@ -50,7 +50,7 @@ std::uint64_t number_of(const AuditRecord& each) {
 }
 
 std::string name_of(const state::FeedRelease& each) {
-  return fmt::format("release {} ({} version {}{})", each.id, each.release->key_text, each.release->version,
+  return fmt::format("row {} ({} release {}{})", each.id, each.release->key_text, each.release->version,
                      each.release->deleted ? ", deleted" : "");
 }
 std::string name_of(const AuditRecord& each) {

@@ -8,7 +8,7 @@
 
 namespace cc::archive {
 
-// Each difference as text: "release 17 (prod/shop/default/a.yaml version 3): sha256 is …, in the archive …". Data that
+// Each difference as text: "row 17 (prod/shop/default/a.yaml release 3): sha256 is …, in the archive …". Data that
 // only the archive has is no difference, because nodes delete old data.
 std::vector<std::string> differences(const std::vector<state::FeedRelease>& here,
                                      const std::vector<state::FeedRelease>& archived);

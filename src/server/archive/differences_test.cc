@@ -29,8 +29,8 @@ TEST(Differences, IgnoreWhatOnlyTheArchiveHas) {
 
 TEST(Differences, NameMissingAndRepeatedReleases) {
   EXPECT_THAT(differences(Releases{numbered(1), numbered(2)}, Releases{numbered(2), numbered(2)}),
-              ElementsAre("release 1 (dev/shop/default/a.yaml version 1) is not in the archive",
-                          "release 2 (dev/shop/default/a.yaml version 2) is in the archive more than once"));
+              ElementsAre("row 1 (dev/shop/default/a.yaml release 1) is not in the archive",
+                          "row 2 (dev/shop/default/a.yaml release 2) is in the archive more than once"));
 }
 
 TEST(Differences, NameEachColumnThatDiffers) {
@@ -40,7 +40,7 @@ TEST(Differences, NameEachColumnThatDiffers) {
   });
   EXPECT_THAT(
       differences(Releases{here}, Releases{numbered(1)}),
-      ElementsAre(R"(release 1 (dev/shop/default/a.yaml version 1): rolled_back_from is "3", in the archive ""; )"
+      ElementsAre(R"(row 1 (dev/shop/default/a.yaml release 1): rolled_back_from is "3", in the archive ""; )"
                   R"(emergency is "down", in the archive "")"));
 }
 

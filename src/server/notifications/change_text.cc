@@ -126,9 +126,9 @@ std::string version_text(const Change& change, Language language) {
   if (change.version == 0 || change.record.action == AuditAction::config_delete) return {};
   if (change.rolled_back_from) {
     return chinese ? fmt::format("，到版本 {}（新版本 {}）", *change.rolled_back_from, change.version)
-                   : fmt::format(" to version {}, as version {}", *change.rolled_back_from, change.version);
+                   : fmt::format(" to release {}, as release {}", *change.rolled_back_from, change.version);
   }
-  return chinese ? fmt::format("，版本 {}", change.version) : fmt::format(", version {}", change.version);
+  return chinese ? fmt::format("，版本 {}", change.version) : fmt::format(", release {}", change.version);
 }
 
 // Some actions have several wordings. Null if it has none.

@@ -19,7 +19,7 @@ constexpr std::string_view kAll = "all", kEmergency = "emergency";
 
 constexpr auto kGroups = std::to_array<EventGroup>({
     {"publish",
-     "every new version: configs published, imported, rolled back, promoted from a gray release, or restored", true},
+     "every new release: configs published, imported, rolled back, promoted from a gray release, or restored", true},
     {"delete", "configs deleted", true},
     {"rollback", "configs rolled back", true},
     {"gray-release", "gray releases started, changed, waiting, promoted, abandoned", true},

@@ -84,7 +84,7 @@ TEST(Keyring, DecryptsOldContentAfterARotation) {
 // A restore without a comparison has lost a key, and a later rotation has created another one.
 TEST(Keyring, GivesKeysOfSeparateRotationsDifferentIds) {
   const Keyring backup = Keyring::create(), lost = backup.with_new_key(), later = backup.with_new_key();
-  EXPECT_THAT(later.open(kConfig, lost.seal(kConfig, "x")).error().message, HasSubstr("its key is missing"));
+  EXPECT_THAT(later.open(kConfig, lost.seal(kConfig, "x")).error().message, HasSubstr("its encryption key is missing"));
   const Keyring both = later.with_keys_of(lost);
   EXPECT_EQ(both.size(), 3u);
   EXPECT_EQ(both.open(kConfig, lost.seal(kConfig, "x"))->content, "x");

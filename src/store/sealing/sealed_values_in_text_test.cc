@@ -55,10 +55,10 @@ TEST(SealedValues, AreRejectedByPositionAndNeverByValue) {
   for (const std::string_view value : {std::string_view("correct-horse"), kHard, std::string_view("two\nlines")}) {
     EXPECT_EQ(refused(Format::yaml, "url: db://shop:" + sealed(value) + "@db\n"), "");
     const std::string as_key = "{\"" + sealed(value) + "\": 1, \"" + sealed(value) + "\": 2}";
-    EXPECT_THAT(refused(Format::json, as_key), testing::StartsWith("a sealed value must be a text"));
+    EXPECT_THAT(refused(Format::json, as_key), testing::StartsWith("an encrypted value must be a text"));
     EXPECT_THAT(refused(Format::yaml, "key: |\n  " + sealed(value) + "\n"), testing::HasSubstr("behind its key"));
     EXPECT_THAT(refused(Format::text, "a\n" + sealed(value).substr(0, 60)),
-                testing::StartsWith("line 2: a sealed value is incomplete"));
+                testing::StartsWith("line 2: an encrypted value is incomplete"));
     EXPECT_THAT(refused(Format::xml, "<a><![CDATA[" + sealed(value) + "]]></a>"), testing::HasSubstr("CDATA"));
   }
   std::string many;
@@ -73,7 +73,7 @@ TEST(SealedValues, AreBoundToAnApplicationAndEnvironment) {
                                  ConfigKey{.environment = "dev", .application = "billing"}}) {
     EXPECT_EQ(open_values(kKeys, other, Format::yaml, content), content);
     EXPECT_THAT(check_values(kKeys, other, Format::yaml, content).error().message,
-                testing::StartsWith("line 2: the sealed value is not valid in " + other.environment));
+                testing::StartsWith("line 2: the encrypted value is not valid in " + other.environment));
   }
   EXPECT_TRUE(has_sealed_values(content));
   EXPECT_FALSE(has_sealed_values("# write SEALED(…) here, or SEALED(abc)\n"));

@@ -98,9 +98,9 @@ export const texts = defineTexts("audit", {
 // Members of `before` and `after`. Others are shown by their own names.
 export const fieldTexts = defineTexts("audit.fields", {
   en: {
-    version: "Version",
+    version: "Release",
     revision: "Revision",
-    base_version: "Based on version",
+    base_version: "Based on release",
     format: "Format",
     size: "Size",
     comment: "Comment",

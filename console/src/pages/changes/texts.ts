@@ -52,7 +52,7 @@ export const texts = defineTexts("change-requests", {
     more: "More actions",
     ask_again: "Request another review",
     edit_advice: "Saving removes the approvals, because the contents change.",
-    joined: "version {{version}} was published in the meantime and is merged with your text here: check the result",
+    joined: "release {{version}} was published in the meantime and is merged with your text here: check the result",
     description: "Description",
     title_field: "Title",
 
@@ -64,7 +64,7 @@ export const texts = defineTexts("change-requests", {
     stops_being_secret: "The config stops being secret. All readers will see its content.",
     outdated: "outdated",
     masked: "This config is secret. You have no permission to see its text.",
-    live: "Version {{version}}",
+    live: "Release {{version}}",
     nothing: "Nothing published",
     proposed: "Proposed",
     not_kept: "The contents of withdrawn requests are not kept.",

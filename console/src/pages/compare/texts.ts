@@ -41,7 +41,7 @@ export const texts = defineTexts("compare", {
     hide_same: "Hide",
     failed_side: "The configs of {{place}} could not be loaded. Nothing was compared.",
     all_configs: "All configs of {{place}}",
-    version: "version {{version}}",
+    version: "release {{version}}",
     draft: "draft",
     draft_by: "Draft by {{author}}",
     not_there: "missing",
@@ -58,7 +58,7 @@ export const texts = defineTexts("compare", {
     conflict_gone:
       "The draft was published or discarded in the meantime. Nothing was replaced. Copy again what you still need.",
     outdated:
-      "{{author}} has published version {{version}} since this draft was created. You can merge both on the page of the config.",
+      "{{author}} has published release {{version}} since this draft was created. You can merge both on the page of the config.",
     taken: "Saved as draft in {{env}}. It is not live yet.",
     promote: "Promote to {{env}}",
     undo: "Undo",

@@ -10,7 +10,7 @@ export const texts = defineTexts("instances", {
     all_newest: "all up to date",
     outdated: "{{number}} outdated",
     only: "Only outdated",
-    none_outdated: "All instances have the latest version",
+    none_outdated: "All instances have the latest release",
     show_all: "Show all",
   },
   zh: {

@@ -65,7 +65,7 @@ spec:
             {{- end }}
             {{- if .needsCertificate }}
             - {name: CONFIG_CENTER_CERT_FILE, value: /tls/tls.crt}
-            - {name: CONFIG_CENTER_KEY_FILE, value: /tls/tls.key}
+            - {name: CONFIG_CENTER_CERT_KEY_FILE, value: /tls/tls.key}
             {{- end }}
           volumeMounts:
             - {name: secrets, mountPath: /secrets}

@@ -145,7 +145,7 @@ Result<> print_outcome(Session& session, ImportOutcome outcome, const ImportOpti
   return session.print(outcome.json, [&] {
     std::array<std::size_t, 2> counts{};  // changed, unchanged
     const bool foreign = !options.source.kind.empty();
-    Table table(foreign ? columns({"SOURCE", "KEY", "FORMAT", "CHANGE"}) : columns({"CHANGE", "VERSION", "KEY"}));
+    Table table(foreign ? columns({"SOURCE", "CONFIG", "FORMAT", "CHANGE"}) : columns({"CHANGE", "RELEASE", "CONFIG"}));
     for (const contract::ImportedConfig& each : outcome.published) {
       ++counts.at(each.unchanged ? 1 : 0);
       if (foreign) {

@@ -86,7 +86,7 @@ Result<> save_drafts(Session& session, const ImportOptions& options, const Tree&
   TRY(const std::vector<DraftToSave> drafts, drafts_to_save(session, options, tree));
   boost::json::array saved;
   std::vector<NotedDraft> noted;
-  Table table(sources.empty() ? columns({"DRAFT", "KEY"}) : columns({"SOURCE", "KEY", "FORMAT", "DRAFT"}));
+  Table table(sources.empty() ? columns({"DRAFT", "CONFIG"}) : columns({"SOURCE", "CONFIG", "FORMAT", "DRAFT"}));
   Progress progress(translated("saving drafts"), drafts.size());
   for (const DraftToSave& draft : drafts) {
     const std::string name = draft.key.to_string();

@@ -113,7 +113,7 @@ Result<ThirdPartyConfigs> configs_to_import(const ThirdPartySource& source) {
   }
   if (count == 0) return out;
   return fail(Code::invalid_argument,
-              translated("nothing was imported: {} of {} configs have no valid key. Rename them in the source, or "
+              translated("nothing was imported: {} of {} configs have no valid address. Rename them in the source, or "
                          "exclude them with --exclude",
                          count, found.configs.size()) +
                   faults);

@@ -76,7 +76,7 @@ Result<> create_backup(Session& session, const BackupOptions& options) {
     output["key_file"] = key.string();
     if (!session.notice.empty()) session.notice += '\n';
     session.notice += translated(
-        "warning: the decryption key of this backup is only in {} on this machine: keep a copy of that file elsewhere",
+        "warning: the encryption key of this backup is only in {} on this machine: keep a copy of that file elsewhere",
         key.string());
   }
   return session.print(output, [&] { return backed_up_text(*made, !options.unsealed); });
@@ -309,13 +309,13 @@ void add_backup(CLI::App& root, Session& session) {
   add_node_options(*command, options->node);
   add_setting(*command, options->node, "--archive", "backup.archive",
               "History in the archive: referenced or included; default: from the settings", "HOW");
-  command->add_flag("--unsealed", options->unsealed,
-                    "Do not encrypt the backup with security.encryption_key: the .tar.zst can be read without a key");
+  command->add_flag("--unencrypted", options->unsealed,
+                    "Do not encrypt the backup with security.encryption_key: the .tar.zst can be read by anyone");
   command->footer(examples({
       "config-center backup create /backups --config /etc/config-center/config.yaml",
       "config-center backup create --data-dir ./data",
       "config-center backup create --config /etc/config-center/config.yaml --archive included",
-      "config-center backup create today.tar.zst --data-dir ./data --unsealed",
+      "config-center backup create today.tar.zst --data-dir ./data --unencrypted",
   }));
   on_run(*command, session, [&session, options] { return create_backup(session, *options); });
 

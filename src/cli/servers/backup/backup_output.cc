@@ -68,7 +68,7 @@ std::string text_of(const state::ChangesSince& since) {
                  translated_plural(since.others.size(), "{} other change", "{} other changes", since.others.size()));
   Table table(columns({"WHAT", "CHANGED", "BY", "AT"}));
   for (const auto& config : since.configs) {
-    table.add({config.key, config.deleted ? translated("deleted") : translated("now version {}", config.version),
+    table.add({config.key, config.deleted ? translated("deleted") : translated("now release {}", config.version),
                config.author, format_time(config.time)});
   }
   for (const auto& other : since.others)
@@ -86,7 +86,7 @@ std::string unknown_access_warning() {
   return translated(
       "warning: the changes since the backup are unknown. Access keys that were revoked since then become valid again. "
       "Deleted and disabled users, removed roles, old passwords and deleted subscriptions come back. Newer encryption "
-      "keys are lost: values from `secret encrypt` and secret releases in the archive that use them cannot be read.\n");
+      "keys are lost: encrypted values and secret releases in the archive that use them cannot be read.\n");
 }
 
 backup::Progress StateProgress::teller() {

@@ -132,7 +132,7 @@ std::string effect_on_access(const node::Settings& settings, const node::Restore
     text += unknown_access_warning();
     if (!known.numbers)
       text +=
-          translated("If this backup was restored before, revisions and versions of that time can be used again.\n");
+          translated("If this backup was restored before, revisions and releases of that time can be used again.\n");
     return text + translated(
                       "If any node still has its data, run `config-center backup compare -o json` "
                       "there, and restore all nodes with --since.\n");

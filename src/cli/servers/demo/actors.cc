@@ -52,7 +52,7 @@ Result<> follow_changes(WatchingInstance& instance, const Report& report) {
     if (config.status != 200) continue;  // the next watch tells of its deletion
     const std::string_view gray = config.header("X-Config-Gray");
     std::string now = gray.empty()
-                          ? translated("{} has version {} of {}", instance.name, config.header("X-Config-Version"), key)
+                          ? translated("{} has release {} of {}", instance.name, config.header("X-Config-Version"), key)
                           : translated("{} has the gray release {} of {}", instance.name, gray, key);
     if (now != before) report(now);
     before = std::move(now);

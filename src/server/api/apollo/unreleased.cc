@@ -180,7 +180,7 @@ Task<Result<>> roll_back_release(service::Context& context, const service::Call&
   const ConfigKey key = ConfigKey::of(parts_of(change.after.key_text));
   const auto refuse = [&](std::string_view why) {
     return fail(Code::invalid_argument,
-                fmt::format("release {} {}: choose a config and a version with config-center rollback", revision, why));
+                fmt::format("release {} {}: choose a config and a release with config-center rollback", revision, why));
   };
   if (changes.size() > 1) co_return refuse("was published together with other configs");
   if (key.environment != environment || change.after.deleted) co_return refuse("is no release of this environment");

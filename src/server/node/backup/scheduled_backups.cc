@@ -223,7 +223,7 @@ void ScheduledBackups::run(const std::stop_token& stop) {
   if (!storage)
     return kBackupLog.error("scheduled backups are disabled: cannot open the storage", {{"reason", storage.error()}});
   if (const Path key = key_kept_here_alone(settings_); !key.empty()) {
-    kBackupLog.warn("backups are sealed with a key that exists only on this machine: store a copy of it elsewhere",
+    kBackupLog.warn("the encryption key of the backups exists only on this machine: store a copy of it elsewhere",
                     {{"key_file", key.string()}});
   }
   Wall since = clock_.wall();  // without backups the first one is made at the next scheduled time, not at each start

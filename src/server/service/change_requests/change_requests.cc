@@ -213,7 +213,7 @@ contract::ShownConfig show_config(const Call& call, const sealing::Keyring* keyr
   std::string content = open_text(keyring, name, config.content).value_or("");
   std::string before = is_there ? masked_for(*call.caller, published)->content : "";
   shown.diff = unified_diff(before, content,
-                            is_there ? fmt::format("{} (version {})", name, published->version) : "(nothing published)",
+                            is_there ? fmt::format("{} (release {})", name, published->version) : "(nothing published)",
                             config.remove ? "(deleted)" : name);
   shown.content = std::move(content);
   shown.published_content = std::move(before);
@@ -281,8 +281,8 @@ void put_published_changes(const Call& call, const HistorySource& source, const 
     }
     config.diff = unified_diff(
         before->content, after->content,
-        config.base_version == 0 ? "(nothing published)" : fmt::format("{} (version {})", name, config.base_version),
-        config.remove ? "(deleted)" : fmt::format("{} (version {})", name, config.version));
+        config.base_version == 0 ? "(nothing published)" : fmt::format("{} (release {})", name, config.base_version),
+        config.remove ? "(deleted)" : fmt::format("{} (release {})", name, config.version));
   }
   shown.summary = summarizer.result(kMaxSummarizedKeys);
 }

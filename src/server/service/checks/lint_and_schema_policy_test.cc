@@ -44,8 +44,8 @@ TEST(ContentPolicy, SchemasApplyToOldVersionsAndEndAtTheDeadline) {
   state::Schema any;
   any.content = R"({"required": ["port"]})";
   const ContentPolicy rules{.key = ConfigKey::parse("prod/shop/default/a.yaml").value(), .schemas = {&any}};
-  EXPECT_TRUE(check_schemas(rules, Format::text, "port: 1\n", "version 1"));
-  EXPECT_FALSE(check_schemas(rules, Format::text, "host: a\n", "version 1"));
+  EXPECT_TRUE(check_schemas(rules, Format::text, "port: 1\n", "release 1"));
+  EXPECT_FALSE(check_schemas(rules, Format::text, "host: a\n", "release 1"));
   ManualClock clock;
   const auto late = warnings_in(rules, Format::yaml, "port: 1\n", Deadline(clock, clock.now()));
   ASSERT_FALSE(late);

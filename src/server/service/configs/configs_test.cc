@@ -387,7 +387,7 @@ TEST(Publish, ReplacesContentWithBlankContentOnlyWithForce) {
   for (const char* blank : {"", "\n", " \r\n\t"}) {
     const auto refused = publish(node, node.admin(), blank);
     EXPECT_EQ(code_of(refused), Code::invalid_argument);
-    EXPECT_THAT(refused.error().message, HasSubstr("would replace version 1 of dev/shop/default/application.yaml"));
+    EXPECT_THAT(refused.error().message, HasSubstr("would replace release 1 of dev/shop/default/application.yaml"));
   }
   EXPECT_TRUE(
       node.run(service::publish(node.context(), node.admin(), {.key = kKey, .content = "", .may_be_empty = true})));

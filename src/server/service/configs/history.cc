@@ -66,7 +66,7 @@ void mask(Sides& sides, bool before, bool after, bool same) {
 Result<Side> Side::parse(std::string_view text) {
   if (text == "draft") return Side{.kind = Kind::draft};
   if (text == "published") return Side{.kind = Kind::published};
-  const auto version = parse_uint(text, "a version");
+  const auto version = parse_uint(text, "a release");
   if (!version || *version == 0) {
     return fail(errors::InvalidDiffSide{.text = text});
   }

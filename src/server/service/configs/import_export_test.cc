@@ -195,7 +195,7 @@ TEST_F(Transfer, ReportsConflictsIfConfigsChangedSinceTheExport) {
   EXPECT_EQ(refused.error().code, Code::conflict);
   EXPECT_THAT(refused.error().message,
               AllOf(HasSubstr("4 of 5 files were changed since they were exported"),
-                    HasSubstr("default/a.txt: anna published version 2 at "), HasSubstr("(hotfix)")));
+                    HasSubstr("default/a.txt: anna published release 2 at "), HasSubstr("(hotfix)")));
   EXPECT_THAT(refused.error().details, AllOf(HasSubstr("default/b.txt"), HasSubstr("default/c.txt"),
                                              HasSubstr("anna deleted it"), HasSubstr("default/new.txt")));
   EXPECT_EQ(content_of("dev/shop/default/d.txt"), "d1");

@@ -283,7 +283,7 @@ void PromotionPlanner::compare_with_target(const ReleasePtr& target, const Plann
   if (!request_.with_diff || planned.secret || !config.missing.empty()) return;
   config.diff = unified_diff(
       target ? std::string_view(target->content) : "", planned.content,
-      target ? fmt::format("{} (version {})", target->key_text, target->version) : std::string("(nothing published)"),
+      target ? fmt::format("{} (release {})", target->key_text, target->version) : std::string("(nothing published)"),
       planned.key.to_string());
 }
 

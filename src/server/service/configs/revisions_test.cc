@@ -68,7 +68,7 @@ TEST_F(Revisions, AreNotRolledBackIfAConfigHasChangedSince) {
   const auto refused = roll_back(imported);
   ASSERT_FALSE(refused);
   EXPECT_EQ(refused.error().code, Code::conflict);
-  EXPECT_THAT(refused.error().message, HasSubstr("admin published version 2"));
+  EXPECT_THAT(refused.error().message, HasSubstr("admin published release 2"));
   EXPECT_EQ(content("a"), "1");
 
   ASSERT_TRUE(roll_back(imported, true));

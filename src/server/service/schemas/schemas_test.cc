@@ -135,7 +135,7 @@ TEST_F(Schemas, KeepPublishedConfigsButCheckRollbacks) {
   EXPECT_EQ(node.view().find(kKey.to_string())->content, "port: ninety\n");
   const auto back = node.run(roll_back(node.context(), node.admin(), kKey, 1, "", {}));
   EXPECT_THAT(back.error().message,
-              HasSubstr("version 1 of application.yaml: line 1, column 7: port must be an integer"));
+              HasSubstr("release 1 of application.yaml: line 1, column 7: port must be an integer"));
 }
 
 TEST_F(Schemas, SaveNothingInADryRun) {

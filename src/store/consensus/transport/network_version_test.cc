@@ -82,7 +82,7 @@ TEST_F(VersionTest, DisconnectsOldNodesWhenTheGroupUsesNewerCommands) {
   ASSERT_TRUE(connected(*one, *two));
   one->info.versions.used = 6;
   (*one)->set_info(one->info);
-  EXPECT_THAT(two->refusal().second.message, HasSubstr("install the release"));
+  EXPECT_THAT(two->refusal().second.message, HasSubstr("install the version"));
 }
 
 }  // namespace

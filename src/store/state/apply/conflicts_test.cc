@@ -43,7 +43,7 @@ TEST_F(Conflicts, RejectADraftBasedOnAnOlderRelease) {
   done(commands.publish(kKey, "a: 1\n"));
   done(save("wang", "a: 2\n"));
   done(hotfix());
-  EXPECT_THAT(refusal(publish_draft("a: 2\n")), AllOf(HasSubstr("from version 1"), HasSubstr("li published version 2"),
+  EXPECT_THAT(refusal(publish_draft("a: 2\n")), AllOf(HasSubstr("from release 1"), HasSubstr("li published release 2"),
                                                       HasSubstr("ticket 7"), HasSubstr("\"base_version\":1")));
   EXPECT_EQ(release(kKey)->content, "a: hotfix\n");
   EXPECT_TRUE(queries.draft(key(kKey)));

@@ -93,7 +93,7 @@ void read_release(CompressedContents& contents, const Rows& rows, std::string_vi
   // SQLite detects only damage to its own structure.
   if (!release.deleted && sha256_hex(release.content) != release.sha256) {
     throw SQLite::Exception(
-        fmt::format("the content of {} version {} is not what was published", release.key_text, release.version),
+        fmt::format("the content of {} release {} is not what was published", release.key_text, release.version),
         SQLITE_CORRUPT);
   }
 }

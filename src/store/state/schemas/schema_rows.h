@@ -12,7 +12,7 @@ namespace cc::state {
 class Database;
 
 struct Schema {
-  std::string pattern;  // pattern of config keys: documents/keys/config_name_pattern.h
+  std::string pattern;  // pattern of config addresses: documents/keys/config_name_pattern.h
   std::string content, author;
   Revision revision = 0;
   Wall time{};

@@ -52,7 +52,7 @@ export const texts = defineTexts("access.users", {
     did: "Audit log of {{user}}",
     delete: "Delete",
     delete_question:
-      "{{user}} is logged out immediately and loses all roles. Pipeline keys that the user created are revoked. The history and the audit log keep the name. To keep the user for later, disable it instead.",
+      "{{user}} is logged out immediately and loses all roles. Access keys for pipelines that the user created are revoked. The history and the audit log keep the name. To keep the user for later, disable it instead.",
     deleted: "{{user}} was deleted",
 
     // a new one
@@ -116,7 +116,7 @@ export const texts = defineTexts("access.users", {
     did: "{{user}} 的审计日志",
     delete: "删除",
     delete_question:
-      "{{user}} 会立即退出登录，并失去所有角色，其创建的流水线密钥会被吊销。发布历史和审计日志会保留其名称。如果以后还需要，请改为停用。",
+      "{{user}} 会立即退出登录，并失去所有角色，其创建的流水线访问密钥会被吊销。发布历史和审计日志会保留其名称。如果以后还需要，请改为停用。",
     deleted: "已删除 {{user}}",
 
     name: "用户名",

@@ -73,7 +73,7 @@ export function MatrixCell({ app, row, environment, before, mayCreate, marks, t 
       >
         <span className={classes.heard}>{t("open", { name: row.name, environment })}, </span>
         <span className={classes.version}>
-          {config ? t("v", { version: config.version }) : t("new_draft")}
+          {config ? t("release", { version: config.version }) : t("new_draft")}
           {marks?.grays.length ? (
             <Mark
               icon={IconPercentage}

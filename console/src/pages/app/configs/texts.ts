@@ -16,7 +16,7 @@ export const texts = defineTexts("matrix", {
     select_all: "Select all",
     secret: "secret",
 
-    v: "v{{version}}",
+    release: "release {{version}}",
     new_draft: "not published",
     missing: "missing",
     create_in: "Missing in {{environment}}: create {{name}}",
@@ -62,7 +62,7 @@ export const texts = defineTexts("matrix", {
     select_all: "全选",
     secret: "机密",
 
-    v: "v{{version}}",
+    release: "版本 {{version}}",
     new_draft: "未发布",
     missing: "不存在",
     create_in: "{{environment}} 环境中不存在：创建 {{name}}",

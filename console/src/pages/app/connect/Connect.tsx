@@ -72,7 +72,7 @@ export default function Connect({ app }: { app: string }) {
       show({
         id: made.environment,
         title: t("once", { environment: made.environment }),
-        value: `export CONFIG_CENTER_KEY='${made.key}'`,
+        value: `export CONFIG_CENTER_TOKEN='${made.key}'`,
       }),
   });
   const isShown = secrets.some(({ id }) => id === environment);

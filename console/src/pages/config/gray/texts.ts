@@ -8,10 +8,10 @@ export const texts = defineTexts("gray", {
     start: "Start a gray release",
     change: "Change",
     promote: "Promote to all",
-    promote_question: "All instances get this text, as the next version in {{env}}.",
+    promote_question: "All instances get this text, as the next release in {{env}}.",
     abandon: "Abandon",
     abandon_question: "Its instances get the published text again.",
-    promoted: "Version {{version}} is live for all instances",
+    promoted: "Release {{version}} is live for all instances",
     hold: "Pause",
     resume: "Continue",
     differences: "Show the difference",
@@ -66,7 +66,7 @@ export const texts = defineTexts("gray", {
 
     save: "Save",
     cancel: "Cancel",
-    published_version: "Version {{version}}",
+    published_version: "Release {{version}}",
     nothing: "Nothing published",
   },
   zh: {

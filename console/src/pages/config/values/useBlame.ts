@@ -11,7 +11,7 @@ import type { Origin } from "../open";
 const day = (time: string) => new Date(time).toLocaleDateString("sv"); // 2026-01-02
 
 function labelOf(change: Change, isPhone: boolean) {
-  if (change.unknown || !change.time) return `≤ v${change.version}`;
+  if (change.unknown || !change.time) return `≤ ${change.version}`;
   return isPhone ? (writerOf(change) ?? "") : `${day(change.time)} ${writerOf(change)}`;
 }
 

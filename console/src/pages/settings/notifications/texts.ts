@@ -37,7 +37,7 @@ export const texts = defineTexts("notifications", {
     "spring-refresh": "Spring application: refresh",
     "spring-bus-refresh": "Spring Cloud Bus: refresh",
 
-    publish: "Every new version",
+    publish: "Every new release",
     delete: "Delete",
     rollback: "Roll back",
     "gray-release": "Gray releases",

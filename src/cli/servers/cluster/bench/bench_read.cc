@@ -51,8 +51,8 @@ Result<> bench_read(Session& session, const BenchReadOptions& options) {
 void add_bench_read(CLI::App& bench, Session& session) {
   auto options = std::make_shared<BenchReadOptions>();
   CLI::App* command = add_command(bench, "read", "Read one config repeatedly");
-  CLI::Option* key = command->add_option("key", options->key, "Read this config instead of a temporary one");
-  key->type_name("KEY");
+  CLI::Option* key = command->add_option("config", options->key, "Read this config instead of a temporary one");
+  key->type_name("CONFIG");
   command
       ->add_option("--url", options->url, "GET this URL from any HTTP server instead, for comparison; sends no token")
       ->type_name("URL")
