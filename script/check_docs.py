@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 """Checks the documentation: every name in the pages for developers exists, every folder of src/ has a README, the table of
 layers is that of cmake/Layers.cmake, every relative link leads to a file and to a heading in it, docs/zh/X has the
-code and as many headings, items and rows as docs/X, Chinese sentences have full-width punctuation, and the navigation
-of the site (docs/site) has every page."""
+code and as many headings, items and rows as docs/X, Chinese sentences have full-width punctuation, the navigation
+of the site (docs/site) has every page, and no page, message or help has a retired word."""
 
 import collections
 import functools
@@ -28,6 +28,15 @@ FOR_DEVELOPERS = {
 CODE = (".h", ".cc", ".rs", ".proto", ".sql", ".cmake", ".py", ".sh", ".ts", ".tsx", ".po", ".toml")
 FILE_NAME = re.compile(rf"[\w.*/-]*({'|'.join(map(re.escape, CODE))}|\.md|\.json|\.toml|\.txt)")
 STRING_OR_COMMENT = re.compile(r'("(?:[^"\\\n]|\\.)*")|//.*')
+# Retired words, and what replaces them: the table Words in docs/ARCHITECTURE.md.
+RETIRED = {
+    r"[Cc]onfig keys?\b|配置键": "config, or its address",
+    r"\bCONFIG_CENTER_KEY\b": "CONFIG_CENTER_TOKEN, or CONFIG_CENTER_CONFIG",
+    # Not the names of /v1: /v1/seal, "sealed", X-Config-Values: sealed.
+    r'(?<![/"\w])(?<!Values: )([Uu]n)?[Ss]eal(s|ed|ing)?\b': "encrypt, decrypt, encrypted",
+    r"(published|based on|back to) versions?\b|versions? of (a|the) config\b|version \S+,? +revision": "release",
+    r"\bapplication application\b(?!\.)": "the shared application",
+}
 
 
 @functools.cache
@@ -186,6 +195,20 @@ def differences_of_translation(page, translation):
             yield f"it has {counts[1]} {what}, {page.name} has {counts[0]}"
 
 
+def texts_for_users():
+    """Each file with its text: pages, errors, the console's texts, and the catalog, which has all help of the command line."""
+    folders = [top / name for top in (DOCS, CHINESE) for name in ("users", "operators", "reference", "runbooks")]
+    pages = [*ROOT.glob("README*.md"), *(page for folder in folders for page in folder.glob("*.md"))]
+    for file in [*pages, *SRC.rglob("errors.toml"), *ROOT.glob("console/src/**/*[tT]exts.ts"), *ROOT.glob("po/*.po")]:
+        yield file, file.read_text().replace('"\n"', "")  # the catalog wraps long texts
+
+
+def retired_words(text):
+    for pattern, instead in RETIRED.items():
+        for found in re.finditer(pattern, text):
+            yield f'it says "{found[0]}"; write: {instead}'
+
+
 def main():
     pages = [page for page in ROOT.rglob("*.md") if not {"build", "node_modules"} & {*page.relative_to(ROOT).parts}]
     complaints = [f"{page.relative_to(ROOT)}: {what}" for page in FOR_DEVELOPERS for what in names_that_are_gone(page)]
@@ -199,6 +222,8 @@ def main():
         if page.is_relative_to(CHINESE) or page.name.endswith(".zh-CN.md")
         for what in half_width_punctuation(page)
     ]
+    for file, text in texts_for_users():
+        complaints += [f"{file.relative_to(ROOT)}: {what}" for what in retired_words(text)]
     for translation in CHINESE.rglob("*.md"):
         page = DOCS / translation.relative_to(CHINESE)
         complaints += [
