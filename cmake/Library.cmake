@@ -32,10 +32,7 @@ function(cc_check_layer folder)
   endforeach()
 endfunction()
 
-# Headers that nearly every file includes, or that take long to compile.
-set(CC_PRECOMPILED <boost/asio/awaitable.hpp> <boost/asio/co_spawn.hpp> <boost/asio/ip/tcp.hpp> <boost/asio/steady_timer.hpp>
-  <boost/asio/use_awaitable.hpp> <boost/json.hpp> <fmt/format.h> <chrono> <expected> <functional> <map> <memory>
-  <optional> <span> <string> <string_view> <unordered_map> <variant> <vector>)
+set(CC_PRECOMPILED ${CMAKE_CURRENT_LIST_DIR}/precompiled.h)
 
 # A program of GoogleTest. Its own files are not optimized, unless it is OPTIMIZED because its speed matters.
 function(cc_test_program target folder)

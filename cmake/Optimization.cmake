@@ -60,7 +60,7 @@ set(CC_UNOPTIMIZED "")
 if(CMAKE_BUILD_TYPE STREQUAL "RelWithDebInfo")
   # Clang would refuse a header that was precompiled with -O2, because of the macro __OPTIMIZE__. Ninja and
   # script/bootstrap keep that header current.
-  set(CC_UNOPTIMIZED -O0 -g0 -Xclang=-fno-validate-pch)
+  set(CC_UNOPTIMIZED -O0 -Xclang=-fno-validate-pch)
 endif()
 
 # cc_group_by_optimization(<variable> <name>): as cc_together(), with the files of each level in groups of their own.

@@ -6,7 +6,7 @@
 #
 # CMake's UNITY_BUILD does the same with absolute paths, which would become part of the program, and prevent ccache from
 # using the results of another clone.
-set(CC_TOGETHER 64 CACHE STRING "How many files of a folder are compiled at once")
+set(CC_TOGETHER 80 CACHE STRING "How many files of a folder are compiled at once")
 
 function(cc_together variable name)
   if(CC_TOGETHER LESS 2 OR NOT ${variable})

@@ -110,7 +110,7 @@ def main(arguments):
     os.chdir(ROOT)
     if arguments == ["--all"]:
         folder = "build/lint-together"
-        compiled = configure(folder, "-DCC_TOGETHER=64")
+        compiled = configure(folder, "-DCC_TOGETHER=80")
         # Not the generated sources, and not the group of config-center-agent, which repeats files of other groups.
         files = sorted(file for file in compiled if re.match(rf"src/|{folder}/src/.*/together/", file))
         what = f"all files, in {len(files)} groups"

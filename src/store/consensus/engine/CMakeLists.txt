@@ -11,7 +11,8 @@ function(cc_raft_library target features)
   file(GLOB sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/src/*.rs)
   add_custom_command(OUTPUT ${library}
     COMMAND ${CMAKE_COMMAND} -D CARGO=${CC_CARGO} -D SOURCE=${CMAKE_CURRENT_SOURCE_DIR} -D FOLDER=${CC_CARGO_FOLDER}
-      -D LIBRARY=${library} -D FEATURES=${features} -P ${CMAKE_CURRENT_SOURCE_DIR}/build.cmake
+      -D LIBRARY=${library} -D PROFILE=$<IF:$<BOOL:${CC_OPTIMIZE_ALL}>,release,quick> -D FEATURES=${features}
+      -P ${CMAKE_CURRENT_SOURCE_DIR}/build.cmake
     DEPENDS build.cmake Cargo.toml ${sources}
     COMMENT "Building raft-rs with cargo (1 to 2 minutes the first time)" VERBATIM)
   add_custom_target(${target}_build DEPENDS ${library})  # not part of `all`: built when something links it
