@@ -54,8 +54,8 @@ jobs:
           (cd packages && sha256sum --check --strict SHA256SUMS)
           docker build --target server --tag "$REGISTRY/config-center:$version" - <packages/config-center-images-"$version"-amd64.tgz
           docker build --target agent --tag "$REGISTRY/config-center-agent:$version" - <packages/config-center-images-"$version"-amd64.tgz
-          docker run --rm "$REGISTRY/config-center:$version" version
-          docker run --rm "$REGISTRY/config-center-agent:$version" version
+          docker run --rm "$REGISTRY/config-center:$version" --version
+          docker run --rm "$REGISTRY/config-center-agent:$version" --version
           yq --inplace '.image.registry = strenv(REGISTRY)' packaging/helm/config-center/values.yaml
           helm package packaging/helm/config-center --version "$version" --app-version "$version" --destination chart
 
