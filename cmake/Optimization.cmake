@@ -41,7 +41,7 @@ set(CC_WARM_FILES
   documents/diff/* documents/keys/* documents/lint/* documents/schema/*
   contract/operation contract/record contract/type
   server/node/admission server/node/io_thread server/node/state_machine
-  cli/servers/latencies cli/servers/load* cli/servers/reply_reader)
+  cli/servers/cluster/bench/latencies cli/servers/cluster/bench/load* cli/servers/cluster/bench/reply_reader)
 
 foreach(level HOT WARM)
   set(CC_${level}_SOURCES "")
