@@ -11,7 +11,7 @@ namespace cc::grpc {
 namespace {
 
 constexpr std::string_view kPreface = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";
-constexpr std::uint32_t kMaxOfFrame = 16u << 10;    // default limit of HTTP/2
+constexpr std::uint32_t kMaxFrameSize = 16u << 10;  // default limit of HTTP/2
 constexpr std::uint32_t kMaxOfHeaders = 16u << 10;  // names and values
 constexpr std::size_t kMaxOfBlock = 32u << 10;      // the same, compressed
 constexpr unsigned kMaxContinuations = 16, kMaxSettings = 32;
@@ -94,7 +94,7 @@ std::size_t Http2::receive(std::string_view bytes) {
   while (!over() && bytes.size() - used >= FrameHeader::kSize) {
     const std::string_view rest = bytes.substr(used);
     const FrameHeader header = parse_frame_header(rest);
-    if (header.length > kMaxOfFrame) {
+    if (header.length > kMaxFrameSize) {
       fail(ErrorCode::frame_size_error, "a frame is too large");
       break;
     }
@@ -312,7 +312,7 @@ void Http2::on_settings(const FrameHeader& header, std::string_view payload) {
 
 void Http2::on_setting(Setting setting, std::uint32_t value) {
   if (setting == Setting::enable_push && value > 1) fail(ErrorCode::protocol_error, "ENABLE_PUSH is 0 or 1");
-  if (setting == Setting::max_frame_size && (value < kMaxOfFrame || value >= 1u << 24u))
+  if (setting == Setting::max_frame_size && (value < kMaxFrameSize || value >= 1u << 24u))
     fail(ErrorCode::protocol_error, "MAX_FRAME_SIZE is out of range");
   if (setting != Setting::initial_window_size) return;
   if (value > kLargestWindow) return fail(ErrorCode::flow_control_error, "INITIAL_WINDOW_SIZE is too large");
@@ -395,7 +395,7 @@ void Http2::reset(Stream& stream, ErrorCode code) {
 }
 
 void Http2::append_headers(std::string& out, std::uint32_t id, std::uint8_t flags, std::string_view block) {
-  const bool first = !std::exchange(announced_of_no_table_, true);
+  const bool first = !std::exchange(table_size_sent_, true);
   append_frame_header(out, {.length = static_cast<std::uint32_t>(block.size() + (first ? 1 : 0)),
                             .type = FrameType::headers,
                             .flags = static_cast<std::uint8_t>(flags | kEndHeaders),
@@ -444,7 +444,7 @@ bool Http2::has_unsent() const {
 bool Http2::send_some(Stream& stream, std::string& out) {
   if (stream.closed_) return false;
   if (const std::size_t unsent = stream.unsent(); unsent > 0) {
-    const std::int64_t allowed = std::min<std::int64_t>({window_, stream.window_, kMaxOfFrame});
+    const std::int64_t allowed = std::min<std::int64_t>({window_, stream.window_, kMaxFrameSize});
     if (allowed <= 0) return false;
     const auto size = static_cast<std::uint32_t>(std::min<std::size_t>(unsent, static_cast<std::size_t>(allowed)));
     append_frame_header(out, {.length = size, .type = FrameType::data, .stream = stream.id_});

@@ -152,7 +152,7 @@ class Http2 {
   std::int32_t credit_ = kMaxCredit;
   std::uint8_t resets_ = 0, turn_ = 0;
   State state_ = State::preface;
-  bool going_away_ = false, removes_ = false, announced_of_no_table_ = false, knows_settings_ = false;
+  bool going_away_ = false, removes_ = false, table_size_sent_ = false, knows_settings_ = false;
 };
 
 }  // namespace cc::grpc

@@ -36,7 +36,7 @@ http::Response back_with(std::string_view error) {
   return redirect(fmt::format("/console/?login={}", error));
 }
 
-std::string_view error_of(Code code) {
+std::string_view login_result_of(Code code) {
   switch (code) {
     case Code::permission_denied:
     case Code::invalid_argument:
@@ -52,7 +52,7 @@ std::string_view error_of(Code code) {
 
 http::Response refuse(service::Context& context, const service::Call& call, const Error& why) {
   service::record_refused_sso(context, call, why);
-  return back_with(error_of(why.code));
+  return back_with(login_result_of(why.code));
 }
 
 std::string cookie_of(std::string_view state) {
