@@ -104,7 +104,7 @@ def base_of_changes(root, named):
     if named:
         return git(root, "rev-parse", "--quiet", "--verify", f"{named}^{{commit}}", check=False)
     base = git(root, "merge-base", "HEAD", "origin/main", check=False)
-    if base and changed_files(root, base):
+    if base and git(root, "diff", "--name-only", base):
         return base
     # A new clone of main does not know which commits were pushed together.
     before = int(git(root, "log", "-1", "--format=%ct")) - RECENT
@@ -268,6 +268,8 @@ def parse(words, suites):
             refuse(f'"{word}" is no suite. script/test --help lists them; arguments for ctest can follow --short')
         else:
             arguments.append(word)
+    if {"-E", "--exclude-regex"} & {*arguments}:
+        refuse("-E would add the tests of other suites: choose tests with -R")
     if arguments and selection in ("changed", "all", "release"):
         refuse(f'--{selection} takes no "{arguments[0]}": give it to one suite')
     if selection == "release" and options.keys() & {"--allow-skips", "--preset"}:
@@ -292,6 +294,9 @@ def main(words):
     elif selection == "release":
         if changed := changed_files(ROOT, "HEAD"):
             refuse(f"{changed[0]} is not committed. A release is a commit: commit or stash your changes")
+        # Otherwise the cases that need root would be left out, and their suites recorded as passed.
+        if any(each.root for each in suites.values()) and not succeeds("unshare", "--mount", "--net", "true"):
+            refuse("--release needs root, with the right to mount and to create networks")
         os.environ.pop("CONFIG_CENTER_ALLOW_SKIPS", None)
         os.environ.pop("CONFIG_CENTER_BINARY", None)
         results = Results(ROOT)

@@ -16,9 +16,9 @@ jobs:
       fail-fast: false
       matrix:
         suite:
-          [sanitized-integration, faults, services, console, operations, fuzz, frameworks, originals, stack, bit-flips,
-           drill, containers, image-from-source, kubernetes, deploy, deploy-13, fresh,
-           under-load, tsan, soak, simulation, tidy, bench]
+          [sanitized-integration, faults, services, console, operations, chart, fuzz, frameworks, originals, stack,
+           bit-flips, drill, containers, image-from-source, kubernetes, pod-tokens, deploy, deploy-13, fresh, under-load,
+           tsan, soak, simulation, tidy, bench]
     uses: ./.github/workflows/debian.yml
     with:
       release: ${{ matrix.suite == 'fresh' && 13 || 12 }} # packages are built on Debian 12, for hosts of both releases

@@ -17,7 +17,8 @@ class ShiftedClock:
 
     def __init__(self, file, seconds=0):
         assert os.path.exists(LIBRARY), f"{LIBRARY} is missing: build the target shifted_clock"
-        self.environment = {"LD_PRELOAD": LIBRARY, "SHIFTED_CLOCK": str(file)}
+        folder, name = os.path.split(LIBRARY)  # LD_PRELOAD cannot hold a path with a space
+        self.environment = {"LD_LIBRARY_PATH": folder, "LD_PRELOAD": name, "SHIFTED_CLOCK": str(file)}
         self._file = file
         file.touch()
         self.set(seconds)

@@ -146,7 +146,7 @@ def test_node_js(tmp_path, node, admin, environment):
 def dotnet(tmp_path):
     if shutil.which("dotnet"):
         return "dotnet"
-    installed("micromamba")
+    assert shutil.which("micromamba"), "install the SDK of .NET, or micromamba, with which this test gets it"
     run(
         "micromamba",
         "create",

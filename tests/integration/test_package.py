@@ -118,10 +118,11 @@ def test_builds_are_reproducible(outputs, architecture):
 def test_program_contains_no_path_of_the_build_folder(unpacked):
     # A path would make the program differ between folders. Its build ID also depends on the symbols, which are not
     # packaged.
-    assert str(ROOT).encode() not in (unpacked / "libexec/config-center").read_bytes()
-    assert str(ROOT).encode() not in AGENT.read_bytes()
-    if pathlib.Path(BINARY).parent.name == "release":  # see cmake/Paths.cmake
-        assert f"{ROOT}/".encode() not in pathlib.Path(BINARY).read_bytes()
+    absolute = re.compile(rb"(?<![\w.-])" + re.escape(bytes(ROOT)) + b"/")  # in a clone at /src, not "../src/"
+    assert not absolute.search((unpacked / "libexec/config-center").read_bytes())
+    assert not absolute.search(AGENT.read_bytes())
+    if pathlib.Path(BINARY).parent.name in ("release", "package"):  # see cmake/Paths.cmake
+        assert not absolute.search(pathlib.Path(BINARY).read_bytes())
 
 
 def test_small_program_is_beside_the_packages(outputs, architecture):
