@@ -66,7 +66,7 @@ each_example = pytest.mark.parametrize("example", VALUES)
 
 def helm(*arguments, values=None):
     program = shutil.which("helm") or max(FOLDER.glob("kubernetes-helm-*/bin/helm"), default=None)
-    assert program, "Helm is not installed: install micromamba, and run script/bootstrap"
+    assert program, "Helm is not installed: install micromamba, and run script/bootstrap helm"
     command = [program, *arguments, "--namespace=space", "--kube-version=1.34.0", "--values=-"]
     return subprocess.run(command, input=json.dumps(values or {}), capture_output=True, text=True)
 
@@ -150,7 +150,7 @@ def test_the_job_that_checks_the_settings_accepts_them(example, tmp_path):
 def test_the_program_has_the_commands_and_options_of_the_jobs(tmp_path):
     jobs = [pod["spec"]["containers"][0] for pod in pods(rendered("defaults"))]
     for arguments in (job["args"] for job in jobs if "args" in job):
-        path = arguments[: 3 if arguments[0] == "deploy" else 2]
+        path = arguments[: 3 if arguments[0] in ("deploy", "node") else 2]
         usage = program(*path, "--help", home=tmp_path).stdout
         assert f"Usage: config-center {' '.join(path)} " in usage
         assert {each.partition("=")[0] for each in arguments if each.startswith("--")} <= {

@@ -261,7 +261,7 @@ def test_secrets_are_not_in_files_logs_databases_or_network_traffic(play, home):
         for content in ("replaced", "published"):
             use("publish", "dev/shop/default/password.txt", "--secret", "--file", "-", input=secrets[content])
         use("draft", "save", "dev/shop/default/password.txt", "--file", "-", input=secrets["drafted"])
-        value = use("seal", "dev/shop", input=secrets["sealed"]).strip()
+        value = use("secret", "encrypt", "dev/shop", input=secrets["sealed"]).strip()
         use("publish", KEY, "--file", "-", input=f"password: {value}\n")
         use("user", "add", "ann", "--password-stdin", input=secrets["password"] + "\n")
         secrets["access key"] = json.loads(use("key", "create", "shop", "-o", "json"))["key"]

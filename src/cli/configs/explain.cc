@@ -226,7 +226,7 @@ void add_explain(CLI::App& root, Session& session) {
       "config-center explain dev/shop server.port --profiles dev,eu --instance shop-3",
       "config-center explain dev/shop server.port --namespace application",
       "config-center explain dev/shop/default/application.yaml   who last changed each line",
-      "config-center explain dev/shop/default/application.yaml --version 1",
+      "config-center explain dev/shop/default/application.yaml --release 1",
   }));
   on_run(*command, session, [&session, options] { return explain(session, *options); });
 }

@@ -17,7 +17,7 @@ struct SearchOptions {
   ReadConsistency read_consistency;
 };
 
-// KEY:LINE: TEXT for each line, as in grep; only KEY if the text is in the key.
+// CONFIG:LINE: TEXT for each line, as in grep; only CONFIG if the text is in the address.
 std::string search_text(const std::vector<contract::Config>& configs) {
   std::string out;
   for (const contract::Config& config : configs) {

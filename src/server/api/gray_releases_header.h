@@ -7,7 +7,7 @@
 namespace cc::api {
 
 inline constexpr std::string_view kGrayReleasesHeader = "X-Config-Gray-Releases";
-// Its value: "KEY?gray=NAME, …", as many as proxies accept.
+// Its value: "CONFIG?gray=NAME, …", as many as proxies accept.
 std::string gray_releases_text(const service::Change& change);
 // Adds the header, unless there are none.
 void name_gray_releases(http::Response& response, const service::Change& change);

@@ -121,7 +121,7 @@ TEST(SealedValues, WithSeveralLinesDoNotChangeOtherLines) {
 
 TEST(SealedValues, AreNotReplacedWithPlainTextByMistake) {
   const std::string before = "users:\n- " + sealed("correct-horse") + "\n- ann\npassword: " + sealed("battery") + "\n";
-  EXPECT_THAT(again(Format::yaml, before, "password: staple\n"), testing::StartsWith("\"password\" was sealed"));
+  EXPECT_THAT(again(Format::yaml, before, "password: staple\n"), testing::StartsWith("\"password\" was encrypted"));
   EXPECT_EQ(again(Format::yaml, before, "password: staple\n", PlaintextPolicy::taken), "password: staple\n");
   const std::string other = "password: " + sealed("staple") + "\n";
   EXPECT_EQ(again(Format::yaml, before, other), other);

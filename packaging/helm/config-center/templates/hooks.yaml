@@ -1,7 +1,7 @@
 {{- $name := include "config-center.name" . }}
 # Refuses wrong settings before a node gets them.
 {{ include "config-center.job" (dict "root" . "name" "settings" "events" "pre-install,pre-upgrade" "weight" 0 "retries" 0
-  "args" (list "config" "show") "settings" (include "config-center.settings" .)) }}
+  "args" (list "node" "settings" "show") "settings" (include "config-center.settings" .)) }}
 
 {{- $keys := list }}
 {{- range $key, $source := include "config-center.secrets" . | fromYaml }}
