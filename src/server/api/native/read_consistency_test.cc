@@ -177,9 +177,13 @@ TEST_F(ReadConsistencyTest, MarksResponsesThatMayBeStale) {
     EXPECT_EQ(api.get("/v1/configs/dev/shop/default/none").header("X-Config-Stale"), stale);
     EXPECT_EQ(api.post("/v1/watch", R"({"items":[{"prefix":"dev/"}]})").header("X-Config-Stale"), stale);
     EXPECT_EQ(api.get(kRead, {{"Accept", "text/event-stream"}}).header("X-Config-Stale"), stale);
+    EXPECT_EQ(json_of(api.get("/v1/cluster")).at("stale").as_bool(), !stale.empty());
   };
   check("");
   api.node.group().without_leader = true;
+  check("true");
+  // A lease can end while the log still reports a leader.
+  api.node.group().pretend = [](consensus::Status& status) { status.stale = false; };
   check("true");
 }
 

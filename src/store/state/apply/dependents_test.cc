@@ -121,6 +121,8 @@ TEST_F(Dependents, DelegatedKeyNeedsEachPermissionOfItsCreator) {
     EXPECT_TRUE(key().paused) << role;
     done(commands.grant("sun", role));
   }
+  done(commands.grant("sun", "secrets", "", true));
+  EXPECT_THAT(dependents_after(commands.grant("sun", "keys", "", true)), IsEmpty()) << "it is paused already";
   log::Command deletion = commands.make();
   deletion.mutable_delete_user()->set_name("sun");
   done(deletion);
