@@ -123,7 +123,7 @@ def packages_in(folder):
         (tree / "usr/share/doc/config-center" / name).write_text(name)
         if name == "broken":
             (tree / "usr/bin/config-center").write_text(
-                '#!/bin/sh\ncase "$1" in version|config) exit 0 ;; esac\necho "this version is broken" >&2; exit 1\n'
+                '#!/bin/sh\ncase "$*" in --version|"node settings "*) exit 0 ;; esac\necho "this version is broken" >&2; exit 1\n'
             )
         subprocess.run(
             ["dpkg-deb", "--root-owner-group", "-Znone", "-b", tree, folder / f"{name}.deb"],

@@ -22,7 +22,7 @@ VIRTUAL = f"{NETWORK}.100"
 
 BROKEN = """#!/bin/sh
 # Reports the expected version, but does not run.
-case "$1" in version) echo "config-center @VERSION@"; exit 0 ;; config) exit 0 ;; esac
+case "$*" in --version) echo "config-center @VERSION@"; exit 0 ;; "node settings "*) exit 0 ;; esac
 echo "this version is broken" >&2; exit 1
 """
 

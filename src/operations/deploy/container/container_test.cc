@@ -68,7 +68,7 @@ TEST(Container, UsesHealthCheckAndBaseImageOfTheTopology) {
                                      .retries = 2};
   EXPECT_THAT(dockerfile(topology), HasSubstr("\nARG BASE_IMAGE=debian:trixie-slim\n"));
   EXPECT_THAT(compose_file(topology), HasSubstr("interval: 10s\n    timeout: 1500ms\n    retries: 2\n"));
-  EXPECT_THAT(compose_file(topology), HasSubstr("test: [\"CMD\", \"/app/config-center\", \"health\"]"));
+  EXPECT_THAT(compose_file(topology), HasSubstr("test: [\"CMD\", \"/app/config-center\", \"node\", \"health\"]"));
 }
 
 TEST(Container, HasTheDockerfileOfTheRepository) {
