@@ -14,11 +14,11 @@ namespace {
 
 // The completion for options and arguments, by the value name in --help.
 const std::map<std::string_view, Completion::Ask> kAsked = {
-    {"CONFIG", Completion::Ask::config_keys},   {"CONFIG|PREFIX", Completion::Ask::config_keys},
-    {"WHERE", Completion::Ask::config_keys}, {"PLACE", Completion::Ask::config_keys},
-    {"FILE", Completion::Ask::files},        {"DIR|ZIP", Completion::Ask::files},
-    {"ENV", Completion::Ask::environments},  {"APP", Completion::Ask::applications},
-    {"USER", Completion::Ask::users},        {"PLACE|A..B", Completion::Ask::config_keys},
+    {"CONFIG", Completion::Ask::config_keys}, {"CONFIG|PREFIX", Completion::Ask::config_keys},
+    {"WHERE", Completion::Ask::config_keys},  {"PLACE", Completion::Ask::config_keys},
+    {"FILE", Completion::Ask::files},         {"DIR|ZIP", Completion::Ask::files},
+    {"ENV", Completion::Ask::environments},   {"APP", Completion::Ask::applications},
+    {"USER", Completion::Ask::users},         {"PLACE|A..B", Completion::Ask::config_keys},
     {"DIR|ZIP|URL", Completion::Ask::files}};
 const std::map<std::string_view, std::vector<std::string_view>> kChoices = {
     {"FORM", {"table", "json", "yaml"}},

@@ -119,7 +119,9 @@ def variables_in(text):
 def test_run_starts_a_program_with_configs_as_variables(reader, admin, key, app):
     admin.publish(f"dev/{app}/default/base.properties", b"server.port=1\ndb-url=jdbc:${server.port}\n")
     admin.publish(key, b"server:\n  port: 80\nhosts:\n- name: one\n- name: two\n")
-    seen = variables_in(reader("run", "--from", f"dev/{app}/default/base.properties", "--from", key, "--", "env").stdout)
+    seen = variables_in(
+        reader("run", "--from", f"dev/{app}/default/base.properties", "--from", key, "--", "env").stdout
+    )
     assert (seen["SERVER_PORT"], seen["DBURL"], seen["HOSTS_1_NAME"]) == ("80", "jdbc:80", "two")
     # The last given config takes precedence.
     seen = variables_in(

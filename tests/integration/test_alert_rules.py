@@ -113,7 +113,10 @@ def test_needs_no_metrics_port(make_alerting, endpoint):
 @pytest.mark.parametrize(
     "text, said",
     [
-        ("webhooks: ['http://a']\nrules: [{name: A, expr: 'nothing > 1'}]", "line 2: rules.1.expr: nodes have no metric"),
+        (
+            "webhooks: ['http://a']\nrules: [{name: A, expr: 'nothing > 1'}]",
+            "line 2: rules.1.expr: nodes have no metric",
+        ),
         ("webhooks: ['http://a:b']\nrules: []", "alerts.yml"),
         ("webhooks: {a: b}\nrules: []", "line 1: webhooks: must be a list"),
     ],

@@ -24,7 +24,8 @@ std::string dependents_text(const std::vector<contract::Dependent>& all) {
   std::string text = table_text(table);
   if (has("access_key", "kept")) {
     text += translated(
-        "Access keys of applications stay valid, and the user may have copies. Give the applications new ones, then run: "
+        "Access keys of applications stay valid, and the user may have copies. Give the applications new ones, then "
+        "run: "
         "config-center key delete ID\n");
   }
   if (has("access_key", "ended") || has("access_key", "paused"))

@@ -90,8 +90,8 @@ Result<> create_key(Session& session, const KeyOptions& options) {
   contract::KeyRequest request = options.request;
   const bool for_all = request.applications.empty();
   if (for_all && options.role.empty())
-    return wrong_usage(
-        translated("give the applications that the access key can read, or for all of them: --environment ENV --role viewer"));
+    return wrong_usage(translated(
+        "give the applications that the access key can read, or for all of them: --environment ENV --role viewer"));
   if (for_all && request.environment.empty())
     return wrong_usage(translated("give the scope of the role: --environment ENV, an application, or both"));
   if (options.no_secrets) request.secrets = false;
@@ -116,13 +116,13 @@ Result<> create_key(Session& session, const KeyOptions& options) {
   if (request.environment.empty())
     session.add_notice(translated("this access key works in all environments; --environment ENV limits it to one"));
   if (created.key.delegated) {
-    session.add_notice(
-        translated("this access key works only while you have its permissions and the role keys; those that administrators "
-                   "create for applications do not depend on a user"));
+    session.add_notice(translated(
+        "this access key works only while you have its permissions and the role keys; those that administrators "
+        "create for applications do not depend on a user"));
   }
   if (created.key.role == Role::viewer && !created.key.secrets && !options.no_secrets)
-    session.add_notice(
-        translated("this access key cannot read secret configs and encrypted values, because you cannot (role secrets)"));
+    session.add_notice(translated(
+        "this access key cannot read secret configs and encrypted values, because you cannot (role secrets)"));
   return session.print(created.json, [&] {
     const bool for_pipeline = created.key.role != Role::viewer;
     const std::string& id = created.key.id;
@@ -166,25 +166,29 @@ void add_key(CLI::App& root, Session& session) {
   command =
       add_command(*group, "add", "Create an access key for applications or an environment; it is shown only once");
   command
-      ->add_option("application", options->request.applications, "Applications of the access key; with --role, default: all")
+      ->add_option("application", options->request.applications,
+                   "Applications of the access key; with --role, default: all")
       ->type_name("APP");
   command
-      ->add_option("--role", options->role, "Role of the access key, for pipelines. Default: it can only read and watch")
+      ->add_option("--role", options->role,
+                   "Role of the access key, for pipelines. Default: it can only read and watch")
       ->type_name("ROLE")
       ->check(one_of({"viewer", "developer", "publisher", "operator"}));
   command->add_option("--environment", options->request.environment, "Only in this environment")->type_name("ENV");
-  command->add_flag("--no-secrets", options->no_secrets, "The access key cannot read secret configs and encrypted values");
+  command->add_flag("--no-secrets", options->no_secrets,
+                    "The access key cannot read secret configs and encrypted values");
   command->add_option("--description", options->request.description, "Description of the access key")
       ->type_name("TEXT");
   command->add_option("--address", options->request.addresses, "Only from this address or range; may be repeated")
       ->allow_extra_args(false)
       ->type_name("ADDRESS|CIDR");
   command->add_option("--expires", options->expires, "Expiry time, or a duration: 2026-12-31, 90d")->type_name("TIME");
-  CLI::Option* const issuer = command
-                                  ->add_option("--issuer", options->issuer,
-                                               "The access key has no secret, and accepts tokens of pods or CI jobs from this "
-                                               "issuer of the setting workloads.issuers")
-                                  ->type_name("NAME");
+  CLI::Option* const issuer =
+      command
+          ->add_option("--issuer", options->issuer,
+                       "The access key has no secret, and accepts tokens of pods or CI jobs from this "
+                       "issuer of the setting workloads.issuers")
+          ->type_name("NAME");
   issuer->needs(command
                     ->add_option("--claim", options->claims,
                                  "A claim that these tokens must have; may be repeated, also with other values for one "
@@ -203,7 +207,9 @@ void add_key(CLI::App& root, Session& session) {
   on_run(*command, session, [&session, options] { return create_key(session, *options); });
 
   command = add_command(*group, "delete", "Revoke an access key");
-  command->add_option("id", options->id, "ID of the access key, from config-center key list")->required()->type_name("ID");
+  command->add_option("id", options->id, "ID of the access key, from config-center key list")
+      ->required()
+      ->type_name("ID");
   add_yes(*command, session);
   add_dry_run(*command, session);
   command->footer(examples({"config-center key delete ck_01ABC --yes"}));

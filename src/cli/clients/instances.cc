@@ -73,8 +73,8 @@ Result<> list_instances(Session& session, const InstancesOptions& options) {
   warn_of_missing_nodes(session, missing);
   return session.print_list(
       shown,
-      columns({"CONFIG", "RELEASE", "BEHIND", "GRAY RELEASE", "ADDRESS", "INSTANCE", "CLIENT", "PROTOCOL", "NODE", "SITE",
-               "SEEN"}),
+      columns({"CONFIG", "RELEASE", "BEHIND", "GRAY RELEASE", "ADDRESS", "INSTANCE", "CLIENT", "PROTOCOL", "NODE",
+               "SITE", "SEEN"}),
       [](const contract::Instance& each) {
         return cells(each.key, each.version, each.behind, each.gray, each.address, each.name, each.client,
                      each.protocol, each.node.text(), each.site, each.seen);

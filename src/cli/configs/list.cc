@@ -41,7 +41,8 @@ void add_list(CLI::App& root, Session& session) {
   CLI::App* command = add_command(root, "list", "List and search published configs");
   command->add_option("where", options->where, "environment[/application[/cluster[/prefix of the name]]]; default: all")
       ->type_name("WHERE");
-  command->add_option("-s,--search", options->search, "Only configs whose address contains this text")->type_name("WORDS");
+  command->add_option("-s,--search", options->search, "Only configs whose address contains this text")
+      ->type_name("WORDS");
   command->add_flag("--content", options->in_content, "Search the content instead of the addresses");
   add_page_options(*command, options->page);
   add_consistency_options(*command, options->read_consistency);

@@ -49,9 +49,7 @@ void add_encrypt(CLI::App& group, Session& session) {
   CLI::App* command = add_command(
       group, "encrypt",
       "Encrypt a single value for a config whose other values stay readable; only its application can decrypt it");
-  command->add_option("place", options->place, "environment/application, or a config")
-      ->required()
-      ->type_name("PLACE");
+  command->add_option("place", options->place, "environment/application, or a config")->required()->type_name("PLACE");
   command
       ->add_option("--file", options->file,
                    "File with the exact value; default: one line from the terminal or standard input")
@@ -68,9 +66,7 @@ void add_decrypt(CLI::App& group, Session& session) {
   auto options = std::make_shared<UnsealOptions>();
   CLI::App* command =
       add_command(group, "decrypt", "Decrypt a single value; requires the permission reveal, and is audited");
-  command->add_option("place", options->place, "environment/application, or a config")
-      ->required()
-      ->type_name("PLACE");
+  command->add_option("place", options->place, "environment/application, or a config")->required()->type_name("PLACE");
   command->add_option("text", options->sealed, "The complete text SEALED(...)")->required()->type_name("TEXT");
   command->footer(examples({
       "config-center secret decrypt dev/shop \"$(printf %s example | config-center secret encrypt dev/shop)\"",

@@ -179,8 +179,8 @@ Result<> list_gray(Session& session, const GrayOptions& options) {
   }
   return session.print(found.json.at("items"), [&]() -> std::string {
     if (found.items.empty()) return translated("no gray releases\n");
-    Table table(
-        columns({"CONFIG", "NAME", "PERCENT", "OF", "INSTANCES", "NEXT", "STARTED", "STARTED BY", "AUTHOR", "COMMENT"}));
+    Table table(columns(
+        {"CONFIG", "NAME", "PERCENT", "OF", "INSTANCES", "NEXT", "STARTED", "STARTED BY", "AUTHOR", "COMMENT"}));
     for (const ShownGrayRelease& each : found.items) {
       table.add(cells(each.key, each.name, percent_text(each.rule.share()), audience(each.rule), each.instances,
                       next_of(each), each.started, each.started_by, each.author, each.comment));

@@ -135,9 +135,9 @@ class ConfigSelector {
         return has_profiles_ && stem && stem->starts_with(std::string(other) + "-");
       });
       if (base != stems.end()) {
-        warnings.push_back(
-            fmt::format("{} is left out, because it looks like \"{}\" for another profile; to use it, give its full address",
-                        key, *base));
+        warnings.push_back(fmt::format(
+            "{} is left out, because it looks like \"{}\" for another profile; to use it, give its full address", key,
+            *base));
         continue;
       }
       TRY(const SelectedDocuments found,

@@ -68,9 +68,10 @@ Record describe(Of<InstanceCounts> of) {
 
 Record describe(Of<InstanceFilter> of) {
   using T = InstanceFilter;
-  return checked_by<T, check_instance_filter>(record(
-      of, {}, in_query<&T::key>("key", "Only instances that read this config"),
-      in_query<&T::prefix>("prefix", "Only instances that read configs whose addresses begin with this"), flat<&T::page>()));
+  return checked_by<T, check_instance_filter>(
+      record(of, {}, in_query<&T::key>("key", "Only instances that read this config"),
+             in_query<&T::prefix>("prefix", "Only instances that read configs whose addresses begin with this"),
+             flat<&T::page>()));
 }
 
 }  // namespace cc::contract

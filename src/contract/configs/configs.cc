@@ -79,7 +79,8 @@ Record describe(Of<ConfigSearch> of) {
       in_query<&T::text>("q", "Only configs that contain this text; the parameter in selects where", R"("pool")"),
       in_query<&T::in>(
           "in",
-          "Where to search for q. Default: in the addresses of configs. content: in the content. keys: in the keys of the document, "
+          "Where to search for q. Default: in the addresses of configs. content: in the content. keys: in the keys of "
+          "the document, "
           "nested ones with their full name (server.port). all: in all of these, and server.port=80 also as a key with "
           "its value. keys and all ignore case.",
           R"("content")")

@@ -154,7 +154,8 @@ inline constexpr Operation<RevisionWait, NewestRevision> kWatchRevisions{
      .summary = "Wait for the next commit of any kind",
      .accepts = kConsistency,
      .successes = {{{200,
-                     "The latest revision of this node, as soon as it is newer than after, also for changes of drafts, users and access keys. After the time: the value of after"}}},
+                     "The latest revision of this node, as soon as it is newer than after, also for changes of drafts, "
+                     "users and access keys. After the time: the value of after"}}},
      .never = {403}}};
 
 inline constexpr Operation<OfRevision, RevisionChanges> kReadRevision{

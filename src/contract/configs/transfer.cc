@@ -60,8 +60,7 @@ Record describe(Of<Imported> of) {
       member<&T::compared>("compared",
                            "Whether the revisions in the zip were compared: it was exported from the same place in the "
                            "same cluster of nodes"),
-      member<&T::kept>("kept",
-                       "With migration: the configs that were skipped, because they have changed only here"),
+      member<&T::kept>("kept", "With migration: the configs that were skipped, because they have changed only here"),
       member<&T::refusal>("refused",
                           "Only of a dry run: why the import would be refused, such as a missing permission, approvals "
                           "or a freeze time. A change request may be possible"),

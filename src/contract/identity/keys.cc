@@ -24,8 +24,10 @@ Record describe(Of<AccessKey> of) {
   using T = AccessKey;
   return record(
       of, {}, member<&T::id>("id", "The public part of the access key").schema(R"({"pattern": "^ck_"})"),
-      member<&T::applications>("applications", "The applications for which the access key is valid; empty: all applications"),
-      member<&T::environment>("environment", "The environment in which the access key is valid; empty: all environments"),
+      member<&T::applications>("applications",
+                               "The applications for which the access key is valid; empty: all applications"),
+      member<&T::environment>("environment",
+                              "The environment in which the access key is valid; empty: all environments"),
       member<&T::role>(
           "role",
           "viewer: reads and watches configs. Other roles: the permissions of a user with that role in the same scope.")
@@ -34,13 +36,15 @@ Record describe(Of<AccessKey> of) {
       member<&T::description>("description"),
       member<&T::addresses>("addresses", "Address ranges from which the access key is accepted; empty: any address"),
       member<&T::expires>("expires_at", "When the access key expires; absent: never"), member<&T::revoked>("revoked"),
-      member<&T::paused>("paused",
-                         "Present while the access key is not valid because the user who created it is disabled or could not "
-                         "create it now. Access keys with the role viewer are paused only if they are delegated.")
+      member<&T::paused>(
+          "paused",
+          "Present while the access key is not valid because the user who created it is disabled or could not "
+          "create it now. Access keys with the role viewer are paused only if they are delegated.")
           .if_set(),
-      member<&T::delegated>("delegated",
-                            "Present if the access key was created with the role keys, not by an administrator. It is valid "
-                            "only while its creator has all its permissions.")
+      member<&T::delegated>(
+          "delegated",
+          "Present if the access key was created with the role keys, not by an administrator. It is valid "
+          "only while its creator has all its permissions.")
           .if_set(),
       member<&T::created_by>("created_by", "The user who created it"), member<&T::created>("created"),
       hidden<&T::secret_hash>(), hidden<&T::sealed>(), hidden<&T::revision>());
@@ -61,18 +65,19 @@ Record describe(Of<WorkloadRule> of) {
 
 Record describe(Of<ShownKey> of) {
   using T = ShownKey;
-  return record(of,
-                {.name = "AccessKey",
-                 .description = "An access key, without its secret",
-                 .example = R"({"id": "ck_5c0e7f3b2a190d84", "applications": ["order-service"],
+  return record(
+      of,
+      {.name = "AccessKey",
+       .description = "An access key, without its secret",
+       .example = R"({"id": "ck_5c0e7f3b2a190d84", "applications": ["order-service"],
                    "environment": "prod", "role": "viewer", "secrets": true,
                    "description": "the servers of order-service", "addresses": ["10.0.0.0/8"],
                    "expires_at": "2027-01-01T00:00:00.000Z", "revoked": false, "created_by": "admin",
                    "created": "2026-01-02T03:04:05.678Z"})"},
-                flat<&T::key>(), member<&T::workload>("workload"),
-                member<&T::dependents>("dependents",
-                                       "What depended on the access key; only in the response to the request that revokes it")
-                    .if_set());
+      flat<&T::key>(), member<&T::workload>("workload"),
+      member<&T::dependents>("dependents",
+                             "What depended on the access key; only in the response to the request that revokes it")
+          .if_set());
 }
 
 Record describe(Of<KeyRequest> of) {
@@ -91,11 +96,13 @@ Record describe(Of<KeyRequest> of) {
       member<&T::addresses>("addresses", "192.168.1.7, 10.0.0.0/8, fd00::/8").if_set().schema(R"({"maxItems": 100})"),
       member<&T::expires>("expires_at", "A time in the future; absent: never"),
       member<&T::role>(
-          "role", "Default: viewer. The creator of the access key must have all permissions of the role, in the whole scope.")
+          "role",
+          "Default: viewer. The creator of the access key must have all permissions of the role, in the whole scope.")
           .as(with_schema<std::optional<Role>, key_role_schema>()),
-      member<&T::secrets>("secrets",
-                          "Whether the access key reads secret configs and encrypted values. Only for the role viewer, and if "
-                          "the creator has the permission reveal in the whole scope; then it is the default."),
+      member<&T::secrets>(
+          "secrets",
+          "Whether the access key reads secret configs and encrypted values. Only for the role viewer, and if "
+          "the creator has the permission reveal in the whole scope; then it is the default."),
       member<&T::workload>("workload")));
 }
 

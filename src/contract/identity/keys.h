@@ -52,7 +52,8 @@ inline constexpr Operation<PageRequest, Page<ShownKey>> kListKeys{
      .tag = "Identity",
      .summary = "List access keys",
      .accepts = kConsistency,
-     .successes = {{{200, "For administrators the access keys of their scope, with the role keys the own ones; by ID"}}}}};
+     .successes = {
+         {{200, "For administrators the access keys of their scope, with the role keys the own ones; by ID"}}}}};
 
 inline constexpr Operation<KeyRequest, CreatedKey> kCreateKey{
     {.method = Method::post,

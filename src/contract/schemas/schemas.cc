@@ -29,13 +29,14 @@ Record describe(Of<Page<SchemaInfo>> of) {
 
 Record describe(Of<SchemaToRead> of) {
   using T = SchemaToRead;
-  return record(of, {}, flat<&T::pattern>(key_in_path()),
-                in_query<&T::effective>("effective",
-                                        "true: the path is the address of a config, and the response is one schema that "
-                                        "combines all schemas whose patterns match it; {} if there is none",
-                                        "true"),
-                in_header<&T::if_none_match>(
-                    "If-None-Match", "The ETag that the client has; 304 if it is still current", R"("\"42\"")"));
+  return record(
+      of, {}, flat<&T::pattern>(key_in_path()),
+      in_query<&T::effective>("effective",
+                              "true: the path is the address of a config, and the response is one schema that "
+                              "combines all schemas whose patterns match it; {} if there is none",
+                              "true"),
+      in_header<&T::if_none_match>("If-None-Match", "The ETag that the client has; 304 if it is still current",
+                                   R"("\"42\"")"));
 }
 
 Record describe(Of<SchemaToPut> of) {
@@ -88,12 +89,11 @@ Record describe(Of<RemovedSchema> of) {
 }
 
 Record describe(Of<SamplesOfSchema> of) {
-  return checked_by<SamplesOfSchema, check_samples>(
-      record(of, {.name = "SamplesOfSchema", .example = R"({"configs": ["*/order-service/default/application.yaml"]})"},
-             member<&SamplesOfSchema::configs>(
-                 "configs",
-                 "Published configs, or patterns of addresses, for example the same config in several environments")
-                 .schema(R"({"minItems": 1})")));
+  return checked_by<SamplesOfSchema, check_samples>(record(
+      of, {.name = "SamplesOfSchema", .example = R"({"configs": ["*/order-service/default/application.yaml"]})"},
+      member<&SamplesOfSchema::configs>(
+          "configs", "Published configs, or patterns of addresses, for example the same config in several environments")
+          .schema(R"({"minItems": 1})")));
 }
 
 }  // namespace cc::contract

@@ -93,8 +93,8 @@ inline constexpr Operation<SchemaToRead, Raw> kReadSchema{
      .id = "readSchema",
      .tag = "Configs",
      .summary = "Read the schema of a pattern, or the combined schema of a config",
-     .description =
-         "A pattern is the address of a config in which * matches any characters except '/': */shop/*/application.yaml.",
+     .description = "A pattern is the address of a config in which * matches any characters except '/': "
+                    "*/shop/*/application.yaml.",
      .accepts = kConsistency,
      .login = Login::unless_anonymous_read,
      .successes = {{{200, "The schema as it was saved", "ETag", {}, kSchemaContent},

@@ -38,10 +38,9 @@ TEST(Differences, NameEachColumnThatDiffers) {
     release.rolled_back_from = 3;
     release.emergency = "down";
   });
-  EXPECT_THAT(
-      differences(Releases{here}, Releases{numbered(1)}),
-      ElementsAre(R"(row 1 (dev/shop/default/a.yaml release 1): rolled_back_from is "3", in the archive ""; )"
-                  R"(emergency is "down", in the archive "")"));
+  EXPECT_THAT(differences(Releases{here}, Releases{numbered(1)}),
+              ElementsAre(R"(row 1 (dev/shop/default/a.yaml release 1): rolled_back_from is "3", in the archive ""; )"
+                          R"(emergency is "down", in the archive "")"));
 }
 
 TEST(Differences, DoNotShowContents) {

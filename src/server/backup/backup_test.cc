@@ -179,7 +179,8 @@ TEST_F(BackupTest, StopsTheVerification) {
 
 TEST_F(BackupTest, NeedsItsEncryptionKey) {
   ASSERT_TRUE(backed_up(file_));
-  EXPECT_THAT(verified(file_, Level::checksums, "another key").error().message, HasSubstr("needs another encryption key"));
+  EXPECT_THAT(verified(file_, Level::checksums, "another key").error().message,
+              HasSubstr("needs another encryption key"));
   EXPECT_THAT(verified(file_, Level::checksums, "").error().message, HasSubstr("is encrypted"));
 }
 

@@ -38,7 +38,8 @@ LoginHint login_hint(const Settings& settings, std::uint16_t port, const Certifi
     // The node does not know the file of its CA. A client can trust the certificate itself.
     options +=
         " --ca-file " + std::filesystem::absolute(settings.server.tls_certificate_file).lexically_normal().string();
-    if (!settings.server.tls_client_ca_file.empty()) options += " --cert-file YOUR-CERTIFICATE --cert-key-file YOUR-KEY";
+    if (!settings.server.tls_client_ca_file.empty())
+      options += " --cert-file YOUR-CERTIFICATE --cert-key-file YOUR-KEY";
   }
   return {.url = url, .options = options};
 }

@@ -215,7 +215,8 @@ void add_deployments(CLI::App& group, Session& session) {
 
   command = add_command(group, "restore", "Restore the data of all nodes from a backup, or of none if it fails");
   command
-      ->add_option("file", options->backup, "Backup file, with the encryption key of this installation or not encrypted")
+      ->add_option("file", options->backup,
+                   "Backup file, with the encryption key of this installation or not encrypted")
       ->required()
       ->check(CLI::ExistingFile)
       ->type_name("FILE");

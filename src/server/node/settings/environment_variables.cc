@@ -18,8 +18,8 @@ constexpr std::string_view kPrefix = "CONFIG_CENTER_";
 // Variables of the product that are not settings: for the first start, clients, programs of `watch --exec`, the
 // compose file, and the tests.
 constexpr std::array<std::string_view, 18> kNoSettings = {
-    "ADMIN_PASSWORD", "SERVER",  "TOKEN", "TOKEN_FILE", "CA_FILE", "CERT_FILE", "CERT_KEY_FILE", "CONFIG", "RELEASE",
-    "REVISION",       "DELETED", "FILE",  "IMAGE",      "BINARY",  "SANITIZER", "DISK_FAULTS", "INSTANCE", "LABELS"};
+    "ADMIN_PASSWORD", "SERVER",  "TOKEN", "TOKEN_FILE", "CA_FILE", "CERT_FILE", "CERT_KEY_FILE", "CONFIG",   "RELEASE",
+    "REVISION",       "DELETED", "FILE",  "IMAGE",      "BINARY",  "SANITIZER", "DISK_FAULTS",   "INSTANCE", "LABELS"};
 constexpr std::string_view kOfTests = "TEST_";
 
 std::vector<std::string> names_of_settings() {

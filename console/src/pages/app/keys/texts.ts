@@ -4,8 +4,7 @@ export const texts = defineTexts("access-keys", {
   en: {
     title: "Access keys",
     advice: "Programs read the configs of this application with an access key. Only one with a role can change them.",
-    advice_all:
-      "Programs read the configs of an application with an access key. Only one with a role can change them.",
+    advice_all: "Programs read the configs of an application with an access key. Only one with a role can change them.",
     application: "Application",
     all_applications: "All applications",
     others: "Also reads",

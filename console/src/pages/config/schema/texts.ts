@@ -9,7 +9,8 @@ export const texts = defineTexts("schema", {
     add: "Add a schema",
     propose: "Propose from published configs",
     pattern: "Applies to",
-    pattern_advice: "The address of a config; * matches any text between slashes. Default: this config in all environments.",
+    pattern_advice:
+      "The address of a config; * matches any text between slashes. Default: this config in all environments.",
     text: "JSON Schema",
     check: "Check",
     save: "Save",
