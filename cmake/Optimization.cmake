@@ -12,7 +12,7 @@ set(CC_HOT_FILES
   base/* model/*
   documents/formats/*
   net/http/beast_impl net/http/connection* net/http/router net/http/server net/http/message/* net/http/transport/*
-  net/grpc/*
+  net/grpc/* net/monitor/request_counts
   store/view/*
   store/state/state store/state/cluster_clock store/state/apply/apply store/state/apply/apply_configs
   store/state/apply/apply_context store/state/apply/apply_cursor store/state/apply/change_log
@@ -20,26 +20,24 @@ set(CC_HOT_FILES
   store/state/apply/idempotency_keys store/state/apply/release_rows store/state/sqlite/database
   store/state/sqlite/checksum store/state/sqlite/deferred_writes store/state/sqlite/page_checksums
   store/state/sqlite/startup_load
-  store/consensus/commit_pipeline store/consensus/leader_requests store/consensus/log store/consensus/log_thread
-  store/consensus/messages store/consensus/proposals store/consensus/raft_entry store/consensus/raft_node
-  store/consensus/settling store/consensus/storage/disk_io store/consensus/storage/entry_frame
-  store/consensus/storage/log_files store/consensus/storage/segment_format store/consensus/transport/framing
-  store/consensus/transport/peer_connection store/consensus/transport/secure_channel
-  store/consensus/transport/send_queues store/consensus/transport/tcp_network
-  server/identity/address server/identity/allowed_hosts server/identity/caller server/identity/token
-  server/identity/user_directory
+  store/state/apply/apply_keyring store/state/apply/leader_time store/state/schemas/apply_schemas
+  store/consensus/* store/sealing/*
+  server/identity/*
+  server/service/cluster/raft_group server/service/secrets/content_encryption server/service/secrets/secret_visibility
   server/service/access/rate_limits server/service/access/sessions server/service/answer_* server/service/authorization
   server/service/await_log server/service/checks/content_check server/service/checks/lint_and_schema_policy
   server/service/cluster/instances server/service/cluster/settled server/service/configs/command_conversion
   server/service/configs/config_lookup server/service/configs/configs server/service/configs/property_sources
   server/service/context server/service/propose server/service/watch
   server/api/authentication server/api/request_fingerprint server/api/shared_response server/api/native/handler
+  server/api/session_cookie server/api/native/body_check server/api/native/long_poll server/api/native/serve
   server/api/native/responses server/api/native/configs/configs server/api/native/configs/merged
-  server/api/native/configs/watch server/api/apollo/configs server/api/consul/read server/api/nacos/payload)
+  server/api/native/configs/watch server/api/apollo/configs server/api/consul/read server/api/nacos/payload
+  server/api/apollo/request server/api/consul/request server/api/spring/request)
 
 set(CC_WARM_FILES
   documents/diff/* documents/keys/* documents/lint/* documents/schema/*
-  contract/operation contract/record contract/type
+  contract/operation contract/record contract/type contract/configs/published contract/configs/releases
   server/node/admission server/node/io_thread server/node/state_machine
   cli/servers/cluster/bench/latencies cli/servers/cluster/bench/load* cli/servers/cluster/bench/reply_reader)
 
