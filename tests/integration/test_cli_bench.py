@@ -63,7 +63,7 @@ def test_raises_the_limit_of_open_files_once_for_all_threads(cli):
         [
             "sh",
             "-c",
-            f"ulimit -Sn 256 && exec {BINARY} cluster bench read --threads 2 -c 300 --duration {SLOWNESS}s --warmup 0s",
+            f"ulimit -Sn 256 && exec '{BINARY}' cluster bench read --threads 2 -c 300 --duration {SLOWNESS}s --warmup 0s",
         ],
         env=cli.environment(),
         capture_output=True,

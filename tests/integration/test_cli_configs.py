@@ -174,7 +174,7 @@ def test_rejected_edit_keeps_the_text(cli, admin, key, tmp_path):
     other = tmp_path / "other.yaml"
     other.write_text("a: 2\n")
     for editor, why in (
-        (f"sh -c '{BINARY} publish {key} --file {other} && echo b: 1 >> \"$1\"' editor", "revision"),
+        (f'sh -c \'"{BINARY}" publish {key} --file {other} && echo b: 1 >> "$1"\' editor', "revision"),
         ("sh -c 'echo a: 3 >> \"$1\"' editor", "line"),
     ):
         cli.variables["VISUAL"] = editor

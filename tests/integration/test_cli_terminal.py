@@ -108,8 +108,8 @@ def test_output_file_keeps_its_type(cli, admin, key, tmp_path):
 def test_new_files_follow_the_umask(cli, admin, key, app, tmp_path):
     admin.publish(key, b"secret: 1\n")
     script = (
-        f"umask 077; {BINARY} export dev/{app} {tmp_path}/out && {BINARY} export dev/{app} {tmp_path}/out.zip && "
-        f"{BINARY} get {key} --output-file {tmp_path}/a && {BINARY} audit --export {tmp_path}/audit"
+        f"umask 077; '{BINARY}' export dev/{app} {tmp_path}/out && '{BINARY}' export dev/{app} {tmp_path}/out.zip && "
+        f"'{BINARY}' get {key} --output-file {tmp_path}/a && '{BINARY}' audit --export {tmp_path}/audit"
     )
     subprocess.run(["sh", "-c", script], env=cli.environment(), check=True, timeout=60 * TIMEOUT_FACTOR)
     made = [tmp_path / name for name in ("out", "out/default", "out/default/application.yaml", "out.zip", "a", "audit")]
