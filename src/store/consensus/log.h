@@ -1,6 +1,6 @@
 // The replicated log: proposes commands, commits them by Raft, and applies them in order.
 //
-// One thread, the log thread, runs libuv and Raft, and calls the state machine. Commands are opaque bytes to the log. A
+// One thread, the log thread, runs Raft, and calls the state machine. Commands are opaque bytes to the log. A
 // single node is a group of one, on the same code path. Each node of a group accepts all requests, and forwards those
 // that only the leader can handle.
 //
@@ -174,7 +174,20 @@ struct Change {
   std::string address;  // add, add_observer, readdress
 };
 
-// A copy of the latest state of the log thread. Cheap.
+// Something that a node has begun and not finished.
+struct UnfinishedWork {
+  enum class Kind {
+    write,   // to the log on this node's disk
+    apply,   // of committed commands to the state
+    commit,  // an entry of this node's log waits for a majority
+  };
+  Kind kind = Kind::write;
+  std::chrono::milliseconds age{};
+};
+std::string_view to_string(UnfinishedWork::Kind kind) noexcept;
+
+// A copy of the latest state of the log thread. Cheap. `oldest_work`, `stalled` and `left_behind` are as of the call, so
+// they are also true while that thread hangs.
 struct Status {
   Role role = Role::unavailable;
   NodeId node_id, leader_id;
@@ -194,6 +207,9 @@ struct Status {
     std::string address;
     Membership membership;
     std::string site{};  // its Options::site. It is in the log, so it is also known without a connection
+    // Status::slow and Status::stalled of this member, by its last report. The leader gets those of all members; other
+    // nodes those of the voters and of their site. False without a recent report.
+    bool slow = false, stalled = false;
     // Known to the leader only, for other nodes:
     bool reachable = false;  // heard from within the election timeout
     Index match = 0;         // last index on the disk of this member
@@ -211,8 +227,17 @@ struct Status {
   // Clients should use other nodes. After its start, the node looks for the leader, for a few election timeouts or
   // while it reaches a majority, and fetches what it has missed. The same after an interruption, if it takes longer
   // than an election timeout. An observer that reaches no voter waits one election timeout, and it keeps the clients
-  // that it has. Also set when the node has lagged for seconds behind another node of its site.
+  // that it has.
   bool catching_up = false;
+  // Clients should use other nodes: this one has been stale() for ten leases, and another node of its site is not.
+  bool left_behind = false;
+  std::optional<UnfinishedWork> oldest_work{};
+  // `oldest_work` is older than two election timeouts, and than two seconds. Changes do not complete at this node now;
+  // neither at any other if the leader is stalled.
+  bool stalled = false;
+  // A majority of the voters writes or applies much faster (pace.h). A slow node does not lead if another can, counts as
+  // stale(), and no change waits for it.
+  bool slow = false;
   // The leader has reported that this node is no longer a member: its data is not updated any more.
   bool removed = false;
   // Connected nodes without a log that are no members, and ask to be added: by Log::change(), if the caller agrees.
@@ -283,7 +308,8 @@ class Log {
   // shutdown), `exhausted` or `timeout`. After `unavailable` and `timeout` the outcome is unknown, unless
   // nothing_was_done(). If the leader changes, the command is proposed again. A node that has had no leader for longer
   // than an election takes, or cannot reach a majority, does not wait for `timeout`; neither do read_barrier() and
-  // change().
+  // change(). Nor do they wait at a node that is behind the others of its site, and whose disk has not finished a write
+  // for an election timeout.
   void propose(std::string command, Timeout timeout, Answer answer);
 
   // For linearizable reads. Any thread, any node: runs `then` once, on any thread, when this node has delivered

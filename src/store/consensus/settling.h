@@ -19,17 +19,22 @@
 
 #include "base/clock.h"
 #include "store/consensus/log.h"
+#include "store/consensus/pace.h"
 
 namespace cc::consensus {
 
-// Exchanged within a site, and between the leader and every member.
+// Exchanged within a site, between voters, and between the leader and every member.
 struct ProgressReport {
   Index delivered = 0;
   Mono sent{};  // by the sender's clock
-  // From a current leader: the receiver's clock showed at least this when the report was sent. Otherwise zero.
+  // The receiver's clock showed at least this when the report was sent. Zero: unknown.
   Mono sent_after{};
+  Term follows = 0;     // the sender follows the receiver in this term; 0: it does not
+  Index committed = 0;  // from a leader that a majority has confirmed within a lease: its commit index. Otherwise 0
   bool current = false;
-  bool waits = false;  // the sender has clients that wait: it wants a report after each delivery
+  bool waits = false;                  // the sender has clients that wait: it wants a report after each delivery
+  bool slow = false, stalled = false;  // as in Status
+  WorkTimes times{};                   // Pace::longest()
   friend bool operator==(const ProgressReport&, const ProgressReport&) = default;
 };
 

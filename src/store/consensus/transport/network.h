@@ -69,6 +69,9 @@ class Network {
    public:
     virtual ~Receiver() = default;
     virtual void received(NodeId from, std::string message) = 0;
+    // A long message of this node is arriving, and is not complete yet: the messages behind it have to wait. Called
+    // several times within the timeout, as long as new bytes of it arrive.
+    virtual void receiving(NodeId from) = 0;
     // A node has authenticated itself on a new connection, or has sent new data about itself. From then on send() may
     // reach it.
     virtual void hello_received(const NodeInfo& info) = 0;
