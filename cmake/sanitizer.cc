@@ -14,11 +14,9 @@ extern "C" const char* __asan_default_options() {
   return "handle_sigill=1";
 }
 
-// libuv closes files with a system call that the sanitizer does not see (uv__close_nocancel). So it confuses the next
-// file with the same descriptor with the old one, and reports a race when we close a folder. libarchive reads file
-// times with mktime(), whose lock in libc is not visible either.
+// libarchive reads file times with mktime(), whose lock in libc the sanitizer does not see.
 extern "C" const char* __tsan_default_suppressions() {
-  return "race:closedir\nrace:tzset_internal\n";
+  return "race:tzset_internal\n";
 }
 
 // libpqxx 6 leaks the result of a statement whose

@@ -230,8 +230,7 @@ TEST_F(GroupTest, NodeThatLostItsFolderDoesNotLeadWithOldMembers) {
   {
     const auto fresh = LogFolder::open(options.directory, options.node_id);
     ASSERT_TRUE(fresh && fresh->prepare());
-    OfflineStorage storage;
-    ASSERT_TRUE(storage.open(*fresh));
+    OfflineStorage storage(*fresh);
     const Member itself_once{.id = 1, .address = options.address, .node = 1};
     ASSERT_TRUE((*storage).bootstrap({.all = {itself_once}}));
   }

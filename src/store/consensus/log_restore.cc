@@ -51,8 +51,7 @@ Result<> Log::create_from_snapshot(const Options& options, const Path& snapshot,
   TRYV(snapshots.prepare());
   Written written(snapshot, end.index);
   TRY(const SnapshotReference reference, snapshots.write(written));
-  OfflineStorage storage;
-  TRYV(storage.open(folder));
+  OfflineStorage storage(folder);
   TRY(const auto nothing, (*storage).load());
   TRYV((*storage).store(end.term, 0));
   return storage.put_snapshot({.index = end.index, .term = end.term, .members = founders, .members_index = end.index},

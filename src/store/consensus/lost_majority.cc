@@ -30,8 +30,7 @@ Log::LastEntry end_of(const LogFiles::Stored& stored) {
 
 Result<Log::LastEntry> Log::last_entry_on_disk(const Options& options) {
   TRY(const LogFolder folder, open_existing(options));
-  OfflineStorage storage;
-  TRYV(storage.open(folder));
+  OfflineStorage storage(folder);
   TRY(const auto loaded, (*storage).load());
   return end_of(loaded.stored);
 }
@@ -44,8 +43,7 @@ Result<std::string> Log::recovery_code(const Options& options) {
 
 Result<Log::LastEntry> Log::recover(const Options& options, Others others) {
   TRY(const LogFolder folder, open_existing(options));
-  OfflineStorage storage;
-  TRYV(storage.open(folder));
+  OfflineStorage storage(folder);
   TRY(const auto loaded, (*storage).load());
   Members alone;
   alone.all.push_back({.id = folder.member(), .address = options.address, .node = options.node_id});

@@ -1,5 +1,6 @@
 #include "store/consensus/storage/disk_io.h"
 
+#include <signal.h>
 #include <sys/eventfd.h>
 #include <sys/syscall.h>
 #include <sys/uio.h>
@@ -7,16 +8,17 @@
 
 #include <cerrno>
 #include <cstdint>
-#include <memory>
 #include <utility>
+
+#include <boost/asio/post.hpp>
+
+#include "base/check.h"
+#include "base/system/descriptor.h"
 
 namespace cc::consensus {
 namespace {
 
-struct DiskJob {
-  uv_work_t request{};
-  std::move_only_function<void()> work, done;
-};
+constexpr std::size_t kDiskThreads = 4;  // a write does not wait for a new segment or for snapshots
 
 // Returns 0, or an errno.
 int write_durably(BlockWrite rest) {
@@ -33,32 +35,42 @@ int write_durably(BlockWrite rest) {
 
 }  // namespace
 
-DiskIo::DiskIo(uv_loop_t& loop) : loop_(loop), completions_(::eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC)) {
-  polling_ = completions_.get() >= 0 && ::syscall(SYS_io_setup, 1, &context_) == 0 &&
-             uv_poll_init(&loop_, &poll_, completions_.get()) == 0;
-  if (!polling_) return;
-  poll_.data = this;
-  uv_poll_start(&poll_, UV_READABLE,
-                [](uv_poll_t* poll, int, int) { static_cast<DiskIo*>(poll->data)->take_completion(); });
+DiskIo::DiskIo(boost::asio::io_context& io) : io_(io), completions_(io) {
+  Descriptor events(::eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC));
+  if (events.get() < 0 || ::syscall(SYS_io_setup, 1, &context_) != 0) return;
+  boost::system::error_code error;
+  completions_.assign(events.get(), error);
+  if (!error) events.release();
 }
 
 DiskIo::~DiskIo() {
+  CHECK(idle(), running_);
   if (context_ != 0) ::syscall(SYS_io_destroy, context_);
 }
 
+boost::asio::thread_pool& DiskIo::workers() {
+  if (workers_) return *workers_;
+  sigset_t all, before;
+  sigfillset(&all);
+  pthread_sigmask(SIG_BLOCK, &all, &before);  // signals are for the main thread; the new threads inherit this
+  workers_.emplace(kDiskThreads);
+  pthread_sigmask(SIG_SETMASK, &before, nullptr);
+  return *workers_;
+}
+
 void DiskIo::run(std::move_only_function<void()> work, std::move_only_function<void()> done) {
-  auto* const job = new DiskJob{.work = std::move(work), .done = [this, done = std::move(done)]() mutable {
-                                  --running_;
-                                  done();
-                                }};
-  job->request.data = job;
   ++running_;
-  uv_queue_work(
-      &loop_, &job->request, [](uv_work_t* request) { static_cast<DiskJob*>(request->data)->work(); },
-      [](uv_work_t* request, int) { std::unique_ptr<DiskJob>(static_cast<DiskJob*>(request->data))->done(); });
+  boost::asio::post(workers(), [this, work = std::move(work), done = std::move(done)]() mutable {
+    work();
+    boost::asio::post(io_, [this, finished = std::move(work), then = std::move(done)]() mutable {
+      --running_;
+      then();
+    });
+  });
 }
 
 void DiskIo::write(const BlockWrite& write, std::move_only_function<void(int error)> done) {
+  CHECK(!write_done_);
   write_ = write;
   write_done_ = std::move(done);
   iocb request{};
@@ -69,14 +81,14 @@ void DiskIo::write(const BlockWrite& write, std::move_only_function<void(int err
   request.aio_offset = static_cast<std::int64_t>(write.offset);
   request.aio_rw_flags = RWF_DSYNC | RWF_NOWAIT;
   request.aio_flags = IOCB_FLAG_RESFD;
-  request.aio_resfd = static_cast<std::uint32_t>(completions_.get());
+  request.aio_resfd = static_cast<std::uint32_t>(completions_.native_handle());
   iocb* requests[] = {&request};
-  if (!polling_ || ::syscall(SYS_io_submit, context_, 1, requests) != 1) write_on_thread();
+  if (!completions_.is_open() || ::syscall(SYS_io_submit, context_, 1, requests) != 1) return write_on_thread();
+  completions_.async_read_some(boost::asio::buffer(&completed_, sizeof completed_),
+                               [this](const boost::system::error_code&, std::size_t) { take_completion(); });
 }
 
 void DiskIo::take_completion() {
-  eventfd_t count = 0;
-  if (::eventfd_read(completions_.get(), &count) != 0) return;
   io_event event{};
   while (::syscall(SYS_io_getevents, context_, 1, 1, &event, nullptr) < 0 && errno == EINTR) {
   }
@@ -86,12 +98,6 @@ void DiskIo::take_completion() {
 
 void DiskIo::write_on_thread() {
   run([this] { write_error_ = write_durably(write_); }, [this] { std::exchange(write_done_, nullptr)(write_error_); });
-}
-
-void DiskIo::close() {
-  auto* const handle = reinterpret_cast<uv_handle_t*>(&poll_);
-  if (!polling_ || uv_is_closing(handle) != 0) return;
-  uv_close(handle, [](uv_handle_t* poll) { static_cast<DiskIo*>(poll->data)->polling_ = false; });
 }
 
 }  // namespace cc::consensus

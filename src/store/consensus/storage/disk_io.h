@@ -1,47 +1,49 @@
-// Disk work that does not block the thread of a uv loop.
+// Disk work that does not block the thread of an io_context.
 #pragma once
 
+#include <cstdint>
 #include <functional>
+#include <optional>
 
+#include <boost/asio/io_context.hpp>
+#include <boost/asio/posix/stream_descriptor.hpp>
+#include <boost/asio/thread_pool.hpp>
 #include <linux/aio_abi.h>
-#include <uv.h>
 
-#include "base/result.h"
-#include "base/system/descriptor.h"
 #include "store/consensus/storage/segment_files.h"
 
 namespace cc::consensus {
 
-// All calls and all `done` functions are on the thread of the loop; `done` never runs within a call.
+// All calls and all `done` functions are on the thread of the io_context; `done` never runs within a call. While it is
+// idle, the io_context has no handler of it. The caller keeps the io_context from running out of work.
 class DiskIo {
  public:
-  explicit DiskIo(uv_loop_t& loop);
+  explicit DiskIo(boost::asio::io_context& io);
   DiskIo(const DiskIo&) = delete;
-  ~DiskIo();  // requires: closed()
+  ~DiskIo();  // requires: idle()
 
-  // Runs `work` on a thread of libuv.
+  // Runs `work` on another thread. Both functions are destroyed on the thread of the io_context.
   void run(std::move_only_function<void()> work, std::move_only_function<void()> done);
 
-  // `done` gets 0 when the bytes are on disk, or an errno. One write at a time.
+  // `done` gets 0 when the bytes are on disk, or an errno. requires: no other write is running
   //
   // It uses the kernel's asynchronous I/O: then the disk starts at once, also if all cores are busy. If the kernel does
   // not complete the write that way, a thread repeats it.
   void write(const BlockWrite& write, std::move_only_function<void(int error)> done);
 
   bool idle() const { return running_ == 0 && !write_done_; }
-  void close();  // requires: idle(). closed() follows in this iteration of the loop or the next
-  bool closed() const { return !polling_; }
 
  private:
+  boost::asio::thread_pool& workers();
   void take_completion();
   void write_on_thread();
 
-  uv_loop_t& loop_;
+  boost::asio::io_context& io_;
+  std::optional<boost::asio::thread_pool> workers_;
   int running_ = 0;
   aio_context_t context_ = 0;
-  Descriptor completions_;  // an eventfd
-  uv_poll_t poll_{};
-  bool polling_ = false;  // otherwise there is no asynchronous I/O
+  boost::asio::posix::stream_descriptor completions_;  // an eventfd; not open if there is no asynchronous I/O
+  std::uint64_t completed_ = 0;                        // what is read from it
   BlockWrite write_;
   int write_error_ = 0;
   std::move_only_function<void(int error)> write_done_;

@@ -2,7 +2,9 @@
 
 #include <cstdint>
 #include <cstring>
+#include <utility>
 
+#include "base/check.h"
 #include "base/little_endian.h"
 #include "store/consensus/storage/errors.h"
 
@@ -14,6 +16,7 @@ constexpr std::size_t kFrameHeader = 8;  // length, Frame
 }  // namespace
 
 Entry entry_of(std::string_view content, Frame frame) {
+  CHECK(std::in_range<std::uint32_t>(content.size()), content.size());
   const std::size_t length = (kFrameHeader + content.size() + 7) / 8 * 8;
   const std::shared_ptr<char[]> base = std::make_shared_for_overwrite<char[]>(length);
   put_little_endian(base.get(), static_cast<std::uint32_t>(content.size()));

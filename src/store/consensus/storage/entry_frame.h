@@ -23,7 +23,7 @@ enum class Frame : std::uint32_t {
   change = 3,   // the data of a CC_MEMBERS entry, whose context is Members::encode()
 };
 
-// An entry without a term. requires: content.size() <= kLargestCommand
+// An entry without a term. requires: the size of `content` fits into 32 bits
 Entry entry_of(std::string_view content, Frame frame = Frame::command);
 
 std::optional<Frame> frame_of(std::string_view entry);  // nullopt: it has none that this version knows

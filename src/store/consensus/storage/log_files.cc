@@ -1,11 +1,19 @@
 #include "store/consensus/storage/log_files.h"
 
+#include <fcntl.h>
 #include <system_error>
+#include <unistd.h>
 
 #include <algorithm>
+#include <array>
+#include <cerrno>
 #include <memory>
 #include <utility>
 
+#include <boost/asio/post.hpp>
+
+#include "base/check.h"
+#include "base/system/descriptor.h"
 #include "store/consensus/storage/disk_errors.h"
 #include "store/consensus/storage/errors.h"
 
@@ -28,6 +36,7 @@ Result<> LogFiles::explained(Result<> how, const Phrase& doing) const {
 }
 
 Result<> LogFiles::bootstrap(const Members& members) {
+  CHECK(next_ == 1, next_);
   TRY(const auto vote, read_vote(folder_.path()));
   // Term 1 without a vote is left by a crash in this function.
   if (vote && (vote->term > 1 || vote->member != 0))
@@ -60,17 +69,21 @@ Result<> LogFiles::store(Term term, MemberId vote) {
 }
 
 void LogFiles::append(std::vector<Entry> entries) {
+  CHECK(!writing() && !entries.empty(), entries_.size(), entries.size());
+  CHECK(!putting() || keep_ > 0);
   entries_ = std::move(entries);
   began_ = std::chrono::steady_clock::now();
   advance();
 }
 
 void LogFiles::truncate(Index from) {
+  CHECK(!writing() && from <= next_, from, next_);
   next_ = from;
   truncates_ = true;
 }
 
 void LogFiles::put_snapshot(const SnapshotPoint& point, std::string reference, unsigned keep) {
+  CHECK(!putting() && (keep > 0 || !writing()), point.index, keep);
   snapshot_ = {.point = point, .reference = std::move(reference)};
   keep_ = keep;
   snapshot_waits_ = true;
@@ -83,7 +96,17 @@ void LogFiles::close() {
 }
 
 void LogFiles::check() {
-  if (closing_ && disk_.idle() && disk_.closed() && !std::exchange(close_reported_, true)) owner().storage_closed();
+  if (files_closed_ && disk_.idle() && !std::exchange(close_reported_, true)) owner().storage_closed();
+}
+
+Result<> LogFiles::probe() const {
+  static constexpr std::array<char, 512> kZeros{};
+  const Path path = folder_.path() / "probe";
+  const Descriptor file(::open(path.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0600));
+  if (file.get() < 0) return disk_failure(errors::RaftFileOpen{}, path, errno);
+  if (::pwrite(file.get(), kZeros.data(), kZeros.size(), 0) < 0 || ::fdatasync(file.get()) != 0)
+    return disk_failure(errors::RaftFileWrite{}, path, errno);
+  return {};
 }
 
 void LogFiles::run(std::move_only_function<void()> work, std::move_only_function<void()> done) {
@@ -100,7 +123,9 @@ void LogFiles::advance() {
     if (!disk_.idle()) return;
     if (open_) return close_open_segment();
     if (spare_) static_cast<void>(std::exchange(spare_, std::nullopt).value().close());  // or the next start does it
-    return disk_.close();
+    files_closed_ = true;
+    boost::asio::post(io_, [] {});  // one more turn of the loop, which calls check()
+    return;
   }
   if (snapshot_waits_) {
     if (open_) return close_open_segment();  // only closed segments can be removed

@@ -1,7 +1,7 @@
 // The log on disk: term and vote, entries in segments, and the reference to the newest snapshot. Why it is our own
 // code: docs/decisions/0002.
 //
-// All calls are on the log thread, on one uv loop.
+// All calls except probe() are on the log thread, which runs `io` and keeps it from running out of work.
 #pragma once
 
 #include <chrono>
@@ -11,7 +11,7 @@
 #include <string_view>
 #include <vector>
 
-#include <uv.h>
+#include <boost/asio/io_context.hpp>
 
 #include "store/consensus/storage/disk_io.h"
 #include "store/consensus/storage/entry.h"
@@ -24,7 +24,7 @@ namespace cc::consensus {
 
 class LogFiles final : public LogStorage {
  public:
-  LogFiles(uv_loop_t& loop, const LogFolder& folder) : folder_(folder), disk_(loop) {}
+  LogFiles(boost::asio::io_context& io, const LogFolder& folder) : io_(io), folder_(folder), disk_(io) {}
   LogFiles(const LogFiles&) = delete;
 
   MemberId member() const override { return folder_.member(); }
@@ -46,6 +46,7 @@ class LogFiles final : public LogStorage {
 
   void run(std::move_only_function<void()> work, std::move_only_function<void()> done) override;
   void check() override;
+  Result<> probe() const override;
 
  private:
   void advance();
@@ -56,9 +57,10 @@ class LogFiles final : public LogStorage {
   void write_snapshot();
   Result<> explained(Result<> how, const Phrase& doing) const;
 
+  boost::asio::io_context& io_;
   const LogFolder& folder_;
   DiskIo disk_;
-  bool closing_ = false, close_reported_ = false;
+  bool closing_ = false, files_closed_ = false, close_reported_ = false;
 
   std::optional<OpenSegment> open_, spare_;
   unsigned allocated_ = 0;  // number of the newest of them

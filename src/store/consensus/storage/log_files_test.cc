@@ -29,7 +29,7 @@ class LogFilesTest : public testing::Test {
   Result<LogFiles::Loaded> reopen() {
     files.reset();
     TRYV(folder.prepare());
-    TRYV(files.emplace().open(folder));
+    files.emplace(folder);
     return (**files).load();
   }
   void append(std::initializer_list<Term> terms, std::size_t size = 8) {
@@ -71,6 +71,25 @@ TEST_F(LogFilesTest, KeepsEntriesAcrossBlocksAndSegments) {
   append({8}, kSegmentSize + 8);
   append({9});
   EXPECT_THAT(terms(), ElementsAre(1, 2, 3, 4, 5, 6, 7, 8, 9));
+}
+
+TEST_F(LogFilesTest, ProbeLeavesTheLogAsItIs) {
+  append({2});
+  EXPECT_TRUE((**files).probe());
+  EXPECT_TRUE((**files).probe());
+  EXPECT_THAT(terms(), ElementsAre(1, 2));
+}
+
+TEST_F(LogFilesTest, ProbeReportsAFileThatCannotBeWritten) {
+  std::filesystem::create_directory(folder.path() / "probe");
+  EXPECT_EQ((**files).probe().error().code, Code::unavailable);
+}
+
+TEST_F(LogFilesTest, ClosingWaitsForWorkOnOtherThreads) {
+  bool done = false;
+  (**files).run([] {}, [&] { done = true; });
+  files.reset();
+  EXPECT_TRUE(done);
 }
 
 TEST_F(LogFilesTest, KeepsTermAndVote) {

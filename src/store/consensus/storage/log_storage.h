@@ -1,7 +1,8 @@
 // What RaftNode needs from a disk: term and vote, entries, and the reference to the newest snapshot. LogFiles is the
 // real one; the simulation has its own.
 //
-// All calls are on the log thread. After a failed append the owner closes the storage and opens a new one.
+// All calls except probe() are on the log thread. After a failed append the owner closes the storage and opens a new
+// one.
 #pragma once
 
 #include <chrono>
@@ -70,8 +71,11 @@ class LogStorage {
   // Runs `work` on another thread, then `done` on the log thread. close() waits for it.
   virtual void run(std::move_only_function<void()> work, std::move_only_function<void()> done) = 0;
 
-  // Called each time before the loop waits: finishes close().
+  // Called in each turn of the loop: finishes close().
   virtual void check() = 0;
+
+  // One small write with one sync, to a file that nothing reads: its duration measures the disk. Any thread; it blocks.
+  virtual Result<> probe() const = 0;
 
  protected:
   Owner& owner() const { return *owner_; }

@@ -1,4 +1,4 @@
-// A storage with its own uv loop, for one call on a stopped node.
+// A storage with its own io_context, for one call on a stopped node.
 #pragma once
 
 #include <chrono>
@@ -6,8 +6,10 @@
 #include <string>
 #include <utility>
 
+#include <boost/asio/executor_work_guard.hpp>
+#include <boost/asio/io_context.hpp>
+
 #include "store/consensus/log.h"
-#include "store/consensus/storage/errors.h"
 #include "store/consensus/storage/log_files.h"
 
 namespace cc::consensus {
@@ -15,45 +17,42 @@ namespace cc::consensus {
 class OfflineStorage final : LogStorage::Owner {
  public:
   // requires: folder.prepare() was called
-  Result<> open(const LogFolder& folder) {
-    if (const int error = uv_loop_init(&loop_); error != 0)
-      return fail(errors::RaftLogOpenFailed{.cause = uv_strerror(error)});
-    storage_.emplace(loop_, folder).set_owner(*this);
-    return {};
-  }
+  explicit OfflineStorage(const LogFolder& folder) : storage_(io_, folder) { storage_.set_owner(*this); }
   ~OfflineStorage() override {
-    if (!storage_) return;
-    storage_->close();
-    uv_run(&loop_, UV_RUN_DEFAULT);
-    uv_loop_close(&loop_);
+    storage_.close();
+    while (!closed_) {
+      io_.run_one();
+      storage_.check();
+    }
   }
-  LogFiles& operator*() { return *storage_; }
+  LogFiles& operator*() { return storage_; }
 
   // LogFiles::append() of one entry; waits until it is done.
   Result<> append(Entry entry) {
-    appended_.reset();
-    storage_->append({std::move(entry)});
-    while (!appended_)
-      uv_run(&loop_, UV_RUN_ONCE);
-    return *appended_;
+    storage_.append({std::move(entry)});
+    return wait_for_result();
   }
   // LogFiles::put_snapshot(); waits until it is done.
   Result<> put_snapshot(const SnapshotPoint& point, std::string reference, unsigned keep) {
-    put_.reset();
-    storage_->put_snapshot(point, std::move(reference), keep);
-    while (!put_)
-      uv_run(&loop_, UV_RUN_ONCE);
-    return *put_;
+    storage_.put_snapshot(point, std::move(reference), keep);
+    return wait_for_result();
   }
 
  private:
-  void appended(Result<> how, std::chrono::nanoseconds) override { appended_ = std::move(how); }
-  void snapshot_put(Result<> how) override { put_ = std::move(how); }
-  void storage_closed() override {}
+  Result<> wait_for_result() {
+    while (!result_)
+      io_.run_one();
+    return *std::exchange(result_, std::nullopt);
+  }
+  void appended(Result<> how, std::chrono::nanoseconds) override { result_ = std::move(how); }
+  void snapshot_put(Result<> how) override { result_ = std::move(how); }
+  void storage_closed() override { closed_ = true; }
 
-  uv_loop_t loop_{};
-  std::optional<LogFiles> storage_;
-  std::optional<Result<>> appended_, put_;
+  boost::asio::io_context io_{1};
+  boost::asio::executor_work_guard<boost::asio::io_context::executor_type> work_{io_.get_executor()};
+  LogFiles storage_;
+  std::optional<Result<>> result_;
+  bool closed_ = false;
 };
 
 }  // namespace cc::consensus

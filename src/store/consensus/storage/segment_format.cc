@@ -6,6 +6,7 @@
 #include <memory>
 #include <utility>
 
+#include "base/check.h"
 #include "base/crypto/crypto.h"
 #include "base/little_endian.h"
 
@@ -107,6 +108,7 @@ std::size_t batch_size(std::span<const Entry> entries) {
 }
 
 void encode_batch(std::span<const Entry> entries, char* to) {
+  CHECK(!entries.empty());
   char* const header = to + kChecksums;
   char* const data = header + kEntryCount + kEntryHeader * entries.size();
   put_little_endian<std::uint64_t>(header, entries.size());
