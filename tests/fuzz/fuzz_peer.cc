@@ -5,6 +5,8 @@
 #include "base/text/text.h"
 #include "cost_limit.h"
 #include "must.h"
+#include "store/consensus/messages.h"
+#include "store/consensus/snapshot/snapshot_message.h"
 #include "store/consensus/transport/framing.h"
 
 namespace {
@@ -26,6 +28,10 @@ void check_records(std::string_view bytes, std::size_t step) {
       if (hello) must(decode_hello(encode(*hello)).has_value(), "a hello survives being passed on");
       const auto error = decode_error((*record)->content);
       if (error) must(cc::printable(error->message) == error->message, "a refusal can be shown");
+      const auto message = decode((*record)->content);
+      if (const auto* report = message ? std::get_if<ProgressReport>(&message->what) : nullptr)
+        must(std::get<ProgressReport>(decode(encode(*report)).value().what) == *report, "a report survives being sent");
+      static_cast<void>(SnapshotMessage::decode((*record)->content));
     }
   }
   must(bytes.starts_with(again), "records are what the stream holds");

@@ -3,29 +3,17 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/little_endian.h"
+#include "store/consensus/wire.h"
 
 namespace cc::consensus {
 namespace {
 
 using std::chrono::milliseconds;
 
-constexpr std::size_t kTimeBytes = sizeof(std::uint64_t);
 constexpr milliseconds kLatestTime{253'402'300'800'000};  // the year 10000
 
 milliseconds milliseconds_since_epoch(Mono time) {
   return std::chrono::floor<milliseconds>(time.time_since_epoch());
-}
-
-std::string encode_time(milliseconds time) {
-  std::string bytes(kTimeBytes, '\0');
-  put_little_endian(bytes.data(), static_cast<std::uint64_t>(time.count()));
-  return bytes;
-}
-
-// requires: bytes.size() >= kTimeBytes
-milliseconds decode_time(std::string_view bytes) {
-  return milliseconds(static_cast<std::int64_t>(get_little_endian<std::uint64_t>(bytes)));
 }
 
 // How far `one` is from the middle of the others: from the nearer of the two in the middle if their number is even.
@@ -103,24 +91,32 @@ std::vector<ClockDifference> GroupClock::differences() const {
 }
 
 std::string GroupClock::ping() const {
-  return encode_time(milliseconds_since_epoch(own_.now()));
+  peer::Ping out;
+  out.set_sent_ms(milliseconds_since_epoch(own_.now()).count());
+  return out.SerializeAsString();
 }
 
 std::string GroupClock::pong(std::string_view request) const {
-  if (request.size() != kTimeBytes) return {};
-  return std::string(request) + encode_time(own_.wall().time_since_epoch());
+  const auto in = parse_as<peer::Ping>(request);
+  if (!in || !in->has_sent_ms()) return {};
+  peer::Pong out;
+  out.set_ping_sent_ms(in->sent_ms());
+  out.set_wall_ms(own_.wall().time_since_epoch().count());
+  return out.SerializeAsString();
 }
 
 void GroupClock::pong_received(const NodeId& from, std::string_view response) {
-  if (response.size() != 2 * kTimeBytes) return;
-  const milliseconds asked = decode_time(response), now = milliseconds_since_epoch(own_.now());
-  const milliseconds wall = decode_time(response.substr(kTimeBytes));
+  const auto in = parse_as<peer::Pong>(response);
+  if (!in || !in->has_wall_ms()) return;
+  const milliseconds asked(in->ping_sent_ms()), wall(in->wall_ms()), now = milliseconds_since_epoch(own_.now());
   if (asked < milliseconds(0) || asked > now || now - asked >= kTolerance) return;
   if (wall < milliseconds(0) || wall > kLatestTime) return;
   const std::lock_guard lock(mutex_);
   const auto node = others_.find(from);
   if (node == others_.end()) return;
-  node->second = wall - (asked + now) / 2;
+  // The other node has read its clock at some time between `asked` and `now`. A ping that has waited behind a long
+  // message is not answered in the middle, so a known offset changes only as far as this response proves.
+  node->second = std::clamp(node->second.value_or(wall - (asked + now) / 2), wall - now, wall - asked);
   update_limits();
 }
 

@@ -113,6 +113,28 @@ TEST_F(GroupClockTest, CorrectsNothingWithoutAMajorityButReportsTheDifference) {
   EXPECT_THAT(nodes.at(1).clock.differences(), IsEmpty()) << "a node that is no member does not count";
 }
 
+TEST_F(GroupClockTest, APingThatWaitsBehindALongMessageMakesNoClockWrong) {
+  form(2);
+  nodes.at(2).own.shift = 800ms;
+  compare();
+  const std::string request = nodes.at(1).clock.ping();
+  for (auto& [id, node] : nodes) {
+    node.own.mono += 900ms;
+    node.own.shift += 900ms;
+  }
+  nodes.at(1).clock.pong_received(2, nodes.at(2).clock.pong(request));
+  EXPECT_THAT(nodes.at(1).clock.differences(), IsEmpty());
+}
+
+TEST_F(GroupClockTest, IgnoresFieldsOfALaterRelease) {
+  form(2);
+  nodes.at(2).own.shift = 1h;
+  const std::string unknown = "\xc0\x3e\x01";  // field 1000
+  GroupClock& clock = nodes.at(1).clock;
+  clock.pong_received(2, nodes.at(2).clock.pong(clock.ping() + unknown) + unknown);
+  EXPECT_THAT(clock.differences(), testing::Contains(ClockDifference{.node = 2, .ahead = 1h}));
+}
+
 TEST_F(GroupClockTest, IgnoresResponsesThatSayNothing) {
   form(3);
   nodes.at(1).own.shift = 1h;

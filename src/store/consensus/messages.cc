@@ -1,113 +1,146 @@
 #include "store/consensus/messages.h"
 
+#include <algorithm>
+#include <array>
 #include <memory>
 #include <utility>
 
-#include <boost/json/serialize.hpp>
+#include <google/protobuf/io/coded_stream.h>
 
-#include "base/error_json.h"
-#include "store/consensus/binary_encoding.h"
 #include "store/consensus/errors.h"
+#include "store/consensus/wire.h"
 
 namespace cc::consensus {
 namespace {
 
-enum class What : std::uint8_t { message = 1, snapshot, request, reply, hashes, voters, call, call_response, progress };
+using google::protobuf::io::CodedInputStream;
+using google::protobuf::io::CodedOutputStream;
 
-Result<Request> decode_request(BinaryReader in) {
-  Request request;
-  const auto kind = in.get<std::uint8_t>();
-  request.kind = static_cast<Request::Kind>(kind);
-  request.id = in.get<std::uint64_t>();
-  request.timeout = Log::Timeout(in.get<std::uint32_t>());
-  switch (request.kind) {
-    case Request::Kind::propose:
-      request.command = in.get_bytes();
-      break;
-    case Request::Kind::change: {
-      const auto change = in.get<std::uint8_t>();
-      if (change > static_cast<std::uint8_t>(Change::Kind::step_down)) return not_understood();
-      request.change_to.kind = static_cast<Change::Kind>(change);
-      const std::string_view node = in.get_bytes();
-      if (!node.empty()) {
-        TRY(request.change_to.node, NodeId::parse(node, "a node"));
-      }
-      request.change_to.address = in.get_bytes();
-      break;
-    }
-    default:
-      return not_understood();
+// The generated code would copy the payload once more in each direction, so this field is written and read here.
+constexpr std::uint8_t kPayloadTag = peer::Message::kPayloadFieldNumber << 3 | 2;  // 2: bytes behind their length
+constexpr std::size_t kMaxBesidePayload = 4u << 20;  // parsed, a list takes many times the space of its bytes
+constexpr int kMaxListedVoters = 65535;
+// Sums and multiples of a peer's times must not overflow.
+constexpr std::uint64_t kLatestReportedNs = (1ull << 62) - 1, kLongestReportedWorkNs = 1ull << 52;
+
+constexpr std::array<std::pair<Change::Kind, peer::Request::Kind>, 8> kKindsOfChanges{{
+    {Change::Kind::add, peer::Request::ADD},
+    {Change::Kind::add_observer, peer::Request::ADD_OBSERVER},
+    {Change::Kind::promote, peer::Request::PROMOTE},
+    {Change::Kind::demote, peer::Request::DEMOTE},
+    {Change::Kind::remove, peer::Request::REMOVE},
+    {Change::Kind::readdress, peer::Request::READDRESS},
+    {Change::Kind::transfer, peer::Request::TRANSFER},
+    {Change::Kind::step_down, peer::Request::STEP_DOWN},
+}};
+
+std::string with_payload(const peer::Message& message, std::string_view payload) {
+  std::array<std::uint8_t, 6> head{kPayloadTag};
+  std::uint8_t* const end =
+      CodedOutputStream::WriteVarint32ToArray(static_cast<std::uint32_t>(payload.size()), &head[1]);
+  std::string out;
+  out.reserve(head.size() + payload.size() + message.ByteSizeLong());
+  out.append(reinterpret_cast<const char*>(head.data()), static_cast<std::size_t>(end - head.data())).append(payload);
+  message.AppendToString(&out);
+  return out;
+}
+
+// Removes the payload from `bytes`, if they begin with one.
+std::string_view take_payload(std::string_view& bytes) {
+  CodedInputStream in(reinterpret_cast<const std::uint8_t*>(bytes.data()), static_cast<int>(bytes.size()));
+  int size = 0;
+  if (!in.ExpectTag(kPayloadTag) || !in.ReadVarintSizeAsInt(&size) || !in.Skip(size)) return {};
+  const std::string_view field = bytes.substr(0, static_cast<std::size_t>(in.CurrentPosition()));
+  bytes.remove_prefix(field.size());
+  return field.substr(field.size() - static_cast<std::size_t>(size));
+}
+
+std::uint64_t ns_on_wire(std::chrono::nanoseconds time) {
+  return static_cast<std::uint64_t>(std::max<std::int64_t>(time.count(), 0));
+}
+
+using MessageContent = decltype(Received::what);
+
+Result<MessageContent> decode_request(const peer::Request& in, std::string_view payload) {
+  Request request{.id = in.id(), .timeout = Log::Timeout(in.timeout_ms())};
+  if (in.kind() == peer::Request::PROPOSE) {
+    request.command = payload;
+    return request;
   }
-  if (!in.at_end()) return not_understood();
+  const auto* const kinds = std::ranges::find(kKindsOfChanges, in.kind(), [](const auto& each) { return each.second; });
+  if (kinds == kKindsOfChanges.end()) return not_understood();
+  request.kind = Request::Kind::change;
+  request.change_to = {.kind = kinds->first, .address = in.address()};
+  if (!in.node().empty()) {
+    TRY(request.change_to.node, NodeId::parse(in.node(), "a node"));
+  }
   return request;
 }
 
-Result<Reply> decode_reply(BinaryReader in) {
-  Reply reply;
-  reply.id = in.get<std::uint64_t>();
-  reply.index = in.get<Index>();
-  const auto code = in.get<std::uint8_t>();
-  std::string text(in.get_bytes());
-  const std::string_view details = in.get_bytes(), reason = in.get_bytes(), values = in.get_bytes();
-  if (!in.at_end() || code > static_cast<std::uint8_t>(Code::internal) + 1) return not_understood();
-  if (code == 0) {
-    reply.outcome = std::move(text);
-  } else {
-    reply.outcome = fail(restore_error(static_cast<Code>(code - 1), reason, object_in(values), std::move(text)),
-                         std::string(details));
-  }
+Reply decode_reply(const peer::Reply& in, std::string_view payload) {
+  Reply reply{.id = in.id(), .outcome = std::string(payload), .index = in.index()};
+  if (in.has_error()) reply.outcome = fail(from_wire(in.error()), *std::move(reply.outcome));
   return reply;
 }
 
-Result<HashReport> decode_hash_report(BinaryReader in) {
-  HashReport report;
-  for (HashAt* each : {&report.applied, &report.confirmed}) {
-    each->index = in.get<Index>();
-    each->hash = in.get<std::uint64_t>();
-  }
-  if (!in.at_end()) return not_understood();
-  return report;
-}
-
-Result<VoterList> decode_voter_list(BinaryReader in) {
-  VoterList list{.index = in.get<Index>(), .nodes = {}};
-  for (auto count = in.get<std::uint16_t>(); count > 0; --count) {
-    TRY(NodeId node, NodeId::parse(in.get_bytes(), "a node"));
+Result<MessageContent> decode_voter_list(const peer::VoterList& in) {
+  if (in.nodes_size() > kMaxListedVoters) return not_understood();
+  VoterList list{.index = in.index(), .nodes = {}};
+  for (const std::string& text : in.nodes()) {
+    TRY(NodeId node, NodeId::parse(text, "a node"));
     list.nodes.push_back(std::move(node));
   }
-  if (!in.at_end()) return not_understood();
   return list;
 }
 
-Result<CallRequest> decode_call_request(BinaryReader in) {
-  CallRequest request;
-  request.id = in.get<std::uint64_t>();
-  request.timeout = Log::Timeout(in.get<std::uint32_t>());
-  TRY(request.question.to, NodeId::parse(in.get_bytes(), "a node"));
-  request.question.max_answer_bytes = in.get<std::uint32_t>();
-  request.question.bytes = in.get_bytes();
-  if (!in.at_end()) return not_understood();
-  return request;
+Result<MessageContent> decode_call_request(const peer::CallRequest& in, std::string_view payload) {
+  TRY(NodeId to, NodeId::parse(in.to(), "a node"));
+  return CallRequest{
+      .id = in.id(),
+      .timeout = Log::Timeout(in.timeout_ms()),
+      .question = {.to = std::move(to), .bytes = std::string(payload), .max_answer_bytes = in.max_answer_bytes()}};
 }
 
-Result<CallResponse> decode_call_response(BinaryReader in) {
-  CallResponse response{.id = in.get<std::uint64_t>()};
-  if (in.has_more()) response.answer = in.get_bytes();
-  if (!in.at_end()) return not_understood();
-  return response;
+Result<MessageContent> decode_progress_report(const peer::ProgressReport& in) {
+  using std::chrono::nanoseconds;
+  if (std::max(in.sent_ns(), in.sent_after_ns()) > kLatestReportedNs) return not_understood();
+  return ProgressReport{.delivered = in.delivered(),
+                        .sent = Mono(nanoseconds(in.sent_ns())),
+                        .sent_after = Mono(nanoseconds(in.sent_after_ns())),
+                        .follows = in.follows(),
+                        .committed = in.committed(),
+                        .current = in.current(),
+                        .waits = in.waits(),
+                        .slow = in.slow(),
+                        .stalled = in.stalled(),
+                        .times = {.write = nanoseconds(std::min(in.write_ns(), kLongestReportedWorkNs)),
+                                  .apply = nanoseconds(std::min(in.apply_ns(), kLongestReportedWorkNs))}};
 }
 
-Result<ProgressReport> decode_progress_report(BinaryReader in) {
-  ProgressReport report{.delivered = in.get<Index>()};
-  for (Mono* each : {&report.sent, &report.sent_after}) {
-    const auto ticks = in.get<std::uint64_t>();
-    if (ticks >> 62 != 0) return not_understood();  // sums of times must not overflow
-    *each = Mono(Mono::duration(ticks));
+Result<MessageContent> decode_content(const peer::Message& in, std::string_view payload) {
+  switch (in.kind_case()) {
+    case peer::Message::kRaft:
+      return RaftMessage{.snapshot = in.raft().snapshot(), .bytes = payload};
+    case peer::Message::kRequest:
+      return decode_request(in.request(), payload);
+    case peer::Message::kReply:
+      return decode_reply(in.reply(), payload);
+    case peer::Message::kHashes:
+      return HashReport{.applied = {.index = in.hashes().applied_index(), .hash = in.hashes().applied_hash()},
+                        .confirmed = {.index = in.hashes().confirmed_index(), .hash = in.hashes().confirmed_hash()}};
+    case peer::Message::kVoters:
+      return decode_voter_list(in.voters());
+    case peer::Message::kCall:
+      return decode_call_request(in.call(), payload);
+    case peer::Message::kCallResponse:
+      return CallResponse{.id = in.call_response().id(),
+                          .answer = in.call_response().answered() ? std::optional<std::string>(payload) : std::nullopt};
+    case peer::Message::kProgress:
+      return decode_progress_report(in.progress());
+    case peer::Message::KIND_NOT_SET:  // also a kind of a later release
+      break;
   }
-  report.current = in.get<std::uint8_t>() != 0;
-  report.waits = in.get<std::uint8_t>() != 0;
-  if (!in.at_end()) return not_understood();
-  return report;
+  return not_understood();
 }
 
 }  // namespace
@@ -117,129 +150,105 @@ std::unexpected<Error> not_understood() {
 }
 
 std::string encode(const cc_message& message) {
-  std::string out;
-  out.reserve(1 + message.bytes.size);
-  out += static_cast<char>(message.kind == CC_MESSAGE_SNAPSHOT ? What::snapshot : What::message);
-  return out.append(static_cast<const char*>(message.bytes.data), message.bytes.size);
+  peer::Message out;
+  out.mutable_raft()->set_snapshot(message.kind == CC_MESSAGE_SNAPSHOT);
+  return with_payload(out, {static_cast<const char*>(message.bytes.data), message.bytes.size});
 }
 
 std::string encode(const Request& request) {
-  BinaryWriter out({}, 32 + request.command.size());
-  out.put(static_cast<std::uint8_t>(What::request));
-  out.put(static_cast<std::uint8_t>(request.kind));
-  out.put(request.id);
-  out.put(static_cast<std::uint32_t>(request.timeout.count()));
-  if (request.kind == Request::Kind::propose) out.put(request.command);
-  if (request.kind == Request::Kind::change) {
-    out.put(static_cast<std::uint8_t>(request.change_to.kind));
-    out.put(std::string_view(request.change_to.node.text()));
-    out.put(request.change_to.address);
+  peer::Message message;
+  peer::Request& out = *message.mutable_request();
+  out.set_id(request.id);
+  out.set_timeout_ms(static_cast<std::uint32_t>(request.timeout.count()));
+  if (request.kind == Request::Kind::propose) {
+    out.set_kind(peer::Request::PROPOSE);
+    return with_payload(message, request.command);
   }
-  return out.take();
+  for (const auto& [kind, on_wire] : kKindsOfChanges) {
+    if (kind == request.change_to.kind) out.set_kind(on_wire);
+  }
+  out.set_node(request.change_to.node.text());
+  out.set_address(request.change_to.address);
+  return message.SerializeAsString();
 }
 
 std::string encode(const Reply& reply) {
-  BinaryWriter out;
-  out.put(static_cast<std::uint8_t>(What::reply));
-  out.put(reply.id);
-  out.put(reply.index);
-  out.put(static_cast<std::uint8_t>(reply.outcome ? 0 : static_cast<std::uint8_t>(reply.outcome.error().code) + 1));
-  out.put(reply.outcome ? *reply.outcome : reply.outcome.error().message);
-  out.put(reply.outcome ? std::string_view() : std::string_view(reply.outcome.error().details));
-  out.put(reply.outcome ? std::string_view() : reply.outcome.error().reason);
-  out.put(reply.outcome ? std::string() : boost::json::serialize(reply.outcome.error().values));
-  return out.take();
+  peer::Message message;
+  peer::Reply& out = *message.mutable_reply();
+  out.set_id(reply.id);
+  out.set_index(reply.index);
+  if (!reply.outcome) *out.mutable_error() = to_wire(reply.outcome.error());
+  return with_payload(message, reply.outcome ? *reply.outcome : reply.outcome.error().details);
 }
 
 std::string encode(const HashReport& report) {
-  BinaryWriter out;
-  out.put(static_cast<std::uint8_t>(What::hashes));
-  for (const HashAt& each : {report.applied, report.confirmed}) {
-    out.put(each.index);
-    out.put(each.hash);
-  }
-  return out.take();
+  peer::Message message;
+  peer::HashReport& out = *message.mutable_hashes();
+  out.set_applied_index(report.applied.index);
+  out.set_applied_hash(report.applied.hash);
+  out.set_confirmed_index(report.confirmed.index);
+  out.set_confirmed_hash(report.confirmed.hash);
+  return message.SerializeAsString();
 }
 
 std::string encode(const VoterList& list) {
-  BinaryWriter out;
-  out.put(static_cast<std::uint8_t>(What::voters));
-  out.put(list.index);
-  out.put(static_cast<std::uint16_t>(list.nodes.size()));
+  peer::Message message;
+  peer::VoterList& out = *message.mutable_voters();
+  out.set_index(list.index);
   for (const NodeId& node : list.nodes)
-    out.put(std::string_view(node.text()));
-  return out.take();
+    out.add_nodes(node.text());
+  return message.SerializeAsString();
 }
 
 std::string encode(const CallRequest& request) {
-  BinaryWriter out;
-  out.put(static_cast<std::uint8_t>(What::call));
-  out.put(request.id);
-  out.put(static_cast<std::uint32_t>(request.timeout.count()));
-  out.put(request.question.to.text());
-  out.put(static_cast<std::uint32_t>(request.question.max_answer_bytes));
-  out.put(request.question.bytes);
-  return out.take();
+  peer::Message message;
+  peer::CallRequest& out = *message.mutable_call();
+  out.set_id(request.id);
+  out.set_timeout_ms(static_cast<std::uint32_t>(request.timeout.count()));
+  out.set_to(request.question.to.text());
+  out.set_max_answer_bytes(static_cast<std::uint32_t>(request.question.max_answer_bytes));
+  return with_payload(message, request.question.bytes);
 }
 
 std::string encode(const CallResponse& response) {
-  BinaryWriter out;
-  out.put(static_cast<std::uint8_t>(What::call_response));
-  out.put(response.id);
-  if (response.answer) out.put(*response.answer);
-  return out.take();
+  peer::Message message;
+  message.mutable_call_response()->set_id(response.id);
+  message.mutable_call_response()->set_answered(response.answer.has_value());
+  return response.answer ? with_payload(message, *response.answer) : message.SerializeAsString();
 }
 
 std::string encode(const ProgressReport& report) {
-  BinaryWriter out({}, 32);
-  out.put(static_cast<std::uint8_t>(What::progress));
-  out.put(report.delivered);
-  for (const Mono each : {report.sent, report.sent_after})
-    out.put(static_cast<std::uint64_t>(each.time_since_epoch().count()));
-  out.put(static_cast<std::uint8_t>(report.current));
-  out.put(static_cast<std::uint8_t>(report.waits));
-  return out.take();
+  // A new member does not compile until it is sent.
+  const auto& [delivered, sent, sent_after, follows, committed, current, waits, slow, stalled, times] = report;
+  peer::Message message;
+  peer::ProgressReport& out = *message.mutable_progress();
+  out.set_delivered(delivered);
+  out.set_sent_ns(ns_on_wire(sent.time_since_epoch()));
+  out.set_sent_after_ns(ns_on_wire(sent_after.time_since_epoch()));
+  out.set_follows(follows);
+  out.set_committed(committed);
+  out.set_current(current);
+  out.set_waits(waits);
+  out.set_slow(slow);
+  out.set_stalled(stalled);
+  out.set_write_ns(ns_on_wire(times.write));
+  out.set_apply_ns(ns_on_wire(times.apply));
+  return message.SerializeAsString();
 }
 
 Result<Received> decode(std::string bytes) {
-  Received out{.bytes = std::make_shared<const std::string>(std::move(bytes)), .what = RaftMessage{}};
-  const std::string_view all = *out.bytes;
-  if (all.empty()) return not_understood();
-  switch (static_cast<What>(all[0])) {
-    case What::message:
-    case What::snapshot:
-      out.what = RaftMessage{.snapshot = static_cast<What>(all[0]) == What::snapshot, .bytes = all.substr(1)};
-      return out;
-    case What::request: {
-      TRY(out.what, decode_request(BinaryReader(all.substr(1))));
-      return out;
-    }
-    case What::hashes: {
-      TRY(out.what, decode_hash_report(BinaryReader(all.substr(1))));
-      return out;
-    }
-    case What::voters: {
-      TRY(out.what, decode_voter_list(BinaryReader(all.substr(1))));
-      return out;
-    }
-    case What::call: {
-      TRY(out.what, decode_call_request(BinaryReader(all.substr(1))));
-      return out;
-    }
-    case What::call_response: {
-      TRY(out.what, decode_call_response(BinaryReader(all.substr(1))));
-      return out;
-    }
-    case What::progress: {
-      TRY(out.what, decode_progress_report(BinaryReader(all.substr(1))));
-      return out;
-    }
-    case What::reply: {
-      TRY(out.what, decode_reply(BinaryReader(all.substr(1))));
-      return out;
-    }
+  auto kept = std::make_shared<const std::string>(std::move(bytes));
+  std::string_view rest = *kept;
+  std::string_view payload = take_payload(rest);
+  if (rest.size() > kMaxBesidePayload) return not_understood();
+  const auto message = parse_as<peer::Message>(rest);
+  if (!message) return not_understood();
+  if (!message->payload().empty()) {  // Protocol Buffers allows fields in any order
+    kept = std::make_shared<const std::string>(message->payload());
+    payload = *kept;
   }
-  return not_understood();
+  TRY(MessageContent what, decode_content(*message, payload));
+  return Received{.bytes = std::move(kept), .what = std::move(what)};
 }
 
 }  // namespace cc::consensus

@@ -1,5 +1,5 @@
 // Messages between nodes: those of raft-rs, requests to the leader on behalf of clients, their replies, running
-// hashes, and calls. The first byte is the type.
+// hashes, and calls. Each is a Message of proto/peer.proto.
 #pragma once
 
 #include <chrono>
@@ -63,7 +63,7 @@ struct Received {
   std::shared_ptr<const std::string> bytes;  // `what` refers to these bytes
   std::variant<RaftMessage, Request, Reply, HashReport, VoterList, CallRequest, CallResponse, ProgressReport> what;
 };
-// corruption for an unknown message. The content of a Raft message is checked by raft-rs.
+// Any thread. Ignores unknown fields; corruption for an unknown kind. raft-rs checks the content of a Raft message.
 Result<Received> decode(std::string bytes);
 
 // corruption: another node has sent an unknown message.

@@ -8,20 +8,20 @@
 #include <utility>
 
 #include "base/crypto/crypto.h"
+#include "base/little_endian.h"
 #include "server/service/configs/readable_configs.h"
 #include "server/service/context.h"
 #include "server/service/on_worker.h"
-#include "store/consensus/messages.h"
+#include "store/consensus/wire.h"
 
 namespace cc::service {
 namespace {
 
-using consensus::BinaryReader;
-using consensus::BinaryWriter;
 using std::chrono::milliseconds;
 
-// Both answers begin with the position after which the node has more, or with "".
+// Both answers have the position after which the node has more.
 constexpr std::size_t kRoomForPosition = 4096;
+constexpr std::size_t kBytesOfFieldHead = 4;  // the tag and the length of a field, at most
 
 std::uint32_t age_in_ms(Wall seen, Wall now) {
   return static_cast<std::uint32_t>(std::max<std::int64_t>((now - seen).count(), 0));
@@ -39,55 +39,53 @@ auto& newest_record(Records&& records) {
 
 // --- lists ---
 
-std::string instances_question(const InstanceRange& range, std::size_t limit, std::size_t max_bytes) {
-  BinaryWriter out = question_about(Topic::instances);
-  out.put(static_cast<std::uint32_t>(limit));
-  out.put(static_cast<std::uint32_t>(max_bytes));
-  out.put(range.key);
-  out.put(static_cast<std::uint8_t>(range.is_prefix));
-  out.put(range.after);
+peer::Question instances_question(const InstanceRange& range, std::size_t limit, std::size_t max_bytes) {
+  peer::Question question;
+  peer::InstancesQuestion& out = *question.mutable_instances();
+  out.set_limit(static_cast<std::uint32_t>(limit));
+  out.set_max_bytes(static_cast<std::uint32_t>(max_bytes));
+  out.set_key(range.key);
+  out.set_is_prefix(range.is_prefix);
+  out.set_after(range.after);
   for (const auto& [environment, application] : range.scopes) {
-    out.put(environment);
-    out.put(application);
+    peer::InstancesQuestion::Scope& scope = *out.add_scopes();
+    scope.set_environment(environment);
+    scope.set_application(application);
   }
-  return out.take();
+  return question;
 }
 
-std::string encode_instance(const Instance& instance, Wall now) {
-  BinaryWriter out;
-  for (const std::string* text :
-       {&instance.key, &instance.address, &instance.client, &instance.name, &instance.protocol, &instance.gray})
-    out.put(*text);
-  out.put(instance.version);
-  out.put(instance.revision);
-  out.put(instance.gray_content);
-  out.put(age_in_ms(instance.seen, now));
-  out.put(static_cast<std::uint8_t>(instance.who.sees == InstanceIdentity::Sees::own));
-  out.put(instance.who.place);
-  for (const unsigned char byte : instance.who.address)
-    out.put(byte);
-  out.put(static_cast<std::uint8_t>(instance.who.labels.size()));
-  for (const std::uint64_t label : instance.who.labels)
-    out.put(label);
-  return out.take();
+void encode_instance(const Instance& instance, Wall now, peer::InstancesAnswer::Instance& out) {
+  out.set_key(instance.key);
+  out.set_address(instance.address);
+  out.set_client(instance.client);
+  out.set_name(instance.name);
+  out.set_protocol(instance.protocol);
+  out.set_gray(instance.gray);
+  out.set_version(instance.version);
+  out.set_revision(instance.revision);
+  out.set_gray_content(instance.gray_content);
+  out.set_age_ms(age_in_ms(instance.seen, now));
+  out.set_sees_own(instance.who.sees == InstanceIdentity::Sees::own);
+  out.set_place(instance.who.place);
+  out.mutable_ip()->assign(instance.who.address.begin(), instance.who.address.end());
+  out.mutable_labels()->Add(instance.who.labels.begin(), instance.who.labels.end());
 }
 
-Instance decode_instance(BinaryReader& in, Wall now) {
-  Instance instance;
-  for (std::string* text :
-       {&instance.key, &instance.address, &instance.client, &instance.name, &instance.protocol, &instance.gray})
-    *text = in.get_bytes();
-  instance.version = in.get<Version>();
-  instance.revision = in.get<Revision>();
-  instance.gray_content = in.get<Revision>();
-  instance.seen = now - milliseconds(in.get<std::uint32_t>());
-  if (in.get<std::uint8_t>() != 0) instance.who.sees = InstanceIdentity::Sees::own;
-  instance.who.place = in.get<std::uint64_t>();
-  for (unsigned char& byte : instance.who.address)
-    byte = in.get<std::uint8_t>();
-  instance.who.labels.resize(in.get<std::uint8_t>());
-  for (std::uint64_t& label : instance.who.labels)
-    label = in.get<std::uint64_t>();
+Instance decode_instance(const peer::InstancesAnswer::Instance& in, Wall now) {
+  Instance instance{.key = in.key(),
+                    .address = in.address(),
+                    .client = in.client(),
+                    .name = in.name(),
+                    .protocol = in.protocol(),
+                    .version = in.version(),
+                    .revision = in.revision(),
+                    .gray = in.gray(),
+                    .gray_content = in.gray_content(),
+                    .who = {.place = in.place(), .labels = {in.labels().begin(), in.labels().end()}},
+                    .seen = now - milliseconds(in.age_ms())};
+  if (in.sees_own()) instance.who.sees = InstanceIdentity::Sees::own;
+  if (in.ip().size() == instance.who.address.size()) std::ranges::copy(in.ip(), instance.who.address.begin());
   return instance;
 }
 
@@ -99,17 +97,17 @@ std::string merge_round(Survey& survey, const InstanceRange& range, std::size_t 
   std::string complete_to;
   for (const Survey::Answer& answer :
        survey.ask([&](const NodeId&, std::size_t max) { return instances_question(range, wanted, max); })) {
-    BinaryReader in(answer.bytes);
-    const std::string_view more_after = in.get_bytes();
-    while (in.has_more()) {
-      LocatedInstance each{decode_instance(in, answer.received), answer.node, answer.site};
-      if (in.whole() && range.contains(each)) records[position_of(each)].push_back(std::move(each));
-    }
-    if (!in.whole() || (!more_after.empty() && more_after <= range.after)) {
+    const auto in = consensus::parse_as<peer::InstancesAnswer>(answer.bytes);
+    if (!in || (!in->more_after().empty() && in->more_after() <= range.after)) {
       survey.give_up(answer.node);
-    } else if (!more_after.empty() && (complete_to.empty() || more_after < complete_to)) {
-      complete_to = more_after;
+      continue;
     }
+    for (const peer::InstancesAnswer::Instance& record : in->instances()) {
+      LocatedInstance each{decode_instance(record, answer.received), answer.node, answer.site};
+      if (range.contains(each)) records[position_of(each)].push_back(std::move(each));
+    }
+    if (!in->more_after().empty() && (complete_to.empty() || in->more_after() < complete_to))
+      complete_to = in->more_after();
   }
   for (auto& [position, same] : records) {
     if (complete_to.empty() || position <= complete_to) into.push_back(std::move(newest_record(same)));
@@ -152,13 +150,14 @@ struct Fingerprint {
   InstanceCount* count = nullptr;  // where it is counted, if it is the newest record
 };
 
-std::string counts_question(const std::vector<std::string>& keys, std::string_view after, std::size_t max_bytes) {
-  BinaryWriter out = question_about(Topic::instance_counts);
-  out.put(static_cast<std::uint32_t>(max_bytes));
-  out.put(after);
+peer::Question counts_question(const std::vector<std::string>& keys, const std::string& after, std::size_t max_bytes) {
+  peer::Question question;
+  peer::InstanceCountsQuestion& out = *question.mutable_instance_counts();
+  out.set_max_bytes(static_cast<std::uint32_t>(max_bytes));
+  out.set_after(after);
   for (const std::string& key : keys)
-    out.put(key);
-  return out.take();
+    out.add_keys(key);
+  return question;
 }
 
 // By key, version, gray release and Instance::gray_content.
@@ -168,18 +167,16 @@ struct SurveyedCounts {
   std::vector<NodeId> missing_nodes{};
 };
 
-void read_fingerprints(BinaryReader& in, Wall now, CountsByContent& counts, std::vector<Fingerprint>& into) {
-  while (in.has_more()) {
-    const std::string key(in.get_bytes()), gray(in.get_bytes());
-    const auto version = in.get<Version>();
-    const auto revision = in.get<Revision>();
-    const auto gray_content = in.get<Revision>();
-    InstanceCount& count = counts[{key, version, gray, gray_content}] = {.key = key, .version = version, .gray = gray};
-    for (BinaryReader each(in.get_bytes()); each.has_more();) {
-      const auto hash = each.get<std::uint64_t>();
-      into.push_back(
-          {.hash = hash, .seen = now - milliseconds(each.get<std::uint32_t>()), .revision = revision, .count = &count});
-    }
+void read_fingerprints(const peer::InstanceCountsAnswer::Content& in, Wall now, CountsByContent& counts,
+                       std::vector<Fingerprint>& into) {
+  InstanceCount& count = counts[{in.key(), in.version(), in.gray(), in.gray_content()}];
+  count = {.key = in.key(), .version = in.version(), .gray = in.gray()};
+  for (std::string_view rest = in.fingerprints(); rest.size() >= kBytesOfFingerprint;
+       rest.remove_prefix(kBytesOfFingerprint)) {
+    into.push_back({.hash = get_little_endian<std::uint64_t>(rest),
+                    .seen = now - milliseconds(get_little_endian<std::uint32_t>(rest.substr(sizeof(std::uint64_t)))),
+                    .revision = in.revision(),
+                    .count = &count});
   }
 }
 
@@ -191,15 +188,19 @@ SurveyedCounts survey_counts(Survey& survey, const std::vector<std::string>& key
   while (survey.has_remaining()) {
     for (const Survey::Answer& answer :
          survey.ask([&](const NodeId& node, std::size_t max) { return counts_question(keys, after[node], max); })) {
-      BinaryReader in(answer.bytes);
-      const std::string_view more_after = in.get_bytes();
-      read_fingerprints(in, answer.received, counts, records);
-      if (in.whole() && more_after.empty()) {
+      const auto in = consensus::parse_as<peer::InstanceCountsAnswer>(answer.bytes);
+      if (!in) {
+        survey.give_up(answer.node);
+        continue;
+      }
+      for (const peer::InstanceCountsAnswer::Content& content : in->contents())
+        read_fingerprints(content, answer.received, counts, records);
+      if (in->more_after().empty()) {
         survey.finished(answer.node);
-      } else if (!in.whole() || more_after <= after[answer.node] || records.size() > kMaxCounted) {
+      } else if (in->more_after() <= after[answer.node] || records.size() > kMaxCounted) {
         survey.give_up(answer.node);
       }
-      after[answer.node] = more_after;
+      after[answer.node] = in->more_after();
     }
   }
   std::ranges::sort(records, {}, &Fingerprint::hash);
@@ -280,68 +281,60 @@ Call with_short_deadline(const Context& context, Call call) {
   return call;
 }
 
-Result<std::string> answer_about_instances(const SurveySources& sources, BinaryReader in) {
-  std::size_t wanted = in.get<std::uint32_t>();
-  const std::size_t max = std::min<std::size_t>(in.get<std::uint32_t>(), consensus::PeerQuestion::kMaxBytes);
-  InstanceRange range{.key = std::string(in.get_bytes()),
-                      .is_prefix = in.get<std::uint8_t>() != 0,
-                      .after = std::string(in.get_bytes()),
-                      .scopes = {}};
-  while (in.has_more()) {
-    const std::string_view environment = in.get_bytes();
-    range.scopes.emplace(environment, in.get_bytes());
-  }
-  if (!in.whole()) return consensus::not_understood();
+std::string answer_about_instances(const SurveySources& sources, const peer::InstancesQuestion& question) {
+  if (sources.instances == nullptr) return {};
+  const std::size_t max = std::min<std::size_t>(question.max_bytes(), consensus::PeerQuestion::kMaxBytes);
+  InstanceRange range{
+      .key = question.key(), .is_prefix = question.is_prefix(), .after = question.after(), .scopes = {}};
+  for (const peer::InstancesQuestion::Scope& scope : question.scopes())
+    range.scopes.emplace(scope.environment(), scope.application());
 
   const Wall now = sources.clock.wall();
-  std::string records, more_after;
-  if (sources.instances != nullptr) {
-    more_after = sources.instances->visit(range, now, [&](std::string_view, const Instance& each) {
-      records += encode_instance(each, now);
-      return --wanted > 0 && records.size() + 2 * kRoomForPosition < max;  // for it, and for a further record
-    });
-  }
-  BinaryWriter out;
-  out.put(more_after);
-  return out.take() + records;
+  peer::InstancesAnswer out;
+  std::size_t bytes = 2 * kRoomForPosition;  // for it, and for a further record
+  out.set_more_after(sources.instances->visit(range, now, [&](std::string_view, const Instance& each) {
+    peer::InstancesAnswer::Instance& record = *out.add_instances();
+    encode_instance(each, now, record);
+    bytes += kBytesOfFieldHead + record.ByteSizeLong();
+    return std::cmp_less(out.instances_size(), question.limit()) && bytes < max;
+  }));
+  return out.SerializeAsString();
 }
 
-Result<std::string> answer_about_instance_counts(const SurveySources& sources, BinaryReader in) {
-  const std::size_t max = std::min<std::size_t>(in.get<std::uint32_t>(), consensus::PeerQuestion::kMaxBytes);
-  InstanceRange range{.key = {}, .after = std::string(in.get_bytes())};
+std::string answer_about_instance_counts(const SurveySources& sources, const peer::InstanceCountsQuestion& question) {
+  if (sources.instances == nullptr) return {};
+  const std::size_t max = std::min<std::size_t>(question.max_bytes(), consensus::PeerQuestion::kMaxBytes);
   const Wall now = sources.clock.wall();
-  std::map<HeldContent, BinaryWriter> fingerprints;
-  std::size_t bytes = 2 * kRoomForPosition;  // for it, and for a further record
+  peer::InstanceCountsAnswer out;
+  std::map<HeldContent, peer::InstanceCountsAnswer::Content*> contents;  // of `out`
+  std::size_t bytes = 2 * kRoomForPosition;                              // for it, and for a further record
   const auto add = [&](std::string_view position, const Instance& each) {
-    const auto [at, is_new] = fingerprints.try_emplace({.key = each.key,
-                                                        .gray = each.gray,
-                                                        .version = each.version,
-                                                        .revision = each.revision,
-                                                        .gray_content = each.gray_content});
-    at->second.put(hash64(position));
-    at->second.put(age_in_ms(each.seen, now));
-    constexpr std::size_t kNumbersOfContent = 36;  // three lengths, version and two revisions
-    bytes += kBytesOfFingerprint + (is_new ? kNumbersOfContent + each.key.size() + each.gray.size() : 0);
+    peer::InstanceCountsAnswer::Content*& content = contents[{.key = each.key,
+                                                              .gray = each.gray,
+                                                              .version = each.version,
+                                                              .revision = each.revision,
+                                                              .gray_content = each.gray_content}];
+    if (content == nullptr) {
+      content = out.add_contents();
+      content->set_key(each.key);
+      content->set_gray(each.gray);
+      content->set_version(each.version);
+      content->set_revision(each.revision);
+      content->set_gray_content(each.gray_content);
+      bytes += 2 * kBytesOfFieldHead + content->ByteSizeLong();  // its own head, and that of its fingerprints
+    }
+    char fingerprint[kBytesOfFingerprint];
+    put_little_endian(fingerprint, hash64(position));
+    put_little_endian(fingerprint + sizeof(std::uint64_t), age_in_ms(each.seen, now));
+    content->mutable_fingerprints()->append(fingerprint, sizeof fingerprint);
+    bytes += sizeof fingerprint;
     return bytes < max;
   };
-  std::string more_after;
-  while (sources.instances != nullptr && more_after.empty() && in.has_more()) {
-    range.key = in.get_bytes();
-    more_after = sources.instances->visit(range, now, add);
+  for (const std::string& key : question.keys()) {
+    out.set_more_after(sources.instances->visit({.key = key, .after = question.after()}, now, add));
+    if (!out.more_after().empty()) break;
   }
-  if (!in.whole()) return consensus::not_understood();
-
-  BinaryWriter out;
-  out.put(more_after);
-  for (auto& [content, of_content] : fingerprints) {
-    out.put(content.key);
-    out.put(content.gray);
-    out.put(content.version);
-    out.put(content.revision);
-    out.put(content.gray_content);
-    out.put(of_content.take());
-  }
-  return out.take();
+  return out.SerializeAsString();
 }
 
 }  // namespace cc::service

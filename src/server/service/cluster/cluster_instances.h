@@ -14,6 +14,11 @@
 #include "server/service/cluster/instances.h"
 #include "server/service/cluster/survey.h"
 
+namespace cc::peer {
+class InstanceCountsQuestion;
+class InstancesQuestion;
+}  // namespace cc::peer
+
 namespace cc::service {
 
 struct Call;
@@ -56,7 +61,7 @@ Task<Result<InstanceCounts>> count_instances(Context& context, const Call& call,
 Call with_short_deadline(const Context& context, Call call);
 
 // For answer_question().
-Result<std::string> answer_about_instances(const SurveySources& sources, consensus::BinaryReader in);
-Result<std::string> answer_about_instance_counts(const SurveySources& sources, consensus::BinaryReader in);
+std::string answer_about_instances(const SurveySources& sources, const peer::InstancesQuestion& question);
+std::string answer_about_instance_counts(const SurveySources& sources, const peer::InstanceCountsQuestion& question);
 
 }  // namespace cc::service

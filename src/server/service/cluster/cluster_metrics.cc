@@ -1,7 +1,6 @@
 #include "server/service/cluster/cluster_metrics.h"
 
 #include <algorithm>
-#include <bit>
 #include <cmath>
 #include <cstdint>
 #include <limits>
@@ -11,7 +10,7 @@
 #include "server/service/authorization.h"
 #include "server/service/cluster/errors.h"
 #include "server/service/on_worker.h"
-#include "store/consensus/messages.h"
+#include "store/consensus/wire.h"
 
 namespace cc::service {
 namespace {
@@ -23,29 +22,38 @@ float combine_measurements(contract::MetricSeries::Combined how, float a, float 
   return how == sum ? a + b : how == highest ? std::max(a, b) : std::min(a, b);
 }
 
+// `samples`: newest first. Another release may have other series, so they are found by their names.
+void merge_series(const peer::MetricsAnswer::Series& series, std::size_t max_samples,
+                  std::vector<RecentMetrics::Sample>& samples) {
+  const auto* const known = std::ranges::find(contract::kMetricSeries, series.name(), &contract::MetricSeries::name);
+  if (known == contract::kMetricSeries.end()) return;
+  const auto column = static_cast<std::size_t>(known - contract::kMetricSeries.begin());
+  for (std::size_t at = 0; const float value : series.values()) {
+    if (at == max_samples) break;
+    if (at == samples.size()) samples.emplace_back().fill(std::numeric_limits<float>::quiet_NaN());
+    float& combined = samples[at++].at(column);
+    combined = combine_measurements(known->combined, combined, value);
+  }
+}
+
 ClusterMetrics survey_metrics(Survey& survey, std::size_t max_samples) {
-  consensus::BinaryWriter writer = question_about(Topic::metrics);
-  writer.put(static_cast<std::uint32_t>(max_samples));
-  const std::string question = writer.take();
+  peer::Question question;
+  question.mutable_metrics()->set_max_samples(static_cast<std::uint32_t>(max_samples));
 
   ClusterMetrics out;
   std::vector<RecentMetrics::Sample>& samples = out.recent.samples;  // newest first, until the end
   Wall newest{};
   for (const Survey::Answer& answer : survey.ask([&](const NodeId&, std::size_t) { return question; })) {
-    consensus::BinaryReader in(answer.bytes);
-    const std::chrono::milliseconds age(in.get<std::uint32_t>());
-    if (in.has_more()) newest = std::max(newest, answer.received - age);
-    for (std::size_t at = 0; at < max_samples && in.has_more(); ++at) {
-      if (at == samples.size()) samples.emplace_back().fill(std::numeric_limits<float>::quiet_NaN());
-      for (std::size_t i = 0; i < contract::kMetricSeries.size(); ++i) {
-        samples[at].at(i) = combine_measurements(contract::kMetricSeries.at(i).combined, samples[at].at(i),
-                                                 std::bit_cast<float>(in.get<std::uint32_t>()));
-      }
-    }
-    if (in.at_end()) {
-      out.nodes.push_back(answer.node);
-    } else {
+    const auto in = consensus::parse_as<peer::MetricsAnswer>(answer.bytes);
+    if (!in) {
       survey.give_up(answer.node);
+      continue;
+    }
+    out.nodes.push_back(answer.node);
+    for (const peer::MetricsAnswer::Series& series : in->series()) {
+      if (!series.values().empty())
+        newest = std::max(newest, answer.received - std::chrono::milliseconds(in->age_ms()));
+      merge_series(series, max_samples, samples);
     }
   }
   std::ranges::reverse(samples);
@@ -66,21 +74,21 @@ Task<Result<ClusterMetrics>> cluster_metrics(Context& context, const Call& call,
   });
 }
 
-// The age of the newest sample, then the samples, newest first.
-Result<std::string> answer_about_metrics(const SurveySources& sources, consensus::BinaryReader in) {
-  const auto max = in.get<std::uint32_t>();
-  if (!in.at_end()) return consensus::not_understood();
-  const auto recent = sources.metrics == nullptr ? RecentMetrics::Recent() : sources.metrics->read(max);
+std::string answer_about_metrics(const SurveySources& sources, const peer::MetricsQuestion& question) {
+  const auto recent =
+      sources.metrics == nullptr ? RecentMetrics::Recent() : sources.metrics->read(question.max_samples());
   const Wall newest = recent.start + RecentMetrics::kStep * (std::ssize(recent.samples) - 1);
   const auto age = sources.clock.wall() - newest;
-  consensus::BinaryWriter out;
-  out.put(
+  peer::MetricsAnswer out;
+  out.set_age_ms(
       static_cast<std::uint32_t>(std::clamp<std::int64_t>(age.count(), 0, std::numeric_limits<std::int32_t>::max())));
-  for (const RecentMetrics::Sample& sample : std::views::reverse(recent.samples)) {
-    for (const float value : sample)
-      out.put(std::bit_cast<std::uint32_t>(value));
+  for (std::size_t column = 0; column < contract::kMetricSeries.size(); ++column) {
+    peer::MetricsAnswer::Series& series = *out.add_series();
+    series.set_name(std::string(contract::kMetricSeries.at(column).name));
+    for (const RecentMetrics::Sample& sample : std::views::reverse(recent.samples))
+      series.add_values(sample.at(column));
   }
-  return out.take();
+  return out.SerializeAsString();
 }
 
 }  // namespace cc::service

@@ -11,6 +11,10 @@
 #include "server/service/cluster/recent_metrics.h"
 #include "server/service/cluster/survey.h"
 
+namespace cc::peer {
+class MetricsQuestion;
+}  // namespace cc::peer
+
 namespace cc::service {
 
 struct Call;
@@ -24,6 +28,6 @@ struct ClusterMetrics {
 Task<Result<ClusterMetrics>> cluster_metrics(Context& context, const Call& call, NodeId node, std::size_t samples);
 
 // For answer_question().
-Result<std::string> answer_about_metrics(const SurveySources& sources, consensus::BinaryReader in);
+std::string answer_about_metrics(const SurveySources& sources, const peer::MetricsQuestion& question);
 
 }  // namespace cc::service

@@ -10,24 +10,24 @@
 #include "server/service/cluster/status.h"
 #include "server/service/context.h"
 #include "store/consensus/messages.h"
+#include "store/consensus/wire.h"
 
 namespace cc::service {
 
-consensus::BinaryWriter question_about(Topic topic) {
-  return consensus::BinaryWriter(std::string(1, static_cast<char>(topic)));
-}
-
 Result<std::string> answer_question(const SurveySources& sources, std::string_view question) {
-  consensus::BinaryReader in(question);
-  switch (static_cast<Topic>(in.get<std::uint8_t>())) {
-    case Topic::members:
+  const auto in = consensus::parse_as<peer::Question>(question);
+  if (!in) return consensus::not_understood();
+  switch (in->topic_case()) {
+    case peer::Question::kMembers:
       return answer_about_members(sources.group.status());
-    case Topic::metrics:
-      return answer_about_metrics(sources, in);
-    case Topic::instances:
-      return answer_about_instances(sources, in);
-    case Topic::instance_counts:
-      return answer_about_instance_counts(sources, in);
+    case peer::Question::kMetrics:
+      return answer_about_metrics(sources, in->metrics());
+    case peer::Question::kInstances:
+      return answer_about_instances(sources, in->instances());
+    case peer::Question::kInstanceCounts:
+      return answer_about_instance_counts(sources, in->instance_counts());
+    case peer::Question::TOPIC_NOT_SET:  // also a topic of a later release
+      break;
   }
   return consensus::not_understood();
 }
@@ -61,7 +61,7 @@ std::vector<Survey::Answer> Survey::ask(const QuestionFor& question_for) {
       if (!bytes) return promise.set_value(std::nullopt);
       promise.set_value(Answer{.node = node, .site = site, .bytes = *std::move(bytes), .received = clock.wall()});
     };
-    std::string question = question_for(server.id, max);
+    std::string question = question_for(server.id, max).SerializeAsString();
     if (server.id == self_) {
       keep(answer_question(own_, question));
     } else {

@@ -1,9 +1,9 @@
 // Asks all nodes for what each has only in its own memory: docs/decisions/0045-any-node-answers-for-the-cluster.md.
+// Questions and answers are declared in proto/peer.proto.
 #pragma once
 
 #include <chrono>
 #include <cstddef>
-#include <cstdint>
 #include <functional>
 #include <string>
 #include <string_view>
@@ -14,17 +14,16 @@
 #include "base/result.h"
 #include "model/node_id.h"
 #include "server/service/cluster/raft_group.h"
-#include "store/consensus/binary_encoding.h"
+
+namespace cc::peer {
+class Question;
+}  // namespace cc::peer
 
 namespace cc::service {
 
 class Instances;
 class RecentMetrics;
 struct Context;
-
-// The first byte of a question to another node. Numbers are never reused.
-enum class Topic : std::uint8_t { members = 1, metrics = 2, instances = 3, instance_counts = 4 };
-consensus::BinaryWriter question_about(Topic topic);
 
 // The thread-safe parts of a node from which it answers.
 struct SurveySources {
@@ -52,7 +51,7 @@ class Survey {
     Wall received{};  // by this node's clock. Answers contain ages instead of times, because clocks differ
   };
   // `max_bytes`: the share of this node's answer.
-  using QuestionFor = std::function<std::string(const NodeId& node, std::size_t max_bytes)>;
+  using QuestionFor = std::function<peer::Question(const NodeId& node, std::size_t max_bytes)>;
   // Asks the remaining nodes at the same time, this one too. A node that does not answer becomes missing.
   std::vector<Answer> ask(const QuestionFor& question_for);
 

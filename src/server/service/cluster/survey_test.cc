@@ -1,6 +1,7 @@
 #include "server/service/cluster/survey.h"
 
 #include <array>
+#include <functional>
 #include <limits>
 #include <set>
 
@@ -10,6 +11,7 @@
 #include "server/service/cluster/cluster_instances.h"
 #include "server/service/cluster/cluster_metrics.h"
 #include "server/service/test_node.h"
+#include "store/consensus/wire.h"
 
 namespace cc::service {
 namespace {
@@ -39,7 +41,9 @@ class SurveyOfThree : public testing::Test {
       TRY(std::string answer,
           answer_question(
               {.clock = clock_of(id), .group = node.group(), .instances = &tables.at(id), .metrics = &metrics.at(id)},
-              question.bytes));
+              question.bytes + unknown_field));
+      answer += unknown_field;
+      if (rewrite) answer = rewrite(answer);
       EXPECT_LE(answer.size(), question.max_answer_bytes);
       sent += answer;
       return answer;
@@ -78,7 +82,9 @@ class SurveyOfThree : public testing::Test {
   std::array<RecentMetrics, 4> metrics;
   ManualClock ahead;
   NodeId down;
-  std::string sent;  // by the other nodes
+  std::string sent;           // by the other nodes
+  std::string unknown_field;  // in their questions and answers
+  std::function<std::string(const std::string& answer)> rewrite;
   TestNode node;
   const Call admin = call_with({{.role = Role::admin, .scope = {}}});
 };
@@ -167,6 +173,41 @@ TEST_F(SurveyOfThree, CombinesTheMetricsOfAllNodesOrShowsThoseOfOne) {
   EXPECT_THAT(all.missing_nodes, ElementsAre(NodeId(3)));
   EXPECT_THAT(node.run(cluster_metrics(node.context(), admin, 2, 10)).value().nodes, ElementsAre(NodeId(2)));
   EXPECT_EQ(node.run(cluster_metrics(node.context(), admin, 9, 10)).error().code, Code::not_found);
+}
+
+TEST_F(SurveyOfThree, IgnoresFieldsOfALaterRelease) {
+  unknown_field = "\xc0\x3e\x01";  // field 1000
+  read(2, "a", 1);
+  EXPECT_THAT(list(admin).items, SizeIs(1));
+  EXPECT_THAT(count(admin).items, SizeIs(1));
+  EXPECT_THAT(node.run(cluster_metrics(node.context(), admin, {}, 10)).value().nodes, SizeIs(3));
+  peer::Question members;
+  members.mutable_members();
+  const SurveySources own{.clock = node.clock(), .group = node.group()};
+  EXPECT_TRUE(answer_question(own, members.SerializeAsString() + unknown_field));
+  EXPECT_FALSE(answer_question(own, unknown_field)) << "an unknown topic";
+}
+
+TEST_F(SurveyOfThree, FindsTheSeriesOfAnotherReleaseByTheirNames) {
+  rewrite = [](const std::string&) {
+    peer::MetricsAnswer other;
+    for (const char* name : {"of_a_later_release", "errors_per_second"}) {
+      peer::MetricsAnswer::Series& series = *other.add_series();
+      series.set_name(name);
+      series.add_values(static_cast<float>(other.series_size()));
+    }
+    return other.SerializeAsString();
+  };
+  const auto none = testing::IsNan();
+  EXPECT_THAT(node.run(cluster_metrics(node.context(), admin, 2, 10)).value().recent.samples,
+              ElementsAre(ElementsAre(none, 2, none, none, none, none, none, none, none)));
+}
+
+TEST_F(SurveyOfThree, NamesTheNodesWhoseAnswersAreInvalid) {
+  rewrite = [](const std::string&) { return "\xff"; };
+  EXPECT_THAT(list(admin).missing_nodes, SizeIs(2));
+  EXPECT_THAT(count(admin).missing_nodes, SizeIs(2));
+  EXPECT_THAT(node.run(cluster_metrics(node.context(), admin, {}, 10)).value().missing_nodes, SizeIs(2));
 }
 
 }  // namespace

@@ -3,17 +3,15 @@
 #include <algorithm>
 #include <utility>
 
-#include <boost/json.hpp>
+#include <boost/json/serialize.hpp>
 
-#include "base/error_json.h"
 #include "base/little_endian.h"
 #include "base/text/text.h"
 #include "store/consensus/transport/errors.h"
+#include "store/consensus/wire.h"
 
 namespace cc::consensus {
 namespace {
-
-namespace json = boost::json;
 
 constexpr std::size_t kLongestReason = 1024;
 
@@ -27,18 +25,17 @@ std::unexpected<Error> not_understood(const Phrase& what) {
 }
 
 // Must fit into a control record.
-json::object to_json(const Error& error) {
+peer::Error refusal_to_wire(const Error& error) {
   Error shortened{error.code, printable(error.message, kLongestReason)};
-  if (json::serialize(error.values).size() <= kLongestReason) {
+  if (boost::json::serialize(error.values).size() <= kLongestReason) {
     shortened.reason = error.reason;
     shortened.values = error.values;
   }
-  return error_json(shortened);
+  return to_wire(shortened);
 }
 
-// Throws an exception of the standard library.
-Error error_from(const json::value& value) {
-  Error error = error_from_json(value).value();
+Error refusal_from_wire(const peer::Error& in) {
+  Error error = from_wire(in);
   std::string message = printable(error.message, kLongestReason);
   if (message != error.message) return {error.code, std::move(message)};
   return error;
@@ -67,7 +64,7 @@ Result<std::optional<Record>> RecordReader::next() {
       return std::nullopt;
     }
     const auto type = static_cast<RecordType>(rest[0]);
-    if (type < RecordType::hello || type > RecordType::end) return not_understood(errors::PeerRecord{});
+    if (type < RecordType::hello) return not_understood(errors::PeerRecord{});
     missing_ = get_little_endian<std::uint32_t>(rest.substr(1));
     if (missing_ > limit_of(type)) {
       return fail(errors::PeerRecordTooLarge{.size = missing_, .limit = limit_of(type)});
@@ -90,93 +87,87 @@ Result<std::optional<Record>> RecordReader::next() {
 
 std::string encode(const Hello& hello) {
   const NodeInfo& info = hello.info;
-  json::object object{{"node", info.node.text()},
-                      {"member", info.member},
-                      {"address", info.address},
-                      {"group", info.group},
-                      {"formed", info.formed},
-                      {"founders", info.founders},
-                      {"founder_ids", json::value_from(info.founder_ids)},
-                      {"version", info.versions.known},
-                      {"version_used", info.versions.used},
-                      {"settings", info.settings_id},
-                      {"lacks_state", info.lacks_state},
-                      {"first_entry", info.first_entry},
-                      {"instance", hello.instance},
-                      {"wanted", hello.wanted}};
-  if (info.reports_progress) object["site"] = info.site;
-  if (info.restored != 0) object["restored"] = info.restored;
-  if (info.join_as) object["join_as"] = to_string(*info.join_as);
-  if (info.restores) object["restores"] = true;
-  if (const auto& left = info.survivor)
-    object["survivor"] = json::object{{"votes", left->votes}, {"term", left->end.term}, {"index", left->end.index}};
-  if (hello.refusal) object["refusal"] = to_json(*hello.refusal);
-  if (!hello.to.empty()) object["to"] = hello.to.text();
-  if (!hello.addresses.empty()) {
-    json::object& addresses = object["addresses"].emplace_object();
-    for (const auto& [node, address] : hello.addresses)
-      addresses[node.text()] = address;
+  peer::Hello out;
+  out.set_node(info.node.text());
+  out.set_member(info.member);
+  out.set_restored(info.restored);
+  out.set_address(info.address);
+  out.set_site(info.site);
+  out.set_group(info.group);
+  out.set_formed(info.formed);
+  out.set_founders(info.founders);
+  out.mutable_founder_ids()->Add(info.founder_ids.begin(), info.founder_ids.end());
+  out.set_version_known(info.versions.known);
+  out.set_version_used(info.versions.used);
+  out.set_settings_id(info.settings_id);
+  out.set_lacks_state(info.lacks_state);
+  out.set_first_entry(info.first_entry);
+  if (info.join_as) out.set_join_as(info.join_as == Membership::voter ? peer::Hello::VOTER : peer::Hello::OBSERVER);
+  out.set_restores(info.restores);
+  if (info.survivor) {
+    out.mutable_survivor()->set_votes(info.survivor->votes);
+    out.mutable_survivor()->set_term(info.survivor->end.term);
+    out.mutable_survivor()->set_index(info.survivor->end.index);
   }
-  return json::serialize(object);
+  out.set_instance(hello.instance);
+  out.set_wanted(hello.wanted);
+  if (hello.refusal) *out.mutable_refusal() = refusal_to_wire(*hello.refusal);
+  out.set_to(hello.to.text());
+  for (const auto& [node, ip] : hello.addresses) {
+    peer::Hello::Address& address = *out.add_addresses();
+    address.set_node(node.text());
+    address.set_ip(ip);
+  }
+  return out.SerializeAsString();
 }
 
-Result<Hello> decode_hello(std::string_view text) try {
-  const json::value value = json::parse(text);
-  Hello hello;
-  NodeInfo& info = hello.info;
-  TRY(info.node, NodeId::parse(value.at("node").as_string(), "the other node's id"));
-  info.member = value.at("member").to_number<MemberId>();
-  info.address = json::value_to<std::string>(value.at("address"));
-  if (info.address.contains('\0')) return not_understood(errors::PeerHello{});  // ends it in the list of members
-  info.group = json::value_to<std::string>(value.at("group"));
-  info.formed = value.at("formed").as_bool();
-  info.founders = json::value_to<std::string>(value.at("founders"));
-  info.founder_ids = json::value_to<std::vector<MemberId>>(value.at("founder_ids"));
-  info.versions.known = value.at("version").to_number<std::uint64_t>();
-  info.versions.used = value.at("version_used").to_number<std::uint64_t>();
-  info.settings_id = json::value_to<std::string>(value.at("settings"));
-  info.lacks_state = value.at("lacks_state").as_bool();
-  info.first_entry = value.at("first_entry").to_number<Index>();
-  hello.instance = json::value_to<std::string>(value.at("instance"));
-  hello.wanted = value.at("wanted").as_bool();
-  info.reports_progress = value.as_object().contains("site");
-  if (info.reports_progress) {
-    info.site = json::value_to<std::string>(value.at("site"));
-    TRYV(check_site_name(info.site));
+Result<Hello> decode_hello(std::string_view bytes) {
+  constexpr std::string_view kWhat = "the other node's id";
+  const auto in = parse_as<peer::Hello>(bytes);
+  // A zero would end the address in the list of members.
+  if (!in || in->node().empty() || in->address().contains('\0')) return not_understood(errors::PeerHello{});
+  TRYV(check_site_name(in->site()));
+  Hello hello{.info = {.member = in->member(),
+                       .restored = in->restored(),
+                       .address = in->address(),
+                       .site = in->site(),
+                       .group = in->group(),
+                       .formed = in->formed(),
+                       .founders = in->founders(),
+                       .founder_ids = {in->founder_ids().begin(), in->founder_ids().end()},
+                       .versions = {.known = in->version_known(), .used = in->version_used()},
+                       .settings_id = in->settings_id(),
+                       .lacks_state = in->lacks_state(),
+                       .first_entry = in->first_entry(),
+                       .restores = in->restores()},
+              .instance = in->instance(),
+              .wanted = in->wanted()};
+  TRY(hello.info.node, NodeId::parse(in->node(), kWhat));
+  if (in->join_as() == peer::Hello::VOTER) hello.info.join_as = Membership::voter;
+  if (in->join_as() == peer::Hello::OBSERVER) hello.info.join_as = Membership::observer;
+  if (in->has_survivor()) {
+    const peer::Hello::Survivor& left = in->survivor();
+    hello.info.survivor = Survivor{.votes = left.votes(), .end = {.term = left.term(), .index = left.index()}};
   }
-  if (const auto* restored = value.as_object().if_contains("restored"))
-    info.restored = restored->to_number<std::uint64_t>();
-  if (const auto* as = value.as_object().if_contains("join_as"))
-    info.join_as = as->as_string() == to_string(Membership::voter) ? Membership::voter : Membership::observer;
-  info.restores = value.as_object().contains("restores");
-  if (const auto* left = value.as_object().if_contains("survivor")) {
-    info.survivor =
-        Survivor{.votes = left->at("votes").as_bool(),
-                 .end = {.term = left->at("term").to_number<Term>(), .index = left->at("index").to_number<Index>()}};
+  if (in->has_refusal()) hello.refusal = refusal_from_wire(in->refusal());
+  if (!in->to().empty()) {
+    TRY(hello.to, NodeId::parse(in->to(), kWhat));
   }
-  if (const auto* refusal = value.as_object().if_contains("refusal")) hello.refusal = error_from(*refusal);
-  if (const auto* to = value.as_object().if_contains("to")) {
-    TRY(hello.to, NodeId::parse(to->as_string(), "the other node's id"));
-  }
-  if (const auto* addresses = value.as_object().if_contains("addresses")) {
-    for (const auto& each : addresses->as_object()) {
-      TRY(const NodeId node, NodeId::parse(each.key(), "the other node's id"));
-      hello.addresses[node] = json::value_to<std::string>(each.value());
-    }
+  for (const peer::Hello::Address& address : in->addresses()) {
+    TRY(const NodeId node, NodeId::parse(address.node(), kWhat));
+    hello.addresses[node] = address.ip();
   }
   return hello;
-} catch (const std::exception&) {
-  return not_understood(errors::PeerHello{});
 }
 
 std::string encode(const Error& error) {
-  return json::serialize(to_json(error));
+  return refusal_to_wire(error).SerializeAsString();
 }
 
-Result<Error> decode_error(std::string_view text) try {
-  return error_from(json::parse(text));
-} catch (const std::exception&) {
-  return not_understood(errors::PeerRefusal{});
+Result<Error> decode_error(std::string_view bytes) {
+  const auto in = parse_as<peer::Error>(bytes);
+  if (!in || in->code().empty()) return not_understood(errors::PeerRefusal{});
+  return refusal_from_wire(*in);
 }
 
 }  // namespace cc::consensus

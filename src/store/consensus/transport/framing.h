@@ -1,6 +1,8 @@
 // Records: the data that authenticated nodes send to each other, one stream in each direction.
 //
 //   type (1 byte)  length (4 bytes, little-endian)  content
+//
+// A record of an unknown type is from a later release, and is ignored.
 #pragma once
 
 #include <cstdint>
@@ -15,16 +17,20 @@
 namespace cc::consensus {
 
 enum class RecordType : std::uint8_t {
-  hello = 1,    // JSON, see Hello
-  refusal = 2,  // JSON, see encode(Error); the connection ends
+  // These five contain messages of proto/peer.proto:
+  hello = 1,
+  refusal = 2,  // an Error; the connection ends
   message = 3,
   ping = 4,  // is answered by pong. Their contents compare the clocks (GroupClock)
-  pong = 5,
+  pong = 5,  // also without a ping: the sender is receiving data, behind which pings may wait
   // For file transfers:
   name = 6,   // of the requested file
   chunk = 7,  // the next bytes of the file
   end = 8,    // size of the file: 8 bytes, little-endian
 };
+inline bool is_of_later_release(RecordType type) {
+  return type > RecordType::end;
+}
 
 inline constexpr std::size_t kLargestMessage = 160u << 20;
 inline constexpr std::size_t kLargestChunk = 512u << 10;
@@ -45,6 +51,8 @@ class RecordReader {
   std::string& input() { return input_; }
   // The next complete record; corruption when the stream is invalid or a record is too long.
   Result<std::optional<Record>> next();
+  // After next() has returned no record: whether a part of a message has arrived.
+  bool is_within_message() const { return record_ && record_->type == RecordType::message; }
 
  private:
   std::string input_;
@@ -66,9 +74,9 @@ struct Hello {
 inline constexpr std::size_t kMaxReportedAddresses = 32;  // so that a hello fits into a record
 
 std::string encode(const Hello& hello);
-Result<Hello> decode_hello(std::string_view text);
+Result<Hello> decode_hello(std::string_view bytes);
 
 std::string encode(const Error& error);
-Result<Error> decode_error(std::string_view text);
+Result<Error> decode_error(std::string_view bytes);
 
 }  // namespace cc::consensus

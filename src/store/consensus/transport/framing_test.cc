@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "base/crypto/crypto.h"
+#include "store/consensus/wire.h"
 
 namespace cc::consensus {
 namespace {
@@ -58,15 +59,25 @@ TEST(Records, AreRejectedEarlyIfInvalidOrTooLong) {
 TEST(Hello, RoundTripsAllNodeInformation) {
   const Hello said{.info = {.node = NodeId::of("node-a"),
                             .member = ~0ull,
+                            .restored = 3,
                             .address = "[::1]:7848",
+                            .site = "east",
                             .group = "g\"\n",
                             .formed = true,
+                            .founders = "1,2",
+                            .founder_ids = {4, 0},
                             .versions = {.known = 7, .used = 5},
+                            .settings_id = "s",
                             .lacks_state = true,
-                            .first_entry = 17},
+                            .first_entry = 17,
+                            .join_as = Membership::observer,
+                            .restores = true,
+                            .survivor = Survivor{.votes = true, .end = {.term = 8, .index = 9}}},
                    .instance = "abc",
                    .wanted = true,
-                   .refusal = Error{Code::conflict, "node 2 is taken"}};
+                   .refusal = Error{Code::conflict, "node 2 is taken"},
+                   .to = 2,
+                   .addresses = {{3, "10.0.0.3"}}};
   const auto heard = decode_hello(encode(said));
   ASSERT_TRUE(heard);
   EXPECT_EQ(heard->info.node, said.info.node);
@@ -77,6 +88,16 @@ TEST(Hello, RoundTripsAllNodeInformation) {
   EXPECT_EQ(heard->info.versions, (StateMachine::Versions{.known = 7, .used = 5}));
   EXPECT_TRUE(heard->info.lacks_state);
   EXPECT_EQ(heard->info.first_entry, 17u);
+  EXPECT_EQ(heard->info.restored, 3u);
+  EXPECT_EQ(heard->info.site, "east");
+  EXPECT_EQ(heard->info.founders, "1,2");
+  EXPECT_EQ(heard->info.founder_ids, said.info.founder_ids);
+  EXPECT_EQ(heard->info.settings_id, "s");
+  EXPECT_EQ(heard->info.join_as, Membership::observer);
+  EXPECT_TRUE(heard->info.restores);
+  EXPECT_EQ(heard->info.survivor, said.info.survivor);
+  EXPECT_EQ(heard->to, 2);
+  EXPECT_EQ(heard->addresses, said.addresses);
   EXPECT_EQ(heard->instance, "abc");
   EXPECT_TRUE(heard->wanted);
   ASSERT_TRUE(heard->refusal);
@@ -84,15 +105,29 @@ TEST(Hello, RoundTripsAllNodeInformation) {
   EXPECT_EQ(heard->refusal->message, "node 2 is taken");
 }
 
-TEST(Hello, RejectsAMissingSender) {
-  for (const char* text :
-       {"", "{", "[]", "{}", R"({"node":"1"})", R"({"node":-1,"address":"a","group":"","formed":true})"})
-    EXPECT_FALSE(decode_hello(text)) << text;
-  EXPECT_FALSE(decode_error("{}"));
+TEST(Hello, IgnoresFieldsAndValuesOfALaterRelease) {
+  const std::string unknown = "\xc0\x3e\x01";  // field 1000
+  peer::Hello later;
+  later.set_node("2");
+  later.set_join_as(static_cast<peer::Hello::JoinAs>(9));
+  const auto heard = decode_hello(later.SerializeAsString() + unknown);
+  ASSERT_TRUE(heard);
+  EXPECT_EQ(encode(*heard), encode(Hello{.info = {.node = 2}}));
+  EXPECT_EQ(decode_error(encode(Error{Code::conflict, "taken"}) + unknown).value().message, "taken");
+}
+
+TEST(Hello, RejectsInvalidContents) {
+  EXPECT_FALSE(decode_hello(""));
+  EXPECT_FALSE(decode_hello(R"({"node":"1"})"));
+  EXPECT_FALSE(decode_hello(encode(Hello{.info = {.address = "without a node"}})));
+  EXPECT_FALSE(decode_hello(encode(Hello{.info = {.node = 1, .address = std::string("a\0b", 3)}})));
+  EXPECT_FALSE(decode_hello(encode(Hello{.info = {.node = 1, .site = "a b"}})));
+  EXPECT_FALSE(decode_error(""));
 }
 
 TEST(Rejection, CannotInjectLogLines) {
-  const auto heard = decode_error(R"({"code":"conflict","message":"a\nb\u001b[2J)" + std::string(5000, 'x') + "\"}");
+  const Error forged{Code::conflict, "a\nb\x1b[2J" + std::string(5000, 'x')};
+  const auto heard = decode_error(to_wire(forged).SerializeAsString());
   ASSERT_TRUE(heard);
   EXPECT_THAT(heard->message, HasSubstr("a\\x0Ab\\x1B[2J"));
   EXPECT_LT(heard->message.size(), 1100u);
