@@ -44,11 +44,10 @@ struct NodeInfo {
   MemberId member = 0;  // member id of its data folder
   // Distinguishes folders that were restored from the same backup, and so have the same member id; 0: not restored.
   std::uint64_t restored = 0;
-  std::string address;           // address for the other nodes
-  std::string site{};            // Options::site
-  bool reports_progress = true;  // false: a version before sites, which does not know ProgressReport
-  std::string group;             // StateMachine::group()
-  bool formed = false;           // it has the log of an existing group
+  std::string address;  // address for the other nodes
+  std::string site{};   // Options::site
+  std::string group;    // StateMachine::group()
+  bool formed = false;  // it has the log of an existing group
   // Before a group is formed: its initial members, and the ids of their data folders as far as known to this node.
   std::string founders;
   std::vector<MemberId> founder_ids;
@@ -102,8 +101,8 @@ class Network {
   // Any thread. Closes the connections with a node and sends the reason: Receiver::refused() is called there. The node
   // tries again.
   virtual void refuse(NodeId node, Error why) = 0;
-  // Any thread; cheap, does not block. The message is dropped when the node is not connected, or 64 MiB or 65,536
-  // messages are queued for it. At most 160 MiB.
+  // Any thread; cheap, does not block. The message is dropped when the node is not connected, or its queue is full
+  // (send_queues.h). At most 160 MiB.
   virtual void send(NodeId to, std::string message) = 0;
   // Any thread. Fetches the file `name` from the offered folder of another node to the new file `into`, which is
   // synced. Runs `then` once on the network thread, at the latest when the network ends. After an error there is no
@@ -122,7 +121,7 @@ struct NetworkOptions {
   std::string previous_secret{};                         // also accepted from nodes that connect; empty: none
   Path tls_certificate_file, tls_key_file, tls_ca_file;  // all three or none
   Path files;  // the folder that is offered; only plain files whose names are 1 to 20 digits
-  // A node that does not acknowledge data for this time is disconnected. Also the limit for connecting.
+  // A node that neither acknowledges nor sends data for this time is disconnected. Also the limit for connecting.
   std::chrono::milliseconds timeout{1000};
   GroupClock* clock = nullptr;  // is told the clocks of the connected nodes; null: they are not compared
   Path addresses_file{};        // see known_addresses.h; empty: none

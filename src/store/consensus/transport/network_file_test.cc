@@ -131,6 +131,26 @@ TEST_F(FileTest, FinishesAFileThatIsDeletedMeanwhile) {
   EXPECT_TRUE(read_file(into) == content);
 }
 
+// For longer than a transfer may stall, the proxy frees so little of the sender's buffer that it cannot write.
+TEST_F(FileTest, TransfersAFileOverAThinLink) {
+  for (TestNode* each : {one.get(), two.get()}) {
+    each->stop();
+    each->options().timeout = milliseconds(500);
+    each->start();
+  }
+  const std::string content = random_bytes(20u << 20);
+  offer("17", content);
+  const std::string between = free_address();
+  std::atomic<int> slow_pieces = 30;
+  Proxy proxy(between, two->peer().address, [&](bool from_dialer, std::string& bytes) {
+    if (!from_dialer && bytes.size() > 8192 && slow_pieces-- > 0) std::this_thread::sleep_for(milliseconds(100));
+    return true;
+  });
+  const auto fetched = one->fetch({2, between}, "17", into);
+  ASSERT_TRUE(fetched) << fetched.error().message;
+  EXPECT_TRUE(read_file(into) == content);
+}
+
 TEST_F(FileTest, GivesUpOnAStalledTransfer) {
   one->stop();
   one->options().timeout = milliseconds(100);

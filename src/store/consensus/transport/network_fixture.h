@@ -45,6 +45,9 @@ class TestNode final : public Network::Receiver {
   void received(NodeId from, std::string message) override {
     change([&] { messages[from].push_back(std::move(message)); });
   }
+  void receiving(NodeId from) override {
+    change([&] { ++receivings[from]; });
+  }
   void hello_received(const NodeInfo& other) override {
     change([&] {
       greetings.push_back(other);
@@ -124,7 +127,7 @@ class TestNode final : public Network::Receiver {
   // guarded by mutex:
   std::map<NodeId, std::vector<std::string>> messages;
   std::vector<NodeInfo> greetings;
-  std::map<NodeId, int> mets, losses, ends;
+  std::map<NodeId, int> mets, losses, ends, receivings;
   std::vector<std::pair<Peer, Error>> refusals;
 
   std::unique_ptr<Network> network;

@@ -50,6 +50,41 @@ TEST_F(NetworkTest, DeliversMessagesOfAnySize) {
   EXPECT_TRUE(two->heard(1) == sent);
 }
 
+TEST_F(NetworkTest, DoesNotReportShortMessagesAsArriving) {
+  const auto one = node(1), two = node(2);
+  start_and_connect(*one, *two);
+  ASSERT_TRUE(connected(*one, *two));
+  ASSERT_TRUE(two->hears(*one, "short"));
+  EXPECT_TRUE(two->look([&] { return two->receivings.empty(); }));
+}
+
+// The proxy reads so slowly that it accepts nothing for longer than the timeout.
+TEST_F(NetworkTest, ReportsALongMessageWhileItArrivesOverAThinLink) {
+  constexpr int kReports = 16;
+  const auto one = node(1), two = node(2);
+  one->start();
+  two->start();
+  std::atomic<bool> thin = false;
+  const std::string between = free_address();
+  const Proxy proxy(between, two->peer().address, [&](bool from_dialer, std::string&) {
+    if (thin && from_dialer) std::this_thread::sleep_for(milliseconds(100));
+    return true;
+  });
+  (*one)->connect_to({{2, between}});
+  ASSERT_TRUE(two->hears(*one, "hello"));
+  const std::string message(64u << 20, 'm');
+  const Mono began = mono_now();
+  thin = true;
+  (*one)->send(2, message);
+  (*one)->send(2, "behind it");
+  ASSERT_TRUE(two->until([&] { return two->receivings[1] >= kReports; }));
+  EXPECT_GE(mono_now() - began, kReports * options().timeout / 8) << "at most eight reports within the timeout";
+  thin = false;
+  ASSERT_TRUE(two->until([&] { return two->has(1, "behind it"); }));
+  EXPECT_TRUE(two->look([&] { return two->has(1, message); }));
+  EXPECT_EQ(one->look([&] { return one->losses[2]; }), 0);
+}
+
 TEST_F(NetworkTest, KeepsTheOrderOfEachThread) {
   const auto one = node(1), two = node(2);
   start_and_connect(*one, *two);

@@ -41,6 +41,21 @@ TEST_F(VersionTest, RejectsADialerWithAnotherProtocol) {
   EXPECT_TRUE(is_answered("cc-messages/1"));
 }
 
+TEST_F(VersionTest, IgnoresARecordOfALaterRelease) {
+  const auto one = node(1);
+  one->start();
+  const std::string secret = one->options().secret;
+  const TlsContextPtr tls = load_tls({}, {}, {}, secret).value();
+  Intruder other(one->peer().address);
+  ASSERT_FALSE(other.shake_hands(*tls, "cc-messages/1"));
+  std::string said = proof_of_secret(other.tls().native_handle(), secret, Side::dialer);
+  append_record(RecordType::hello, encode(Hello{.info = {.node = 2, .versions = {.known = 1, .used = 1}}}), said);
+  append_record(static_cast<RecordType>(200), "unknown", said);
+  append_record(RecordType::message, "known", said);
+  asio::write(other.tls(), asio::buffer(said));
+  EXPECT_TRUE(one->until([&] { return one->has(2, "known"); }));
+}
+
 TEST_F(VersionTest, ReportsAnAcceptorWithAnotherProtocol) {
   const TlsContextPtr tls = load_tls({}, {}, {}, options().secret).value();
   SSL_CTX_set_alpn_select_cb(

@@ -3,7 +3,9 @@
 #include <netinet/tcp.h>
 #include <sys/socket.h>
 
+#include <algorithm>
 #include <array>
+#include <cstddef>
 #include <utility>
 
 #include <boost/asio/redirect_error.hpp>
@@ -16,6 +18,27 @@ namespace {
 
 using boost::system::error_code;
 namespace ssl = asio::ssl;
+
+// TCP sends a lost packet again after 200 ms at the earliest.
+constexpr std::chrono::milliseconds kShortestTcpTimeout{400};
+
+// The beginning of `tcp_info` of the kernel. The C library lacks the later members, and its header conflicts with that
+// of the kernel.
+struct KernelTcpInfo {
+  std::array<std::uint32_t, 6> unused_0;
+  std::uint32_t unacked;  // packets
+  std::array<std::uint32_t, 10> unused_28;
+  std::uint32_t rtt;  // microseconds
+  std::array<std::uint32_t, 12> unused_72;
+  std::uint64_t bytes_acked, bytes_received;
+  std::array<std::uint32_t, 2> unused_136;
+  std::uint32_t notsent_bytes;
+  std::array<std::uint32_t, 11> unused_148;
+  std::uint32_t delivered;  // packets, also those behind a lost one
+};
+static_assert(offsetof(KernelTcpInfo, unacked) == offsetof(tcp_info, tcpi_unacked) &&
+              offsetof(KernelTcpInfo, rtt) == offsetof(tcp_info, tcpi_rtt) &&
+              offsetof(KernelTcpInfo, bytes_acked) == 120 && offsetof(KernelTcpInfo, delivered) == 192);
 
 auto into(error_code& error) {
   return asio::redirect_error(asio::use_awaitable, error);
@@ -98,11 +121,35 @@ NodeSocket::~NodeSocket() {
 }
 
 void NodeSocket::check(Mono now) {
+  const bool stuck = is_stuck(now);
   const bool late = limit_ && now >= *limit_;
   const bool stalled = longest_stall_ && operations_ > 0 && now - moved_ >= *longest_stall_;
-  if (!late && !stalled) return;
+  if (!stuck && !late && !stalled) return;
+  error_code ignored;
+  if (stuck) socket_.set_option(Socket::linger(true, 0), ignored);  // the kernel drops the data, and does not try on
   expired_ = true;
   close();
+}
+
+// The kernel counts, so a pause of this process makes no connection look stuck.
+bool NodeSocket::is_stuck(Mono now) {
+  KernelTcpInfo info{};
+  socklen_t size = sizeof info;
+  if (!tcp_timeout_ || ::getsockopt(socket_.native_handle(), IPPROTO_TCP, TCP_INFO, &info, &size) != 0) return false;
+  const std::uint64_t traffic = info.bytes_acked + info.delivered + info.bytes_received;
+  const bool has_moved = std::exchange(traffic_, traffic) != traffic;
+  if (has_moved) moved_ = now;  // a write continues only when a third of the kernel's buffer is free
+  if (info.unacked == 0 && info.notsent_bytes == 0) {
+    waiting_since_.reset();
+    return false;
+  }
+  if (has_moved || !waiting_since_) waiting_since_ = now;
+  return now - *waiting_since_ >= *tcp_timeout_ + std::chrono::microseconds(info.rtt);
+}
+
+bool NodeSocket::has_input() const {
+  error_code ignored;
+  return socket_.available(ignored) > 0;
 }
 
 void NodeSocket::close() {
@@ -120,8 +167,7 @@ std::optional<asio::ip::address> NodeSocket::peer_address() const {
 void NodeSocket::set_tcp_timeout(std::chrono::milliseconds after) {
   error_code ignored;
   socket_.set_option(asio::ip::tcp::no_delay(true), ignored);
-  const auto milliseconds = static_cast<unsigned>(after.count());
-  ::setsockopt(socket_.native_handle(), IPPROTO_TCP, TCP_USER_TIMEOUT, &milliseconds, sizeof milliseconds);
+  tcp_timeout_ = std::max(after, kShortestTcpTimeout);
 }
 
 Error NodeSocket::failure(const error_code& error) {

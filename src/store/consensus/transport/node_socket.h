@@ -2,6 +2,7 @@
 #pragma once
 
 #include <chrono>
+#include <cstdint>
 #include <list>
 #include <optional>
 #include <string>
@@ -69,8 +70,11 @@ class NodeSocket {
   void close();
   std::optional<asio::ip::address> peer_address() const;
   bool is_open() const { return socket_.is_open(); }
+  bool has_input() const;  // data has arrived that was not read yet
 
-  // Closes the connection if the other side does not acknowledge data for this time.
+  // Closes the connection, with `timeout`, if data waits for this time, and the other side neither acknowledges nor
+  // sends any. TCP_USER_TIMEOUT would also end a connection whose data flows: a proxy before a thin link accepts
+  // nothing for seconds, until it has passed on a good part of its buffer.
   void set_tcp_timeout(std::chrono::milliseconds after);
   // Closes the connection at this time, with `timeout`; nullopt: never.
   void limit(std::optional<Mono> at) { limit_ = at; }
@@ -81,6 +85,7 @@ class NodeSocket {
   friend class NodeSockets;
   class Operation;
   void check(Mono now);
+  bool is_stuck(Mono now);
   Error failure(const boost::system::error_code& error);
 
   Socket socket_;
@@ -90,9 +95,11 @@ class NodeSocket {
   NodeSockets& all_;
   std::list<NodeSocket*>::iterator place_;
   std::optional<Mono> limit_;
-  std::optional<std::chrono::milliseconds> longest_stall_;
-  Mono moved_{};        // start or last progress of the current operation
-  int operations_ = 0;  // number of running operations
+  std::optional<std::chrono::milliseconds> tcp_timeout_, longest_stall_;
+  std::uint64_t traffic_ = 0;          // grows when the other side acknowledges or sends data
+  std::optional<Mono> waiting_since_;  // data waits, and traffic_ has not grown
+  Mono moved_{};                       // start or last progress of the current operation
+  int operations_ = 0;                 // number of running operations
   bool expired_ = false;
   bool handshake_done_ = false;
 };

@@ -12,29 +12,56 @@ namespace {
 
 constexpr std::size_t kOneWrite = 256u << 10;
 constexpr std::chrono::seconds kCloseTimeout{2};  // time for the other node to read the reason
+// Parts of the timeout.
+constexpr int kReceivingInterval = 8;
+constexpr int kSignOfLifeInterval = 3;  // longer than that of pings, whose answers are usually enough
 
 }  // namespace
 
 PeerConnection::PeerConnection(asio::io_context& io, std::unique_ptr<SecureChannel> channel, Hello said, Owner& owner,
-                               SendQueues& queues, std::shared_ptr<SendQueues::SendQueue> queue, GroupClock* clock)
+                               SendQueues& queues, std::shared_ptr<SendQueues::SendQueue> queue,
+                               std::chrono::milliseconds timeout, GroupClock* clock)
     : channel_(std::move(channel)),
       said_(encode(said)),
       owner_(owner),
       queues_(queues),
       queue_(std::move(queue)),
+      timeout_(timeout),
       clock_(clock),
       something_to_say_(io, Mono::max()) {}
 
 // --- receiving ---
 
 Task<> PeerConnection::run_receive(std::shared_ptr<PeerConnection> self) {
-  Result<> going_on;
+  Result<> going_on = self->take_arrived();  // what has come with the hello
   while (going_on && self->channel_->node_socket().is_open()) {
-    auto record = co_await self->channel_->next();
-    going_on = record ? self->take(*std::move(record)) : std::unexpected(std::move(record).error());
+    going_on = co_await self->channel_->receive();
+    if (going_on) going_on = self->take_arrived();
   }
   if (!going_on) self->end(going_on.error());
   self->end();
+}
+
+Result<> PeerConnection::take_arrived() {
+  while (channel_->node_socket().is_open()) {
+    TRY(auto record, channel_->received());
+    if (!record) break;
+    within_message_.reset();
+    TRYV(take(*std::move(record)));
+  }
+  if (!refusing_ && !ended_) report_arrival();
+  return {};
+}
+
+// On a thin link, heartbeats and pings wait behind a long message for minutes. Its bytes take their place.
+void PeerConnection::report_arrival() {
+  const Mono now = heard();
+  if (!queue_ && to_say_.empty() && now - said_at_ >= timeout_ / kSignOfLifeInterval) say(RecordType::pong, {});
+  if (!channel_->is_within_message()) return;
+  if (!within_message_) within_message_ = now;
+  if (now - *within_message_ < timeout_ / kReceivingInterval) return;
+  within_message_ = now;
+  owner_.receiving(*this);
 }
 
 Result<> PeerConnection::take(Record record) {
@@ -69,6 +96,7 @@ Result<> PeerConnection::take(Record record) {
       if (clock_ != nullptr) clock_->pong_received(node(), record.content);
       return {};
     default:
+      if (is_of_later_release(record.type)) return {};
       return fail(errors::PeerSentUnexpectedData{});
   }
 }
@@ -106,8 +134,7 @@ Task<Result<>> PeerConnection::send(std::vector<std::string>& messages) {
       rest.remove_prefix(part.size());
       if (unsent_.size() >= kOneWrite) CO_TRYV(co_await write());
     }
-    sent_bytes_ += message.size();
-    ++sent_messages_;
+    unsent_load_.add(message.size());
     std::string().swap(message);
   }
   messages.clear();
@@ -117,12 +144,13 @@ Task<Result<>> PeerConnection::send(std::vector<std::string>& messages) {
 Task<Result<>> PeerConnection::write() {
   auto written = co_await channel_->node_socket().write(unsent_);
   unsent_.clear();
-  if (queue_) queues_.sent(*queue_, std::exchange(sent_bytes_, 0), std::exchange(sent_messages_, 0));
+  if (queue_) queues_.sent(*queue_, std::exchange(unsent_load_, {}));
   co_return written;
 }
 
 void PeerConnection::say(RecordType type, std::string_view content) {
   append_record(type, content, to_say_);
+  said_at_ = mono_now();
   wake();
 }
 

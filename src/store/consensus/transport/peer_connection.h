@@ -2,6 +2,7 @@
 // itself. Network thread only.
 #pragma once
 
+#include <chrono>
 #include <memory>
 #include <optional>
 #include <string>
@@ -20,6 +21,7 @@ class PeerConnection {
   class Owner {
    public:
     virtual void received(PeerConnection& connection, std::string message) = 0;
+    virtual void receiving(PeerConnection& connection) = 0;  // as Network::Receiver::receiving()
     // The other node has sent a new hello. After an error the connection is closed, and the node gets the error.
     virtual Result<> hello_changed(PeerConnection& connection) = 0;
     // The other node closes the connection, with this reason.
@@ -29,9 +31,10 @@ class PeerConnection {
     ~Owner() = default;
   };
 
-  // `queue` is null for an acceptor. `said`: the hello that this node has sent. `clock`: see NetworkOptions.
+  // `queue` is null for an acceptor. `said`: the hello that this node has sent. `timeout`, `clock`: see NetworkOptions.
   PeerConnection(asio::io_context& io, std::unique_ptr<SecureChannel> channel, Hello said, Owner& owner,
-                 SendQueues& queues, std::shared_ptr<SendQueues::SendQueue> queue, GroupClock* clock);
+                 SendQueues& queues, std::shared_ptr<SendQueues::SendQueue> queue, std::chrono::milliseconds timeout,
+                 GroupClock* clock);
 
   // Both run concurrently until the connection ends.
   static Task<> run_receive(std::shared_ptr<PeerConnection> self);
@@ -54,7 +57,9 @@ class PeerConnection {
   const std::string& why() const { return why_; }    // why it ended, as half a sentence
 
  private:
+  Result<> take_arrived();
   Result<> take(Record record);
+  void report_arrival();
   Task<Result<>> send(std::vector<std::string>& messages);
   Task<Result<>> write();
   void say(RecordType type, std::string_view content);
@@ -65,11 +70,14 @@ class PeerConnection {
   Owner& owner_;
   SendQueues& queues_;
   const std::shared_ptr<SendQueues::SendQueue> queue_;
+  const std::chrono::milliseconds timeout_;
   GroupClock* const clock_;
-  asio::steady_timer something_to_say_;             // cancelled when there is data to send
-  std::string to_say_;                              // records that are sent before the next message
-  std::string unsent_;                              // data being sent
-  std::size_t sent_bytes_ = 0, sent_messages_ = 0;  // number of bytes and messages of the queue that are in unsent_
+  asio::steady_timer something_to_say_;  // cancelled when there is data to send
+  std::string to_say_;                   // records that are sent before the next message
+  std::string unsent_;                   // data being sent
+  SendQueues::Load unsent_load_;         // the messages of the queue that end in unsent_
+  Mono said_at_ = mono_now();            // the last record about the connection
+  std::optional<Mono> within_message_;   // since the incomplete message began to arrive, or was last reported
   std::string why_;
   bool silent_ = false;
   bool refusing_ = false, was_refused_ = false, ended_ = false;

@@ -266,8 +266,8 @@ Task<> PeerConnections::accepted(std::unique_ptr<SecureChannel> channel, std::st
   }
   channel->node_socket().limit(std::nullopt);
 
-  const auto connection =
-      std::make_shared<PeerConnection>(io_, std::move(channel), std::move(self), *this, queues_, nullptr, clock_);
+  const auto connection = std::make_shared<PeerConnection>(io_, std::move(channel), std::move(self), *this, queues_,
+                                                           nullptr, timeout_, clock_);
   // Messages of the node's previous connection must not arrive after new ones.
   if (const auto former = incoming_.find(node); former != incoming_.end()) former->second->end();
   incoming_[node] = connection;
@@ -397,8 +397,8 @@ Task<bool> PeerConnections::run_connection(std::shared_ptr<Outgoing> out, std::u
   if (out->over || stopping_) co_return false;
 
   const auto queue = fine ? queues_.open(peer.id) : nullptr;
-  const auto connection =
-      std::make_shared<PeerConnection>(io_, std::move(channel), std::move(said), *this, queues_, queue, clock_);
+  const auto connection = std::make_shared<PeerConnection>(io_, std::move(channel), std::move(said), *this, queues_,
+                                                           queue, timeout_, clock_);
   tasks_.spawn("speak to a node", PeerConnection::run_send(connection));
   if (!fine) {
     report_group_mismatch(other.info);
@@ -442,6 +442,10 @@ Task<bool> PeerConnections::run_connection(std::shared_ptr<Outgoing> out, std::u
 
 void PeerConnections::received(PeerConnection& from, std::string message) {
   if (!stopping_) receiver_.received(from.node(), std::move(message));
+}
+
+void PeerConnections::receiving(PeerConnection& from) {
+  if (!stopping_) receiver_.receiving(from.node());
 }
 
 Result<> PeerConnections::hello_changed(PeerConnection& by) {

@@ -53,6 +53,7 @@ class PeerConnections final : public PeerConnection::Owner {
 
   // PeerConnection::Owner
   void received(PeerConnection& from, std::string message) override;
+  void receiving(PeerConnection& from) override;
   Result<> hello_changed(PeerConnection& by) override;
   void refused(PeerConnection& by, const Error& why) override;
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/check.h"
 #include "base/crypto/crypto.h"
 #include "store/consensus/transport/errors.h"
 
@@ -100,12 +101,13 @@ Task<Result<>> SecureChannel::take_hello() {
 Task<Result<Record>> SecureChannel::next() {
   for (;;) {
     CO_TRY(auto record, received());
-    if (record) co_return *std::move(record);
-    CO_TRYV(co_await receive());
+    if (record && !is_of_later_release(record->type)) co_return *std::move(record);
+    if (!record) CO_TRYV(co_await receive());
   }
 }
 
 Task<Result<>> SecureChannel::say(RecordType type, std::string_view content) {
+  CHECK(content.size() <= kLargestControl, content.size());
   std::string record;
   append_record(type, content, record);
   co_return co_await node_socket_->write(record);

@@ -40,6 +40,7 @@ class SecureChannel {
   Result<std::optional<Record>> received() {
     return records_.next();
   }  // a complete record, if there is one. Any thread
+  bool is_within_message() const { return records_.is_within_message(); }
 
  private:
   SecureChannel(std::unique_ptr<NodeSocket> node_socket, std::string proof);

@@ -14,14 +14,23 @@ namespace cc::consensus {
 
 class SendQueues {
  public:
-  // Limits for each node. A message is accepted below them, whatever its size.
-  static constexpr std::size_t kMaxBytes = 64u << 20, kMaxMessages = 65536;
+  // Limits for each node. A message is accepted below them, whatever its size. Large messages have a limit of their
+  // own: on a thin link one takes minutes, and the heartbeats and entries behind it must not be dropped for that.
+  static constexpr std::size_t kLargeFrom = 4u << 20;
+  static constexpr std::size_t kMaxSmallBytes = 64u << 20, kMaxLargeBytes = 128u << 20, kMaxMessages = 65536;
+
+  // Messages, as the limits count them.
+  struct Load {
+    std::size_t small_bytes = 0, large_bytes = 0, messages = 0;
+    void add(std::size_t size);
+    bool has_room_for(std::size_t size) const;
+  };
 
   // The queue of one connection.
   class SendQueue {
     friend class SendQueues;
     std::vector<std::string> waiting;
-    std::size_t bytes = 0, messages = 0;  // not yet sent
+    Load unsent;
   };
 
   // Any thread. Drops the message if there is no queue for the node, or if it is full. True: the caller must wake the
@@ -33,7 +42,7 @@ class SendQueues {
   std::shared_ptr<SendQueue> open(const NodeId& node);  // replaces the previous one
   void close(const NodeId& node, const std::shared_ptr<SendQueue>& queue);
   void take(SendQueue& queue, std::vector<std::string>& to);  // requires: `to` is empty
-  void sent(SendQueue& queue, std::size_t bytes, std::size_t messages);
+  void sent(SendQueue& queue, const Load& load);
 
  private:
   std::mutex mutex_;

@@ -44,17 +44,29 @@ TEST_F(SendQueuesTest, AcceptsMessagesAgainAfterSending) {
   EXPECT_EQ(taken(*queue).size(), SendQueues::kMaxMessages);
   queues.put(1, "x");
   EXPECT_TRUE(taken(*queue).empty());  // the taken messages are not sent yet
-  queues.sent(*queue, 1, 1);
+  queues.sent(*queue, {.small_bytes = 1, .messages = 1});
   queues.put(1, "y");
   EXPECT_EQ(taken(*queue), std::vector<std::string>{"y"});
 }
 
-TEST_F(SendQueuesTest, LimitsBytes) {
+TEST_F(SendQueuesTest, LimitsTheBytesOfSmallMessages) {
   const auto queue = queues.open(1);
-  queues.put(1, std::string(SendQueues::kMaxBytes - 1, 'x'));
-  queues.put(1, std::string(SendQueues::kMaxBytes, 'x'));
+  constexpr std::size_t kSize = 1u << 20;
+  for (std::size_t i = 0; i < SendQueues::kMaxSmallBytes / kSize; ++i)
+    queues.put(1, std::string(kSize, 'x'));
   queues.put(1, "does not fit");
-  EXPECT_EQ(taken(*queue).size(), 2u);
+  EXPECT_EQ(taken(*queue).size(), SendQueues::kMaxSmallBytes / kSize);
+}
+
+TEST_F(SendQueuesTest, LargeMessagesTakeNoRoomFromSmallOnes) {
+  const auto queue = queues.open(1);
+  for (int i = 0; i < 2; ++i)
+    queues.put(1, std::string(SendQueues::kMaxLargeBytes / 2, 'x'));
+  queues.put(1, std::string(SendQueues::kLargeFrom, 'x'));  // does not fit
+  queues.put(1, "a heartbeat");
+  const auto messages = taken(*queue);
+  ASSERT_EQ(messages.size(), 3u);
+  EXPECT_TRUE(messages.back() == "a heartbeat");
 }
 
 }  // namespace

@@ -4,6 +4,8 @@
 #include <optional>
 #include <utility>
 
+#include "base/check.h"
+#include "base/clock.h"
 #include "base/little_endian.h"
 #include "store/consensus/transport/errors.h"
 
@@ -71,7 +73,7 @@ class Receiving {
         if (get_little_endian<std::uint64_t>(record->content) != total_) return fail(errors::PeerFileSizeWrong{});
         TRYV(file_.finish());
         return true;
-      } else {
+      } else if (!is_of_later_release(record->type)) {
         return fail(errors::PeerSentNoFile{});
       }
     }
@@ -100,20 +102,33 @@ Task<Result<>> offer_file(SecureChannel& channel, const Path& folder, asio::thre
       const auto record = co_await offload(workers, [&] { return sending.next(); });
       if (record) CO_TRYV(co_await channel.node_socket().write(*record));
       if (!record) error = record.error();
+      while (channel.node_socket().has_input()) {
+        CO_TRY(const Record sign_of_life, co_await channel.next());
+      }
     }
   } else {
     error = std::move(file).error();
   }
   if (error) CO_TRYV(co_await channel.say(RecordType::refusal, encode(*error)));
+  // A sign of life that arrives at a closed socket would reset the connection, and the end of the file would be lost.
+  while (co_await channel.next()) {
+  }
   co_return Result<>{};
 }
 
-Task<Result<>> fetch_file(SecureChannel& channel, std::string_view name, const Path& into, asio::thread_pool& workers) {
+Task<Result<>> fetch_file(SecureChannel& channel, std::string_view name, const Path& into,
+                          std::chrono::milliseconds interval, asio::thread_pool& workers) {
+  CHECK(is_offered_name(name), name);
   CO_TRYV(co_await channel.say(RecordType::name, name));
   CO_TRY(auto file, co_await offload(workers, [&] { return NewFile::create(into, 0600); }));
   Receiving receiving(std::move(file), channel);
+  Mono said = mono_now();
   for (bool all = false; !all;) {
     CO_TRYV(co_await channel.receive());
+    if (channel.heard() - said >= interval) {
+      said = channel.heard();
+      CO_TRYV(co_await channel.say(RecordType::pong, {}));
+    }
     CO_TRY(all, co_await offload(workers, [&] { return receiving.take(); }));
   }
   co_return Result<>{};

@@ -2,6 +2,7 @@
 // messages do not wait for them.
 #pragma once
 
+#include <chrono>
 #include <string>
 #include <string_view>
 
@@ -16,10 +17,11 @@ namespace cc::consensus {
 // Only files with such names are offered: 1 to 20 digits.
 bool is_offered_name(std::string_view name);
 
-// Sends the file in `folder` that the other node requests, or an error.
+// Sends the file in `folder` that the other node requests, or an error. Ends when that node has closed the connection.
 Task<Result<>> offer_file(SecureChannel& channel, const Path& folder, asio::thread_pool& workers);
 
-// requires: is_offered_name(name)
-Task<Result<>> fetch_file(SecureChannel& channel, std::string_view name, const Path& into, asio::thread_pool& workers);
+// While data arrives, the other node gets a sign of life after each `interval`. requires: is_offered_name(name)
+Task<Result<>> fetch_file(SecureChannel& channel, std::string_view name, const Path& into,
+                          std::chrono::milliseconds interval, asio::thread_pool& workers);
 
 }  // namespace cc::consensus

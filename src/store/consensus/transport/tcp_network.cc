@@ -309,7 +309,7 @@ Task<Result<>> TcpNetwork::fetch_from(Peer from, std::string name, Path into) {
     co_return fail(errors::FileSourceIsOtherNode{.address = from.address, .node = other.info.node.text()});
   }
   channel->node_socket().set_stall_timeout(kStall * options_.timeout);
-  auto done = co_await fetch_file(*channel, name, into, workers());
+  auto done = co_await fetch_file(*channel, name, into, options_.timeout, workers());
   if (!done) co_return fail(std::move(done).error().with_context(phrase_of(from)));
   co_return done;
 }
