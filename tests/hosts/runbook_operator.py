@@ -39,7 +39,7 @@ class Operator:
     def __init__(self, shop, package, spare):
         """`package`: the installed one. `spare`: two hosts without a node."""
         self.shop, self.spare = shop, spare
-        self.values = {"PACKAGE": package, "CONFIG": CONFIG, "VERSION": 1, "USER": "lilei", "SUBSCRIPTION": "team"}
+        self.values = {"PACKAGE": package, "CONFIG": CONFIG, "RELEASE": 1, "USER": "lilei", "SUBSCRIPTION": "team"}
         self.values |= {"RECEIVER": "operators", "SLOT": "other", "NUMBER": 1}
 
     def shell(self, command, expect=0):
@@ -118,7 +118,7 @@ class Operator:
             if echo wrong | config-center login --username lilei --password-stdin; then false; fi
             config-center login --username lilei --password-file password
             if config-center user list; then false; fi""")
-        self.values["KEY_ID"] = self.json("key add runbooks")["id"]
+        self.values["ID"] = self.json("key add runbooks")["id"]
         wait_until(lambda: self.query("config_center_backup_success_total > 0"), "a backup was made")
         wait_until(lambda: self.query("config_center_maintenance_success_total > 0"), "a node was maintained")
         wait_until(lambda: self.query("job:config_center_http_slow:ratio_rate1h"), "there are rates")

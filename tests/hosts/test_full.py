@@ -127,7 +127,7 @@ def test_runs_one_operation_at_a_time(shop):
     restart = shop.start("deploy", "restart", "--component", "exporters")
     assert restart.stdout.readline().startswith("done")
     refused = shop("deploy", "restart", "--component", "exporters", expect=1)
-    assert "restart" in refused and "deployment unlock" in refused
+    assert "restart" in refused and "deploy unlock" in refused
     broken = shop("deploy", "unlock", "--yes")
     output, _ = restart.communicate(timeout=120)
     assert "removed the lock of" in broken and restart.returncode == 0, output
