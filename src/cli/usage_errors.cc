@@ -15,6 +15,11 @@ namespace {
 struct Synonyms {
   std::string_view command, words;  // `words`: separated by spaces
 };
+constexpr Synonyms kOptionSynonyms[] = {
+    {"--cert-key-file", "--key-file"},    {"--from", "--key"},
+    {"--base-release", "--base-version"}, {"--encrypted", "--sealed"},
+    {"--unencrypted", "--unsealed"},
+};
 // Other words for our commands. They are only suggested, because the arguments differ. A command that only one group
 // has, such as `change approve`, needs no entry.
 constexpr Synonyms kSynonyms[] = {
@@ -27,7 +32,7 @@ constexpr Synonyms kSynonyms[] = {
     {"search", "find grep"},
     {"change", "review reviews"},
     {"gray", "beta canary grey"},
-    {"key", "token tokens"},
+    {"key", "keys token tokens"},
     {"notify", "webhook webhooks subscription subscriptions"},
     {"diff", "compare"},
     {"explain", "blame"},
@@ -163,6 +168,10 @@ std::string unknown_command_message(const CLI::App& group, const std::vector<std
 std::string unknown_option_message(const CLI::App& command, const std::string& word) {
   const std::string name = word.substr(0, word.find('='));
   const std::vector<std::string> known = option_names(command);
+  for (const auto& [option, synonyms] : kOptionSynonyms) {
+    if (std::ranges::count(split(synonyms, ' '), name) > 0 && std::ranges::count(known, option) > 0)
+      return translated("unknown option \"{}\"", word) + did_you_mean(std::string(option));
+  }
   // `-file` for `--file`
   const std::string meant = name.starts_with("--") || name.size() == 2 ? name : "-" + name;
   const bool lacks_dash = meant != name && std::ranges::find(known, meant) != known.end();

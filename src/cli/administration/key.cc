@@ -106,7 +106,11 @@ Result<> create_key(Session& session, const KeyOptions& options) {
   }
   for (const std::string& each : request.applications)
     warn_of_unknown_application(session, each);
-  const std::string applications = access_key_list(request.applications);
+  const ApplicationNames names(session);
+  std::vector<std::string> marked = request.applications;
+  for (std::string& each : marked)
+    each = names.marked(each);
+  const std::string applications = access_key_list(marked);
   if (session.dry_run) {
     return session.print_checked(client::request_of(contract::kCreateKey, request),
                                  for_all ? translated("create an access key for all applications")

@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "cli/administration/application_names.h"
 #include "cli/suggestion.h"
 #include "cli/terminal.h"
 #include "cli/translated.h"
@@ -33,6 +34,11 @@ Result<std::optional<NewPlace>> new_place(Session& session, const ConfigKey& key
   if (!known) {
     TRYV(session.call(contract::kReadEnvironment, {key.environment}));  // must exist
     TRY(const std::vector<Application> applications, session.list(contract::kListApplications));
+    if (ApplicationNames(session).is_shared(key.application)) {
+      return NewPlace{
+          translated("this makes the shared application \"{}\", which every application can read", key.application),
+          translated("make the shared application \"{}\", which every application can read", key.application), ""};
+    }
     return NewPlace{translated("this makes the application \"{}\"", key.application),
                     translated("make the application \"{}\"", key.application), near_in(applications, key.application)};
   }

@@ -114,7 +114,13 @@ std::string explanation_text(const contract::Explanation& found) {
 
 Result<int> explain_value(Session& session, const ExplainOptions& options) {
   TRY(const Where where, parse_where(options.place));
-  if (where.application.empty() || !where.name_prefix.empty()) {
+  if (!where.name_prefix.empty()) {
+    return wrong_usage(translated(
+        "for a value, name the application: explain ENVIRONMENT/APPLICATION/CLUSTER KEY. For the lines of a config, "
+        "leave out the key: explain {}",
+        options.place));
+  }
+  if (where.application.empty()) {
     return wrong_usage(translated(
         "{} is not an application. Use environment/application or environment/application/cluster", options.place));
   }

@@ -116,9 +116,9 @@ void add_publish(CLI::App& root, Session& session) {
   command->add_option("--format", options->format, "Format; default: that of the config, or from its name")
       ->check(one_of({"properties", "yaml", "json", "toml", "xml", "text"}))
       ->type_name("FORMAT");
-  auto* secret =
-      command->add_flag("--secret", options->secret,
-                        "Make the config secret, also for later releases: it is not copied to Redis in plain text");
+  auto* secret = command->add_flag(
+      "--secret", options->secret,
+      "Make the config secret, also for later releases: it is encrypted, and reading it needs a permission");
   command->add_flag("--not-secret", options->not_secret, "Make the config no longer secret")->excludes(secret);
   add_if_match(*command, options->if_match, "Only if the config still has this revision");
   command->add_flag("--new", options->only_new, "Only if the config does not exist yet");

@@ -182,7 +182,7 @@ void add_set(CLI::App& root, Session& session) {
       ->add_option("arguments", options->arguments,
                    "Configs or patterns, and values as KEY=VALUE; other values stay unchanged")
       ->required()
-      ->type_name("CONFIG… KEY=VALUE…");
+      ->type_name("CONFIG... KEY=VALUE");
   command->add_option("-m,--message", options->message, "Reason, for the history")->type_name("TEXT");
   command->add_flag("--add", options->add, "Add missing properties");
   command->add_option("--unset", options->unset, "Remove this key; may be repeated")
