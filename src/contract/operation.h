@@ -37,6 +37,12 @@ enum class Login : unsigned char {
   ignored,                // the handler's caller is anonymous
 };
 
+// What a node that may be behind does with a request other than GET and HEAD (server/service/current.h).
+enum class IfBehind : unsigned char {
+  wait,    // until it is current; otherwise 503
+  answer,  // as for a read, with X-Config-Stale. The operation cannot propose a command
+};
+
 template <class T>
 const Type& type_for() {
   return type_of(Of<T>());
@@ -57,6 +63,7 @@ struct OperationInfo {
   std::string_view id, tag, summary, description;
   unsigned accepts = 0;
   Login login = Login::required;
+  IfBehind if_behind = IfBehind::wait;
   std::string_view body;  // of a raw request: OpenAPI's "requestBody", as JSON
   std::array<Success, 3> successes{};
   // The usual errors are 400, 414, 431, 500, 503 and 504; with a login 401, 403 and 429; with a body 408 and 413.
@@ -80,6 +87,11 @@ struct Operation : OperationInfo {
     if constexpr (!std::same_as<Response, Nothing> && !std::same_as<Response, Raw>) response = type_for<Response>;
   }
 };
+
+// Whether only a node that is current handles it.
+constexpr bool needs_current_node(const OperationInfo& operation) {
+  return operation.method != Method::get && operation.method != Method::head && operation.if_behind == IfBehind::wait;
+}
 
 // Whether the request has members, and so a JSON body.
 bool has_json_body(const OperationInfo& operation);

@@ -145,6 +145,10 @@ def test_without_a_majority_reads_continue_and_are_marked_as_stale(group):
     wait_until(lambda: "X-Config-Stale" in client.read(KEY).headers, "reads say that they may be stale")
     assert client.read(KEY).revision == revision
     assert client.get(config(KEY), query={"after": revision}, expect=304).headers["X-Config-Stale"]
+    stranger = Client(group[left], "made-at-another-node", checked=False)
+    for path in ("/v1/environments", "/v1/kv/dev/shop/default/a", "/openapi/v1/envs/dev/apps/a/clusters/b/namespaces"):
+        assert stranger.get(path, expect=(401, 403)).headers["X-Config-Stale"], "it may only lack the credential"
+    assert stranger.put(config(KEY), b"x" * 20_000).status == 503, "also before a large body is received"
     health = client.get("/healthz", expect=200).json()
     assert health["status"] == "degraded" and any(check["status"] != "ok" for check in health["checks"]), health
     wait_until(lambda: group[left].metrics()["config_center_stale"] == 1, "the metric says so")

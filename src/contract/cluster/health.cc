@@ -16,8 +16,8 @@ Record describe(Of<ReadinessRequest> of) {
   using T = ReadinessRequest;
   return checked_by<T, check_readiness_request>(record(
       of, {},
-      in_query<&T::purpose>("for", "reads (default); writes: the node must also have a leader, which changes require",
-                            R"("writes")")
+      in_query<&T::purpose>(
+          "for", "reads (default); writes: the node must also have a leader, and neither may be stalled", R"("writes")")
           .schema(R"({"enum": ["reads", "writes"]})")));
 }
 
@@ -33,7 +33,7 @@ Record describe(Of<HealthReport> of) {
       of, {.name = "Health", .example = R"({"status": "ok", "revision": 42, "checks": [{"name": "reads", "status": "ok",
           "message": "published configs are served from memory"}, {"name": "writes", "status": "ok",
           "message": "there is a leader, and changes are accepted"}, {"name": "freshness",
-          "status": "ok", "message": "connected to the leader"}]})"},
+          "status": "ok", "message": "this node has the latest changes"}]})"},
       member<&T::status>("status",
                          "ok; degraded: reads are possible, but there is a problem; failing: reads are impossible")
           .schema(R"({"enum": ["ok", "degraded", "failing"]})"),

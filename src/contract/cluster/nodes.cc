@@ -59,6 +59,16 @@ const Type& type_of(Of<NodeId>) {
   return kType;
 }
 
+Record describe(Of<UnfinishedWork> of) {
+  using T = UnfinishedWork;
+  return record(of, {},
+                member<&T::kind>("kind",
+                                 "write: to the log on its disk; apply: of committed changes to its state; commit: an "
+                                 "entry waits for a majority")
+                    .schema(R"({"enum": ["write", "apply", "commit"]})"),
+                member<&T::age>("age_ms"));
+}
+
 Record describe(Of<Member> of) {
   using T = Member;
   return record(
@@ -76,7 +86,14 @@ Record describe(Of<Member> of) {
       member<&T::behind>("behind", "The number of log entries that the node lacks"),
       member<&T::clock_ahead>("clock_ahead_ms",
                               "How far its clock is ahead of those of the other nodes; negative: behind. "
-                              "Absent below a second. Each node knows this of all."));
+                              "Absent below a second. Each node knows this of all."),
+      member<&T::slow>("slow", "It writes or applies much more slowly than a majority of the voters").if_set(),
+      member<&T::stalled>("stalled",
+                          "Its oldest unfinished work is older than two election timeouts, and than two seconds")
+          .if_set(),
+      member<&T::oldest_work>("oldest_work",
+                              "The oldest unfinished work of a node that is slow or stalled. Absent: it has none at "
+                              "the moment, or did not answer"));
 }
 
 Record describe(Of<Group> of) {
@@ -97,7 +114,7 @@ Record describe(Of<Group> of) {
                 member<&T::leader_id>("leader_id", "0: there is no leader").as(leader_id_type()),
                 member<&T::term>("term"),
                 member<&T::stale>("stale",
-                                  "The node has no contact with a leader, or is still fetching what it has missed: "
+                                  "The node has no contact with a leader, is behind it, or is slow: "
                                   "other nodes may have acknowledged newer changes"),
                 member<&T::members>("members"),
                 member<&T::error>("trouble", "Why changes are refused; absent: they are accepted").if_set());
@@ -140,7 +157,8 @@ Record describe(Of<NodeStatus> of) {
                             "highest last_term, and among those with the highest last, has all acknowledged changes."),
       member<&T::commit>("commit"), member<&T::applied>("applied", "The index up to which the log has been applied"),
       member<&T::revision>("revision", "The latest revision that this node serves"),
-      member<&T::version>("version", "The version of config-center"), member<&T::counts>("counts"),
+      member<&T::version>("version", "The version of config-center"),
+      member<&T::counts>("counts", "Absent while this node is stalled, or far behind the others"),
       member<&T::checksum>("checksum",
                            "The checksum of the whole state: nodes that have applied the log up to the same entry have "
                            "the same one. Only with ?checksum=true"),

@@ -17,6 +17,13 @@ const Type& type_of(Of<NodeId>);
 inline constexpr const char* kMissingNodes =
     "The nodes that did not answer, so that the result is incomplete; absent: it is complete";
 
+// Something that a node has begun and not finished.
+struct UnfinishedWork {
+  std::string kind;  // "write", "apply" or "commit"
+  std::chrono::milliseconds age{};
+};
+Record describe(Of<UnfinishedWork>);
+
 struct Member {
   NodeId node;
   std::string address, membership;
@@ -26,6 +33,8 @@ struct Member {
   std::optional<bool> reachable{};
   std::optional<std::uint64_t> match{}, behind{};
   std::optional<std::chrono::milliseconds> clock_ahead{};
+  bool slow = false, stalled = false;
+  std::optional<UnfinishedWork> oldest_work{};  // only if it is slow or stalled
 };
 Record describe(Of<Member>);
 
@@ -60,7 +69,7 @@ struct NodeStatus {
   std::uint64_t first = 0, last = 0, last_term = 0, commit = 0, applied = 0;
   Revision revision = 0;
   std::string version;
-  NodeCounts counts;
+  std::optional<NodeCounts> counts{};
   std::optional<NodeChecksum> checksum{};
   std::vector<NodeId> missing_nodes{};
 };
@@ -111,12 +120,14 @@ inline constexpr Operation<NewMember, Group> kAddNode{
      .successes = {{{200, "The node is in the cluster, or was already"}}},
      .further_errors = {409}}};
 
+// This and the transfer repair a cluster whose nodes cannot catch up. The leader checks both.
 inline constexpr Operation<MembershipChange, Group> kChangeNode{
     {.method = Method::put,
      .path = "/v1/cluster/members/{node}",
      .id = "changeNode",
      .tag = "Node",
      .summary = "Make a node a voter or an observer",
+     .if_behind = IfBehind::answer,
      .successes = {{{200,
                      "The membership was changed; a new voter is joining until it has caught up",
                      {},
@@ -149,6 +160,7 @@ inline constexpr Operation<LeadershipTransfer, Group> kTransferLeadership{
      .id = "transferLeadership",
      .tag = "Node",
      .summary = "Transfer leadership to another node",
+     .if_behind = IfBehind::answer,
      .successes = {{{200,
                      "The new leader is active",
                      {},

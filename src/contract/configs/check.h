@@ -35,6 +35,7 @@ inline constexpr Operation<ContentToCheck, Checked> kCheckConfig{
      .id = "checkConfig",
      .tag = "Configs",
      .summary = "Validate content without saving it",
+     .if_behind = IfBehind::answer,
      .successes = {
          {{200,
            "The format, and the problems of the content. Errors prevent publishing, warnings do not: common parsers "

@@ -253,6 +253,7 @@ inline constexpr Operation<ValueToSeal, SealedValue> kSealValue{
      .description = "The response is a text that represents the value in configs of this application and environment. "
                     "Readers with permission to see secret configs there get the config with the value; all others get "
                     "this text. Requires permission to save drafts there.",
+     .if_behind = IfBehind::answer,
      .body = R"({"description": "The value, UTF-8 text of at most 16 KiB. Other content types are accepted, too.",
        "required": true, "content": {"application/octet-stream": {"schema": {"type": "string", "format": "binary"},
          "example": "correct horse"}}})",
@@ -276,6 +277,7 @@ inline constexpr Operation<ValueToUnseal, UnsealedValue> kUnsealValue{
      .tag = "Configs",
      .summary = "Decrypt a single value of a config",
      .description = "Requires the permission reveal for this application and environment. It is audited.",
+     .if_behind = IfBehind::answer,
      .successes = {{{200, "The value"}}},
      .never = {504}}};
 

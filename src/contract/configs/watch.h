@@ -3,11 +3,14 @@
 
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "contract/configs/configs.h"
 
 namespace cc::contract {
+
+inline constexpr std::string_view kTimelineHeader = "X-Config-Timeline";
 
 // Has either a key or a prefix.
 struct WatchItem {
@@ -20,6 +23,7 @@ struct WatchRequest {
   std::string wait{};
   std::vector<WatchItem> items{};
   Revision last_event = 0;
+  std::optional<std::string> timeline{};
 };
 Record describe(Of<WatchRequest>);
 
@@ -37,12 +41,14 @@ inline constexpr Operation<WatchRequest, Changes> kWatch{
      .summary = "Watch many configs for changes",
      .accepts = kConsistency,
      .login = Login::unless_anonymous_read,
+     .if_behind = IfBehind::answer,
      .successes =
          {{{.status = 200,
             .description =
                 "The changes that the client does not have. With Accept: text/event-stream: the latest release or "
                 "deletion of each config in the order of revisions, first those that the client does not have, then "
                 "new ones. Releases that were replaced before they could be sent are skipped.",
+            .headers = "X-Config-Timeline X-Config-Revision",
             .content = R"({"application/json": {"schema": {"$ref": "#/components/schemas/Changes"},
                          "example": {"revision": 42, "changes": [{"key": "prod/order-service/default/application.yaml",
                            "version": 3, "revision": 42, "md5": "65d12ed8d6d0dd9c1bd63adbeafcd5ab",

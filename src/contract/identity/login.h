@@ -50,6 +50,7 @@ inline constexpr Operation<LoginRequest, Token> kLogIn{
      .summary = "Log in",
      .description = "After repeated failures of a user or an address, the response is 429 for a while.",
      .login = Login::ignored,
+     .if_behind = IfBehind::answer,
      .successes = {{{200, "The token"}}},
      .further_errors = {401, 429}}};
 
@@ -63,6 +64,7 @@ inline constexpr Operation<Challenge, Proof> kProveGroup{
                     "token. The proof is HMAC-SHA256 with the signature of the token as key, over the challenge and "
                     "what identifies the connection: the certificate of the server, or without TLS its address.",
      .login = Login::ignored,
+     .if_behind = IfBehind::answer,
      .successes = {{{200, "The proof"}}}}};
 
 inline constexpr Operation<Nothing, Nothing> kLogOut{{.method = Method::post,
@@ -132,6 +134,7 @@ inline constexpr Operation<LoginRequest, ConsoleSession> kBeginSession{
      .description = "Same as POST /v1/login, with the token in a cookie that scripts cannot read. All paths under /v1 "
                     "accept the cookie if there is no Authorization header.",
      .login = Login::ignored,
+     .if_behind = IfBehind::answer,
      .successes = {{{200, "Logged in", "Set-Cookie"}}},
      .further_errors = {401, 429}}};
 
@@ -141,6 +144,7 @@ inline constexpr Operation<FromConsole, ConsoleSession> kRenewSession{
      .id = "renewSession",
      .tag = "Identity",
      .summary = "Renew the login: a new cookie, valid at most until the end of the login",
+     .if_behind = IfBehind::answer,
      .successes = {{{200, "A new cookie", "Set-Cookie"}}}}};
 
 inline constexpr Operation<FromConsole, Nothing> kEndSession{

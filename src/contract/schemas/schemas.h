@@ -137,6 +137,7 @@ inline constexpr Operation<SamplesOfSchema, Raw> kProposeSchema{
      .summary = "Generate a schema from published configs",
      .description = "The schema contains the types of all keys, and requires the keys that all these configs have. It "
                     "is not saved.",
+     .if_behind = IfBehind::answer,
      .successes = {{{200, "The schema", {}, {}, kSchemaContent}}},
      .further_errors = {404}}};
 

@@ -118,6 +118,7 @@ bool Connection::has_response_memory() {
 // Writes as much as the socket accepts; the rest is kept in unfinished_.
 void Connection::answer(Response response) {
   if (aborted_) return;
+  if (response.status >= 400 && all_->options().on_refusal) all_->options().on_refusal(response);
   if (!reserve_response_memory(response)) {
     request_->answer_share.release();
     response = error_response(503, errors::NoMemoryForResponses{}, request_->request_id);

@@ -79,6 +79,8 @@ class Server {
     // handler.
     std::function<Result<>(const Request&)> admit;
     OnAnswered on_answered;
+    // May add headers to each response with a status of 400 or more.
+    std::function<void(Response&)> on_refusal{};
     std::vector<std::string> probes;  // paths of health checks, which are answered also at the connection limit
     // Whether the proxy with this address may send the address of its client with the PROXY protocol, X-Forwarded-For
     // or Forwarded. Null: no proxy is trusted.

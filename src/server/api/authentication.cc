@@ -57,10 +57,6 @@ Result<> check_host(const service::Context& context, const http::Request& reques
   return {};
 }
 
-bool is_read(const http::Request& request) {
-  return request.method == http::Method::get || request.method == http::Method::head;
-}
-
 // Authenticates the caller, without the limit on the number of requests, and without the fingerprint.
 Result<service::Call> known_call(service::Context& context, const http::Request& request,
                                  std::string_view authorization) {
@@ -91,6 +87,10 @@ Result<service::SessionPtr> open_session(service::Context& context, const http::
                                          std::string_view authorization, Wall now) {
   if (authorization.empty()) TRYV(check_host(context, request));
   return context.sessions.open(context.directory, authorization, request.remote_address, now);
+}
+
+bool is_read(const http::Request& request) {
+  return request.method == http::Method::get || request.method == http::Method::head;
 }
 
 bool came_over_tls(const http::Request& request) {
@@ -217,6 +217,10 @@ bool wants_sealed_values(const http::Request& request) {
 
 void mark_stale(const service::Context& context, http::Response& response) {
   if (context.group->stale()) response.header("X-Config-Stale", "true");
+}
+
+void mark_stale_refusal(const service::Context& context, http::Response& response) {
+  if (response.status <= 404 && response.header("X-Config-Stale").empty()) mark_stale(context, response);
 }
 
 Task<http::Response> ready(http::Response response) {

@@ -12,6 +12,9 @@
 
 namespace cc::api {
 
+// GET or HEAD.
+bool is_read(const http::Request& request);
+
 // Whether the client used TLS: to this node, or to a proxy that sends X-Forwarded-Proto. Any client can send this
 // header, so do not use the result for decisions that affect other users.
 bool came_over_tls(const http::Request& request);
@@ -71,6 +74,9 @@ ReleasePtr try_fast_read(service::Context& context, const http::Request& request
 
 // Sets X-Config-Stale if the data of this node may be older than what other nodes have acknowledged.
 void mark_stale(const service::Context& context, http::Response& response);
+// For http::Server::Options::on_refusal: in every protocol, a stale node may only lack the credential, the permission
+// or the object.
+void mark_stale_refusal(const service::Context& context, http::Response& response);
 
 // A response that is available immediately, as the result of a handler.
 Task<http::Response> ready(http::Response response);

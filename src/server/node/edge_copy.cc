@@ -1,9 +1,9 @@
 #include "server/node/edge_copy.h"
 
-#include <future>
 #include <utility>
 
 #include "base/text/text.h"
+#include "server/node/leader/wait_for_log.h"
 
 namespace cc::node {
 namespace {
@@ -13,10 +13,9 @@ using namespace std::chrono_literals;
 // Waits until this node's state contains everything that any node may have applied.
 bool catch_up(consensus::Log& log) {
   constexpr auto kTimeout = 2s;
-  auto caught_up = std::make_shared<std::promise<bool>>();
-  auto done = caught_up->get_future();
-  log.read_barrier(kTimeout, [caught_up](const Result<>& reached) { caught_up->set_value(reached.has_value()); });
-  return done.get() && log.flush(kTimeout);
+  LogFuture<void> reached;
+  log.read_barrier(kTimeout, reached.callback());
+  return reached.get({}, kTimeout) && log.flush(kTimeout);
 }
 
 }  // namespace

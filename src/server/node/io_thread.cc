@@ -11,6 +11,7 @@
 
 #include "base/system/resources.h"
 #include "server/api/apollo/routes.h"
+#include "server/api/authentication.h"
 #include "server/api/console/documentation.h"
 #include "server/api/console/routes.h"
 #include "server/api/nacos/routes.h"
@@ -118,35 +119,38 @@ IoThread::~IoThread() {
 
 Result<> IoThread::admit(const http::Request& request) {
   if (!serving_) return fail(not_serving(shared_.waits_for()));
-  return api::admit_large_body(context_, request);
+  Result<> admitted = api::admit_large_body(context_, request);
+  if (admitted) return admitted;
+  return fail(service::refusal_of_change(context_, std::move(admitted).error()));
 }
 
 Result<std::unique_ptr<http::Server>> IoThread::create_api_server(std::uint16_t port, std::string_view port_setting,
                                                                   bool listens) {
   const Settings& settings = shared_.settings;
   TRY(auto trusts_proxy, trusted_proxies_of(settings));
-  http::Server::Options options{.host = settings.server.host,
-                                .port = port,
-                                .port_setting = port_setting,
-                                .limits = {.body = settings.server.max_body,
-                                           .header_time = settings.server.header_timeout,
-                                           .body_time = settings.server.timeout,
-                                           .write_time = settings.server.timeout,
-                                           .idle_time = settings.server.idle_timeout},
-                                .compress = true,
-                                .compress_content =
-                                    [this](const http::Request& request, http::Response& response) {
-                                      return api::compress_content(context_, request, response);
-                                    },
-                                .tls = shared_.tls,
-                                .admit = [this](const http::Request& request) { return admit(request); },
-                                .on_answered =
-                                    [this](std::string_view route, http::Method method, unsigned status,
-                                           std::optional<std::chrono::nanoseconds> took) {
-                                      requests_.add(route, http::to_string(method), status, took);
-                                    },
-                                .probes = {"/livez", "/readyz", "/healthz"},
-                                .trusts_proxy = std::move(trusts_proxy)};
+  http::Server::Options options{
+      .host = settings.server.host,
+      .port = port,
+      .port_setting = port_setting,
+      .limits = {.body = settings.server.max_body,
+                 .header_time = settings.server.header_timeout,
+                 .body_time = settings.server.timeout,
+                 .write_time = settings.server.timeout,
+                 .idle_time = settings.server.idle_timeout},
+      .compress = true,
+      .compress_content = [this](
+                              const http::Request& request,
+                              http::Response& response) { return api::compress_content(context_, request, response); },
+      .tls = shared_.tls,
+      .admit = [this](const http::Request& request) { return admit(request); },
+      .on_answered =
+          [this](std::string_view route, http::Method method, unsigned status,
+                 std::optional<std::chrono::nanoseconds> took) {
+            requests_.add(route, http::to_string(method), status, took);
+          },
+      .on_refusal = [this](http::Response& response) { api::mark_stale_refusal(context_, response); },
+      .probes = {"/livez", "/readyz", "/healthz"},
+      .trusts_proxy = std::move(trusts_proxy)};
   if (!listens)
     return http::Server::for_background(io_, std::move(options), waiting_router_, shared_.usage, shared_.clock);
   return http::Server::listen(io_, std::move(options), waiting_router_, shared_.usage, shared_.clock);
@@ -296,7 +300,9 @@ void IoThread::run() {
   asio::post(io_, [this] { run_task("accept clients", accept_when_caught_up()); });  // after the first message
   thread_ = std::thread([this] {
     ::pthread_setname_np(::pthread_self(), server_->port() == 0 ? "cc-background" : "cc-io");
+    view_.set_thread(std::this_thread::get_id());
     io_.run();
+    view_.set_thread({});  // another thread destroys the requests that are left
   });
 }
 
@@ -310,6 +316,7 @@ void IoThread::post_message(MessagePtr message, std::function<void()> taken) {
 void IoThread::handle_message(const Message& message, Mono committed) {
   const std::size_t waiting = view_.waiters();
   context_.version = message.version;
+  if (message.timeline) context_.timeline = *message.timeline;
   if (message.keyring) context_.keyring = message.keyring;
   if (message.schemas) context_.schemas = message.schemas;
   if (message.directory) service::replace_directory(context_, message.directory);

@@ -49,6 +49,7 @@
 #include "server/node/waiting_for_cluster.h"
 #include "server/service/access/login_queue.h"
 #include "server/service/cluster/audit_writer.h"
+#include "server/service/cluster/status.h"
 #include "server/service/cluster/survey.h"
 #include "store/state/command_version.h"
 #include "store/state/sqlite/damage_watch.h"
@@ -544,6 +545,11 @@ std::string Node::cluster_id() const {
 }
 NodeId Node::leader() const {
   return impl_->log->status().leader_id;
+}
+
+std::string Node::trouble() const {
+  const consensus::Status status = impl_->log->status();
+  return status.error.empty() ? service::trouble_with_work(status) : status.error;
 }
 
 Result<> Node::reload_tls() {

@@ -51,6 +51,8 @@ class Node {
   std::string waits_for() const;
   // The id of the leader; empty without a leader.
   NodeId leader() const;
+  // Why this node does not keep up with its work, in English; empty if it does.
+  std::string trouble() const;
 
   Result<> reload_tls();
   std::vector<Certificate> certificates() const;  // those in use; first that of server.tls

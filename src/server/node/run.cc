@@ -161,6 +161,7 @@ class NodeRunner {
   void drain();
   void stop() { io_.stop(); }
   void watch_tls_files();
+  void tell_systemd_of_trouble();  // `systemctl status` shows it
   void serving(Revision revision);
   void log_missing_nodes();
   void warn_about_certificates();  // checks now, and once a day
@@ -174,12 +175,13 @@ class NodeRunner {
   boost::asio::io_context io_{1};
   // Created before any thread starts, so that all threads leave these signals to the main thread.
   boost::asio::signal_set signals_{io_, SIGTERM, SIGINT, SIGHUP};
-  boost::asio::steady_timer waiting_{io_}, draining_{io_}, next_day_{io_}, next_tls_check_{io_};
+  boost::asio::steady_timer waiting_{io_}, draining_{io_}, next_day_{io_}, next_tls_check_{io_}, next_status_{io_};
   TlsFileWatch tls_files_{{settings_.server.tls_certificate_file, settings_.server.tls_key_file,
                            settings_.server.tls_client_ca_file, settings_.raft.tls_certificate_file,
                            settings_.raft.tls_key_file, settings_.raft.tls_ca_file}};
   std::mutex wrong_state_mutex_;
   std::optional<std::string> wrong_state_;  // the first reason; guarded by wrong_state_mutex_
+  std::string told_trouble_;                // to systemd
   unsigned starts_ = 0;
   std::unique_ptr<Node> node_;
   bool waited_ = false;   // for other nodes
@@ -241,6 +243,7 @@ void NodeRunner::serve() {
     kLog.warn("cannot record that the state was replaced", {{"reason", done.error()}});
   warn_about_certificates();
   if (!tls_files_.empty()) watch_tls_files();
+  tell_systemd_of_trouble();
   if (node_->cluster_id().empty()) log_missing_nodes();
   io_.run();
   if (leaving_) std::signal(SIGINT, SIG_DFL);
@@ -357,6 +360,18 @@ void NodeRunner::watch_tls_files() {
   next_tls_check_.expires_after(TlsFileWatch::kInterval);
   next_tls_check_.async_wait([this](const boost::system::error_code& error) {
     if (!error) watch_tls_files();
+  });
+}
+
+void NodeRunner::tell_systemd_of_trouble() {
+  constexpr std::chrono::seconds kInterval{5};
+  next_status_.expires_after(kInterval);
+  next_status_.async_wait([this](const boost::system::error_code& error) {
+    if (error) return;
+    const std::string trouble = node_->trouble();
+    if (std::exchange(told_trouble_, trouble) != trouble)
+      notify_systemd("STATUS=" + trouble.substr(0, trouble.find('\n')));
+    tell_systemd_of_trouble();
   });
 }
 

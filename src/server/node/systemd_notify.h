@@ -6,6 +6,6 @@
 
 namespace cc::node {
 
-void notify_systemd(std::string_view state);  // "READY=1", "STOPPING=1", "RELOADING=1"
+void notify_systemd(std::string_view state);  // "READY=1", "STOPPING=1", "RELOADING=1", "STATUS=…"
 
 }  // namespace cc::node

@@ -9,11 +9,14 @@
 
 namespace cc::service {
 
-Call system_call(const Context& context) {
-  return {.caller = std::make_shared<const identity::Caller>(
-              identity::Caller{.kind = identity::Caller::Kind::system, .name = "system"}),
-          .request_id = random_id(),
-          .deadline = context.clock.now() + context.timeout};
+Task<Result<Call>> system_call(Context& context) {
+  Call call{.caller = std::make_shared<const identity::Caller>(
+                identity::Caller{.kind = identity::Caller::Kind::system, .name = "system"}),
+            .request_id = random_id(),
+            .deadline = context.clock.now() + context.timeout};
+  CO_TRY(const Current current, co_await confirm_current(context, call.deadline));
+  current.give_to(call);
+  co_return call;
 }
 
 Task<Result<CommitResult>> propose_done(Context& context, const Call& call, log::Command command) {

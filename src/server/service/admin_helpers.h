@@ -12,8 +12,8 @@
 
 namespace cc::service {
 
-// A new call with all permissions, for what the leader does by itself.
-Call system_call(const Context& context);
+// A new call with all permissions, for what the leader does by itself. Errors: as confirm_current().
+Task<Result<Call>> system_call(Context& context);
 
 Task<Result<CommitResult>> propose_done(Context& context, const Call& call, log::Command command);
 

@@ -32,9 +32,16 @@ struct LogAnswer {
 };
 void take(LogAnswer answer);
 
+// When a wait ends before its deadline, because the client is better served by another node. Checked every second.
+enum class GiveUp : unsigned char {
+  when_stalled,      // this node is left behind, and its work does not finish
+  when_left_behind,  // also if it still works, slowly
+};
+
 // Calls `ask` with a timeout and a callback, and waits for the response of the log. Resumes on this I/O thread. Without
-// a response in time: unavailable when there is no leader, otherwise timeout.
+// a response in time: unavailable when there is no leader, otherwise timeout. It has its own timer, because a log
+// thread that hangs never responds.
 using AskLog = std::move_only_function<void(consensus::Log::Timeout timeout, consensus::Log::Answer answer)>;
-Task<Result<std::string>> await_log(Context& context, Mono deadline, AskLog ask);
+Task<Result<std::string>> await_log(Context& context, Mono deadline, AskLog ask, GiveUp give_up = GiveUp::when_stalled);
 
 }  // namespace cc::service

@@ -4,6 +4,7 @@
 #include <array>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 
 #include <boost/asio/io_context.hpp>
@@ -25,6 +26,7 @@
 #include "server/service/cluster/raft_group.h"
 #include "server/service/cluster/settled.h"
 #include "server/service/configs/flat_config_cache.h"
+#include "server/service/current.h"
 #include "server/service/gray/gray_reads.h"
 #include "server/service/response_work.h"
 #include "server/service/selection_cache.h"
@@ -77,6 +79,7 @@ struct Call {
   std::string emergency{};      // the reason to publish despite missing approvals or a freeze time; empty: no emergency
   InstanceIdentity instance{};  // by which gray releases select the release for a read
   bool dry_run = false;         // changes are only checked: see server/service/propose.h
+  std::optional<Current> current{};  // without it, the call cannot make a change
 };
 
 // The settings that services need. They do not change while the node runs.
@@ -121,6 +124,7 @@ struct Context : ServiceSettings, SharedParts {
   std::shared_ptr<const state::Schemas> schemas = std::make_shared<const state::Schemas>();
   std::shared_ptr<const NameMappings> mappings = std::make_shared<const NameMappings>();
   std::string cluster_id{};
+  std::string timeline{};                         // state::Timeline::id
   std::uint32_t version = state::kNewestVersion;  // of the commands that may be proposed
   UnsettledChanges unsettled{};
 
@@ -131,6 +135,7 @@ struct Context : ServiceSettings, SharedParts {
   std::array<unsigned, kKindsOfWork> working{};  // tasks on the worker threads, by type
   unsigned imports = 0;                          // imports that are unpacked but not committed
   std::unique_ptr<Inbox<LogAnswer>> answers = std::make_unique<Inbox<LogAnswer>>(io, take);
+  std::shared_ptr<const void> barriers = std::make_shared<char>();  // each read barrier in the log holds a copy
   std::unique_ptr<RaftGroup> group = group_of(log);
   ResponseQueues response_queues{};
   WatchMemory watch_memory{};

@@ -13,7 +13,7 @@ namespace cc::service {
 // Adds time and actor to the command and proposes it. Resumes on this I/O thread when all I/O threads of the node have
 // the result. If the state machine refuses the command, returns its error. The messages of `unavailable` and `timeout`
 // contain whether the change may have been made. With Call::dry_run it only checks the command by the same rules, and
-// returns the error that it would get, or an outcome without configs.
+// returns the error that it would get, or an outcome without configs. unavailable without Call::current.
 Task<Result<log::Outcome>> propose(Context& context, const Call& call, log::Command command);
 
 // Some commands depend on data that may change before the commit, such as whether a config is secret. The state machine

@@ -127,6 +127,31 @@ TEST(Propose, ReportsUnavailableAfterATimeoutWithoutALeader) {
   EXPECT_THAT(late.error().message, HasSubstr("Idempotency-Key: " + call.idempotency_key));
 }
 
+TEST(Propose, RefusesACallThatHasNotWaitedForCurrentData) {
+  TestNode node;
+  for (const bool dry_run : {false, true}) {
+    Call call = node.admin();
+    call.current.reset();
+    call.dry_run = dry_run;
+    const auto refused = node.run(propose(node.context(), call, put_environment("test")));
+    ASSERT_FALSE(refused);
+    EXPECT_EQ(refused.error().reason, "node_may_be_behind");
+  }
+  EXPECT_EQ(node.queries().environments().value().size(), 2u);
+}
+
+TEST(Propose, DoesNotWaitForALogThatHangsWhileOtherNodesWork) {
+  TestNode node;
+  const Call call = node.admin();
+  node.machine().hold();
+  node.group().pretend = [](consensus::Status& status) { status.stalled = status.left_behind = true; };
+  const auto refused = node.run(propose(node.context(), call, put_environment("test")));
+  ASSERT_FALSE(refused);
+  EXPECT_EQ(refused.error().reason, "node_left_behind");
+  EXPECT_THAT(refused.error().message, HasSubstr("Idempotency-Key: " + call.idempotency_key))
+      << "it may have been made";
+}
+
 TEST(Propose, DropsTheResultForADisconnectedClient) {
   TestNode node;
   node.machine().hold();

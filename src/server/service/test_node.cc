@@ -248,12 +248,14 @@ std::vector<AuditRecord> TestNode::audited(const AuditFilter& filter) {
 }
 
 Call TestNode::call_of(identity::CallerPtr caller) {
+  const Mono deadline = clock_.now() + std::chrono::seconds(30);
   return {.caller = std::move(caller),
           .address = "10.0.0.1",
           .request_id = random_id(),
-          .deadline = clock_.now() + std::chrono::seconds(30),
+          .deadline = deadline,
           .session = nullptr,
-          .idempotency_key = random_id()};
+          .idempotency_key = random_id(),
+          .current = Current(deadline)};
 }
 
 void TestNode::Spawned::wait() {

@@ -75,6 +75,7 @@ class TestGroup final : public RaftGroup {
   explicit TestGroup(consensus::Log& log) : own_(group_of(log)) {}
 
   bool without_leader = false;                      // reads may be stale, and barriers fail
+  bool without_lease = false;                       // reads may be stale, but there is a leader
   bool of_several = false;                          // other nodes may have acknowledged more than this node has
   std::function<void(consensus::Status&)> pretend;  // changes the result of status()
   bool hold_barriers = false;                       // barriers then wait in `barriers`
@@ -86,7 +87,7 @@ class TestGroup final : public RaftGroup {
     return fail(Code::unavailable, "no answer");
   };
 
-  bool stale() const noexcept override { return without_leader || own_->stale(); }
+  bool stale() const noexcept override { return without_leader || without_lease || own_->stale(); }
   bool alone() const noexcept override { return !of_several && own_->alone(); }
   consensus::Status status() const override;
   void read_barrier(consensus::Log::Timeout timeout, consensus::Log::Then then) override;

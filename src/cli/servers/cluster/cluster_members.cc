@@ -91,6 +91,13 @@ class ChangingCluster {
     return status.group;
   }
 
+  // The same as one node knows it, which may be behind.
+  Result<contract::Group> read_without_leader() {
+    TRY(const auto response, send(client::request_of(contract::kReadCluster, {})));
+    TRY(const auto status, client::response_of(contract::kReadCluster, response));
+    return status.group;
+  }
+
   Result<http::ClientResponse> send(const http::ClientRequest& request) {
     session_.server_option = urls_[failures_ % urls_.size()];
     TRY(const std::string bearer, secret_.empty() ? session_.token() : Result<std::string>(signed_token()));
@@ -225,19 +232,37 @@ Result<> set_members(Session& session, const MembersOptions& options) {
 
 // --- check ---
 
-// Returns the number of voters. A node that was added but does not run yet has no vote, and is no fault.
-Result<std::size_t> check_voters(ChangingCluster& cluster, const std::vector<contract::NewMember>& listed) {
-  TRY(const contract::Group group, cluster.read());
-  if (!group.error.empty()) return fail(Code::unavailable, group.error);
-  std::size_t voters = 0;
-  for (const contract::Member& member : group.members) {
+// A node that was added but does not run yet has no vote, and is no fault.
+std::vector<contract::Member> voters_to_check(contract::Group group, const std::vector<contract::NewMember>& listed) {
+  std::erase_if(group.members, [&](const contract::Member& member) {
     const bool is_meant = listed.empty() || std::ranges::count(listed, member.node, &contract::NewMember::node) > 0;
     const bool counts = member.membership == "voter" || (member.membership == "joining" && member.reachable == true);
-    if (!is_meant || !counts) continue;
-    if (!is_in_step(member)) return fail(Code::unavailable, why_not_in_step(member));
-    ++voters;
+    return !is_meant || !counts;
+  });
+  return std::move(group.members);
+}
+
+// Names each member for which `is_faulty`: one that is stalled can stall the others.
+Result<> check_members(const std::vector<contract::Member>& members, bool (*is_faulty)(const contract::Member&)) {
+  std::string faults;
+  for (const contract::Member& member : members) {
+    if (is_faulty(member)) faults += (faults.empty() ? "" : "\n") + why_not_in_step(member);
   }
-  return voters;
+  if (faults.empty()) return {};
+  return fail(Code::unavailable, faults);
+}
+
+// Returns the number of voters.
+Result<std::size_t> check_voters(ChangingCluster& cluster, const std::vector<contract::NewMember>& listed) {
+  // First, because a node that is stalled cannot answer a strong read, whose error does not name the cause.
+  TRY(const contract::Group known, cluster.read_without_leader());
+  TRYV(check_members(voters_to_check(known, listed),
+                     [](const contract::Member& each) { return each.slow || each.stalled; }));
+  TRY(const contract::Group group, cluster.read());
+  if (!group.error.empty()) return fail(Code::unavailable, group.error);
+  const std::vector<contract::Member> voters = voters_to_check(group, listed);
+  TRYV(check_members(voters, [](const contract::Member& each) { return !is_in_step(each); }));
+  return voters.size();
 }
 
 Result<> check_cluster(Session& session, const MembersOptions& options) {

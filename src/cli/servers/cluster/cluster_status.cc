@@ -10,6 +10,7 @@
 
 #include "base/text/text.h"
 #include "cli/commands.h"
+#include "cli/servers/cluster/member_plan.h"
 #include "cli/session.h"
 #include "cli/translated.h"
 #include "contract/cluster/nodes.h"
@@ -58,6 +59,14 @@ std::string members_text(const contract::Group& group) {
   return table.to_text();
 }
 
+std::string counts_text(const contract::NodeCounts& of_node) {
+  std::vector<std::string> counts;
+  const json::value by_name = contract::to_json(of_node);
+  for (const auto& [name, count] : by_name.as_object())
+    counts.push_back(fmt::format("{} {}", json::serialize(count), translated_word("count", std::string(name))));
+  return translated("holds     {}\n", list_text(counts));
+}
+
 std::string status_text(const contract::NodeStatus& node) {
   const contract::Group& group = node.group;
   const std::string leader = group.leader_id.empty() ? translated("none; changes are not possible")
@@ -68,17 +77,14 @@ std::string status_text(const contract::NodeStatus& node) {
       node.cluster_id, group.node_id.text(), translated_word("node", group.role), node.version, leader, group.term,
       node.revision, node.first, node.last, node.last_term, node.commit, node.applied);
   if (group.stale) {
-    out += translated(
-        "stale     no contact with a leader, or still catching up: the data of this node may be out of date\n");
+    out += translated("stale     no contact with a leader, or behind it: the data of this node may be out of date\n");
   }
   if (!group.error.empty()) out += translated("trouble   {}\n", group.error);
-  for (const contract::Member& member : group.members)
+  for (const contract::Member& member : group.members) {
+    if (member.slow || member.stalled) out += translated("trouble   {}\n", why_not_in_step(member));
     out += clock_text(member);
-  std::vector<std::string> counts;
-  const json::value by_name = contract::to_json(node.counts);
-  for (const auto& [name, count] : by_name.as_object())
-    counts.push_back(fmt::format("{} {}", json::serialize(count), translated_word("count", std::string(name))));
-  out += translated("holds     {}\n", list_text(counts));
+  }
+  if (node.counts) out += counts_text(*node.counts);
   if (const auto& sum = node.checksum) {
     out += translated("checksum  {} at revision {}, entry {}\n", sum->sha256, sum->revision, sum->applied);
   }

@@ -1,11 +1,13 @@
 #include "cli/servers/cluster/member_plan.h"
 
 #include <algorithm>
+#include <chrono>
 #include <cstdint>
 #include <tuple>
 #include <utility>
 
 #include "base/system/host_port.h"
+#include "base/text/text.h"
 #include "cli/session.h"
 #include "cli/translated.h"
 #include "server/node/settings/peers.h"
@@ -32,6 +34,15 @@ MemberStep::Kind loss_of(const contract::Member& member, const WantedMembers& wa
   const bool serves_on = wanted.prepare || (wanted.finish && member.reachable.value_or(false));
   if (listed == nullptr && !serves_on) return MemberStep::Kind::remove;
   return member.membership == "observer" ? MemberStep::Kind::done : MemberStep::Kind::demote;
+}
+
+// The end of a sentence about the member; empty if its oldest work is unknown.
+std::string oldest_work_text(const contract::Member& member) {
+  if (!member.oldest_work) return "";
+  const std::string age = format_duration(std::chrono::ceil<std::chrono::seconds>(member.oldest_work->age));
+  if (member.oldest_work->kind == "write") return translated(": a write to its disk has not finished for {}", age);
+  if (member.oldest_work->kind == "apply") return translated(": it has been applying changes for {}", age);
+  return translated(": a change has been waiting for a majority for {}", age);
 }
 
 MemberStep wait_because(std::string why) {
@@ -80,10 +91,13 @@ Result<contract::NewMember> parse_member(const std::string& text) {
 
 bool is_in_step(const contract::Member& member) {
   return member.membership != "joining" && member.reachable.value_or(false) && member.match > 0u &&
-         member.behind <= kMaxEntriesBehind;
+         member.behind <= kMaxEntriesBehind && !member.slow && !member.stalled;
 }
 
 std::string why_not_in_step(const contract::Member& member) {
+  if (member.stalled) return translated("node {} is stalled", member.node.text()) + oldest_work_text(member);
+  if (member.slow)
+    return translated("node {} is much slower than the others", member.node.text()) + oldest_work_text(member);
   return member.reachable.value_or(false)
              ? translated("node {} has not caught up", member.node.text())
              : translated("node {} at {} does not answer the leader", member.node.text(), member.address);

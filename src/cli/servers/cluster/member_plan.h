@@ -36,7 +36,8 @@ MemberStep next_step(const contract::Group& group, const WantedMembers& wanted);
 // The group after the step, if new nodes catch up at once.
 contract::Group group_after(contract::Group group, const MemberStep& step);
 
-// Whether the leader hears from the member, and it lacks no more than it would under load.
+// Whether the leader hears from the member, it is neither slow nor stalled, and it lacks no more than it would under
+// load.
 bool is_in_step(const contract::Member& member);
 // requires: !is_in_step(member). A translated sentence.
 std::string why_not_in_step(const contract::Member& member);

@@ -100,5 +100,18 @@ TEST(MemberPlan, LeavesNodesAloneThatDoNotMatch) {
   EXPECT_THAT(steps_of(voters_led_by(1, 3), wanted), ElementsAre("remove 2"));
 }
 
+TEST(MemberPlan, NamesTheOldestWorkOfAMemberThatIsSlowOrStalled) {
+  contract::Member member = voters_led_by(1, 2).members.back();
+  ASSERT_TRUE(is_in_step(member));
+  member.slow = true;
+  EXPECT_FALSE(is_in_step(member));
+  EXPECT_EQ(why_not_in_step(member), "node 2 is much slower than the others");
+  member.slow = false;
+  member.stalled = true;
+  member.oldest_work = {.kind = "write", .age = std::chrono::seconds(7)};
+  EXPECT_FALSE(is_in_step(member));
+  EXPECT_EQ(why_not_in_step(member), "node 2 is stalled: a write to its disk has not finished for 7s");
+}
+
 }  // namespace
 }  // namespace cc::cli

@@ -284,11 +284,13 @@ struct OpenRoute {
 Task<Result<http::Response>> serve_open_route(service::Context& context, const OpenRoute& route,
                                               const http::Request& http) {
   const std::string authorization = open_api_authorization(http);
-  CO_TRY(service::Call call, call_of(context, http, authorization));
-  // A change begins with a look at the state, and the previous request of the pipeline may have gone to another site.
-  if (route.method != http::Method::get) {
-    CO_TRY(call, co_await await_read_consistency(context, std::move(call), http, authorization, {.strong = true}));
+  std::optional<service::Current> current;
+  if (!is_read(http)) {
+    CO_TRY(current,
+           co_await service::await_current(context, {.authorization = authorization, .address = http.remote_address}));
   }
+  CO_TRY(service::Call call, call_of(context, http, authorization));
+  if (current) current->give_to(call);
   call.instance = {};            // the main release, not a gray one
   call.idempotency_key.clear();  // one request can make several commands
   OpenRequest request{.context = context, .call = std::move(call), .http = http, .address = {}};
@@ -307,6 +309,7 @@ Task<Result<http::Response>> serve_open_route(service::Context& context, const O
 Task<http::Response> answer_open_route(service::Context& context, const OpenRoute& route, const http::Request& http) {
   auto response = co_await serve_open_route(context, route, http);
   if (!response) co_return spring_error(context, response.error(), http);
+  if (is_read(http)) mark_stale(context, *response);
   co_return *std::move(response);
 }
 

@@ -1,13 +1,17 @@
 // The parameter ?dc= of a request.
 #pragma once
 
+#include <optional>
+
 #include "net/http/router.h"
 #include "server/service/context.h"
 
 namespace cc::api::consul {
 
-// Passes requests to `handler` unless they name a data center that this installation is not. Otherwise a write for one
-// data center would replace the value of another.
+// The refusal of a request that names a data center that this installation is not. Otherwise a write for one data
+// center would replace the value of another.
+std::optional<http::Response> refuse_other_datacenter(service::Context& context, const http::Request& request);
+// Passes all other requests to `handler`.
 http::Handler in_datacenter(service::Context& context, http::Handler handler);
 
 }  // namespace cc::api::consul

@@ -27,8 +27,18 @@ namespace json = boost::json;
 using WriteHandler = Task<Result<http::Response>> (*)(service::Context& context, Options options, service::Call call,
                                                       http::Request& request);
 
-Task<http::Response> answer_of(Task<Result<http::Response>> act) {
-  auto response = co_await std::move(act);
+Task<http::Response> answer_write(service::Context& context, Options options, WriteHandler act,
+                                  http::Request& request) {
+  const std::string authorization = authorization_of(request);
+  const auto current =
+      co_await service::await_current(context, {.authorization = authorization, .address = request.remote_address});
+  if (!current) co_return error_answer(current.error());
+  if (auto refusal = refuse_other_datacenter(context, request)) co_return *std::move(refusal);
+  auto call = call_of(context, request, authorization);
+  if (!call) co_return caller_error_answer(call.error());
+  current->give_to(*call);
+  if (const auto served = check_namespace(request); !served) co_return error_answer(served.error());
+  auto response = co_await act(context, options, *std::move(call), request);
   if (response) co_return *std::move(response);
   // For Consul's clients 404 means a missing key; here the environment of a write is missing.
   if (response.error().code == Code::not_found) response.error().code = Code::invalid_argument;
@@ -40,12 +50,7 @@ Task<http::Response> answer_of(Task<Result<http::Response>> act) {
 }
 
 http::Handler by_caller(service::Context& context, Options options, WriteHandler act) {
-  return in_datacenter(context, [&context, options, act](http::Request& request) {
-    auto call = call_of(context, request, authorization_of(request));
-    if (!call) return ready(caller_error_answer(call.error()));
-    if (const auto served = check_namespace(request); !served) return ready(error_answer(served.error()));
-    return answer_of(act(context, options, *std::move(call), request));
-  });
+  return [&context, options, act](http::Request& request) { return answer_write(context, options, act, request); };
 }
 
 // Constant responses to requests that some libraries and health checks send before they use the store.

@@ -119,6 +119,7 @@ class Client final : public grpc::Service {
   struct Action {
     std::string_view request, response;
     Act act;
+    bool changes = false;
   };
   static const Action* find_action(std::string_view request);
 
@@ -145,8 +146,8 @@ class Client final : public grpc::Service {
 const Client::Action* Client::find_action(std::string_view request) {
   static constexpr std::array<Action, 5> kActions{
       {{"ConfigQueryRequest", "ConfigQueryResponse", &Client::query},
-       {"ConfigPublishRequest", "ConfigPublishResponse", &Client::publish},
-       {"ConfigRemoveRequest", "ConfigRemoveResponse", &Client::remove},
+       {"ConfigPublishRequest", "ConfigPublishResponse", &Client::publish, true},
+       {"ConfigRemoveRequest", "ConfigRemoveResponse", &Client::remove, true},
        {"ConfigBatchListenRequest", "ConfigChangeBatchListenResponse", &Client::listen},
        {"ConfigFuzzyWatchRequest", "ConfigFuzzyWatchResponse", &Client::fuzzy_watch}}};
   const auto* const at = std::ranges::find(kActions, request, &Action::request);
@@ -215,8 +216,9 @@ Result<> Client::admit(std::string_view, std::string_view begun) {
   const Credential credential = choose_credential(credentials_in(begun));
   // There is no time to verify a password. As for HTTP, a user must have logged in from this network before.
   if (credential.needs_login() && all_.context_.lockout.is_known_network(peer_.address())) return {};
-  TRY(const service::SessionPtr session, session_of(credential.authorization, "large message"));
-  TRY(const auto caller, session->caller(all_.context_.directory, all_.context_.clock.wall()));
+  const auto session = session_of(credential.authorization, "large message");
+  if (!session) return fail(service::refusal_of_change(all_.context_, session.error()));
+  TRY(const auto caller, (*session)->caller(all_.context_.directory, all_.context_.clock.wall()));
   if (caller->kind != identity::Caller::Kind::anonymous || caller->may_somewhere(Permission::read)) return {};
   return fail(Code::unauthenticated, "Login required for a message of this size");
 }
@@ -268,7 +270,14 @@ Task<std::string> Client::act(const Action& action, const Payload& payload) {
     if (!parsed->is_object()) co_return fail(Code::invalid_argument, "the request is not a JSON object");
     const json::object& request = parsed->get_object();
     request_id = text(request, "requestId");
-    CO_TRY(service::Call call, co_await call_of(credential_of(payload, request), payload.type));
+    Credential credential = credential_of(payload, request);
+    std::optional<service::Current> current;
+    if (action.changes) {
+      CO_TRY(current, co_await service::await_current(
+                          all_.context_, {.authorization = credential.authorization, .address = peer_.address()}));
+    }
+    CO_TRY(service::Call call, co_await call_of(std::move(credential), payload.type));
+    if (current) current->give_to(call);
     CO_TRYV(refuse_unsupported_in(request));
     is_certain_ = is_certain_ || !all_.context_.group->stale();
     co_return co_await (this->*action.act)(call, request);

@@ -372,6 +372,16 @@ TEST_F(NacosClients, KeepNewerContentThanTheNode) {
   EXPECT_EQ(listen(client, "a", md5_hex("older")).size(), 1U);
 }
 
+TEST_F(NacosClients, ChangeNothingAtANodeThatIsBehind) {
+  Connection client = connect();
+  publish(client, "a", "1");
+  const Revision before = node.view().revision();
+  node.group().of_several = node.group().without_leader = true;
+  for (const Message& refused : {publish(client, "a", "2"), ask(client, "ConfigRemoveRequest", config("a"), "new")})
+    EXPECT_TRUE(std::string_view(refused.body.at("message").as_string()).contains("nothing was changed"));
+  EXPECT_EQ(node.view().revision(), before);
+}
+
 TEST_F(NacosClients, AreSentToOtherNodesBeforeShutdown) {
   Connection client = connect();
   node.group().of_several = true;
@@ -386,7 +396,7 @@ TEST_F(NacosClients, AreSentAwayFromANodeThatGetsNoChanges) {
   listen(client, "a", "");
   publish(client, "a", "1");  // while a push is due, the clients are checked often
   node.group().of_several = true;
-  node.group().pretend = [](consensus::Status& status) { status.catching_up = true; };
+  node.group().pretend = [](consensus::Status& status) { status.left_behind = true; };
   pass(1s);
   pass(6s);
   EXPECT_TRUE(

@@ -1,5 +1,6 @@
 #include "server/api/nacos/handler.h"
 
+#include <optional>
 #include <utility>
 
 #include "server/api/authentication.h"
@@ -16,10 +17,16 @@ Task<Result<http::Response>> authenticate_and_act(RouteContext& shared, Act act,
   const Parameters parameters(request);
   Credential credential = parameters.credential();
   std::string authorization = std::move(credential.authorization);
+  std::optional<service::Current> current;
+  if (!is_read(request)) {
+    CO_TRY(current, co_await service::await_current(
+                        context, {.authorization = authorization, .address = request.remote_address}));
+  }
   if (credential.needs_login()) {
     CO_TRY(authorization, co_await shared.logins.log_in(call_without_caller(context, request), std::move(credential)));
   }
   CO_TRY(service::Call call, call_of(context, request, authorization));
+  if (current) current->give_to(call);
   CO_TRYV(refuse_unsupported([&](std::string_view name) { return parameters.get(name); }));
   Exchange exchange{.context = context,
                     .names = *shared.names,

@@ -283,8 +283,7 @@ void Subscriptions::schedule(std::chrono::milliseconds after) {
 void Subscriptions::check_clients() {
   const Mono now = context_.clock.now();
   // Load balancers take such a node out, but keep its connections, on which no change would arrive.
-  const consensus::Status log = context_.group->status();
-  const bool misses_changes = log.removed || log.catching_up;
+  const bool misses_changes = service::misses_changes(context_.group->status());
   bool any_is_due = false;
   for (auto at = subscribers_.begin(); at != subscribers_.end();) {
     Subscriber& one = *at++;

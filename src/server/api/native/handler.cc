@@ -25,12 +25,31 @@ namespace {
 constexpr std::string_view kConsistency = "consistency", kMinRevision = "min_revision";
 constexpr std::string_view kUserHeader = "X-Config-User";
 
-Task<http::Response> answer(service::Context& context, const Action& act, service::Call call, http::Request& request) {
-  Result<http::Response> response = co_await act(context, std::move(call), request);
-  if (response) co_return *std::move(response);
+http::Response response_or_refusal(Result<http::Response> response, const http::Request& request) {
+  if (response) return *std::move(response);
   http::Response refusal = http::Response::error(response.error(), request.request_id);
   mark_repeated(refusal, response.error().repeated);
-  co_return refusal;
+  return refusal;
+}
+
+Task<http::Response> answer(service::Context& context, const Action& act, service::Call call, http::Request& request) {
+  http::Response response = response_or_refusal(co_await act(context, std::move(call), request), request);
+  if (!is_read(request)) mark_stale(context, response);  // not the health checks
+  co_return response;
+}
+
+Task<http::Response> answer_change(service::Context& context, const Action& act, contract::Login login,
+                                   Fingerprint fingerprint, http::Request& request) {
+  const Result<Authorization> authorization = authorization_of(context, request);
+  const auto current = co_await service::await_current(
+      context,
+      {.authorization = authorization ? authorization->view() : std::string_view(), .address = request.remote_address});
+  if (!current) co_return http::Response::error(current.error(), request.request_id);
+  Result<service::Call> call =
+      login == contract::Login::ignored ? anonymous_call(context, request) : call_of(context, request, fingerprint);
+  if (!call) co_return http::Response::error(call.error(), request.request_id);
+  current->give_to(*call);
+  co_return response_or_refusal(co_await act(context, *std::move(call), request), request);
 }
 
 Task<Result<service::Call>> await_read_consistency(service::Context& context, service::Call call,
@@ -103,13 +122,18 @@ Result<service::Call> call_of(service::Context& context, const http::Request& re
   return call;
 }
 
-http::Handler authenticated(service::Context& context, Action act, Fingerprint fingerprint) {
-  return [&context, act = std::move(act), fingerprint](http::Request& request) {
-    auto call = call_of(context, request, fingerprint);
+http::Handler authenticated(service::Context& context, Action act) {
+  return [&context, act = std::move(act)](http::Request& request) {
+    auto call = call_of(context, request);
     if (!call) return refuse(std::move(call).error(), request);
-    const bool reads = request.method == http::Method::get || request.method == http::Method::head;
-    if (reads) return answer_read(context, act, *std::move(call), request);
+    if (is_read(request)) return answer_read(context, act, *std::move(call), request);
     return answer(context, act, *std::move(call), request);
+  };
+}
+
+http::Handler when_current(service::Context& context, Action act, contract::Login login, Fingerprint fingerprint) {
+  return [&context, act = std::move(act), login, fingerprint](http::Request& request) {
+    return answer_change(context, act, login, fingerprint, request);
   };
 }
 

@@ -10,6 +10,7 @@
 
 #include "base/async/task.h"
 #include "contract/configs/configs.h"
+#include "contract/operation.h"
 #include "model/types.h"
 #include "net/http/message/request_response.h"
 #include "server/api/authentication.h"
@@ -34,12 +35,18 @@ service::Call anonymous_call(const service::Context& context, const http::Reques
 
 using Action = std::function<Task<Result<http::Response>>(service::Context&, service::Call, http::Request&)>;
 
-// A handler that authenticates (a failure is returned and audited), runs `act`, and converts its Error to a response.
-// For a read, it applies ?consistency= and ?min_revision= before `act`, and the response shows whether it may be stale.
-http::Handler authenticated(service::Context& context, Action act, Fingerprint fingerprint = Fingerprint::of_request);
+// A handler that authenticates (a failure is returned and audited), runs `act`, and converts its Error to a response,
+// which shows whether it may be stale. For GET and HEAD, it applies ?consistency= and ?min_revision= before `act`.
+// `act` cannot make a change.
+http::Handler authenticated(service::Context& context, Action act);
 
 // The same without authentication: the call's caller is anonymous.
 http::Handler without_authentication(service::Context& context, Action act);
+
+// A handler whose `act` can make a change: it first waits until this node is current, and then authenticates, unless
+// the login is ignored.
+http::Handler when_current(service::Context& context, Action act, contract::Login login,
+                           Fingerprint fingerprint = Fingerprint::of_request);
 
 // Of a route with the captures env, app, cluster and name.
 Result<ConfigKey> key_of(const http::Request& request);

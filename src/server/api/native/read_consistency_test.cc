@@ -215,6 +215,30 @@ TEST_F(ReadConsistencyTest, IsNotReadyWhileItFetchesWhatItHasMissed) {
   EXPECT_EQ(api.get(kRead).status, 200u) << "clients without a load balancer are answered";
 }
 
+TEST_F(ReadConsistencyTest, IsNotReadyForWritesWhileItOrTheLeaderIsStalled) {
+  api.node.group().pretend = [](consensus::Status& status) {
+    status.stalled = true;
+    status.oldest_work = {.kind = consensus::UnfinishedWork::Kind::write, .age = std::chrono::seconds(3)};
+  };
+  EXPECT_EQ(api.get("/readyz").status, 200u) << "no other node may be better";
+  EXPECT_EQ(api.get("/readyz?for=writes").status, 503u);
+  EXPECT_THAT(api.get("/healthz").bytes(), testing::AllOf(HasSubstr("degraded"), HasSubstr("write, for 3s")));
+  api.node.group().pretend = [](consensus::Status& status) {
+    status.leader_id = 2;
+    status.servers.push_back({.id = 2, .address = "b:1", .membership = consensus::Membership::voter, .stalled = true});
+  };
+  EXPECT_EQ(api.get("/readyz?for=writes").status, 503u);
+  EXPECT_THAT(api.get("/healthz").bytes(), HasSubstr("the leader is stalled"));
+}
+
+TEST_F(ReadConsistencyTest, IsAliveButNotReadyWhenItIsLeftBehind) {
+  api.node.group().pretend = [](consensus::Status& status) { status.slow = status.left_behind = true; };
+  for (const char* target : {"/readyz", "/readyz?for=writes", "/healthz"})
+    EXPECT_EQ(api.get(target).status, 503u) << target;
+  EXPECT_THAT(api.get("/readyz").bytes(), HasSubstr("much slower than the others"));
+  EXPECT_EQ(api.get("/livez").status, 200u);
+}
+
 TEST_F(ReadConsistencyTest, ShowsWhichClocksAreWrong) {
   api.node.group().pretend = [](consensus::Status& status) {
     status.clocks.push_back({.node = status.node_id, .ahead = std::chrono::hours(-2)});

@@ -71,11 +71,15 @@ http::Response write_response(const contract::OperationInfo& operation, const se
 }
 
 void Routes::add(const contract::OperationInfo& operation, const RouteOptions& options, Action act) {
-  serve_by_hand(operation,
-                operation.login == contract::Login::ignored
-                    ? without_authentication(context_, std::move(act))
-                    : authenticated(context_, std::move(act), options.fingerprint),
-                options.cost);
+  http::Handler handler;
+  if (contract::needs_current_node(operation)) {
+    handler = when_current(context_, std::move(act), operation.login, options.fingerprint);
+  } else if (operation.login == contract::Login::ignored) {
+    handler = without_authentication(context_, std::move(act));
+  } else {
+    handler = authenticated(context_, std::move(act));
+  }
+  serve_by_hand(operation, std::move(handler), options.cost);
 }
 
 void Routes::serve_by_hand(const contract::OperationInfo& operation, http::Handler handler, http::Cost cost) {

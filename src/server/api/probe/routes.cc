@@ -45,7 +45,7 @@ Task<Result<http::Response>> get_probe(service::Context& context, service::Call 
 }  // namespace
 
 void add_routes(http::Router& router, service::Context& context) {
-  router.add(http::Method::put, "/probes/{id}", native::without_authentication(context, put_probe));
+  router.add(http::Method::put, "/probes/{id}", native::when_current(context, put_probe, contract::Login::ignored));
   router.add(http::Method::get, "/probes/{id}", native::without_authentication(context, get_probe));
 }
 

@@ -12,6 +12,7 @@
 
 #include "base/result.h"
 #include "server/node/errors.h"
+#include "server/service/errors.h"
 #include "store/consensus/log.h"
 
 namespace cc::node {
@@ -34,6 +35,14 @@ class LogFuture {
     if (!shared_->there.wait(lock, stop, [&] { return shared_->answer.has_value(); }))
       return fail(errors::NodeNoLongerLeads{});
     return *std::move(shared_->answer);
+  }
+  // For a thread that has other work: a log thread that hangs does not report the end of `timeout`.
+  Result<T> get(const std::stop_token& stop, std::chrono::milliseconds timeout) {
+    constexpr std::chrono::seconds kGrace{1};  // the error of the log has the reason
+    std::unique_lock lock(shared_->mutex);
+    if (shared_->there.wait_for(lock, stop, timeout + kGrace, [&] { return shared_->answer.has_value(); }))
+      return *std::move(shared_->answer);
+    return fail(stop.stop_requested() ? Error(errors::NodeNoLongerLeads{}) : Error(errors::LogNotAnsweredInTime{}));
   }
 
  private:

@@ -90,6 +90,16 @@ void add_log(monitor::Exposition& page, const consensus::Status& status) {
   gauge("config_center_proposals_failed_total", status.proposals_failed);
   gauge("config_center_proposals_pending", status.pending);
   gauge("config_center_log_trouble", !status.error.empty());
+  using Kind = consensus::UnfinishedWork::Kind;
+  for (const Kind kind : {Kind::write, Kind::apply, Kind::commit}) {
+    const bool is_oldest = status.oldest_work && status.oldest_work->kind == kind;
+    page.add("config_center_oldest_work_seconds",
+             is_oldest ? std::chrono::duration<double>(status.oldest_work->age).count() : 0.0,
+             {{"kind", std::string(to_string(kind))}});
+  }
+  gauge("config_center_stalled", status.stalled);
+  gauge("config_center_slow", status.slow);
+  gauge("config_center_left_behind", status.left_behind);
   gauge("config_center_state_differing_nodes", status.other_states.size());
   gauge("config_center_log_bytes", status.log_bytes);
   gauge("config_center_raft_snapshot_bytes", status.snapshot_bytes);
@@ -108,7 +118,7 @@ void add_group(monitor::Exposition& page, const consensus::Status& status, bool 
     page.add("config_center_raft_members", static_cast<double>(count),
              {{"membership", std::string(to_string(membership))}});
   }
-  if (status.role != consensus::Role::leader) return;  // only the leader knows the positions of the others
+  if (!service::knows_members(status)) return;
   const auto voters = std::ranges::count_if(status.servers, [&](const auto& server) {
     return server.membership == Membership::voter && (server.reachable || server.id == status.node_id);
   });
@@ -157,10 +167,11 @@ void add_counters(monitor::Exposition& page, const Counters& counters) {
 
 // Each environment is exported from the start: Prometheus shows no increase for a series that begins with a value
 // above 0.
-void add_environments(monitor::Exposition& page, const MetricsSources& sources) {
+void add_environments(monitor::Exposition& page, const MetricsSources& sources, const consensus::Status& log) {
   std::map<std::string, std::uint64_t> reads, publishes, deletes;
-  if (const auto environments = sources.queries.environments()) {
-    for (const Environment& each : *environments)
+  // A query waits for the log thread. If that hangs, the page must still come in time to say so.
+  if (!log.stalled && !log.left_behind) {
+    for (const Environment& each : sources.queries.environments().value_or(std::vector<Environment>()))
       for (auto* counts : {&reads, &publishes, &deletes})
         counts->try_emplace(each.name);
   }
@@ -284,9 +295,9 @@ std::string page_of(const MetricsSources& sources, std::size_t watchers, const I
   add_answer_cache(page, sources.answer_cache.statistics());
   add_requests(page, sources.threads);
   add_counters(page, sources.counters);
-  add_environments(page, sources);
-  if (sources.archive != nullptr) add_archive(page, sources.archive->status(figures.revision));
   const consensus::Status status = sources.log.status();
+  add_environments(page, sources, status);
+  if (sources.archive != nullptr) add_archive(page, sources.archive->status(figures.revision));
   add_log(page, status);
   add_group(page, status, sources.log.stale());
   add_disk(page, sources.settings.data_dir);

@@ -27,6 +27,9 @@ namespace {
 // A login with a password ends after this many times the lifetime of a token, so that a stolen token ends, too.
 constexpr int kTokenLifetimesOfALogin = 7;
 
+// How long a login waits at a node that may be behind.
+constexpr std::chrono::seconds kLoginCatchesUp{2};
+
 // Estimated memory of a request that waits for its login, without the password.
 constexpr std::size_t kBytesOfALogin = 4u << 10;
 
@@ -100,6 +103,10 @@ contract::Token issue(const Context& context, const std::string& user, std::stri
 
 Task<Result<contract::Token>> log_in(Context& context, const Call& call, std::string user, std::string password,
                                      std::string device_token) {
+  // A site that is cut off must still let its applications log in. That is safe: a token that was issued for an old
+  // password, or to a user who was disabled, is invalid at each node that has the change.
+  static_cast<void>(
+      co_await await_current(context, {}, std::min<Mono>(call.deadline, context.clock.now() + kLoginCatchesUp)));
   const std::string target = context.directory->find_user(user) != nullptr ? user : "(no such user)";
   const std::string hash = hash_of(context, user);
   auto device = identity::device_of(device_token, user, context.jwt_secret);

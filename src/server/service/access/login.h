@@ -18,7 +18,7 @@ namespace cc::service {
 // Returns unauthenticated with the same message and after the same time for a wrong password, an unknown user and a
 // disabled user. Waits in the LoginQueue, and returns its errors; exhausted while the user or the address is locked.
 // Writes an audit record. It does not contain the name of an unknown user, because users sometimes enter their password
-// there.
+// there. A node that may be behind first waits a moment for the latest users, and then uses those that it has.
 //
 // `device_token` is from an earlier login of the user on the same device. With it, wrong passwords from other clients
 // at the same address do not lock the user out.

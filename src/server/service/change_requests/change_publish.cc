@@ -121,7 +121,7 @@ Task<Result<log::Outcome>> propose_publishing(Context& context, const Call& call
 
 // Publishes with the permissions of the user who scheduled it. If another leader has tried this already, the result is
 // the same.
-Task<Result<>> publish_as_scheduled(Context& context, const ChangeRequest& request, Wall due) {
+Task<Result<>> publish_as_scheduled(Context& context, Call call, const ChangeRequest& request, Wall due) {
   const Wall now = context.clock.wall();
   if (now - due > kPublishedLate) {
     co_return fail(errors::ScheduleMissed{.time = format_time(due), .delay = format_duration(kPublishedLate)});
@@ -130,7 +130,6 @@ Task<Result<>> publish_as_scheduled(Context& context, const ChangeRequest& reque
   if (!caller) {
     co_return fail(errors::SchedulerCannotLogIn{.user = request.scheduled_by});
   }
-  Call call = system_call(context);
   call.caller = std::move(caller);
   CO_TRYV(authorize_publishing(context, call, request));  // the recorded failure names the missing permission
   call.idempotency_key = fmt::format("change-request-{}-{}", request.number, due.time_since_epoch().count());
@@ -174,12 +173,10 @@ Task<Result<ChangeRequestDone>> schedule_change_request(Context& context, const 
 }
 
 Task<Result<>> publish_due_change_request(Context& context, state::DueChangeRequest due) {
-  const Call system = system_call(context);
-  // A new leader may not have applied yet that the schedule was cancelled at the previous one.
-  CO_TRYV(co_await await_consistency(context, system.session, system.deadline, {.strong = true}));
+  CO_TRY(const Call system, co_await system_call(context));
   CO_TRY(const ChangeRequest request, co_await load_change_request(context, system, due.number));
   if (request.due != due.due) co_return Result<>{};  // the schedule was changed, or another leader has published it
-  const auto published = co_await publish_as_scheduled(context, request, due.due);
+  const auto published = co_await publish_as_scheduled(context, system, request, due.due);
   if (published) co_return published;
   const Error& why = published.error();
   if (why.code == Code::unavailable || why.code == Code::timeout || why.code == Code::exhausted) co_return published;

@@ -1,5 +1,6 @@
 #include "server/service/cluster/raft_group.h"
 
+#include <algorithm>
 #include <utility>
 
 namespace cc::service {
@@ -32,9 +33,26 @@ std::unique_ptr<RaftGroup> group_of(consensus::Log& log) {
   return std::make_unique<GroupOfLog>(log);
 }
 
-bool takes_changes(const consensus::Status& status) {
+bool follows_a_leader(const consensus::Status& status) {
   return status.role != consensus::Role::unavailable && !status.leader_id.empty() && !status.stale &&
          status.error.empty();
+}
+
+bool is_leader_stalled(const consensus::Status& status) {
+  const auto leader = std::ranges::find(status.servers, status.leader_id, &consensus::Status::Server::id);
+  return leader != status.servers.end() && leader->stalled;
+}
+
+bool takes_changes(const consensus::Status& status) {
+  return follows_a_leader(status) && !status.stalled && !status.left_behind && !is_leader_stalled(status);
+}
+
+bool misses_changes(const consensus::Status& status) {
+  return status.removed || status.catching_up || status.left_behind;
+}
+
+bool knows_members(const consensus::Status& status) {
+  return status.role == consensus::Role::leader && !status.left_behind;
 }
 
 }  // namespace cc::service

@@ -23,7 +23,15 @@ class RaftGroup {
 
 std::unique_ptr<RaftGroup> group_of(consensus::Log& log);  // `log` must outlive it
 
-// Whether this node can make changes now: there is a leader, and the node's own log is writable.
+// Whether this node is the leader or in contact with it, and its own log is open.
+bool follows_a_leader(const consensus::Status& status);
+bool is_leader_stalled(const consensus::Status& status);
+// Whether this node can make changes now: it follows a leader, and the work of both finishes.
 bool takes_changes(const consensus::Status& status);
+// Whether clients should use other nodes, because changes do not reach this one.
+bool misses_changes(const consensus::Status& status);
+// Whether Status::Server::reachable and `match` are known. The last status of a leader whose log thread hangs still
+// says that it leads.
+bool knows_members(const consensus::Status& status);
 
 }  // namespace cc::service

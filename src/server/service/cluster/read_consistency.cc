@@ -10,12 +10,17 @@
 
 #include "base/text/text.h"
 #include "server/service/cluster/errors.h"
+#include "server/service/errors.h"
 
 namespace cc::service {
 namespace {
 
 // For a revision that a client names. Apollo's clients wait for five seconds.
 constexpr std::chrono::milliseconds kOnItsWay{500}, kOnItsWayToStaleNode{2000};
+
+// For each I/O thread. A barrier needs no login, stays in the log when its client disconnects, and stays there for ever
+// if the log thread hangs.
+constexpr long kMaxBarriers = 16'384;
 
 // Registers a wait with the session, which wakes it when the node stops.
 class Woken {
@@ -59,12 +64,15 @@ Task<Result<>> await_revision(Context& context, SessionPtr session, Mono deadlin
 
 }  // namespace
 
-Task<Result<>> await_what_is_acknowledged(Context& context, Mono deadline) {
-  CO_TRYV(co_await await_log(context, deadline, [&](auto timeout, consensus::Log::Answer answer) {
-    context.group->read_barrier(timeout, [answer = std::move(answer)](Result<> done) mutable {
-      done ? answer(std::string()) : answer(fail(std::move(done).error()));
-    });
-  }));
+Task<Result<>> await_what_is_acknowledged(Context& context, Mono deadline, GiveUp give_up) {
+  if (context.barriers.use_count() > kMaxBarriers) co_return fail(errors::NodeMayBeBehind{});
+  const auto ask = [&](consensus::Log::Timeout timeout, consensus::Log::Answer answer) {
+    context.group->read_barrier(timeout,
+                                [answer = std::move(answer), counted = context.barriers](Result<> done) mutable {
+                                  done ? answer(std::string()) : answer(fail(std::move(done).error()));
+                                });
+  };
+  CO_TRYV(co_await await_log(context, deadline, ask, give_up));
   co_return Result<>{};
 }
 

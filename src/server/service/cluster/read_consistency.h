@@ -22,7 +22,7 @@ constexpr std::chrono::seconds kLongestCatchUp{10};
 
 // Waits until this node has everything that any node acknowledged before the call. unavailable when no leader responded
 // in time.
-Task<Result<>> await_what_is_acknowledged(Context& context, Mono deadline);
+Task<Result<>> await_what_is_acknowledged(Context& context, Mono deadline, GiveUp give_up = GiveUp::when_stalled);
 
 // Waits until this I/O thread has the requested revision. unavailable when no leader responded in time. timeout, with
 // the node's revision, when min_revision is not reached within kLongestCatchUp.

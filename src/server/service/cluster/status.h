@@ -19,13 +19,16 @@ namespace cc::service {
 // The members and the leader, as this node knows them.
 contract::Group group_status(const consensus::Status& log);
 
-// For answer_question(): what the leader knows of the members. Fails on other nodes.
-Result<std::string> answer_about_members(const consensus::Status& log);
+// For answer_question(): what this node knows of the members.
+std::string answer_about_members(const consensus::Status& log);
 
-// A follower asks the leader which members are reachable. Requires a login or an access key. The checksum reads the
-// whole state, and requires the permission `operate`.
+// A follower asks the leader which members are reachable, and each node asks those that are slow or stalled. Requires a
+// login or an access key. The checksum reads the whole state, and requires the permission `operate`.
 Task<Result<contract::NodeStatus>> node_status(Context& context, const Call& call,
                                                contract::NodeStatusRequest request = {});
+
+// In English: whether this node is stalled or slow, and its oldest unfinished work. Empty if it is neither.
+std::string trouble_with_work(const consensus::Status& log);
 
 struct Health {
   bool serves_reads = false;  // false: load balancers should use other nodes; this one still answers

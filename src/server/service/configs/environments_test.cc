@@ -296,9 +296,9 @@ TEST_F(EnvironmentsTest, ShowsTheStatusOfTheNodeToAllUsers) {
   EXPECT_EQ(status.cluster_id, "c");
   EXPECT_EQ(status.version, "1.2.3");
   EXPECT_EQ(status.group.role, "leader");
-  EXPECT_EQ(status.counts.configs, 0u);
-  EXPECT_EQ(status.counts.environments, 2u);
-  EXPECT_EQ(status.counts.users, 2u);
+  EXPECT_EQ(status.counts->configs, 0u);
+  EXPECT_EQ(status.counts->environments, 2u);
+  EXPECT_EQ(status.counts->users, 2u);
   EXPECT_EQ(node.run(node_status(node.context(), node.nobody())).error().code, Code::unauthenticated);
 }
 

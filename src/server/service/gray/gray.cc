@@ -8,7 +8,6 @@
 #include "server/service/authorization.h"
 #include "server/service/checks/content_check.h"
 #include "server/service/cluster/cluster_instances.h"
-#include "server/service/cluster/read_consistency.h"
 #include "server/service/configs/command_conversion.h"
 #include "server/service/gray/errors.h"
 #include "server/service/gray/gray_guard.h"
@@ -319,9 +318,7 @@ Task<Result<Change>> abandon_gray_release(Context& context, const Call& call, co
 }
 
 Task<Result<Revision>> check_gray_step(Context& context, std::string key, std::string name) {
-  const Call call = system_call(context);
-  // A new leader may not have applied yet that a user was deleted at the previous one.
-  CO_TRYV(co_await await_consistency(context, call.session, call.deadline, {.strong = true}));
+  CO_TRY(const Call call, co_await system_call(context));
   std::vector<ConfigKey> keys{ConfigKey::of(parts_of(key))};
   CO_TRY(const GrayRelease gray, co_await stored_gray_release(context, call, keys.front(), name));
   if (gray.name.empty()) co_return no_gray_release(keys.front(), name);

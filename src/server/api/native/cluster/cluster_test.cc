@@ -1,6 +1,7 @@
 #include <gmock/gmock.h>
 
 #include "server/api/native/test_api.h"
+#include "server/service/cluster/status.h"
 
 namespace cc::api::native {
 namespace {
@@ -51,6 +52,37 @@ TEST_F(Cluster, SaysThatDetailsAreUnknownWhenTheLeaderDoesNotAnswer) {
   EXPECT_FALSE(members[1].as_object().contains("reachable"));
   EXPECT_FALSE(members[2].as_object().contains("behind"));
   EXPECT_EQ(status.at("missing_nodes"), (boost::json::array{2, 3}));
+}
+
+TEST_F(Cluster, AsksAStalledMemberForItsOldestWork) {
+  const auto stall_node_2 = [](consensus::Status& status) {
+    status.servers.push_back(
+        {.id = 2, .address = "b:1", .membership = Membership::voter, .stalled = true, .reachable = true});
+  };
+  api.node.group().pretend = stall_node_2;
+  const auto member = [&] { return json_of(api.get("/v1/cluster")).at("members").as_array().back().as_object(); };
+  EXPECT_TRUE(member().at("stalled").as_bool());
+  EXPECT_FALSE(member().contains("oldest_work")) << "it does not answer";
+  api.node.group().others = [&](const consensus::PeerQuestion& question) -> Result<std::string> {
+    consensus::Status own;
+    own.node_id = question.to;
+    own.stalled = true;
+    own.oldest_work = {.kind = consensus::UnfinishedWork::Kind::write, .age = std::chrono::seconds(7)};
+    stall_node_2(own);
+    return service::answer_about_members(own);
+  };
+  EXPECT_EQ(member().at("oldest_work"), boost::json::parse(R"({"kind": "write", "age_ms": 7000})"));
+}
+
+TEST_F(Cluster, ShowsNoMemberAsReachableByTheLastStatusOfALeaderThatHangs) {
+  api.node.group().pretend = [](consensus::Status& status) {
+    status.stalled = status.left_behind = true;
+    status.servers.push_back({.id = 2, .address = "b:1", .membership = Membership::voter, .reachable = true});
+  };
+  const auto status = json_of(api.get("/v1/cluster"));
+  EXPECT_TRUE(status.at("members").at(0).at("stalled").as_bool());
+  EXPECT_EQ(status.at("missing_nodes"), boost::json::parse("[2]"));
+  EXPECT_FALSE(status.contains("counts")) << "they would wait for the log";
 }
 
 TEST_F(Cluster, HasAChecksumThatChangesOnlyWithTheState) {

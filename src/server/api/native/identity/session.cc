@@ -76,9 +76,10 @@ Result<SessionReply> renew_session(Context& context, const Call& call, const con
 }
 
 // Removes the cookie also if the session has already ended.
-Task<Result<Reply<contract::Nothing>>> end_session(Context& context, const Call&, contract::FromConsole,
+Task<Result<Reply<contract::Nothing>>> end_session(Context& context, const Call& anonymous, contract::FromConsole,
                                                    http::Request& request) {
-  CO_TRY(const Call call, call_if_any(context, request));
+  CO_TRY(Call call, call_if_any(context, request));
+  call.current = anonymous.current;
   if (call.caller->kind != identity::Caller::Kind::anonymous) CO_TRYV(co_await service::log_out(context, call));
   co_return Reply{contract::Nothing{}, {.headers = {{"Set-Cookie", remove_session_cookie(context, request)}}}};
 }
