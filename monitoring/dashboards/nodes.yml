@@ -36,6 +36,23 @@ panels:
     query: 'histogram_quantile(0.99, sum by (host, le) (rate(config_center_log_write_duration_seconds_bucket{$on}[$__rate_interval])))'
     legend: "{{host}}"
     unit: s
+  - title: Oldest unfinished work
+    description: "The age of a write to the log, an apply or a commit that has not ended; it grows while a disk hangs"
+    type: graph
+    query: 'config_center_oldest_work_seconds{$on}'
+    legend: "{{host}} {{kind}}"
+    unit: s
+  - title: Nodes that do not keep up
+    description: "1 while a node is stalled, much slower than the others, or left behind and therefore not ready"
+    type: graph
+    queries:
+      - query: 'config_center_stalled{$on}'
+        legend: "{{host}} stalled"
+      - query: 'config_center_slow{$on}'
+        legend: "{{host}} slow"
+      - query: 'config_center_left_behind{$on}'
+        legend: "{{host}} left behind"
+    unit: short
   - title: Changes
     description: "Proposed per second, and failed ones"
     type: graph

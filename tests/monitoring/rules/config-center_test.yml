@@ -148,7 +148,7 @@ tests:
           - exp_labels: {host: 'app1', instance: '10.0.0.21:8849', job: 'config-center', severity: 'warning'}
             exp_annotations:
               summary: 'The node on app1 can serve outdated configs'
-              description: 'It has no contact with a leader, or needs long to fetch what it has missed. Other nodes can have acknowledged newer changes.'
+              description: 'It has no contact with a leader, is behind it, or is much slower than the others. Other nodes can have acknowledged newer changes.'
               runbook_url: '/docs/runbooks.html#configcenterstale'
   - name: 'ConfigCenterStale is silent: an election'
     interval: 1m
@@ -259,7 +259,7 @@ tests:
           - exp_labels: {host: 'app1', instance: '10.0.0.21:8849', job: 'config-center', severity: 'warning'}
             exp_annotations:
               summary: 'The disk of app1 takes 4.2s to write the log'
-              description: 'This is the 99th percentile. A slow disk of the leader delays all changes.'
+              description: 'This is the 99th percentile. Changes wait for every node of their site, unless it is much slower than the others.'
               runbook_url: '/docs/runbooks.html#configcenterlogwriteslow'
   - name: 'ConfigCenterLogWriteSlow is silent: all take less than 10 ms'
     interval: 1m
@@ -281,9 +281,43 @@ tests:
         exp_alerts:
           - exp_labels: {host: 'app1', instance: '10.0.0.21:8849', job: 'config-center', severity: 'critical'}
             exp_annotations:
-              summary: 'The node on app1 cannot write its log'
-              description: 'Its disk is full or broken. The node continues to serve reads, and retries. On the host: journalctl -u config-center'
+              summary: 'The node on app1 cannot write or apply its log'
+              description: 'Its disk is full, broken or hangs. The node continues to serve reads. On the host: journalctl -u config-center'
               runbook_url: '/docs/runbooks.html#configcenterlogtrouble'
+  - name: 'ConfigCenterLogTrouble fires: disks that hang, whether or not their nodes know a leader'
+    interval: 1m
+    input_series:
+      - {series: 'config_center_log_trouble{job="config-center", instance="10.0.0.21:8849", host="app1"}', values: '0x12'}
+      - {series: 'config_center_stalled{job="config-center", instance="10.0.0.21:8849", host="app1"}', values: '0x2 1x10'}
+      - {series: 'config_center_raft_has_leader{job="config-center", instance="10.0.0.21:8849", host="app1"}', values: '1x12'}
+      - {series: 'config_center_oldest_work_seconds{job="config-center", instance="10.0.0.21:8849", host="app1", kind="write"}', values: '0x2 60+60x10'}
+      - {series: 'config_center_log_trouble{job="config-center", instance="10.0.0.22:8849", host="app2"}', values: '0x12'}
+      - {series: 'config_center_stalled{job="config-center", instance="10.0.0.22:8849", host="app2"}', values: '0x2 1x10'}
+      - {series: 'config_center_raft_has_leader{job="config-center", instance="10.0.0.22:8849", host="app2"}', values: '1x2 0x10'}
+      - {series: 'config_center_oldest_work_seconds{job="config-center", instance="10.0.0.22:8849", host="app2", kind="write"}', values: '0x2 60+60x10'}
+    alert_rule_test:
+      - eval_time: 4m
+        alertname: ConfigCenterLogTrouble
+        exp_alerts:
+          - exp_labels: {host: 'app1', instance: '10.0.0.21:8849', job: 'config-center', severity: 'critical'}
+            exp_annotations:
+              summary: 'The node on app1 cannot write or apply its log'
+              description: 'Its disk is full, broken or hangs. The node continues to serve reads. On the host: journalctl -u config-center'
+              runbook_url: '/docs/runbooks.html#configcenterlogtrouble'
+          - exp_labels: {host: 'app2', instance: '10.0.0.22:8849', job: 'config-center', severity: 'critical'}
+            exp_annotations:
+              summary: 'The node on app2 cannot write or apply its log'
+              description: 'Its disk is full, broken or hangs. The node continues to serve reads. On the host: journalctl -u config-center'
+              runbook_url: '/docs/runbooks.html#configcenterlogtrouble'
+  - name: 'ConfigCenterLogTrouble is silent: a node that is cut off waits for a commit'
+    interval: 1m
+    input_series:
+      - {series: 'config_center_log_trouble{job="config-center", instance="10.0.0.21:8849", host="app1"}', values: '0x12'}
+      - {series: 'config_center_stalled{job="config-center", instance="10.0.0.21:8849", host="app1"}', values: '0x2 1x10'}
+      - {series: 'config_center_raft_has_leader{job="config-center", instance="10.0.0.21:8849", host="app1"}', values: '1x2 0x10'}
+      - {series: 'config_center_oldest_work_seconds{job="config-center", instance="10.0.0.21:8849", host="app1", kind="commit"}', values: '0x2 60+60x10'}
+    alert_rule_test:
+      - {eval_time: 10m, alertname: ConfigCenterLogTrouble, exp_alerts: []}
   - name: 'ConfigCenterLogTrouble is silent: a write that failed once'
     interval: 1m
     input_series:

@@ -78,7 +78,7 @@ groups:
           severity: warning
         annotations:
           summary: "The node on {{ $labels.host }} can serve outdated configs"
-          description: "It has no contact with a leader, or needs long to fetch what it has missed. Other nodes can have acknowledged newer changes."
+          description: "It has no contact with a leader, is behind it, or is much slower than the others. Other nodes can have acknowledged newer changes."
           runbook_url: "https://localhost:8848/docs/runbooks.html#configcenterstale"
 
       - alert: ConfigCenterSiteCutOff
@@ -157,17 +157,20 @@ groups:
           severity: warning
         annotations:
           summary: "The disk of {{ $labels.host }} takes {{ $value | humanizeDuration }} to write the log"
-          description: "This is the 99th percentile. A slow disk of the leader delays all changes."
+          description: "This is the 99th percentile. Changes wait for every node of their site, unless it is much slower than the others."
           runbook_url: "https://localhost:8848/docs/runbooks.html#configcenterlogwriteslow"
 
       - alert: ConfigCenterLogTrouble
-        expr: config_center_log_trouble == 1
+        # A node that only waits for a commit without a leader has an alert of its own.
+        expr: >-
+          config_center_log_trouble == 1 or config_center_stalled == 1
+            unless (config_center_raft_has_leader == 0 and ignoring (kind) config_center_oldest_work_seconds{kind="commit"} > 0)
         for: 30s
         labels:
           severity: critical
         annotations:
-          summary: "The node on {{ $labels.host }} cannot write its log"
-          description: "Its disk is full or broken. The node continues to serve reads, and retries. On the host: journalctl -u config-center"
+          summary: "The node on {{ $labels.host }} cannot write or apply its log"
+          description: "Its disk is full, broken or hangs. The node continues to serve reads. On the host: journalctl -u config-center"
           runbook_url: "https://localhost:8848/docs/runbooks.html#configcenterlogtrouble"
 
       - alert: ConfigCenterStateReplaced
