@@ -18,6 +18,22 @@ after(async () => {
   await Promise.all(nodes.map((node) => node.remove()));
 });
 
+test("a node whose disk hangs is named, with its oldest work", async () => {
+  const page = await console.open("/nodes");
+  await page.route("**/v1/cluster", async (route) => {
+    const status = (await (await route.fetch()).json()) as { members: { node: number }[] };
+    const stalled = { stalled: true, oldest_work: { kind: "write", age_ms: 7000 } };
+    const members = status.members.map((member) => (member.node === 3 ? { ...member, ...stalled } : member));
+    await route.fulfill({ json: { ...status, members } });
+  });
+  await page.getByText("Node 3 is slow or stalled").waitFor();
+  const row = page.getByRole("row", { name: "Node 3" });
+  await row.getByText("writing to its disk for 7 s").waitFor();
+  assert.equal(await row.getByText("up to date").count(), 0);
+  await page.unrouteAll({ behavior: "ignoreErrors" });
+  await page.close();
+});
+
 test("another node leads, one is lost, and removed", async () => {
   const page = await console.open("/nodes");
   const row = (node: number) => page.getByRole("row", { name: `Node ${node}` });

@@ -1,5 +1,5 @@
 import { useState } from "react";
-import { ActionIcon, Badge, Box, Menu, Text } from "@mantine/core";
+import { ActionIcon, Badge, Box, Group, Menu, Text } from "@mantine/core";
 import { useMutation, useQueryClient } from "@tanstack/react-query";
 import { IconCrown, IconDots, IconTrash } from "@tabler/icons-react";
 
@@ -8,7 +8,7 @@ import { ConfirmPopover } from "../../components/ConfirmPopover";
 import { DataTable, type Column } from "../../components/DataTable";
 import { notifyDone, notifyFailed } from "../../components/notify";
 import { useTexts } from "../../i18n";
-import { groupOf, majority, nodeName } from "./group";
+import { groupOf, lags, majority, nodeName } from "./group";
 import { clusterQuery, type Member, type NodeStatus } from "./queries";
 import { texts } from "./texts";
 
@@ -51,7 +51,7 @@ function Actions({ status, member }: { status: NodeStatus; member: Member }) {
             </ActionIcon>
           </Menu.Target>
           <Menu.Dropdown>
-            {!member.leads && member.membership === "voter" && (
+            {!member.leads && member.membership === "voter" && !lags(member) && (
               <Menu.Item leftSection={<IconCrown size={15} />} onClick={() => lead.mutate()}>
                 {t("lead")}
               </Menu.Item>
@@ -68,6 +68,15 @@ function Actions({ status, member }: { status: NodeStatus; member: Member }) {
 
 function State({ member, isStale }: { member: Member; isStale: boolean }) {
   const t = useTexts(texts);
+  if (lags(member)) {
+    const work = member.oldest_work;
+    return (
+      <Group gap="xs">
+        <Badge color={member.stalled ? "red" : "orange"}>{t(member.stalled ? "stalled" : "slow")}</Badge>
+        {work && <Text size="sm">{t(`work_${work.kind}`, { seconds: Math.ceil(work.age_ms / 1000) })}</Text>}
+      </Group>
+    );
+  }
   if (member.reachable === false) return <Badge color="red">{t("unreachable")}</Badge>;
   if (member.behind === undefined || isStale) {
     return (

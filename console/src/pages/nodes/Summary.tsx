@@ -5,7 +5,7 @@ import { IconAlertTriangle, IconCircleCheck, IconCircleX, IconInfoCircle } from 
 import { language, useTexts } from "../../i18n";
 import { groupOf, nodeName, votes } from "./group";
 import classes from "./Nodes.module.css";
-import { healthQuery, type NodeStatus } from "./queries";
+import { healthQuery, type Member, type NodeStatus } from "./queries";
 import { texts } from "./texts";
 
 const checkNames = {
@@ -48,6 +48,19 @@ function useSentence(status: NodeStatus) {
       text: status.trouble ?? t("leaderless_why"),
     };
   }
+  const named = (members: Member[]) => ({
+    nodes: new Intl.ListFormat(language()).format(members.map((member) => nodeName(t, member.node))),
+    count: members.length,
+  });
+  if (group.lagging.length > 0) {
+    const stopsChanges = group.lagging.some((member) => member.leads && member.stalled);
+    return {
+      color: stopsChanges ? "red" : "orange",
+      icon: <IconAlertTriangle />,
+      title: t("lagging", named(group.lagging)),
+      text: t(stopsChanges ? "lagging_leader" : "lagging_why"),
+    };
+  }
   if (group.members.length === 1)
     return { color: "blue", icon: <IconInfoCircle />, title: t("one"), text: t("one_why") };
   if (group.unknown.length > 0) {
@@ -59,12 +72,10 @@ function useSentence(status: NodeStatus) {
     };
   }
   if (group.lost.length > 0) {
-    const names = group.lost.map((member) => nodeName(t, member.node));
-    const nodes = new Intl.ListFormat(language()).format(names);
     return {
       color: "orange",
       icon: <IconAlertTriangle />,
-      title: t("lost", { nodes, count: names.length }),
+      title: t("lost", named(group.lost)),
       text: t(group.spare > 0 || !group.lost.some(votes) ? "lost_why" : "lost_last"),
     };
   }

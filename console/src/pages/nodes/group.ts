@@ -5,10 +5,14 @@ export const majority = (voters: number) => Math.floor(voters / 2) + 1;
 
 export const votes = (member: Member) => member.membership === "voter";
 
+// Its work does not end, or takes much longer than that of the others.
+export const lags = (member: Member) => Boolean(member.stalled || member.slow);
+
 export interface Group {
   members: Member[];
   voters: number;
   lost: Member[]; // that do not answer the leader, observers too
+  lagging: Member[];
   unknown: Member[]; // about which there is no answer from the leader
   spare: number; // how many more voters may be lost before changes stop
 }
@@ -20,6 +24,7 @@ export function groupOf({ members }: NodeStatus): Group {
     members,
     voters: voters.length,
     lost,
+    lagging: members.filter(lags),
     unknown: members.filter((member) => member.reachable === undefined),
     spare: voters.length - lost.filter(votes).length - majority(voters.length),
   };
