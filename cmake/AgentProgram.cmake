@@ -10,10 +10,10 @@ set(names_documents formats/format formats/format_check formats/format_yaml form
   keys/flat_json keys/flat_keys keys/flat_properties keys/flat_scalar keys/flat_toml keys/flat_yaml keys/nested_keys
   keys/properties_text keys/document_tree keys/merged_document keys/source_selection settings/yaml_fields)
 set(names_contract common configs/configs configs/published configs/watch operation record type)
-set(names_client call difference token_source)
+set(names_client call changes difference failover token_source)
 set(names_agent action agent atomic_file config_watcher configs content environment_variables kubernetes/api
-  kubernetes/managed_objects kubernetes/object_data kubernetes/resource managed_files merged_configs named_processes
-  process_group program server_pool settings template)
+  kubernetes/managed_objects kubernetes/object_data kubernetes/resource last_copy managed_files merged_configs
+  named_processes process_group program server_pool settings template)
 set(names_http beast_impl client/client client/url message/dictionary message/request_response message/response_head
   transport/channel_binding transport/static_build)
 set(names_cli address administration/credentials cli clients/agent clients/agent_options clients/run complete completion
@@ -46,5 +46,5 @@ target_compile_definitions(config-center-agent PRIVATE FMT_HEADER_ONLY CC_VERSIO
 target_compile_options(config-center-agent PRIVATE -USPDLOG_COMPILED_LIB -USPDLOG_SHARED_LIB -Os -ffunction-sections
   -fdata-sections ${CC_LESS_INLINING})
 target_link_libraries(config-center-agent PRIVATE cc_warnings ${libraries})
-target_link_options(config-center-agent PRIVATE -static -Wl,--gc-sections -Wl,--strip-all)
+target_link_options(config-center-agent PRIVATE -static-pie -Wl,-z,pack-relative-relocs -Wl,--gc-sections -Wl,--strip-all)
 set_target_properties(config-center-agent PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR})

@@ -57,8 +57,8 @@ set(CC_LESS_INLINING -mllvm=-inline-threshold=25 -mllvm=-inlinehint-threshold=50
 set(CC_UNOPTIMIZED "")
 if(CMAKE_BUILD_TYPE STREQUAL "RelWithDebInfo")
   # Clang would refuse a header that was precompiled with -O2, because of the macro __OPTIMIZE__. Ninja and
-  # script/bootstrap keep that header current.
-  set(CC_UNOPTIMIZED -O0 -Xclang=-fno-validate-pch)
+  # script/bootstrap keep that header current. Without it, glibc would warn that _FORTIFY_SOURCE needs optimization.
+  set(CC_UNOPTIMIZED -O0 -Xclang=-fno-validate-pch -U_FORTIFY_SOURCE)
 endif()
 
 # cc_group_by_optimization(<variable> <name>): as cc_together(), with the files of each level in groups of their own.

@@ -1,6 +1,10 @@
 # Integration tests and fuzz targets. Unit tests are beside their source. tests/suites.toml sorts all of them into suites.
 add_test(NAME layers COMMAND /usr/bin/python3 ${PROJECT_SOURCE_DIR}/script/check_layers.py)
 add_test(NAME docs COMMAND /usr/bin/python3 ${PROJECT_SOURCE_DIR}/script/check_docs.py)
+if(CC_HARDENED)  # the libraries that parse what comes from the network
+  add_test(NAME hardening COMMAND ${PROJECT_SOURCE_DIR}/script/check_hardening.py $<TARGET_FILE:config-center>
+    $<TARGET_FILE:cc_http> $<TARGET_FILE:cc_grpc> $<TARGET_FILE:cc_documents> $<TARGET_FILE:cc_consensus> $<TARGET_FILE:cc_api>)
+endif()
 add_subdirectory(bench)
 add_subdirectory(fuzz)
 

@@ -86,6 +86,10 @@ def test_is_small_and_needs_no_library(in_root):
     assert in_root("--version").stdout.startswith("config-center ")
 
 
+def test_is_hardened():
+    subprocess.run([pathlib.Path(__file__).parents[2] / "script/check_hardening.py", PROGRAM], check=True)
+
+
 @pytest.mark.parametrize("certificates", ["etc/ssl/certs/ca-certificates.crt", "etc/pki/tls/certs/ca-bundle.crt"])
 def test_connects_by_dns_and_https(make_node, in_root, name_server, tmp_path, certificates):
     authority = Authority(tmp_path / "authority")
