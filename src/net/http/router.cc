@@ -1,8 +1,8 @@
 #include "net/http/router.h"
 
 #include <array>
-#include <cassert>
 
+#include "base/check.h"
 #include "base/text/text.h"
 #include "net/http/errors.h"
 
@@ -94,12 +94,12 @@ Router::Router(Router&&) noexcept = default;
 Router& Router::operator=(Router&&) noexcept = default;
 
 void Router::add(Method method, std::string pattern, Handler handler, Cost cost) {
-  assert(pattern.starts_with('/') && handler);
+  CHECK(pattern.starts_with('/') && handler, pattern);
   Node* node = &impl_->root;
   std::unique_ptr<Endpoint>* endpoint = nullptr;
   std::size_t captures = 0;
   for (const std::string_view segment : split(std::string_view(pattern).substr(1), '/')) {
-    assert(endpoint == nullptr);  // {x...} is the last segment
+    CHECK(endpoint == nullptr, pattern);  // {x...} is the last segment
     const bool is_capture = segment.starts_with('{') && segment.ends_with('}');
     captures += is_capture ? 1 : 0;
     if (is_capture && segment.ends_with("...}")) {
@@ -118,12 +118,11 @@ void Router::add(Method method, std::string pattern, Handler handler, Cost cost)
       node = next;
     }
   }
-  assert(captures <= kMaxCaptures);
-  static_cast<void>(captures);
+  CHECK(captures <= kMaxCaptures, pattern);
   if (endpoint == nullptr) endpoint = &node->here;
   if (!*endpoint) *endpoint = std::make_unique<Endpoint>();
   const auto index = static_cast<std::size_t>(method);
-  assert(!(*endpoint)->handlers[index]);  // a route is added once
+  CHECK(!(*endpoint)->handlers[index], pattern);  // a route is added once
   impl_->routes.push_back({method, pattern});
   (*endpoint)->handlers[index] = std::move(handler);
   (*endpoint)->patterns[index] = std::move(pattern);

@@ -1,6 +1,5 @@
 #include "net/monitor/exposition.h"
 
-#include <cstdlib>
 #include <limits>
 #include <map>
 #include <sstream>
@@ -9,13 +8,11 @@
 #include <prometheus/metric_family.h>
 #include <prometheus/text_serializer.h>
 
-#include "base/log.h"
+#include "base/check.h"
 #include "net/monitor/catalog.h"
 
 namespace cc::monitor {
 namespace {
-
-const Logger kLog{"monitor"};
 
 prometheus::MetricType type_of(MetricType type) {
   switch (type) {
@@ -39,10 +36,7 @@ struct Exposition::Impl {
     std::string names;
     for (const auto& label : labels)
       names += (names.empty() ? "" : ",") + label.first;
-    if (info == nullptr || info->labels != names) {
-      kLog.error("a metric is not in the catalog with these labels", {{"metric", name}, {"labels", names}});
-      std::abort();
-    }
+    CHECK(info != nullptr && info->labels == names, name, names);
     auto& family = families[std::string(name)];
     family.name = name;
     family.help = info->help;

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 #include <sodium.h>
 
+#include "base/check.h"
 #include "base/crypto/crypto.h"
 #include "base/little_endian.h"
 #include "model/gray.h"
@@ -42,6 +43,7 @@ std::string number_text(std::size_t number) {
 }
 
 std::string encrypt(std::string_view key, std::string_view nonce, std::string_view place, std::string_view plain) {
+  CHECK(key.size() == kKey && nonce.size() == kNonce, key.size(), nonce.size());  // libsodium takes only pointers
   std::string sealed(plain.size() + kTag, '\0');
   crypto_aead_xchacha20poly1305_ietf_encrypt(out(sealed), nullptr, in(plain), plain.size(), in(place), place.size(),
                                              nullptr, in(nonce), in(key));
@@ -50,6 +52,7 @@ std::string encrypt(std::string_view key, std::string_view nonce, std::string_vi
 
 std::optional<std::string> decrypt(std::string_view key, std::string_view nonce, std::string_view place,
                                    std::string_view sealed) {
+  CHECK(key.size() == kKey && nonce.size() == kNonce, key.size(), nonce.size());
   if (sealed.size() < kTag) return std::nullopt;
   std::string plain(sealed.size() - kTag, '\0');
   if (crypto_aead_xchacha20poly1305_ietf_decrypt(out(plain), nullptr, nullptr, in(sealed), sealed.size(), in(place),
@@ -107,6 +110,7 @@ std::string id_of(std::string_view encryption_key) {
 }
 
 Keyring::Keyring(std::vector<std::string> keys) : keys_(std::move(keys)) {
+  CHECK(!keys_.empty());
   static const int chosen = sodium_init();  // the fastest code for this processor
   static_cast<void>(chosen);
   ids_.reserve(keys_.size());

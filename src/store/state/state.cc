@@ -1,5 +1,6 @@
 #include "store/state/state.h"
 
+#include <atomic>
 #include <mutex>
 #include <optional>
 #include <utility>
@@ -7,6 +8,7 @@
 #include <fmt/format.h>
 #include <sqlite3.h>
 
+#include "base/check.h"
 #include "base/crypto/crypto.h"
 #include "store/proto/command.pb.h"
 #include "store/state/apply/apply.h"
@@ -37,8 +39,9 @@ struct State::Impl {
   std::unique_ptr<Checkpoints> checkpoints;  // of `database`
   std::optional<ApplyCursor> cursor;         // absent after a rollback
   std::string last_command;                  // of the open transaction; only its checksum is stored
-  bool opened_before = false;  // from then on, closing another descriptor of the files would release their locks
-  bool failed = false;         // only roll_back() is allowed
+  bool opened_before = false;        // from then on, closing another descriptor of the files would release their locks
+  bool failed = false;               // only roll_back() is allowed
+  std::atomic<bool> in_use = false;  // see OneAtATime
 
   mutable std::mutex mutex;
   Position committed;  // guarded by mutex
@@ -56,6 +59,21 @@ struct State::Impl {
 };
 
 namespace {
+
+// Held by each call that uses the transaction: there is only one, and it has no lock.
+class OneAtATime {
+ public:
+  explicit OneAtATime(std::atomic<bool>& in_use) : in_use_(in_use) {
+    const bool used_by_another_call = in_use_.exchange(true, std::memory_order_relaxed);
+    CHECK(!used_by_another_call);
+  }
+  ~OneAtATime() { in_use_.store(false, std::memory_order_relaxed); }
+  OneAtATime(const OneAtATime&) = delete;
+  OneAtATime& operator=(const OneAtATime&) = delete;
+
+ private:
+  std::atomic<bool>& in_use_;
+};
 
 // The check takes a quarter of a second for 200 MB. In larger files, damage is found when it is read.
 constexpr std::uint64_t kCheckedUpTo = 256u << 20;
@@ -118,7 +136,10 @@ Result<> State::Impl::open() {
 
 Result<> State::Impl::begin() {
   if (!database) TRYV(open());
-  if (database->in_transaction()) return {};
+  if (database->in_transaction()) {
+    CHECK(cursor.has_value());
+    return {};
+  }
   database->execute("BEGIN IMMEDIATE");
   if (!cursor) cursor = read_cursor(*database);
   return {};
@@ -146,10 +167,12 @@ std::uint32_t State::known_version() const {
 }
 
 Result<std::string> State::apply(Index index, std::string_view command) {
+  const OneAtATime only_call(impl_->in_use);
   auto outcome = guarded(impl_->file, [&]() -> Result<std::string> {
     if (impl_->failed) return must_be_rolled_back();
     TRYV(impl_->begin());
     ApplyCursor& cursor = *impl_->cursor;
+    // An error, because the disk can cause it: a commit that has failed may be in the file.
     if (index <= cursor.position.applied) {
       return fail(Code::internal, fmt::format("entry {} of the log was to be applied again; the state is at {}", index,
                                               cursor.position.applied));
@@ -168,7 +191,13 @@ std::uint64_t State::running_hash() const {
   return impl_->cursor ? impl_->cursor->position.running_hash : position().running_hash;
 }
 
+std::optional<std::string> State::timeline() const {
+  if (!impl_->cursor) return std::nullopt;
+  return impl_->cursor->timeline;
+}
+
 Changes State::take_changes() {
+  const OneAtATime only_call(impl_->in_use);
   if (!impl_->cursor) {
     const Position at = position();
     return {.revision = at.revision, .version = at.version};
@@ -180,9 +209,15 @@ Changes State::take_changes() {
 }
 
 Result<> State::commit() {
+  const OneAtATime only_call(impl_->in_use);
   auto committed = guarded(impl_->file, [&]() -> Result<> {
     if (impl_->failed) return must_be_rolled_back();
     if (!impl_->database || !impl_->database->in_transaction()) return {};
+    // Only a restore goes back. Clients and projections continue from these numbers.
+    const Position before = position();
+    const Position& after = impl_->cursor->position;
+    CHECK(after.applied > before.applied, after.applied, before.applied);
+    CHECK(after.revision >= before.revision, after.revision, before.revision);
     delete_oldest_audited_changes(*impl_->database, *impl_->cursor, impl_->options);
     impl_->cursor->position.applied_crc = crc32(std::exchange(impl_->last_command, {}));
     write_position(*impl_->database, impl_->cursor->position);
@@ -196,6 +231,7 @@ Result<> State::commit() {
 }
 
 void State::roll_back() {
+  const OneAtATime only_call(impl_->in_use);
   impl_->cursor.reset();
   impl_->failed = false;
   if (!impl_->database) return;
@@ -212,6 +248,8 @@ Result<std::unique_ptr<State::Snapshot>> State::begin_snapshot() {
 }
 
 Result<> State::restore(const Path& snapshot) {
+  const OneAtATime only_call(impl_->in_use);
+  CHECK(!impl_->database || !impl_->database->in_transaction() || impl_->failed);  // its changes would be lost
   TRYV(prepare_replacement(impl_->file, snapshot, impl_->options.known_version, impl_->stop));
   impl_->close();
   TRYV(put_replacement_in_place(impl_->file));

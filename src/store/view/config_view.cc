@@ -8,6 +8,7 @@
 #include <unordered_map>
 #include <utility>
 
+#include "base/check.h"
 #include "base/lru_cache.h"
 #include "base/system/resources.h"
 #include "store/view/interest_search.h"
@@ -158,6 +159,7 @@ void View::Impl::unlink(Registration& registration) {
 
 void View::Impl::count(const PackedRelease& release, bool add) {
   if (release.deleted()) return;
+  CHECK(add || (configs > 0 && content_bytes >= release.content_size()), release.key(), configs, content_bytes);
   configs += add ? 1 : std::size_t(-1);
   content_bytes += add ? release.content_size() : -release.content_size();
 }
@@ -247,7 +249,12 @@ View::~View() {
     waiter->view_ = nullptr;
 }
 
+void View::check_thread() const {
+  CHECK(thread_ == std::this_thread::get_id() || thread_ == std::thread::id());
+}
+
 void View::load(std::span<const PackedPtr> releases, Revision revision) {
+  check_thread();
   ++loads_;
   impl_->by_key.clear();
   impl_->by_revision.clear();
@@ -292,6 +299,7 @@ void View::load(std::span<const PackedPtr> releases, Revision revision) {
 }
 
 void View::update(std::span<const PackedPtr> releases, Revision revision) {
+  check_thread();
   std::vector<const PackedRelease*> changed;
   for (const PackedPtr& release : releases) {
     if (impl_->put(release)) changed.push_back(release.get());
@@ -333,20 +341,24 @@ void View::take_waiters_for_revision(std::vector<std::function<void()>>& wakes) 
 }
 
 ReleasePtr View::find(std::string_view key_text) const {
+  check_thread();
   return impl_->find_unpacked(key_text);
 }
 
 ReleasePtr View::find(std::string_view key_text, const InstanceIdentity& who) const {
+  check_thread();
   ReleasePtr release = impl_->find_unpacked(key_text);
   return release && release->gray ? release->gray->release_for(release, who) : release;
 }
 
 ReleasePtr View::find_replaced(std::string_view key_text, const InstanceIdentity& who) const {
+  check_thread();
   const ReleasePtr* const replaced = impl_->replaced_cache.find(key_text);
   return replaced == nullptr ? nullptr : (*replaced)->gray->release_for(*replaced, who);
 }
 
 const PackedRelease* View::look_up(std::string_view key_text) const {
+  check_thread();
   return impl_->find(key_text);
 }
 
@@ -361,6 +373,7 @@ std::uint64_t View::content_bytes() const {
 }
 
 std::uint64_t View::changes_below(std::string_view prefix) const {
+  check_thread();
   return loads_ + impl_->change_counters.below(prefix);
 }
 
@@ -400,6 +413,7 @@ Found View::Impl::search(std::span<const Interest> interests, std::size_t limit,
 
 View::OldestChange View::oldest_change(std::span<const Interest> interests, const Filter& filter,
                                        const InstanceIdentity& who) const {
+  check_thread();
   Changes searched{.releases = {}, .revision = revision_};
   const Found found = impl_->search(interests, 1, true, filter, who, searched);
   if (found.empty()) return {.found = false, .revision = searched.revision};
@@ -408,6 +422,7 @@ View::OldestChange View::oldest_change(std::span<const Interest> interests, cons
 
 View::Changes View::changes(std::span<const Interest> interests, std::size_t limit, const Filter& filter,
                             const InstanceIdentity& who) const {
+  check_thread();
   Changes changes{.releases = {}, .revision = revision_};
   Found found = impl_->search(interests, limit, false, filter, who, changes);
   std::ranges::sort(found, {}, [](const FoundRelease& one) { return std::pair(one.revision, one.release->key()); });
@@ -428,6 +443,7 @@ View::Changes View::changes(std::span<const Interest> interests, std::size_t lim
 }
 
 bool View::finds_changes_quickly(std::span<const Interest> interests) const {
+  check_thread();
   constexpr std::size_t kFew = 128;
   if (std::ranges::none_of(interests, &Interest::prefix)) return interests.size() < kFew;
   const Revision oldest = std::ranges::min_element(interests, {}, &Interest::after)->after;
@@ -443,6 +459,8 @@ bool View::finds_changes_quickly(std::span<const Interest> interests) const {
 
 void View::wait(Waiter& waiter, std::span<const Interest> interests, std::function<void()> wake,
                 const InstanceIdentity& who) {
+  check_thread();
+  CHECK(!waiter.waiting());
   waiter.view_ = this;
   waiter.who_ = &who;
   waiter.unchanged_until_ = 0;
@@ -459,6 +477,9 @@ void View::wait(Waiter& waiter, std::span<const Interest> interests, std::functi
 }
 
 void View::wait_for(Waiter& waiter, Revision revision, std::function<void()> wake) {
+  check_thread();
+  CHECK(!waiter.waiting());
+  CHECK(revision_ < revision, revision_, revision);  // otherwise nothing may ever wake it
   waiter.view_ = this;
   waiter.wake_ = std::move(wake);
   waiter.awaited_ = revision;
@@ -480,6 +501,7 @@ void View::forget(Waiter& waiter) {
 
 std::vector<PackedPtr> View::list(std::string_view prefix, std::string_view after, std::size_t limit,
                                   Tombstones tombstones) const {
+  check_thread();
   const ByKey& all = impl_->by_key;
   std::vector<PackedPtr> out;
   auto at = after.empty() || after < prefix ? all.lower_bound(prefix) : all.upper_bound(after);

@@ -11,6 +11,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <thread>
 #include <vector>
 
 #include "model/types.h"
@@ -74,6 +75,9 @@ class View {
   View();
   ~View();
 
+  // From now on the program stops if another thread reads, changes or watches the configs. {}: any thread may.
+  void set_thread(std::thread::id thread) { thread_ = thread; }
+
   // Replaces all data: all releases, each key once, and their revision. Then wakes. Fastest in order of key.
   void load(std::span<const PackedPtr> releases, Revision revision);
   // The releases and tombstones of a commit, in order; releases that are not newer than the current one are ignored.
@@ -136,6 +140,7 @@ class View {
                               Tombstones tombstones = Tombstones::omit) const;
 
  private:
+  void check_thread() const;
   void take_waiters(const std::vector<Waiter*>& due, std::vector<std::function<void()>>& wakes);
   void take_waiters_for_revision(std::vector<std::function<void()>>& wakes);
 
@@ -143,6 +148,7 @@ class View {
   std::unique_ptr<Impl> impl_;
   Revision revision_ = 0;
   std::uint64_t loads_ = 0;
+  std::thread::id thread_;
 };
 
 }  // namespace cc::view

@@ -171,6 +171,25 @@ TEST(Waiting, ForARevisionEndsWhenItIsReached) {
   EXPECT_EQ(fourth.woken, 2);
 }
 
+TEST(WaitingDeathTest, StopsTheProgramIfAWaiterWaitsTwiceOrForThePast) {
+  View view;
+  load(view, {}, 3);
+  Counting one;
+  EXPECT_DEATH(view.wait_for(one.waiter, 3, [] {}), "revision_ < revision");
+  one.wait(view, {key("a")});
+  EXPECT_DEATH(one.wait(view, {key("b")}), "waiter.waiting");
+}
+
+TEST(ViewDeathTest, StopsTheProgramIfAnotherThreadUsesIt) {
+  View view;
+  view.set_thread(std::this_thread::get_id());
+  const auto read_on_another_thread = [&] { std::thread([&] { view.find("a"); }).join(); };
+  EXPECT_EQ(view.find("a"), nullptr);
+  EXPECT_DEATH(read_on_another_thread(), "this_thread");
+  view.set_thread({});
+  read_on_another_thread();
+}
+
 TEST(Waiting, ForARevisionEndsWithItsWaiter) {
   Counting outlives;
   {

@@ -2,15 +2,18 @@
 
 #include <utility>
 
+#include "base/check.h"
 #include "store/consensus/logger.h"
 
 namespace cc::consensus {
 
 void SnapshotReceiver::begin_without_file(Offer offer, const SnapshotReference& reference) {
+  CHECK(!busy());
   current_ = InProgress{.offer = std::move(offer), .reference = reference, .verified = true};
 }
 
 Result<Path> SnapshotReceiver::begin_fetch(Offer offer, const SnapshotReference& reference) {
+  CHECK(!busy());
   TRYV(store_.check_free_space(reference.bytes));
   current_ = InProgress{.offer = std::move(offer), .reference = reference, .file = store_.file_to_fetch()};
   return current_->file;
@@ -45,6 +48,7 @@ void SnapshotReceiver::drop() {
 }
 
 Result<> SnapshotReceiver::install(SnapshotPoint point, const SnapshotReference& reference) {
+  CHECK(!storage_.putting());
   if (!current_ || current_->reference.applied.index != reference.applied.index)
     return fail(Code::internal, "raft-rs wants a snapshot that was not fetched");
   if (!current_->file.empty()) TRYV(store_.keep_fetched(current_->file, current_->reference));
@@ -54,6 +58,7 @@ Result<> SnapshotReceiver::install(SnapshotPoint point, const SnapshotReference&
 }
 
 SnapshotReceiver::Installed SnapshotReceiver::finish() {
+  CHECK(installing());
   Installed installed{.point = *std::move(current_->point), .reference = std::move(current_->reference)};
   current_.reset();
   return installed;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/check.h"
 #include "store/consensus/logger.h"
 
 namespace cc::consensus {
@@ -88,6 +89,8 @@ bool SnapshotTaker::is_due(Index applied, const Members& members, bool requested
 }
 
 void SnapshotTaker::begin(SnapshotPoint point, bool requested) {
+  CHECK(!busy() && !storage_.putting(), busy());
+  CHECK(point.index >= newest_.index, point.index, newest_.index);  // the log may lack the entries in between
   const bool for_a_member = copy_is_due(point.index);
   const auto copies = [&](std::uint64_t bytes) { return for_a_member || is_copied(bytes); };
   if (!store_.may_begin(copies(size_) ? size_ : 0)) return;
@@ -127,6 +130,7 @@ void SnapshotTaker::written() {
 std::optional<SnapshotTaker::Taken> SnapshotTaker::end(Result<> how) {
   const std::unique_ptr<InProgress> taken = std::move(current_);
   if (closing_) return std::nullopt;
+  CHECK(taken && taken->written && *taken->written);  // only a complete snapshot replaces entries of the log
   if (!how) {
     store_.failed(how.error());
     return std::nullopt;

@@ -6,10 +6,12 @@
 #include <google/protobuf/arena.h>
 #include <sqlite3.h>
 
+#include "base/check.h"
 #include "store/state/apply/apply_context.h"
 #include "store/state/apply/change_log.h"
 #include "store/state/apply/errors.h"
 #include "store/state/refusal.h"
+#include "store/state/sqlite/timeline.h"
 
 namespace cc::state {
 namespace {
@@ -148,6 +150,8 @@ Result<std::string> apply_command(Database& database, ApplyCursor& cursor, const
     if (!context.outdated) context.audit_refusal(done.error());
     context.outcome = refused_outcome(done.error());
   }
+  if (cursor.timeline.empty() && !cursor.position.cluster_id.empty())
+    cursor.timeline = name_timeline(database, bytes, wall(command.time_ms()));
   write_change_log(context);
   context.outcome.set_revision(cursor.position.revision);
   std::string outcome = context.outcome.SerializeAsString();
@@ -157,6 +161,7 @@ Result<std::string> apply_command(Database& database, ApplyCursor& cursor, const
 
 Result<std::string> check_command(Database& database, std::string_view bytes) {
   constexpr int kPrimaryCode = 0xff;
+  CHECK(sqlite3_db_readonly(database.handle(), "main") == 1);  // otherwise the command would change this node's state
   log::Command command;
   if (!command.ParseFromArray(bytes.data(), static_cast<int>(bytes.size())))
     return fail(Code::internal, "a command that cannot be read was to be checked");

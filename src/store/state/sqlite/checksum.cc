@@ -6,6 +6,7 @@
 #include <fmt/ranges.h>
 #include <sqlite3.h>
 
+#include "base/check.h"
 #include "base/crypto/crypto.h"
 #include "store/proto/command.pb.h"
 #include "store/state/apply/compressed_contents.h"
@@ -79,6 +80,7 @@ void add_contents(Digest& digest, Database& database) {
 }  // namespace
 
 std::string checksum_of(Database& database) {
+  CHECK(database.in_transaction());  // otherwise the tables may be of different moments
   Digest digest;
   // SQLite's own tables have statistics, which each node collects by itself.
   for (Rows tables =

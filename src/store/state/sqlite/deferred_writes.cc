@@ -8,6 +8,8 @@
 #include <fmt/format.h>
 #include <sqlite3.h>
 
+#include "base/check.h"
+
 namespace cc::state {
 namespace {
 
@@ -25,6 +27,7 @@ void DeferredWrites::Finalize::operator()(sqlite3_stmt* statement) const {
 void DeferredWrites::insert(std::string_view table, std::initializer_list<ColumnValue> row) {
   auto inserts = std::ranges::find(inserts_, table, &Inserts::table);
   if (inserts == inserts_.end()) inserts = inserts_.insert(inserts, {.table = table, .columns = row.size()});
+  CHECK(row.size() == inserts->columns, table, row.size(), inserts->columns);
   for (const ColumnValue& value : row) {
     const bool is_integer = value.type == ColumnValue::Type::integer;
     inserts->values.push_back({.type = value.type,
@@ -38,7 +41,9 @@ void DeferredWrites::insert(std::string_view table, std::initializer_list<Column
 void DeferredWrites::update(std::string_view table, std::string_view sql, const std::string& key,
                             std::initializer_list<std::uint64_t> numbers) {
   auto updates = std::ranges::find(updates_, table, &Updates::table);
-  if (updates == updates_.end()) updates = updates_.insert(updates, {.table = table, .statement = prepare(sql)});
+  if (updates == updates_.end())
+    updates = updates_.insert(updates, {.table = table, .sql = sql, .statement = prepare(sql)});
+  CHECK(sql == updates->sql, sql, updates->sql);
   updates->by_key[key] = numbers;
   if (updates->by_key.size() >= kMaxRows) write(*updates);
 }

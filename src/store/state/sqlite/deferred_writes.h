@@ -79,7 +79,7 @@ class DeferredWrites {
     std::string bytes{};
   };
   struct Updates {
-    std::string_view table;
+    std::string_view table, sql;
     Statement statement;
     boost::unordered_flat_map<std::string, std::vector<std::uint64_t>> by_key{};
   };

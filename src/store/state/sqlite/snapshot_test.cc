@@ -145,6 +145,12 @@ TEST_F(Snapshots, CanOutliveARestore) {
   EXPECT_EQ(other->position().applied, 2);
 }
 
+TEST_F(Snapshots, StopTheProgramInsteadOfReplacingAnOpenTransaction) {
+  const Path early = snapshot();
+  apply(commands.publish(kKey, "a: 1\n"));
+  EXPECT_DEATH(static_cast<void>(state->restore(early)), "in_transaction");
+}
+
 TEST_F(Snapshots, ReplaceTheStateAlsoAfterReopening) {
   const std::string sum = checksum();
   const Path early = snapshot();
