@@ -6,7 +6,7 @@ import signal
 from group import ELECTION_TIMEOUT
 from log_tail import last_batch
 from machine import fill
-from node import wait_until
+from node import SLOWNESS, wait_until
 
 DAY = 86_400
 MOMENT = 0.5 * ELECTION_TIMEOUT / 1000  # seconds, in which clients notice
@@ -153,6 +153,27 @@ class Delay(Fault):
             node.proxy.delay(0)
 
 
+class ThinLink(Fault):
+    """connections to these nodes carry 10 or 100 kB/s in each direction"""
+
+    least = ELECTION
+
+    @classmethod
+    def possible(cls, group):
+        return all(node.proxy for node in group)
+
+    def begin(self):
+        self._speed = self.dice.choice([10_000, 100_000])
+        self._before = [node.proxy.limit(self._speed) for node in self.nodes]
+
+    def took_effect(self):
+        return all(node.proxy.limit(self._speed) > before for node, before in zip(self.nodes, self._before))
+
+    def end(self):
+        for node in self.nodes:
+            node.proxy.limit(0)
+
+
 class Clock(Fault):
     """sets the wall clock forward by a minute to three days, and back again"""
 
@@ -167,6 +188,73 @@ class Clock(Fault):
     def end(self):
         for node in self.nodes:
             node.set_clock(0)
+
+
+class Drift(Fault):
+    """the monotonic clock is too fast and then too slow, by 5 or 20 %. It ends by itself, during the next faults"""
+
+    @classmethod
+    def possible(cls, group):
+        return all(node.clock for node in group)
+
+    def begin(self):
+        for node in self.nodes:
+            node.clock.drift(self.dice.choice([5, 20]), 4 * ELECTION)
+
+    def end(self):
+        pass
+
+
+class _DiskFault(Fault):
+    least = ELECTION
+
+    @classmethod
+    def possible(cls, group):
+        return all(node.faulty_disk for node in group)
+
+    def disturb(self, disk):
+        raise NotImplementedError
+
+    def begin(self):
+        self._before = self._syncs_disturbed()
+        for node in self.nodes:
+            self.disturb(node.faulty_disk)
+
+    def took_effect(self):
+        """At one node: while the leader cannot write, the others may get nothing to write."""
+        return self._syncs_disturbed() > self._before
+
+    def _syncs_disturbed(self):
+        return sum(node.faulty_disk.syncs_disturbed() for node in self.nodes)
+
+    def end(self):
+        for node in self.nodes:
+            node.faulty_disk.heal()
+
+
+class SlowDisk(_DiskFault):
+    """each sync takes 50 to 500 ms"""
+
+    def disturb(self, disk):
+        disk.sync_takes(self.dice.choice([50, 150, 500]) * SLOWNESS)
+
+
+class HungDisk(_DiskFault):
+    """syncs neither end nor fail"""
+
+    def disturb(self, disk):
+        disk.hang()
+
+
+class FailingDisk(_DiskFault):
+    """syncs fail with EIO"""
+
+    def begin(self):
+        self.group.wait_serving(self.numbers)  # a node does not start on such a disk
+        super().begin()
+
+    def disturb(self, disk):
+        disk.fail()
 
 
 class FullDisk(Fault):
@@ -266,5 +354,6 @@ def kill_and_see(group, nodes):
             node.start(wait=False)
 
 
-HARMLESS = [Kill, Restart, Pause, Partition, Deaf, Mute, Loss, Delay, Clock, FullDisk, TornTail]
+PARTIAL = [SlowDisk, HungDisk, FailingDisk, ThinLink, Drift]  # the node runs, and reaches the others
+HARMLESS = [Kill, Restart, Pause, Partition, Deaf, Mute, Loss, Delay, Clock, FullDisk, TornTail, *PARTIAL]
 ALL = [*HARMLESS, Wipe, DamagedTail]

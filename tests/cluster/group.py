@@ -7,6 +7,7 @@ import shutil
 import signal
 
 from client import Client, log_in
+from faulty_disk import FaultyDisk
 from machine import mounted_disk
 from node import ADMIN_PASSWORD, SLOWNESS, Node, wait_until
 from proxy import Proxy
@@ -27,11 +28,16 @@ class Member(Node):
     def __init__(self, folder, number, host, port, inside, **settings):
         super().__init__(folder, server_host=host, server_port=port, raft_node_id=number, **settings)
         self.number, self.host, self.port, self._inside = number, host, port, inside
-        self.proxy = self.clock = self.disk = None
+        self.proxy = self.clock = self.disk = self.faulty_disk = None
         self.paused = False
 
     def start(self, wait=True, **more):
         return super().start(wait, wrapper=self._inside, **more)
+
+    def preload(self, environment):
+        """Adds the variables of a preloaded library to those of others."""
+        libraries = f"{self.variables.get('LD_PRELOAD', '')} {environment['LD_PRELOAD']}".strip()
+        self.variables.update(environment, LD_PRELOAD=libraries)
 
     @property
     def running(self):
@@ -65,6 +71,8 @@ class Member(Node):
     def close(self):
         """Also when it is paused; its proxy ends with it."""
         try:
+            if self.faulty_disk:
+                self.faulty_disk.heal()
             if self.running and self.paused:
                 self.resume()
             super().close()
@@ -100,12 +108,25 @@ class Member(Node):
 
 class Group:
     """Nodes 1 to `size`. `delayed` puts a proxy in front of each node, which records received data in the folder
-    `recorded`. `clocks` allows changes of their clocks. `disks` (like "112m") gives each a small disk. `settings` apply
-    to every node."""
+    `recorded`. `clocks` allows changes of their clocks. `disks` (like "112m") gives each a small disk, and `faulty_disks`
+    one that can be slow, hang or fail. `settings` apply to every node."""
 
-    def __init__(self, folder, size=3, *, place, delayed=False, recorded=None, clocks=False, disks=None, **settings):
+    def __init__(
+        self,
+        folder,
+        size=3,
+        *,
+        place,
+        delayed=False,
+        recorded=None,
+        clocks=False,
+        disks=None,
+        faulty_disks=False,
+        **settings,
+    ):
         self.folder, self.place = folder, place
         self._delayed, self._recorded, self._clocks, self._disks = delayed, recorded, clocks, disks
+        self._faulty_disks = faulty_disks
         self._settings = {
             "raft_election_timeout": f"{ELECTION_TIMEOUT}ms",
             "raft_heartbeat_interval": f"{ELECTION_TIMEOUT // 6}ms",
@@ -153,7 +174,10 @@ class Group:
         )
         if self._clocks:
             node.clock = ShiftedClock(folder / "clock")
-            node.variables.update(node.clock.environment)
+            node.preload(node.clock.environment)
+        if self._faulty_disks:
+            node.faulty_disk = FaultyDisk(folder / "disk-faults", node.data)
+            node.preload(node.faulty_disk.environment)
         if self._disks:
             node.disk = self._disks_mounted.enter_context(mounted_disk(node.data, self._disks))
         if behind:
@@ -242,6 +266,10 @@ class Group:
 
     def wait_leader(self, other_than=None):
         return wait_until(lambda: (leader := self.leader()) != other_than and leader, "the group has a leader", 60)
+
+    def term(self):
+        """The highest of all nodes, which must answer. Each election and each transfer of the leadership raises it."""
+        return max(wait_until(lambda: self.ask(number), f"node {number} answers")["term"] for number in self.nodes)
 
     def wait_serving(self, numbers):
         """Waits until these nodes have started and know the leader."""

@@ -7,6 +7,8 @@ FAULTS = {
     "crashes of any number": 21,
     "cuts": 48,
     "a slow network": 16,
+    "partial faults": 24,
+    "partial faults of any number": 12,
     "everything": 52,
     "leaders die": 12,
     "a rolling restart": 6,

@@ -34,7 +34,8 @@ def schedule(seed, folder):
     shape = {
         "clocks": dice.random() < 0.5,
         "disks": "112m" if root and dice.random() < 0.5 else None,
-        "delayed": dice.random() < 0.3,
+        "faulty_disks": dice.random() < 0.7,
+        "delayed": dice.random() < 0.4,
         "raft_snapshot_entries": dice.choice([100, 500, 5000]),
     }
     widely = dice.choice([0, 0, 0.1, 0.6])

@@ -154,6 +154,16 @@ def test_proxy_forwards_everything_in_order_with_a_delay(proxy):
         assert exchange(connection, data)[0] == data
 
 
+def test_proxy_limits_the_speed(proxy):
+    proxy, port = proxy
+    data = b"".join(number.to_bytes(4, "big") for number in range(50_000))
+    with socket.create_connection(("127.0.0.1", port)) as connection:
+        proxy.limit(len(data) * 2)
+        back, took = exchange(connection, data)
+    assert back == data
+    assert took >= 0.45
+
+
 def test_proxy_forwards_the_end_of_a_connection_and_keeps_its_beginning(proxy, tmp_path):
     _, port = proxy
     with socket.create_connection(("127.0.0.1", port)) as connection:

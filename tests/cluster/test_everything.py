@@ -9,7 +9,9 @@ from promised import FAULTS
 
 @pytest.mark.root
 def test_five_nodes(make_group, bed, seed):
-    group = make_group(5, place=bed, delayed=True, clocks=True, disks="112m", raft_snapshot_entries=500)
+    group = make_group(
+        5, place=bed, delayed=True, clocks=True, disks="112m", faulty_disks=True, raft_snapshot_entries=500
+    )
     verdict = disturb(group, seed, plan(seed, group, FAULTS["everything"], widely=0.1))
     assert {kind for kind, _ in verdict.faults} == {kind.__name__ for kind in faults.ALL}
     assert verdict.faults.total() == FAULTS["everything"]

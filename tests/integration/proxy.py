@@ -1,8 +1,9 @@
-"""A TCP proxy that can delay and block data, for slow or interrupted networks, and for recording what nodes send.
+"""A TCP proxy that can delay, limit and block data, for slow or interrupted networks, and for recording what nodes send.
 
 As a program: proxy.py LISTEN TARGET [RECORD]. Each line on its standard input is a new delay in milliseconds for each
-direction, or one of the words cut, refuse and heal. The response is the number of chunks that were delayed so far. With
-RECORD, a folder, the first data of each client is stored there, one file per connection, in a subfolder named LISTEN."""
+direction, "limit" with bytes per second, or one of the words cut, refuse and heal. The response is the number of chunks
+that were delayed so far. With RECORD, a folder, the first data of each client is stored there, one file per connection, in
+a subfolder named LISTEN."""
 
 import asyncio
 import contextlib
@@ -25,6 +26,10 @@ class Proxy:
     def delay(self, milliseconds):
         """Sets the delay, and returns the number of chunks that were delayed so far."""
         return self._tell(milliseconds)
+
+    def limit(self, bytes_per_second):
+        """Sets the speed of each direction of each connection; 0: no limit. Returns the same as delay()."""
+        return self._tell(f"limit {bytes_per_second}")
 
     def cut(self):
         """Blocks all data, also the end of a connection. New connections wait for a response."""
@@ -51,7 +56,7 @@ class Proxy:
 
 class _Forwarder:
     def __init__(self, listen, target, record):
-        self.delay, self.held_back = 0, 0
+        self.delay, self.bytes_per_second, self.held_back = 0, 0, 0
         self._listen, self._target = listen, target
         self._record, self._numbers = record, itertools.count()
         if record:
@@ -101,7 +106,13 @@ class _Forwarder:
         loop = asyncio.get_running_loop()
 
         async def take():
-            while data := await reader.read(1 << 16):
+            passed = loop.time()  # when the data so far has passed a link with the limit
+            # With a limit, a chunk takes at most 20 ms: the receiver sees a steady flow, as on a real link.
+            while data := await reader.read(min(1 << 16, self.bytes_per_second // 50 or 1 << 16)):
+                if self.bytes_per_second:
+                    self.held_back += 1
+                    passed = max(passed, loop.time() - 0.02) + len(data) / self.bytes_per_second
+                    await asyncio.sleep(passed - loop.time())
                 if kept and kept.tell() < KEPT:
                     kept.write(data)
                     kept.flush()
@@ -138,6 +149,8 @@ async def _main(listen, target, record=None):
     while line := (await commands.readline()).decode().strip():
         if line in ("cut", "refuse", "heal"):
             await getattr(forwarder, line)()
+        elif line.startswith("limit "):
+            forwarder.bytes_per_second = int(line.split()[1])
         else:
             forwarder.delay = float(line) / 1000
         print(forwarder.held_back, flush=True)

@@ -1,4 +1,4 @@
-"""The wall clock of nodes and commands, shifted by tests/cluster/shifted_clock.cc."""
+"""The clocks of nodes and commands, shifted by tests/cluster/shifted_clock.cc."""
 
 import os
 import struct
@@ -20,13 +20,26 @@ class ShiftedClock:
         folder, name = os.path.split(LIBRARY)  # LD_PRELOAD cannot hold a path with a space
         self.environment = {"LD_LIBRARY_PATH": folder, "LD_PRELOAD": name, "SHIFTED_CLOCK": str(file)}
         self._file = file
-        file.touch()
+        self._drifts_until = 0
+        file.write_bytes(bytes(32))  # struct Shift
         self.set(seconds)
 
     def set(self, seconds):
         self._seconds = seconds
         with open(self._file, "r+b") as file:  # in place: the processes have mapped it
             file.write(struct.pack("q", seconds))
+
+    def drift(self, percent, seconds):
+        """For this time the monotonic clock is first too fast and then too slow, by `percent`. Does nothing while it
+        drifts: the clock would jump."""
+        now = time.monotonic_ns()
+        if now < self._drifts_until:
+            return
+        self._drifts_until = now + int(seconds * 1e9)
+        with open(self._file, "r+b", buffering=0) as file:
+            file.seek(8)
+            file.write(struct.pack("qq", percent, now))
+            file.write(struct.pack("q", self._drifts_until))  # last: it starts the drift
 
     def pass_minutes_until(self, true, what):
         """Like wait_until(), while a minute passes in each second. One step would not do: a scheduler that starts to

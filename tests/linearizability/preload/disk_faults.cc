@@ -7,6 +7,9 @@
 //   Other writes go to the page cache as before. The test copies the files at that moment, kills the node later, and
 //   restores the copy. The node then has what a power failure leaves: at least everything whose sync has completed.
 // * full: 1 reports a full disk when the free space is read; 2 also fails each write that would need new blocks.
+// * sync_milliseconds: each sync below DISK_FAULTS_DATA takes this time, or fails with EIO if it is negative. A sync
+//   that waits notices a new value, so a disk can hang and return.
+// * write_milliseconds: each pwrite below DISK_FAULTS_DATA that is not to the log takes this time.
 //
 // It handles only system calls, and does not depend on the storage engine. It must not allocate, because malloc itself
 // calls syscall().
@@ -36,6 +39,9 @@ struct Control {
   std::atomic<std::int32_t> full;
   std::atomic<std::int32_t> syncs_in_progress;
   std::atomic<std::int32_t> syncs_blocked;  // since the start of the process
+  std::atomic<std::int32_t> sync_milliseconds;
+  std::atomic<std::int32_t> syncs_disturbed;  // by sync_milliseconds
+  std::atomic<std::int32_t> write_milliseconds;
 };
 
 Control none{};
@@ -127,6 +133,41 @@ class Sync {
   const bool counts_;
 };
 
+std::int64_t milliseconds_now() {
+  timespec now{};
+  raw(SYS_clock_gettime, CLOCK_MONOTONIC, address(&now));
+  return now.tv_sec * 1000 + now.tv_nsec / 1'000'000;
+}
+
+// Notices a new value while it waits.
+void wait_for(const std::atomic<std::int32_t>& milliseconds) {
+  for (const std::int64_t began = milliseconds_now(); milliseconds_now() - began < milliseconds;) {
+    const timespec moment{0, milliseconds < 10 ? 1'000'000 : 10'000'000};
+    raw(SYS_nanosleep, address(&moment), 0);
+  }
+}
+
+// Returns false if the sync fails.
+bool wait_for_disk(int fd) {
+  if (control->sync_milliseconds == 0 || !is_below(fd, data_folder)) return true;
+  ++control->syncs_disturbed;
+  wait_for(control->sync_milliseconds);
+  return control->sync_milliseconds >= 0;
+}
+
+int sync_file(long number, int fd) {
+  if (!wait_for_disk(fd)) return static_cast<int>(with_errno(-EIO));
+  const Sync sync(is_below(fd, log_folder));
+  return static_cast<int>(with_errno(raw(number, fd)));
+}
+
+// `synchronously`: by writes_synchronously().
+ssize_t write_file(bool synchronously, long number, int fd, long data, long size, long offset = 0, long flags = 0) {
+  if (synchronously && !wait_for_disk(fd)) return with_errno(-EIO);
+  const Sync sync(synchronously);
+  return with_errno(raw(number, fd, data, size, offset, 0, flags));
+}
+
 bool writes_synchronously(int fd, int flags = 0) {
   if (control == &none) return false;
   if ((flags & (RWF_DSYNC | RWF_SYNC)) == 0) {
@@ -174,6 +215,7 @@ long submit(long context, long count, iocb** requests) {
   for (long i = 0; i < count; ++i)
     syncs += is_sync(*requests[i]) ? 1 : 0;
   if (syncs == 0) return raw(SYS_io_submit, context, count, address(requests));
+  if (control->sync_milliseconds != 0) return -EAGAIN;  // as from a busy device: the caller writes on a thread
   control->syncs_in_progress += syncs;
   if (control->block_syncs != 0) {
     control->syncs_in_progress -= syncs;
@@ -215,37 +257,33 @@ EXPORT long syscall(long number, ...) noexcept {
 }
 
 EXPORT int fsync(int fd) {
-  const Sync sync(is_below(fd, log_folder));
-  return static_cast<int>(with_errno(raw(SYS_fsync, fd)));
+  return sync_file(SYS_fsync, fd);
 }
 
 EXPORT int fdatasync(int fd) {
-  const Sync sync(is_below(fd, log_folder));
-  return static_cast<int>(with_errno(raw(SYS_fdatasync, fd)));
+  return sync_file(SYS_fdatasync, fd);
 }
 
 EXPORT ssize_t write(int fd, const void* data, size_t size) {
   if (lacks_space(fd, size, -1)) return no_space();
-  const Sync sync(writes_synchronously(fd));
-  return with_errno(raw(SYS_write, fd, address(data), static_cast<long>(size)));
+  return write_file(writes_synchronously(fd), SYS_write, fd, address(data), static_cast<long>(size));
 }
 
 EXPORT ssize_t pwrite(int fd, const void* data, size_t size, off_t offset) {
   if (lacks_space(fd, size, offset)) return no_space();
-  const Sync sync(writes_synchronously(fd));
-  return with_errno(raw(SYS_pwrite64, fd, address(data), static_cast<long>(size), offset));
+  if (control->write_milliseconds != 0 && is_below(fd, data_folder) && !is_below(fd, log_folder))
+    wait_for(control->write_milliseconds);
+  return write_file(writes_synchronously(fd), SYS_pwrite64, fd, address(data), static_cast<long>(size), offset);
 }
 
 EXPORT ssize_t writev(int fd, const iovec* parts, int count) {
   if (lacks_space(fd, size_of(parts, count), -1)) return no_space();
-  const Sync sync(writes_synchronously(fd));
-  return with_errno(raw(SYS_writev, fd, address(parts), count));
+  return write_file(writes_synchronously(fd), SYS_writev, fd, address(parts), count);
 }
 
 EXPORT ssize_t pwritev2(int fd, const iovec* parts, int count, off_t offset, int flags) {
   if (lacks_space(fd, size_of(parts, count), offset)) return no_space();
-  const Sync sync(writes_synchronously(fd, flags));
-  return with_errno(raw(SYS_pwritev2, fd, address(parts), count, offset, 0, flags));
+  return write_file(writes_synchronously(fd, flags), SYS_pwritev2, fd, address(parts), count, offset, flags);
 }
 
 EXPORT ssize_t pwritev(int fd, const iovec* parts, int count, off_t offset) {
