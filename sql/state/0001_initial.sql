@@ -17,6 +17,14 @@ CREATE TABLE position (
 ) STRICT;
 INSERT INTO position VALUES (1, 0, 0, 0, '', 1, 0);
 
+-- src/store/state/sqlite/timeline.h. The last row is the current timeline.
+CREATE TABLE timeline (
+  number INTEGER PRIMARY KEY,
+  id TEXT NOT NULL,
+  ended INTEGER NOT NULL
+) STRICT;
+INSERT INTO timeline VALUES (1, '', 0);
+
 -- A clock that is equal on all nodes (src/store/state/cluster_clock.h): the newest revision and audit record at some times.
 CREATE TABLE elapsed (
   ms INTEGER PRIMARY KEY,

@@ -6,6 +6,7 @@ Record describe(Of<KnownBackup> of) {
   using T = KnownBackup;
   return record(of, {.name = "Backup"}, member<&T::name>("name"), member<&T::bytes>("size", "The size in bytes"),
                 member<&T::time>("time"), member<&T::revision>("revision"),
+                member<&T::timeline>("timeline", "Each restore begins a new timeline").if_set(),
                 member<&T::outcome>("outcome").schema(R"({"enum": ["verified", "not_verified", "unreadable"]})"),
                 member<&T::verified>("verified", "When all its rows were read for verification"),
                 member<&T::restored>("restored", "When a node was restored from it and responded, as a test"),

@@ -15,6 +15,7 @@ struct KnownBackup {
   std::uint64_t bytes = 0;
   std::optional<Wall> time{};  // unknown if it cannot be read, like the revision
   std::optional<Revision> revision{};
+  std::string timeline{};
   std::string outcome{};
   std::optional<Wall> verified{}, restored{};
   std::string error;
@@ -37,6 +38,8 @@ inline constexpr Operation<Nothing, BackupReport> kListBackups{
      .tag = "Node",
      .summary = "List the backups, and the time of the next one",
      .accepts = kConsistency,
-     .successes = {{{200, "The backups in the storage that is configured on this node, latest first"}}}}};
+     .successes = {{{200,
+                     "The backups in the storage that is configured on this node, latest first; those of other "
+                     "clusters and of copies follow"}}}}};
 
 }  // namespace cc::contract

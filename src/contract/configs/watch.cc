@@ -40,7 +40,11 @@ Record describe(Of<WatchRequest> of) {
       member<&T::wait>("wait", "How long to wait if nothing has changed: 30s, at most 5m. Default: do not wait")
           .if_set()
           .schema(R"({"examples": ["30s"]})"),
-      member<&T::items>("items").schema(kWatchItems), last_event_header<&T::last_event>());
+      member<&T::items>("items").schema(kWatchItems),
+      member<&T::timeline>("timeline",
+                           "X-Config-Timeline of the last response. With it, the wait ends early at a node that has "
+                           "another timeline, is stale, or lacks the revisions of the items"),
+      last_event_header<&T::last_event>());
 }
 
 Record describe(Of<Changes> of) {

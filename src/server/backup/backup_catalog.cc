@@ -79,9 +79,32 @@ Result<std::vector<StoredBackup>> list(const std::shared_ptr<Storage>& storage, 
   return all;
 }
 
-void leave_out_others(std::vector<StoredBackup>& all, std::string_view cluster_id) {
+bool is_in_history_of(const state::Timeline& timeline, const Manifest& backup) {
+  const state::Timeline& its = backup.contents.timeline;
+  // A timeline without an id has no changes: its backup stands for the one that was restored.
+  const bool is_unchanged = its.id.empty() && !its.earlier.empty();
+  const std::string& id = is_unchanged ? its.earlier.back().id : its.id;
+  const Wall time = is_unchanged ? its.earlier.back().ended : backup.time;
+  return id == timeline.id ||
+         std::ranges::any_of(timeline.earlier, [&](const auto& each) { return each.id == id && time <= each.ended; });
+}
+
+const StoredBackup* latest_of(const std::vector<StoredBackup>& all) {
+  const auto latest = std::ranges::find_if(all, [&](const StoredBackup& candidate) {
+    return candidate.manifest && std::ranges::all_of(all, [&](const StoredBackup& each) {
+             return !each.manifest || is_in_history_of(candidate.manifest->contents.timeline, *each.manifest);
+           });
+  });
+  return latest == all.end() ? nullptr : &*latest;
+}
+
+void leave_out_others(std::vector<StoredBackup>& all, const state::Timeline& own) {
   std::erase_if(all, [&](const StoredBackup& each) {
-    return each.manifest && each.manifest->contents.position.cluster_id != cluster_id;
+    if (!each.manifest) return false;
+    const state::Timeline& its = each.manifest->contents.timeline;
+    if (!its.id.empty()) return its.id != own.id;
+    // It was made between a restore and the start of the nodes.
+    return its.earlier.size() != own.earlier.size() || !is_in_history_of(own, *each.manifest);
   });
 }
 

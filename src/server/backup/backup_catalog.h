@@ -35,9 +35,17 @@ struct StoredBackup {
 Result<std::vector<StoredBackup>> list(const std::shared_ptr<Storage>& storage, std::string_view key,
                                        Wall now = Wall::max());
 
-// Removes the backups of other clusters from the list. Their revisions cannot be compared with those of this cluster,
-// so they are neither counted nor deleted.
-void leave_out_others(std::vector<StoredBackup>& all, std::string_view cluster_id);
+// Whether the backup is of `timeline`, or of one that it descends from and older than the restore that ended that one.
+// A backup that an original makes after a copy was restored from it is not in the history of the copy.
+bool is_in_history_of(const state::Timeline& timeline, const Manifest& backup);
+
+// The backup that has all readable ones in its history, with the highest revision of its timeline. Null if there is
+// none: then several timelines have gone on side by side. `all`: from list().
+const StoredBackup* latest_of(const std::vector<StoredBackup>& all);
+
+// Removes the readable backups of other timelines from the list, so that they are neither counted nor deleted. Also
+// those of earlier ones: a cluster cannot know whether it has replaced its original, or is a copy of it.
+void leave_out_others(std::vector<StoredBackup>& all, const state::Timeline& own);
 
 // Records in a file beside the backup that every row was verified, or also that a trial restore succeeded. not_found
 // if the backup does not exist.

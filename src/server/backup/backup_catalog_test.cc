@@ -77,12 +77,20 @@ TEST(Retention, IgnoresForeignFiles) {
   EXPECT_THAT(removed({good(1), theirs, not_readable(9)}, 7, 100), ElementsAre("9"));
 }
 
-TEST(Retention, IgnoresBackupsOfOtherClusters) {
-  StoredBackup theirs = good(0);
-  theirs.manifest->contents.position.cluster_id = "another";
-  std::vector<StoredBackup> all{theirs, good(1), good(2), not_readable(9)};
-  leave_out_others(all, "");
-  EXPECT_THAT(removed(all, 1, 100), ElementsAre("2", "9"));
+StoredBackup of_timeline(int days_ago, const state::Timeline& timeline) {
+  StoredBackup one = good(days_ago);
+  one.manifest->contents.timeline = timeline;
+  return one;
+}
+
+TEST(Retention, IgnoresBackupsOfOtherClustersOfCopiesAndOfTheOriginal) {
+  const state::Timeline original{.id = "original"}, own{.id = "own", .earlier = {{"original", kNow}}},
+      copy{.id = "copy", .earlier = {{"original", kNow}, {"own", kNow}}}, not_started{.earlier = own.earlier};
+  std::vector<StoredBackup> all{of_timeline(0, copy), of_timeline(1, {.id = "another"}), of_timeline(2, own),
+                                of_timeline(3, own),  of_timeline(4, not_started),       of_timeline(5, original),
+                                not_readable(9)};
+  leave_out_others(all, own);
+  EXPECT_THAT(removed(all, 1, 100), ElementsAre("3", "4", "9"));
 }
 
 TEST(Folder, IsEmptyIfItDoesNotExist) {

@@ -32,6 +32,13 @@ json::object json_of(const History& history) {
   return out;
 }
 
+json::array json_of(const std::vector<state::Timeline::Earlier>& timelines) {
+  json::array out;
+  for (const auto& each : timelines)
+    out.push_back(json::object{{"timeline", each.id}, {"ended", format_time(each.ended)}});
+  return out;
+}
+
 std::uint64_t number_in(const json::object& object, std::string_view name) {
   return object.at(name).to_number<std::uint64_t>();
 }
@@ -70,6 +77,11 @@ Result<Manifest> read(const json::object& object) {
   contents.schema = object.at("schema").to_number<std::int64_t>();
   contents.position.cluster_id = text_in(object, "cluster_id");
   contents.position.revision = number_in(object, "revision");
+  contents.timeline.id = text_in(object, "timeline");
+  for (const json::value& each : object.at("earlier_timelines").as_array()) {
+    TRY(const Wall ended, parse_time(text_in(each.as_object(), "ended")));
+    contents.timeline.earlier.push_back({.id = text_in(each.as_object(), "timeline"), .ended = ended});
+  }
   contents.configs = number_in(object, "configs");
   contents.releases = number_in(object, "releases");
   contents.environments = number_in(object, "environments");
@@ -101,6 +113,8 @@ std::string Manifest::encode() const {
                       {"time", format_time(time)},
                       {"node_id", to_json(node_id)},
                       {"cluster_id", contents.position.cluster_id},
+                      {"timeline", contents.timeline.id},
+                      {"earlier_timelines", json_of(contents.timeline.earlier)},
                       {"revision", contents.position.revision},
                       {"schema", contents.schema},
                       {"configs", contents.configs},

@@ -35,7 +35,7 @@ struct Manifest {
   std::string product;  // version of the program that created it
   Wall time{};          // time of creation
   NodeId node_id;
-  state::StateSummary contents;  // schema, cluster, revision, counts; without the position in the log
+  state::StateSummary contents;  // without the position in the log
   std::uint64_t state_bytes = 0;
   std::string state_sha256;  // hex, of state.db
   std::optional<History> history;

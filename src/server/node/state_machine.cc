@@ -60,6 +60,7 @@ Result<> StateMachine::broadcast_everything() {
   const state::Position at = state_.position();
   message->revision = at.revision;
   message->version = at.version;
+  message->timeline = state_.timeline();
   message->cluster_id = at.cluster_id;
   named_ = !message->cluster_id.empty();
   broadcast_(std::move(message), {});
@@ -180,6 +181,7 @@ Result<MessagePtr> StateMachine::message_of(const state::Changes& changes) {
   message->probes = changes.probes;
   message->revision = changes.revision;
   message->version = changes.version;
+  message->timeline = state_.timeline();
   if (!named_) {
     TRYV(state_.commit());  // the position in the file must include everything that is committed
     message->cluster_id = state_.position().cluster_id;

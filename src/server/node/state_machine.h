@@ -38,8 +38,9 @@ struct Message {
   std::vector<std::string> unlocked_users;
   std::vector<std::string> probes;
   Revision revision = 0;
-  std::uint32_t version = 0;  // version of the commands that the group may use
-  std::string cluster_id;     // set when the state belongs to this cluster and may be served
+  std::uint32_t version = 0;            // version of the commands that the group may use
+  std::string cluster_id;               // set when the state belongs to this cluster and may be served
+  std::optional<std::string> timeline;  // State::timeline()
 };
 using MessagePtr = std::shared_ptr<const Message>;
 

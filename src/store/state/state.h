@@ -11,6 +11,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <stop_token>
 #include <string>
 #include <string_view>
@@ -115,6 +116,8 @@ class State {
   // A hash of the results of all commands, including those of the open transaction. It is equal on all nodes at the
   // same applied index. After one different result, it stays different.
   std::uint64_t running_hash() const;
+  // The id of the timeline (sqlite/timeline.h); nothing between roll_back() and the next apply().
+  std::optional<std::string> timeline() const;
 
   // The changes since the last call. After a crash the log is applied again, with the same changes.
   Changes take_changes();

@@ -15,9 +15,11 @@
 #include "cli/session.h"
 #include "cli/terminal.h"
 #include "cli/translated.h"
+#include "contract/cluster/backups.h"
 #include "server/backup/backup_catalog.h"
 #include "server/backup/changes_since_json.h"
 #include "server/backup/cron.h"
+#include "server/node/backup/backup_list.h"
 #include "server/node/backup/postgres_history_backup.h"
 #include "server/node/backup/restore.h"
 #include "server/node/backup/scheduled_backups.h"
@@ -173,19 +175,59 @@ Result<> compare(Session& session, const BackupOptions& options) {
   return session.print(backup::to_json(since), [&] { return text_of(since); });
 }
 
-Result<> list_backups(Session& session, const BackupOptions& options) {
-  TRY(const node::Settings settings, node_settings(*options.node));
-  TRY(const std::string key, node::sealing_key(settings));
-  TRY(const auto storage, node::open_storage(settings, kSystemClock));
-  TRY(const auto all, backup::list(storage, key, kSystemClock.wall()));
+Table table_of_backups() {
+  return Table(columns({"FILE", "MADE", "TIMELINE", "REVISION", "SIZE", "VERIFIED", "RESTORED", "TROUBLE"}));
+}
+
+Result<> list_backups_of_server(Session& session) {
+  TRY(const auto report, session.call(contract::kListBackups));
   boost::json::array items;
-  Table table(columns({"FILE", "MADE", "REVISION", "CONFIGS", "SIZE", "VERIFIED", "RESTORED", "TROUBLE"}));
+  Table table = table_of_backups();
+  const auto text = [](const std::optional<Wall>& time) { return time ? format_time(*time) : std::string(); };
+  for (const contract::KnownBackup& each : report.backups) {
+    const std::string file = report.where + each.name;
+    // The members of a list that is made on the node, as far as the server sends them.
+    boost::json::object item{{"file", file},
+                             {"size", each.bytes},
+                             {"verified", text(each.verified)},
+                             {"restored", text(each.restored)},
+                             {"trouble", each.error}};
+    if (each.revision) {
+      item["name"] = Path(each.name).stem().string();
+      item["time"] = text(each.time);
+      item["timeline"] = each.timeline;
+      item["revision"] = *each.revision;
+    }
+    items.push_back(std::move(item));
+    table.add(cells(file, each.time, each.timeline, each.revision, format_size(each.bytes), each.verified,
+                    each.restored, each.error));
+  }
+  TRY(const std::string server, session.server());
+  return session.print_table(items, table, translated("{} has no backups in {}", server, report.where));
+}
+
+Result<> list_backups(Session& session, const BackupOptions& options) {
+  if (!session.server_option.empty()) return list_backups_of_server(session);
+  TRY(const node::Settings settings, node_settings(*options.node));
+  TRY(const auto storage, node::open_storage(settings, kSystemClock));
+  // On the machine of a node, a missing folder means that there are no backups yet. Elsewhere it means nothing.
+  std::error_code absent;
+  if (settings.backup.type == "local" && !std::filesystem::exists(storage->where(""), absent)) {
+    const auto state = node::state_of(settings);
+    if (!state && options.node->flags.contains("data_dir")) return fail(state.error());
+    if (!state) return list_backups_of_server(session);
+  }
+  TRY(const std::string key, node::sealing_key(settings));
+  TRY(auto all, backup::list(storage, key, kSystemClock.wall()));
+  node::put_own_first(all, settings);
+  boost::json::array items;
+  Table table = table_of_backups();
   for (const backup::StoredBackup& each : all) {
     items.push_back(json_of(each));
     const auto& made = each.manifest;
-    table.add(cells(each.file.where(), made ? cell(made->time) : "", made ? cell(made->contents.position.revision) : "",
-                    made ? cell(made->contents.configs) : "", format_size(each.bytes), each.verified, each.restored,
-                    each.error));
+    table.add(cells(each.file.where(), made ? cell(made->time) : "", made ? made->contents.timeline.id : "",
+                    made ? cell(made->contents.position.revision) : "", format_size(each.bytes), each.verified,
+                    each.restored, each.error));
   }
   return session.print_table(items, table, translated("no backups; to create one: config-center backup create"));
 }
@@ -320,10 +362,11 @@ void add_backup(CLI::App& root, Session& session) {
   on_run(*command, session, [&session, options] { return create_backup(session, *options); });
 
   options = std::make_shared<BackupOptions>();
-  command = add_command(*group, "list", "List the backups in backup.storage of the node on this machine");
+  command = add_command(*group, "list", "List the backups in backup.storage; away from a node, ask the server");
   add_node_options(*command, options->node);
-  command->footer(examples({"config-center backup list --config /etc/config-center/config.yaml",
-                            "config-center backup list --data-dir ./data -o json"}));
+  command->footer(
+      examples({"config-center backup list", "config-center backup list --config /etc/config-center/config.yaml",
+                "config-center backup list --data-dir ./data -o json"}));
   on_run(*command, session, [&session, options] { return list_backups(session, *options); });
 
   options = std::make_shared<BackupOptions>();

@@ -37,6 +37,7 @@ std::string text_of(const backup::Manifest& manifest) {
   row(translated("made"),
       translated("{} by config-center {}, on node {}", format_time(manifest.time), manifest.product, manifest.node_id));
   row(translated("cluster"), contents.position.cluster_id);
+  row(translated("timeline"), contents.timeline.id);
   row(translated("revision"), std::to_string(contents.position.revision));
   row(translated("configs"), std::to_string(contents.configs));
   row(translated("releases"), std::to_string(contents.releases));

@@ -1,5 +1,6 @@
 #include "server/api/native/long_poll.h"
 
+#include <algorithm>
 #include <memory>
 #include <string>
 #include <utility>
@@ -17,6 +18,9 @@ namespace {
 
 constexpr std::chrono::seconds kQuiet{15};     // then a comment is sent as a heartbeat
 constexpr std::size_t kChangesPerPiece = 256;  // limits the memory used for a slow client
+
+// Each wait has its own timer, so that the clients of a stale node do not all leave it at the same moment.
+constexpr std::chrono::seconds kFreshnessCheck{5};
 
 // The changes of one revision are one step: only the last of them has the ID, so that a client that loses the stream in
 // between receives all of them again.
@@ -80,8 +84,14 @@ Task<http::Response> respond_to_watcher(service::Context& context, http::Request
 Task<http::Response> wait_and_respond(service::Context& context, http::Request& request, Waiting waiting,
                                       BuildResponse say) {
   service::Watch watch(context, std::move(waiting.session), std::move(waiting.instance), std::move(waiting.interests));
-  while (watch.must_wait(waiting.until))
-    co_await watch.sleep();
+  for (;;) {
+    const Mono until =
+        waiting.needs_current ? std::min<Mono>(waiting.until, context.clock.now() + kFreshnessCheck) : waiting.until;
+    while (watch.must_wait(until))
+      co_await watch.sleep();
+    if (until == waiting.until || context.clock.now() < until || watch.refused()) break;
+    if (context.group->stale() || context.view.revision() < waiting.needs_current) break;
+  }
   co_return co_await respond_to_watcher(context, request, watch, say);
 }
 

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <chrono>
+#include <optional>
 #include <string_view>
 #include <vector>
 
@@ -27,6 +28,9 @@ struct Waiting {
   std::vector<view::Interest> interests;
   Mono until;
   service::ReadConsistency fresh;  // consistency of the first read
+  // Set for a client that can go to another node: its revision. Then a long poll ends within seconds if this node is
+  // stale, or does not have that revision.
+  std::optional<Revision> needs_current{};
 };
 // Builds the response at the end of the wait: there are changes, or the time is up.
 using BuildResponse = Task<http::Response> (*)(service::Context& context, http::Request& request,

@@ -1,8 +1,11 @@
 #include "server/node/backup/backup_list.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "server/backup/cron.h"
+#include "server/node/backup/restore.h"
+#include "store/state/sqlite/inspect_file.h"
 
 namespace cc::node {
 namespace {
@@ -11,6 +14,7 @@ contract::KnownBackup known(const backup::StoredBackup& kept) {
   contract::KnownBackup out{.name = kept.file.name, .bytes = kept.bytes, .outcome = "unreadable", .error = kept.error};
   if (!kept.manifest || !kept.error.empty()) return out;
   out.time = kept.manifest->time;
+  out.timeline = kept.manifest->contents.timeline.id;
   out.revision = kept.manifest->contents.position.revision;
   out.outcome = kept.verified ? "verified" : "not_verified";
   out.verified = kept.verified;
@@ -20,10 +24,21 @@ contract::KnownBackup known(const backup::StoredBackup& kept) {
 
 }  // namespace
 
+void put_own_first(std::vector<backup::StoredBackup>& all, const Settings& settings) {
+  const auto file = state_of(settings);
+  if (!file) return;
+  const auto own = state::timeline_in(*file);
+  if (!own) return;
+  std::ranges::stable_partition(all, [&](const backup::StoredBackup& each) {
+    return each.manifest && backup::is_in_history_of(*own, *each.manifest);
+  });
+}
+
 Result<contract::BackupReport> StoredBackupList::report() {
   TRY(const auto storage, open_storage(settings_, clock_));
   contract::BackupReport report{.where = storage->where("")};
-  TRY(const auto all, backup::list(storage, settings_.security.encryption_key, clock_.wall()));
+  TRY(auto all, backup::list(storage, settings_.security.encryption_key, clock_.wall()));
+  put_own_first(all, settings_);
   for (const backup::StoredBackup& kept : all)
     report.backups.push_back(known(kept));
   if (made_ == nullptr) return report;

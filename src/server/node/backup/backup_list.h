@@ -7,6 +7,10 @@
 
 namespace cc::node {
 
+// Moves the backups in the history of the node to the front, if its state is on this machine. Those of a copy have
+// higher revisions, but are not later.
+void put_own_first(std::vector<backup::StoredBackup>& all, const Settings& settings);
+
 class StoredBackupList final : public service::BackupList {
  public:
   // `made`: the scheduled backups; null if they are disabled. The arguments must outlive this object.

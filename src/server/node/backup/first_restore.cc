@@ -40,23 +40,24 @@ Result<> restore_wanted_backup(const Settings& settings, const Clock& clock, con
 
 Result<backup::File> latest_backup(const std::vector<backup::StoredBackup>& all) {
   if (all.empty()) return fail(errors::NoBackupToRestore{});
-  const backup::StoredBackup& latest = all.front();
+  const backup::StoredBackup* const found = backup::latest_of(all);
+  const backup::StoredBackup& latest = found != nullptr ? *found : all.front();
   for (const backup::StoredBackup& each : all) {
     if (!each.manifest || !latest.manifest) {
       if (each.file.name < latest.file.name) continue;  // names begin with the time
       return fail(errors::LatestBackupUnreadable{.file = each.file.where(), .cause = each.error});
     }
-    if (each.manifest->contents.position.cluster_id != latest.manifest->contents.position.cluster_id)
+    if (!backup::is_in_history_of(latest.manifest->contents.timeline, *each.manifest))
       return fail(errors::BackupsOfSeveralClusters{.first = latest.file.name, .second = each.file.name});
   }
   return latest.file;
 }
 
 Result<> check_not_restored_since(const backup::Manifest& wanted, const std::vector<backup::StoredBackup>& all) {
-  const state::Position& from = wanted.contents.position;
   const auto later = std::ranges::find_if(all, [&](const backup::StoredBackup& each) {
-    return each.manifest && each.manifest->contents.position.cluster_id == from.cluster_id &&
-           each.manifest->contents.position.revision >= from.revision + state::kFarAbove;
+    if (!each.manifest) return false;
+    const state::Timeline& its = each.manifest->contents.timeline;
+    return !its.id.empty() && its.id != wanted.contents.timeline.id && backup::is_in_history_of(its, wanted);
   });
   if (later == all.end()) return {};
   return fail(errors::RestoredSinceBackup{.backup = wanted.name(), .later = later->file.name});

@@ -14,7 +14,7 @@
 namespace cc::node {
 
 // The backup that `latest` means. Fails if there is none, and if that is in doubt: a later file cannot be read, or
-// there are backups of several clusters. `all`: from backup::list().
+// there are backups of several clusters, such as an original and its copy. `all`: from backup::list().
 Result<backup::File> latest_backup(const std::vector<backup::StoredBackup>& all);
 
 // Fails if `all` has a backup that was made after a restore, and the wanted one is from before it. Then the setting is

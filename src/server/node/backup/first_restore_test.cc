@@ -3,16 +3,20 @@
 #include <gtest/gtest.h>
 
 #include "server/backup/local_storage.h"
-#include "store/state/sqlite/restore.h"
 
 namespace cc::node {
 namespace {
 
-backup::StoredBackup stored_backup(const std::string& name, Revision revision, const std::string& cluster = "a") {
+// Its name is the hour at which it was made.
+backup::StoredBackup stored_backup(int hour, const state::Timeline& timeline = {.id = "original"}) {
   backup::Manifest manifest;
-  manifest.contents.position.cluster_id = cluster;
-  manifest.contents.position.revision = revision;
-  return {.file = backup::file_at("/backups/" + name), .manifest = manifest};
+  manifest.time = Wall(std::chrono::hours(hour));
+  manifest.contents.timeline = timeline;
+  return {.file = backup::file_at("/backups/" + std::to_string(hour)), .manifest = manifest};
+}
+
+state::Timeline restored_at(int hour, const std::string& id = "restored") {
+  return {.id = id, .earlier = {{.id = "original", .ended = Wall(std::chrono::hours(hour))}}};
 }
 
 backup::StoredBackup unreadable_backup(const std::string& name) {
@@ -25,20 +29,33 @@ std::string latest_or_reason(const std::vector<backup::StoredBackup>& all) {
 }
 
 TEST(FirstRestore, DoesNotGuessWhichBackupIsTheLatest) {
-  EXPECT_EQ(latest_or_reason({stored_backup("3", 9), stored_backup("2", 5), unreadable_backup("1")}), "3");
+  EXPECT_EQ(latest_or_reason({stored_backup(3), stored_backup(2), unreadable_backup("1")}), "3");
   EXPECT_EQ(latest_or_reason({}), "no_backup_to_restore");
   EXPECT_EQ(latest_or_reason({unreadable_backup("4")}), "latest_backup_unreadable");
-  EXPECT_EQ(latest_or_reason({stored_backup("3", 9), unreadable_backup("4")}), "latest_backup_unreadable");
-  EXPECT_EQ(latest_or_reason({stored_backup("3", 9), stored_backup("4", 1, "b")}), "backups_of_several_clusters");
+  EXPECT_EQ(latest_or_reason({stored_backup(3), unreadable_backup("4")}), "latest_backup_unreadable");
+  EXPECT_EQ(latest_or_reason({stored_backup(3), stored_backup(4, {.id = "another"})}), "backups_of_several_clusters");
+}
+
+TEST(FirstRestore, TakesTheBackupOfARestoredClusterOnlyIfNoOtherHasGoneOn) {
+  const auto restored = stored_backup(4, restored_at(3));
+  EXPECT_EQ(latest_or_reason({restored, stored_backup(2), stored_backup(1)}), "4");
+  EXPECT_EQ(latest_or_reason({stored_backup(2), restored}), "4") << "also with lower revisions";
+  EXPECT_EQ(latest_or_reason({restored, stored_backup(5), stored_backup(1)}), "backups_of_several_clusters");
+  EXPECT_EQ(latest_or_reason({restored, stored_backup(6, restored_at(5, "again"))}), "backups_of_several_clusters");
+}
+
+TEST(FirstRestore, CountsABackupOfANodeThatWasNotStartedAsTheOneThatWasRestored) {
+  const auto not_started = stored_backup(3, restored_at(1, ""));
+  EXPECT_EQ(latest_or_reason({not_started, stored_backup(2), stored_backup(1)}), "2");
+  EXPECT_EQ(latest_or_reason({not_started, stored_backup(5, restored_at(4)), stored_backup(1)}), "5");
 }
 
 TEST(FirstRestore, RefusesABackupFromBeforeAnEarlierRestore) {
-  backup::Manifest wanted;
-  wanted.contents.position.cluster_id = "a";
-  wanted.contents.position.revision = 5;
-  EXPECT_TRUE(check_not_restored_since(wanted, {stored_backup("3", 9000)}));
-  EXPECT_TRUE(check_not_restored_since(wanted, {stored_backup("3", 6 + state::kFarAbove, "b")}));
-  EXPECT_FALSE(check_not_restored_since(wanted, {stored_backup("3", 6 + state::kFarAbove)}));
+  const backup::Manifest wanted = *stored_backup(2).manifest;
+  EXPECT_TRUE(check_not_restored_since(wanted, {stored_backup(3)}));
+  EXPECT_TRUE(check_not_restored_since(wanted, {stored_backup(3, {.id = "another"})}));
+  EXPECT_TRUE(check_not_restored_since(wanted, {stored_backup(3, restored_at(1))})) << "that is a copy";
+  EXPECT_FALSE(check_not_restored_since(wanted, {stored_backup(4, restored_at(3))}));
 }
 
 }  // namespace

@@ -14,7 +14,7 @@
 #include "server/node/logger.h"
 #include "server/node/schedule.h"
 #include "store/state/cluster_clock.h"
-#include "store/state/feed/projection_feed.h"
+#include "store/state/sqlite/inspect_file.h"
 
 namespace cc::node {
 namespace {
@@ -38,6 +38,14 @@ Result<std::string> credentials_in_environment(std::string_view type) {
   const std::string file = type == "gcs" ? in_environment("GOOGLE_APPLICATION_CREDENTIALS") : "";
   if (file.empty()) return std::string();
   return read_file(file);
+}
+
+// The timeline of the latest backup, if that was restored from `own`; otherwise empty.
+std::string timeline_of_outranking_copy(const std::vector<backup::StoredBackup>& all, const state::Timeline& own) {
+  const backup::StoredBackup* const latest = backup::latest_of(all);
+  if (latest == nullptr) return "";
+  const state::Timeline& its = latest->manifest->contents.timeline;
+  return std::ranges::find(its.earlier, own.id, &state::Timeline::Earlier::id) != its.earlier.end() ? its.id : "";
 }
 
 }  // namespace
@@ -77,8 +85,8 @@ Result<backup::File> find_backup(const Settings& settings, const std::string& na
 Result<std::vector<backup::StoredBackup>> own_backups(const std::shared_ptr<backup::Storage>& storage,
                                                       const std::string& key, const Path& state, Wall now) {
   TRY(auto all, backup::list(storage, key, now));
-  TRY(const state::FeedNewest here, state::ChangeFeed(state).newest({}));
-  backup::leave_out_others(all, here.cluster_id);
+  TRY(const state::Timeline own, state::timeline_in(state));
+  backup::leave_out_others(all, own);
   return all;
 }
 
@@ -117,7 +125,13 @@ ScheduledBackups::Status ScheduledBackups::status() const {
 Result<std::vector<backup::StoredBackup>> ScheduledBackups::look(const Storage& storage) {
   const std::uint64_t number = ++looks_begun_;
   const Wall now = clock_.wall();
-  TRY(auto all, own_backups(storage, settings_.security.encryption_key, state_, now));
+  TRY(auto all, backup::list(storage, settings_.security.encryption_key, now));
+  TRY(const state::Timeline own, state::timeline_in(state_));
+  std::string copy = timeline_of_outranking_copy(all, own);
+  // Until its first backup, a restored cluster is protected by those from before the restore.
+  std::erase_if(all, [&](const backup::StoredBackup& each) {
+    return each.manifest && !backup::is_in_history_of(own, *each.manifest);
+  });
   const auto newest = [&](auto time_of) {
     std::optional<Wall> last;
     for (const backup::StoredBackup& each : all) {
@@ -128,12 +142,25 @@ Result<std::vector<backup::StoredBackup>> ScheduledBackups::look(const Storage& 
   };
   const auto best = std::ranges::find_if(all, &backup::StoredBackup::good);
   const std::lock_guard lock(mutex_);
-  if (number < look_in_status_) return all;  // the other thread has a newer list
-  look_in_status_ = number;
-  status_.success = newest([](const backup::StoredBackup& each) { return std::optional(each.manifest->time); });
-  status_.verified = newest([](const backup::StoredBackup& each) { return each.verified; });
-  status_.bytes = best != all.end() ? best->bytes : 0;
+  if (number >= look_in_status_) {  // otherwise the other thread has a newer list
+    look_in_status_ = number;
+    status_.success = newest([](const backup::StoredBackup& each) { return std::optional(each.manifest->time); });
+    status_.verified = newest([](const backup::StoredBackup& each) { return each.verified; });
+    status_.bytes = best != all.end() ? best->bytes : 0;
+    outranking_copy_ = std::move(copy);
+  }
+  backup::leave_out_others(all, own);
   return all;
+}
+
+// Only a newer backup shows that the copy has not replaced this cluster.
+bool ScheduledBackups::is_newly_outranked() {
+  const std::lock_guard lock(mutex_);
+  if (outranking_copy_.empty() || outranking_copy_ == reported_copy_) return false;
+  reported_copy_ = outranking_copy_;
+  kBackupLog.warn("a copy of this cluster makes backups in the same storage; give it another backup.storage.path",
+                  {{"timeline", reported_copy_}});
+  return true;
 }
 
 // A failed trial restore is logged and repeated with the next backup.
@@ -230,7 +257,7 @@ void ScheduledBackups::run(const std::stop_token& stop) {
   std::chrono::milliseconds retry = kFirstRetry;
   if (const auto found = look(*storage); found && status().success) since = *status().success;
   while (!stop.stop_requested()) {
-    if (const auto due = sleep_until_due(*cron, since, clock_, stop); !due)
+    if (const auto due = sleep_until_due(*cron, since, clock_, stop, [this] { return is_newly_outranked(); }); !due)
       return kBackupLog.error("scheduled backups are disabled: the schedule has no next time",
                               {{"reason", due.error()}});
     if (stop.stop_requested()) return;

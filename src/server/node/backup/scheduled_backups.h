@@ -25,7 +25,7 @@ Result<std::shared_ptr<backup::Storage>> open_storage(const Settings& settings, 
 // Finds a backup by the path of a file, by its name in the storage, or by the name that `backup list` shows.
 Result<backup::File> find_backup(const Settings& settings, const std::string& name, const Clock& clock,
                                  const std::stop_token& stop = {});
-// The backups in the storage of the cluster whose state is in the file `state`, and unreadable ones.
+// The backups in the storage of the timeline whose state is in the file `state`, and unreadable ones.
 Result<std::vector<backup::StoredBackup>> own_backups(const std::shared_ptr<backup::Storage>& storage,
                                                       const std::string& key, const Path& state, Wall now);
 backup::Retention retention_of(const Settings& settings);
@@ -40,7 +40,7 @@ class ScheduledBackups {
   // A job of the leader. Creates the scheduled backups, verifies them (verify_backup()), regularly starts a node that
   // is restored from one, and deletes backups by the retention settings. Several missed backups are made up for by one.
   // A backup that becomes due while another is running is skipped and logged. Failures are retried, at the next
-  // scheduled time at the latest.
+  // scheduled time at the latest. If a backup of a copy of this cluster has become the latest, one is made at once.
   void run(const std::stop_token& stop);
 
   // Counts since the node's start, and figures of the backups in the storage. Thread-safe.
@@ -58,6 +58,7 @@ class ScheduledBackups {
   void list_regularly(const std::stop_token& stop);
   Result<> make(const Storage& storage, const std::stop_token& stop);
   Result<std::vector<backup::StoredBackup>> look(const Storage& storage);
+  bool is_newly_outranked();
   void trial_restore_if_due(const std::vector<backup::StoredBackup>& all, const std::stop_token& stop);
   void tidy(const Storage& storage, const std::stop_token& stop);
   void remove_unless_verified(const Storage& storage, const std::string& name);
@@ -67,8 +68,9 @@ class ScheduledBackups {
   const Clock& clock_;
   std::string unverified_;  // name of the latest backup, if its verification has failed; only for run()
   mutable std::mutex mutex_;
-  Status status_;                     // guarded by mutex_
-  std::uint64_t look_in_status_ = 0;  // guarded by mutex_
+  Status status_;                                // guarded by mutex_
+  std::uint64_t look_in_status_ = 0;             // guarded by mutex_
+  std::string outranking_copy_, reported_copy_;  // ids of timelines; guarded by mutex_
   std::atomic<std::uint64_t> looks_begun_ = 0;
   std::jthread lister_;
 };

@@ -8,6 +8,7 @@
 #include "server/node/leader/gray_health_check.h"
 #include "server/node/leader/gray_steps.h"
 #include "server/node/leader/history_retention.h"
+#include "server/node/leader/name_timeline.h"
 #include "server/node/leader/notification_job.h"
 #include "server/node/leader/replace_keyring.h"
 #include "server/node/leader/scheduled_changes.h"
@@ -36,6 +37,8 @@ void add_leader_jobs(LeaderJobs& jobs, const JobContext& context) {
                              .encryption_keys = encryption_keys(context.settings)},
                             stop);
   });
+  jobs.add("name a new timeline",
+           [context](const std::stop_token& stop, consensus::Term) { name_new_timeline(context, stop); });
   jobs.add("raise the version of the cluster", [context](const std::stop_token& stop, consensus::Term) {
     raise_version(context.log, context.clock, context.cluster_id, stop);
   });

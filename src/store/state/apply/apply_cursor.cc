@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "store/state/schemas/schema_rows.h"
+#include "store/state/sqlite/timeline.h"
 
 namespace cc::state {
 namespace {
@@ -77,6 +78,7 @@ void read_attempt_rows(Database& database, ApplyCursor& cursor) {
 
 ApplyCursor read_cursor(Database& database) {
   ApplyCursor cursor = read_cursor_for_checks(database);
+  cursor.timeline = read_timeline(database).id;
   cursor.archived = read_archive_progress(database);
   cursor.last_release = std::max(database.number("SELECT max(id) FROM release"), cursor.floors.release);
   cursor.last_audit = database.number(

@@ -38,6 +38,7 @@ struct AttemptRows {
 
 struct ApplyCursor {
   Position position;
+  std::string timeline;       // Timeline::id
   std::uint64_t keyring = 0;  // number of the keyring; 0: there is none, and nothing is encrypted
   Revision schemas = 0;       // revision of the newest schema; 0: there is none
   ArchiveProgress archived;

@@ -19,6 +19,7 @@ namespace {
 StateSummary count(Database& database) {
   return {.schema = static_cast<std::int64_t>(database.number("PRAGMA user_version")),
           .position = read_position(database),
+          .timeline = read_timeline(database),
           .configs = database.number("SELECT count(*) FROM config WHERE deleted = 0"),
           .releases = database.number("SELECT count(*) FROM release"),
           .environments = database.number("SELECT count(*) FROM environment"),
@@ -32,9 +33,9 @@ StateSummary count(Database& database) {
 
 bool operator==(const StateSummary& a, const StateSummary& b) {
   return a.position.revision == b.position.revision && a.position.cluster_id == b.position.cluster_id &&
-         a.configs == b.configs && a.releases == b.releases && a.environments == b.environments &&
-         a.applications == b.applications && a.drafts == b.drafts && a.users == b.users &&
-         a.audit_records == b.audit_records;
+         a.timeline.id == b.timeline.id && a.configs == b.configs && a.releases == b.releases &&
+         a.environments == b.environments && a.applications == b.applications && a.drafts == b.drafts &&
+         a.users == b.users && a.audit_records == b.audit_records;
 }
 
 Result<StateSummary> summarize_state(const Path& file) {
@@ -48,6 +49,10 @@ Result<StateSummary> summarize_state(const Path& file) {
 
 Result<Position> position_in(const Path& file) {
   return guarded(file, [&]() -> Result<Position> { return read_position(*open_reader(file)); });
+}
+
+Result<Timeline> timeline_in(const Path& file) {
+  return guarded(file, [&]() -> Result<Timeline> { return read_timeline(*open_reader(file)); });
 }
 
 Result<std::string> keyring_in(const Path& file) {

@@ -8,6 +8,7 @@
 
 #include "base/result.h"
 #include "base/system/file.h"
+#include "store/state/sqlite/timeline.h"
 #include "store/state/state.h"
 
 namespace cc::state {
@@ -15,6 +16,7 @@ namespace cc::state {
 struct StateSummary {
   std::int64_t schema = 0;
   Position position;
+  Timeline timeline{};
   // Row counts; `configs`: published ones.
   std::uint64_t configs = 0, releases = 0, environments = 0, applications = 0, drafts = 0, users = 0, audit_records = 0;
   friend bool operator==(const StateSummary&, const StateSummary&);
@@ -24,6 +26,8 @@ struct StateSummary {
 Result<StateSummary> summarize_state(const Path& file);
 // Reads only a few pages, so it usually works with a damaged file.
 Result<Position> position_in(const Path& file);
+// The node of the file may be running.
+Result<Timeline> timeline_in(const Path& file);
 
 // Verifies the structure of the file, and the content of each release against its checksum. Migrates the file to the
 // schema of this version. corruption names the damage; unavailable once `stop` is requested.

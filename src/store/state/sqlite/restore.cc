@@ -17,6 +17,7 @@
 #include "store/state/sqlite/errors.h"
 #include "store/state/sqlite/migrations.h"
 #include "store/state/sqlite/reader_pool.h"
+#include "store/state/sqlite/timeline.h"
 
 namespace cc::state {
 namespace {
@@ -270,6 +271,7 @@ Result<Position> restore_state(const Path& file, const RestoreOptions& how) {
     if (how.seen != Seen::nothing_newer) TRYV(restore(database, cursor, how, since));
     cursor.position.applied = since.applied + far_above(since.applied, how.replaced.applied);
     cursor.position.applied_crc = 0;
+    begin_timeline(database, how.made);
     write_position(database, cursor.position);
     database.execute("COMMIT");
     // One file, without a -wal: it will be moved.

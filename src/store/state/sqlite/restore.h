@@ -66,11 +66,11 @@ struct RestoreOptions {
   Position replaced = {};
 };
 // Converts the state in `file`, which must not be open, to one with which a new log begins: its position is the
-// beginning of that log, above every entry of the old one. The same result on all nodes for the same input. Ends all
-// sessions, cancels scheduled publishes and pauses the steps of gray releases when clients may have seen something
-// newer. With a comparison, see also limit_access_to(). conflict when `since` belongs to another state, or when the
-// replaced state has changes that `seen` does not include: their revisions would be used again, so clients would keep
-// lost contents and miss later ones.
+// beginning of that log, above every entry of the old one, and it begins a timeline (timeline.h). The same result on
+// all nodes for the same input. Ends all sessions, cancels scheduled publishes and pauses the steps of gray releases
+// when clients may have seen something newer. With a comparison, see also limit_access_to(). conflict when `since`
+// belongs to another state, or when the replaced state has changes that `seen` does not include: their revisions would
+// be used again, so clients would keep lost contents and miss later ones.
 Result<Position> restore_state(const Path& file, const RestoreOptions& how);
 
 }  // namespace cc::state

@@ -484,5 +484,23 @@ TEST_F(RestoreTest, HasTheSameResultOnAllNodes) {
   EXPECT_EQ(State::open(one).value()->checksum().value(), State::open(two).value()->checksum().value());
 }
 
+TEST_F(RestoreTest, EachRestoreOfABackupBeginsAnotherTimelineWithItsFirstCommand) {
+  const std::string original = state->timeline().value();
+  const Path first = copy("first.db"), second = copy("second.db");
+  std::vector<std::string> ids{"", original};
+  for (const Path& backup : {first, second}) {
+    restore(backup, {.seen = Seen::nothing_newer, .what = "last night's"});
+    EXPECT_EQ(state->timeline().value(), "");
+    done(commands.publish("dev/shop/default/" + backup.stem().string(), "1", "text"));
+    const std::string id = state->timeline().value();
+    EXPECT_THAT(ids, testing::Not(testing::Contains(id)));
+    ids.push_back(id);
+    done(commands.publish("dev/shop/default/later", "1", "text"));
+    const Timeline stored = timeline_in(copy(id)).value();
+    EXPECT_EQ(stored.id, id);
+    EXPECT_THAT(stored.earlier, ElementsAre(Field(&Timeline::Earlier::id, original)));
+  }
+}
+
 }  // namespace
 }  // namespace cc::state

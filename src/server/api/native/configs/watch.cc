@@ -40,6 +40,12 @@ Result<Waiting> waiting_in_body(service::Context& context, const http::Request& 
                                  .after = std::max(item.revision, wanted.last_event)});
   }
   TRYV(service::authorize_watch(context, call, waiting.interests));
+  if (wanted.timeline == context.timeline) {
+    waiting.needs_current = std::ranges::min(waiting.interests, {}, &view::Interest::after).after;
+  } else if (wanted.timeline) {  // the client's revisions mean nothing here: do not wait for them
+    waiting.until = context.clock.now();
+    waiting.fresh.min_revision = 0;
+  }
   return waiting;
 }
 
@@ -64,9 +70,13 @@ service::AnswerKey key_of_changes(const service::Watch::Changes& found) {
 
 Task<http::Response> changes_answer(service::Context& context, http::Request& request, service::Watch& watch) {
   const auto found = watch.changes(kChangesPerAnswer);
-  if (found.releases.size() <= kMaxUnsharedChanges) co_return http::Response::json(200, changes_json(found));
+  const bool is_shared = found.releases.size() > kMaxUnsharedChanges;
+  http::Response head = http::Response::json(200, is_shared ? std::string() : changes_json(found));
+  head.header(contract::kTimelineHeader, context.timeline);
+  head.header("X-Config-Revision", std::to_string(context.view.revision()));
+  if (!is_shared) co_return head;
   const identity::CallerPtr caller = watch.caller();
-  auto response = co_await shared_response(context, request, http::Response::json(200, {}),
+  auto response = co_await shared_response(context, request, std::move(head),
                                            {.key = key_of_changes(found),
                                             .maker = caller->name,
                                             .work = found.releases.size() * service::kResponseBytesPerItem,

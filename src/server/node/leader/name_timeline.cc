@@ -1,0 +1,29 @@
+#include "server/node/leader/name_timeline.h"
+
+#include "base/async/backoff.h"
+#include "base/crypto/crypto.h"
+#include "server/node/leader/wait_for_log.h"
+#include "store/proto/command.pb.h"
+#include "store/state/sqlite/inspect_file.h"
+
+namespace cc::node {
+
+void name_new_timeline(const JobContext& context, const std::stop_token& stop) {
+  constexpr std::chrono::seconds kNamingTimeout{10};
+  for (Backoff backoff; !stop.stop_requested(); backoff.wait(stop)) {
+    if (context.cluster_id().empty()) continue;
+    const auto timeline = state::timeline_in(context.settings.data_dir / "state.db");
+    if (!timeline) continue;
+    if (!timeline->id.empty()) return;
+    // Any command names it. This one changes nothing else, and has a random part.
+    log::Command command;
+    command.set_time_ms(context.clock.wall().time_since_epoch().count());
+    command.set_actor("system");
+    command.mutable_write_probe()->set_id(random_id());
+    LogFuture<std::string> answer;
+    context.log.propose(command.SerializeAsString(), kNamingTimeout, answer.callback());
+    if (answer.get(stop)) return;
+  }
+}
+
+}  // namespace cc::node

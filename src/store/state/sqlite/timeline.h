@@ -1,0 +1,33 @@
+// A timeline is the history of a state from the creation of its cluster, or from a restore, to the next restore.
+// Revisions can only be compared within one timeline (decision 0062).
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/clock.h"
+
+namespace cc::state {
+
+class Database;
+
+struct Timeline {
+  struct Earlier {
+    std::string id;
+    Wall ended{};  // when the next one began; until that has an id, when the restored backup was made
+  };
+  std::string id{};                // empty until its first command is applied
+  std::vector<Earlier> earlier{};  // those that it descends from, oldest first
+};
+
+Timeline read_timeline(Database& database);
+
+// For the restore of a backup from the time `made`. The new timeline has no id yet: each node restores by itself, so a
+// random one would differ between them, and any other would be the same after a second restore of that backup.
+void begin_timeline(Database& database, Wall made);
+
+// Derives the id of the current timeline from its first command, and returns it.
+std::string name_timeline(Database& database, std::string_view command, Wall now);
+
+}  // namespace cc::state
