@@ -20,6 +20,7 @@
 #include "cli/translated.h"
 #include "cli/yaml.h"
 #include "contract/configs/check.h"
+#include "contract/configs/watch.h"
 #include "contract/identity/login.h"
 #include "model/errors.h"
 #include "server/identity/errors.h"
@@ -29,6 +30,7 @@ namespace cc::cli {
 namespace {
 
 namespace json = boost::json;
+using client::Failover;
 using std::chrono::milliseconds;
 
 constexpr std::string_view kDefaultServer = "http://127.0.0.1:8848";
@@ -37,6 +39,10 @@ constexpr std::string_view kWrongUsage = R"({"usage":true})";
 // If a response takes longer than this, the server has already waited for the change, so it is not sent again.
 constexpr milliseconds kRetryWithin(2000);
 constexpr std::array kPauses = {milliseconds(100), milliseconds(300), milliseconds(900)};
+// All nodes can be behind the leader while a large change is on its way to them.
+constexpr milliseconds kRetryAtNodesBehind(30'000);
+constexpr milliseconds kLongestRetryPause(10'000);  // a command fails instead of waiting for a longer Retry-After
+constexpr milliseconds kTimeoutWithFallback(5000);
 
 // A node asks an issuer for new keys at least this often while it needs them.
 constexpr std::chrono::seconds kWaitForIssuer(8);
@@ -45,8 +51,28 @@ bool waits_for_issuer(const Result<http::ClientResponse>& answer) {
   return answer && answer->status == 503 && http::error_of(*answer).is<errors::IssuerKeysPending>();
 }
 
-bool changes_something(std::string_view method) {
-  return method != "GET" && method != "HEAD";
+Failover::Kind failover_kind(const http::ClientRequest& request) {
+  if (request.target.starts_with(contract::kWatch.path))
+    return request.wait.count() == 0 ? Failover::Kind::read : Failover::Kind::long_poll;
+  return request.method == "GET" || request.method == "HEAD" ? Failover::Kind::read : Failover::Kind::change;
+}
+
+bool is_unreachable(const Failover::Answer& answer) {
+  return !answer && answer.error().code == Code::unavailable;
+}
+
+bool is_server_unavailable(const Failover::Answer& answer) {
+  return is_unreachable(answer) || (answer && (answer->status == 502 || answer->status == 503));
+}
+
+bool has_timed_out(const Failover::Answer& answer) {
+  return answer ? answer->status == 504 : answer.error().code == Code::timeout;
+}
+
+bool is_refused_by_node_behind(const Failover::Answer& answer) {
+  if (!answer || answer->status != 503) return false;
+  const Error error = http::error_of(*answer);
+  return error.reason == "node_may_be_behind" || error.reason == "node_left_behind";
 }
 
 Result<http::ClientResponse> with_advice(Result<http::ClientResponse> answer) {
@@ -110,7 +136,7 @@ Result<std::vector<std::string>> Session::servers() {
 
 Result<std::string> Session::server() {
   TRY(const std::vector<std::string> all, servers());
-  return all[server_in_use_ % all.size()];
+  return all[failover_.in_use(all.size())];
 }
 
 Result<client::TokenSource> Session::token_source() {
@@ -121,7 +147,7 @@ Result<client::TokenSource> Session::token_source() {
     return [token = std::string(given)] { return token; };
   }
   if (const char* file = variable("CONFIG_CENTER_TOKEN_FILE")) return client::token_in_file(file, std::move(urls));
-  std::ranges::rotate(urls, urls.begin() + static_cast<std::ptrdiff_t>(server_in_use_ % urls.size()));
+  std::ranges::rotate(urls, urls.begin() + static_cast<std::ptrdiff_t>(failover_.in_use(urls.size())));
   return [credentials = credentials_, urls = std::move(urls)]() -> Result<std::string> {
     TRY(const CredentialsContent kept, credentials.load());
     for (const std::string& url : urls) {
@@ -177,6 +203,7 @@ Result<http::Client*> Session::current_client() {
       TRY(client_, client_to(url, std::move(source)));
     }
   }
+  has_asked_ = true;
   return &*client_;
 }
 
@@ -199,25 +226,28 @@ Result<http::ChooseBearer> Session::login_of_cluster(const std::string& url) {
   };
 }
 
-void Session::use_next_server() {
-  ++server_in_use_;
-  client_.reset();
+void Session::tell_of_staleness(bool all_stale) {
+  fmt::print(stderr, "{}\n",
+             all_stale ? translated("warning: all servers that respond are stale, so their data may be out of date; "
+                                    "to see why: config-center cluster check")
+                       : translated("a server is current again"));
 }
 
-Result<http::ClientResponse> Session::send_to_any(const std::function<Result<http::ClientResponse>(http::Client&)>& ask,
-                                                  const std::function<bool()>& may_go_on) {
+Session::Answer Session::send_to_any(Failover::Kind kind, const std::function<Answer(http::Client&)>& ask,
+                                     const std::function<bool(const Answer&)>& has_failed) {
   TRY(const std::vector<std::string> all, servers());
-  for (std::size_t asked = 1;; ++asked) {
+  const auto send_once = [&](bool has_fallback) -> Answer {
     TRY(http::Client * to, current_client());
+    to->set_timeout(has_fallback ? kTimeoutWithFallback : http::ClientOptions().timeout);
     auto answer = ask(*to);
     for (const Mono until = mono_now() + kWaitForIssuer; waits_for_issuer(answer) && mono_now() < until;) {
       std::this_thread::sleep_for(kPauses.at(1));
       answer = ask(*to);
     }
-    const bool gone = !answer && answer.error().code == Code::unavailable;
-    if (gone && all.size() > 1) use_next_server();
-    if (!gone || asked == all.size() || !may_go_on()) return with_advice(std::move(answer));
-  }
+    return answer;
+  };
+  return with_advice(failover_.ask(
+      kind, all.size(), {.send = send_once, .close = [this] { client_.reset(); }, .has_failed = has_failed}));
 }
 
 Result<http::ClientResponse> Session::send_as(const std::string& bearer, const http::ClientRequest& request) {
@@ -226,7 +256,9 @@ Result<http::ClientResponse> Session::send_as(const std::string& bearer, const h
     TRY(http::Client once, client_to(url, [&] { return bearer; }));
     return once.send(request);
   };
-  return send_to_any(ask, [] { return true; });
+  // For a health check, status 503 is the answer.
+  const bool change = failover_kind(request) == Failover::Kind::change;
+  return send_to_any(Failover::Kind::change, ask, change ? is_server_unavailable : is_unreachable);
 }
 
 Result<http::ClientResponse> Session::send_to(const std::string& url, const http::ClientRequest& request) {
@@ -243,31 +275,38 @@ std::string Session::next_idempotency_key() {
 }
 
 Result<http::ClientResponse> Session::send(http::ClientRequest request) {
-  const bool change = changes_something(request.method);
+  const Failover::Kind kind = failover_kind(request);
+  const bool change = kind == Failover::Kind::change;
   // A dry run first checks the content. The check needs no key, so that the dry run has the key of the change.
   if (change && request.target != contract::kCheckConfig.path)
     request.headers.emplace_back("Idempotency-Key", next_idempotency_key());
   if (change && !emergency.empty()) request.headers.emplace_back("X-Config-Emergency", percent_encode(emergency));
-  const auto began = std::chrono::steady_clock::now();
-  for (std::size_t attempt = 0;; ++attempt) {
-    auto answer = send_to_any([&](http::Client& to) { return to.send(request); }, [] { return true; });
-    const bool lost = !answer ? answer.error().code == Code::unavailable || answer.error().code == Code::timeout
-                              : answer->status == 503 || answer->status == 504;
-    const bool late = std::chrono::steady_clock::now() - began >= kRetryWithin;
-    if (!change || !lost || late || attempt == kPauses.size()) return answer;
-    if (answer || answer.error().code == Code::timeout) use_next_server();
-    std::this_thread::sleep_for(kPauses.at(attempt));
+  const Mono began = mono_now();
+  const auto has_failed = [&](const Answer& answer) {
+    return is_server_unavailable(answer) || (has_timed_out(answer) && (!change || mono_now() - began < kRetryWithin));
+  };
+  for (std::size_t pauses = 0;;) {
+    auto answer = send_to_any(kind, [&](http::Client& to) { return to.send(request); }, has_failed);
+    const bool late = mono_now() - began >= (is_refused_by_node_behind(answer) ? kRetryAtNodesBehind : kRetryWithin);
+    milliseconds pause = retry_after();
+    if (pause.count() == 0 && change && has_failed(answer) && pauses < kPauses.size()) pause = kPauses.at(pauses++);
+    if (kind == Failover::Kind::long_poll || late || pause.count() == 0 || pause > kLongestRetryPause) return answer;
+    std::this_thread::sleep_for(pause);
   }
 }
 
 Result<http::ClientResponse> Session::stream(http::ClientRequest request,
                                              const std::function<bool(std::string_view)>& on_bytes) {
+  // Bytes that were passed on cannot be taken back, so a small read chooses the server.
+  TRYV(send(client::request_of(contract::kWhoAmI, {})));
   bool begun = false;
   const auto note = [&](std::string_view bytes) {
     begun = true;
     return on_bytes(bytes);
   };
-  return send_to_any([&](http::Client& to) { return to.stream(request, note); }, [&] { return !begun; });
+  return send_to_any(
+      Failover::Kind::change, [&](http::Client& to) { return to.stream(request, note); },
+      [&](const Answer& answer) { return !begun && is_server_unavailable(answer); });
 }
 
 Error Session::error_of_answer(const http::ClientResponse& answer) {
@@ -405,7 +444,7 @@ void add_shared_options(CLI::App& root, Session& session) {
   const std::string group = "Options of every command";
   root.add_option("--server", session.server_option,
                   "URL of a server: http://127.0.0.1:8848 (or CONFIG_CENTER_SERVER; default: the server of the last "
-                  "login). Several are separated by commas: if one is unavailable, the next one is used")
+                  "login). Several are separated by commas: if one is unavailable or stale, the next one is used")
       ->type_name("URL")
       ->group(group);
   root.add_option_function<std::string>(

@@ -2,6 +2,7 @@
 // not thread-safe.
 #pragma once
 
+#include <chrono>
 #include <functional>
 #include <optional>
 #include <string>
@@ -16,6 +17,7 @@
 #include "cli/administration/credentials.h"
 #include "cli/table_output.h"
 #include "client/call.h"
+#include "client/failover.h"
 #include "client/token_source.h"
 #include "contract/common.h"
 #include "model/page.h"
@@ -70,7 +72,7 @@ class Session {
 
   // --server, CONFIG_CENTER_SERVER, the last server logged in to, or http://127.0.0.1:8848.
   Result<std::vector<std::string>> servers();
-  // The server in use. If it cannot be reached, the next one is used.
+  // The server in use. If it cannot be reached or is stale, the next one is used.
   Result<std::string> server();
   // CONFIG_CENTER_TOKEN, that of the job if its value is "github-actions", the content of
   // CONFIG_CENTER_TOKEN_FILE, or the token that `login` saved for the server or for another one of servers(), which
@@ -83,7 +85,8 @@ class Session {
   Credentials& credentials() { return credentials_; }
 
   // Returns a response with any status. Changes get an Idempotency-Key. Without a response they are repeated with the
-  // same key, a few times within two seconds. Tries all of servers().
+  // same key, a few times within two seconds. Any request but a long poll is repeated after a short Retry-After. Tries
+  // all of servers(), and warns if all are stale.
   Result<http::ClientResponse> send(http::ClientRequest request);
   // Sends the request once, only to this server.
   Result<http::ClientResponse> send_to(const std::string& url, const http::ClientRequest& request);
@@ -99,7 +102,9 @@ class Session {
   Result<> check_change(http::ClientRequest request);
   Result<boost::json::value> json_of(const http::ClientResponse& answer);
   Error error_of_answer(const http::ClientResponse& answer);
-  bool has_asked() const { return client_.has_value(); }
+  bool has_asked() const { return has_asked_; }
+  // How long a server has asked to wait after the last failure.
+  std::chrono::milliseconds retry_after() const { return failover_.retry_after(); }
 
   // Prints `value` as JSON or YAML, or the result of `as_text`.
   Result<> print(const boost::json::value& value, const std::function<std::string()>& as_text);
@@ -178,16 +183,18 @@ class Session {
   // For a server without a login: uses the last login if the server belongs to the same cluster.
   Result<http::ChooseBearer> login_of_cluster(const std::string& url);
   Result<http::Client*> current_client();
-  void use_next_server();
+  static void tell_of_staleness(bool all_stale);
   std::string next_idempotency_key();
-  // Calls `ask` for the server, and for the next ones while it cannot be reached and `may_go_on` is true.
-  Result<http::ClientResponse> send_to_any(const std::function<Result<http::ClientResponse>(http::Client&)>& ask,
-                                           const std::function<bool()>& may_go_on);
+  using Answer = client::Failover::Answer;
+  // Calls `ask` for the server, and for the next ones while `has_failed` is true or the response is stale.
+  Answer send_to_any(client::Failover::Kind kind, const std::function<Answer(http::Client&)>& ask,
+                     const std::function<bool(const Answer&)>& has_failed);
 
   Credentials credentials_ = Credentials::at_home();
   std::optional<http::Client> client_;
-  std::size_t server_in_use_ = 0;  // index in servers()
-  std::size_t changes_ = 0;        // number of changes sent by this command
+  client::Failover failover_{0, tell_of_staleness};
+  bool has_asked_ = false;
+  std::size_t changes_ = 0;  // number of changes sent by this command
 };
 
 // Adds a command to `parent`. A function, so that this part of CLI11 is compiled only once.

@@ -9,6 +9,7 @@ import shlex
 import signal
 import subprocess
 import threading
+import time
 
 import pytest
 
@@ -96,7 +97,7 @@ def start(reader):
 
 @pytest.fixture
 def away(reader):
-    """The same command line while no server answers. Each server has its own copies, so the address stays the same."""
+    """The same command line while no server answers."""
 
     def call(*arguments, **more):
         node = reader.node
@@ -203,6 +204,38 @@ def test_run_uses_the_last_copy_while_no_server_answers(reader, away, admin, key
     assert "saving a copy is disabled" in away("run", "--no-copy", *arguments[1:], expect=1).stderr
     copies[0].write_text("{")
     assert "damaged" in away(*arguments, expect=1).stderr
+
+
+def test_run_finds_its_copy_with_another_list_of_servers(reader, admin, key):
+    admin.publish(key, b"port: 80\n")
+    reader("run", "--from", key, "--", "true")
+    elsewhere = f"http://127.0.0.1:{free_port()}"
+    done = reader("run", "--server", elsewhere, "--start-timeout", "1ms", "--from", key, "--", "env")
+    assert variables_in(done.stdout)["PORT"] == "80"
+
+
+@pytest.mark.parametrize("arguments", [("get", "KEY"), ("run", "--from", "KEY", "--", "true"), ("watch", "KEY")])
+def test_clients_wait_for_retry_after(command, key, arguments):
+    asked = []
+
+    class Busy(http.server.BaseHTTPRequestHandler):
+        def answer(self):
+            asked.append(time.monotonic())
+            self.rfile.read(int(self.headers.get("Content-Length", 0)))
+            self.send_response(503 if len(asked) == 1 else 403)
+            self.send_header("Content-Length", "0")
+            if len(asked) == 1:
+                self.send_header("Retry-After", "1")
+            self.end_headers()
+
+        do_GET = do_HEAD = do_POST = answer
+
+    with http.server.ThreadingHTTPServer(("127.0.0.1", 0), Busy) as server:
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+        words = [key if word == "KEY" else word for word in arguments]
+        command("--server", f"http://127.0.0.1:{server.server_port}", *words, expect=1)
+        server.shutdown()
+    assert asked[1] - asked[0] >= 1
 
 
 def test_instances_with_other_labels_or_names_do_not_share_a_copy(reader, admin, key):

@@ -159,6 +159,9 @@ def test_older_configs_do_not_replace_newer_ones(api, once, admin, key):
     api.change("configmaps/a", {"metadata": newer, "data": {"A": "2"}})
     assert "only knows revision" in once({"config_map": "a", "variables": key}, expect=1)
     assert api.data("configmaps/a") == {"A": "2"}
+    api.change("configmaps/a", {"metadata": {"annotations": {"config-center/timeline": "before a restore"}}})
+    once({"config_map": "a", "variables": key})
+    assert api.data("configmaps/a") == {"A": "1"}
 
 
 def test_api_server_must_be_known_and_trusted(api, command, once, admin, key, tmp_path):

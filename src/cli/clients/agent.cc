@@ -97,7 +97,7 @@ Result<PreparedAgent> prepare_agent(Session& session, const FileAgentOptions& op
   use(session.tls_option.certificate, "CONFIG_CENTER_CERT_FILE", settings.cert_file);
   use(session.tls_option.key, "CONFIG_CENTER_CERT_KEY_FILE", settings.key_file);
   TRY(agent::ServerOptions servers, server_options(session, shared, settings.start_timeout));
-  agent::LastCopy copy = last_copy(shared, servers.urls, settings.all_configs());
+  agent::LastCopy copy = last_copy(shared, servers, settings.all_configs());
   return PreparedAgent{.settings = std::move(settings), .servers = std::move(servers), .copy = std::move(copy)};
 }
 

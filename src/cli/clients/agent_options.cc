@@ -67,10 +67,11 @@ Result<agent::ServerOptions> server_options(Session& session, const AgentOptions
                               .timeout = std::clamp(timeout, kShortestTimeout, kUsualTimeout)};
 }
 
-agent::LastCopy last_copy(const AgentOptions& options, const std::vector<std::string>& servers,
+agent::LastCopy last_copy(const AgentOptions& options, const agent::ServerOptions& servers,
                           const std::vector<std::string>& names) {
   if (options.no_copy) return {};
-  return {options.copies.empty() ? usual_copies() : Path(options.copies), servers, names};
+  return {options.copies.empty() ? usual_copies() : Path(options.copies), servers.urls, servers.token().value_or(""),
+          names};
 }
 
 Result<> use_agent_options(const AgentOptions& options, std::chrono::milliseconds& timeout) {

@@ -5,7 +5,7 @@
 #include <string>
 
 #include "cli/session.h"
-#include "client/agent/configs.h"
+#include "client/agent/last_copy.h"
 #include "client/agent/server_pool.h"
 
 namespace cc::cli {
@@ -22,7 +22,7 @@ void add_agent_options(CLI::App& command, AgentOptions& options);
 // of single requests is derived from `timeout`, the maximum waiting time of the caller.
 Result<agent::ServerOptions> server_options(Session& session, const AgentOptions& options,
                                             std::chrono::milliseconds timeout);
-agent::LastCopy last_copy(const AgentOptions& options, const std::vector<std::string>& servers,
+agent::LastCopy last_copy(const AgentOptions& options, const agent::ServerOptions& servers,
                           const std::vector<std::string>& names);
 // Applies --log-format, and writes `start_timeout` to `timeout` if it is given.
 Result<> use_agent_options(const AgentOptions& options, std::chrono::milliseconds& timeout);

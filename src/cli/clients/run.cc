@@ -45,8 +45,9 @@ Result<int> run_with_configs(Session& session, RunOptions& options) {
   TRYV(read_duration(options.splay, program.splay));
   TRYV(use_agent_options(options.agent, program.start_timeout));
   TRY(agent::ServerOptions asked, server_options(session, options.agent, program.start_timeout));
+  const agent::LastCopy copy = last_copy(options.agent, asked, program.configs);
   agent::ServerPool servers(std::move(asked));
-  return agent::run_program(program, servers, last_copy(options.agent, servers.urls(), program.configs));
+  return agent::run_program(program, servers, copy);
 }
 
 }  // namespace

@@ -1,6 +1,7 @@
 #include "contract/configs/watch.h"
 
 #include <chrono>
+#include <map>
 #include <optional>
 #include <set>
 #include <thread>
@@ -24,8 +25,8 @@
 #include "cli/translated.h"
 #include "cli/typed_names.h"
 #include "cli/yaml.h"
+#include "client/changes.h"
 #include "client/difference.h"
-#include "contract/cluster/health.h"
 #include "contract/places/environments.h"
 
 namespace cc::cli {
@@ -87,25 +88,21 @@ class Watch {
       if (!timeout) return wrong_usage(std::move(timeout).error());
       until_ = clock_.now() + *timeout;
     }
-    TRYV(start());
-    for (bool begins_with_all = options_.initial;;) {
-      auto answer = persistently([&] { return wait_once(); });
-      if (!answer) return fail(std::move(answer).error());
-      bool seen = false;
-      for (std::size_t i = 0; i < answer->changes.size(); ++i) {
-        const contract::Change& change = answer->changes[i];
-        if (begins_with_all && change.deleted) continue;  // currently not published
-        seen = true;
-        TRYV(print(change, answer->json.at("changes").at(i)));
-        if (!options_.command.empty()) TRYV(run_command(change));
-      }
-      begins_with_all = false;
-      revision_ = answer->revision;
-      if (options_.once && seen) return {};
+    TRYV(find_environments());
+    TRY(client::ChangeBatch batch, persistently([&] { return client::read_everything(sender(), items_, {}); }));
+    for (const contract::Change& change : batch.changes) {
+      const bool is_wanted = options_.after ? change.revision > *options_.after : options_.initial && !change.deleted;
+      if (!is_wanted) known_[change.key] = Known::of(change);
+    }
+    skip_until_ = options_.after.value_or(0);
+    for (;;) {
+      TRY(const bool is_complete, take(std::move(batch)));
+      if (options_.once && has_printed_ && is_complete) return {};
       if (until_ && clock_.now() >= *until_) {
         if (!options_.once) return {};
         return fail(Code::timeout, translated("no changes within {}", options_.timeout));
       }
+      TRY(batch, persistently([&] { return wait_once(); }));
     }
   }
 
@@ -114,15 +111,67 @@ class Watch {
     Version version = 0;
     std::string content;
   };
+  // What was printed of a config, or was there at the start.
+  struct Known {
+    Revision revision = 0;
+    std::string sha256;  // after a restore, the same revision can have another content
+    bool deleted = false;
+    static Known of(const contract::Change& change) {
+      return {.revision = change.revision, .sha256 = change.sha256, .deleted = change.deleted};
+    }
+    bool operator==(const Known&) const = default;
+  };
 
-  // Starts at a given revision, at the beginning, or now.
-  Result<> start() {
-    TRYV(find_environments());
-    if (options_.after) revision_ = *options_.after;
-    if (options_.after || options_.initial) return {};
-    TRY(const auto health, persistently([&] { return session_.call(contract::kReadHealth); }));
-    revision_ = health.revision;
-    return {};
+  client::Send sender() {
+    return [this](http::ClientRequest request) { return session_.call(std::move(request)); };
+  }
+
+  // Prints the changes that are new, and runs the command. Returns false if a content could not be read: then the next
+  // wait returns them again.
+  Result<bool> take(client::ChangeBatch batch) {
+    if (client::is_other_timeline(position_, batch.position)) {
+      fmt::print(stderr, "{}", translated("the cluster was restored or replaced; reading all configs again\n"));
+      skip_until_ = 0;
+    }
+    if (batch.is_everything) {
+      newest_read_ = 0;
+      add_deletions(batch);
+    }
+    for (const auto& change : batch.changes) {
+      const auto known = known_.find(change.key);
+      if (known != known_.end() && (known->second == Known::of(change) || (known->second.deleted && change.deleted)))
+        continue;
+      if (change.revision > skip_until_) {
+        std::optional<Result<http::ClientResponse>> content;
+        if (!options_.command.empty() && !change.deleted) content = read_config(change);
+        if (content && !*content && is_passing(content->error())) {
+          TRYV(pause_after(content->error()));
+          return false;
+        }
+        TRYV(print(change, change.json));
+        has_printed_ = true;
+        if (!options_.command.empty()) TRYV(run_command(change, std::move(content)));
+      }
+      known_[change.key] = Known::of(change);
+    }
+    position_ = std::move(batch.position);
+    pause_ = kFirstPause;
+    return true;
+  }
+
+  // For the known configs that the cluster does not have.
+  void add_deletions(client::ChangeBatch& everything) const {
+    std::set<std::string> there;
+    for (const contract::Change& change : everything.changes)
+      there.insert(change.key);
+    for (const auto& [key, known] : known_) {
+      if (there.contains(key)) continue;
+      contract::Change deletion;
+      deletion.key = key;
+      deletion.revision = everything.position.revision;
+      deletion.deleted = true;
+      everything.changes.push_back({deletion, contract::to_json(deletion)});
+    }
   }
 
   // Returns an error for an unknown environment. Environments are created explicitly, so the name is probably mistyped.
@@ -155,39 +204,41 @@ class Watch {
     return {};
   }
 
-  Result<client::Received<contract::Changes>> wait_once() {
+  Result<client::ChangeBatch> wait_once() {
     milliseconds wait = kLongPoll;
     if (until_) {
       wait = std::clamp(std::chrono::duration_cast<milliseconds>(*until_ - clock_.now()), milliseconds(0), kLongPoll);
     }
-    for (contract::WatchItem& item : items_)
-      item.revision = revision_;
-    http::ClientRequest request = client::request_of(contract::kWatch, {format_duration(wait), items_});
-    request.wait = wait;
-    TRY(const http::ClientResponse response, session_.call(std::move(request)));
-    return client::response_of(contract::kWatch, response);
+    // A content can be newer than its change. A node that lacks it would report an older one.
+    const Revision at_least = newest_read_ > position_.revision ? newest_read_ : 0;
+    return client::await_changes(sender(), items_, position_, wait, at_least);
   }
 
-  // Retries temporary failures with growing pauses. No change is missed: the next request waits for changes after the
-  // last received revision.
+  // Retries temporary failures. No change is missed: the next request waits for changes after the same position.
   template <class Call>
   std::invoke_result_t<Call&> persistently(Call call) {
-    milliseconds pause = kFirstPause;
     for (bool complained = false;; complained = true) {
       auto answer = call();
-      if (answer && complained) fmt::print(stderr, "{}", translated("watching again, after revision {}\n", revision_));
+      if (answer && complained)
+        fmt::print(stderr, "{}", translated("watching again, after revision {}\n", position_.revision));
       if (answer || !is_passing(answer.error())) return answer;
-      if (until_ && clock_.now() >= *until_) return answer;
-      // A random time between half and all of the pause, so that many watchers do not reconnect at the same time.
-      const auto share = static_cast<unsigned char>(random_bytes(1).front());
-      const milliseconds jittered = pause / 2 + pause / 2 * share / 255;
-      const std::string message = translated_error(answer.error());
-      fmt::print(stderr, "{}",
-                 translated("{}; retrying in {:.1f}s\n", message.substr(0, message.find('\n')),
-                            static_cast<double>(jittered.count()) / 1000));
-      std::this_thread::sleep_for(jittered);
-      pause = std::min(pause * 2, kLongestPause);
+      TRYV(pause_after(answer.error()));
     }
+  }
+
+  // Each pause is longer than the last. Returns the error if the time is over.
+  Result<> pause_after(const Error& error) {
+    if (until_ && clock_.now() + session_.retry_after() >= *until_) return fail(error);
+    // A random time between half and all of the pause, so that many watchers do not reconnect at the same time.
+    const auto share = static_cast<unsigned char>(random_bytes(1).front());
+    const milliseconds jittered = session_.retry_after() + pause_ / 2 + pause_ / 2 * share / 255;
+    const std::string message = translated_error(error);
+    fmt::print(stderr, "{}",
+               translated("{}; retrying in {:.1f}s\n", message.substr(0, message.find('\n')),
+                          static_cast<double>(jittered.count()) / 1000));
+    std::this_thread::sleep_for(jittered);
+    pause_ = std::min(pause_ * 2, kLongestPause);
+    return {};
   }
 
   Result<> print(const contract::Change& change, const json::value& as_sent) {
@@ -204,15 +255,13 @@ class Watch {
     TRY(const ConfigKey key, parse_key(change.key));
     // The request may go to a node that does not have this revision yet.
     const ReadConsistency fresh{.consistency = "", .min_revision = std::to_string(change.revision)};
-    const auto send = [&](const http::ClientRequest& request) {
-      return persistently([&] { return session_.call(request); });
-    };
     const LastRead* const last = last_reads_.find(change.key);
     TRY(http::ClientResponse answer,
-        client::read_with_difference(send, client::consistent(client::request_of(contract::kReadConfig, {key}), fresh),
-                                     last != nullptr
-                                         ? client::KnownContent{.version = last->version, .content = last->content}
-                                         : client::KnownContent{}));
+        client::read_with_difference(
+            sender(), client::consistent(client::request_of(contract::kReadConfig, {key}), fresh),
+            last != nullptr ? client::KnownContent{.version = last->version, .content = last->content}
+                            : client::KnownContent{}));
+    newest_read_ = std::max(newest_read_, client::revision_of(answer).value_or(0));
     if (answer.header("X-Config-Secret") == "true") return answer;
     const Version version = parse_uint(answer.header("X-Config-Version"), "version").value_or(0);
     last_reads_.put(change.key, {.version = version, .content = answer.body}, change.key.size() + answer.body.size());
@@ -220,9 +269,8 @@ class Watch {
   }
 
   // What the command gets. Nothing if there is nothing to run it with; then the reason was printed.
-  Result<std::optional<http::ClientResponse>> content_for_command(const contract::Change& change) {
-    const std::string& key = change.key;
-    auto answer = read_config(change);
+  Result<std::optional<http::ClientResponse>> content_for_command(const std::string& key,
+                                                                  Result<http::ClientResponse> answer) {
     if (!answer && answer.error().code == Code::not_found) {
       fmt::print(stderr, "{}", translated("{} was deleted meanwhile; the deletion follows\n", key));
       return std::nullopt;
@@ -235,8 +283,9 @@ class Watch {
     return std::nullopt;
   }
 
-  Result<> run_command(const contract::Change& change) {
-    const bool deleted = change.deleted;
+  // `read`: the result of read_config(); nothing for a deletion.
+  Result<> run_command(const contract::Change& change, std::optional<Result<http::ClientResponse>> read) {
+    const bool deleted = !read.has_value();
     std::map<std::string, std::string> variables = {
         {"CONFIG_CENTER_CONFIG", change.key},
         {"CONFIG_CENTER_REVISION", std::to_string(change.revision)},
@@ -246,7 +295,7 @@ class Watch {
     };
     std::string content;
     if (!deleted) {
-      TRY(auto answer, content_for_command(change));
+      TRY(auto answer, content_for_command(change.key, *std::move(read)));
       if (!answer) return {};
       variables["CONFIG_CENTER_REVISION"] = answer->header("X-Config-Revision");
       variables["CONFIG_CENTER_RELEASE"] = answer->header("X-Config-Version");
@@ -275,7 +324,12 @@ class Watch {
   std::vector<contract::WatchItem> items_;
   const SystemClock clock_;
   std::optional<Mono> until_;
-  std::uint64_t revision_ = 0;
+  milliseconds pause_ = kFirstPause;
+  client::WatchPosition position_;
+  std::map<std::string, Known> known_;  // by key
+  Revision skip_until_ = 0;             // --after, which may be ahead of the cluster
+  Revision newest_read_ = 0;            // of the contents that the command got
+  bool has_printed_ = false;
   LruCache<LastRead> last_reads_{kMaxKnownContents};  // by key: the server sends differences from them
 };
 

@@ -42,7 +42,7 @@ class Outputs {
     if (good && !ready_) {
       TRYV(write_file(settings_.ready_file, ""));
       ready_ = true;
-      log.info("ready", {{"revision", configs.revision}});
+      log.info("ready", {{"revision", configs.position.revision}});
     }
     return good;
   }
@@ -68,13 +68,14 @@ Result<bool> run_agent(const AgentSettings& settings, ServerPool& servers, const
   auto first = first_configs(servers, names, copy, settings.start_timeout, stop);
   while (!first && !once && is_temporary(first.error()) && !is_readable(stop)) {
     log.error("no server responds; files are not updated", {{"reason", first.error()}});
+    wait_readable({stop}, servers.retry_after());
     first = first_configs(servers, names, copy, kLastRetry, stop);
   }
   if (!first) {
     if (is_readable(stop)) return true;
     return fail(std::move(first).error());
   }
-  Outputs outputs(settings, copy.file().parent_path());
+  Outputs outputs(settings, copy.folder());
   Configs configs = first->configs;
   TRY(bool good, outputs.update(configs, true));
   if (once) return good;

@@ -3,6 +3,7 @@
 
 #include "base/result.h"
 #include "client/agent/configs.h"
+#include "client/agent/last_copy.h"
 #include "client/agent/settings.h"
 
 namespace cc::agent {

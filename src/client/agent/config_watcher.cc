@@ -10,9 +10,11 @@
 #include <utility>
 
 #include "base/async/backoff.h"
+#include "base/async/interruptible_sleep.h"
 #include "base/clock.h"
 #include "client/agent/errors.h"
 #include "client/agent/logger.h"
+#include "client/errors.h"
 
 namespace cc::agent {
 namespace {
@@ -59,9 +61,9 @@ Result<FirstConfigs> first_configs(ServerPool& servers, const std::vector<std::s
       return FirstConfigs{.configs = *std::move(configs)};
     }
     if (!is_temporary(configs.error())) return fail(std::move(configs).error());
-    if (mono_now() < until) {
+    if (mono_now() + servers.retry_after() < until) {
       // A random time between half and all of `pause`, so that many instances do not reconnect at the same time.
-      wait_readable({stop}, pause / 2 + pause / 2 * random() / decltype(random)::max());
+      wait_readable({stop}, servers.retry_after() + pause / 2 + pause / 2 * random() / decltype(random)::max());
       if (stop < 0 || !is_readable(stop)) continue;
       return fail(errors::AgentStoppedEarly{});
     }
@@ -72,8 +74,12 @@ Result<FirstConfigs> first_configs(ServerPool& servers, const std::vector<std::s
       const ErrorValue cause = error.message.contains('\n') ? ErrorValue(first_line(error)) : ErrorValue(error);
       return fail(error.code, errors::AgentWithoutConfigs{.cause = cause, .copy = kept.error()});
     }
-    log.warn("no server responds; using the last copy of the configs",
-             {{"revision", kept->revision}, {"copy", copy.file().string()}, {"reason", first_line(configs.error())}});
+    log.warn(configs.error().is<errors::ServerOlderThanClient>()
+                 ? "no server is current; using the last copy of the configs"
+                 : "no server responds; using the last copy of the configs",
+             {{"revision", kept->position.revision},
+              {"copies", copy.folder().string()},
+              {"reason", first_line(configs.error())}});
     return FirstConfigs{.configs = *std::move(kept), .from_disk = true};
   }
 }
@@ -112,30 +118,31 @@ void ConfigWatcher::tell(const Configs& configs) {
 void ConfigWatcher::run(const std::stop_token& stop, Configs configs, bool from_disk) {
   Backoff backoff;
   Mono read = mono_now();
+  std::string refusal;  // the last permanent error that was logged
   for (bool failing = from_disk; !stop.stop_requested();) {
-    Result<bool> changed = false;
-    if (mono_now() >= read + kReadAgain || from_disk) {
-      auto now = read_configs(servers_, names_, configs, configs.revision);
-      changed = now ? Result<bool>(now->by_key != configs.by_key) : fail(now.error());
-      if (now) {
-        configs = *std::move(now);
-        read = mono_now();
-      }
-    } else {
-      changed = await_change(servers_, names_, configs);
-    }
-    if (stop.stop_requested()) return;
-    if (!changed) {
-      if (!std::exchange(failing, true) || !is_temporary(changed.error()))
-        log.warn("cannot check for changes of the configs; keeping the current ones",
-                 {{"reason", first_line(changed.error())}});
+    if (failing) {
+      interruptible_sleep(servers_.retry_after(), stop);
       backoff.wait(stop);
+    }
+    const bool reads_all = from_disk || mono_now() >= read + kReadAgain;
+    auto next = reads_all ? read_configs(servers_, names_, configs) : await_change(servers_, names_, configs);
+    if (stop.stop_requested()) return;
+    if (!next) {
+      const std::string reason = first_line(next.error());
+      const bool is_new_refusal = !is_temporary(next.error()) && std::exchange(refusal, reason) != reason;
+      if (!std::exchange(failing, true) || is_new_refusal)
+        log.warn("cannot check for changes of the configs; keeping the current ones", {{"reason", reason}});
       continue;
     }
-    if (std::exchange(failing, false)) log.info("connected to a server again", {{"revision", configs.revision}});
+    if (std::exchange(failing, false)) log.info("connected to a server again", {{"revision", next->position.revision}});
+    if (reads_all) read = mono_now();
     from_disk = false;
+    refusal.clear();
     backoff.reset();
-    if (*changed) tell(configs);
+    const bool changed = next->by_key != configs.by_key || next->position.timeline != configs.position.timeline ||
+                         next->is_timeline_confirmed != configs.is_timeline_confirmed;
+    configs = *std::move(next);
+    if (changed) tell(configs);
   }
 }
 

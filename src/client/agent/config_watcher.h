@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "client/agent/configs.h"
+#include "client/agent/last_copy.h"
 
 namespace cc::agent {
 
@@ -17,9 +18,10 @@ struct FirstConfigs {
   bool from_disk = false;  // no server was reached
 };
 
-// Reads all of `names`. If no server answers, it retries for `start_timeout` and then uses the last copy. Returns
-// unavailable if there is no copy, and permanent errors, such as a wrong access key, immediately. `stop`: a file
-// descriptor that becomes readable when the program must exit (-1: none). This also returns unavailable.
+// Reads all of `names`. If no server answers, or only with older configs than those of the last copy, it retries for
+// `start_timeout` and then uses the last copy. Returns unavailable if there is no copy, and permanent errors, such as a
+// wrong access key, immediately. `stop`: a file descriptor that becomes readable when the program must exit (-1: none).
+// This also returns unavailable.
 Result<FirstConfigs> first_configs(ServerPool& servers, const std::vector<std::string>& names, const LastCopy& copy,
                                    std::chrono::milliseconds start_timeout, int stop);
 

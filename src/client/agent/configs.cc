@@ -1,34 +1,29 @@
 #include "client/agent/configs.h"
 
 #include <algorithm>
-#include <set>
 #include <utility>
 
-#include <boost/json.hpp>
-#include <fmt/format.h>
-
-#include "base/crypto/crypto.h"
 #include "base/text/text.h"
 #include "client/agent/errors.h"
-#include "client/call.h"
-#include "client/difference.h"
-#include "contract/configs/watch.h"
+#include "client/agent/logger.h"
 
 namespace cc::agent {
 namespace {
 
-namespace json = boost::json;
-using std::chrono::milliseconds;
-
-constexpr milliseconds kLongPoll{60'000};
-constexpr milliseconds kCatchUp{10'000};  // how long a server waits for min_revision
-constexpr std::size_t kShownOfResponse = 80;
+constexpr std::chrono::milliseconds kLongPoll{60'000};
 constexpr int kMaxRounds = 100;  // maximum rounds if configs change while they are read
 
-// Of a node that has this revision; 0: any node.
-http::ClientRequest from_revision(http::ClientRequest request, Revision revision) {
-  if (revision == 0) return request;
-  return client::consistent(std::move(request), {.consistency = {}, .min_revision = std::to_string(revision)});
+client::Send sender_to(ServerPool& servers) {
+  return [&servers](http::ClientRequest request) { return servers.ask(std::move(request)); };
+}
+
+std::vector<contract::WatchItem> watch_items(std::span<const std::string> names) {
+  std::vector<contract::WatchItem> items;
+  for (const std::string& name : names) {
+    contract::WatchItem& item = items.emplace_back();
+    (is_prefix(name) ? item.prefix : item.key) = name;
+  }
+  return items;
 }
 
 std::uint64_t number_in(const http::ClientResponse& answer, std::string_view header) {
@@ -43,9 +38,9 @@ client::KnownContent known_content(const Configs& known, const std::string& key)
 
 // Reads a config at `revision` or later.
 Result<Config> read_config(ServerPool& servers, const std::string& key, Revision revision, const Configs& known) {
-  const auto send = [&](http::ClientRequest request) { return servers.ask(std::move(request)); };
-  const auto read = from_revision(client::request_of(contract::kReadConfig, {ConfigKey::of(parts_of(key))}), revision);
-  TRY(http::ClientResponse answer, client::read_with_difference(send, read, known_content(known, key)));
+  const auto read = client::consistent(client::request_of(contract::kReadConfig, {ConfigKey::of(parts_of(key))}),
+                                       {.consistency = {}, .min_revision = std::to_string(revision)});
+  TRY(http::ClientResponse answer, client::read_with_difference(sender_to(servers), read, known_content(known, key)));
   if (!answer.header("X-Config-Masked").empty()) {
     return fail(errors::AgentSecretDenied{.key = key});
   }
@@ -57,33 +52,23 @@ Result<Config> read_config(ServerPool& servers, const std::string& key, Revision
                 .content = std::move(answer.body)};
 }
 
-Result<contract::Changes> watch_configs(ServerPool& servers, std::span<const std::string> names, Revision after,
-                                        milliseconds wait, Revision at_least = 0) {
-  contract::WatchRequest wanted{.wait = format_duration(wait)};
-  for (const std::string& name : names) {
-    contract::WatchItem& item = wanted.items.emplace_back(contract::WatchItem{.revision = after});
-    (is_prefix(name) ? item.prefix : item.key) = name;
-  }
-  http::ClientRequest request = from_revision(client::request_of(contract::kWatch, wanted), at_least);
-  request.wait = wait + (at_least == 0 ? milliseconds(0) : kCatchUp);
-  TRY(const http::ClientResponse answer, servers.ask(std::move(request)));
-  const auto changes = client::response_of(contract::kWatch, answer);
-  // Any other JSON object would be read as "there are no configs".
-  if (!changes || !changes->json.is_object() || !changes->json.get_object().contains("changes"))
-    return fail(errors::AgentUnexpectedResponse{.cause = printable(answer.body, kShownOfResponse)});
-  return contract::Changes(*changes);
-}
-
 // Reads the changed configs, and those that are published meanwhile. So configs that were published together are
 // updated together. The server sends differences from `known`, where it can.
-Result<bool> take_changes(ServerPool& servers, std::span<const std::string> names, contract::Changes changes,
-                          const Configs& known, Configs& configs) {
-  const bool any = !changes.changes.empty();
+Result<Configs> with_changes(ServerPool& servers, std::span<const std::string> names, client::ChangeBatch batch,
+                             const Configs& known) {
+  Configs configs = known;
   for (int round = 0;; ++round) {
-    for (const contract::Change& change : changes.changes) {
+    if (batch.is_everything) configs.by_key.clear();
+    if (batch.position.timeline != configs.position.timeline) configs.is_timeline_confirmed = false;
+    configs.is_timeline_confirmed |= !batch.is_stale;
+    configs.position = batch.position;
+    // A content can be newer than its change. A node that lacks it would report an older one in the next round.
+    Revision newest = batch.position.revision;
+    for (const contract::Change& change : batch.changes) {
       auto config = change.deleted ? Result<Config>(fail(Code::not_found, ""))
                                    : read_config(servers, change.key, change.revision, known);
       if (config) {
+        newest = std::max(newest, config->revision);
         configs.by_key.insert_or_assign(change.key, *std::move(config));
       } else if (config.error().code == Code::not_found) {
         configs.by_key.erase(change.key);
@@ -91,10 +76,14 @@ Result<bool> take_changes(ServerPool& servers, std::span<const std::string> name
         return fail(std::move(config).error());
       }
     }
-    configs.revision = std::max(configs.revision, changes.revision);
-    if (changes.changes.empty() || round == kMaxRounds) return any;
-    TRY(changes, watch_configs(servers, names, configs.revision, milliseconds(0)));
+    if (batch.changes.empty() || round == kMaxRounds) break;
+    TRY(batch, client::await_changes(sender_to(servers), watch_items(names), configs.position, {}, newest));
   }
+  if (client::is_other_timeline(known.position, configs.position)) {
+    log.warn("the cluster was restored or replaced; all configs were read again",
+             {{"revision", configs.position.revision}, {"before", known.position.revision}});
+  }
+  return configs;
 }
 
 }  // namespace
@@ -125,68 +114,15 @@ std::vector<const Config*> select(const Configs& configs, std::span<const std::s
   return found;
 }
 
-Result<Configs> read_configs(ServerPool& servers, std::span<const std::string> names, const Configs& known,
-                             Revision at_least) {
-  Configs configs;
-  TRY(contract::Changes all, watch_configs(servers, names, 0, milliseconds(0), at_least));
-  TRYV(take_changes(servers, names, std::move(all), known, configs));
-  return configs;
+Result<Configs> read_configs(ServerPool& servers, std::span<const std::string> names, const Configs& known) {
+  TRY(client::ChangeBatch all, client::read_everything(sender_to(servers), watch_items(names), known.position));
+  return with_changes(servers, names, std::move(all), known);
 }
 
-Result<bool> await_change(ServerPool& servers, std::span<const std::string> names, Configs& configs) {
-  TRY(contract::Changes changes, watch_configs(servers, names, configs.revision, kLongPoll));
-  // A copy, so that a lost connection does not leave a partial update.
-  Configs next = configs;
-  TRY(const bool any, take_changes(servers, names, std::move(changes), configs, next));
-  configs = std::move(next);
-  return any;
-}
-
-LastCopy::LastCopy(const Path& folder, std::span<const std::string> servers, std::span<const std::string> names) {
-  const std::set<std::string> sorted(servers.begin(), servers.end());
-  const std::set<std::string> wanted(names.begin(), names.end());
-  std::string identity = fmt::format("{}\n\n{}", fmt::join(sorted, "\n"), fmt::join(wanted, "\n"));
-  for (const auto& [header, value] : http::instance_headers())
-    identity += fmt::format("\n\n{}: {}", header, value);
-  file_ = folder / fmt::format("{}.json", sha256_hex(identity).substr(0, 32));
-}
-
-Result<> LastCopy::save(const Configs& configs) const {
-  if (file_.empty()) return {};
-  json::array items;
-  for (const auto& [key, config] : configs.by_key) {
-    items.push_back({{"key", key},
-                     {"format", to_string(config.format)},
-                     {"revision", config.revision},
-                     {"version", config.version},
-                     {"secret", config.secret},
-                     {"content", config.content}});
-  }
-  TRYV(make_directories(file_.parent_path(), 0700));
-  return write_file(file_, json::serialize(json::value{{"revision", configs.revision}, {"configs", std::move(items)}}),
-                    0600);
-}
-
-Result<Configs> LastCopy::load() const {
-  if (file_.empty()) return fail(errors::AgentCopyDisabled{});
-  if (!std::filesystem::exists(file_)) return fail(errors::AgentCopyNotFound{.file = file_.string()});
-  TRY(const std::string text, read_file(file_));
-  try {
-    const json::value root = json::parse(text);
-    Configs configs{.revision = root.at("revision").to_number<Revision>()};
-    for (const json::value& each : root.at("configs").as_array()) {
-      Config config{.key = std::string(each.at("key").as_string()),
-                    .format = parse_format(std::string_view(each.at("format").as_string())).value_or(Format::text),
-                    .revision = each.at("revision").to_number<Revision>(),
-                    .version = each.at("version").to_number<Version>(),
-                    .secret = each.at("secret").as_bool(),
-                    .content = std::string(each.at("content").as_string())};
-      configs.by_key.emplace(config.key, std::move(config));
-    }
-    return configs;
-  } catch (const std::exception& e) {
-    return fail(errors::AgentCopyDamaged{.file = file_.string(), .cause = e.what()});
-  }
+Result<Configs> await_change(ServerPool& servers, std::span<const std::string> names, const Configs& known) {
+  TRY(client::ChangeBatch batch,
+      client::await_changes(sender_to(servers), watch_items(names), known.position, kLongPoll));
+  return with_changes(servers, names, std::move(batch), known);
 }
 
 }  // namespace cc::agent

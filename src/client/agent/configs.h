@@ -1,7 +1,6 @@
-// The configs that a program reads: their names, their content, and a copy on disk for a start without a server.
+// The configs that a program reads: their names and their content.
 #pragma once
 
-#include <chrono>
 #include <map>
 #include <span>
 #include <string>
@@ -9,8 +8,8 @@
 #include <vector>
 
 #include "base/result.h"
-#include "base/system/file.h"
 #include "client/agent/server_pool.h"
+#include "client/changes.h"
 #include "model/types.h"
 
 namespace cc::agent {
@@ -26,7 +25,8 @@ struct Config {
 };
 
 struct Configs {
-  Revision revision = 0;  // contains all changes up to this revision
+  client::WatchPosition position{};
+  bool is_timeline_confirmed = false;  // by a server that was not stale; false for the last copy
   std::map<std::string, Config, std::less<>> by_key;
 };
 
@@ -38,26 +38,10 @@ Result<> check_name_of_configs(std::string_view name);
 // the position of the last one.
 std::vector<const Config*> select(const Configs& configs, std::span<const std::string> names);
 
-// Reads all of `names` at revision `at_least` or later, because other servers may be behind. Missing configs are not in
-// the result. `known`: the result of an earlier read, or nothing; only differences from it need to be sent.
-Result<Configs> read_configs(ServerPool& servers, std::span<const std::string> names, const Configs& known,
-                             Revision at_least = 0);
-// Waits for a change, for at most a minute. Returns true if `configs` has changed.
-Result<bool> await_change(ServerPool& servers, std::span<const std::string> names, Configs& configs);
-
-// The configs of the last successful read, in a file that only its owner can read. There is one file for each
-// combination of servers, names, and the name and labels of the instance, which select gray releases.
-class LastCopy {
- public:
-  LastCopy() = default;  // stores nothing
-  LastCopy(const Path& folder, std::span<const std::string> servers, std::span<const std::string> names);
-
-  Result<> save(const Configs& configs) const;
-  Result<Configs> load() const;  // not_found if there is no copy
-  const Path& file() const { return file_; }
-
- private:
-  Path file_;
-};
+// Reads all of `names`. Missing configs are not in the result. `known`: the result of an earlier read, or nothing. The
+// result is not older than that (client/changes.h), and only differences from it need to be sent.
+Result<Configs> read_configs(ServerPool& servers, std::span<const std::string> names, const Configs& known);
+// Waits for a change of `known`, for at most a minute, and returns the configs after it.
+Result<Configs> await_change(ServerPool& servers, std::span<const std::string> names, const Configs& known);
 
 }  // namespace cc::agent

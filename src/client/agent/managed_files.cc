@@ -203,7 +203,7 @@ bool ManagedFiles::update(const Configs& configs) {
       for (auto other = left.begin(); other != left.end();)
         other = belong_together(*together[i].file, *other->file, configs) ? take(other) : std::next(other);
     }
-    good &= replace_together(std::move(together), configs.revision);
+    good &= replace_together(std::move(together), configs.position.revision);
   }
   return good;
 }

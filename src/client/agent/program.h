@@ -9,6 +9,7 @@
 
 #include "base/result.h"
 #include "client/agent/configs.h"
+#include "client/agent/last_copy.h"
 
 namespace cc::agent {
 

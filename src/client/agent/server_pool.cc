@@ -4,20 +4,34 @@
 #include <utility>
 
 #include "client/agent/errors.h"
+#include "client/agent/logger.h"
 
 namespace cc::agent {
+namespace {
+
+void log_staleness(bool all_stale) {
+  if (!all_stale) return log.info("a server is current again");
+  log.warn("all servers that respond are stale; the configs may be out of date");
+}
+
+// Without a response, the certificate of this server can be invalid, and that of the next one valid.
+bool is_failure_of_server(const client::Failover::Answer& answer) {
+  return !answer || (answer->status >= 400 && is_temporary(http::error_of(*answer)));
+}
+
+}  // namespace
 
 bool is_temporary(const Error& error) {
   return error.code == Code::unavailable || error.code == Code::timeout || error.code == Code::exhausted ||
-         error.code == Code::internal;
+         error.code == Code::internal || error.code == Code::corruption;
 }
 
 ServerPool::ServerPool(ServerOptions options)
-    : options_(std::move(options)), in_use_(std::random_device()() % options_.urls.size()) {}
+    : options_(std::move(options)), failover_(std::random_device()(), log_staleness) {}
 
-Result<http::Client*> ServerPool::client() {
+Result<http::Client*> ServerPool::connection() {
   if (client_) return &*client_;
-  TRY(http::Client made, http::Client::make({.url = options_.urls[in_use_],
+  TRY(http::Client made, http::Client::make({.url = options_.urls[failover_.in_use(options_.urls.size())],
                                              .current_bearer = options_.token,
                                              .ca_file = options_.ca_file,
                                              .cert_file = options_.cert_file,
@@ -42,18 +56,16 @@ void ServerPool::interrupt() {
 
 Result<http::ClientResponse> ServerPool::ask(http::ClientRequest request) {
   request.headers.emplace_back("User-Agent", options_.user_agent);
-  for (std::size_t asked = 1;; ++asked) {
-    TRY(http::Client* const to, client());
-    auto answer = to->send(request);
-    if (answer && answer->status < 400) return answer;
-    const bool answered = answer.has_value();
-    Error error = answered ? http::error_of(*answer) : std::move(answer).error();
-    // Without an answer, the certificate of this server can be invalid, and that of the next one valid.
-    if (answered && !is_temporary(error)) return fail(std::move(error));
-    disconnect();
-    in_use_ = (in_use_ + 1) % options_.urls.size();
-    if (asked == options_.urls.size()) return fail(std::move(error));
-  }
+  using client::Failover;
+  const auto send = [&](bool) -> Failover::Answer {
+    TRY(http::Client* const to, connection());
+    return to->send(request);
+  };
+  TRY(http::ClientResponse answer,
+      failover_.ask(request.wait.count() == 0 ? Failover::Kind::read : Failover::Kind::long_poll, options_.urls.size(),
+                    {.send = send, .close = [this] { disconnect(); }, .has_failed = is_failure_of_server}));
+  if (answer.status >= 400) return fail(http::error_of(answer));
+  return answer;
 }
 
 }  // namespace cc::agent

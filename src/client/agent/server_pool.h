@@ -1,9 +1,8 @@
-// The servers of one cluster. A request goes to the server that answered last, and to the next one if it does not
-// answer. The first server is chosen at random, to distribute the load. Not thread-safe, except interrupt().
+// The servers of one cluster. client/failover.h chooses one for each request.
+// The first server is chosen at random, to distribute the load. Not thread-safe, except interrupt().
 #pragma once
 
 #include <chrono>
-#include <cstddef>
 #include <functional>
 #include <mutex>
 #include <optional>
@@ -11,6 +10,7 @@
 #include <vector>
 
 #include "base/result.h"
+#include "client/failover.h"
 #include "net/http/client/client.h"
 
 namespace cc::agent {
@@ -27,21 +27,22 @@ class ServerPool {
  public:
   explicit ServerPool(ServerOptions options);
 
-  // Returns a response with a status below 400. Tries each server once, and returns the error of the last one; see
-  // is_temporary().
+  // Returns a response with a status below 400. It is stale only if all servers that answer are, or
+  // after a long poll. For errors, see is_temporary().
   Result<http::ClientResponse> ask(http::ClientRequest request);
   // Makes the current request and all later ones fail. Can be called from any thread.
   void interrupt();
 
-  const std::vector<std::string>& urls() const { return options_.urls; }
+  // How long a server has asked to wait after the last failure.
+  std::chrono::milliseconds retry_after() const { return failover_.retry_after(); }
 
  private:
-  Result<http::Client*> client();
+  Result<http::Client*> connection();
   void disconnect();
 
   ServerOptions options_;
-  std::size_t in_use_;  // index in the URLs
-  std::mutex mutex_;    // protects the members that interrupt() uses
+  client::Failover failover_;
+  std::mutex mutex_;  // protects the members that interrupt() uses
   std::optional<http::Client> client_;
   bool interrupted_ = false;
 };

@@ -20,6 +20,7 @@ namespace json = boost::json;
 
 constexpr std::string_view kOwnerAnnotation = "config-center/owner";
 constexpr std::string_view kRevisionAnnotation = "config-center/revision";
+constexpr std::string_view kTimelineAnnotation = "config-center/timeline";
 constexpr std::string_view kSaltAnnotation = "config-center/salt";
 constexpr std::size_t kLongestAnnotationName = 63;  // after the slash
 constexpr std::size_t kDigitsForLongName = 16;
@@ -89,7 +90,9 @@ void ManagedObjects::render(Object& object, const Configs& configs) const {
     return;
   }
   object.data = *std::move(data);
-  object.revision = configs.revision;
+  object.revision = configs.position.revision;
+  object.timeline = configs.position.timeline;
+  object.is_timeline_confirmed = configs.is_timeline_confirmed;
   object.invalid.reset();
 }
 
@@ -97,7 +100,9 @@ void ManagedObjects::render(Object& object, const Configs& configs) const {
 Result<> ManagedObjects::write(KubernetesApi& api, Object& object) {
   const Resource& resource = object.settings->resource;
   const auto annotations = [&] {
-    json::object all{{kOwnerAnnotation, api.account()}, {kRevisionAnnotation, std::to_string(object.revision)}};
+    json::object all{{kOwnerAnnotation, api.account()},
+                     {kRevisionAnnotation, std::to_string(object.revision)},
+                     {kTimelineAnnotation, object.timeline}};
     if (!object.salt.empty()) all[kSaltAnnotation] = object.salt;
     return all;
   };
@@ -125,7 +130,9 @@ Result<> ManagedObjects::write(KubernetesApi& api, Object& object) {
     return fail(errors::KubernetesImmutable{.object = resource.text()});
   // After a start, the configs can come from the last copy, or from a node that is behind.
   const Revision written = parse_uint(annotation_of(*live, kRevisionAnnotation), "revision").value_or(0);
-  if (written > object.revision) {
+  const std::string timeline = annotation_of(*live, kTimelineAnnotation);
+  const bool was_replaced = object.is_timeline_confirmed && !timeline.empty() && timeline != object.timeline;
+  if (written > object.revision && !was_replaced) {
     return fail(errors::KubernetesObjectNewer{
         .object = resource.text(), .written = written, .known = object.revision, .annotation = kRevisionAnnotation});
   }

@@ -26,8 +26,10 @@ class ManagedObjects {
   struct Object {
     const ObjectSettings* settings = nullptr;
     std::optional<ObjectData> data;  // the last good content
-    Revision revision = 0;           // of `data`
-    std::optional<Error> invalid;    // why the current configs give no content
+    Revision revision = 0;           // of `data`, like the next two: see Configs
+    std::string timeline;
+    bool is_timeline_confirmed = false;
+    std::optional<Error> invalid;  // why the current configs give no content
     // Of a Secret's checksum: who may read only pods must not be able to test guesses of a password. It is stored in
     // the Secret, and kept here for the case that the Secret is deleted.
     std::string salt;

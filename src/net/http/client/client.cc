@@ -424,6 +424,10 @@ Result<ClientResponse> Client::stream(const ClientRequest& request, const OnByte
   return impl_->repeat_if_renewed(request, on_bytes);
 }
 
+void Client::set_timeout(std::chrono::milliseconds timeout) {
+  impl_->options.timeout = timeout;
+}
+
 void Client::interrupt() {
   impl_->interrupted = true;
   impl_->io.stop();

@@ -67,6 +67,8 @@ class Client {
   Result<ClientResponse> send(const ClientRequest& request);
   // For event streams: `on_bytes` gets the body in pieces. It returns false to stop.
   Result<ClientResponse> stream(const ClientRequest& request, const std::function<bool(std::string_view)>& on_bytes);
+  // Replaces ClientOptions::timeout for the following requests.
+  void set_timeout(std::chrono::milliseconds timeout);
   // Any thread. Ends the running request and all later ones with `unavailable`. Does not interrupt DNS lookups.
   void interrupt();
 

@@ -1,0 +1,39 @@
+// The configs of the last successful read, in a file that only its owner can read: for a start without a server.
+#pragma once
+
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/result.h"
+#include "base/system/file.h"
+#include "client/agent/configs.h"
+
+namespace cc::agent {
+
+// A copy is for one set of `names`, and for the name and labels of one instance, which select gray releases.
+class LastCopy {
+ public:
+  LastCopy() = default;  // stores nothing
+  // `credential`: the access key or token; empty: none.
+  LastCopy(Path folder, std::span<const std::string> servers, std::string_view credential,
+           std::span<const std::string> names);
+
+  Result<> save(const Configs& configs) const;
+  // The newest copy from a list with one of these servers. Otherwise the newest from any other list, unless that may
+  // be of another cluster: it was read with another access key, or there are such copies of several timelines.
+  // not_found if there is none.
+  Result<Configs> load() const;
+  const Path& folder() const { return folder_; }  // empty if it stores nothing
+
+ private:
+  Path file() const;
+
+  Path folder_;
+  std::string prefix_;                // of the names of all files with these configs
+  std::vector<std::string> servers_;  // sorted
+  std::string access_key_;            // its hash; empty for tokens, which are replaced all the time
+};
+
+}  // namespace cc::agent

@@ -1,0 +1,44 @@
+#include "client/agent/last_copy.h"
+
+#include <gtest/gtest.h>
+
+namespace cc::agent {
+namespace {
+
+class LastCopyTest : public testing::Test {
+ protected:
+  LastCopy copy_for(const std::vector<std::string>& servers, std::string_view credential) const {
+    return {folder.path(), servers, credential, std::vector<std::string>{"dev/shop/"}};
+  }
+  void save(const std::vector<std::string>& servers, std::string_view credential, const std::string& timeline) const {
+    ASSERT_TRUE(copy_for(servers, credential).save({.position = {.timeline = timeline, .revision = 1}, .by_key = {}}));
+  }
+  std::string loaded(const std::vector<std::string>& servers, std::string_view credential) const {
+    const auto configs = copy_for(servers, credential).load();
+    return configs ? configs->position.timeline : "none";
+  }
+
+  TempDirectory folder = TempDirectory::make().value();
+};
+
+TEST_F(LastCopyTest, IsFoundWithAnyListOfServers) {
+  save({"a"}, "ck_1", "one");
+  EXPECT_EQ(loaded({"b", "a"}, "ck_2"), "one");
+  EXPECT_EQ(loaded({"renamed"}, "ck_1"), "one");
+}
+
+TEST_F(LastCopyTest, IsFoundAfterATokenWasReplaced) {
+  save({"a"}, "first token", "one");
+  EXPECT_EQ(loaded({"renamed"}, "second token"), "one");
+}
+
+TEST_F(LastCopyTest, IsNotTakenFromWhatMayBeAnotherCluster) {
+  save({"a"}, "ck_1", "one");
+  EXPECT_EQ(loaded({"b"}, "ck_2"), "none");
+  save({"b"}, "ck_1", "two");
+  EXPECT_EQ(loaded({"a"}, "ck_1"), "one");
+  EXPECT_EQ(loaded({"c"}, "ck_1"), "none");
+}
+
+}  // namespace
+}  // namespace cc::agent

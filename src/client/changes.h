@@ -1,0 +1,44 @@
+// Follows changes of configs with POST /v1/watch, across nodes, restores and new clusters. It never goes back to an
+// older state, unless the leader confirms that this is the current one.
+#pragma once
+
+#include <chrono>
+#include <string>
+#include <vector>
+
+#include "client/call.h"
+#include "client/difference.h"
+#include "contract/configs/watch.h"
+
+namespace cc::client {
+
+// What a client has: all changes up to a revision of a timeline.
+struct WatchPosition {
+  std::string timeline{};
+  Revision revision = 0;  // 0: nothing
+  bool operator==(const WatchPosition&) const = default;
+};
+
+struct ChangeBatch {
+  WatchPosition position;                           // after these changes
+  std::vector<Received<contract::Change>> changes;  // oldest first
+  bool is_everything = false;                       // configs that are not among them do not exist
+  bool is_stale = false;                            // other nodes may have newer changes
+};
+
+// `send` returns a status of 400 or more as an error. The revisions in `items` are ignored. Further errors: unavailable
+// if the server is stale and lacks the client's position; corruption if it is not a config-center server.
+
+// The latest release or deletion of each config.
+Result<ChangeBatch> read_everything(const Send& send, std::vector<contract::WatchItem> items,
+                                    const WatchPosition& known);
+
+// The changes after a position, from a node that has at least the revision `at_least`. Waits for one, at most for
+// `wait`. Returns everything if the position is not in the history of the cluster.
+Result<ChangeBatch> await_changes(const Send& send, std::vector<contract::WatchItem> items, const WatchPosition& after,
+                                  std::chrono::milliseconds wait, Revision at_least = 0);
+
+// Whether the cluster was restored, or another one has answered, between these positions.
+bool is_other_timeline(const WatchPosition& before, const WatchPosition& now);
+
+}  // namespace cc::client

@@ -1,0 +1,102 @@
+"""Each restore begins a timeline, which clients notice, and by which backups are told apart."""
+
+import contextlib
+import json
+import shutil
+
+import pytest
+
+from client import log_in
+from command import Command
+from node import StartFailed, free_port, wait_until
+from test_agent import Running
+
+KEY, LOST = "dev/shop/default/a.properties", "dev/shop/default/lost.properties"
+ENCRYPTION_KEY = "ab" * 32
+
+
+@pytest.fixture
+def cli(tmp_path):
+    return Command(
+        tmp_path / "operator",
+        CONFIG_CENTER_SECURITY_ENCRYPTION_KEY=ENCRYPTION_KEY,
+        CONFIG_CENTER_BACKUP_STORAGE_PATH=str(tmp_path / "backups"),
+        CONFIG_CENTER_BACKUP_RETENTION_MAX_BACKUPS="1",
+    )
+
+
+@pytest.fixture
+def make(make_node, tmp_path):
+    shared = {"security_encryption_key": ENCRYPTION_KEY, "backup_storage_path": tmp_path / "backups"}
+    return lambda **more: make_node(server_port=free_port(), security_anonymous_read="true", **shared, **more)
+
+
+def back_up(cli, node):
+    made = cli.json("backup", "create", "--data-dir", node.data)
+    cli("backup", "verify", made["file"], "--data-dir", node.data)
+    return made
+
+
+@pytest.mark.parametrize("how", ["second restore", "new installation"])
+def test_agent_and_watch_read_again_when_revisions_are_repeated(make, cli, tmp_path, how):
+    node = make()
+    log_in(node).publish(KEY, b"a=backup")
+    backup = back_up(cli, node)["file"]
+
+    def begin_again():
+        node.stop()
+        shutil.rmtree(node.data)
+        if how == "second restore":
+            cli("backup", "restore", backup, "--data-dir", node.data, "--yes")
+        return log_in(node.start())
+
+    admin = begin_again()
+    admin.publish(KEY, b"a=first")
+    admin.publish(LOST, b"lost=1")
+    file = tmp_path / "merged.env"
+    settings = tmp_path / "agent.json"
+    settings.write_text(json.dumps({"files": [{"path": str(file), "configs": ["dev/shop/default/"], "format": "env"}]}))
+    agent = Running(Command(tmp_path / "agent", node), "agent", "--config", settings)
+    watch = Running(Command(tmp_path / "watch", node), "watch", "dev/shop", "--initial", "-o", "json")
+    with contextlib.closing(agent), contextlib.closing(watch):
+        agent.wait_for(lambda: file.exists() and "LOST" in file.read_text(), "the agent has started")
+        watch.wait_for(lambda: LOST in watch.output(), "the watch has started")
+        published = begin_again().publish(KEY, b"a=second")
+        agent.wait_for(lambda: "second" in file.read_text() and "LOST" not in file.read_text(), "it has read again")
+        agent.says("the cluster was restored or replaced")
+
+        def printed():
+            lines = watch.output().split("\n")[:-1]
+            return {each["key"]: None if each["deleted"] else each["md5"] for each in map(json.loads, lines)}
+
+        watch.wait_for(lambda: printed() == {KEY: published["md5"], LOST: None}, "it prints the differences")
+
+
+def test_copy_neither_outranks_its_original_nor_deletes_its_backups(make, cli):
+    original = make()
+    log_in(original).publish(KEY, b"a=original")
+    first = back_up(cli, original)
+    copy = make(backup_restore_from="latest")
+    log_in(copy).publish(KEY, b"a=trial")
+    trial = back_up(cli, copy)
+    assert trial["timeline"] != first["timeline"] and trial["revision"] > first["revision"]
+    assert cli.json("backup", "prune", "--data-dir", copy.data, "--yes")["removed"] == []
+
+    original.restart()  # it lists the storage at its start, and then every 15 minutes
+    wait_until(lambda: "created and verified a backup" in original.log(), "it shows that it still runs")
+    assert "a copy of this cluster" in original.log()
+    listed = cli.json("backup", "list", "--data-dir", original.data)
+    assert listed[0]["timeline"] == first["timeline"] and listed[-1]["name"] == trial["name"]
+    with pytest.raises(StartFailed, match="a cluster and its copy"):
+        make(backup_restore_from="latest")
+    assert log_in(make(backup_restore_from=listed[0]["name"])).read(KEY).body == b"a=original"
+
+
+def test_backup_list_asks_the_server_away_from_a_node(make, cli, tmp_path):
+    node = make()
+    laptop = Command(tmp_path / "laptop", node, CONFIG_CENTER_TOKEN=log_in(node).token)
+    assert "has no backups in" in laptop("backup", "list").stdout
+    back_up(cli, node)
+    [there], [here] = cli.json("backup", "list"), laptop.json("backup", "list")
+    assert here["timeline"] and here == {name: there[name] for name in here}
+    assert "there is no state" in laptop("backup", "list", "--data-dir", tmp_path / "typo", expect=1).stderr
