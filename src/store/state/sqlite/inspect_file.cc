@@ -33,9 +33,9 @@ StateSummary count(Database& database) {
 
 bool operator==(const StateSummary& a, const StateSummary& b) {
   return a.position.revision == b.position.revision && a.position.cluster_id == b.position.cluster_id &&
-         a.timeline.id == b.timeline.id && a.configs == b.configs && a.releases == b.releases &&
-         a.environments == b.environments && a.applications == b.applications && a.drafts == b.drafts &&
-         a.users == b.users && a.audit_records == b.audit_records;
+         a.configs == b.configs && a.releases == b.releases && a.environments == b.environments &&
+         a.applications == b.applications && a.drafts == b.drafts && a.users == b.users &&
+         a.audit_records == b.audit_records;
 }
 
 Result<StateSummary> summarize_state(const Path& file) {
