@@ -21,16 +21,17 @@ class CatchUp {
 
   struct Connected {
     bool to_voter = false, to_majority = false;  // of the voters, including this node
+    bool current = false;                        // Settling::current()
   };
-  // In each iteration of the loop while the group is open. When the node finds a leader, also after an interruption of
+  // In each turn while the group is open. When the node finds a leader, also after an interruption of
   // an election timeout, it asks what is committed.
   void check(const RaftNode& raft, Connected connected, Mono now);
   void closed(Mono now);  // the group is closed: there is no leader
 
   // False without a leader, too, unless the group is closed.
   bool done() const { return *reached_ == contact_; }
-  // Clients should use other nodes: Status::catching_up.
-  bool keeps_clients_away(Mono now) const;
+  // Clients should use other nodes: Status::catching_up. `behind_its_site`: Settling::is_behind_its_site().
+  bool keeps_clients_away(bool behind_its_site, Mono now) const;
 
  private:
   void ask(Mono now);

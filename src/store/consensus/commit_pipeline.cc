@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "base/check.h"
 #include "base/crypto/crypto.h"
 #include "store/consensus/errors.h"
 #include "store/consensus/extract_if.h"
@@ -17,6 +18,8 @@ namespace {
 constexpr std::size_t kMaxUncommitted = 8192;
 constexpr std::size_t kMaxBytesUncommitted = 16u << 20;
 constexpr auto kLongestTransaction = std::chrono::milliseconds(250);
+// Longer than the pauses between the batches of a busy group, also when its nodes wait for a processor.
+constexpr auto kQuiet = std::chrono::milliseconds(50);
 
 }  // namespace
 
@@ -59,18 +62,21 @@ class Pipeline::Deliveries {
   std::vector<Awaiting> waiting_;  // guarded by mutex_
 };
 
-Pipeline::Pipeline(Path folder, const SnapshotStore& snapshots, StateMachine& machine, Proposals& proposals,
-                   const LogCallbacks& observer)
-    : folder_(std::move(folder)),
+Pipeline::Pipeline(const Clock& clock, Pace& pace, Path folder, const SnapshotStore& snapshots, StateMachine& machine,
+                   Proposals& proposals, const LogCallbacks& callbacks)
+    : clock_(clock),
+      pace_(pace),
+      folder_(std::move(folder)),
       snapshots_(snapshots),
       machine_(machine),
       proposals_(proposals),
-      observer_(observer),
+      callbacks_(callbacks),
       deliveries_(std::make_shared<Deliveries>()) {}
 
 // --- proposals in flight ---
 
 void Pipeline::sent(std::vector<Proposal> batch, Index first) {
+  CHECK(in_flight_.empty() || in_flight_.back().first < first, in_flight_.back().first, first);
   for (Proposal& proposal : batch) {
     proposal.in_doubt = true;
     in_flight_.emplace_back(first++, std::move(proposal));
@@ -118,12 +124,17 @@ Result<> Pipeline::committed(Index index, std::string_view command) {
   if (index == failed_index_) TRYV(commit());
   Committed& one = committed_.emplace_back(index, std::string(command), std::nullopt);
   committed_bytes_ += command.size();
+  // The index identifies the proposal: they are taken back when this node stops leading, before another leader's entry
+  // at their place can be on its disk.
   if (!in_flight_.empty() && in_flight_.front().first == index) {
     one.proposal = std::move(in_flight_.front().second);
     in_flight_.pop_front();
   }
-  if (committed_.size() >= kMaxUncommitted || committed_bytes_ >= kMaxBytesUncommitted) return commit();
   return {};
+}
+
+bool Pipeline::is_full() const {
+  return committed_.size() >= kMaxUncommitted || committed_bytes_ >= kMaxBytesUncommitted;
 }
 
 Result<> Pipeline::restore(const SnapshotReference& reference, bool verified) {
@@ -135,6 +146,7 @@ Result<> Pipeline::restore(const SnapshotReference& reference, bool verified) {
     if (!log_matches_) return log_mismatch(errors::RaftPlaceSnapshot{}, now.index);
     return {};
   }
+  const Pace::Applying applying(pace_);
   if (!verified) TRYV(snapshots_.verify(snapshots_.file(reference), reference));
   TRYV(unless_failed(machine_.restore(snapshots_.file(reference))));
   begin();
@@ -175,10 +187,12 @@ Result<> Pipeline::unless_failed(Result<> outcome) {
 
 Result<> Pipeline::apply() {
   if (committed_.empty()) return {};
-  batch_began_ = std::chrono::steady_clock::now();
+  const Pace::Applying applying(pace_);
+  batch_began_ = clock_.now();
   if (uncommitted_ == 0) transaction_began_ = batch_began_;
   committed_bytes_ = 0;
   for (auto each = committed_.begin(); each != committed_.end(); ++each) {
+    CHECK(each->index > applied_, each->index, applied_);
     auto outcome = machine_.apply(each->index, each->command);
     if (!outcome) {
       failed_index_ = each->index;
@@ -193,13 +207,13 @@ Result<> Pipeline::apply() {
     if (each->proposal) answered_.push_back({*std::move(each->proposal), *std::move(outcome), each->index});
   }
   committed_.clear();
-  batch_ended_ = std::chrono::steady_clock::now();
+  batch_ended_ = clock_.now();
   return {};
 }
 
 Index Pipeline::visible() const {
   const Index ended = deliveries_->newest();
-  return ended >= last_delivery_ ? applied_ : ended;
+  return ended >= last_delivery_ ? std::max(applied_, reached_) : ended;
 }
 
 void Pipeline::when_delivered(Index index, Mono until, Log::Then then) {
@@ -223,6 +237,7 @@ Result<> Pipeline::deliver() {
       return {};
     }
   }
+  const Pace::Applying applying(pace_);
   struct Delivery {
     std::vector<Answered> answers;
     std::vector<Awaiting> awaiting;
@@ -263,29 +278,31 @@ Result<> Pipeline::deliver() {
     each.proposal.answer(std::move(each.outcome), each.index);
   delivery_pending_ = false;
   last_delivery_ = applied_;
-  const auto now = std::chrono::steady_clock::now();
+  const Mono now = clock_.now();
   for (const Mono& each : since)
-    observer_.committed(now - each);
+    callbacks_.committed(now - each);
   if (const std::size_t count = std::exchange(applied_in_batch_, 0); count > 0)
-    observer_.applied(now - batch_began_, count);
+    callbacks_.applied(now - batch_began_, count);
   return {};
 }
 
 Result<> Pipeline::commit() {
   TRYV(deliver());
   if (uncommitted_ == 0) return {};
-  TRYV(unless_failed(machine_.commit()));
+  {
+    const Pace::Applying applying(pace_);
+    TRYV(unless_failed(machine_.commit()));
+  }
+  pace_.transaction_ended(applied_, uncommitted_, uncommitted_bytes_);
   uncommitted_ = uncommitted_bytes_ = 0;
   flushed_.store(applied_, std::memory_order_release);
   return {};
 }
 
-bool Pipeline::commit_is_due() const {
-  if (uncommitted_ == 0) return false;
-  if (uncommitted_ >= kMaxUncommitted || uncommitted_bytes_ >= kMaxBytesUncommitted) return true;
-  const auto now = std::chrono::steady_clock::now();
-  const bool quiet = committed_.empty() && now - batch_ended_ >= kQuiet;
-  return quiet || now - transaction_began_ >= kLongestTransaction;
+Mono Pipeline::commit_due() const {
+  if (uncommitted_ == 0) return Mono::max();
+  if (uncommitted_ >= kMaxUncommitted || uncommitted_bytes_ >= kMaxBytesUncommitted) return {};
+  return std::min(batch_ended_ + kQuiet, transaction_began_ + kLongestTransaction);
 }
 
 std::size_t Pipeline::roll_back(const Error& why) {

@@ -23,6 +23,7 @@
 
 #include "base/system/file.h"
 #include "store/consensus/log.h"
+#include "store/consensus/pace.h"
 #include "store/consensus/proposals.h"
 #include "store/consensus/snapshot/snapshot_store.h"
 #include "store/consensus/state_comparison.h"
@@ -32,8 +33,8 @@ namespace cc::consensus {
 class Pipeline {
  public:
   // `folder` is used in error messages.
-  Pipeline(Path folder, const SnapshotStore& snapshots, StateMachine& machine, Proposals& proposals,
-           const LogCallbacks& observer);
+  Pipeline(const Clock& clock, Pace& pace, Path folder, const SnapshotStore& snapshots, StateMachine& machine,
+           Proposals& proposals, const LogCallbacks& callbacks);
 
   // --- in flight ---
   void sent(std::vector<Proposal> batch, Index first);  // `first`: the index of the first command
@@ -47,6 +48,8 @@ class Pipeline {
   void begin();
   // The next committed entry. corruption when the machine's state belongs to another log.
   Result<> committed(Index index, std::string_view command);
+  // So many entries wait that commit() should not be put off until the end of the turn.
+  bool is_full() const;
   // The snapshot of the log: restored when it is newer than the machine's state. `verified`: its file was just
   // verified.
   Result<> restore(const SnapshotReference& reference, bool verified);
@@ -60,12 +63,11 @@ class Pipeline {
   Result<> deliver();
   // The same, and ends the transaction. After an error it does nothing until roll_back().
   Result<> commit();
-  // The machine's transaction should end: no command has come for kQuiet, or the transaction is large or old.
-  bool commit_is_due() const;
-  // Longer than the pauses between the batches of a busy group, also when its nodes wait for a processor.
-  static constexpr auto kQuiet = std::chrono::milliseconds(50);
+  // When the machine's transaction should end: no command has come for a moment, or it is large or old. Mono::max():
+  // there is none.
+  Mono commit_due() const;
   Index applied() const { return applied_; }
-  Index visible() const;  // like applied(), without the deliveries that have not ended
+  Index visible() const;  // after deliver(): the newest entry of any kind whose delivery has ended
   // Runs `then` once, on any thread, when everything up to `index` has been delivered; with unavailable after `until`.
   void when_delivered(Index index, Mono until, Log::Then then);
   void expire(Mono now);
@@ -111,11 +113,13 @@ class Pipeline {
   Result<> unless_failed(Result<> outcome);
   std::unexpected<Error> log_mismatch(const Phrase& what, Index index) const;
 
+  const Clock& clock_;
+  Pace& pace_;
   const Path folder_;
   const SnapshotStore& snapshots_;
   StateMachine& machine_;
   Proposals& proposals_;
-  const LogCallbacks& observer_;
+  const LogCallbacks& callbacks_;
 
   std::deque<std::pair<Index, Proposal>> in_flight_;  // oldest first
   StateComparison comparison_;

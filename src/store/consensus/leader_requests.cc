@@ -2,8 +2,7 @@
 
 #include <algorithm>
 
-#include "base/crypto/crypto.h"
-#include "base/little_endian.h"
+#include "base/check.h"
 #include "store/consensus/errors.h"
 #include "store/consensus/extract_if.h"
 #include "store/consensus/storage/entry_frame.h"
@@ -37,10 +36,6 @@ Error unknown_change() {
 
 LeaderRequests::LeaderRequests(Proposals& proposals, Pipeline& pipeline, Send send, std::uint64_t first_id)
     : proposals_(proposals), pipeline_(pipeline), send_(std::move(send)), next_read_(first_id), next_id_(first_id) {}
-
-std::uint64_t LeaderRequests::random_id() {
-  return get_little_endian<std::uint64_t>(random_bytes(sizeof(std::uint64_t)));
-}
 
 void LeaderRequests::barrier(Mono until, Log::Then then) {
   const std::lock_guard lock(mutex_);
@@ -83,7 +78,8 @@ void LeaderRequests::run(RaftNode& raft, bool may_append, Mono now) {
   if (!raft.leader().empty() && now >= not_before_) follow(raft.leader(), now);
 }
 
-// Barriers that arrive together share one read request.
+// Barriers that arrive together share one read request. An answer also serves the barriers of earlier requests: they
+// began before it was sent.
 void LeaderRequests::read(RaftNode& raft, Mono now) {
   const bool again = !reading_.empty() && now - read_asked_ >= kReadAgain;
   if ((again || !barriers_.empty()) && !raft.leader().empty()) {
@@ -214,7 +210,7 @@ void LeaderRequests::handle_request(RaftNode& raft, NodeId from, const Request& 
   const Mono until = now + request.timeout;
   switch (request.kind) {
     case Request::Kind::propose:
-      proposals_.add(request.command, until, true, reply);
+      proposals_.add(request.command, now, until, true, reply);
       break;
     case Request::Kind::change:
       changes_.push_back({.change = request.change_to, .until = until, .done = done, .from_peer = true});
@@ -238,8 +234,10 @@ void LeaderRequests::handle_reply(Reply reply, Mono now) {
     pause_ = {};
   }
   if (auto* proposal = std::get_if<Proposal>(&forwarded)) {
+    CHECK(bytes_asked_ >= proposal->bytes, bytes_asked_, proposal->bytes);
     bytes_asked_ -= proposal->bytes;
     if (again) {
+      // The leader may have written the command before it gave up. Proposing it again is safe: StateMachine::apply().
       proposal->in_doubt = proposal->in_doubt || !nothing_was_done(reply.outcome.error());
       std::vector<Proposal> one;
       one.push_back(std::move(*proposal));
@@ -324,18 +322,17 @@ void LeaderRequests::reject_all(const Error& why) {
     each.done(std::unexpected(why));
 }
 
-Error LeaderRequests::not_in_time(const Changing& changing) const {
+Error LeaderRequests::not_in_time(const Changing& changing, const Error& why) {
   if (changing.index != 0) {
     return is_of_leadership(changing.change) ? Error(errors::NewLeaderNotKnownYet{})
                                              : Error(errors::MembershipChangeNotCommittedYet{});
   }
-  const Error why = changing.why_not.value_or(why_not_.value_or(no_leader()));
-  return errors::MembershipChangeNotStarted{.cause = why};
+  return errors::MembershipChangeNotStarted{.cause = changing.why_not.value_or(why)};
 }
 
-void LeaderRequests::expire(Mono now) {
+void LeaderRequests::expire(Mono now, const std::optional<Error>& reason) {
   accept_new();
-  const Error why = why_not_.value_or(no_leader());
+  const Error why = reason.value_or(no_leader());
   proposals_.reject_waiting(why, [now](const Proposal& each) { return each.until <= now; });
   std::vector<Proposal> proposals;
   const auto is_late = [now](const auto& each) { return each.until <= now; };
@@ -364,7 +361,7 @@ void LeaderRequests::expire(Mono now) {
   for (Barrier& each : barriers)
     each.done(std::unexpected(why));
   for (Changing& each : changes)
-    each.done(std::unexpected(not_in_time(each)));
+    each.done(std::unexpected(not_in_time(each, why)));
 }
 
 }  // namespace cc::consensus

@@ -31,23 +31,19 @@ class LeaderRequests {
  public:
   using Send = std::function<void(NodeId to, std::string bytes)>;
   // `first_id`: where the numbers of requests and reads begin. It must differ widely between all processes.
-  LeaderRequests(Proposals& proposals, Pipeline& pipeline, Send send, std::uint64_t first_id = random_id());
-  static std::uint64_t random_id();
+  LeaderRequests(Proposals& proposals, Pipeline& pipeline, Send send, std::uint64_t first_id);
 
   // Any thread. The caller then wakes the log thread.
   void barrier(Mono until, Log::Then then);
   void change(Change change, Mono until, Log::Then then);
 
-  // Called in each iteration of the loop while the group is open: handles or forwards pending requests. `may_append`:
+  // Called in each turn while the group is open: handles or forwards pending requests. `may_append`:
   // there is enough disk space for new entries.
   void run(RaftNode& raft, bool may_append, Mono now);
   // Answers requests whose deadline has passed.
-  void expire(Mono now);
-  // Answers all requests as if their deadlines had passed. `why`: the reason that there is no leader, if it is known.
-  void give_up(const std::optional<Error>& why = {}) {
-    if (why) why_not_ = why;
-    expire(Mono::max());
-  }
+  void expire(Mono now) { expire(now, why_not_); }
+  // Answers all requests as if their deadlines had passed. `why`: the reason, if it is not that there is no leader.
+  void give_up(const std::optional<Error>& why) { expire(Mono::max(), why ? why : why_not_); }
   // This node no longer leads, or the group is closed. `commit`: the commit index at that time.
   void stopped_leading(const Error& why, Index commit);
   // The group is closed: answers all pending requests with `why`.
@@ -84,7 +80,8 @@ class LeaderRequests {
   void follow(NodeId leader, Mono now);
   void requeue_unanswered();
   void ask(NodeId leader, Request request, Forwarded forwarded);
-  Error not_in_time(const Changing& changing) const;
+  void expire(Mono now, const std::optional<Error>& reason);
+  static Error not_in_time(const Changing& changing, const Error& why);
   Log::Timeout timeout(Mono until, Mono now) const;
 
   Proposals& proposals_;

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <future>
-#include <mutex>
 
 #include "base/text/text.h"
 #include "store/consensus/errors.h"
@@ -37,9 +36,21 @@ std::string_view to_string(Membership membership) noexcept {
   return "voter";
 }
 
-Log::Log(std::unique_ptr<LogThread> thread) : thread_(std::move(thread)) {}
+std::string_view to_string(UnfinishedWork::Kind kind) noexcept {
+  switch (kind) {
+    case UnfinishedWork::Kind::write:
+      return "write";
+    case UnfinishedWork::Kind::apply:
+      return "apply";
+    case UnfinishedWork::Kind::commit:
+      return "commit";
+  }
+  return "write";
+}
 
-Result<std::unique_ptr<Log>> Log::open(Options options, StateMachine& machine, LogCallbacks observer) {
+Log::Log(std::unique_ptr<LogThread> thread) : thread_(std::move(thread)), replica_(thread_->replica()) {}
+
+Result<std::unique_ptr<Log>> Log::open(Options options, StateMachine& machine, LogCallbacks callbacks) {
   if (options.node_id.empty()) return fail(errors::RaftNodeIdNotSet{});
   if (options.heartbeat_interval.count() < 1 || options.heartbeat_interval >= options.election_timeout) {
     return fail(errors::RaftHeartbeatTooLong{.interval = format_duration(options.heartbeat_interval),
@@ -50,79 +61,59 @@ Result<std::unique_ptr<Log>> Log::open(Options options, StateMachine& machine, L
   }
   cc_raft_set_panic_hook([](const char* what) { log.error("raft-rs failed", {{"reason", what}}); });
   TRY(LogFolder folder, LogFolder::open(options.directory, options.node_id));
-  auto thread = std::make_unique<LogThread>(std::move(options), machine, std::move(observer), std::move(folder));
-  if (auto started = thread->start(); !started) {
-    thread->join();
-    return std::unexpected(std::move(started).error());
-  }
+  auto thread = std::make_unique<LogThread>(std::move(options), machine, std::move(callbacks), std::move(folder));
+  TRYV(thread->start());
   return std::unique_ptr<Log>(new Log(std::move(thread)));
 }
 
-Log::~Log() {
-  thread_->stop();
-}
+Log::~Log() = default;
 
 void Log::propose(std::string command, Timeout timeout, Answer answer) {
-  const Mono until = std::chrono::steady_clock::now() + timeout;
-  auto once_settled = [answer = std::move(answer), settled = thread_->settled](Result<std::string> outcome,
-                                                                               Index index) mutable {
-    if (!outcome || index <= settled->get()) return answer(std::move(outcome));
-    settled->when_reached(
-        index, [answer = std::move(answer), outcome = std::move(outcome)]() mutable { answer(std::move(outcome)); });
-  };
-  if (thread_->proposals.add(command, until, false, std::move(once_settled))) thread_->wake();
+  replica_.propose(command, timeout, std::move(answer));
 }
 
 void Log::read_barrier(Timeout timeout, Then then) {
-  thread_->leader_requests.barrier(std::chrono::steady_clock::now() + timeout, std::move(then));
-  thread_->wake();
+  replica_.read_barrier(timeout, std::move(then));
 }
 
 bool Log::alone() const noexcept {
-  return thread_->alone.load(std::memory_order_relaxed);
+  return replica_.alone();
 }
 
 bool Log::stale() const noexcept {
-  return thread_->stale.load(std::memory_order_relaxed) || !thread_->current();
+  return replica_.stale();
 }
 
 Index Log::delivered() const noexcept {
-  return thread_->pipeline.delivered();
+  return replica_.delivered();
 }
 
 Index Log::settled() const noexcept {
-  return thread_->settled->get();
+  return replica_.settled().get();
 }
 
 void Log::when_settled(Index index, std::move_only_function<void()> then) {
-  thread_->settled->when_reached(index, std::move(then));
+  replica_.settled().when_reached(index, std::move(then));
 }
 
 void Log::change(Change change, Timeout timeout, Then then) {
-  const bool adds = change.kind == Change::Kind::add || change.kind == Change::Kind::add_observer;
-  if (adds && thread_->options.secret.empty()) {
-    return then(fail(errors::RaftSecretNeededToAddNode{}));
-  }
-  thread_->leader_requests.change(std::move(change), std::chrono::steady_clock::now() + timeout, std::move(then));
-  thread_->wake();
+  replica_.change(std::move(change), timeout, std::move(then));
 }
 
 void Log::call(PeerQuestion question, Timeout timeout, Answer answer) {
-  thread_->peer_calls.call(std::move(question), std::chrono::steady_clock::now() + timeout, std::move(answer));
-  thread_->wake();
+  replica_.call(std::move(question), timeout, std::move(answer));
 }
 
 void Log::answer_calls(Responder responder) {
-  thread_->peer_calls.answer_with(std::move(responder));
+  replica_.answer_calls(std::move(responder));
 }
 
 void Log::flush(Then then) {
-  thread_->pipeline.when_flushed(std::move(then));
-  thread_->wake();
+  replica_.flush(std::move(then));
 }
 
 Result<> Log::flush(std::chrono::milliseconds timeout) {
-  if (thread_->pipeline.flushed()) return {};
+  if (replica_.flushed()) return {};
   const auto flushed = std::make_shared<std::promise<Result<>>>();
   auto outcome = flushed->get_future();
   flush([flushed](Result<> how) { flushed->set_value(std::move(how)); });
@@ -133,29 +124,21 @@ Result<> Log::flush(std::chrono::milliseconds timeout) {
 }
 
 Result<> Log::reload_tls() {
-  return thread_->reload_tls();
+  Network* const network = thread_->network();
+  return network != nullptr ? network->reload_tls() : Result<>();
 }
 
 std::optional<Wall> Log::certificate_expires() const {
-  return thread_->certificate_expires();
+  const Network* const network = thread_->network();
+  return network != nullptr ? network->certificate_expires() : std::nullopt;
 }
 
 Status Log::status() const {
-  Status status;
-  {
-    const std::lock_guard lock(thread_->status_mutex);
-    status = thread_->status;
-  }
-  const auto counts = thread_->proposals.counts();
-  status.proposals = counts.proposals;
-  status.proposals_failed = counts.failed;
-  status.pending = counts.pending;
-  return status;
+  return replica_.status();
 }
 
 void Log::snapshot_now() {
-  thread_->snapshot_wanted = true;
-  thread_->wake();
+  replica_.snapshot_now();
 }
 
 }  // namespace cc::consensus

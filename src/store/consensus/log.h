@@ -186,8 +186,8 @@ struct UnfinishedWork {
 };
 std::string_view to_string(UnfinishedWork::Kind kind) noexcept;
 
-// A copy of the latest state of the log thread. Cheap. `oldest_work`, `stalled` and `left_behind` are as of the call, so
-// they are also true while that thread hangs.
+// A copy of the latest state of the log thread. Cheap. `oldest_work`, `stalled` and `left_behind` are as of the call,
+// so they are also true while that thread hangs.
 struct Status {
   Role role = Role::unavailable;
   NodeId node_id, leader_id;
@@ -207,9 +207,9 @@ struct Status {
     std::string address;
     Membership membership;
     std::string site{};  // its Options::site. It is in the log, so it is also known without a connection
-    // Status::slow and Status::stalled of this member, by its last report. The leader gets those of all members; other
-    // nodes those of the voters and of their site. False without a recent report.
-    bool slow = false, stalled = false;
+    // Status::slow, stalled and left_behind of this member, by its last report. The leader gets those of all members;
+    // other nodes those of the voters and of their site. False without a recent report.
+    bool slow = false, stalled = false, left_behind = false;
     // Known to the leader only, for other nodes:
     bool reachable = false;  // heard from within the election timeout
     Index match = 0;         // last index on the disk of this member
@@ -226,8 +226,8 @@ struct Status {
   bool stale = true;
   // Clients should use other nodes. After its start, the node looks for the leader, for a few election timeouts or
   // while it reaches a majority, and fetches what it has missed. The same after an interruption, if it takes longer
-  // than an election timeout. An observer that reaches no voter waits one election timeout, and it keeps the clients
-  // that it has.
+  // than an election timeout while another node of its site is current. An observer that reaches no voter waits one
+  // election timeout, and it keeps the clients that it has.
   bool catching_up = false;
   // Clients should use other nodes: this one has been stale() for ten leases, and another node of its site is not.
   bool left_behind = false;
@@ -235,8 +235,8 @@ struct Status {
   // `oldest_work` is older than two election timeouts, and than two seconds. Changes do not complete at this node now;
   // neither at any other if the leader is stalled.
   bool stalled = false;
-  // A majority of the voters writes or applies much faster (pace.h). A slow node does not lead if another can, counts as
-  // stale(), and no change waits for it.
+  // A majority of the voters writes or applies much faster (pace.h). A slow node does not lead if another can. If its
+  // site has a faster node, it counts as stale(), and no change waits for it.
   bool slow = false;
   // The leader has reported that this node is no longer a member: its data is not updated any more.
   bool removed = false;
@@ -287,6 +287,7 @@ struct PeerQuestion {
 };
 
 class LogThread;
+class Replica;
 
 class Log {
  public:
@@ -299,7 +300,7 @@ class Log {
   //   corruption  the state machine is ahead of the log or of another log; the message says what to do
   //   conflict    the folder belongs to another node id
   //   unavailable no room, no permission
-  static Result<std::unique_ptr<Log>> open(Options options, StateMachine& machine, LogCallbacks observer = {});
+  static Result<std::unique_ptr<Log>> open(Options options, StateMachine& machine, LogCallbacks callbacks = {});
   // Stops the log thread. Pending proposals are answered with `unavailable`.
   ~Log();
 
@@ -322,7 +323,7 @@ class Log {
   // The newest entry that StateMachine::deliver() was called for. Any thread; costs nothing.
   Index delivered() const noexcept;
   // Each other node of this site has delivered the entries up to here, or is stale(): settling.h. The greatest Index if
-  // there is none to wait for. Any thread; costs nothing.
+  // there is no other. Any thread; costs nothing.
   Index settled() const noexcept;
   // Any thread. Runs `then` once, on any thread, when `index` is settled, or the log stops. That takes little more than
   // a lease at most. requires: index <= delivered()
@@ -390,6 +391,7 @@ class Log {
  private:
   explicit Log(std::unique_ptr<LogThread> thread);
   std::unique_ptr<LogThread> thread_;
+  Replica& replica_;  // of thread_
 };
 
 }  // namespace cc::consensus

@@ -113,6 +113,7 @@ Result<MessageContent> decode_progress_report(const peer::ProgressReport& in) {
                         .waits = in.waits(),
                         .slow = in.slow(),
                         .stalled = in.stalled(),
+                        .left_behind = in.left_behind(),
                         .times = {.write = nanoseconds(std::min(in.write_ns(), kLongestReportedWorkNs)),
                                   .apply = nanoseconds(std::min(in.apply_ns(), kLongestReportedWorkNs))}};
 }
@@ -219,7 +220,8 @@ std::string encode(const CallResponse& response) {
 
 std::string encode(const ProgressReport& report) {
   // A new member does not compile until it is sent.
-  const auto& [delivered, sent, sent_after, follows, committed, current, waits, slow, stalled, times] = report;
+  const auto& [delivered, sent, sent_after, follows, committed, current, waits, slow, stalled, left_behind, times] =
+      report;
   peer::Message message;
   peer::ProgressReport& out = *message.mutable_progress();
   out.set_delivered(delivered);
@@ -231,6 +233,7 @@ std::string encode(const ProgressReport& report) {
   out.set_waits(waits);
   out.set_slow(slow);
   out.set_stalled(stalled);
+  out.set_left_behind(left_behind);
   out.set_write_ns(ns_on_wire(times.write));
   out.set_apply_ns(ns_on_wire(times.apply));
   return message.SerializeAsString();

@@ -90,8 +90,8 @@ TEST_P(MessagesTest, CarryReports) {
   const auto voters = passed<VoterList>(encode(VoterList{.index = 5, .nodes = {1, 2}}));
   EXPECT_EQ(voters.index, 5u);
   EXPECT_THAT(voters.nodes, testing::ElementsAre(NodeId(1), NodeId(2)));
-  for (const auto flag :
-       {&ProgressReport::current, &ProgressReport::waits, &ProgressReport::slow, &ProgressReport::stalled}) {
+  for (const auto flag : {&ProgressReport::current, &ProgressReport::waits, &ProgressReport::slow,
+                          &ProgressReport::stalled, &ProgressReport::left_behind}) {
     ProgressReport progress{.delivered = 1,
                             .sent = Mono(nanoseconds(2)),
                             .sent_after = Mono(nanoseconds(3)),

@@ -1,5 +1,6 @@
 #include "store/consensus/proposals.h"
 
+#include "base/check.h"
 #include "base/error_json.h"
 #include "base/text/text.h"
 #include "store/consensus/errors.h"
@@ -28,7 +29,7 @@ Error with_outcome(Error why, bool in_doubt) {
   return why;
 }
 
-bool Proposals::add(std::string_view command, Mono until, bool from_peer, Proposal::Answer answer) {
+bool Proposals::add(std::string_view command, Mono now, Mono until, bool from_peer, Proposal::Answer answer) {
   std::optional<Error> refusal;
   if (command.size() > kLargestCommand) {
     refusal =
@@ -50,7 +51,7 @@ bool Proposals::add(std::string_view command, Mono until, bool from_peer, Propos
       waiting_.push_back({.bytes = command.size(),
                           .entry = std::move(entry),
                           .answer = std::move(answer),
-                          .since = std::chrono::steady_clock::now(),
+                          .since = now,
                           .until = until,
                           .from_peer = from_peer,
                           .essential = essential});
@@ -109,6 +110,7 @@ void Proposals::open() {
 
 void Proposals::done(std::size_t count, std::uint64_t bytes) {
   const std::lock_guard lock(mutex_);
+  CHECK(count <= counts_.pending && bytes <= bytes_, count, counts_.pending, bytes, bytes_);
   counts_.pending -= count;
   bytes_ -= bytes;
 }

@@ -48,7 +48,7 @@ class Proposals {
 
   // Queues the command, or answers it at once when it is too large, the queue is full, or closed. True: wake the log
   // thread.
-  bool add(std::string_view command, Mono until, bool from_peer, Proposal::Answer answer);
+  bool add(std::string_view command, Mono now, Mono until, bool from_peer, Proposal::Answer answer);
 
   // The next batch, oldest first: at least one proposal, if there is any.
   std::vector<Proposal> take();

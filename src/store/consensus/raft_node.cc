@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "base/check.h"
 #include "base/clock.h"
 #include "store/consensus/errors.h"
 #include "store/consensus/logger.h"
@@ -16,18 +17,22 @@ namespace cc::consensus {
 namespace {
 
 constexpr std::size_t kMaxEntriesAtOnce = 8192;  // maximum number of entries in one write
+// While the disk hangs, each message leaves a response that waits for it. Further messages are dropped.
+constexpr std::size_t kMaxUnwritten = 65536;
 constexpr int kTicksOfAHeartbeat = 4;
+constexpr int kTimeoutsOfASlowNode = 5;  // until it campaigns: time for two elections of the others
 constexpr std::uint64_t kCandidate = 1;  // cc_status::role: asks for votes, after a majority has given its pre-vote
 constexpr int kTimeoutsOfAnInstallation = 20;  // election timeouts until a snapshot is offered again
 
 }  // namespace
 
 RaftNode::RaftNode(const Clock& clock, LogStorage& storage, SnapshotStore& snapshots, const Options& options,
-                   Owner& owner, const EngineOptions& engine)
+                   Pace& pace, Owner& owner, const EngineOptions& engine)
     : clock_(clock),
       storage_(storage),
       snapshots_(snapshots),
       options_(options),
+      pace_(pace),
       owner_(owner),
       engine_(engine),
       self_(storage.member()),
@@ -48,6 +53,7 @@ Result<> RaftNode::open(Index applied) {
 }
 
 Result<> RaftNode::form(const Members& members) {
+  CHECK(empty(), last());
   TRYV(storage_.bootstrap(members));
   return load(0);
 }
@@ -138,6 +144,7 @@ void RaftNode::close() {
 
 void RaftNode::storage_closed() {
   unwritten_.clear();
+  pace_.forget_writes();
   owner_.closed();
 }
 
@@ -159,9 +166,11 @@ std::chrono::milliseconds RaftNode::tick_interval(const Options& options) {
 
 void RaftNode::tick() {
   if (!runs()) return;
-  require(cc_raft_tick(raft_.get()));
+  // Without ticks it would also go on refusing its vote, as if it had just heard the leader.
+  require(lets_others_campaign() ? cc_raft_forget_leader(raft_.get(), status_.leader) : cc_raft_tick(raft_.get()));
   process_ready();
   campaign_early();
+  probe_disk();
   if (lacks_state_) ask_for_state();
   if (role() != Role::leader) return;
   correct_voters();
@@ -177,8 +186,23 @@ void RaftNode::tick() {
   process_ready();
 }
 
+// A slow voter only waits longer than the others. It must campaign in the end: it may be the only one with all entries.
+bool RaftNode::lets_others_campaign() const {
+  if (!pace_.slow() || role() == Role::leader || !members_.votes(self_)) return false;
+  const Mono::duration silence = clock_.now() - leader_heard_;
+  return silence >= options_.election_timeout - 3 * tick_interval(options_) &&
+         silence < kTimeoutsOfASlowNode * options_.election_timeout;
+}
+
+void RaftNode::alive(MemberId member) {
+  if (!runs() || member == 0) return;
+  if (role() == Role::leader) heard_[member] = clock_.now();
+  if (status_.leader == member) leader_heard_ = clock_.now();
+  require(cc_raft_alive(raft_.get(), member));
+}
+
 void RaftNode::receive(MemberId from, std::string_view message) {
-  if (!runs()) return;
+  if (!runs() || unwritten_.size() >= kMaxUnwritten) return;
   const bool was_empty = empty();
   heard_[from] = clock_.now();
   require(cc_raft_step(raft_.get(), from, view_of(message)));
@@ -202,7 +226,7 @@ void RaftNode::process_ended(MemberId member) {
   if (!runs() || member == 0 || status_.leader != member || role() == Role::leader) return;
   log.info("the leader closed its connections; a new leader will be elected",
            {{"leader", node_of(member).text()}, {"term", term()}});
-  early_election_.emplace(members_, self_, member, options_, clock_.now());
+  if (!pace_.slow()) early_election_.emplace(members_, self_, member, options_, clock_.now());
   require(cc_raft_forget_leader(raft_.get(), member));
   process_ready();
   campaign_early();
@@ -240,14 +264,23 @@ void RaftNode::process_ready() {
     handle_ready(std::move(ready));
   }
   if (*cc_raft_error(raft_.get()) != '\0') require(false);
+  const cc_status before = status_;
   cc_raft_status(raft_.get(), &status_);
+  if (!broken_) {
+    CHECK(status_.term >= before.term && status_.commit >= before.commit, before.term, term(), before.commit, commit());
+    CHECK(applied_.index <= status_.commit && status_.commit <= status_.last, applied_.index, commit(), last());
+  }
+  pace_.log_reached(status_.last, status_.commit);
   taker_.set_copy_wanted(status_.snapshot_wanted, status_.last);
   if (role() != Role::leader) change_ = 0;
 }
 
 void RaftNode::handle_ready(Ready ready) {
+  // Before any message: a node that forgot its vote in a crash could give a second one in the same term.
   if (ready->vote_changed) require(storage_.store(ready->term, ready->vote));
   if (broken_) return;
+  // Only a leader has these. Its followers may write an entry before it does, because it counts itself only when the
+  // entry is on its own disk (section 10.2.1 of Ongaro's thesis).
   for (const cc_message& message : std::span(ready->now, ready->now_n))
     send(message);
   for (const cc_entry& entry : std::span(ready->committed, ready->committed_n))
@@ -255,6 +288,7 @@ void RaftNode::handle_ready(Ready ready) {
   reads_.insert(reads_.end(), ready->reads, ready->reads + ready->reads_n);
   if (ready->entries_n > 0) last_term_ = ready->entries[ready->entries_n - 1].term;
   if (ready->snapshot.index > 0) last_term_ = ready->snapshot.term;
+  // Also one without entries waits for earlier writes: its responses may acknowledge them.
   unwritten_.push_back(std::move(ready));
   if (writing_ == 0 && unwritten_.size() == 1 && unwritten_.front()->entries_n == 0 &&
       unwritten_.front()->snapshot.index == 0)
@@ -277,9 +311,11 @@ void RaftNode::write() {
     if (ready->snapshot.index > 0 || entries.size() >= kMaxEntriesAtOnce) break;
     if (ready->entries_n > 0) {
       const Index first = ready->entries[0].index;
+      CHECK(first <= on_disk_ + 1, first, on_disk_);
       if (first <= on_disk_) {
         // Truncating the log and writing a snapshot must not overlap.
         if (!entries.empty() || storage_.putting()) break;
+        CHECK(first > applied_.index, first, applied_.index);  // a committed entry is never replaced
         changes_.erase(changes_.lower_bound(first), changes_.end());
         storage_.truncate(first);
       }
@@ -298,10 +334,26 @@ void RaftNode::write() {
     return write();
   }
   writing_ = readies;
+  append_to_disk(std::move(entries));
+}
+
+void RaftNode::append_to_disk(std::vector<Entry> entries) {
+  std::size_t bytes = 0;
+  for (const Entry& entry : entries)
+    bytes += entry.bytes.size();
+  pace_.write_began(Pace::Write::append, bytes, on_disk_);
   storage_.append(std::move(entries));
 }
 
+// An error is left to the next append, which has someone to tell.
+void RaftNode::probe_disk() {
+  if (!runs() || members_.all.size() < 2 || !pace_.wants_probe()) return;
+  pace_.write_began(Pace::Write::probe, 0);
+  storage_.run([this] { static_cast<void>(storage_.probe()); }, [this] { pace_.write_ended(Pace::Write::probe); });
+}
+
 void RaftNode::appended(Result<> how, std::chrono::nanoseconds took) {
+  pace_.write_ended(Pace::Write::append);
   if (closing_) return;
   if (!how) return require(std::move(how));
   if (after_writing_) return require(std::unexpected(*std::exchange(after_writing_, std::nullopt)));
@@ -310,7 +362,9 @@ void RaftNode::appended(Result<> how, std::chrono::nanoseconds took) {
   process_ready();
 }
 
+// Only now may the others learn of these entries: the leader commits by such responses.
 void RaftNode::written(std::size_t readies) {
+  CHECK(readies <= unwritten_.size(), readies, unwritten_.size());
   for (; readies > 0 && !broken_ && !closing_; --readies) {
     const Ready ready = std::move(unwritten_.front());
     unwritten_.pop_front();
@@ -346,6 +400,7 @@ void RaftNode::apply(const cc_entry& entry) {
 }
 
 void RaftNode::applied(Index index, Term term, std::size_t bytes) {
+  CHECK(index == applied_.index + 1, index, applied_.index);
   applied_ = {.index = index, .term = term};
   changes_.erase(changes_.begin(), changes_.upper_bound(index));
   bytes_held_ += bytes;
@@ -362,6 +417,7 @@ void RaftNode::change_members(Members members, Index index) {
 // --- leadership ---
 
 Index RaftNode::append(const std::vector<Proposal>& batch) {
+  CHECK(takes_proposals());
   std::vector<cc_bytes> commands;
   commands.reserve(batch.size());
   for (const Proposal& proposal : batch)
@@ -371,6 +427,7 @@ Index RaftNode::append(const std::vector<Proposal>& batch) {
   return first;
 }
 
+// While one write is in progress, the next batch grows. During a transfer the successor must be able to catch up.
 bool RaftNode::takes_proposals() const {
   return runs() && role() == Role::leader && !transferring() && !change_pending() && writing_ == 0 && !broken_ &&
          !lacks_state_;

@@ -28,6 +28,7 @@
 #include "store/consensus/engine/cc_raft.h"
 #include "store/consensus/log.h"
 #include "store/consensus/membership/member_list.h"
+#include "store/consensus/pace.h"
 #include "store/consensus/proposals.h"
 #include "store/consensus/snapshot/snapshot_receiver.h"
 #include "store/consensus/snapshot/snapshot_store.h"
@@ -59,17 +60,18 @@ class RaftNode final : LogStorage::Owner, SnapshotTaker::Owner {
     // From the last NodeInfo of that node; 0 or empty when there was none.
     virtual MemberId member_of(const NodeId& node) const = 0;
     virtual NodeId node_of(MemberId member) const = 0;
-    virtual bool may_vote(const NodeId& /*node*/) const { return true; }  // false: NodeInfo::observer_only
+    virtual bool may_vote(const NodeId& node) const = 0;  // false: NodeInfo::observer_only
+    virtual bool is_slow(const NodeId& node) const = 0;   // another node has reported Status::slow
     // If the member has reported that it lacks the state: the first entry of its log.
     virtual std::optional<Index> first_entry_without_state(MemberId member) const = 0;
     // Fetches the snapshot's file from a node; answers by RaftNode::fetched().
     virtual void fetch(const Peer& from, const SnapshotReference& reference, const Path& into) = 0;
-    virtual void closed() = 0;  // after close(): this may be destroyed in the next iteration of the loop
+    virtual void closed() = 0;  // after close(): this may be destroyed when the present call has returned
   };
 
   // `storage` is new, and is used by this object only. It is opened by open(), and closed by close().
-  RaftNode(const Clock& clock, LogStorage& storage, SnapshotStore& snapshots, const Options& options, Owner& owner,
-           const EngineOptions& engine = {});
+  RaftNode(const Clock& clock, LogStorage& storage, SnapshotStore& snapshots, const Options& options, Pace& pace,
+           Owner& owner, const EngineOptions& engine);
   RaftNode(const RaftNode&) = delete;
 
   // Reads the log from disk and applies the entries that are known to be committed: all of them in a group of one.
@@ -84,6 +86,8 @@ class RaftNode final : LogStorage::Owner, SnapshotTaker::Owner {
   void tick();  // every tick_interval()
   static std::chrono::milliseconds tick_interval(const Options& options);
   void receive(MemberId from, std::string_view message);
+  // The member works, although its messages are held up. It is not taken for failed during the next election timeout.
+  void alive(MemberId member);
   bool allows_from_observer(std::string_view message) const;  // see cc_raft_allows_from_observer()
   void receive_snapshot(MemberId from, std::string message);
   void hello_received(MemberId member);  // a new connection: messages sent before may be lost
@@ -91,14 +95,14 @@ class RaftNode final : LogStorage::Owner, SnapshotTaker::Owner {
   // for the election timeout, unless a majority still hears from it.
   void process_ended(MemberId member);
   void fetched(const Path& into, Result<> how) { receiver_.fetched(into, std::move(how)); }
-  // Called each time before the loop waits: continues postponed work, and finishes close().
+  // Called in each turn: continues postponed work, and finishes close().
   void check();
-  // Called last in each iteration of the loop: tells the others what is committed, and writes to disk.
+  // Called last in each turn: tells the others what is committed, and writes to disk.
   void flush();
 
   // --- on the leader ---
   // Writes commands to the log as one batch, and returns the index of the first; 0: not possible now. Owner::apply
-  // follows for each, unless this node stops leading before.
+  // follows for each, unless this node stops leading before. requires: takes_proposals()
   Index append(const std::vector<Proposal>& batch);
   bool is_writing() const { return writing_ > 0; }
   bool takes_proposals() const;
@@ -109,9 +113,10 @@ class RaftNode final : LogStorage::Owner, SnapshotTaker::Owner {
   Result<> replace_folder(const NodeId& node, MemberId by);
   // requires: `node` is a member
   Result<Index> set_site(const NodeId& node, const std::string& site);
-  // Reachable voters that have a state, the one with the longest log first.
+  // Reachable voters that have a state and are not slow, the one with the longest log first.
   std::vector<NodeId> transfer_candidates() const;
-  // Empty `to`: to the first of transfer_candidates(). unavailable while that node lacks the state.
+  // Empty `to`: to the first of transfer_candidates(). unavailable while that node lacks the state; conflict if it is
+  // slow.
   Result<> transfer(const NodeId& to);
   bool transferring() const { return status_.transferee != 0; }
 
@@ -122,7 +127,7 @@ class RaftNode final : LogStorage::Owner, SnapshotTaker::Owner {
   void read(std::uint64_t context);
   std::vector<cc_read> take_reads() { return std::exchange(reads_, {}); }
 
-  // Takes a snapshot now, and truncates the log. False: not possible now, try again in the next iteration of the loop.
+  // Takes a snapshot now, and truncates the log. False: not possible now, try again in the next turn.
   bool take_snapshot();
 
   // --- status ---
@@ -136,7 +141,7 @@ class RaftNode final : LogStorage::Owner, SnapshotTaker::Owner {
   bool empty() const { return status_.last == 0; }
   bool formed() const { return status_.last > 1; }
   bool stale() const;                                  // it has not heard of any leader for an election timeout
-  Mono leader_heard() const { return leader_heard_; }  // the last message from any leader
+  Mono leader_heard() const { return leader_heard_; }  // the last sign of life of any leader
   // The same; on the leader, the time since which it has heard from a majority. Mono::max() on the only voter.
   Mono last_contact() const;
   NodeId leader() const { return node_of(status_.leader); }
@@ -145,6 +150,8 @@ class RaftNode final : LogStorage::Owner, SnapshotTaker::Owner {
   Index last() const { return status_.last; }
   Term last_term() const { return last_term_; }
   Index commit() const { return status_.commit; }
+  // This node leads, and has committed an entry of its term. Before that, its commit index may be behind.
+  bool knows_commit() const { return role() == Role::leader && status_.reads; }
   Index applied() const { return lacks_state_ ? 0 : applied_.index; }                   // passed to the owner
   Index snapshot() const { return taker_.has_snapshot() ? taker_.newest().index : 0; }  // the newest snapshot
   const Members& members() const { return members_; }
@@ -185,7 +192,10 @@ class RaftNode final : LogStorage::Owner, SnapshotTaker::Owner {
   void apply(const cc_entry& entry);
   void applied(Index index, Term term, std::size_t bytes);
   void change_members(Members members, Index index);
+  bool lets_others_campaign() const;
+  void probe_disk();
   void write();
+  void append_to_disk(std::vector<Entry> entries);
   void written(std::size_t readies);
 
   NodeId node_of(MemberId member) const;
@@ -213,6 +223,7 @@ class RaftNode final : LogStorage::Owner, SnapshotTaker::Owner {
   LogStorage& storage_;
   SnapshotStore& snapshots_;
   const Options& options_;
+  Pace& pace_;
   Owner& owner_;
   const EngineOptions engine_;
   const MemberId self_;
@@ -236,7 +247,7 @@ class RaftNode final : LogStorage::Owner, SnapshotTaker::Owner {
   Index change_ = 0;         // the newest membership change in the log of this leader
   std::set<Index> changes_;  // membership changes on disk that are not applied
   std::map<MemberId, Mono> heard_;
-  Mono leader_heard_{};                          // the last message from any leader
+  Mono leader_heard_{};
   std::optional<EarlyElection> early_election_;  // while no leader is known
   std::vector<cc_read> reads_;
 

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/check.h"
 #include "store/consensus/logger.h"
 #include "store/consensus/messages.h"
 #include "store/consensus/raft_entry.h"
@@ -114,6 +115,7 @@ void RaftNode::receive_snapshot(MemberId from, std::string message) {
   owner_.fetch({.id = node, .address = leader == nullptr ? "" : leader->address}, offer->reference, *into);
 }
 
+// The file is here and verified before raft-rs learns of the snapshot, because it then discards the log at once.
 // Passes the snapshot to raft-rs, which decides whether it is still needed, and then returns it as work to be written.
 void RaftNode::hand_over_fetched() {
   if (!receiver_.busy() || writes_snapshot()) return;
@@ -139,6 +141,7 @@ Result<> RaftNode::installed(const SnapshotPoint& point, const SnapshotReference
     TRYV(owner_.restore(reference, true));
     snapshots_.done(reference);
   }
+  CHECK(point.index >= applied_.index, point.index, applied_.index);
   taker_.installed(point, reference);
   lacks_state_ = false;
   applied_ = {.index = point.index, .term = point.term};

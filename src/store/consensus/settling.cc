@@ -11,7 +11,7 @@ namespace {
 constexpr std::chrono::milliseconds kShortestLease{500};
 // A node that hangs delays changes by a lease, which must not exceed the timeout of clients.
 constexpr std::chrono::milliseconds kLongestLease{2000};
-// The leader's own lease is renewed by the responses to its heartbeats.
+// The log thread wakes four times in a heartbeat interval, and must be on time for its reports.
 constexpr int kHeartbeatsInALease = 3;
 constexpr int kReportsInALease = 5;
 constexpr int kLeasesUntilLeftBehind = 10;
@@ -63,19 +63,26 @@ Mono::duration Settling::lease_for(const Options& options, bool site_has_voters)
 }
 
 Mono::duration Settling::interval() const {
-  return lease_ / kReportsInALease;
+  return lease_.load() / kReportsInALease;
 }
 
-bool Settling::is_left_behind() const {
-  return behind_for_ > kLeasesUntilLeftBehind * lease_;
+// Longer than a lease, by the age that a report may have, and by what the rates of two clocks may differ.
+Mono::duration Settling::timeout() const {
+  return lease_.load() + 2 * interval();
 }
 
 void Settling::set_members(const std::vector<Other>& others, Mono::duration lease) {
   lease_ = lease;
+  if (others == others_) return;
   std::erase_if(links_,
                 [&](const auto& link) { return std::ranges::find(others, link.first, &Other::node) == others.end(); });
-  for (const Other& other : others)
-    links_[other.node].same_site = other.same_site;
+  for (const Other& other : others) {
+    Link& link = links_[other.node];
+    link.same_site = other.same_site;
+    link.votes = other.votes;
+  }
+  const std::lock_guard lock(site_mutex_);
+  others_ = others;
 }
 
 void Settling::received(const NodeId& from, const ProgressReport& report, Mono now) {
@@ -87,44 +94,86 @@ void Settling::received(const NodeId& from, const ProgressReport& report, Mono n
   connection.heard_at = now;
   connection.silent_for = {};
   // A time in the future was meant for an earlier process, on another machine.
-  if (report.sent_after != Mono{} && report.sent_after <= now)
-    of_leader_.push_back({.index = report.delivered, .at = report.sent_after});
+  if (report.sent_after > now) connection.heard->sent_after = {};
+  // The lease begins when the report was sent, not when it arrives: it may have been on its way for long.
+  if (link->second.votes && report.committed != 0 && connection.heard->sent_after != Mono{})
+    offered_.push_back({.committed = report.committed, .begins = report.sent_after});
 }
 
 void Settling::connection_lost(const NodeId& node) {
   if (const auto link = links_.find(node); link != links_.end()) link->second.connection = {};
 }
 
+const ProgressReport* Settling::last_report(const NodeId& node) const {
+  const auto link = links_.find(node);
+  return link != links_.end() && link->second.connection.heard ? &*link->second.connection.heard : nullptr;
+}
+
+const ProgressReport* Settling::recent_report(const NodeId& node) const {
+  const auto link = links_.find(node);
+  return link != links_.end() && is_heard(link->second.connection) ? &*link->second.connection.heard : nullptr;
+}
+
 void Settling::run(const Situation& situation, Mono now) {
   const Mono::duration passed = std::min(now - std::exchange(ran_, now), interval());
-  bool other_is_current = false;
-  for (auto& [same_site, connection] : links_ | std::views::values) {
-    connection.silent_for += passed;
-    other_is_current = other_is_current || (same_site && is_heard(connection) && connection.heard->current);
-  }
+  for (Link& link : links_ | std::views::values)
+    link.connection.silent_for += passed;
+  // The leader gets its lease as the others do: only with the entries. Its followers can commit and deliver what its
+  // own disk has not written yet. It offers leases to them also while it lacks entries itself.
+  const auto confirmed = situation.committed != 0 ? confirmed_at(situation.term, now) : std::nullopt;
+  const bool offers_leases = confirmed && now < *confirmed + lease_.load();
+  if (offers_leases) offered_.push_back({.committed = situation.committed, .begins = *confirmed});
   renew_lease(situation, now);
-  behind_for_ = now >= lease_until_ && other_is_current ? behind_for_ + passed : Mono::duration{};
   settle(situation.delivered, now);
-  if (!links_.empty()) report(situation, now);
+  if (!links_.empty()) report(situation, offers_leases ? situation.committed : 0, now);
+}
+
+// The latest time at which a majority of the voters was still in this leader's term. No other leader had been elected
+// by then, so nothing was committed beyond this leader's commit index (section 6.4 of Ongaro's thesis).
+std::optional<Mono> Settling::confirmed_at(Term term, Mono now) const {
+  std::size_t voters = 1;
+  std::vector<Mono> times{now};
+  for (const auto& [same_site, votes, connection] : links_ | std::views::values) {
+    if (!votes) continue;
+    ++voters;
+    if (connection.heard && connection.heard->follows == term) times.push_back(connection.heard->sent_after);
+  }
+  if (times.size() <= voters / 2) return std::nullopt;
+  std::ranges::sort(times, std::ranges::greater());
+  return times[voters / 2];
 }
 
 void Settling::renew_lease(const Situation& situation, Mono now) {
+  const Mono::duration lease = lease_;
   Mono until = lease_until_ == Mono::max() ? Mono{} : lease_until_;
-  if (situation.leads || (!situation.leader.empty() && !links_.contains(situation.leader)))
-    until = std::max(until, situation.contact == Mono::max() ? Mono::max() : situation.contact + lease_);
-  for (; !of_leader_.empty(); of_leader_.pop_front()) {
-    const auto [index, at] = of_leader_.front();
-    if (index > situation.visible && now < at + lease_) break;
-    if (index <= situation.visible) until = std::max(until, at + lease_);
+  for (; !offered_.empty(); offered_.pop_front()) {
+    const auto [committed, begins] = offered_.front();
+    const bool has_it = committed <= situation.visible;
+    if (!has_it && now < begins + lease) break;
+    if (has_it) until = std::max(until, begins + lease);
   }
-  if (links_.empty()) until = Mono::max();
-  // The others may have settled entries without this node, until its next report reaches them. It needs those, too.
-  const bool was_left_out = lease_until_ == Mono{} ? !of_leader_.empty() : lease_until_ <= now;
-  if (was_left_out && now < until) resumes_ = now + interval() / 2;
+  if (links_.empty() && situation.leads) until = Mono::max();  // nothing is committed without this node
+  // The others settle entries without a node whose lease has ended, or that is slow, until its next report reaches
+  // them. It needs those entries, too. So it is current again only with a lease that begins after that.
+  const auto is_better = [this](const Link& link) {
+    return link.same_site && is_heard(link.connection) && !link.connection.heard->slow;
+  };
+  // A slow node gives up its lease only if that is of use to another node of its site.
+  const bool stepped_aside =
+      std::exchange(steps_aside_, situation.slow && std::ranges::any_of(links_ | std::views::values, is_better));
+  const bool was_left_out = lease_until_ <= now;
+  if (stepped_aside || steps_aside_ || (was_left_out && now < until)) resumes_ = now + interval() / 2;
   lease_until_ = until;
-  current_until_.store(until - lease_ < resumes_ ? Mono{} : until, std::memory_order_relaxed);
+  const Mono current_until = until - lease < resumes_ ? Mono{} : until;
+  current_until_.store(current_until, std::memory_order_relaxed);
+  if (now < current_until) was_current_at_.store(now, std::memory_order_relaxed);
 }
 
+// Each node that is not waited for knows that it is not current:
+//   * one that has been silent for longer than a lease cannot have got another, which needs its reports (unless only
+//     its link to this node is broken: the gap that decision 0046 names);
+//   * one that lacks an entry that was committed more than a lease ago has no lease;
+//   * a slow one that says so itself.
 void Settling::settle(Index delivered, Mono now) {
   if (std::ranges::none_of(links_ | std::views::values, &Link::same_site)) {
     recent_.clear();
@@ -136,34 +185,67 @@ void Settling::settle(Index delivered, Mono now) {
   for (; !recent_.empty() && now - recent_.front().at >= timeout(); recent_.pop_front())
     overdue_ = recent_.front().index;
   Index settled = SettledIndex::kAll;
-  for (const auto& [same_site, connection] : links_ | std::views::values) {
-    if (same_site && is_heard(connection) && connection.heard->delivered >= overdue_)
-      settled = std::min(settled, connection.heard->delivered);
+  for (const auto& [same_site, votes, connection] : links_ | std::views::values) {
+    if (!same_site) continue;
+    const auto& heard = connection.heard;
+    const bool is_awaited = is_heard(connection) && heard->delivered >= overdue_ && (heard->current || !heard->slow);
+    // A node is left out only of what has been delivered so far. It may be back before the next delivery.
+    settled = std::min(settled, is_awaited ? heard->delivered : recent_.empty() ? overdue_ : recent_.back().index);
   }
   settled_->set(settled);
 }
 
-void Settling::report(const Situation& situation, Mono now) {
+void Settling::report(const Situation& situation, Index committed, Mono now) {
   if (settled_->take_demand(now >= waits_until_)) waits_until_ = now + kDemandLasts;
-  const bool has_new_leader = leader_ != situation.leader;
-  if (has_new_leader) leader_ = situation.leader;
-  const bool is_current = now < lease_until_;
+  const bool left_behind = is_left_behind(now);
   for (auto& [node, link] : links_) {
-    if (!link.same_site && !situation.leads && node != leader_) continue;
+    const bool follows = node == situation.leader;
+    if (!link.same_site && !situation.leads && !follows && !(link.votes && situation.votes)) continue;
     auto& [heard, heard_at, silent_for, last_sent] = link.connection;
     ProgressReport next{.delivered = situation.delivered,
                         .sent = now,
-                        .current = is_current,
-                        .waits = link.same_site && now < waits_until_};
-    if (situation.leads && is_current && heard) next.sent_after = heard->sent + (now - heard_at);
+                        .follows = follows ? situation.term : 0,
+                        .committed = committed,
+                        .current = now < lease_until_ && !steps_aside_,
+                        .waits = link.same_site && now < waits_until_,
+                        .slow = situation.slow,
+                        .stalled = situation.stalled,
+                        .left_behind = left_behind,
+                        .times = situation.times};
+    // The receiver's clock has run for at least as long as this one since its report arrived. That is true enough only
+    // for a short time.
+    if (heard && now - heard_at < timeout()) next.sent_after = heard->sent + (now - heard_at);
     const bool is_awaited = heard && heard->waits && last_sent.delivered < next.delivered;
-    const bool has_news = (next.waits && !last_sent.waits) || (next.current && !last_sent.current) ||
+    const bool has_news = (next.waits && !last_sent.waits) || next.current != last_sent.current ||
                           (next.sent_after != Mono{} && last_sent.sent_after == Mono{}) ||
-                          (has_new_leader && node == leader_);
+                          (next.committed != 0 && last_sent.committed == 0) || next.follows > last_sent.follows ||
+                          next.slow != last_sent.slow;
     if (!is_awaited && !has_news && now - last_sent.sent < interval()) continue;
     last_sent = next;
     send_(node, next);
   }
+}
+
+// --- any thread ---
+
+void Settling::arrived(const NodeId& from, const ProgressReport& report, Mono now) {
+  if (!report.current) return;
+  const std::lock_guard lock(site_mutex_);
+  const auto other = std::ranges::find(others_, from, &Other::node);
+  if (other == others_.end() || !other->same_site) return;
+  if (now - site_current_at_ >= timeout()) site_current_since_ = now;
+  site_current_at_ = now;
+}
+
+std::optional<Mono::duration> Settling::behind_for(Mono now) const {
+  if (now < current_until_.load(std::memory_order_relaxed)) return std::nullopt;
+  const std::lock_guard lock(site_mutex_);
+  if (now - site_current_at_ >= timeout()) return std::nullopt;
+  return now - std::max(site_current_since_, was_current_at_.load(std::memory_order_relaxed));
+}
+
+bool Settling::is_left_behind(Mono now) const {
+  return behind_for(now).value_or(Mono::duration{}) > kLeasesUntilLeftBehind * lease_.load();
 }
 
 }  // namespace cc::consensus

@@ -2,7 +2,7 @@
 //
 // The nodes of a site report to each other up to which entry they have delivered. An entry is *settled* at a node when
 // the others have it, too, or the node has waited for longer than a lease. Clients are told only of settled entries.
-// A node is *current* while it has all that the leader had one lease ago. So a node that lacks a settled entry is not
+// A node is *current* while it has all that was committed one lease ago. So a node that lacks a settled entry is not
 // current, and knows it.
 #pragma once
 
@@ -32,9 +32,9 @@ struct ProgressReport {
   Term follows = 0;     // the sender follows the receiver in this term; 0: it does not
   Index committed = 0;  // from a leader that a majority has confirmed within a lease: its commit index. Otherwise 0
   bool current = false;
-  bool waits = false;                  // the sender has clients that wait: it wants a report after each delivery
-  bool slow = false, stalled = false;  // as in Status
-  WorkTimes times{};                   // Pace::longest()
+  bool waits = false;  // the sender has clients that wait: it wants a report after each delivery
+  bool slow = false, stalled = false, left_behind = false;  // as in Status
+  WorkTimes times{};                                        // Pace::longest()
   friend bool operator==(const ProgressReport&, const ProgressReport&) = default;
 };
 
@@ -61,7 +61,7 @@ class SettledIndex {
   bool demanded_ = false, wakes_ = true;
 };
 
-// Log thread only, except current(). Has no clock and no network of its own.
+// Log thread only, except where it says otherwise. Has no clock and no network of its own.
 class Settling {
  public:
   using Send = std::function<void(const NodeId& to, const ProgressReport& report)>;
@@ -72,34 +72,48 @@ class Settling {
 
   struct Other {
     NodeId node;
-    bool same_site = false;
+    bool same_site = false, votes = false;
+    friend bool operator==(const Other&, const Other&) = default;
   };
-  // The other members that understand reports.
   void set_members(const std::vector<Other>& others, Mono::duration lease);
   void received(const NodeId& from, const ProgressReport& report, Mono now);
   void connection_lost(const NodeId& node);
 
+  // The last report on the present connection, however old; null: there is none.
+  const ProgressReport* last_report(const NodeId& node) const;
+  Mono last_heard(const NodeId& node) const { return links_.at(node).connection.heard_at; }  // requires: there is one
+  // The last report, unless the node has been silent for longer than a lease.
+  const ProgressReport* recent_report(const NodeId& node) const;
+
   struct Situation {
     Index delivered = 0;  // requests that arrive from now on see it
-    Index visible = 0;    // so do those that have arrived before
-    NodeId leader;        // empty: there is none, or this node leads
-    bool leads = false;
-    // RaftNode::last_contact(). It takes the place of the leader's reports where there are none.
-    Mono contact{};
+    Index visible = 0;    // so do those that have arrived before. It includes the entries that are no commands
+    NodeId leader{};      // empty: there is none, or this node leads
+    bool leads = false, votes = false;
+    Term term = 0;
+    Index committed = 0;  // on a leader that has committed an entry of its own term; otherwise 0
+    bool slow = false, stalled = false;
+    WorkTimes times{};
   };
-  // In each iteration of the loop, and at least five times in a lease: settles entries, and sends reports.
+  // In each turn, and at least twelve times in a lease: renews the lease, settles entries, and sends reports.
   void run(const Situation& situation, Mono now);
 
-  // Any thread. Also becomes false while the log thread hangs.
+  // --- any thread; also true while the log thread hangs, or the log is closed ---
   bool current(const Clock& clock) const noexcept {
     const Mono until = current_until_.load(std::memory_order_relaxed);
     return until == Mono::max() || clock.now() < until;
   }
-  // This node has not been current for many leases, and another node of its site is.
-  bool is_left_behind() const;
+  void arrived(const NodeId& from, const ProgressReport& report, Mono now);  // before received()
+  // This node is not current, and another node of its site is.
+  bool is_behind_its_site(Mono now) const { return behind_for(now).has_value(); }
+  bool is_left_behind(Mono now) const;  // that has lasted for many leases
 
  private:
-  struct Reached {
+  struct Lease {
+    Index committed = 0;  // nothing else was committed at `begins`
+    Mono begins{};
+  };
+  struct Delivery {
     Index index = 0;
     Mono at{};
   };
@@ -107,37 +121,43 @@ class Settling {
     std::optional<ProgressReport> heard;  // the last one
     Mono heard_at{};
     Mono::duration silent_for{};  // without the time for which this thread has not run
-    ProgressReport last_sent;     // the last one
+    ProgressReport last_sent;
   };
   struct Link {
-    bool same_site = false;
+    bool same_site = false, votes = false;
     Connection connection;
   };
 
   bool is_heard(const Connection& connection) const { return connection.heard && connection.silent_for < timeout(); }
-  // Longer than the lease, by the age that a report may have.
-  Mono::duration timeout() const { return lease_ + interval(); }
+  Mono::duration timeout() const;
   Mono::duration interval() const;
+  std::optional<Mono> confirmed_at(Term term, Mono now) const;
   void renew_lease(const Situation& situation, Mono now);
   void settle(Index delivered, Mono now);
-  void report(const Situation& situation, Mono now);
+  void report(const Situation& situation, Index committed, Mono now);
+  std::optional<Mono::duration> behind_for(Mono now) const;
 
   const std::shared_ptr<SettledIndex> settled_;
   const Send send_;
+  std::vector<Other> others_;
   std::map<NodeId, Link> links_;
-  Mono::duration lease_{};
+  std::atomic<Mono::duration> lease_ = Mono::duration{};
   Mono ran_{};
 
-  NodeId leader_;
-  std::deque<Reached> of_leader_;  // what the leader had and this node lacks, oldest first
+  std::deque<Lease> offered_;  // leases whose entries this node lacks, oldest first
   Mono lease_until_{};
-  Mono resumes_{};  // leases that begin earlier do not make this node current
+  Mono resumes_{};            // leases that begin earlier do not make this node current
+  bool steps_aside_ = false;  // it is slow, and has given up its lease
   std::atomic<Mono> current_until_ = Mono::max();
-  Mono::duration behind_for_{};  // while another node of the site was current
+  std::atomic<Mono> was_current_at_ = Mono{};
 
-  std::deque<Reached> recent_;  // this node's deliveries after `overdue_`, oldest first
-  Index overdue_ = 0;           // delivered for so long that no node is waited for
-  Mono waits_until_{};          // ProgressReport::waits
+  std::deque<Delivery> recent_;  // this node's deliveries after `overdue_`, oldest first
+  Index overdue_ = 0;            // delivered for so long that no node is waited for
+  Mono waits_until_{};           // ProgressReport::waits
+
+  mutable std::mutex site_mutex_;  // guards the members below, and changes of others_
+  // Reports of current nodes of this site have arrived from the first time until the second, without a long pause.
+  Mono site_current_since_{}, site_current_at_{};
 };
 
 }  // namespace cc::consensus

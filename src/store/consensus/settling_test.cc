@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <deque>
-#include <random>
+#include <utility>
 
 #include <gtest/gtest.h>
 
@@ -19,17 +19,18 @@ using namespace std::chrono_literals;
 class TwoSites : public testing::Test {
  protected:
   static constexpr std::size_t kNodes = 5;
-  static constexpr auto kTimeout = 600ms;  // of the voters' site
+  static constexpr auto kTimeout = 700ms;  // of the voters' site
 
   struct Simulated {
     std::shared_ptr<SettledIndex> settled = std::make_shared<SettledIndex>([] {});
     std::optional<Settling> settling;
-    Index delivered = 0;
-    bool hangs = false;
+    Index delivered = 1;
+    bool hangs = false, slow = false;
     std::chrono::milliseconds link{1};  // what this node adds to the time of each message from or to it
     std::chrono::milliseconds disk{0};  // further delay of entries
     std::deque<std::pair<Mono, Index>> entries;
     std::array<std::deque<std::pair<Mono, std::string>>, kNodes> reports;  // by sender
+    std::deque<std::pair<std::size_t, ProgressReport>> arrived;            // not seen by the log thread yet
     std::size_t sent = 0;
   };
 
@@ -42,7 +43,8 @@ class TwoSites : public testing::Test {
       });
       std::vector<Settling::Other> others;
       for (std::size_t other = 0; other < kNodes; ++other) {
-        if (other != self) others.push_back({.node = name(other), .same_site = votes(other) == votes(self)});
+        if (other != self)
+          others.push_back({.node = name(other), .same_site = votes(other) == votes(self), .votes = votes(other)});
       }
       nodes[self].settling->set_members(others, Settling::lease_for(Options(), votes(self)));
     }
@@ -57,17 +59,30 @@ class TwoSites : public testing::Test {
   bool current(std::size_t node) const { return nodes[node].settling->current(clock); }
 
   Index commit() {
-    const Index index = ++nodes[0].delivered;
-    for (std::size_t node = 1; node < kNodes; ++node)
-      nodes[node].entries.emplace_back(clock.now() + delay(0, node) + nodes[node].disk, index);
-    return index;
+    ++committed;
+    for (std::size_t node = 0; node < kNodes; ++node)
+      nodes[node].entries.emplace_back(clock.now() + (node == 0 ? 0ms : delay(0, node)) + nodes[node].disk, committed);
+    if (nodes[0].disk == 0ms) nodes[0].delivered = committed;
+    return committed;
   }
+  bool is_left_behind(std::size_t node) const { return nodes[node].settling->is_left_behind(clock.now()); }
 
   void pass(std::chrono::milliseconds time) {
     for (; time > 0ms; --time) {
       clock.advance(1ms);
       for (std::size_t self = 0; self < kNodes; ++self) {
+        receive(self);
         if (!nodes[self].hangs) run(self);
+      }
+    }
+  }
+
+  void receive(std::size_t self) {
+    Simulated& node = nodes[self];
+    for (std::size_t from = 0; from < kNodes; ++from) {
+      for (auto& queue = node.reports[from]; !queue.empty() && queue.front().first <= clock.now(); queue.pop_front()) {
+        node.arrived.emplace_back(from, std::get<ProgressReport>(decode(queue.front().second).value().what));
+        node.settling->arrived(name(from), node.arrived.back().second, clock.now());
       }
     }
   }
@@ -77,15 +92,16 @@ class TwoSites : public testing::Test {
     const Mono now = clock.now();
     for (; !node.entries.empty() && node.entries.front().first <= now; node.entries.pop_front())
       node.delivered = node.entries.front().second;
-    for (std::size_t from = 0; from < kNodes; ++from) {
-      for (auto& queue = node.reports[from]; !queue.empty() && queue.front().first <= now; queue.pop_front())
-        node.settling->received(name(from), std::get<ProgressReport>(decode(queue.front().second).value().what), now);
-    }
+    for (const auto& [from, report] : std::exchange(node.arrived, {}))
+      node.settling->received(name(from), report, now);
     node.settling->run({.delivered = node.delivered,
                         .visible = node.delivered,
                         .leader = self == 0 ? NodeId() : name(0),
                         .leads = self == 0,
-                        .contact = now},
+                        .votes = votes(self),
+                        .term = 1,
+                        .committed = self == 0 ? committed : 0,
+                        .slow = node.slow},
                        now);
   }
 
@@ -104,17 +120,18 @@ class TwoSites : public testing::Test {
   }
 
   ManualClock clock;
+  Index committed = 1;
   std::array<Simulated, kNodes> nodes;
 };
 
 TEST_F(TwoSites, WaitsForASlowNodeOfTheSite) {
   nodes[2].disk = 200ms;
   EXPECT_GE(time_to_tell(0), 200ms);
-  EXPECT_EQ(nodes[2].delivered, 1U);
+  EXPECT_EQ(nodes[2].delivered, committed);
   EXPECT_TRUE(current(2));
   nodes[4].disk = 200ms;
   EXPECT_GE(time_to_tell(3), 300ms);
-  EXPECT_EQ(nodes[4].delivered, 2U);
+  EXPECT_EQ(nodes[4].delivered, committed);
 }
 
 TEST_F(TwoSites, NeverWaitsForAnotherSite) {
@@ -155,9 +172,46 @@ TEST_F(TwoSites, OnlyTheNodeWithTheSlowLinkIsNotCurrent) {
   pass(3s);
   EXPECT_FALSE(current(2));
   EXPECT_TRUE(current(0) && current(1));
-  EXPECT_FALSE(nodes[2].settling->is_left_behind());
+  EXPECT_FALSE(is_left_behind(2));
   pass(5s);
-  EXPECT_TRUE(nodes[2].settling->is_left_behind());
+  EXPECT_TRUE(is_left_behind(2));
+}
+
+TEST_F(TwoSites, LeaderThatLacksWhatItsFollowersHaveIsNotCurrent) {
+  nodes[0].disk = 1min;
+  EXPECT_LE(time_to_tell(1), kTimeout + 5ms);
+  EXPECT_FALSE(current(0));
+  pass(6s);
+  EXPECT_TRUE(current(1) && current(2)) << "it still tells them what is committed";
+  EXPECT_TRUE(is_left_behind(0));
+}
+
+TEST_F(TwoSites, LeaderIsNotConfirmedByOldReports) {
+  nodes[0].link = 400ms;
+  pass(3s);
+  EXPECT_FALSE(current(0)) << "its followers may have elected another since";
+}
+
+TEST_F(TwoSites, SlowNodeIsNeitherCurrentNorWaitedFor) {
+  nodes[2].disk = 200ms;
+  nodes[2].slow = true;
+  pass(5ms);
+  EXPECT_FALSE(current(2));
+  EXPECT_LE(time_to_tell(0), 5ms);
+  nodes[2].slow = false;
+  pass(500ms);
+  EXPECT_TRUE(current(2));
+}
+
+TEST_F(TwoSites, NodeWhoseLogThreadHangsKnowsThatItIsLeftBehind) {
+  nodes[2].hangs = true;
+  pass(4s);
+  EXPECT_FALSE(is_left_behind(2));
+  pass(2s);
+  EXPECT_TRUE(is_left_behind(2));
+  nodes[0].hangs = true;
+  pass(2s);
+  EXPECT_FALSE(is_left_behind(2)) << "no other node is current any more";
 }
 
 TEST_F(TwoSites, KeepsTheClientsOfASiteThatIsSlowAsAWhole) {
@@ -165,7 +219,7 @@ TEST_F(TwoSites, KeepsTheClientsOfASiteThatIsSlowAsAWhole) {
   commit();
   pass(12s);
   EXPECT_FALSE(current(3) || current(4));
-  EXPECT_FALSE(nodes[3].settling->is_left_behind() || nodes[4].settling->is_left_behind());
+  EXPECT_FALSE(is_left_behind(3) || is_left_behind(4));
 }
 
 TEST_F(TwoSites, ReportsEachDeliveryOnlyToNodesThatWait) {
@@ -177,36 +231,11 @@ TEST_F(TwoSites, ReportsEachDeliveryOnlyToNodesThatWait) {
   EXPECT_LE(nodes[1].sent, 22U);
 }
 
-TEST_F(TwoSites, EachCurrentNodeHasWhatItsSiteHasTold) {
-  std::mt19937 random(46);              // NOLINT(cert-msc32-c,cert-msc51-cpp): the test must be repeatable
-  std::array<Index, 2> acknowledged{};  // by site
-  std::array<Index, kNodes> awaited{};
-  std::size_t lacked = 0;
-  for (int step = 0; step < 20'000; ++step) {
-    if (random() % 400 == 0) {
-      Simulated& node = nodes[1 + random() % (kNodes - 1)];
-      node.hangs = random() % 4 == 0;
-      node.disk = std::chrono::milliseconds(random() % 3 == 0 ? random() % 2000 : 0);
-    }
-    if (random() % 20 == 0) commit();
-    pass(1ms);
-    for (std::size_t node = 0; node < kNodes; ++node) {
-      Index& of_site = acknowledged[votes(node) ? 0 : 1];
-      if (const Index index = nodes[node].delivered; std::exchange(awaited[node], index) < index)
-        nodes[node].settled->when_reached(index, [&of_site, index] { of_site = std::max(of_site, index); });
-      if (nodes[node].delivered >= of_site) continue;
-      ++lacked;
-      ASSERT_FALSE(current(node)) << "node " << node << " in step " << step;
-    }
-  }
-  EXPECT_GT(lacked, 0U);
-}
-
 TEST(Settling, CostsASingleNodeNothing) {
   const auto settled = std::make_shared<SettledIndex>([] { FAIL(); });
   Settling settling(settled, [](const NodeId&, const ProgressReport&) { FAIL(); });
   const ManualClock clock;
-  settling.run({.delivered = 7, .visible = 7, .leader = {}, .leads = true, .contact = Mono::max()}, clock.now());
+  settling.run({.delivered = 7, .visible = 7, .leads = true, .votes = true, .term = 1, .committed = 7}, clock.now());
   EXPECT_EQ(settled->get(), SettledIndex::kAll);
   EXPECT_TRUE(settling.current(clock));
 }

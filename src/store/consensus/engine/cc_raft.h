@@ -130,6 +130,10 @@ bool cc_raft_campaign(cc_raft* raft);
 // This member probably ended. If it is the leader that this node follows, the node may vote for another one now. The
 // leader's next message undoes that.
 bool cc_raft_forget_leader(cc_raft* raft, uint64_t leader);
+// This member works, although its messages are held up. If it is the leader that this node follows, the election
+// timeout begins again. On the leader, it counts in the next check of the quorum. This only delays an election, so it
+// is safe.
+bool cc_raft_alive(cc_raft* raft, uint64_t member);
 // Asks the leader for a snapshot of everything in this follower's log, and accepts no entries until it is installed.
 // For a node that has its log, but lost the state that was made by the removed beginning of the log. False: not
 // possible now, or already requested. The leader offers the snapshot in the usual way.

@@ -387,6 +387,21 @@ TEST_F(RaftLeaderLost, LeaderRemainsWhileAMajorityHearsFromIt) {
     EXPECT_EQ(member->status().term, term) << member->id;
 }
 
+TEST_F(RaftLeaderLost, SignsOfLifeTakeThePlaceOfHeartbeats) {
+  for (int i = 0; i < 100; ++i) {
+    cc_raft_alive(leader.raft.get(), 2);
+    cc_raft_alive(second.raft.get(), 1);
+    cc_raft_alive(third.raft.get(), 2);
+    for (Member* const member : {&leader, &second, &third})
+      member->tick(1);
+  }
+  EXPECT_TRUE(leader.leads());
+  EXPECT_EQ(second.status().leader, 1);
+  EXPECT_EQ(third.status().leader, 0) << "only those of the leader count";
+  leader.tick(100);
+  EXPECT_FALSE(leader.leads());
+}
+
 TEST_F(RaftLeaderLost, ForgetsOnlyTheNamedLeader) {
   cc_raft_forget_leader(second.raft.get(), 3);
   EXPECT_EQ(second.status().leader, 1);

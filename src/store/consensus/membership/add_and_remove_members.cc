@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "base/check.h"
 #include "base/crypto/crypto.h"
 #include "store/consensus/membership/errors.h"
 #include "store/consensus/raft_entry.h"
@@ -34,6 +35,7 @@ Result<> RaftNode::replace_folder(const NodeId& node, MemberId by) {
 }
 
 Result<Index> RaftNode::set_site(const NodeId& node, const std::string& site) {
+  CHECK(members_.find_node(node) != nullptr, node.text());
   Members next = members_;
   std::ranges::find(next.all, node, &Member::node)->site = site;
   return propose_members(next);
@@ -79,7 +81,7 @@ Result<> RaftNode::continue_as_only_voter(const Members& next) {
   TRYV(storage_.store(term, self_));
   const auto list = std::make_shared<const std::string>(next.encode());
   after_writing_ = Error(errors::OtherVoterLostData{});
-  storage_.append({{.term = term, .kind = EntryKind::members, .bytes = *list, .owner = list}});
+  append_to_disk({{.term = term, .kind = EntryKind::members, .bytes = *list, .owner = list}});
   return {};
 }
 
@@ -88,7 +90,7 @@ std::vector<NodeId> RaftNode::transfer_candidates() const {
   for (const Member& member : members_.all) {
     cc_member known{};
     const bool votes = member.membership == Membership::voter && member.id != self_;
-    if (votes && has_state(member.id) && was_heard_recently(member.id) &&
+    if (votes && has_state(member.id) && !owner_.is_slow(member.node) && was_heard_recently(member.id) &&
         cc_raft_member(raft_.get(), member.id, &known))
       found.emplace_back(known.match, member.node);
   }
@@ -117,6 +119,7 @@ Result<> RaftNode::transfer(const NodeId& to) {
     return fail(errors::NodeWithoutVoteCannotLead{.node = to.text()});
   }
   if (!has_state(member->id)) return fail(errors::NodeWithoutStateCannotLead{.node = to.text()});
+  if (owner_.is_slow(member->node)) return fail(errors::SlowNodeCannotLead{.node = to.text()});
   require(cc_raft_transfer(raft_.get(), member->id));
   process_ready();
   return {};

@@ -22,7 +22,7 @@ constexpr Index kCaughtUp = 1024;  // maximum number of missing entries of a nod
 Result<> PeerDiscovery::form_or_join(RaftNode& raft) {
   const Bootstrap bootstrap = check_bootstrap(options_, self_, met_);
   const bool at_once = options_.peers.size() > 1 && !options_.restore;
-  const bool is_new = bootstrap.can_form && (at_once || std::chrono::steady_clock::now() - began_ >= kUntilOthersCall);
+  const bool is_new = bootstrap.can_form && (at_once || clock_.now() - began_ >= kUntilOthersCall);
   may_restore_ = is_new && options_.restore && bootstrap.members.all.front().node == options_.node_id;
   if (is_new && !options_.restore) {
     TRYV(raft.form(bootstrap.members));

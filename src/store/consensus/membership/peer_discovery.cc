@@ -85,7 +85,7 @@ void PeerDiscovery::correct_members(RaftNode& raft) {
 // Only the leader does: followers may not know the new folder yet.
 void PeerDiscovery::refuse_replaced(Network& network, const RaftNode& raft) {
   if (raft.role() != Role::leader || raft.change_pending()) return replaced_.clear();
-  const Mono now = std::chrono::steady_clock::now();
+  const Mono now = clock_.now();
   for (const Member& member : raft.members().all) {
     const NodeInfo* const info = info_of(member.node);
     const bool replaced = info != nullptr && info->formed && info->member != member.id &&
@@ -105,7 +105,7 @@ void PeerDiscovery::refuse_replaced(Network& network, const RaftNode& raft) {
 void PeerDiscovery::refuse_removed(Network& network, const RaftNode& raft) {
   constexpr std::chrono::seconds kTellAgain{20};
   if (raft.role() != Role::leader || raft.change_pending()) return tell_removed_.clear();
-  const Mono now = std::chrono::steady_clock::now();
+  const Mono now = clock_.now();
   for (const auto& [node, info] : met_) {
     if (!info.formed || lost_.contains(node) || raft.members().find_node(node) != nullptr) continue;
     Mono& next = tell_removed_.emplace(node, now + 2 * options_.election_timeout).first->second;
@@ -136,7 +136,7 @@ void PeerDiscovery::check_majority(const RaftNode& raft) {
   }
   if (survivors.empty()) return majority_lost_.reset();
   Error why = advise_recovery(survivors);
-  const Mono now = std::chrono::steady_clock::now();
+  const Mono now = clock_.now();
   if (!majority_lost_ || majority_lost_->message != why.message || now - majority_lost_logged_ >= kLogAgain) {
     log.error("the cluster has lost its majority", {{"reason", why}});
     majority_lost_logged_ = now;

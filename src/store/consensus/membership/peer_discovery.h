@@ -19,8 +19,8 @@ namespace cc::consensus {
 
 class PeerDiscovery {
  public:
-  PeerDiscovery(const Options& options, const StateMachine& machine, MemberId self)
-      : options_(options), machine_(machine), self_(self), duplicate_restores_(options.directory) {}
+  PeerDiscovery(const Clock& clock, const Options& options, const StateMachine& machine, MemberId self)
+      : clock_(clock), options_(options), machine_(machine), self_(self), duplicate_restores_(options.directory) {}
 
   // --- events ---
   // Returns an error if the node must be rejected, with the reason.
@@ -68,10 +68,11 @@ class PeerDiscovery {
   // The ids of restored nodes remain placeholders.
   bool has_connected(MemberId member);
 
+  const Clock& clock_;
   const Options& options_;
   const StateMachine& machine_;
   const MemberId self_;  // of this node's folder
-  const Mono began_ = std::chrono::steady_clock::now();
+  const Mono began_ = clock_.now();
   std::map<NodeId, NodeInfo> met_;   // the last report of each node since this process started
   std::set<NodeId> lost_;            // those that are not connected now
   std::set<NodeId> moved_;           // those that have reported a new address, which the log does not have yet

@@ -9,108 +9,24 @@
 
 namespace cc::consensus::simulation {
 
-Node::Node(Cluster& cluster, int own_number) : number(own_number), options(cluster.settings_), cluster_(cluster) {
-  options.node_id = NodeId::of(fmt::format("n{}", number));  // names compare faster than numbers
-  options.address = fmt::format("host{}:7848", number);
-  lose_folder();
-}
-
-void Node::start(const Members* founders) {
-  if (process || retired) return;
-  ++starts_;
-  Network& network = *this;
-  process = std::make_unique<Process>(cluster_.world, cluster_.history, options, disk, network);
-  process->open(founders);
-  set_info(process->info());
-  // A member that catches up may need these entries. A single node needs none, and RaftNode::continue_as_only_voter()
-  // drops them.
-  const auto before = std::exchange(first_entry_, std::nullopt);
-  if (!before || !disk.trimmed || raft() == nullptr || raft()->members().all.size() == 1) return;
-  if (raft()->first() > *before && std::ranges::count(disk.log.entries, EntryKind::members, &Entry::kind) == 0)
-    violation(id(), fmt::format("had entry {} for other members, and lost it by a restart", *before));
-}
-
-void Node::crash() {
-  if (!process) return;
-  const Index snapshot = raft() != nullptr ? raft()->snapshot() : 0;
-  const Index first = raft() != nullptr ? raft()->first() : 0;
-  process->crash();
-  process.reset();
-  if (snapshot != 0 && snapshot == disk.log.snapshot.index) first_entry_ = first;
-  peers_.clear();
-  hellos_.clear();
-  cluster_.connections_changed_ = true;
-  const bool noticed = cluster_.world.chance(0.5);  // otherwise its machine has failed, and closes no connections
-  for (const auto& other : cluster_.nodes) {
-    if (other->hellos_.erase(number) == 0 || !noticed) continue;
-    other->process->connection_lost(id());
-    other->process->process_ended(id());
-  }
-}
-
-void Node::lose_folder() {
-  crash();
-  disk = {.node = id(), .member = ++cluster_.last_member_};
-  lost_state_ = {};
-  first_entry_.reset();
-}
-
-void Node::lose_state() {
-  crash();
-  if (disk.state.applied.index > lost_state_.applied.index) lost_state_ = disk.state;
-  disk.synced_state = disk.state = {};
-}
-
-void Node::put_state_back() {
-  crash();
-  if (lost_state_.applied.index > disk.state.applied.index) disk.synced_state = disk.state = lost_state_;
-}
-
-// --- the network, as a node sees it ---
-
-void Node::connect_to(std::vector<Peer> peers) {
-  peers_ = std::move(peers);
-  cluster_.connections_changed_ = true;
-}
-
-void Node::set_info(NodeInfo self) {
-  info_ = std::move(self);
-  ++info_number_;
-  cluster_.connections_changed_ = true;
-}
-
-bool Node::wants(const Node& other) const {
-  return std::ranges::find(peers_, other.id(), &Peer::id) != peers_.end();
-}
-
-void Node::send(NodeId to, std::string message) {
-  cluster_.send(*this, cluster_.node(to), std::move(message));
-}
-
-void Node::fetch(const Peer& from, std::string name, Path into, std::move_only_function<void(Result<>)> then) {
-  World& world = cluster_.world;
-  auto finish = [this, &world, &source = cluster_.node(from.id), name, into, then = std::move(then)]() mutable {
-    const auto file = source.disk.snapshots.find(name);
-    if (!hellos_.contains(source.number) || file == source.disk.snapshots.end() || world.chance(cluster_.loss))
-      return then(fail(Code::unavailable, "the transfer failed"));
-    State& copy = disk.snapshots[into] = file->second;
-    if (world.chance(0.02)) ++copy.hash;  // damaged
-    then({});
-  };
-  process->jobs.add(world.step + 1 + world.random(10 * cluster_.max_delay), std::move(finish));
-}
-
-// --- the cluster ---
-
-Cluster::Cluster(World& shared, History& checks, Options settings, std::uint64_t size)
-    : world(shared), history(checks), settings_(std::move(settings)) {
-  Members founders;
+void Cluster::form(std::uint64_t size) {
+  std::vector<Peer> founders;
   for (int number = 1; nodes.size() < size; ++number) {
     const Node& added = *nodes.emplace_back(std::make_unique<Node>(*this, number));
-    founders.all.push_back({.id = added.disk.member, .address = added.options.address, .node = added.id()});
+    founders.push_back({.id = added.id(), .address = added.options.address});
   }
-  for (const auto& each : nodes)
-    each->start(&founders);
+  for (const auto& each : nodes) {
+    each->options.peers = founders;
+    each->options.join = false;
+    each->start();
+    each->options.peers.clear();
+    each->options.join = true;  // after it has lost its folder
+  }
+  const std::uint64_t began = world.step;
+  while (std::ranges::any_of(nodes, [](const auto& each) { return each->disk.last() == 0; })) {
+    if (world.step - began > 50 * kStepsOfATimeout) throw Violation{"the cluster does not form"};
+    run(1);
+  }
 }
 
 Node& Cluster::add_node() {
@@ -145,44 +61,78 @@ void Cluster::unblock_all() {
 
 void Cluster::remove_faults() {
   unblock_all();
-  loss = 0;
-  max_delay = 3;
+  faults = {};
   world.max_write_steps = 5;
-  for (const auto& each : nodes) {
-    each->disk.slowdown = 1;
-    each->disk.fails_once = false;
-  }
+  for (const auto& each : nodes)
+    each->disk.faults = {};
 }
+
+// --- the network ---
 
 // Two nodes are connected if one of them wants that. Each direction begins with a hello.
 void Cluster::update_connections() {
+  disturbed();
   for (const auto& to : nodes) {
-    if (!to->process) continue;
+    if (!to->replica_) continue;
     for (const auto& from : nodes) {
-      if (!from->process || from == to) continue;
+      if (!from->replica_ || from == to) continue;
       if (blocked_.contains({from->number, to->number}) || !(from->wants(*to) || to->wants(*from))) {
-        if (to->hellos_.erase(from->number) != 0) to->process->connection_lost(from->id());
+        if (to->hellos_.erase(from->number) != 0) to->replica_->connection_lost(from->id());
       } else if (std::exchange(to->hellos_[from->number], from->info_number_) != from->info_number_) {
-        to->process->hello_received(from->info_);
+        to->replica_->hello_received(from->info_);
       }
     }
   }
 }
 
 // Messages of raft-rs are lost, repeated and reordered, and may reach a later process or data folder of the receiver.
-// Requests and replies arrive at most once, and only in the process that was connected when they were sent.
+// The others arrive at most once, in order, and only in the process that was connected when they were sent.
 void Cluster::send(Node& from, Node& to, std::string bytes) {
   if (!to.hellos_.contains(from.number)) return;
-  const bool of_raft = std::holds_alternative<RaftMessage>(decode(bytes).value().what);
-  for (int copies = of_raft && loss > 0 && world.chance(loss / 3) ? 2 : 1; copies > 0; --copies) {
-    if (loss > 0 && world.chance(loss)) continue;
+  const auto decoded = decode(bytes);
+  if (!decoded) violation(from.id(), "sends a message that cannot be read");
+  const bool of_raft = std::holds_alternative<RaftMessage>(decoded->what);
+  const std::uint64_t sent = transmit(from, to, bytes.size());
+  for (int copies = of_raft && faults.loss > 0 && world.chance(faults.loss / 3) ? 2 : 1; copies > 0; --copies) {
+    if (faults.loss > 0 && world.chance(faults.loss)) continue;
     const bool is_held = of_raft && world.chance(held);
-    packets_.emplace(world.step + 1 + world.random(is_held ? 30 * kStepsOfATimeout : max_delay),
-                     Packet{.from = &from,
-                            .to = &to,
-                            .bytes = bytes,
-                            .only_for_start = of_raft ? std::nullopt : std::optional(to.starts_),
-                            .held = is_held});
+    std::uint64_t arrives = sent + 1 + world.random(is_held ? 30 * kStepsOfATimeout : faults.max_delay);
+    if (!is_held && (!of_raft || faults.bytes_in_a_step != 0)) {
+      std::uint64_t& last = links_[{from.number, to.number}].last_arrival;
+      last = arrives = std::max(arrives, last);
+      if (arrives > from.clock.step() + 1 + NetworkFaults().max_delay) disturbed_at_ = std::max(disturbed_at_, arrives);
+    }
+    packets_.emplace(arrives, Packet{.from = &from,
+                                     .to = &to,
+                                     .bytes = bytes,
+                                     .only_for_start = of_raft ? std::nullopt : std::optional(to.starts_),
+                                     .held = is_held});
+  }
+}
+
+// Returns the step at which the last byte leaves. On a thin link, the receiver sees the parts of a long message arrive.
+std::uint64_t Cluster::transmit(Node& from, Node& to, std::size_t bytes) {
+  if (faults.bytes_in_a_step == 0) return from.clock.step();
+  double& busy_until = links_[{from.number, to.number}].busy_until;
+  const double begins = std::max(busy_until, static_cast<double>(from.clock.step()));
+  busy_until = begins + static_cast<double>(bytes) / static_cast<double>(faults.bytes_in_a_step);
+  const auto ends = static_cast<std::uint64_t>(busy_until);
+  constexpr std::uint64_t kStepsOfAPart = kStepsOfATimeout / 8;
+  for (auto at = static_cast<std::uint64_t>(begins) + kStepsOfAPart; at < ends; at += kStepsOfAPart)
+    packets_.emplace(at, Packet{.from = &from, .to = &to, .only_for_start = to.starts_});
+  return ends;
+}
+
+void Cluster::deliver_packets() {
+  while (!packets_.empty() && packets_.begin()->first <= world.step) {
+    Packet packet = std::move(packets_.extract(packets_.begin()).mapped());
+    Node& to = *packet.to;
+    if (!to.replica_ || packet.only_for_start.value_or(to.starts_) != to.starts_) continue;
+    if (packet.bytes.empty()) {
+      to.replica_->receiving(packet.from->id());
+    } else {
+      to.replica_->received(packet.from->id(), std::move(packet.bytes));
+    }
   }
 }
 
@@ -201,16 +151,42 @@ void Cluster::run(std::uint64_t steps) {
   for (; steps > 0; --steps) {
     ++world.step;
     if (std::exchange(connections_changed_, false)) update_connections();
-    while (!packets_.empty() && packets_.begin()->first <= world.step) {
-      Packet packet = std::move(packets_.extract(packets_.begin()).mapped());
-      Node& to = *packet.to;
-      if (to.process && packet.only_for_start.value_or(to.starts_) == to.starts_)
-        to.process->received(packet.from->id(), std::move(packet.bytes));
-    }
+    deliver_packets();
     for (const auto& each : nodes) {
-      Process* const process = each->process.get();
-      if (process != nullptr && process->step() && process->installs_snapshot()) release_held(*each);
+      if (each->step() && each->log_ != nullptr && each->log_->replaces_log()) release_held(*each);
     }
+    check_staleness();
+  }
+}
+
+// --- reads without the leader: decision 0046 ---
+
+void Cluster::told(const Node& node, Index index) {
+  if (node.raft() != nullptr)
+    telling_.emplace(node.clock.step(), Told{.by_observer = node.raft()->observes(), .index = index});
+}
+
+// A node that does not call itself stale has what was applied anywhere a few leases ago, whatever has happened. It also
+// has what clients were told in its site, except in the gaps of that promise, which all need a fault of the network.
+void Cluster::check_staleness() {
+  // The longest lease, after one of the leader itself, and what the clocks may differ.
+  constexpr std::uint64_t kStepsOfLeases = 5 * kStepsOfATimeout / 2;
+  if (faults != NetworkFaults() || !blocked_.empty()) disturbed();
+  const bool is_calm = world.step > disturbed_at_ + kStepsOfLeases;
+  if (!is_calm) told_ = {};
+  for (; !telling_.empty() && telling_.begin()->first <= world.step; telling_.erase(telling_.begin())) {
+    const auto [by_observer, index] = telling_.begin()->second;
+    if (is_calm) told_[by_observer] = std::max(told_[by_observer], index);
+  }
+  const Index long_ago = history.newest_at(world.step - kStepsOfLeases);
+  for (const auto& node : nodes) {
+    if (node->raft() == nullptr || node->clock.is_blocked()) continue;
+    const Index in_its_site = told_[node->raft()->observes()];
+    history.counters.lagging += node->visible() < in_its_site;
+    if (node->visible() >= std::max(in_its_site, long_ago) || node->replica_->stale()) continue;
+    violation(node->id(), fmt::format("is not stale, but has only entry {} instead of {}, which {}", node->visible(),
+                                      std::max(in_its_site, long_ago),
+                                      in_its_site > long_ago ? "is settled in its site" : "was applied long ago"));
   }
 }
 

@@ -72,6 +72,7 @@ Result<> SimulatedLog::bootstrap(const Members& members) {
 
 // A log that does not have the last entry of the snapshot is discarded.
 Result<LogStorage::Loaded> SimulatedLog::load() {
+  TRYV(sync_in_this_call());
   Stored& stored = disk_.log;
   const Index index = stored.snapshot.index;
   if (stored.first > index + 1) violation(disk_.node, "has a gap in its log");
@@ -84,6 +85,7 @@ Result<LogStorage::Loaded> SimulatedLog::load() {
 }
 
 Result<> SimulatedLog::store(Term term, MemberId vote) {
+  TRYV(sync_in_this_call());
   if (!world_.rules.syncs_vote) {
     unsynced_vote_ = {term, vote};
     return {};
@@ -97,12 +99,22 @@ Result<> SimulatedLog::store(Term term, MemberId vote) {
 }
 
 Result<> SimulatedLog::set_committed(Index index) {
+  TRYV(sync_in_this_call());
   disk_.committed = index;
   return {};
 }
 
+std::uint64_t SimulatedLog::end_of_a_sync() const {
+  return std::max(clock_.step() + disk_.faults.sync_steps, disk_.hangs_until);
+}
+
 std::uint64_t SimulatedLog::end_of_a_write() {
-  return world_.step + 1 + world_.random(world_.max_write_steps * disk_.slowdown);
+  return end_of_a_sync() + 1 + world_.random(world_.max_write_steps * disk_.faults.slowdown);
+}
+
+Result<> SimulatedLog::sync_in_this_call() {
+  clock_.block(end_of_a_sync() - clock_.step());
+  return disk_.faults.fails ? fail(Code::unavailable, "the disk failed") : Result<>();
 }
 
 void SimulatedLog::append(std::vector<Entry> entries) {
@@ -111,7 +123,7 @@ void SimulatedLog::append(std::vector<Entry> entries) {
   writing_ = true;
   entries_ = std::move(entries);
   jobs.add(end_of_a_write(), [this] {
-    const bool fails = std::exchange(disk_.fails_once, false);
+    const bool fails = std::exchange(disk_.faults.fails_once, false) || disk_.faults.fails;
     write_entries(fails ? world_.random(entries_.size()) : entries_.size());
     if (unsynced_vote_) std::tie(disk_.log.term, disk_.log.vote) = *unsynced_vote_;
     writing_ = false;
@@ -226,8 +238,12 @@ Result<std::string> SimulatedMachine::apply(Index index, std::string_view comman
   if (index <= state_.applied.index) violation(disk_.node, "gets committed entries in the wrong order");
   state_ = {.applied = {.index = index, .crc = crc32(command)},
             .hash = state_.hash * 0x9e3779b97f4a7c15U + hash64(command) + index};
-  history_.applied(disk_.node, command, state_);
-  return std::string(command);
+  if (command.starts_with(kLongCommand)) {
+    const std::uint64_t steps = kStepsOfATimeout + hash64(command) % (2 * kStepsOfATimeout);
+    clock_.block(steps + world_.random(steps));
+  }
+  history_.applied(disk_.node, command, state_, clock_.step());
+  return result_of(index, command);
 }
 
 Result<> SimulatedMachine::deliver(std::move_only_function<void()> then) {
@@ -237,6 +253,7 @@ Result<> SimulatedMachine::deliver(std::move_only_function<void()> then) {
 }
 
 Result<> SimulatedMachine::commit() {
+  clock_.block(disk_.faults.commit_steps);
   disk_.state = state_;
   return {};
 }

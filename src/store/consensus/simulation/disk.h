@@ -28,9 +28,14 @@ struct Disk {
   std::map<std::string, State> snapshots;  // by the name of the file
   State state, synced_state;               // the machine's own file: a power failure leaves either
 
-  // Faults.
-  std::uint64_t slowdown = 1;
-  bool fails_once = false;  // the next write of entries
+  struct Faults {
+    std::uint64_t slowdown = 1;      // of the random part of each write
+    std::uint64_t sync_steps = 0;    // added to each write of the log
+    std::uint64_t commit_steps = 0;  // of each transaction of the state machine
+    bool fails_once = false;         // the next write of entries
+    bool fails = false;              // all writes of the log
+  } faults;
+  std::uint64_t hangs_until = 0;  // no write of the log ends before this step
 
   Index last() const { return log.first + log.entries.size() - 1; }
 };
@@ -51,7 +56,10 @@ class Jobs {
 // Behaves like LogFiles, and checks what LogStorage requires of its caller.
 class SimulatedLog final : public LogStorage {
  public:
-  SimulatedLog(World& world, Disk& disk) : world_(world), disk_(disk) {}
+  // `self` points to this object while it exists.
+  SimulatedLog(World& world, MachineClock& clock, Disk& disk, SimulatedLog*& self)
+      : world_(world), clock_(clock), disk_(disk), self_(self = this) {}
+  ~SimulatedLog() override { self_ = nullptr; }
 
   MemberId member() const override { return disk_.member; }
   const Path& path() const override { return path_; }
@@ -68,6 +76,7 @@ class SimulatedLog final : public LogStorage {
   bool writing() const override { return writing_; }
   bool putting() const override { return snapshot_.has_value(); }
   void run(std::move_only_function<void()> work, std::move_only_function<void()> done) override;
+  Result<> probe() const override { return {}; }
   void check() override;
 
   // Any part of the writes in progress may reach the disk.
@@ -83,13 +92,17 @@ class SimulatedLog final : public LogStorage {
     unsigned keep = 0;
   };
 
+  std::uint64_t end_of_a_sync() const;
   std::uint64_t end_of_a_write();
+  Result<> sync_in_this_call();
   void write_entries(std::size_t count);
   void write_snapshot_record();
   void remove_entries();
 
   World& world_;
+  MachineClock& clock_;
   Disk& disk_;
+  SimulatedLog*& self_;
   const Path path_ = "raft";
   bool closing_ = false, closed_ = false, writing_ = false;
   std::optional<Index> truncates_;
@@ -123,14 +136,24 @@ class SimulatedSnapshots final : public SnapshotStore {
   std::uint64_t fetches_ = 0;
 };
 
+// A command that begins with this takes one to three election timeouts to apply, and up to twice as long on some nodes.
+inline constexpr std::string_view kLongCommand = "long";
+
+// Answers each command with result_of().
 class SimulatedMachine final : public StateMachine {
  public:
-  SimulatedMachine(World& world, History& history, Disk& disk)
-      : world_(world), history_(history), disk_(disk), state_(disk.state), visible_(disk.state.applied.index) {}
+  SimulatedMachine(World& world, MachineClock& clock, History& history, Disk& disk)
+      : world_(world),
+        clock_(clock),
+        history_(history),
+        disk_(disk),
+        state_(disk.state),
+        visible_(disk.state.applied.index) {}
 
   Applied applied() const override { return disk_.state.applied; }
   std::string group() const override { return {}; }
   Result<std::string> apply(Index index, std::string_view command) override;
+  std::uint64_t running_hash() const override { return state_.hash; }
   Result<> deliver(std::move_only_function<void()> then) override;
   Result<> commit() override;
   void roll_back() override { state_ = disk_.state; }
@@ -141,6 +164,7 @@ class SimulatedMachine final : public StateMachine {
 
  private:
   World& world_;
+  MachineClock& clock_;
   History& history_;
   Disk& disk_;
   State state_;  // with the open transaction

@@ -8,7 +8,7 @@
 
 namespace cc::consensus::simulation {
 
-void History::applied(const NodeId& node, std::string_view command, const State& after) {
+void History::applied(const NodeId& node, std::string_view command, const State& after, std::uint64_t step) {
   const Index index = after.applied.index;
   const auto [known, is_first] = commands_.try_emplace(index, std::string(command), after.hash);
   if (known->second.hash != after.hash || (is_first && index < newest_))
@@ -16,8 +16,13 @@ void History::applied(const NodeId& node, std::string_view command, const State&
   if (!is_first) return;
   if (refused_.contains(known->second.text)) violation(node, fmt::format("applies {}, which was refused", command));
   applied_.emplace(command);
-  newest_ = index;
+  newest_ = newest_by_step_[step] = index;
   ++counters.commands;
+}
+
+Index History::newest_at(std::uint64_t step) const {
+  const auto later = newest_by_step_.upper_bound(step);
+  return later == newest_by_step_.begin() ? 0 : std::prev(later)->second;
 }
 
 void History::restored(const NodeId& node, const State& state) {
@@ -39,20 +44,20 @@ void History::has_members(const NodeId& node, Index index, const Members& member
   counters.changes += is_first && index > 1;
 }
 
-void History::answered(const NodeId& node, const std::string& command, const Result<std::string>& answer, Index index,
-                       Index visible) {
+Index History::answered(const NodeId& node, const std::string& command, const Result<std::string>& answer,
+                        Index visible) {
   if (!answer) {
-    if (!nothing_was_done(answer.error())) return;
+    if (!nothing_was_done(answer.error())) return 0;
     if (applied_.contains(command)) violation(node, fmt::format("refuses {}, which was applied", command));
     refused_.insert(command);
-    return;
+    return 0;
   }
-  if (*answer != command) violation(node, fmt::format("answers {} with the result of {}", command, *answer));
-  const auto known = commands_.find(index);
-  if (known == commands_.end() || known->second.text != command)
-    violation(node, fmt::format("acknowledges {}, which is not at index {}", command, index));
+  const Index index = std::stoull(*answer);
+  if (*answer != result_of(index, command))
+    violation(node, fmt::format("answers {} with the result of entry {}", command, *answer));
   if (visible < index) violation(node, fmt::format("acknowledges {} before it is visible there", command));
   ++counters.answers;
+  return index;
 }
 
 void History::read(const NodeId& node, Index began, Index visible) {

@@ -9,6 +9,7 @@
 #include "base/crypto/crypto.h"
 #include "store/consensus/raft_entry.h"
 #include "store/consensus/simulation/cluster.h"
+#include "store/consensus/simulation/half_failures.h"
 
 namespace cc::consensus::simulation {
 namespace {
@@ -22,6 +23,8 @@ Options random_settings(const Scenario& scenario, World& world) {
   Options settings;
   settings.directory = "/nonexistent";
   settings.join = true;
+  settings.secret = "not used";
+  if (world.chance(0.5)) settings.tls_certificate_file = "not used";  // only voters are trusted
   settings.election_timeout = kStepsOfATimeout * kStep;
   settings.heartbeat_interval = 4 * kStepsOfATick * kStep;
   if (scenario.states_are_lost || world.chance(0.5)) settings.snapshot_after_bytes = 500 + world.random(2000);
@@ -41,6 +44,7 @@ class Schedule {
   void propose(Node& node);
   void work();
   void inject_fault();
+  void fail_half(Node& node);
   void crash_repeatedly(Node& node);
   void transfer_leadership(const Node& to);
   void transfer_leadership_late(Node& to);
@@ -62,22 +66,22 @@ class Schedule {
   Cluster& cluster_;
   World& world_;
   std::uint64_t commands_ = 0;
-  Mono change_ends_{};  // the last request to change the members cannot begin after this time
+  std::uint64_t change_ends_ = 0;  // the last request to change the members cannot begin after this step
 };
 
 void Schedule::propose(Node& node) {
-  if (node.process) node.process->propose(fmt::format("command {}", ++commands_));
+  node.propose(fmt::format("command {}", ++commands_));
 }
 
 // Proposals and reads, at any node.
 void Schedule::work() {
   for (std::uint64_t n = 1 + world_.random(14); n > 0; --n) {
     propose(cluster_.random_node());
-    if (Process* const process = cluster_.random_node().process.get()) {
-      if (world_.chance(0.3)) process->read();
-      // It assumes wrongly that the leader has ended.
-      if (world_.chance(0.02) && process->raft() != nullptr) process->process_ended(process->raft()->leader());
-    }
+    Node& node = cluster_.random_node();
+    if (world_.chance(0.3)) node.read();
+    // It assumes wrongly that the leader has ended.
+    if (world_.chance(0.02) && node.raft() != nullptr && !scenario_.half_failures)
+      node.replica()->process_ended(node.raft()->leader());
     cluster_.run(1 + world_.random(14));
   }
 }
@@ -86,7 +90,7 @@ void Schedule::inject_fault() {
   Node& node = cluster_.random_node();
   switch (world_.random(scenario_.members_change ? 18 : 13)) {
     case 0:  // stop or start
-      node.process ? node.crash() : node.start();
+      node.replica() != nullptr ? node.crash() : node.start();
       break;
     case 1:  // restart
       node.crash();
@@ -104,16 +108,18 @@ void Schedule::inject_fault() {
         cluster_.block(*other, node);
       break;
     case 5:  // the network is slow or loses messages
-      cluster_.loss = world_.chance(0.5) ? 0 : 0.3;
-      cluster_.max_delay = world_.chance(0.5) ? 3 : 80;
+      cluster_.faults.loss = world_.chance(0.5) ? 0 : 0.3;
+      cluster_.faults.max_delay = world_.chance(0.5) ? 3 : 80;
+      cluster_.faults.bytes_in_a_step = world_.chance(0.8) ? 0 : kThinLink;
       break;
     case 6:  // disks are slow, all or one; a write fails
       world_.max_write_steps = world_.chance(0.5) ? 5 : 150;
-      node.disk.slowdown = world_.chance(0.5) ? 1 : 20;
-      node.disk.fails_once = world_.chance(0.3);
+      node.disk.faults.slowdown = world_.chance(0.5) ? 1 : 20;
+      node.disk.faults.fails_once = world_.chance(0.3);
       break;
     case 7:
-      if (node.process) node.process->take_snapshot();
+      if (node.replica() != nullptr) node.replica()->snapshot_now();
+      if (world_.chance(0.3)) fail_half(node);
       break;
     case 8:
       scenario_.late_transfers ? transfer_leadership_late(node) : transfer_leadership(node);
@@ -146,13 +152,36 @@ void Schedule::inject_fault() {
   }
 }
 
+// The faults of half_failures.h, together with all others. Then nothing is expected of them but safety.
+void Schedule::fail_half(Node& node) {
+  switch (world_.random(5)) {
+    case 0:
+      node.disk.hangs_until = world_.step + world_.random(10 * kStepsOfATimeout);
+      break;
+    case 1:
+      node.disk.faults.sync_steps = world_.random(kStepsOfATimeout);
+      break;
+    case 2:
+      node.disk.faults.commit_steps = world_.random(2 * kStepsOfATimeout);
+      break;
+    case 3:
+      node.disk.faults.fails = true;
+      break;
+    case 4:
+      node.propose(fmt::format("{} command {}", kLongCommand, ++commands_));
+      break;
+    default:
+      node.propose(large_command(++commands_));
+  }
+}
+
 // Each process ends while its requests are in progress.
 void Schedule::crash_repeatedly(Node& node) {
   for (std::uint64_t n = 2 + world_.random(2); n > 0; --n) {
     node.crash();
     node.start();
     propose(node);
-    node.process->read();
+    node.read();
     cluster_.run(1 + world_.random(30));
   }
 }
@@ -162,8 +191,8 @@ void Schedule::transfer_leadership(const Node& to) {
   Node* const leader = cluster_.leader();
   if (leader == nullptr) return;
   Node& asked = world_.chance(0.5) ? *leader : cluster_.random_node();
-  if (!asked.process) return;
-  asked.process->change({.kind = Change::Kind::transfer, .node = to.id()}, [](auto) {});
+  if (asked.replica() == nullptr) return;
+  asked.replica()->change({.kind = Change::Kind::transfer, .node = to.id()}, kRequestTimeout, [](auto) {});
   const double held = std::exchange(cluster_.held, world_.chance(0.5) ? 1 : cluster_.held);
   cluster_.run(1);
   cluster_.held = held;
@@ -176,7 +205,7 @@ void Schedule::transfer_leadership_late(Node& to) {
   recover();
   Node& leader = *cluster_.leader();
   if (&leader == &to) return;
-  leader.process->change({.kind = Change::Kind::transfer, .node = to.id()}, [](auto) {});
+  leader.replica()->change({.kind = Change::Kind::transfer, .node = to.id()}, kRequestTimeout, [](auto) {});
   const double held = std::exchange(cluster_.held, 1);
   cluster_.run(1);
   cluster_.held = held;
@@ -184,9 +213,9 @@ void Schedule::transfer_leadership_late(Node& to) {
   cluster_.run(4 * kStepsOfATimeout);
   work();
   work();
-  leader.process->take_snapshot();
+  leader.replica()->snapshot_now();
   work();
-  to.disk.slowdown = 60;
+  to.disk.faults.slowdown = 60;
   to.start();
   cluster_.run(6 * kStepsOfATimeout);
   ++cluster_.history.counters.transfers;
@@ -207,7 +236,8 @@ void Schedule::lose_states_except(Node& kept) {
   for (std::uint64_t n = world_.random(8); n > 0; --n)
     work();
   for (const auto& node : cluster_.nodes) {
-    if (node->process && world_.chance(0.6)) node->process->take_snapshot();  // keeps no entries for members
+    if (node->replica() != nullptr && world_.chance(0.6))
+      node->replica()->snapshot_now();  // keeps no entries for members
   }
   work();
   for (const auto& node : cluster_.nodes) {
@@ -233,7 +263,7 @@ bool Schedule::needs_operator(const RaftNode& leader) const {
 
 void Schedule::put_states_back() {
   for (const auto& node : cluster_.nodes) {
-    if (!node->process || (node->raft() != nullptr && !node->raft()->lacks_state())) continue;
+    if (node->retired || (node->raft() != nullptr && !node->raft()->lacks_state())) continue;
     node->put_state_back();
     node->start();
   }
@@ -243,7 +273,7 @@ void Schedule::put_states_back() {
 
 // No change is in progress, and the disk of each member shows that the last one is committed.
 bool Schedule::members_are_settled(const RaftNode& leader) const {
-  if (leader.change_pending() || world_.now() < change_ends_) return false;
+  if (leader.change_pending() || world_.step < change_ends_) return false;
   if (leader.members().find_node(leader.leader()) == nullptr) return false;  // only with a broken rule
   const Index index = leader.members_index();
   return std::ranges::all_of(leader.members().all, [&](const Member& member) {
@@ -283,7 +313,7 @@ void Schedule::lose_folder() {
 
 void Schedule::change_members() {
   Node* const leader = cluster_.leader();
-  if (leader == nullptr || world_.now() < change_ends_ || replaces_folder(*leader->raft())) return;
+  if (leader == nullptr || world_.step < change_ends_ || replaces_folder(*leader->raft())) return;
   if (members_are_settled(*leader->raft()) && world_.chance(0.5)) retire_former_members(*leader->raft());
   const Members& members = leader->raft()->members();
   const Member& member = members.all[world_.random(members.all.size() - 1)];
@@ -300,11 +330,12 @@ void Schedule::change_members() {
     change.kind = Change::Kind::promote;
   }
   Node& asked = world_.chance(0.7) ? *leader : cluster_.random_node();
-  if (!asked.process) return;
-  change_ends_ = world_.now() + 2 * kRequestTimeout;
-  asked.process->change(std::move(change), [this, forwarded = &asked != leader](const Result<>& done) {
-    if (done || !forwarded) change_ends_ = {};
-  });
+  if (asked.replica() == nullptr) return;
+  change_ends_ = std::max(asked.clock.step(), leader->clock.step()) + 2 * (kRequestTimeout / kStep);
+  asked.replica()->change(std::move(change), kRequestTimeout,
+                          [this, forwarded = &asked != leader](const Result<>& done) {
+                            if (done || !forwarded) change_ends_ = {};
+                          });
 }
 
 // --- recovery ---
@@ -322,16 +353,18 @@ void Schedule::stop_minority() {
   }
 }
 
-// There is a leader that commits new entries and can change members, and all members have almost everything.
+// There is a leader that commits new entries and can change members, and all members have almost everything, and
+// know it.
 bool Schedule::has_recovered(Index committed_before) const {
   const Node* const leader = cluster_.leader();
-  if (leader == nullptr || leader->process->visible() < committed_before + 5) return false;
+  if (leader == nullptr || leader->visible() < committed_before + 5) return false;
   if (leader->raft()->change_pending()) return false;
   return std::ranges::all_of(leader->raft()->members().all, [&](const Member& member) {
     const Node& node = cluster_.node(member.node);
     if (node.retired) return true;
     return node.raft() != nullptr && !node.raft()->lacks_state() && member.id == node.disk.member &&
-           member.membership != Membership::joining && node.process->visible() + 5 >= leader->process->visible();
+           member.membership != Membership::joining && node.visible() + 5 >= leader->visible() &&
+           !node.clock.is_blocked() && node.disk.hangs_until < world_.step && !node.replica()->stale();
   });
 }
 
@@ -348,8 +381,8 @@ void Schedule::recover() {
       throw Violation{"leadership moves from node to node after the faults ended"};
     Node* const leader = cluster_.leader();
     if (leader != nullptr && leader->raft()->takes_proposals()) propose(*leader);
-    const bool does_not_start = std::ranges::any_of(
-        cluster_.nodes, [](const auto& node) { return node->process && node->process->needs_its_state(); });
+    const bool does_not_start =
+        std::ranges::any_of(cluster_.nodes, [](const auto& node) { return node->needs_its_state(); });
     if (leader == nullptr || !needs_operator(*leader->raft())) last_without_error = world_.step;
     if (does_not_start || world_.step - last_without_error > kStepsUntilOperatorActs) put_states_back();
   }
@@ -364,7 +397,11 @@ std::string Schedule::describe() const {
     out += fmt::format(
         "\n  node {}: {} in term {}, log {} to {}, commit {}, applied {}, snapshot {}{}{}; members at {}:", node->id(),
         to_string(raft->role()), raft->term(), raft->first(), raft->last(), raft->commit(), raft->applied(),
-        raft->snapshot(), raft->lacks_state() ? ", no state " : "", raft->error(), raft->members_index());
+        raft->snapshot(),
+        raft->lacks_state()        ? ", no state "
+        : node->replica()->stale() ? ", stale "
+                                   : "",
+        raft->error(), raft->members_index());
     for (const Member& member : raft->members().all) {
       const bool same_folder = cluster_.node(member.node).disk.member == member.id;
       out += fmt::format(" {} ({}{})", member.node, to_string(member.membership), same_folder ? "" : ", other folder");
@@ -374,7 +411,12 @@ std::string Schedule::describe() const {
 }
 
 void Schedule::run() {
+  cluster_.form(scenario_.nodes);
   cluster_.run(3 * kStepsOfATimeout);
+  if (scenario_.half_failures) {
+    cluster_.held = 0;
+    return try_half_failures(cluster_, [this] { work(); }, [this] { recover(); });
+  }
   for (std::uint64_t i = 0; i < kFaults; ++i) {
     work();
     if (world_.chance(0.15)) {
@@ -401,7 +443,7 @@ std::optional<std::string> simulate(const Scenario& scenario, std::uint64_t seed
                          scenario.folders_are_lost, scenario.only_observers, scenario.states_are_lost)),
       rules);
   History history(counters);
-  Cluster cluster(world, history, random_settings(scenario, world), scenario.nodes);
+  Cluster cluster(world, history, random_settings(scenario, world));
   Schedule schedule(scenario, cluster);
   try {
     schedule.run();

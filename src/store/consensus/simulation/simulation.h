@@ -18,6 +18,7 @@ struct Scenario {
   bool only_observers = false;    // nodes that join get no vote
   bool states_are_lost = false;   // of all nodes but one at once, and there are no copies
   bool late_transfers = false;    // a node is asked to lead, and gets that message while it installs a snapshot
+  bool half_failures = false;     // instead of all other faults, one at a time: see half_failures.h
 };
 
 // Returns the violated guarantee. Nothing: the nodes agreed all the time, and made progress after the faults ended.

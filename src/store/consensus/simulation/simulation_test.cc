@@ -1,12 +1,17 @@
 // Simulated groups under random faults: the nodes agree at any time, and work again when the faults end.
 //
-// Each test runs 10 clusters, 2 with a sanitizer. CC_SEEDS=1000 runs more; CC_SEED=17 repeats one; both together run
-// 1000 from seed 17 on. CC_LOG=1 prints the logs of the nodes. script/soak --simulation runs thousands.
+// Each test runs 10 clusters, 2 with a sanitizer, with new seeds in each run. CC_SEEDS=1000 runs more; CC_SEED=17
+// repeats one; both together run 1000 from seed 17 on. CC_LOG=1 prints the logs of the nodes. script/soak --simulation
+// runs thousands.
 #include "store/consensus/simulation/simulation.h"
+
+#include <signal.h>
+#include <unistd.h>
 
 #include <cstdlib>
 #include <filesystem>
 #include <iostream>
+#include <random>
 #include <string>
 
 #include <gtest/gtest.h>
@@ -27,15 +32,22 @@ std::string how_to_repeat(std::uint64_t seed) {
          " --gtest_filter=" + test.test_suite_name() + "." + test.name();
 }
 
+// A CHECK that fails ends the process, so there is no failure of the test to print the seed.
+std::string hint_after_abort;
+void print_hint(int /*signal*/) {
+  static_cast<void>(::write(STDERR_FILENO, hint_after_abort.data(), hint_after_abort.size()) < 0);
+}
+
 void run(const Scenario& scenario) {
+  ::signal(SIGABRT, print_hint);
   set_log_level(std::getenv("CC_LOG") ? LogLevel::info : LogLevel::off);
-  const std::uint64_t first = from_environment("CC_SEED", 1);
+  const std::uint64_t first = from_environment("CC_SEED", std::random_device()());
   const std::uint64_t seeds = from_environment("CC_SEEDS", std::getenv("CC_SEED") ? 1 : CC_CLUSTERS);
   Counters sum;
   std::uint64_t failed = 0;
   for (std::uint64_t seed = first; seed < first + seeds; ++seed) {
-    // Shows the position if the process crashes.
     if ((seed - first) % 100 == 0) std::cout << "from seed " << seed << std::endl;
+    hint_after_abort = "Repeat it: " + how_to_repeat(seed) + "\n";
     const auto violation = simulate(scenario, seed, {}, sum);
     if (violation && ++failed <= 5) ADD_FAILURE() << *violation << "\nRepeat it: " << how_to_repeat(seed);
   }
@@ -43,7 +55,7 @@ void run(const Scenario& scenario) {
             << " acknowledged, " << sum.reads << " reads, " << sum.elections << " elections, " << sum.snapshots
             << " snapshots restored, " << sum.changes << " membership changes, " << sum.lost_folders
             << " folders lost, " << sum.lost_states << " states lost, " << sum.transfers << " transfers, "
-            << sum.reopened << " logs reopened" << std::endl;
+            << sum.reopened << " logs reopened, " << sum.lagging << " steps with a node behind its site" << std::endl;
 }
 
 TEST(Simulation, ThreeNodesAgree) {
@@ -60,6 +72,12 @@ TEST(Simulation, FiveNodesWorkWhileTwoAreDown) {
 }
 TEST(Simulation, ThreeNodesIgnoreLateTransfers) {
   run({.nodes = 3, .late_transfers = true});
+}
+TEST(Simulation, ThreeNodesFailHalf) {
+  run({.nodes = 3, .half_failures = true});
+}
+TEST(Simulation, FiveNodesFailHalf) {
+  run({.nodes = 5, .half_failures = true});
 }
 TEST(Simulation, OneNodeGrowsToAGroup) {
   run({.nodes = 1, .members_change = true});

@@ -1,6 +1,8 @@
-// What all parts of one simulated cluster share: the time, the random numbers and the speed of disks.
+// What all parts of one simulated cluster share: the time, the random numbers and the speed of disks. And the clock of
+// each machine.
 #pragma once
 
+#include <algorithm>
 #include <chrono>
 #include <cstdint>
 #include <random>
@@ -12,7 +14,7 @@
 namespace cc::consensus::simulation {
 
 // Time advances in steps.
-inline constexpr std::chrono::milliseconds kStep{2};
+inline constexpr std::chrono::milliseconds kStep{10};
 inline constexpr std::uint64_t kStepsOfATick = 5, kStepsOfATimeout = 100;  // the election timeout
 
 // Thrown when a guarantee does not hold.
@@ -29,12 +31,9 @@ struct StorageRules {
   bool keeps_commit_index = true;
 };
 
-class World final : public Clock {
+class World {
  public:
   World(std::uint64_t seed, StorageRules storage_rules) : rules(storage_rules), random_(seed) {}
-
-  Mono now() const override { return Mono(kStep * static_cast<std::int64_t>(step)); }
-  Wall wall() const override { return Wall(kStep * static_cast<std::int64_t>(step)); }
 
   // 0 to `max`, and true with a probability.
   std::uint64_t random(std::uint64_t max) { return random_() % (max + 1); }
@@ -46,6 +45,33 @@ class World final : public Clock {
 
  private:
   std::mt19937_64 random_;
+};
+
+// The time of one machine. Its clock has an origin and a rate of its own.
+class MachineClock final : public Clock {
+ public:
+  static constexpr std::uint64_t kMaxDriftPercent = 4;
+
+  explicit MachineClock(World& world)
+      : world_(world),
+        origin_(world.random(1'000'000)),
+        percent_(100 - kMaxDriftPercent + world.random(2 * kMaxDriftPercent)) {}
+
+  Mono now() const override {
+    return Mono(Mono::duration(kStep) / 100 * static_cast<std::int64_t>((origin_ + step()) * percent_));
+  }
+  Wall wall() const override { return Wall(std::chrono::floor<std::chrono::milliseconds>(now().time_since_epoch())); }
+
+  // The present call of the log thread takes so long. It returns at once, but the machine is ahead of the world from
+  // then on, and does nothing until the world has caught up.
+  void block(std::uint64_t steps) { blocked_until_ = step() + steps; }
+  bool is_blocked() const { return world_.step < blocked_until_; }
+  std::uint64_t step() const { return std::max(world_.step, blocked_until_); }
+
+ private:
+  const World& world_;
+  const std::uint64_t origin_, percent_;
+  std::uint64_t blocked_until_ = 0;
 };
 
 }  // namespace cc::consensus::simulation

@@ -164,6 +164,17 @@ impl Engine {
         }
     }
 
+    /// Has the effect of a heartbeat, or of its response, on the timers. A real response would also make raft-rs send
+    /// entries again that are still on their way.
+    pub fn alive(&mut self, member: u64) {
+        let raft = &mut self.node.raft;
+        if raft.state == StateRole::Follower && raft.leader_id == member {
+            raft.election_elapsed = 0;
+        } else if let (StateRole::Leader, Some(progress)) = (raft.state, raft.mut_prs().get_mut(member)) {
+            progress.recent_active = true;
+        }
+    }
+
     /// A follower that has its log and lost what the entries before it had made. False: not now.
     pub fn request_snapshot(&mut self) -> bool {
         self.snapshot_being_written == 0 && self.node.request_snapshot().is_ok()
@@ -223,6 +234,14 @@ impl Engine {
     pub fn propose(&mut self, entries: Vec<Entry>) -> u64 {
         if self.node.raft.state != StateRole::Leader || entries.is_empty() {
             return 0;
+        }
+        // After a new connection raft-rs probes a member, and sends its next entries again at each response to a
+        // heartbeat, however large they are. A member that has the whole log needs no probe.
+        let last = self.node.raft.raft_log.last_index();
+        for (_, progress) in self.node.raft.mut_prs().iter_mut() {
+            if progress.state == ProgressState::Probe && progress.matched == last {
+                progress.become_replicate();
+            }
         }
         let count = entries.len() as u64;
         let mut message = Message { msg_type: MessageType::MsgPropose, from: self.node.raft.id, ..Default::default() };

@@ -128,6 +128,11 @@ pub extern "C" fn cc_raft_forget_leader(engine: &mut Engine, leader: u64) -> boo
 }
 
 #[no_mangle]
+pub extern "C" fn cc_raft_alive(engine: &mut Engine, member: u64) -> bool {
+    run(engine, |engine| engine.alive(member))
+}
+
+#[no_mangle]
 pub extern "C" fn cc_raft_request_snapshot(engine: &mut Engine) -> bool {
     engine.catch_panic(false, Engine::request_snapshot)
 }

@@ -1,0 +1,20 @@
+// Machines that are neither up nor down: disks that hang, fail or are slow, thin links, long applies (decision 0063).
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <string>
+
+#include "store/consensus/simulation/cluster.h"
+
+namespace cc::consensus::simulation {
+
+// Bytes in a step. That is enough for heartbeats, and large_command() needs three election timeouts.
+inline constexpr std::uint64_t kThinLink = 100;
+std::string large_command(std::uint64_t number);
+
+// Injects each such fault once, alone, into a healthy cluster of at least three voters. Throws a Violation if the
+// cluster does not react as promised. `work` sends requests for a moment; `recover` ends the faults.
+void try_half_failures(Cluster& cluster, const std::function<void()>& work, const std::function<void()>& recover);
+
+}  // namespace cc::consensus::simulation
