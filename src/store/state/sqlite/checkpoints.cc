@@ -18,7 +18,8 @@ const Logger kLog{"state"};
 
 // A long-running reader of an old state prevents the reuse of the log, whichever thread copies.
 constexpr auto kCheckpointTimeout = std::chrono::milliseconds(100);
-constexpr int kTransactions = 6;  // for which the write-ahead log has room
+constexpr int kLargestRest = 8'000;  // pages that the committing thread copies
+constexpr int kTransactions = 6;     // for which the write-ahead log has room
 
 }  // namespace
 
@@ -45,13 +46,14 @@ Checkpoints::~Checkpoints() {
 
 void Checkpoints::committed() {
   const bool restarted = frames_ < frames_before_;  // the write-ahead log is written from the beginning again
-  if (restarted) frames_before_ = largest_transaction_ = wanted_at_ = 0;
+  if (restarted) copied_ = frames_before_ = largest_transaction_ = wanted_at_ = 0;
   largest_transaction_ = std::max(largest_transaction_, frames_ - std::exchange(frames_before_, frames_));
   const int too_many = std::max(limits_.too_many, kTransactions * std::min(largest_transaction_, limits_.too_many));
   const bool nearly = frames_ >= too_many - std::max(limits_.copied_from / 2, largest_transaction_);
   if (frames_ - wanted_at_ < limits_.copied_from && !nearly) return;
   wanted_at_ = frames_;
-  if (frames_ >= too_many) {
+  // After a long reader or a large import, copying takes seconds, and this thread also sends the heartbeats.
+  if (frames_ >= too_many && frames_ - copied_ <= kLargestRest) {
     if (const std::unique_lock alone(copying_, kCheckpointTimeout); alone) copy(writer_.handle());
     return;
   }
@@ -88,7 +90,9 @@ void Checkpoints::run() {
 }
 
 void Checkpoints::copy(sqlite3* connection) {
-  const int outcome = sqlite3_wal_checkpoint_v2(connection, "main", SQLITE_CHECKPOINT_PASSIVE, nullptr, nullptr);
+  int copied = 0;
+  const int outcome = sqlite3_wal_checkpoint_v2(connection, "main", SQLITE_CHECKPOINT_PASSIVE, nullptr, &copied);
+  if (outcome == SQLITE_OK) copied_ = copied;
   if (outcome == SQLITE_OK || outcome == SQLITE_BUSY) return;
   const SQLite::Exception failure(sqlite3_errmsg(connection), outcome);
   kLog.warn("cannot checkpoint the state; will retry after the next changes", {{"error", error_of(failure, file_)}});

@@ -9,6 +9,7 @@
 // transaction each time, so the log has room for several.
 #pragma once
 
+#include <atomic>
 #include <condition_variable>
 #include <mutex>
 #include <thread>
@@ -49,7 +50,8 @@ class Checkpoints {
   int largest_transaction_ = 0;  // frames, since the write-ahead log was restarted
   int wanted_at_ = 0;            // frames at the last request
 
-  std::timed_mutex copying_;  // held while copying
+  std::atomic<int> copied_ = 0;  // frames, as of the last copy
+  std::timed_mutex copying_;     // held while copying
   std::mutex mutex_;
   std::condition_variable wanted_or_over_;
   bool wanted_ = false, over_ = false;  // guarded by mutex_
