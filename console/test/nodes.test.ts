@@ -18,15 +18,17 @@ after(async () => {
   await Promise.all(nodes.map((node) => node.remove()));
 });
 
-test("a node whose disk hangs is named, with its oldest work", async () => {
+test("a node whose disk hangs is named, with its oldest work, and so is one that is left behind", async () => {
   const page = await console.open("/nodes");
   await page.route("**/v1/cluster", async (route) => {
     const status = (await (await route.fetch()).json()) as { members: { node: number }[] };
     const stalled = { stalled: true, oldest_work: { kind: "write", age_ms: 7000 } };
-    const members = status.members.map((member) => (member.node === 3 ? { ...member, ...stalled } : member));
+    const troubles: Record<number, object> = { 2: { left_behind: true }, 3: stalled };
+    const members = status.members.map((member) => ({ ...member, ...troubles[member.node] }));
     await route.fulfill({ json: { ...status, members } });
   });
-  await page.getByText("Node 3 is slow or stalled").waitFor();
+  await page.getByText("are slow, stalled or left behind").waitFor();
+  await page.getByRole("row", { name: "Node 2" }).getByText("left behind").waitFor();
   const row = page.getByRole("row", { name: "Node 3" });
   await row.getByText("writing to its disk for 7 s").waitFor();
   assert.equal(await row.getByText("up to date").count(), 0);

@@ -13,9 +13,9 @@
 #include <fmt/format.h>
 
 // The values are evaluated only if the condition is false. Each needs a formatter of fmt.
-#define CHECK(condition, ...)                                                                                 \
-  (__builtin_expect(static_cast<bool>(condition), true)                                                       \
-       ? void()                                                                                               \
+#define CHECK(condition, ...)                           \
+  (__builtin_expect(static_cast<bool>(condition), true) \
+       ? void()                                         \
        : ::cc::check_failed(std::source_location::current(), #condition, #__VA_ARGS__ __VA_OPT__(, ) __VA_ARGS__))
 
 namespace cc {

@@ -105,6 +105,11 @@ Result<ChangeBatch> await_changes(const Send& send, std::vector<contract::WatchI
   return read_confirmed(send, items, response);
 }
 
+Error doubt_stale_refusal(const http::ClientResponse& response, Error error) {
+  if (is_stale(response) && (response.status == 401 || response.status == 403)) error.code = Code::unavailable;
+  return error;
+}
+
 bool is_other_timeline(const WatchPosition& before, const WatchPosition& now) {
   return !before.timeline.empty() && before.timeline != now.timeline;  // a new one has no id at first
 }

@@ -38,6 +38,10 @@ Result<ChangeBatch> read_everything(const Send& send, std::vector<contract::Watc
 Result<ChangeBatch> await_changes(const Send& send, std::vector<contract::WatchItem> items, const WatchPosition& after,
                                   std::chrono::milliseconds wait, Revision at_least = 0);
 
+// `error`, which `response` carries. It is `unavailable` if a stale node has refused the credential: that node may only
+// lack a new key or grant.
+Error doubt_stale_refusal(const http::ClientResponse& response, Error error);
+
 // Whether the cluster was restored, or another one has answered, between these positions.
 bool is_other_timeline(const WatchPosition& before, const WatchPosition& now);
 

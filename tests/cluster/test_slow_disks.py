@@ -72,6 +72,23 @@ def test_leader_whose_disk_hangs_is_replaced_says_so_and_comes_back(three_nodes)
     check_cluster(group, follower)
 
 
+def test_leader_whose_log_thread_hangs_serves_metrics_and_sends_queries_elsewhere(three_nodes):
+    group, hung, follower, _ = three_nodes()
+    admin = group.client(hung.number)
+    admin.get("/v1/environments", expect=200)  # commits the state, so that the next change is the one that hangs
+    hung.faulty_disk.state_write_takes(2**31 - 1)
+    try:
+        publish(group, follower.number, "its commit to the state hangs")
+        wait_until(lambda: hung.metrics()["config_center_stalled"] and hung.probe("/readyz") == 503, "it says so")
+        refused = admin.get("/v1/environments")
+        assert refused.status == 503 and b"node_left_behind" in refused.body, refused
+        metrics = hung.metrics()
+        assert metrics['config_center_raft_role{role="leader"}'] == 0
+        assert 'config_center_deletes_total{environment="dev"}' in metrics
+    finally:
+        hung.faulty_disk.heal()
+
+
 def test_slow_leader_hands_over_and_does_not_win_again_while_it_is_slow(three_nodes):
     group, slow, *fast = three_nodes()
     slow.faulty_disk.sync_takes(SLOW_SYNC)

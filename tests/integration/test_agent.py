@@ -1,5 +1,6 @@
 """config-center agent and run: files and programs that follow configs, also while the server is away."""
 
+import contextlib
 import http.server
 import json
 import os
@@ -214,28 +215,62 @@ def test_run_finds_its_copy_with_another_list_of_servers(reader, admin, key):
     assert variables_in(done.stdout)["PORT"] == "80"
 
 
-@pytest.mark.parametrize("arguments", [("get", "KEY"), ("run", "--from", "KEY", "--", "true"), ("watch", "KEY")])
-def test_clients_wait_for_retry_after(command, key, arguments):
+@contextlib.contextmanager
+def refusing(*refusals):
+    """A server that sends each (status, headers, reason) once, and the last one from then on → its URL, and the times of
+    the requests."""
     asked = []
 
-    class Busy(http.server.BaseHTTPRequestHandler):
+    class Refusing(http.server.BaseHTTPRequestHandler):
         def answer(self):
+            status, headers, reason = refusals[min(len(asked), len(refusals) - 1)]
             asked.append(time.monotonic())
             self.rfile.read(int(self.headers.get("Content-Length", 0)))
-            self.send_response(503 if len(asked) == 1 else 403)
-            self.send_header("Content-Length", "0")
-            if len(asked) == 1:
-                self.send_header("Retry-After", "1")
+            code = {401: "unauthenticated", 403: "permission_denied", 503: "unavailable"}[status]
+            body = json.dumps({"error": {"code": code, "reason": reason, "values": {}, "message": reason}}).encode()
+            self.send_response(status)
+            for name, value in {**headers, "Content-Length": len(body)}.items():
+                self.send_header(name, value)
             self.end_headers()
+            if self.command != "HEAD":
+                self.wfile.write(body)
 
         do_GET = do_HEAD = do_POST = answer
 
-    with http.server.ThreadingHTTPServer(("127.0.0.1", 0), Busy) as server:
+    with http.server.ThreadingHTTPServer(("127.0.0.1", 0), Refusing) as server:
         threading.Thread(target=server.serve_forever, daemon=True).start()
-        words = [key if word == "KEY" else word for word in arguments]
-        command("--server", f"http://127.0.0.1:{server.server_port}", *words, expect=1)
-        server.shutdown()
+        try:
+            yield f"http://127.0.0.1:{server.server_port}", asked
+        finally:
+            server.shutdown()
+
+
+@pytest.mark.parametrize("arguments", [("get", "KEY"), ("run", "--from", "KEY", "--", "true"), ("watch", "KEY")])
+def test_clients_wait_for_retry_after(command, key, arguments):
+    with refusing((503, {"Retry-After": "1"}, "busy"), (403, {}, "the_end")) as (url, asked):
+        command("--server", url, *(key if word == "KEY" else word for word in arguments), expect=1)
     assert asked[1] - asked[0] >= 1
+
+
+@pytest.mark.parametrize(("reason", "persists"), [("node_left_behind", True), ("busy", False)])
+def test_command_line_tries_longer_at_nodes_that_are_behind(command, key, reason, persists):
+    """Other refusals are repeated for two seconds."""
+    with refusing((503, {"Retry-After": "2"}, reason), (503, {"Retry-After": "1"}, reason), (403, {}, "the_end")) as (
+        url,
+        _,
+    ):
+        assert ("the_end" in command("--server", url, "get", key, expect=1).stderr) == persists
+
+
+@pytest.mark.parametrize("status", [401, 403])
+def test_refusal_by_a_stale_server_is_not_final(reader, admin, key, status):
+    admin.publish(key, b"port: 80\n")
+    reader("run", "--from", key, "--", "true")
+    with refusing((status, {"X-Config-Stale": "true"}, "unknown_key")) as (url, _):
+        done = reader("run", "--server", url, "--start-timeout", "1ms", "--from", key, "--", "env")
+        assert variables_in(done.stdout)["PORT"] == "80"
+        with contextlib.closing(Running(reader, "watch", "--server", url, key)) as watch:
+            watch.wait_for(lambda: "retrying in" in watch.log(), "the watch goes on")
 
 
 def test_instances_with_other_labels_or_names_do_not_share_a_copy(reader, admin, key):

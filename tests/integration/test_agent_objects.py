@@ -9,6 +9,7 @@ import yaml
 from authority import Authority
 from client import config
 from kubernetes_api import ACCOUNT, KubernetesApi
+from node import free_port
 from test_agent import reader, start  # noqa: F401 (fixtures)
 
 OWNED = {"metadata": {"annotations": {"config-center/owner": ACCOUNT}}}
@@ -162,6 +163,18 @@ def test_older_configs_do_not_replace_newer_ones(api, once, admin, key):
     api.change("configmaps/a", {"metadata": {"annotations": {"config-center/timeline": "before a restore"}}})
     once({"config_map": "a", "variables": key})
     assert api.data("configmaps/a") == {"A": "1"}
+
+
+def test_last_copy_does_not_replace_configs_of_another_timeline(api, once, settings, request, admin, key):
+    admin.publish(key, b"a: 1\n")
+    wanted = {"config_map": "a", "variables": key}
+    once(wanted)
+    restored = {"annotations": {"config-center/revision": "1", "config-center/timeline": "after a restore"}}
+    api.change("configmaps/a", {"metadata": restored, "data": {"A": "2"}})
+    away = ("--server", f"http://127.0.0.1:{free_port()}", "--start-timeout", "1ms")
+    refused = request.getfixturevalue("reader")(*settings(wanted), "--once", *away, expect=1)
+    assert "was restored or replaced" in refused.stderr
+    assert api.data("configmaps/a") == {"A": "2"}
 
 
 def test_api_server_must_be_known_and_trusted(api, command, once, admin, key, tmp_path):

@@ -9,6 +9,7 @@ import pytest
 from client import log_in
 from command import Command
 from node import StartFailed, free_port, wait_until
+from shifted_clock import MINUTE, ShiftedClock
 from test_agent import Running
 
 KEY, LOST = "dev/shop/default/a.properties", "dev/shop/default/lost.properties"
@@ -92,6 +93,21 @@ def test_copy_neither_outranks_its_original_nor_deletes_its_backups(make, cli):
     assert log_in(make(backup_restore_from=listed[0]["name"])).read(KEY).body == b"a=original"
 
 
+def test_original_outlasts_a_copy_whose_clock_is_ahead(make, cli, clock, tmp_path):
+    original = make(variables=clock.environment, backup_schedule_cron="0 0 29 2 *")
+    back_up(cli, original)
+    copy = make(variables=ShiftedClock(tmp_path / "ahead", 60 * MINUTE).environment, backup_restore_from="latest")
+    log_in(copy).publish(KEY, b"a=trial")
+    back_up(cli, copy)
+
+    original.restart()
+    wait_until(lambda: "a copy of this cluster" in original.log(), "it has found the copy")
+    clock.set(120 * MINUTE)
+    wait_until(lambda: "created and verified a backup" in original.log(), "it shows that it still runs")
+    with pytest.raises(StartFailed, match="a cluster and its copy"):
+        make(backup_restore_from="latest")
+
+
 def test_backup_list_asks_the_server_away_from_a_node(make, cli, tmp_path):
     node = make()
     laptop = Command(tmp_path / "laptop", node, CONFIG_CENTER_TOKEN=log_in(node).token)
@@ -100,3 +116,8 @@ def test_backup_list_asks_the_server_away_from_a_node(make, cli, tmp_path):
     [there], [here] = cli.json("backup", "list"), laptop.json("backup", "list")
     assert here["timeline"] and here == {name: there[name] for name in here}
     assert "there is no state" in laptop("backup", "list", "--data-dir", tmp_path / "typo", expect=1).stderr
+    settings = tmp_path / "config.yaml"
+    settings.write_text(f"data_dir: {tmp_path / 'lost'}\n")
+    assert "there is no state" in laptop("backup", "list", "--config", settings, expect=1).stderr
+    laptop.variables["DATA_DIR"] = str(tmp_path / "lost")
+    assert "there is no state" in laptop("backup", "list", expect=1).stderr

@@ -123,7 +123,11 @@ class Watch {
   };
 
   client::Send sender() {
-    return [this](http::ClientRequest request) { return session_.call(std::move(request)); };
+    return [this](http::ClientRequest request) -> Result<http::ClientResponse> {
+      TRY(http::ClientResponse answer, session_.send(std::move(request)));
+      if (answer.status >= 400) return fail(client::doubt_stale_refusal(answer, session_.error_of_answer(answer)));
+      return answer;
+    };
   }
 
   // Prints the changes that are new, and runs the command. Returns false if a content could not be read: then the next

@@ -20,15 +20,29 @@ namespace {
 struct StoredCopy {
   Configs configs;
   std::vector<std::string> servers{};
-  std::string access_key{};
+  std::string reader{};
 };
+
+// Who reads with this credential; empty if that does not tell clusters apart, as for a login or without one. The token
+// of a workload is replaced all the time, but its issuer and subject stay.
+std::string reader_with(std::string_view credential) {
+  if (credential.starts_with("ck_")) return sha256_hex(credential);
+  const std::size_t first = credential.find('.'), last = credential.rfind('.');
+  if (first == last) return "";
+  boost::system::error_code broken;
+  const boost::json::value body =
+      boost::json::parse(from_base64url(credential.substr(first + 1, last - first - 1)).value_or(""), broken);
+  const boost::json::object* const claims = body.if_object();
+  if (claims == nullptr || !claims->contains("iss") || !claims->contains("sub")) return "";
+  return sha256_hex(boost::json::serialize(claims->at("iss")) + boost::json::serialize(claims->at("sub")));
+}
 
 Result<StoredCopy> read_copy(const Path& file) {
   TRY(const std::string text, read_file(file));
   try {
     const boost::json::value root = boost::json::parse(text);
     StoredCopy copy;
-    copy.access_key = std::string(root.at("access_key_sha256").as_string());
+    copy.reader = std::string(root.at("reader_sha256").as_string());
     for (const boost::json::value& each : root.at("servers").as_array())
       copy.servers.emplace_back(each.as_string());
     copy.configs.position = {.timeline = std::string(root.at("timeline").as_string()),
@@ -67,9 +81,7 @@ std::vector<Path> copies_newest_first(const Path& folder, std::string_view prefi
 
 LastCopy::LastCopy(Path folder, std::span<const std::string> servers, std::string_view credential,
                    std::span<const std::string> names)
-    : folder_(std::move(folder)),
-      servers_(servers.begin(), servers.end()),
-      access_key_(credential.starts_with("ck_") ? sha256_hex(credential) : "") {
+    : folder_(std::move(folder)), servers_(servers.begin(), servers.end()), reader_(reader_with(credential)) {
   std::ranges::sort(servers_);
   const std::set<std::string> wanted(names.begin(), names.end());
   std::string identity = fmt::format("{}", fmt::join(wanted, "\n"));
@@ -96,7 +108,7 @@ Result<> LastCopy::save(const Configs& configs) const {
                      {"content", config.content}});
   }
   const boost::json::object copy{{"servers", boost::json::array(servers_.begin(), servers_.end())},
-                                 {"access_key_sha256", access_key_},
+                                 {"reader_sha256", reader_},
                                  {"timeline", configs.position.timeline},
                                  {"revision", configs.position.revision},
                                  {"configs", std::move(items)}};
@@ -113,7 +125,7 @@ Result<Configs> LastCopy::load() const {
     if (!copy && each == file()) return fail(std::move(copy).error());
     if (!copy) continue;
     if (std::ranges::find_first_of(copy->servers, servers_) != copy->servers.end()) return std::move(copy->configs);
-    if (copy->access_key != access_key_) continue;
+    if (reader_.empty() || copy->reader != reader_) continue;
     timelines.insert(copy->configs.position.timeline);
     if (!of_other_servers) of_other_servers = std::move(copy->configs);
   }

@@ -22,8 +22,8 @@ class LastCopy {
 
   Result<> save(const Configs& configs) const;
   // The newest copy from a list with one of these servers. Otherwise the newest from any other list, unless that may
-  // be of another cluster: it was read with another access key, or there are such copies of several timelines.
-  // not_found if there is none.
+  // be of another cluster: it was not read with this access key or by this workload, or there are such copies of
+  // several timelines. not_found if there is none.
   Result<Configs> load() const;
   const Path& folder() const { return folder_; }  // empty if it stores nothing
 
@@ -33,7 +33,7 @@ class LastCopy {
   Path folder_;
   std::string prefix_;                // of the names of all files with these configs
   std::vector<std::string> servers_;  // sorted
-  std::string access_key_;            // its hash; empty for tokens, which are replaced all the time
+  std::string reader_;                // a hash of the access key or the workload; otherwise empty
 };
 
 }  // namespace cc::agent

@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include "base/crypto/crypto.h"
+
 namespace cc::agent {
 namespace {
 
@@ -27,9 +29,23 @@ TEST_F(LastCopyTest, IsFoundWithAnyListOfServers) {
   EXPECT_EQ(loaded({"renamed"}, "ck_1"), "one");
 }
 
-TEST_F(LastCopyTest, IsFoundAfterATokenWasReplaced) {
-  save({"a"}, "first token", "one");
-  EXPECT_EQ(loaded({"renamed"}, "second token"), "one");
+std::string token_with_claims(std::string_view claims) {
+  return "header." + to_base64url(claims) + ".signature";
+}
+
+TEST_F(LastCopyTest, IsFoundAfterTheTokenOfAWorkloadWasReplaced) {
+  save({"a"}, token_with_claims(R"({"iss":"k8s","sub":"shop","exp":1})"), "one");
+  EXPECT_EQ(loaded({"renamed"}, token_with_claims(R"({"iss":"k8s","sub":"shop","exp":2})")), "one");
+  EXPECT_EQ(loaded({"renamed"}, token_with_claims(R"({"iss":"k8s","sub":"other"})")), "none");
+  EXPECT_EQ(loaded({"renamed"}, token_with_claims(R"({"iss":"other","sub":"shop"})")), "none");
+}
+
+TEST_F(LastCopyTest, NeedsACommonAddressWithALoginAndWithoutACredential) {
+  for (const std::string& credential : {token_with_claims(R"({"sub":"admin"})"), std::string()}) {
+    save({"a"}, credential, "one");
+    EXPECT_EQ(loaded({"a", "b"}, credential), "one");
+    EXPECT_EQ(loaded({"b"}, credential), "none");
+  }
 }
 
 TEST_F(LastCopyTest, IsNotTakenFromWhatMayBeAnotherCluster) {

@@ -5,6 +5,7 @@
 
 #include "client/agent/errors.h"
 #include "client/agent/logger.h"
+#include "client/changes.h"
 
 namespace cc::agent {
 namespace {
@@ -64,7 +65,7 @@ Result<http::ClientResponse> ServerPool::ask(http::ClientRequest request) {
   TRY(http::ClientResponse answer,
       failover_.ask(request.wait.count() == 0 ? Failover::Kind::read : Failover::Kind::long_poll, options_.urls.size(),
                     {.send = send, .close = [this] { disconnect(); }, .has_failed = is_failure_of_server}));
-  if (answer.status >= 400) return fail(http::error_of(answer));
+  if (answer.status >= 400) return fail(client::doubt_stale_refusal(answer, http::error_of(answer)));
   return answer;
 }
 

@@ -91,6 +91,9 @@ Record describe(Of<Member> of) {
       member<&T::stalled>("stalled",
                           "Its oldest unfinished work is older than two election timeouts, and than two seconds")
           .if_set(),
+      member<&T::left_behind>("left_behind",
+                              "It has long been stale while another node of its site is current, so it is not ready")
+          .if_set(),
       member<&T::oldest_work>("oldest_work",
                               "The oldest unfinished work of a node that is slow or stalled. Absent: it has none at "
                               "the moment, or did not answer"));

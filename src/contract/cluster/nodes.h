@@ -33,7 +33,7 @@ struct Member {
   std::optional<bool> reachable{};
   std::optional<std::uint64_t> match{}, behind{};
   std::optional<std::chrono::milliseconds> clock_ahead{};
-  bool slow = false, stalled = false;
+  bool slow = false, stalled = false, left_behind = false;
   std::optional<UnfinishedWork> oldest_work{};  // only if it is slow or stalled
 };
 Record describe(Of<Member>);

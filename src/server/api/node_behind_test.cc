@@ -113,6 +113,18 @@ TEST_F(NodeBehind, AsksTheLeaderIfAnotherSiteCanHaveAcknowledgedAChange) {
   }
 }
 
+TEST_F(NodeBehind, AsksTheLeaderOnlyOnceForAWriteOfConsul) {
+  follow("paris");
+  group.hold_barriers = true;
+  const auto writing = api.start(Method::put, "/v1/kv/dev/shop/default/a", "1", {}, "admin");
+  api.node.until([&] { return !group.barriers.empty() || writing->done(); });
+  ASSERT_EQ(group.barriers.size(), 1u);
+  group.barriers.front()({});
+  api.node.until([&] { return group.barriers.size() > 1 || writing->done(); });
+  ASSERT_EQ(group.barriers.size(), 1u);
+  EXPECT_EQ(writing->value().status, 200u);
+}
+
 TEST_F(NodeBehind, DoesNotKeepAClientThatAnotherNodeCanServe) {
   group.without_lease = true;
   group.pretend = [](consensus::Status& status) { status.left_behind = true; };

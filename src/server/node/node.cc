@@ -51,6 +51,7 @@
 #include "server/service/cluster/audit_writer.h"
 #include "server/service/cluster/status.h"
 #include "server/service/cluster/survey.h"
+#include "server/service/errors.h"
 #include "store/state/command_version.h"
 #include "store/state/sqlite/damage_watch.h"
 
@@ -76,6 +77,15 @@ identity::Lockout::Options lockout_options(const Settings& settings) {
 std::optional<consensus::Membership> join_as(const Settings& settings) {
   if (settings.raft.join_as == "none") return std::nullopt;
   return settings.raft.join_as == "voter" ? consensus::Membership::voter : consensus::Membership::observer;
+}
+
+// A query does not wait for a log thread that hangs while other nodes work. Only a stale node reads its status.
+Result<> flush_for_query(consensus::Log& of_node, std::chrono::milliseconds timeout) {
+  if (!of_node.stale()) return of_node.flush(timeout);
+  if (const consensus::Status status = of_node.status(); !status.left_behind || !status.stalled)
+    return of_node.flush(timeout);
+  if (of_node.flush(std::chrono::milliseconds(0))) return {};
+  return fail(errors::NodeLeftBehind{});
 }
 
 // requires: the settings are valid.
@@ -115,6 +125,7 @@ struct Node::Impl {
     admission_thread = std::jthread();
     jobs.stop();
     workers.join();
+    metrics_worker.join();
     // The log sends commits to the I/O threads and answers on them, so they are destroyed last.
     audit.reset();
     log.reset();
@@ -154,8 +165,9 @@ struct Node::Impl {
   std::unique_ptr<StateMachine> machine;
   std::unique_ptr<consensus::Log> log;
   std::unique_ptr<state::Queries> queries;
-  std::optional<redis::Servers> redis;    // nothing without Redis
-  std::unique_ptr<redis::EdgeCopy> edge;  // null without Redis
+  std::unique_ptr<state::Queries> committed_queries;  // they do not wait for the log thread
+  std::optional<redis::Servers> redis;                // nothing without Redis
+  std::unique_ptr<redis::EdgeCopy> edge;              // null without Redis
   std::unique_ptr<service::AuditWriter> audit;
   std::unique_ptr<archive::Archive> archive;  // null without an archive
   std::unique_ptr<ScheduledBackups> backups;  // null if scheduled backups are disabled
@@ -168,6 +180,7 @@ struct Node::Impl {
   std::unique_ptr<api::sso::SingleSignOn> sso;  // null without single sign-on
   service::AnswerCache answer_cache;
   service::Workers workers;
+  asio::thread_pool metrics_worker{1};
   identity::PasswordChecker passwords{lockout, clock};
   service::LoginQueue login_queue{lockout, workers.of(service::Work::password).get_executor(),
                                   service::Workers::kPasswords};
@@ -244,7 +257,8 @@ Result<> Node::Impl::open(const std::stop_token& stop, bool fetch_state) {
                                  .outvoted = [this](auto index) { outvoted(index); },
                                  .may_restore = events.may_restore}));
   queries = std::make_unique<state::Queries>(state_file, service::Workers::kQueries + service::Workers::kScans,
-                                             [this](auto timeout) { return log->flush(timeout); });
+                                             [this](auto timeout) { return flush_for_query(*log, timeout); });
+  committed_queries = std::make_unique<state::Queries>(state_file, 1);
   audit = std::make_unique<service::AuditWriter>(*log, clock);
   if (recovered) {
     audit->record({.time = clock.wall(),
@@ -373,12 +387,12 @@ Result<> Node::Impl::start_serving() {
 MetricsSources Node::Impl::metrics() {
   return {.settings = settings,
           .log = *log,
-          .queries = *queries,
+          .queries = *committed_queries,
           .counters = counters,
           .audit = *audit,
           .tls = shared->tls.get(),
           .archive = archive.get(),
-          .workers = workers.of(service::Work::query),
+          .workers = metrics_worker,
           .usage = usage,
           .answer_cache = answer_cache,
           .threads = threads,

@@ -51,7 +51,7 @@ Task<Result<Current>> await_current(Context& context, Sender sender, std::option
 
 Task<Result<Current>> confirm_current(Context& context, Mono deadline) {
   Result<> reached = co_await await_what_is_acknowledged(context, deadline, GiveUp::when_left_behind);
-  if (reached) co_return Current(deadline);
+  if (reached) co_return Current(deadline, true);
   // After `timeout` a client cannot know whether its change was made.
   const bool is_unavailable = reached.error().code == Code::unavailable;
   co_return fail(with_nothing_changed(is_unavailable ? std::move(reached).error() : Error(errors::NodeMayBeBehind{})));

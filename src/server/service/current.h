@@ -29,14 +29,17 @@ class Current {
  public:
   // Lets the call propose. The time that it has waited counts for its deadline.
   void give_to(Call& call) const;
+  // Whether the leader was asked, as for a strong read.
+  bool is_confirmed() const { return is_confirmed_; }
 
  private:
   friend Task<Result<Current>> confirm_current(Context& context, Mono deadline);
   friend Task<Result<Current>> await_current(Context& context, Sender sender, std::optional<Mono> until);
   friend class TestNode;
-  explicit Current(Mono deadline) : deadline_(deadline) {}
+  explicit Current(Mono deadline, bool confirmed = false) : deadline_(deadline), is_confirmed_(confirmed) {}
 
   Mono deadline_;
+  bool is_confirmed_;
 };
 
 // Returns at once if this node knows that it is current. Otherwise it asks the leader, and waits for what it lacks,

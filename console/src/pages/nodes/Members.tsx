@@ -70,9 +70,10 @@ function State({ member, isStale }: { member: Member; isStale: boolean }) {
   const t = useTexts(texts);
   if (lags(member)) {
     const work = member.oldest_work;
+    const trouble = member.stalled ? "stalled" : member.slow ? "slow" : "left_behind";
     return (
       <Group gap="xs">
-        <Badge color={member.stalled ? "red" : "orange"}>{t(member.stalled ? "stalled" : "slow")}</Badge>
+        <Badge color={member.stalled ? "red" : "orange"}>{t(trouble)}</Badge>
         {work && <Text size="sm">{t(`work_${work.kind}`, { seconds: Math.ceil(work.age_ms / 1000) })}</Text>}
       </Group>
     );

@@ -5,8 +5,8 @@ export const majority = (voters: number) => Math.floor(voters / 2) + 1;
 
 export const votes = (member: Member) => member.membership === "voter";
 
-// Its work does not end, or takes much longer than that of the others.
-export const lags = (member: Member) => Boolean(member.stalled || member.slow);
+// Its work does not end, or takes much longer than that of the others, or it has long been stale.
+export const lags = (member: Member) => Boolean(member.stalled || member.slow || member.left_behind);
 
 export interface Group {
   members: Member[];

@@ -1,5 +1,7 @@
 #include "server/backup/backup.h"
 
+#include <cstdlib>
+
 #include <CLI/CLI.hpp>
 #include <boost/json.hpp>
 #include <fmt/format.h>
@@ -206,6 +208,15 @@ Result<> list_backups_of_server(Session& session) {
   return session.print_table(items, table, translated("{} has no backups in {}", server, report.where));
 }
 
+// Whether the user has said where the settings or the data of a node are.
+bool names_a_node(const NodeOptions& options) {
+  const auto is_set = [](const char* name) {
+    const char* const value = std::getenv(name);
+    return value != nullptr && *value != '\0';
+  };
+  return !options.config.empty() || options.flags.contains("data_dir") || is_set("CONFIG_PATH") || is_set("DATA_DIR");
+}
+
 Result<> list_backups(Session& session, const BackupOptions& options) {
   if (!session.server_option.empty()) return list_backups_of_server(session);
   TRY(const node::Settings settings, node_settings(*options.node));
@@ -214,7 +225,7 @@ Result<> list_backups(Session& session, const BackupOptions& options) {
   std::error_code absent;
   if (settings.backup.type == "local" && !std::filesystem::exists(storage->where(""), absent)) {
     const auto state = node::state_of(settings);
-    if (!state && options.node->flags.contains("data_dir")) return fail(state.error());
+    if (!state && names_a_node(*options.node)) return fail(state.error());
     if (!state) return list_backups_of_server(session);
   }
   TRY(const std::string key, node::sealing_key(settings));

@@ -256,8 +256,7 @@ Result<> check_members(const std::vector<contract::Member>& members, bool (*is_f
 Result<std::size_t> check_voters(ChangingCluster& cluster, const std::vector<contract::NewMember>& listed) {
   // First, because a node that is stalled cannot answer a strong read, whose error does not name the cause.
   TRY(const contract::Group known, cluster.read_without_leader());
-  TRYV(check_members(voters_to_check(known, listed),
-                     [](const contract::Member& each) { return each.slow || each.stalled; }));
+  TRYV(check_members(voters_to_check(known, listed), reports_trouble));
   TRY(const contract::Group group, cluster.read());
   if (!group.error.empty()) return fail(Code::unavailable, group.error);
   const std::vector<contract::Member> voters = voters_to_check(group, listed);

@@ -81,7 +81,7 @@ std::string status_text(const contract::NodeStatus& node) {
   }
   if (!group.error.empty()) out += translated("trouble   {}\n", group.error);
   for (const contract::Member& member : group.members) {
-    if (member.slow || member.stalled) out += translated("trouble   {}\n", why_not_in_step(member));
+    if (reports_trouble(member)) out += translated("trouble   {}\n", why_not_in_step(member));
     out += clock_text(member);
   }
   if (node.counts) out += counts_text(*node.counts);

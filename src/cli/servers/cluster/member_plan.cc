@@ -89,15 +89,20 @@ Result<contract::NewMember> parse_member(const std::string& text) {
   return contract::NewMember{.node = *node, .address = text.substr(at + 1)};
 }
 
+bool reports_trouble(const contract::Member& member) {
+  return member.slow || member.stalled || member.left_behind;
+}
+
 bool is_in_step(const contract::Member& member) {
   return member.membership != "joining" && member.reachable.value_or(false) && member.match > 0u &&
-         member.behind <= kMaxEntriesBehind && !member.slow && !member.stalled;
+         member.behind <= kMaxEntriesBehind && !reports_trouble(member);
 }
 
 std::string why_not_in_step(const contract::Member& member) {
   if (member.stalled) return translated("node {} is stalled", member.node.text()) + oldest_work_text(member);
   if (member.slow)
     return translated("node {} is much slower than the others", member.node.text()) + oldest_work_text(member);
+  if (member.left_behind) return translated("node {} is left behind: its data is stale", member.node.text());
   return member.reachable.value_or(false)
              ? translated("node {} has not caught up", member.node.text())
              : translated("node {} at {} does not answer the leader", member.node.text(), member.address);

@@ -36,8 +36,9 @@ MemberStep next_step(const contract::Group& group, const WantedMembers& wanted);
 // The group after the step, if new nodes catch up at once.
 contract::Group group_after(contract::Group group, const MemberStep& step);
 
-// Whether the leader hears from the member, it is neither slow nor stalled, and it lacks no more than it would under
-// load.
+// Whether the member says that it is slow, stalled or left behind. That is also known without a leader.
+bool reports_trouble(const contract::Member& member);
+// Whether the leader hears from the member, it reports no trouble, and it lacks no more than it would under load.
 bool is_in_step(const contract::Member& member);
 // requires: !is_in_step(member). A translated sentence.
 std::string why_not_in_step(const contract::Member& member);

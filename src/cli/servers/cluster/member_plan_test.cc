@@ -100,6 +100,13 @@ TEST(MemberPlan, LeavesNodesAloneThatDoNotMatch) {
   EXPECT_THAT(steps_of(voters_led_by(1, 3), wanted), ElementsAre("remove 2"));
 }
 
+TEST(MemberPlan, DoesNotCountOnAMemberThatHasTheLogButIsLeftBehind) {
+  contract::Member member = voters_led_by(1, 2).members.back();
+  member.left_behind = true;
+  EXPECT_FALSE(is_in_step(member));
+  EXPECT_EQ(why_not_in_step(member), "node 2 is left behind: its data is stale");
+}
+
 TEST(MemberPlan, NamesTheOldestWorkOfAMemberThatIsSlowOrStalled) {
   contract::Member member = voters_led_by(1, 2).members.back();
   ASSERT_TRUE(is_in_step(member));

@@ -131,8 +131,9 @@ Result<> ManagedObjects::write(KubernetesApi& api, Object& object) {
   // After a start, the configs can come from the last copy, or from a node that is behind.
   const Revision written = parse_uint(annotation_of(*live, kRevisionAnnotation), "revision").value_or(0);
   const std::string timeline = annotation_of(*live, kTimelineAnnotation);
-  const bool was_replaced = object.is_timeline_confirmed && !timeline.empty() && timeline != object.timeline;
-  if (written > object.revision && !was_replaced) {
+  if (!timeline.empty() && timeline != object.timeline) {  // revisions of two timelines cannot be compared
+    if (!object.is_timeline_confirmed) return fail(errors::KubernetesObjectOfOtherTimeline{.object = resource.text()});
+  } else if (written > object.revision) {
     return fail(errors::KubernetesObjectNewer{
         .object = resource.text(), .written = written, .known = object.revision, .annotation = kRevisionAnnotation});
   }

@@ -376,14 +376,27 @@ std::string leader_check_script(const NodeService& app) {
       {{"metrics_port", std::to_string(app.metrics_port)}, {"metrics_path", std::string(metrics_path(app))}});
 }
 
+namespace {
+
+std::string voter_at(const Topology& topology, const std::string& host) {
+  return fmt::format("{}@{}", node_number(topology, host),
+                     host_and_port(topology.host(host).address, topology.app.raft_port));
+}
+
+}  // namespace
+
 std::string members_of(const Topology& topology) {
   std::string all;
-  for (const std::string& name : topology.app.hosts) {
-    const Host& host = topology.host(name);
-    all += fmt::format("{}{}@{}", all.empty() ? "" : ",", node_number(topology, name),
-                       host_and_port(host.address, topology.app.raft_port));
-  }
+  for (const std::string& name : topology.app.hosts)
+    all += (all.empty() ? "" : ",") + voter_at(topology, name);
   return all;
+}
+
+std::string other_voters_script(const Topology& topology, const std::string& host) {
+  return host_script("node", "wait_for_other_voters",
+                     node_variables() + ShellVariables{{"port", std::to_string(topology.app.port)},
+                                                       {"own", voter_at(topology, host)},
+                                                       {"voters", members_of(topology)}});
 }
 
 RenderedFiles app_files(const Topology& topology, const Secrets& secrets, const Host& host) {

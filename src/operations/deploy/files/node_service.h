@@ -27,6 +27,9 @@ ShellVariables node_variables();
 // once.
 std::string leader_check_script(const NodeService& app);
 
+// A script for root on the host of a voter, before its restart. Fails if that node works and another voter does not.
+std::string other_voters_script(const Topology& topology, const std::string& host);
+
 // The text of topology.yaml with *** in place of the secrets that it contains: settings of the nodes, and variables of
 // containers.
 std::string without_secrets(std::string text, const Topology& topology);

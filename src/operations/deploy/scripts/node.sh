@@ -1,5 +1,6 @@
 #!/bin/bash
 # Commands for the node on this host. `node_variables` (files/node_service.h) has the variables.
+source common.sh
 source http.sh
 
 # as_node PROGRAM ARGUMENTS: runs a command of config-center as the node's user, with its settings.
@@ -12,4 +13,21 @@ as_node() {
 is_leader() {
   : "${metrics_port?}" "${metrics_path?}"
   http_get 127.0.0.1 "$metrics_port" "$metrics_path" | grep -q '^config_center_raft_role{role="leader"} 1'
+}
+
+# voters_are_in_step LIST WAIT
+voters_are_in_step() {
+  : "${binary?}" "${port?}"
+  as_node timeout 40 "$binary" cluster check --as-cluster --server "http://127.0.0.1:$port" --voters "$1" --wait "$2"
+}
+
+# Comes before a restart. $own and $voters: NODE@ADDRESS of this voter, and of all.
+wait_for_other_voters() {
+  : "${node_unit?}" "${own?}" "${voters?}"
+  local faults
+  systemctl is-active --quiet "$node_unit" || return 0
+  # If this node or the cluster does not work, the restart may be the repair. The question also fails if the running
+  # node has another secret than its new settings.
+  voters_are_in_step "$own" 5s >/dev/null 2>&1 || return 0
+  faults=$(voters_are_in_step "$voters" 30s 2>&1) || die other_voters_not_in_step faults="$faults"
 }

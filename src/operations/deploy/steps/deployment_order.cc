@@ -95,6 +95,11 @@ Step running_step_of(const DesiredState& desired, const Service& service) {
                            node ? desired.release.name : "", desired.run);
   if (!node) return step;
   step.action = choose_release(desired.release, desired.run) + step.action;
+  const std::vector<std::string>& voters = desired.topology.app.hosts;
+  if (desired.waits_for_voters && voters.size() > 1 && is_among(service.host, voters)) {
+    step.action = other_voters_script(desired.topology, service.host) + step.action;
+    step.timeout += std::chrono::minutes(1);
+  }
   step.undo += choose_release_before(desired.run);
   // The undo of a restore also restores the data of the previous release.
   if (!desired.data) step.again = start_either_release(step.again, desired, service);

@@ -27,6 +27,7 @@ struct DesiredState {
   std::optional<KeptBackup> data = {};
   Path work = {};
   std::uint64_t last_restore = 0;  // of the earlier runs: see deployment_record.h
+  bool waits_for_voters = true;    // restart a voter that works only while all others do
 };
 
 // Names of stages: that which stops services that no longer belong to their hosts, and that after which the primary of

@@ -154,6 +154,28 @@ TEST(Stages, StopAddedNodesAfterTheyHaveLeftTheClusterIfALaterStepFails) {
   EXPECT_THAT(nodes[1].again, Calls("stop_if_it_was_inactive"));
 }
 
+TEST(Stages, RestartAVoterThatWorksOnlyWhileTheOthersDo) {
+  const Topology topology = whole_topology();
+  const Secrets secrets = test_secrets();
+  const Stages stages =
+      stages_of({.topology = topology, .secrets = secrets, .release = release_on_hosts("0.1.0-1"), .run = {}});
+  const Step& step = std::ranges::find(stages, "app, one after the other", &Stage::name)->steps.front();
+  const std::string script = other_voters_script(topology, step.host);
+  EXPECT_THAT(step.action, testing::StartsWith(script));
+
+  // `cluster check` fails if its --voters contain the node `sick`.
+  const auto with_sick = [&](const std::string& sick) {
+    const std::string host =
+        "systemctl() { :; }\nrunuser() { [[ \"$*\" != *" + sick + "@* ]] || { echo 'it is stalled'; return 1; }; }\n";
+    return run_process({"bash", "-eu"}, host + script, Deadline()).value();
+  };
+  EXPECT_TRUE(with_sick("none").good());
+  EXPECT_TRUE(with_sick("1").good()) << "the restart may repair it";
+  const ProcessResult refused = with_sick("2");
+  EXPECT_FALSE(refused.good());
+  EXPECT_THAT(in_english(message_of_script(refused.errors)), testing::EndsWith("HOST: it is stalled"));
+}
+
 // A host whose data only the new release can read: `current` is the release that a node would run.
 class FailedUpgrade : public testing::Test {
  protected:

@@ -105,7 +105,9 @@ Stages database_failover(const DesiredState& after, const std::string& old_prima
   Stages stages;
   if (!lost) stages.push_back({.name = "fence", .steps = {fence(after.topology, old_primary)}});
   stages.push_back({.name = "promote", .steps = {promote(after.topology)}});
-  for (Stage& stage : stages_of(after)) {
+  DesiredState desired = after;
+  desired.waits_for_voters = !lost;  // the lost host may have had one
+  for (Stage& stage : stages_of(desired)) {
     if (lost) std::erase_if(stage.steps, [&](const Step& step) { return step.host == old_primary; });
     stages.push_back(std::move(stage));
   }

@@ -95,7 +95,8 @@ Task<Result<Done>> carry_out(service::Context& context, Options options, service
   // Each role that may change configs may also read them.
   CO_TRYV(service::authorize_somewhere(context, call, Permission::read, AuditAction::config_read));
   for (int attempt = 1;; ++attempt) {
-    CO_TRYV(co_await service::await_consistency(context, call.session, call.deadline, {.strong = true}));
+    const bool has_latest_data = attempt == 1 && call.current && call.current->is_confirmed();
+    CO_TRYV(co_await service::await_consistency(context, call.session, call.deadline, {.strong = !has_latest_data}));
     Done done{.plan = plan(operations, context.view, *call.caller, context.limits.transfer, call.instance),
               .change = std::nullopt};
     audit_plan(context, call, done.plan);

@@ -54,6 +54,7 @@ Result<backup::File> latest_backup(const std::vector<backup::StoredBackup>& all)
 }
 
 Result<> check_not_restored_since(const backup::Manifest& wanted, const std::vector<backup::StoredBackup>& all) {
+  if (backup::latest_of(all) == nullptr) return {};  // then `latest` is refused, and only a name can choose
   const auto later = std::ranges::find_if(all, [&](const backup::StoredBackup& each) {
     if (!each.manifest) return false;
     const state::Timeline& its = each.manifest->contents.timeline;

@@ -17,7 +17,7 @@ namespace cc::node {
 // there are backups of several clusters, such as an original and its copy. `all`: from backup::list().
 Result<backup::File> latest_backup(const std::vector<backup::StoredBackup>& all);
 
-// Fails if `all` has a backup that was made after a restore, and the wanted one is from before it. Then the setting is
+// Fails if the latest backup was made after a restore, and the wanted one is from before it. Then the setting is
 // probably left from that restore, and would discard all that has happened since.
 Result<> check_not_restored_since(const backup::Manifest& wanted, const std::vector<backup::StoredBackup>& all);
 

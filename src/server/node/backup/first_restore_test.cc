@@ -56,6 +56,8 @@ TEST(FirstRestore, RefusesABackupFromBeforeAnEarlierRestore) {
   EXPECT_TRUE(check_not_restored_since(wanted, {stored_backup(3, {.id = "another"})}));
   EXPECT_TRUE(check_not_restored_since(wanted, {stored_backup(3, restored_at(1))})) << "that is a copy";
   EXPECT_FALSE(check_not_restored_since(wanted, {stored_backup(4, restored_at(3))}));
+  EXPECT_TRUE(check_not_restored_since(wanted, {stored_backup(4, restored_at(3)), stored_backup(5)}))
+      << "the original has gone on after a drill, so `latest` asks for a name";
 }
 
 }  // namespace

@@ -40,12 +40,19 @@ Result<std::string> credentials_in_environment(std::string_view type) {
   return read_file(file);
 }
 
-// The timeline of the latest backup, if that was restored from `own`; otherwise empty.
-std::string timeline_of_outranking_copy(const std::vector<backup::StoredBackup>& all, const state::Timeline& own) {
+struct OutrankingCopy {
+  std::string timeline{};  // empty: there is none
+  Wall restored{};         // by the clock of the copy
+};
+
+// The cluster of the latest backup, if that was restored from `own`.
+OutrankingCopy outranking_copy_in(const std::vector<backup::StoredBackup>& all, const state::Timeline& own) {
   const backup::StoredBackup* const latest = backup::latest_of(all);
-  if (latest == nullptr) return "";
+  if (latest == nullptr) return {};
   const state::Timeline& its = latest->manifest->contents.timeline;
-  return std::ranges::find(its.earlier, own.id, &state::Timeline::Earlier::id) != its.earlier.end() ? its.id : "";
+  const auto original = std::ranges::find(its.earlier, own.id, &state::Timeline::Earlier::id);
+  if (original == its.earlier.end()) return {};
+  return {.timeline = its.id, .restored = original->ended};
 }
 
 }  // namespace
@@ -127,7 +134,7 @@ Result<std::vector<backup::StoredBackup>> ScheduledBackups::look(const Storage& 
   const Wall now = clock_.wall();
   TRY(auto all, backup::list(storage, settings_.security.encryption_key, now));
   TRY(const state::Timeline own, state::timeline_in(state_));
-  std::string copy = timeline_of_outranking_copy(all, own);
+  OutrankingCopy copy = outranking_copy_in(all, own);
   // Until its first backup, a restored cluster is protected by those from before the restore.
   std::erase_if(all, [&](const backup::StoredBackup& each) {
     return each.manifest && !backup::is_in_history_of(own, *each.manifest);
@@ -147,20 +154,23 @@ Result<std::vector<backup::StoredBackup>> ScheduledBackups::look(const Storage& 
     status_.success = newest([](const backup::StoredBackup& each) { return std::optional(each.manifest->time); });
     status_.verified = newest([](const backup::StoredBackup& each) { return each.verified; });
     status_.bytes = best != all.end() ? best->bytes : 0;
-    outranking_copy_ = std::move(copy);
+    outranking_copy_ = std::move(copy.timeline);
+    copy_restored_ = copy.restored;
   }
   backup::leave_out_others(all, own);
   return all;
 }
 
-// Only a newer backup shows that the copy has not replaced this cluster.
-bool ScheduledBackups::is_newly_outranked() {
+// Only a backup from after the restore shows that the copy has not replaced this cluster. If the clock of the copy is
+// ahead, earlier ones would not show it, and would only make the retention delete older ones.
+bool ScheduledBackups::must_answer_copy() {
   const std::lock_guard lock(mutex_);
-  if (outranking_copy_.empty() || outranking_copy_ == reported_copy_) return false;
-  reported_copy_ = outranking_copy_;
-  kBackupLog.warn("a copy of this cluster makes backups in the same storage; give it another backup.storage.path",
-                  {{"timeline", reported_copy_}});
-  return true;
+  if (outranking_copy_.empty()) return false;
+  if (std::exchange(reported_copy_, outranking_copy_) != outranking_copy_) {
+    kBackupLog.warn("a copy of this cluster makes backups in the same storage; give it another backup.storage.path",
+                    {{"timeline", reported_copy_}});
+  }
+  return clock_.wall() > copy_restored_;
 }
 
 // A failed trial restore is logged and repeated with the next backup.
@@ -256,8 +266,10 @@ void ScheduledBackups::run(const std::stop_token& stop) {
   Wall since = clock_.wall();  // without backups the first one is made at the next scheduled time, not at each start
   std::chrono::milliseconds retry = kFirstRetry;
   if (const auto found = look(*storage); found && status().success) since = *status().success;
+  Mono next_answer = clock_.now();  // if the list after a backup fails, the copy still seems to outrank it
+  const auto is_answer_due = [&] { return must_answer_copy() && clock_.now() >= next_answer; };
   while (!stop.stop_requested()) {
-    if (const auto due = sleep_until_due(*cron, since, clock_, stop, [this] { return is_newly_outranked(); }); !due)
+    if (const auto due = sleep_until_due(*cron, since, clock_, stop, is_answer_due); !due)
       return kBackupLog.error("scheduled backups are disabled: the schedule has no next time",
                               {{"reason", due.error()}});
     if (stop.stop_requested()) return;
@@ -281,6 +293,7 @@ void ScheduledBackups::run(const std::stop_token& stop) {
       continue;
     }
     retry = kFirstRetry;
+    next_answer = clock_.now() + kListEvery;
     tidy(*storage, stop);
     since = clock_.wall();
     if (const auto next = cron->next(now); next && *next <= since)

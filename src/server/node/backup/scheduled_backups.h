@@ -40,7 +40,7 @@ class ScheduledBackups {
   // A job of the leader. Creates the scheduled backups, verifies them (verify_backup()), regularly starts a node that
   // is restored from one, and deletes backups by the retention settings. Several missed backups are made up for by one.
   // A backup that becomes due while another is running is skipped and logged. Failures are retried, at the next
-  // scheduled time at the latest. If a backup of a copy of this cluster has become the latest, one is made at once.
+  // scheduled time at the latest. While a backup of a copy of this cluster is the latest, one is due.
   void run(const std::stop_token& stop);
 
   // Counts since the node's start, and figures of the backups in the storage. Thread-safe.
@@ -58,7 +58,7 @@ class ScheduledBackups {
   void list_regularly(const std::stop_token& stop);
   Result<> make(const Storage& storage, const std::stop_token& stop);
   Result<std::vector<backup::StoredBackup>> look(const Storage& storage);
-  bool is_newly_outranked();
+  bool must_answer_copy();
   void trial_restore_if_due(const std::vector<backup::StoredBackup>& all, const std::stop_token& stop);
   void tidy(const Storage& storage, const std::stop_token& stop);
   void remove_unless_verified(const Storage& storage, const std::string& name);
@@ -71,6 +71,7 @@ class ScheduledBackups {
   Status status_;                                // guarded by mutex_
   std::uint64_t look_in_status_ = 0;             // guarded by mutex_
   std::string outranking_copy_, reported_copy_;  // ids of timelines; guarded by mutex_
+  Wall copy_restored_{};                         // when outranking_copy_ began; guarded by mutex_
   std::atomic<std::uint64_t> looks_begun_ = 0;
   std::jthread lister_;
 };

@@ -74,8 +74,11 @@ void add_process(monitor::Exposition& page) {
 
 void add_log(monitor::Exposition& page, const consensus::Status& status) {
   using consensus::Role;
+  // A log thread that hangs cannot note that another node leads now.
+  const bool was_replaced = status.role == Role::leader && status.stalled && status.left_behind;
+  const Role own = was_replaced ? Role::unavailable : status.role;
   for (const Role role : {Role::unavailable, Role::follower, Role::candidate, Role::leader}) {
-    page.add("config_center_raft_role", role == status.role ? 1 : 0, {{"role", std::string(to_string(role))}});
+    page.add("config_center_raft_role", role == own ? 1 : 0, {{"role", std::string(to_string(role))}});
   }
   const auto gauge = [&](std::string_view name, auto value) { page.add(name, static_cast<double>(value)); };
   gauge("config_center_raft_has_leader", status.leader_id.empty() ? 0 : 1);
@@ -167,14 +170,11 @@ void add_counters(monitor::Exposition& page, const Counters& counters) {
 
 // Each environment is exported from the start: Prometheus shows no increase for a series that begins with a value
 // above 0.
-void add_environments(monitor::Exposition& page, const MetricsSources& sources, const consensus::Status& log) {
+void add_environments(monitor::Exposition& page, const MetricsSources& sources) {
   std::map<std::string, std::uint64_t> reads, publishes, deletes;
-  // A query waits for the log thread. If that hangs, the page must still come in time to say so.
-  if (!log.stalled && !log.left_behind) {
-    for (const Environment& each : sources.queries.environments().value_or(std::vector<Environment>()))
-      for (auto* counts : {&reads, &publishes, &deletes})
-        counts->try_emplace(each.name);
-  }
+  for (const Environment& each : sources.queries.environments().value_or(std::vector<Environment>()))
+    for (auto* counts : {&reads, &publishes, &deletes})
+      counts->try_emplace(each.name);
   for (const auto& thread : sources.threads)
     thread->reads().sample(reads);
   {
@@ -295,9 +295,9 @@ std::string page_of(const MetricsSources& sources, std::size_t watchers, const I
   add_answer_cache(page, sources.answer_cache.statistics());
   add_requests(page, sources.threads);
   add_counters(page, sources.counters);
-  const consensus::Status status = sources.log.status();
-  add_environments(page, sources, status);
+  add_environments(page, sources);
   if (sources.archive != nullptr) add_archive(page, sources.archive->status(figures.revision));
+  const consensus::Status status = sources.log.status();
   add_log(page, status);
   add_group(page, status, sources.log.stale());
   add_disk(page, sources.settings.data_dir);

@@ -15,6 +15,8 @@
 
 namespace cc::node {
 
+// The page is needed most when the log thread hangs. So `queries` must not wait for that thread, and `workers` must
+// not be shared with requests that do.
 struct MetricsSources {
   const Settings& settings;
   consensus::Log& log;

@@ -26,6 +26,7 @@ contract::Member member_status(const consensus::Status& log, const consensus::St
   const bool itself = server.id == log.node_id;
   member.slow = itself ? log.slow : server.slow;
   member.stalled = itself ? log.stalled : server.stalled;
+  member.left_behind = itself ? log.left_behind : server.left_behind;
   if (itself && log.oldest_work && (log.slow || log.stalled))
     member.oldest_work = {.kind = std::string(to_string(log.oldest_work->kind)), .age = log.oldest_work->age};
   if (itself || knows_members(log)) {
@@ -57,6 +58,7 @@ Task<> ask_about_members(Context& context, NodeId node, Mono deadline, contract:
     if (member == group.members.end()) continue;
     member->slow = member->slow || known.slow();
     member->stalled = member->stalled || known.stalled();
+    member->left_behind = member->left_behind || known.left_behind();
     if (member->node == node && !known.oldest_work().empty())
       member->oldest_work = {.kind = known.oldest_work(), .age = std::chrono::milliseconds(known.oldest_work_age_ms())};
     if (!in->from_leader()) continue;
@@ -92,6 +94,7 @@ std::string answer_about_members(const consensus::Status& log) {
     out.set_behind(member.behind.value_or(0));
     out.set_slow(member.slow);
     out.set_stalled(member.stalled);
+    out.set_left_behind(member.left_behind);
     if (!member.oldest_work) continue;
     out.set_oldest_work(member.oldest_work->kind);
     out.set_oldest_work_age_ms(static_cast<std::uint64_t>(member.oldest_work->age.count()));
@@ -124,7 +127,7 @@ Task<Result<contract::NodeStatus>> node_status(Context& context, const Call& cal
                               .applied = log.applied,
                               .revision = context.view.revision(),
                               .version = context.node_version};
-  // A query waits for the log thread, and the status is needed most when that hangs.
+  // The status is needed most when the log thread hangs, and then the workers may all wait for that.
   if (!log.stalled && !log.left_behind) {
     CO_TRY(const auto counts, co_await query_state(context, call, Work::query,
                                                    [](const state::Queries& queries) { return queries.counts(); }));

@@ -21,6 +21,9 @@ namespace ssl = asio::ssl;
 
 // TCP sends a lost packet again after 200 ms at the earliest.
 constexpr std::chrono::milliseconds kShortestTcpTimeout{400};
+// TCP_USER_TIMEOUT is so many times the timeout, and at least a minute.
+constexpr int kKernelTimeoutFactor = 30;
+constexpr std::chrono::milliseconds kShortestKernelTimeout{60'000};
 
 // The beginning of `tcp_info` of the kernel. The C library lacks the later members, and its header conflicts with that
 // of the kernel.
@@ -136,6 +139,7 @@ bool NodeSocket::is_stuck(Mono now) {
   KernelTcpInfo info{};
   socklen_t size = sizeof info;
   if (!tcp_timeout_ || ::getsockopt(socket_.native_handle(), IPPROTO_TCP, TCP_INFO, &info, &size) != 0) return false;
+  if (size < offsetof(KernelTcpInfo, unused_136)) return false;  // without the byte counters nothing would seem to move
   const std::uint64_t traffic = info.bytes_acked + info.delivered + info.bytes_received;
   const bool has_moved = std::exchange(traffic_, traffic) != traffic;
   if (has_moved) moved_ = now;  // a write continues only when a third of the kernel's buffer is free
@@ -168,6 +172,9 @@ void NodeSocket::set_tcp_timeout(std::chrono::milliseconds after) {
   error_code ignored;
   socket_.set_option(asio::ip::tcp::no_delay(true), ignored);
   tcp_timeout_ = std::max(after, kShortestTcpTimeout);
+  const std::chrono::milliseconds fallback = kKernelTimeoutFactor * after;
+  const auto in_ms = static_cast<unsigned>(std::max(fallback, kShortestKernelTimeout).count());
+  ::setsockopt(socket_.native_handle(), IPPROTO_TCP, TCP_USER_TIMEOUT, &in_ms, sizeof in_ms);
 }
 
 Error NodeSocket::failure(const error_code& error) {

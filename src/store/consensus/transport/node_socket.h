@@ -74,7 +74,8 @@ class NodeSocket {
 
   // Closes the connection, with `timeout`, if data waits for this time, and the other side neither acknowledges nor
   // sends any. TCP_USER_TIMEOUT would also end a connection whose data flows: a proxy before a thin link accepts
-  // nothing for seconds, until it has passed on a good part of its buffer.
+  // nothing for seconds, until it has passed on a good part of its buffer. So that option gets a much longer time, for
+  // kernels that do not report the counters.
   void set_tcp_timeout(std::chrono::milliseconds after);
   // Closes the connection at this time, with `timeout`; nullopt: never.
   void limit(std::optional<Mono> at) { limit_ = at; }
