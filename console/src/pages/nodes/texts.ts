@@ -25,7 +25,8 @@ export const texts = defineTexts("nodes", {
       "The other nodes continue, but no further node may fail. Restart this node, or remove it if it is permanently lost.",
     lagging_one: "{{nodes}} is slow, stalled or left behind",
     lagging_other: "{{nodes}} are slow, stalled or left behind",
-    lagging_why: "Changes continue while a majority of the voters works. Check the disk, load and network of the machine.",
+    lagging_why:
+      "Changes continue while a majority of the voters works. Check the disk, load and network of the machine.",
     lagging_leader: "Changes do not complete now. Check the disks of the voters, and the network between them.",
     leaderless: "No leader: changes are not possible",
     leaderless_why: "Configs can be read. A majority of the voters must be running and connected to each other.",

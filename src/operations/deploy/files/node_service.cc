@@ -395,8 +395,8 @@ std::string members_of(const Topology& topology) {
 std::string other_voters_script(const Topology& topology, const std::string& host) {
   return host_script("node", "wait_for_other_voters",
                      node_variables() + ShellVariables{{"port", std::to_string(topology.app.port)},
-                                                       {"own", voter_at(topology, host)},
-                                                       {"voters", members_of(topology)}});
+                                                       {"this_voter", voter_at(topology, host)},
+                                                       {"all_voters", members_of(topology)}});
 }
 
 RenderedFiles app_files(const Topology& topology, const Secrets& secrets, const Host& host) {

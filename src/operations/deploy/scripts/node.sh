@@ -21,13 +21,13 @@ voters_are_in_step() {
   as_node timeout 40 "$binary" cluster check --as-cluster --server "http://127.0.0.1:$port" --voters "$1" --wait "$2"
 }
 
-# Comes before a restart. $own and $voters: NODE@ADDRESS of this voter, and of all.
+# Comes before a restart. $this_voter and $all_voters: NODE@ADDRESS of this voter, and of all.
 wait_for_other_voters() {
-  : "${node_unit?}" "${own?}" "${voters?}"
+  : "${node_unit?}" "${this_voter?}" "${all_voters?}"
   local faults
   systemctl is-active --quiet "$node_unit" || return 0
   # If this node or the cluster does not work, the restart may be the repair. The question also fails if the running
   # node has another secret than its new settings.
-  voters_are_in_step "$own" 5s >/dev/null 2>&1 || return 0
-  faults=$(voters_are_in_step "$voters" 30s 2>&1) || die other_voters_not_in_step faults="$faults"
+  voters_are_in_step "$this_voter" 5s >/dev/null 2>&1 || return 0
+  faults=$(voters_are_in_step "$all_voters" 30s 2>&1) || die other_voters_not_in_step faults="$faults"
 }

@@ -29,9 +29,11 @@ void put_own_first(std::vector<backup::StoredBackup>& all, const Settings& setti
   if (!file) return;
   const auto own = state::timeline_in(*file);
   if (!own) return;
-  std::ranges::stable_partition(all, [&](const backup::StoredBackup& each) {
-    return each.manifest && backup::is_in_history_of(*own, *each.manifest);
-  });
+  std::vector<backup::StoredBackup> first, others;
+  for (backup::StoredBackup& each : all)
+    (each.manifest && backup::is_in_history_of(*own, *each.manifest) ? first : others).push_back(std::move(each));
+  std::ranges::move(others, std::back_inserter(first));
+  all = std::move(first);
 }
 
 Result<contract::BackupReport> StoredBackupList::report() {
