@@ -147,7 +147,7 @@ enum class NameKind { other, place, prefix, application, user, access_key, subsc
 NameKind name_kind_of(const CLI::App& command, const CLI::Option& option) {
   const std::string type = value_name(option), group = command.get_parent()->get_name();
   if (type == "WHERE" || type == "CONFIG|PREFIX") return NameKind::prefix;
-  if (type == "CONFIG" || type.starts_with("PLACE") || type == "ENV" || type.starts_with("CONFIG… "))
+  if (type == "CONFIG" || type.starts_with("PLACE") || type == "ENV" || type.starts_with("CONFIG... "))
     return NameKind::place;
   if (type == "APP") return NameKind::application;
   if (type == "USER") return NameKind::user;

@@ -185,6 +185,7 @@ constexpr auto kLabels = std::to_array<LabelInfo>({
     {"outcome", "done, or one of the error codes", 12},
     {"role", "unavailable, follower, candidate, leader", 4},
     {"membership", "voter, observer, joining", 3},
+    {"kind", "write, apply, commit", 3},
     {"peer", "the other nodes of the cluster", 0},
     {"leader", "the nodes of the cluster, one at a time", 1},
     {"use", "clients, nodes", 2},

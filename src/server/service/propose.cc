@@ -63,7 +63,9 @@ log::Outcome outcome_of_dry_run(const Context& context, const log::Command& comm
 }  // namespace
 
 Task<Result<log::Outcome>> propose(Context& context, const Call& call, log::Command command) {
-  if (!call.current) co_return fail(Error(errors::NodeMayBeBehind{}).with_advice(errors::NothingWasChanged{}));
+  // A preview is a dry run within a read, whose response says whether it is stale.
+  if (!call.current && !call.dry_run)
+    co_return fail(Error(errors::NodeMayBeBehind{}).with_advice(errors::NothingWasChanged{}));
   const Mono now = context.clock.now();
   if (now >= call.deadline) {
     co_return fail(errors::ExpiredBeforeProposal{});

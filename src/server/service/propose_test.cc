@@ -129,14 +129,13 @@ TEST(Propose, ReportsUnavailableAfterATimeoutWithoutALeader) {
 
 TEST(Propose, RefusesACallThatHasNotWaitedForCurrentData) {
   TestNode node;
-  for (const bool dry_run : {false, true}) {
-    Call call = node.admin();
-    call.current.reset();
-    call.dry_run = dry_run;
-    const auto refused = node.run(propose(node.context(), call, put_environment("test")));
-    ASSERT_FALSE(refused);
-    EXPECT_EQ(refused.error().reason, "node_may_be_behind");
-  }
+  Call call = node.admin();
+  call.current.reset();
+  const auto refused = node.run(propose(node.context(), call, put_environment("test")));
+  ASSERT_FALSE(refused);
+  EXPECT_EQ(refused.error().reason, "node_may_be_behind");
+  call.dry_run = true;
+  EXPECT_TRUE(node.run(propose(node.context(), call, put_environment("test")))) << "a read may contain a preview";
   EXPECT_EQ(node.queries().environments().value().size(), 2u);
 }
 

@@ -402,6 +402,22 @@ TEST_F(RaftLeaderLost, SignsOfLifeTakeThePlaceOfHeartbeats) {
   EXPECT_FALSE(leader.leads());
 }
 
+// findings/raft-rs-idle-probe.sh
+TEST_F(RaftLeaderLost, EntryIsSentOnceToAFollowerThatHasReconnected) {
+  leader.tick(2);
+  exchange(leader, second);
+  cc_raft_unreachable(leader.raft.get(), 2);
+  leader.tick(2);
+  second.receive(last_to(leader, 2).value());
+  const Member::Message late_response = last_to(second, 1).value();
+  leader.propose("a large import");
+  leader.receive(late_response);
+  const auto has_the_entry = [](const Member::Message& each) {
+    return each.to == 2 && each.bytes.contains("a large import");
+  };
+  EXPECT_EQ(std::ranges::count_if(leader.sent, has_the_entry), 1);
+}
+
 TEST_F(RaftLeaderLost, ForgetsOnlyTheNamedLeader) {
   cc_raft_forget_leader(second.raft.get(), 3);
   EXPECT_EQ(second.status().leader, 1);
