@@ -28,7 +28,7 @@ set(CC_HOT_FILES
   server/service/await_log server/service/checks/content_check server/service/checks/lint_and_schema_policy
   server/service/cluster/instances server/service/cluster/settled server/service/configs/command_conversion
   server/service/configs/config_lookup server/service/configs/configs server/service/configs/property_sources
-  server/service/context server/service/propose server/service/watch
+  server/service/context server/service/current server/service/propose server/service/watch
   server/api/authentication server/api/request_fingerprint server/api/shared_response server/api/native/handler
   server/api/session_cookie server/api/native/body_check server/api/native/long_poll server/api/native/serve
   server/api/native/responses server/api/native/configs/configs server/api/native/configs/merged
