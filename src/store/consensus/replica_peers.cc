@@ -114,7 +114,10 @@ void Replica::handle_message(const NodeId& from, Received received) {
     if (raft_->members().find(member_of(from)) != nullptr) peer_calls_.handle_request(from, std::move(*call), now);
   } else if (auto* response = std::get_if<CallResponse>(&received.what)) {
     peer_calls_.handle_response(from, std::move(*response));
-  } else if (const auto* progress = std::get_if<ProgressReport>(&received.what)) {
+  } else if (auto* progress = std::get_if<ProgressReport>(&received.what)) {
+    // No change waits for a node that was removed. A leader that has not applied the removal yet still offers it
+    // leases.
+    if (raft_->members().find(disk_.member()) == nullptr) progress->committed = 0;
     settling_.received(from, *progress, now);
     // The responses of a follower wait for its disk, and for entries that are on their way to it. One whose disk alone
     // hangs does not count: it would keep a leader in office that cannot commit.
