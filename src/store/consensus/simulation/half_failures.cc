@@ -56,6 +56,14 @@ class Trial {
     if (leader_.leads()) violation(leader_.id(), "is elected although it is slow");
   }
 
+  // It is not so much slower that it hands over. Cluster::run() checks that it knows what it lacks.
+  void leader_lags_behind_its_followers() {
+    for (const auto& node : cluster_.nodes)
+      node->disk.faults.sync_steps = kStepsOfATimeout;
+    leader_.disk.faults.sync_steps = 3 * kStepsOfATimeout;
+    work_for(10 * kStepsOfATimeout);
+  }
+
   void leader_applies_slowly() {
     leader_.disk.faults.commit_steps = kSlowSync;
     work_for(10 * kStepsOfATimeout);
@@ -165,10 +173,11 @@ std::string large_command(std::uint64_t number) {
 }
 
 void try_half_failures(Cluster& cluster, const std::function<void()>& work, const std::function<void()>& recover) {
-  std::array faults{
-      &Trial::disk_of_the_leader_hangs,        &Trial::disk_of_the_leader_is_slow, &Trial::leader_applies_slowly,
-      &Trial::disk_of_a_follower_hangs,        &Trial::disk_of_a_follower_fails,   &Trial::all_disks_are_slow,
-      &Trial::large_change_crosses_thin_links, &Trial::change_takes_long_to_apply, &Trial::slow_follower_is_needed};
+  std::array faults{&Trial::disk_of_the_leader_hangs,        &Trial::disk_of_the_leader_is_slow,
+                    &Trial::leader_applies_slowly,           &Trial::disk_of_a_follower_hangs,
+                    &Trial::disk_of_a_follower_fails,        &Trial::all_disks_are_slow,
+                    &Trial::large_change_crosses_thin_links, &Trial::change_takes_long_to_apply,
+                    &Trial::slow_follower_is_needed,         &Trial::leader_lags_behind_its_followers};
   for (std::size_t tried = 0; tried < faults.size(); ++tried) {
     std::swap(faults[tried], faults[tried + cluster.world.random(faults.size() - 1 - tried)]);
     recover();
