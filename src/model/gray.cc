@@ -22,8 +22,8 @@ namespace json = boost::json;
 
 constexpr std::uint64_t kGolden = 0x9E3779B97F4A7C15;  // 2^64 / golden ratio
 constexpr std::size_t kMaxDigits = 18;                 // maximum digits of the number at the end of a name
-constexpr std::size_t kMaxLabelsOfInstance = 32, kLongestLabel = 128;
-constexpr std::size_t kMaxInRule = 1000;  // labels and addresses
+constexpr std::size_t kMaxLabelsOfInstance = 32, kLongestLabel = 128, kLongestMember = 199;  // longer names are stored cut off
+constexpr std::size_t kMaxInRule = 1000;  // labels, addresses and members
 constexpr std::size_t kMaxRules = 64;     // maximum rules in a history: of 20 releases, and one more for each change
 
 std::uint64_t place_of_name(std::string_view name) {
@@ -133,6 +133,7 @@ json::object rule_json(const GrayRule& rule) {
   }
   json::object out{
       {"labels", texts_json(rule.labels)}, {"addresses", texts_json(rule.addresses)}, {"slots", std::move(slots)}};
+  if (!rule.members.empty()) out["members"] = texts_json(rule.members);
   if (rule.change_request != 0) out["change_request"] = rule.change_request;  // find_gray_members() searches this text
   return out;
 }
@@ -146,6 +147,7 @@ GrayRule rule_in(const json::value& value) {
         {.begin = slots[i].to_number<std::uint32_t>(), .end = slots[i + 1].to_number<std::uint32_t>()});
   if (const json::value* const request = value.as_object().if_contains("change_request"))
     rule.change_request = request->to_number<std::uint64_t>();
+  if (const json::value* const members = value.as_object().if_contains("members")) rule.members = texts_in(*members);
   return rule;
 }
 
@@ -203,8 +205,12 @@ std::uint32_t GrayRule::share() const {
   return count;
 }
 
+bool is_member_name(std::string_view name) {
+  return !name.empty() && name.size() <= kLongestMember && check_label(name, "name");
+}
+
 Result<> check_rule(const GrayRule& rule) {
-  if (rule.labels.size() + rule.addresses.size() > kMaxInRule)
+  if (rule.labels.size() + rule.addresses.size() + rule.members.size() > kMaxInRule)
     return fail(errors::GrayRuleTooLarge{.limit = kMaxInRule});
   for (const std::string& label : rule.labels) {
     if (label.empty() || label.size() > kLongestLabel || label.contains(',') || trim(label) != label ||
@@ -217,7 +223,40 @@ Result<> check_rule(const GrayRule& rule) {
       return fail(errors::InvalidGrayAddress{.address = address});
     }
   }
+  for (const std::string& member : rule.members) {
+    if (!is_member_name(member)) return fail(errors::InvalidGrayMember{.name = member, .limit = kLongestMember});
+  }
   return {};
+}
+
+GrayMatcher::GrayMatcher(const GrayRule& rule, std::string_view key)
+    : slots_(rule.slots),
+      hash_(rule.change_request == 0 ? hash64(key) : hash64(fmt::format("change-request/{}", rule.change_request))) {
+  for (const std::string& label : rule.labels)
+    labels_.push_back(hash64(label));
+  for (const std::string& address : rule.addresses) {
+    if (const auto span = parse_span(address)) addresses_.emplace_back(span->first, span->last);
+  }
+  for (const std::string& member : rule.members)
+    members_.push_back(identify(member, "", "").place);
+  std::ranges::sort(members_);
+}
+
+bool GrayMatcher::matches(const InstanceIdentity& who) const {
+  const auto slot = static_cast<std::uint32_t>(((who.place + hash_) >> 32) * kSlots >> 32);
+  const auto has_slot = [&](const SlotRange& range) { return range.begin <= slot && slot < range.end; };
+  return is_member(who) || (std::ranges::any_of(slots_, has_slot) && is_in_audience(who));
+}
+
+bool GrayMatcher::is_member(const InstanceIdentity& who) const {
+  return std::ranges::binary_search(members_, who.place);
+}
+
+bool GrayMatcher::is_in_audience(const InstanceIdentity& who) const {
+  if (labels_.empty() && addresses_.empty()) return true;
+  const auto is_labelled = [&](std::uint64_t label) { return std::ranges::find(labels_, label) != labels_.end(); };
+  const auto is_there = [&](const auto& span) { return span.first <= who.address && who.address <= span.second; };
+  return std::ranges::any_of(who.labels, is_labelled) || std::ranges::any_of(addresses_, is_there);
 }
 
 Result<> allot(GrayRule& rule, std::uint32_t share, std::span<const GrayRule> others) {
@@ -352,40 +391,10 @@ void GrayHistory::forget_unused_rules() {
 
 // --- releases for clients ---
 
-struct GrayReleases::Matcher {
-  std::vector<std::uint64_t> labels;
-  std::vector<AddressSpan> addresses;
-  std::vector<SlotRange> slots;
-  std::uint64_t hash;  // is added to the place of an instance
-
-  Matcher(const GrayRule& rule, std::uint64_t hash_of_key)
-      : slots(rule.slots),
-        hash(rule.change_request == 0 ? hash_of_key : hash64(fmt::format("change-request/{}", rule.change_request))) {
-    for (const std::string& label : rule.labels)
-      labels.push_back(hash64(label));
-    for (const std::string& address : rule.addresses) {
-      if (const auto span = parse_span(address)) addresses.push_back(*span);
-    }
-  }
-
-  bool matches(const InstanceIdentity& who) const {
-    const auto slot = static_cast<std::uint32_t>(((who.place + hash) >> 32) * kSlots >> 32);
-    const auto has_slot = [&](const SlotRange& range) { return range.begin <= slot && slot < range.end; };
-    if (std::ranges::none_of(slots, has_slot)) return false;
-    if (labels.empty() && addresses.empty()) return true;
-    const auto is_labelled = [&](std::uint64_t label) { return std::ranges::find(labels, label) != labels.end(); };
-    const auto is_there = [&](const AddressSpan& span) {
-      return span.first <= who.address && who.address <= span.last;
-    };
-    return std::ranges::any_of(who.labels, is_labelled) || std::ranges::any_of(addresses, is_there);
-  }
-};
-
 GrayReleases::GrayReleases(std::string key, GrayHistory history, std::vector<ReleasePtr> contents)
     : key_(std::move(key)), history_(std::move(history)), contents_(std::move(contents)) {
-  const std::uint64_t hash = hash64(key_);
   for (const GrayRule& rule : history_.rules()) {
-    matchers_.emplace_back(rule, hash);
+    matchers_.emplace_back(rule, key_);
     has_labels_ = has_labels_ || !rule.labels.empty();
   }
   made_ = std::make_unique<Made[]>(history_.generations().size() * (contents_.size() + 1));
@@ -456,7 +465,11 @@ Revision GrayReleases::revision_for(Revision main, const InstanceIdentity& who) 
 }
 
 Revision gray_content_id(const Release& release) {
-  if (release.gray_name.empty() || !is_given(release)) return 0;
+  return release.gray_name.empty() || !is_given(release) ? 0 : content_id(release);
+}
+
+Revision content_id(const Release& release) {
+  if (!is_given(release)) return release.gray ? release.gray->published_content() : release.revision;
   const std::string_view rest =
       std::string_view(release.etag).substr(release.etag.find(kTagOfGray) + kTagOfGray.size());
   return parse_uint(rest.substr(0, rest.find_first_not_of("0123456789")), "content").value_or(0);
@@ -464,35 +477,43 @@ Revision gray_content_id(const Release& release) {
 
 // --- steps ---
 
+GraySteps GraySteps::usual() {
+  return {.instances = 1, .shares = {kSlots / 10, kSlots / 2, kSlots}, .every = kUsualStep, .promote = true};
+}
+
 std::string to_text(const GraySteps& steps) {
   if (steps == GraySteps()) return "";
-  json::array shares;
-  for (const std::uint32_t share : steps.shares)
-    shares.emplace_back(share);
-  return json::serialize(json::object{{"shares", std::move(shares)},
+  return json::serialize(json::object{{"instances", steps.instances},
+                                      {"shares", json::value_from(steps.shares)},
                                       {"every_ms", steps.every.count()},
                                       {"prometheus", steps.prometheus},
                                       {"query", steps.query},
                                       {"webhook", steps.webhook},
                                       {"sealed_guard", steps.sealed_guard},
                                       {"abandon", steps.abandon},
-                                      {"promote", steps.promote}});
+                                      {"promote", steps.promote},
+                                      {"passed", json::value_from(steps.passed)},
+                                      {"tried", texts_json(steps.tried)}});
 }
 
 Result<GraySteps> parse_steps(std::string_view text) {
   if (text.empty()) return GraySteps();
   return read_kept(text, [](const json::value& value) {
     const auto text_in = [&](const char* member) { return std::string(value.at(member).as_string()); };
-    GraySteps steps{.every = std::chrono::milliseconds(value.at("every_ms").to_number<std::int64_t>()),
-                    .prometheus = text_in("prometheus"),
-                    .query = text_in("query"),
-                    .webhook = text_in("webhook"),
-                    .sealed_guard = text_in("sealed_guard"),
-                    .abandon = value.at("abandon").as_bool(),
-                    .promote = value.at("promote").as_bool()};
-    for (const json::value& share : value.at("shares").as_array())
-      steps.shares.push_back(share.to_number<std::uint32_t>());
-    return steps;
+    const auto shares_in = [&](const char* member) {
+      return json::value_to<std::vector<std::uint32_t>>(value.at(member));
+    };
+    return GraySteps{.instances = value.at("instances").to_number<std::uint32_t>(),
+                     .shares = shares_in("shares"),
+                     .every = std::chrono::milliseconds(value.at("every_ms").to_number<std::int64_t>()),
+                     .prometheus = text_in("prometheus"),
+                     .query = text_in("query"),
+                     .webhook = text_in("webhook"),
+                     .sealed_guard = text_in("sealed_guard"),
+                     .abandon = value.at("abandon").as_bool(),
+                     .promote = value.at("promote").as_bool(),
+                     .passed = shares_in("passed"),
+                     .tried = texts_in(value.at("tried"))};
   });
 }
 

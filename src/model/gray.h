@@ -21,6 +21,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "base/result.h"
@@ -62,14 +63,38 @@ struct GrayRule {
   // Gray releases with the same name and the same number here select the same instances and change together. 0: it
   // changes alone.
   std::uint64_t change_request = 0;
+  // These instances get it beside the percentage, which can then be 0. Each is a name, or the address of an instance
+  // without one. A person has chosen them, or the leader for a first step.
+  std::vector<std::string> members{};
   bool operator==(const GrayRule&) const = default;
 
-  bool is_for_all() const { return labels.empty() && addresses.empty(); }
+  bool has_audience() const { return !labels.empty() || !addresses.empty(); }
+  bool is_for_all() const { return !has_audience() && !slots.empty(); }
   std::uint32_t share() const;  // number of slots
 };
-// invalid_argument unless each address is "10.0.0.7", "10.0.0.0/24" or "10.0.0.10-10.0.0.20", and each label is text
-// without commas and without blanks at its ends.
+// Whether a rule can name the instance: one line of readable text.
+bool is_member_name(std::string_view name);
+// invalid_argument unless each address is "10.0.0.7", "10.0.0.0/24" or "10.0.0.10-10.0.0.20", each label is text
+// without commas and without blanks at its ends, and each member has is_member_name().
 Result<> check_rule(const GrayRule& rule);
+
+// A rule in the form in which instances are compared with it.
+class GrayMatcher {
+ public:
+  GrayMatcher(const GrayRule& rule, std::string_view key);
+
+  bool matches(const InstanceIdentity& who) const;
+  bool is_member(const InstanceIdentity& who) const;
+  // Whether 100 % would select the instance.
+  bool is_in_audience(const InstanceIdentity& who) const;
+
+ private:
+  std::vector<std::uint64_t> labels_;
+  std::vector<std::pair<IpAddress, IpAddress>> addresses_;  // ranges, with both ends
+  std::vector<std::uint64_t> members_;                      // their places, sorted
+  std::vector<SlotRange> slots_;
+  std::uint64_t hash_;  // is added to the place of an instance
+};
 
 // Gives the rule this number of slots. It keeps its current slots as far as possible; if there are too many, the last
 // ones are removed. Rules for the same instances never share a slot. Other rules of the config share slots only if
@@ -143,6 +168,8 @@ class GrayReleases {
   // of this gray release. Such an instance is not notified. `content`: gray_content_id() of its release.
   bool is_published_now(std::string_view name, Revision content) const;
 
+  // See content_id().
+  Revision published_content() const { return history_.newest().main; }
   // The revision of the newest change for any instance.
   Revision changed() const { return history_.newest().revision; }
   // The release for the instance; `main` is the published release. Its revision is that of the change that gave it to
@@ -152,7 +179,6 @@ class GrayReleases {
   Revision revision_for(Revision main, const InstanceIdentity& who) const;
 
  private:
-  struct Matcher;
   struct Choice {
     std::size_t content = 0;     // index in contents_; after the last one for the published release
     std::size_t generation = 0;  // the generation since which the instance gets it
@@ -167,7 +193,7 @@ class GrayReleases {
   const std::string key_;
   const GrayHistory history_;
   const std::vector<ReleasePtr> contents_;
-  std::vector<Matcher> matchers_;  // one for each of history_.rules()
+  std::vector<GrayMatcher> matchers_;  // one for each of history_.rules()
   bool has_labels_ = false;        // whether any of the rules has labels
   std::unique_ptr<Made[]> made_;   // indexed by generation and content
 };
@@ -179,9 +205,19 @@ inline bool is_given(const Release& release) {
 }
 // GrayRelease::content_id of a gray release that an instance gets; 0 for other releases.
 Revision gray_content_id(const Release& release);
+// Identifies the content of the release that an instance gets now. It stays the same when its gray release is promoted,
+// and when the instance returns to the published release.
+Revision content_id(const Release& release);
 
 // The automatic steps of a gray release.
 struct GraySteps {
+  static constexpr std::chrono::milliseconds kUsualStep = std::chrono::minutes(1);
+  // One instance, 10 %, 50 %, 100 %, and then the promotion.
+  static GraySteps usual();
+
+  // The first step is so many instances, which the leader chooses as GrayRule::members; 0: there is no such step. A
+  // gray release is in this step while its rule has no slots.
+  std::uint32_t instances = 0;
   std::vector<std::uint32_t> shares{};  // the remaining steps, in slots
   std::chrono::milliseconds every{0};
   std::string prometheus{}, query{};  // server address and query: any result means a problem
@@ -189,8 +225,10 @@ struct GraySteps {
   // The whole address of the guard and its token, encrypted: server/service/gray/gray_guard.h. In the log and the
   // state, `prometheus` and `webhook` contain only its server.
   std::string sealed_guard{};
-  bool abandon = false;  // what to do at a problem: end the gray release; otherwise pause it
+  bool abandon = false;  // what to do if the guard reports a problem: end the gray release; otherwise pause it
   bool promote = false;  // publish the content after the last step
+  std::vector<std::uint32_t> passed{};  // the shares before the present one
+  std::vector<std::string> tried{};     // the members from which the content was taken back
   bool operator==(const GraySteps&) const = default;
 
   bool has_guard() const { return !prometheus.empty() || !webhook.empty(); }
@@ -228,7 +266,6 @@ struct GrayRelease {
   std::string problem{};                     // why the next step is blocked
   std::uint64_t change_request = 0;          // with its contents and approvals; 0 if there is none
   Revision reviewed = 0;                     // ChangeRequest::revision of these contents
-  bool was_read = false;                     // whether an instance has read this content, from any node
   std::vector<std::string> together_with{};  // the other configs whose gray releases change together with this one
 };
 

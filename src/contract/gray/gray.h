@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "contract/cluster/instances.h"
 #include "contract/cluster/nodes.h"
 #include "contract/common.h"
 #include "contract/configs/published.h"
@@ -20,9 +21,11 @@ struct Percent {
 const Type& type_of(Of<Percent>);
 
 // The members that the automatic steps have in requests and in responses.
+// Without `instances`, `percents` and `then_promote`, a request gets GraySteps::usual().
 struct StepPlan {
+  std::uint64_t instances = 0;  // of the first step; 0: it is a percentage
   std::vector<Percent> percents{};
-  std::string every{};       // "30m"
+  std::string every{};       // "30m"; empty: GraySteps::kUsualStep
   std::string on_failure{};  // "hold" or "abandon"; empty: hold
   bool then_promote = false;
   std::string prometheus{}, query{}, webhook{};
@@ -35,6 +38,7 @@ struct WantedSteps {
 Record describe(Of<WantedSteps>);
 // Errors: invalid_argument for the duration and for on_failure.
 Result<GraySteps> steps_of(const StepPlan& plan);
+StepPlan plan_of(const GraySteps& steps);
 
 // null in JSON if it is empty.
 struct StepsOrNone {
@@ -42,14 +46,14 @@ struct StepsOrNone {
 };
 const Type& type_of(Of<StepsOrNone>);
 
-// Which instances get a gray release, now and later. Absent members stay as they are; labels and addresses are replaced
-// together.
+// Which instances get a gray release, now and later. Absent members stay as they are; labels, addresses and members are
+// replaced together.
 struct Rollout {
   std::optional<Percent> percent{};
-  std::optional<std::vector<std::string>> labels{}, addresses{};
+  std::optional<std::vector<std::string>> labels{}, addresses{}, members{};
   std::optional<StepsOrNone> steps{};
 
-  bool is_empty() const { return !percent && !labels && !addresses && !steps; }
+  bool is_empty() const { return !percent && !labels && !addresses && !members && !steps; }
 };
 Record describe(Of<Rollout>);
 
@@ -83,12 +87,16 @@ struct ShownSteps {
   StepPlan plan{};
   Wall due{};
   std::string by{};
+  std::vector<Percent> passed{};
+  std::vector<std::string> tried{};
 };
 Record describe(Of<ShownSteps>);
 
 // Clients get the steps only as `shown_steps`, and of the slots only their number.
 struct ShownGrayRelease : GrayRelease {
   std::uint64_t instances = 0;
+  StateCounts states{};
+  bool watched = false;
   std::vector<NodeId> missing_nodes{};
   std::optional<ShownSteps> shown_steps{};
   std::vector<Warning> warnings{};
@@ -96,7 +104,7 @@ struct ShownGrayRelease : GrayRelease {
 };
 Record describe(Of<GrayRelease>);
 Record describe(Of<ShownGrayRelease>);
-ShownGrayRelease shown_gray_release(const GrayRelease& release, std::uint64_t instances);
+ShownGrayRelease shown_gray_release(const GrayRelease& release, const StateCounts& states);
 
 struct GrayFilter {
   std::optional<std::string> key{}, prefix{};  // at most one of them

@@ -1,0 +1,84 @@
+// An instance is a running program that waits for a config, or reads it for itself: docs/users/instances.md.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "base/clock.h"
+#include "model/gray.h"
+#include "model/types.h"
+
+namespace cc {
+
+// What is known about an instance and the content that it has got last.
+enum class InstanceState : unsigned char {
+  applied,  // by its own report
+  refused,  // likewise
+  running,  // it has kept waiting since it got the content
+  lost,     // it has stopped waiting for longer than its usual pause, or starts again and again
+  unknown,  // it only reads, or a node that may know more has not answered
+};
+
+struct StateCounts {
+  std::uint64_t applied = 0, refused = 0, running = 0, lost = 0, unknown = 0;
+  bool operator==(const StateCounts&) const = default;
+
+  void add(InstanceState state);
+  StateCounts& operator+=(const StateCounts& other);
+  std::uint64_t total() const { return applied + refused + running + lost + unknown; }
+};
+
+// What an instance has said about the content that it has got last.
+enum class Report : unsigned char {
+  none,      // it has never reported
+  expected,  // it has reported on an earlier content, but not yet on this one
+  applying,  // it works on it, which can take minutes
+  applied,
+  refused,
+};
+
+// What all nodes together know about one instance of one config. Times are by the clock of the node that has asked the
+// others, so the same event can differ by some milliseconds between two answers.
+struct Instance {
+  std::string key;
+  std::string name{};      // as it has sent it; may be empty. Untrusted
+  std::string address{};   // the one that it has sent, otherwise that of its connection
+  std::string client{};    // User-Agent; may be empty
+  std::string protocol{};  // "config-center", "consul", …
+  InstanceIdentity who{};
+
+  // Its credential is part of its identity, so nobody can speak for the instance of another one.
+  std::string owner{};        // the name of its user or access key; without a login, its network
+  bool is_anonymous = false;  // it has no credential
+  std::string application{};  // the one that its credential is for; without such an application, its owner
+
+  // The content that it has got last.
+  Version version = 0;
+  Revision revision = 0;
+  std::string gray{};    // "": the published release
+  Revision content = 0;  // content_id(); 0: not known
+  Wall got{};            // when it first got this content
+
+  Revision known_since = 0;  // the newest revision at the time of its first request that a node still remembers
+  Wall first_seen{}, seen{};
+
+  bool is_waiter = false;   // it has waited for changes, or asked for them: a long silence means that it has ended
+  bool is_waiting = false;  // now
+  // Its last sign of life: a wait that began or ended, a report, or a request that names the content that it has. A
+  // program that ends at each start also reads, so a read without such a name is none.
+  Wall alive{};
+  Wall fresh_read{};  // its last read without such a name
+  // When it has started again: a wait broke off, and the next request was a fresh read. The last few, oldest first.
+  std::vector<Wall> restarts{};
+  std::chrono::milliseconds pause{};  // the longest usual time between two of its waits
+
+  Report report = Report::none;
+  InstanceState state = InstanceState::unknown;
+
+  // What a GrayRule calls it.
+  const std::string& member_name() const { return name.empty() ? address : name; }
+};
+
+}  // namespace cc
