@@ -257,9 +257,10 @@ def wrk_report(url, seconds, headers, threads=2, connections=CLIENTS):
     return text
 
 
-def wrk(url, seconds, token=None):
+def wrk(url, seconds, token=None, instance=None):
     """Responses per second."""
-    report = wrk_report(url, seconds, {"Authorization": f"Bearer {token}"} if token else {})
+    headers = {"Authorization": token and f"Bearer {token}", "X-Config-Instance": instance}
+    report = wrk_report(url, seconds, {name: value for name, value in headers.items() if value})
     return float(re.search(r"Requests/sec:\s+([\d.]+)", report)[1])
 
 

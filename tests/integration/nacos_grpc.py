@@ -6,7 +6,7 @@ import struct
 
 from node import TIMEOUT_FACTOR
 
-DATA, HEADERS, SETTINGS, WINDOW_UPDATE = 0, 1, 4, 8  # types of frames
+DATA, HEADERS, SETTINGS, PING, WINDOW_UPDATE = 0, 1, 4, 6, 8  # types of frames
 END_STREAM, ACK, END_HEADERS = 1, 1, 4  # their flags
 INITIAL_WINDOW_SIZE = 4  # a setting
 WINDOW = 1 << 30  # bytes, of the connection and of each stream; they are never renewed
@@ -20,45 +20,75 @@ def field(number, content):
     return bytes([number << 3 | 2]) + length + bytes([size]) + content
 
 
+def frame(kind, flags, stream, content=b""):
+    return struct.pack(">IBBI", len(content), kind, flags, stream)[1:] + content
+
+
+def call(stream, path):
+    """The frame that opens a stream."""
+    headers = {":method": "POST", ":scheme": "http", ":path": path, ":authority": "node"}
+    headers |= {"content-type": "application/grpc", "te": "trailers"}
+    block = "".join(f"\0{chr(len(name))}{name}{chr(len(value))}{value}" for name, value in headers.items())
+    return frame(HEADERS, END_HEADERS, stream, block.encode())
+
+
+def payload(kind, body, headers):
+    """A message of Nacos, as the content of a DATA frame."""
+    metadata = field(3, kind.encode())
+    for name, value in headers.items():
+        metadata += field(7, field(1, name.encode()) + field(2, value.encode()))
+    message = field(2, metadata) + field(3, field(2, json.dumps(body).encode()))
+    return struct.pack(">BI", 0, len(message)) + message
+
+
+def json_of(message):
+    return json.loads(message[message.index(b'{"') :])
+
+
+PREFACE = (
+    b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"
+    + frame(SETTINGS, 0, 0, struct.pack(">HI", INITIAL_WINDOW_SIZE, WINDOW))
+    + frame(WINDOW_UPDATE, 0, 0, struct.pack(">I", WINDOW))
+)
+
+
 class NacosGrpc:
     def __init__(self, host, port, token, connection=None, setup=None):
         self.headers, self.stream, self.pushed = {"accessToken": token or ""}, -1, b""
         self.socket = connection or socket.create_connection((host, port), timeout=30 * TIMEOUT_FACTOR)
         self.socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         self.received = self.socket.makefile("rb")
-        self.socket.sendall(b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n")
-        self._send(SETTINGS, 0, 0, struct.pack(">HI", INITIAL_WINDOW_SIZE, WINDOW))
-        self._send(WINDOW_UPDATE, 0, 0, struct.pack(">I", WINDOW))
+        self.socket.sendall(PREFACE)
         self._call("/BiRequestStream/requestBiStream", "ConnectionSetupRequest", setup or {}, 0)
 
-    def request(self, kind, body):
+    def request(self, name, body):
         """The JSON of the response."""
-        self._call("/Request/request", kind, body, END_STREAM)
+        self._call("/Request/request", name, body, END_STREAM)
         message = b""
         while True:
-            frame, flags, stream, content = self._receive()
-            if stream == self.stream and frame == DATA:
+            kind, flags, stream, content = self._receive()
+            if stream == self.stream and kind == DATA:
                 message += content
-            if stream == self.stream and frame in (DATA, HEADERS) and flags & END_STREAM:
-                return json.loads(message[message.index(b'{"') :])
+            if stream == self.stream and kind in (DATA, HEADERS) and flags & END_STREAM:
+                return json_of(message)
 
     def push(self):
         """Waits for the next message on the stream of the server, and returns its JSON."""
         while len(self.pushed) < (end := 5 + int.from_bytes(self.pushed[1:5], "big")):
             self._receive()
         message, self.pushed = self.pushed[:end], self.pushed[end:]
-        return json.loads(message[message.index(b'{"') :])
+        return json_of(message)
 
     def _receive(self):
         if len(header := self.received.read(9)) < 9:
             raise ConnectionError("the server has closed the connection")
-        length, frame, flags, stream = struct.unpack(">IBBI", b"\0" + header)
+        length, kind, flags, stream = struct.unpack(">IBBI", b"\0" + header)
         content = self.received.read(length)
-        if frame == SETTINGS and not flags & ACK:
+        if kind == SETTINGS and not flags & ACK:
             self._send(SETTINGS, ACK, 0, b"")
-        if frame == DATA and stream == 1:
+        if kind == DATA and stream == 1:
             self.pushed += content
-        return frame, flags, stream, content
+        return kind, flags, stream, content
 
     def close(self):
         self.received.close()
@@ -66,15 +96,8 @@ class NacosGrpc:
 
     def _call(self, path, kind, body, flags):
         self.stream += 2
-        headers = {":method": "POST", ":scheme": "http", ":path": path, ":authority": "node"}
-        headers |= {"content-type": "application/grpc", "te": "trailers"}
-        block = "".join(f"\0{chr(len(name))}{name}{chr(len(value))}{value}" for name, value in headers.items())
-        self._send(HEADERS, END_HEADERS, self.stream, block.encode())
-        metadata = field(3, kind.encode())
-        for name, value in self.headers.items():
-            metadata += field(7, field(1, name.encode()) + field(2, value.encode()))
-        message = field(2, metadata) + field(3, field(2, json.dumps(body).encode()))
-        self._send(DATA, flags, self.stream, struct.pack(">BI", 0, len(message)) + message)
+        self.socket.sendall(call(self.stream, path))
+        self._send(DATA, flags, self.stream, payload(kind, body, self.headers))
 
-    def _send(self, frame, flags, stream, content):
-        self.socket.sendall(struct.pack(">IBBI", len(content), frame, flags, stream)[1:] + content)
+    def _send(self, kind, flags, stream, content):
+        self.socket.sendall(frame(kind, flags, stream, content))

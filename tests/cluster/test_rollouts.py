@@ -1,0 +1,101 @@
+"""Gray releases with steps, for simulated fleets behind HAProxy, while nodes restart and leaders change."""
+
+import contextlib
+
+import pytest
+
+from accounts import make_key
+from client import Client
+from fleet import Ends, Fleet, content, in_background
+from fleet_clients import WAITING, Agollo, LongPoll
+from load_balancer import LoadBalancer
+from node import free_port
+from steps import Steps
+
+KEY = "prod/shop/default/application.properties"
+# After one failed poll, agollo would make a test half a minute longer.
+CLIENTS = [each for each in WAITING if each is not Agollo]
+
+
+class Shop:
+    """A cluster, its load balancer, and a fleet without instances."""
+
+    def __init__(self, group, folder, libraries, closing):
+        self.group = group
+        grpc_ports = [node.settings.setdefault("protocols_nacos_grpc_port", free_port()) for node in group]
+        group.start()
+        self.balancer = LoadBalancer(folder / "balancer", [node.port for node in group], grpc_ports)
+        closing.callback(self.balancer.close)
+        self.admin = Client(self.balancer.start(), group.token, checked=False)
+        self.admin.publish(KEY, content("old"))
+        token = make_key(self.admin, "shop")["key"]
+        group.wait_caught_up()
+        self.fleet = Fleet(self.balancer.port, KEY, token, libraries, grpc_port=self.balancer.grpc_port)
+        closing.callback(self.fleet.close)
+
+    def wait_got(self, value, count=1):
+        self.fleet.wait_for(lambda: len(self.fleet.got(value)) >= count, f"{count} instances get {value}")
+
+    def kill_leader(self):
+        leader = self.group.wait_leader()
+        self.group[leader].kill()
+        self.group.wait_leader(other_than=leader)
+        self.group[leader].start()
+        self.group.wait_caught_up()
+
+    def restart_nodes(self):
+        for node in self.group:
+            node.restart()
+            self.group.wait_caught_up()
+
+
+@pytest.fixture
+def make_shop(make_group, tmp_path):
+    def make(count, libraries=CLIENTS):
+        group = make_group(start=False, server_trusted_proxies="127.0.0.1", protocols_nacos="true", server_drain="2s")
+        shop = Shop(group, tmp_path, libraries, closing)
+        shop.fleet.start(count)
+        return shop
+
+    with contextlib.ExitStack() as closing:
+        yield make
+
+
+def test_next_leader_stops_a_bad_content(make_shop):
+    shop = make_shop(24)
+    shop.fleet.on_bad = Ends(after=(1, 1), moves=True)
+    steps = Steps(shop.admin, KEY, "bad", "1h")
+    shop.wait_got("bad")
+    shop.kill_leader()
+    steps.expect("abandoned", shop.fleet)
+    assert len(shop.fleet.got("bad")) <= 3  # the first loss may be forgotten with the node that has seen it
+    shop.fleet.wait_all_have("old")
+
+
+def test_bad_content_is_stopped_right_after_a_restart_of_all_nodes(make_shop):
+    shop = make_shop(24)
+    shop.fleet.on_bad = Ends(after=(0.3, 0.3))
+    shop.restart_nodes()
+    Steps(shop.admin, KEY, "bad", "1h").expect("abandoned", shop.fleet)
+    assert len(shop.fleet.got("bad")) <= 2
+    shop.fleet.wait_all_have("old")
+
+
+def test_harmless_content_is_published_through_restarts_and_a_deployment(make_shop):
+    shop = make_shop(24)
+    steps = Steps(shop.admin, KEY, "new", "5s")
+    shop.wait_got("new")
+    deployment = in_background(shop.fleet.deploy(20))
+    shop.kill_leader()
+    shop.balancer.kill()
+    shop.balancer.start()
+    shop.restart_nodes()
+    steps.expect("published", shop.fleet)
+    deployment.result()
+    shop.fleet.wait_all_have("new")
+
+
+def test_steps_for_a_label_that_no_instance_has_end_in_a_pause(make_shop):
+    shop = make_shop(3, [LongPoll])
+    steps = Steps(shop.admin, KEY, "new", "1s", labels=["nobody"]).expect("paused", shop.fleet)
+    assert "no running instance" in steps.reason and not shop.fleet.got("new")

@@ -1,0 +1,27 @@
+import com.alibaba.nacos.api.NacosFactory;
+import com.alibaba.nacos.api.config.listener.AbstractListener;
+import java.util.Properties;
+
+/** nacos-client: SERVER GROUP ACCESS_KEY. Prints each content that it gets, and ends if its value begins with "bad". */
+public class NacosInstance {
+  static void take(String content) {
+    System.out.println(content.strip());
+    if (content.startsWith("value=bad")) Runtime.getRuntime().halt(1);
+  }
+
+  public static void main(String[] arguments) throws Exception {
+    Properties settings = new Properties();
+    settings.put("serverAddr", arguments[0]);
+    settings.put("namespace", "prod");
+    settings.put("username", "key");
+    settings.put("password", arguments[2]);
+    AbstractListener listener = new AbstractListener() {
+      public void receiveConfigInfo(String content) {
+        take(content);
+      }
+    };
+    take(NacosFactory.createConfigService(settings)
+        .getConfigAndSignListener("application.properties", arguments[1], 60_000, listener));
+    Thread.currentThread().join();
+  }
+}
