@@ -22,9 +22,10 @@ namespace json = boost::json;
 
 constexpr std::uint64_t kGolden = 0x9E3779B97F4A7C15;  // 2^64 / golden ratio
 constexpr std::size_t kMaxDigits = 18;                 // maximum digits of the number at the end of a name
-constexpr std::size_t kMaxLabelsOfInstance = 32, kLongestLabel = 128, kLongestMember = 199;  // longer names are stored cut off
-constexpr std::size_t kMaxInRule = 1000;  // labels, addresses and members
-constexpr std::size_t kMaxRules = 64;     // maximum rules in a history: of 20 releases, and one more for each change
+constexpr std::size_t kMaxLabelsOfInstance = 32, kLongestLabel = 128,
+                      kLongestMember = 199;  // longer names are stored cut off
+constexpr std::size_t kMaxInRule = 1000;     // labels, addresses and members
+constexpr std::size_t kMaxRules = 64;        // maximum rules in a history: of 20 releases, and one more for each change
 
 std::uint64_t place_of_name(std::string_view name) {
   const auto is_digit = [](char c) { return c >= '0' && c <= '9'; };
@@ -134,7 +135,7 @@ json::object rule_json(const GrayRule& rule) {
   json::object out{
       {"labels", texts_json(rule.labels)}, {"addresses", texts_json(rule.addresses)}, {"slots", std::move(slots)}};
   if (!rule.members.empty()) out["members"] = texts_json(rule.members);
-  if (rule.change_request != 0) out["change_request"] = rule.change_request;  // find_gray_members() searches this text
+  if (rule.group != 0) out["group"] = rule.group;  // find_gray_members() searches this text
   return out;
 }
 
@@ -145,8 +146,8 @@ GrayRule rule_in(const json::value& value) {
   for (std::size_t i = 0; i + 1 < slots.size(); i += 2)
     rule.slots.push_back(
         {.begin = slots[i].to_number<std::uint32_t>(), .end = slots[i + 1].to_number<std::uint32_t>()});
-  if (const json::value* const request = value.as_object().if_contains("change_request"))
-    rule.change_request = request->to_number<std::uint64_t>();
+  if (const json::value* const group = value.as_object().if_contains("group"))
+    rule.group = group->to_number<std::uint64_t>();
   if (const json::value* const members = value.as_object().if_contains("members")) rule.members = texts_in(*members);
   return rule;
 }
@@ -206,7 +207,7 @@ std::uint32_t GrayRule::share() const {
 }
 
 bool is_member_name(std::string_view name) {
-  return !name.empty() && name.size() <= kLongestMember && check_label(name, "name");
+  return !name.empty() && name.size() <= kLongestMember && check_label(name, "name").has_value();
 }
 
 Result<> check_rule(const GrayRule& rule) {
@@ -230,8 +231,7 @@ Result<> check_rule(const GrayRule& rule) {
 }
 
 GrayMatcher::GrayMatcher(const GrayRule& rule, std::string_view key)
-    : slots_(rule.slots),
-      hash_(rule.change_request == 0 ? hash64(key) : hash64(fmt::format("change-request/{}", rule.change_request))) {
+    : slots_(rule.slots), hash_(rule.group == 0 ? hash64(key) : hash64(fmt::format("change-request/{}", rule.group))) {
   for (const std::string& label : rule.labels)
     labels_.push_back(hash64(label));
   for (const std::string& address : rule.addresses) {

@@ -61,8 +61,8 @@ struct GrayRule {
   std::vector<std::string> labels{}, addresses{};  // matches any of them; if both are empty, all
   std::vector<SlotRange> slots{};  // the percentage of these instances, as slots in the order in which they were added
   // Gray releases with the same name and the same number here select the same instances and change together. 0: it
-  // changes alone.
-  std::uint64_t change_request = 0;
+  // changes alone. It is the number of a change request, or the revision that has started a rollout.
+  std::uint64_t group = 0;
   // These instances get it beside the percentage, which can then be 0. Each is a name, or the address of an instance
   // without one. A person has chosen them, or the leader for a first step.
   std::vector<std::string> members{};
@@ -84,6 +84,7 @@ class GrayMatcher {
   GrayMatcher(const GrayRule& rule, std::string_view key);
 
   bool matches(const InstanceIdentity& who) const;
+  bool has_slots() const { return !slots_.empty(); }
   bool is_member(const InstanceIdentity& who) const;
   // Whether 100 % would select the instance.
   bool is_in_audience(const InstanceIdentity& who) const;
@@ -194,8 +195,8 @@ class GrayReleases {
   const GrayHistory history_;
   const std::vector<ReleasePtr> contents_;
   std::vector<GrayMatcher> matchers_;  // one for each of history_.rules()
-  bool has_labels_ = false;        // whether any of the rules has labels
-  std::unique_ptr<Made[]> made_;   // indexed by generation and content
+  bool has_labels_ = false;            // whether any of the rules has labels
+  std::unique_ptr<Made[]> made_;       // indexed by generation and content
 };
 
 // Suffix of the entity tag of a release that an instance gets in another form than it was published.
@@ -231,6 +232,7 @@ struct GraySteps {
   std::vector<std::string> tried{};     // the members from which the content was taken back
   bool operator==(const GraySteps&) const = default;
 
+  bool goes_on() const { return !shares.empty() || promote; }  // whether a step or the promotion follows
   bool has_guard() const { return !prometheus.empty() || !webhook.empty(); }
 };
 std::string to_text(const GraySteps& steps);  // "" if there are no steps

@@ -59,14 +59,8 @@ def test_next_leader_continues_the_steps(make_group):
         GRAY, {"content": "a: 2\n", "percent": 10, "steps": steps}, query={"gray": "canary"}, expect=201
     )
     group[leader].kill()
-    new_leader = group.wait_leader(other_than=leader)
+    group.wait_leader(other_than=leader)
     other = group.client(next(number for number in group.nodes if number != leader))
-    # The instance asks only the follower, and the leader promotes only content that an instance has read.
-    follower = group.client(next(number for number in group.nodes if number not in (leader, new_leader)))
-    wait_until(
-        lambda: follower.get(config(KEY), headers={"X-Config-Instance": "shop-1"}).body == b"a: 2\n",
-        "the instance has it",
-    )
     wait_until(lambda: other.get(config(KEY)).body == b"a: 2\n", "it is published")
     wait_until(lambda: not other.get("/v1/gray", expect=200).json()["items"], "it is promoted")
     assert other.read(KEY).body == b"a: 2\n"

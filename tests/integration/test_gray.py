@@ -457,10 +457,10 @@ def test_automatic_promotion_waits_for_an_instance(admin, instance, key):
     wait_until(lambda: the_only(admin, key) is None, "it is promoted")
 
 
-def test_read_in_a_consul_transaction_allows_the_promotion(admin, instance, key):
-    start(admin, key, steps={"percents": [], "every": "1s", "then_promote": True})
+def test_read_in_a_consul_transaction_is_that_of_an_instance(admin, instance, key):
+    start(admin, key)
     assert instance.consul_transaction() == GRAY
-    wait_until(lambda: the_only(admin, key) is None, "it is promoted")
+    assert the_only(admin, key)["instances"] == 1
 
 
 def test_automatic_steps_need_the_permissions_of_their_author(admin, instance, key, make_user, guard):
@@ -601,7 +601,7 @@ def test_guard_logs_in_with_encrypted_credentials(node, cli, admin, instance, ke
         shown = started["steps"]["prometheus"]
         assert shown == f"http://{host}/…"
         wait_until(lambda: basic in Prometheus.logins, "the password is sent")
-        change = ("gray", "change", key, "canary", "--steps", "100", "--every", "1h", "--guard-query", "up == 0")
+        change = ("gray", "change", key, "canary", "--steps", "100%", "--every", "1h", "--guard-query", "up == 0")
         cli(*change, "--guard-prometheus", f"http://{host}", "--guard-token-file", "-", input="guard-token\n")
         wait_until(lambda: "Bearer guard-token" in Prometheus.logins, "the token is sent")
         Prometheus.logins.clear()
@@ -700,7 +700,7 @@ def test_works_on_the_command_line(cli, admin, instance, key, tmp_path):
     assert cli("get", key, "--gray", "canary", binary=True).stdout == GRAY
     assert cli("instances", key).stdout.count("canary") == len(have)
     assert (
-        "50 %" in cli("gray", "change", key, "canary", "--percent", "50", "--steps", "75,100", "--every", "1h").stdout
+        "50 %" in cli("gray", "change", key, "canary", "--percent", "50", "--steps", "75%,100%", "--every", "1h").stdout
     )
     assert "75 % at" in cli("gray", "list", key).stdout
     assert (

@@ -68,7 +68,16 @@ std::string audience(const GrayRule& rule) {
   for (const std::string& label : rule.labels)
     all.push_back(translated("label {}", label));
   all.insert(all.end(), rule.addresses.begin(), rule.addresses.end());
-  return all.empty() ? translated("all") : list_text(all);
+  return list_text(all);
+}
+
+// "20 % of all instances, and shop-3"
+std::string reach_of(const ShownGrayRelease& gray) {
+  const GrayRule& rule = gray.rule;
+  const std::string of = rule.has_audience() ? audience(rule) : translated("all instances");
+  const std::string share = translated("{} % of {}", percent_text(rule.share()), of);
+  if (rule.members.empty()) return rule.slots.empty() ? translated("no instance yet") : share;
+  return rule.slots.empty() ? list_text(rule.members) : translated("{}, and {}", share, list_text(rule.members));
 }
 
 std::string next_of(const ShownGrayRelease& gray) {
@@ -77,18 +86,19 @@ std::string next_of(const ShownGrayRelease& gray) {
   if (!gray.shown_steps || gray.shown_steps->due == Wall{}) return "";
   const contract::StepPlan& plan = gray.shown_steps->plan;
   const std::string due = time_text(gray.shown_steps->due);
-  if (!plan.percents.empty()) return translated("{} % at {}", percent_text(plan.percents.front().slots), due);
-  return plan.then_promote ? translated("promoted at {}", due) : translated("guarded until {}", due);
+  const std::string next = !plan.percents.empty() ? translated("{} % at {}", percent_text(plan.percents[0].slots), due)
+                           : plan.then_promote    ? translated("promoted at {}", due)
+                                                  : translated("guarded until {}", due);
+  return gray.watched ? next : translated("{} (not watched)", next);
 }
 
 std::string gray_text(const ShownGrayRelease& gray, bool starts) {
-  const std::string percent = percent_text(gray.rule.share());
-  const std::string of = gray.rule.is_for_all() ? translated("all instances") : audience(gray.rule);
+  const bool is_choosing = starts && gray.rule.slots.empty() && gray.rule.members.empty() && gray.shown_steps;
+  const std::string reach =
+      is_choosing ? translated("first for {} of its instances", gray.shown_steps->plan.instances) : reach_of(gray);
   const std::string next = next_of(gray);
-  return (starts
-              ? translated("started {} of {}: {} % of {}, revision {}", gray.name, gray.key, percent, of, gray.revision)
-              : translated("changed {} of {}: {} % of {}, revision {}", gray.name, gray.key, percent, of,
-                           gray.revision)) +
+  return (starts ? translated("started {} of {}: {}, revision {}", gray.name, gray.key, reach, gray.revision)
+                 : translated("changed {} of {}: {}, revision {}", gray.name, gray.key, reach, gray.revision)) +
          (next.empty() ? "" : translated("; next: {}", next)) + "\n";
 }
 
@@ -179,11 +189,10 @@ Result<> list_gray(Session& session, const GrayOptions& options) {
   }
   return session.print(found.json.at("items"), [&]() -> std::string {
     if (found.items.empty()) return translated("no gray releases\n");
-    Table table(columns(
-        {"CONFIG", "NAME", "PERCENT", "OF", "INSTANCES", "NEXT", "STARTED", "STARTED BY", "AUTHOR", "COMMENT"}));
+    Table table(columns({"CONFIG", "NAME", "FOR", "INSTANCES", "NEXT", "STARTED", "STARTED BY", "AUTHOR", "COMMENT"}));
     for (const ShownGrayRelease& each : found.items) {
-      table.add(cells(each.key, each.name, percent_text(each.rule.share()), audience(each.rule), each.instances,
-                      next_of(each), each.started, each.started_by, each.author, each.comment));
+      table.add(cells(each.key, each.name, reach_of(each), states_text(each.states), next_of(each), each.started,
+                      each.started_by, each.author, each.comment));
     }
     return table_text(table);
   });
@@ -280,6 +289,7 @@ void add_gray(CLI::App& root, Session& session) {
   add_dry_run(*command, session);
   command->footer(examples({
       "config-center gray start prod/shop/default/application.yaml --name canary --percent 20 --file application.yaml",
+      "config-center gray start prod/shop/default/application.yaml --name canary --file new.yaml --steps default",
       "config-center gray start prod/shop/default/application.yaml --name blue --label blue --address 10.0.0.0/24 "
       "--file "
       "new.yaml",
@@ -300,7 +310,7 @@ void add_gray(CLI::App& root, Session& session) {
   command = add_with_name(*group, "change", "Change the instances or the content of a gray release", *options);
   command->add_option("-f,--file", options->file, "File with the new content; - is standard input")->type_name("FILE");
   add_rule_options(*command, *options);
-  command->add_flag("--for-all", options->for_all, "Remove the restriction to labels and addresses");
+  command->add_flag("--for-all", options->for_all, "Remove the restriction to labels, addresses and instances");
   command->add_flag("--no-steps", options->no_steps, "Stop the automatic steps");
   CLI::Option* hold = command->add_flag("--hold", options->hold, "Pause the steps until --resume");
   command->add_flag("--resume", options->resume, "Continue the steps")->excludes(hold);

@@ -30,22 +30,19 @@ Result<contract::Percent> percent_of(std::string text) {
 }
 
 // nullopt without steps.
-Result<std::optional<contract::StepsOrNone>> steps_of(const GrayRollout& rollout,
-                                                      std::vector<contract::Percent> percents) {
-  const bool guarded = !rollout.prometheus.empty() || !rollout.webhook.empty() || !rollout.token_file.empty();
-  if (percents.empty() && !rollout.then_promote) {
-    if (guarded || !rollout.every.empty() || !rollout.on_failure.empty())
-      return wrong_usage(translated("--every requires steps: --steps 5%,25%,100% --every 30m"));
+Result<std::optional<contract::StepsOrNone>> steps_of(const GrayRollout& rollout, contract::StepPlan plan) {
+  plan.then_promote = plan.then_promote || rollout.then_promote;
+  if (plan.percents.empty() && !plan.then_promote) {
+    const bool guarded = !rollout.prometheus.empty() || !rollout.webhook.empty() || !rollout.token_file.empty();
+    if (guarded || plan.instances != 0 || !rollout.every.empty() || !rollout.on_failure.empty())
+      return wrong_usage(translated("the next steps are missing: --steps default, or --steps 1,25%,100% --every 30m"));
     return std::nullopt;
   }
-  if (rollout.every.empty()) return wrong_usage(translated("the duration of the steps is missing: --every 30m"));
-  contract::WantedSteps steps{.plan = {.percents = std::move(percents),
-                                       .every = rollout.every,
-                                       .on_failure = rollout.on_failure,
-                                       .then_promote = rollout.then_promote,
-                                       .prometheus = rollout.prometheus,
-                                       .query = rollout.query,
-                                       .webhook = rollout.webhook}};
+  plan.on_failure = rollout.on_failure;
+  plan.prometheus = rollout.prometheus;
+  plan.query = rollout.query;
+  plan.webhook = rollout.webhook;
+  contract::WantedSteps steps{.plan = std::move(plan)};
   if (!rollout.token_file.empty()) {
     TRY(const std::string text, read_file_or_input(rollout.token_file));
     const std::string token(trim(std::string_view(text).substr(0, text.find_first_of("\r\n"))));
@@ -56,6 +53,28 @@ Result<std::optional<contract::StepsOrNone>> steps_of(const GrayRollout& rollout
 }
 
 }  // namespace
+
+Result<contract::StepPlan> step_plan_of(const std::vector<std::string>& steps, const std::string& every) {
+  contract::StepPlan plan;
+  if (steps == std::vector<std::string>{"default"}) {
+    plan = contract::plan_of(GraySteps::usual());
+  } else {
+    for (const std::string& step : steps) {
+      const auto count = parse_uint(step, "--steps");
+      if (step.ends_with('%')) {
+        TRY(plan.percents.emplace_back(), percent_of(step));
+      } else if (&step == &steps.front() && count && *count > 0) {
+        plan.instances = *count;
+      } else {
+        return wrong_usage(translated(
+            "{} is not a valid step: use percentages, after an optional number of instances, such as 1,10%,100%",
+            quote(step)));
+      }
+    }
+  }
+  plan.every = every;
+  return plan;
+}
 
 void add_rollout(CLI::App& command, GrayRollout& rollout) {
   command
@@ -71,11 +90,18 @@ void add_rollout(CLI::App& command, GrayRollout& rollout) {
                   "Only instances with these addresses: 10.0.0.7, 10.0.0.0/24, 10.0.0.10-10.0.0.20")
       ->allow_extra_args(false)
       ->type_name("ADDRESS");
-  command.add_option("--steps", rollout.steps, "Increase the percentage automatically in these steps: 5%,25%,100%")
+  command
+      .add_option("--instance", rollout.members, "This instance gets it, beside any percentage: its name or address")
+      ->allow_extra_args(false)
+      ->type_name("NAME");
+  command
+      .add_option("--steps", rollout.steps,
+                  "Reach more instances automatically. default is 1,10%,50%,100% with --then-promote: 1 is a number "
+                  "of instances")
       ->delimiter(',')
       ->allow_extra_args(false)
-      ->type_name("PERCENTS");
-  command.add_option("--every", rollout.every, "Duration of each step")->type_name("DURATION");
+      ->type_name("STEPS");
+  command.add_option("--every", rollout.every, "Duration of each step; default: 1m")->type_name("DURATION");
   command.add_flag("--then-promote", rollout.then_promote,
                    "After the last step, publish the content for all instances");
   CLI::Option* prometheus = command
@@ -93,27 +119,28 @@ void add_rollout(CLI::App& command, GrayRollout& rollout) {
       .add_option("--guard-token-file", rollout.token_file,
                   "File with a bearer token for the guard; a password goes into its URL: https://USER:PASSWORD@HOST")
       ->type_name("FILE");
-  command.add_option("--on-failure", rollout.on_failure, "Action if there is a problem: hold (default) or abandon")
+  command
+      .add_option("--on-failure", rollout.on_failure,
+                  "Action if the guard reports a problem: hold (default) or abandon")
       ->check(one_of({"hold", "abandon"}))
       ->type_name("WHAT");
 }
 
 Result<contract::Rollout> rollout_of(const GrayRollout& rollout, bool starts) {
   contract::Rollout wanted;
-  std::vector<contract::Percent> percents;
-  for (const std::string& step : rollout.steps) {
-    TRY(percents.emplace_back(), percent_of(step));
-  }
+  TRY(contract::StepPlan plan, step_plan_of(rollout.steps, rollout.every));
+  if (!rollout.members.empty()) plan.instances = 0;  // they are the first step
   if (!rollout.percent.empty()) {
     TRY(wanted.percent, percent_of(rollout.percent));
-  } else if (!percents.empty() && starts) {  // the first step starts now
-    wanted.percent = percents.front();
-    percents.erase(percents.begin());
+  } else if (starts && plan.instances == 0 && rollout.members.empty() && !plan.percents.empty()) {
+    wanted.percent = plan.percents.front();  // the first step starts now
+    plan.percents.erase(plan.percents.begin());
   }
-  TRY(wanted.steps, steps_of(rollout, std::move(percents)));
-  if (!rollout.labels.empty() || !rollout.addresses.empty()) {
+  TRY(wanted.steps, steps_of(rollout, std::move(plan)));
+  if (!rollout.labels.empty() || !rollout.addresses.empty() || !rollout.members.empty()) {
     wanted.labels = rollout.labels;
     wanted.addresses = rollout.addresses;
+    if (!rollout.members.empty()) wanted.members = rollout.members;
   }
   return wanted;
 }

@@ -17,10 +17,14 @@ class Session;
 
 struct GrayRollout {
   std::string percent;
-  std::vector<std::string> labels, addresses, steps;
+  std::vector<std::string> labels, addresses, members, steps;
   std::string every, prometheus, query, webhook, token_file, on_failure;
   bool then_promote = false;
 };
+
+// The values of --steps and --every: "default", or percentages such as "10%", of which the first can be a number of
+// instances. Only "default" has the promotion.
+Result<contract::StepPlan> step_plan_of(const std::vector<std::string>& steps, const std::string& every);
 
 void add_rollout(CLI::App& command, GrayRollout& rollout);
 // The options in the format of the API; empty without options. `starts`: without a percentage, the first step starts

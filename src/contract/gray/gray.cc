@@ -18,12 +18,12 @@ const Type& type_of(Of<Percent>) {
             const std::uint32_t slots = static_cast<const Percent*>(value)->slots;
             return slots % 100 == 0 ? json::value(slots / 100) : json::value(static_cast<double>(slots) / 100);
           },
-      .read = [](const json::value& from, void* into, std::string_view, Reading) -> Result<> {
+      .read = [](const json::value& from, void* into, std::string_view, Reading reading) -> Result<> {
+        if (reading == Reading::lenient && from.to_number<double>() == 0) return {};  // it has only members
         TRY(static_cast<Percent*>(into)->slots, slots_of_percent(from.to_number<double>()));
         return {};
       },
-      .schema =
-          [](json::object&) { return json::object{{"type", "number"}, {"exclusiveMinimum", 0}, {"maximum", 100}}; }};
+      .schema = [](json::object&) { return json::object{{"type", "number"}, {"minimum", 0}, {"maximum", 100}}; }};
   return kType;
 }
 
@@ -34,9 +34,15 @@ Record table_of_step_plan(bool in_response, std::string_view about_prometheus) {
   using T = StepPlan;
   const auto usual = [&](FieldOf<T> field) { return in_response ? field : std::move(field).if_set(); };
   return record(
-      Of<T>(), {}, usual(member<&T::percents>("percents", "The percentages of the remaining steps")),
-      member<&T::every>("every", "The duration of each step: 30m"),
-      usual(member<&T::on_failure>("on_failure", "What to do after a failure")
+      Of<T>(), {},
+      member<&T::instances>("instances",
+                            "The first step is so many instances, which the server chooses. Without this, `percents` "
+                            "and `then_promote`, the steps are 1 instance, 10, 50 and 100 %, and then the promotion")
+          .if_set()
+          .schema(R"({"maximum": 100})"),
+      usual(member<&T::percents>("percents", "The percentages of the remaining steps")),
+      usual(member<&T::every>("every", "The duration of each step: 30m. Default: 1m")),
+      usual(member<&T::on_failure>("on_failure", "What to do if the guard reports a failure")
                 .schema(R"({"enum": ["hold", "abandon"]})")),
       usual(member<&T::then_promote>("then_promote",
                                      "Promote the gray release when the last step has lasted as long as the others")),
@@ -75,9 +81,12 @@ Record table_of_gray_rule() {
       member<&T::labels>(
           "labels", "Instances with any of these labels or addresses match; if both are empty, all instances match"),
       member<&T::addresses>("addresses", "Addresses and address ranges"),
-      member<&T::change_request>("group",
-                                 "The number of a change request. Gray releases with the same name and group select "
-                                 "the same instances and change together")
+      member<&T::members>("members", "Instances that get it beside the percentage, which is 0 if only they get it")
+          .if_set(),
+      member<&T::group>(
+          "group",
+          "The number of a change request or of a rollout. Gray releases with the same name and group select "
+          "the same instances and change together")
           .if_set()
           .schema(kFromOne));
 }
@@ -96,17 +105,37 @@ Record describe(Of<WantedSteps> of) {
 }
 
 Result<GraySteps> steps_of(const StepPlan& plan) {
-  GraySteps steps{.prometheus = plan.prometheus,
-                  .query = plan.query,
-                  .webhook = plan.webhook,
-                  .abandon = plan.on_failure == "abandon",
+  constexpr std::uint64_t kMaxInstances = 100;
+  if (plan.instances > kMaxInstances) return fail(errors::GrayFirstStepTooLarge{.limit = kMaxInstances});
+  GraySteps steps{.instances = static_cast<std::uint32_t>(plan.instances),
+                  .every = GraySteps::kUsualStep,
                   .promote = plan.then_promote};
   for (const Percent percent : plan.percents)
     steps.shares.push_back(percent.slots);
-  TRY(steps.every, parse_duration(plan.every));
+  if (steps.instances == 0 && !steps.goes_on()) steps = GraySteps::usual();
+  if (!plan.every.empty()) {
+    TRY(steps.every, parse_duration(plan.every));
+  }
+  steps.prometheus = plan.prometheus;
+  steps.query = plan.query;
+  steps.webhook = plan.webhook;
+  steps.abandon = plan.on_failure == "abandon";
   if (!steps.abandon && !plan.on_failure.empty() && plan.on_failure != "hold")
     return fail(errors::InvalidGrayOnFailure{});
   return steps;
+}
+
+StepPlan plan_of(const GraySteps& steps) {
+  StepPlan plan{.instances = steps.instances,
+                .every = format_duration(steps.every),
+                .on_failure = steps.abandon ? "abandon" : "hold",
+                .then_promote = steps.promote,
+                .prometheus = steps.prometheus,
+                .query = steps.query,
+                .webhook = steps.webhook};
+  for (const std::uint32_t share : steps.shares)
+    plan.percents.push_back({share});
+  return plan;
 }
 
 const Type& type_of(Of<StepsOrNone>) {
@@ -131,10 +160,12 @@ Record describe(Of<Rollout> of) {
   using T = Rollout;
   return record(
       of, {},
-      member<&T::percent>(
-          "percent", "At most two decimals. Default for a new gray release: the first of its steps, otherwise 100"),
+      member<&T::percent>("percent",
+                          "Above 0, with at most two decimals. Default for a new gray release: none if it has members, "
+                          "otherwise the first of its steps, otherwise 100"),
       member<&T::labels>("labels"), member<&T::addresses>("addresses", "10.0.0.7, 10.0.0.0/24, 10.0.0.10-10.0.0.20"),
-      member<&T::steps>("steps", "null: no automatic steps"));
+      member<&T::members>("members", "Instances that get it beside the percentage: their names, or else addresses"),
+      member<&T::steps>("steps", "{}: the default steps; null: no automatic steps"));
 }
 
 Record describe(Of<GrayName> of) {
@@ -175,7 +206,9 @@ Record describe(Of<ShownSteps> of) {
                       "The time of the next step or of the promotion, or until which the guard watches the last step")
           .if_set(),
       member<&T::by>("by", "The user or access key that set or resumed the steps, and whose permissions they need")
-          .if_set());
+          .if_set(),
+      member<&T::passed>("passed", "The percentages before the present one").if_set(),
+      member<&T::tried>("tried", "The members from which the content was taken back").if_set());
 }
 
 Record describe(Of<GrayRelease> of) {
@@ -202,7 +235,7 @@ Record describe(Of<GrayRelease> of) {
                     .if_set(),
                 member<&T::problem>("problem", "Why it makes no progress").if_set(), hidden<&T::steps>(),
                 hidden<&T::steps_by>(), hidden<&T::due>(), hidden<&T::begun>(), hidden<&T::content_revision>(),
-                hidden<&T::content_id>(), hidden<&T::reviewed>(), hidden<&T::was_read>());
+                hidden<&T::content_id>(), hidden<&T::reviewed>());
 }
 
 Record describe(Of<ShownGrayRelease> of) {
@@ -216,11 +249,13 @@ Record describe(Of<ShownGrayRelease> of) {
          "md5": "65d12ed8d6d0dd9c1bd63adbeafcd5ab",
          "sha256": "c0b9dc8a9b2d8b9d3c0cd0b9d7d7a2c70f6d1f8a47ad6b9e2f27f8a8f0f2b0c3", "base_version": 3,
          "author": "li", "comment": "larger pool", "started": "2026-01-02T03:04:05.678Z", "revision": 51,
-         "started_by": "wang", "held": false, "instances": 2})"},
-      base<GrayRelease>(of),
-      member<&T::instances>(
-          "instances",
-          "The number of instances that have it, among those that have read from any node within 15 minutes"),
+         "started_by": "wang", "held": false, "instances": 2, "watched": true,
+         "states": {"applied": 1, "refused": 0, "running": 1, "lost": 0, "unknown": 0}})"},
+      base<GrayRelease>(of), member<&T::instances>("instances", "The number of instances that have got it"),
+      member<&T::states>("states", "Their states"),
+      member<&T::watched>("watched",
+                          "Whether the config has instances that wait or report. false: its steps go only by time "
+                          "and by their guard"),
       member<&T::missing_nodes>(
           "missing_nodes", "The nodes that did not answer, so that `instances` may be wrong; absent: all have answered")
           .if_set(),
@@ -233,19 +268,13 @@ Record describe(Of<ShownGrayRelease> of) {
           .if_set());
 }
 
-ShownGrayRelease shown_gray_release(const GrayRelease& release, std::uint64_t instances) {
-  ShownGrayRelease shown{release, instances};
+ShownGrayRelease shown_gray_release(const GrayRelease& release, const StateCounts& states) {
+  ShownGrayRelease shown{release, states.total(), states};
   const GraySteps& steps = release.steps;
   if (steps == GraySteps()) return shown;
-  StepPlan plan{.every = format_duration(steps.every),
-                .on_failure = steps.abandon ? "abandon" : "hold",
-                .then_promote = steps.promote,
-                .prometheus = steps.prometheus,
-                .query = steps.query,
-                .webhook = steps.webhook};
-  for (const std::uint32_t share : steps.shares)
-    plan.percents.push_back({share});
-  shown.shown_steps = {.plan = std::move(plan), .due = release.due, .by = release.steps_by};
+  shown.shown_steps = {.plan = plan_of(steps), .due = release.due, .by = release.steps_by, .tried = steps.tried};
+  for (const std::uint32_t share : steps.passed)
+    shown.shown_steps->passed.push_back({share});
   return shown;
 }
 

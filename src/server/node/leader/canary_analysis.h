@@ -1,18 +1,23 @@
 // Decides whether a content harms the instances of a config, by comparing those that got it with those that did not,
 // over the same time: docs/decisions/0064-a-bad-config-stops-itself.md. It has no clock and asks nobody.
+//
+//   witness  an instance that was known before the content existed. Only witnesses give evidence
+//   exposed  it has had the content since it last started; the others are controls
+//   end      it is lost, or has started again
+//   cohort   the witnesses of one credential. Each is judged alone, so that no other credential can dilute it
 #pragma once
 
 #include <chrono>
 #include <cstddef>
-#include <functional>
 #include <map>
 #include <optional>
-#include <set>
 #include <span>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "base/clock.h"
+#include "model/gray.h"
 #include "model/instance.h"
 
 namespace cc::node {
@@ -27,28 +32,115 @@ struct Harm {
   bool is_conclusive = true;
 };
 
+// Why the instances do not allow the next step yet.
+struct Obstacle {
+  std::string text;
+  bool may_take_long = false;  // somebody is known to work on it
+};
+
 // One content of one config. Not thread-safe.
 class CanaryAnalysis {
  public:
+  using Duration = std::chrono::milliseconds;
+  // For so long after an instance got a content, its end is held against that content, unless steps are running.
+  static constexpr std::chrono::minutes kWatchedFor{2};
+
   struct Subject {
     Revision content = 0;    // Instance::content of those that have it
-    Revision since = 0;      // the revision that introduced it: only instances that were known before are witnesses
+    Revision since = 0;      // the revision that introduced it
     std::string gray{};      // its gray release; "": it is published for all
     bool is_shared = false;  // the config is one of the shared application
   };
-  // For so long after an instance got a content, its end is held against that content. Steps extend it.
-  static constexpr std::chrono::minutes kWatchedFor{2};
+  struct Round {
+    Wall now{};  // before the nodes were asked
+    Duration watched_for = kWatchedFor;
+    std::optional<Duration> step{};  // the duration of a step, if steps are running
+    bool is_filling = false;         // a node has restarted, and has forgotten since when it knows its instances
+  };
 
   explicit CanaryAnalysis(Subject subject) : subject_(std::move(subject)) {}
 
   // Takes all instances of the config. Call it every second or more often: the closer, the more exact.
-  // `watched_for`: see kWatchedFor.
-  void observe(std::span<const Instance> instances, Wall now, std::chrono::milliseconds watched_for = kWatchedFor);
+  void observe(std::span<const Instance> instances, const Round& round);
 
   std::optional<Harm> harm() const;
+  // A person has decided to go on: what has happened so far is no evidence any more.
+  void dismiss();
+
+  // --- for steps ---
+
+  // Whether the rule can select a witness that waits. Otherwise, an end would not be noticed.
+  bool is_watched(const GrayMatcher& rule) const;
+  // Whether any instance has the content.
+  bool has_reached_any() const;
+  // Whether all who got it are lost, before any has run with it for a step.
+  bool has_lost_all() const;
+  // Whether the losses so far will be harm(), unless controls follow soon. No further instance may get the content.
+  bool is_suspected() const;
+  // requires: is_watched(), and Round::step was given. `promotes`: the next step is the promotion.
+  std::optional<Obstacle> obstacle(const GrayMatcher& rule, bool promotes) const;
+
+  enum class Member : unsigned char {
+    absent,  // no witness of this config has that name
+    good,
+    gone,  // lost, out of sight, or it does not take the content
+  };
+  // `chosen`: when it became a member.
+  Member state_of_member(const std::string& name, Wall chosen) const;
+  // The best `count` further members, or none if `members` has one that can show whether the content works.
+  std::vector<std::string> choose(const GrayMatcher& rule, std::size_t count, const std::vector<std::string>& members,
+                                  const std::vector<std::string>& tried) const;
 
  private:
+  struct End {
+    Wall at{};
+    Duration life{};   // with the content, if it was exposed
+    double share = 0;  // of the exposed in its cohort at that time: the chance that an unrelated end hits one of them
+    bool is_exposed = false, is_loss = false;
+  };
+  struct Track {
+    Instance last;  // as the nodes have last described it
+    bool is_witness = false;
+    bool is_chronic = false;    // it kept restarting before it got the content
+    bool is_dismissed = false;  // its refusal
+    bool is_listed = true;      // in the last round
+    bool is_unseen = false;     // the node that knew most about it does not answer, or has restarted
+    bool is_lost = false;
+    Wall alive{}, started{};
+    std::optional<Wall> exposed{};  // since when, in this life
+    double share = 0;               // End::share, from when it was last alive
+    Duration longest_life{};        // with the content
+    std::vector<End> ends{};        // oldest first
+  };
+  struct Cohort;
+  struct Finding;
+
+  Track first_sight(const Instance& instance) const;
+  void follow(Track& track, const Instance& instance) const;
+  void note_restarts(Track& track, const Instance& instance) const;
+  void note_silence(Track& track) const;
+  void add_end(Track& track, Wall at, bool is_loss) const;
+  void note_shares();
+  void admit_successors();
+
+  bool has_content(const Track& track) const { return track.last.content == subject_.content; }
+  bool has_other_gray(const Track& track) const;
+  bool is_present(const Track& track) const;
+  bool is_proven(const Cohort& cohort) const;
+  bool counts_as_proof(const Track& track) const;
+  std::vector<Cohort> cohorts() const;
+  // `assumes_worst`: exposed instances that are silent now count as lost.
+  std::optional<Finding> judge_losses(const Cohort& cohort, bool assumes_worst) const;
+  std::optional<Finding> judge(const Cohort& cohort) const;
+
   Subject subject_;
+  Round round_{};
+  std::optional<Wall> began_{};  // earlier ends have nothing to do with the content
+  bool began_while_filling_ = false;
+  bool has_trusted_waiter_ = false;                              // a witness with a credential
+  std::map<std::pair<std::string, std::string>, Track> tracks_;  // by Instance::member_name() and owner
+  std::map<std::string, Wall> first_newcomer_;                   // by owner
+  std::size_t replaced_ = 0;  // the witnesses that were lost when successors were last admitted
 };
 
 }  // namespace cc::node

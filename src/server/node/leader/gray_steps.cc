@@ -14,15 +14,20 @@
 namespace cc::node {
 namespace {
 
-constexpr std::chrono::milliseconds kLookForSteps{500};
+constexpr std::chrono::milliseconds kLookForSteps{250};
+constexpr std::chrono::seconds kAskForNewsEvery{1};
 constexpr std::chrono::seconds kAskGuardEvery{10};
 constexpr std::chrono::seconds kNewEnough{2};  // maximum age of a guard's response when a step is due
 constexpr std::chrono::seconds kTryAgainAfter{10}, kTimeoutWithSteps{10};
 constexpr std::size_t kMaxQuestions = 50;  // at the same time; each has a thread
+constexpr std::size_t kMaxRetries = 10;    // with other members, in a first step
+// A step that is due shows after the first time what it waits for. After the others it pauses, but not before three
+// steps have passed.
+constexpr std::chrono::milliseconds kTellAfter{5'000}, kPatience{30'000}, kLongPatience = std::chrono::minutes(15);
 
 // The same for all gray releases that change together.
 std::string id_of(const GrayRelease& release) {
-  const std::uint64_t group = release.rule.change_request;
+  const std::uint64_t group = release.rule.group;
   return (group == 0 ? release.key : std::to_string(group)) + '\n' + release.name;
 }
 
@@ -44,16 +49,30 @@ bool is_refusal(const Error& error) {
 GrayStepper::GrayStepper(const GrayStepping& of, const std::stop_token& stop) : of_(of), stop_(stop) {}
 
 void GrayStepper::run_once() {
-  const auto all = of_.queries.gray_releases_with_steps();
+  auto all = of_.queries.all_gray_releases();
   if (!all) return;  // the state is being replaced or cannot be read, which is reported elsewhere
-  std::set<std::string> ids;
+  std::map<std::string, std::vector<GrayRelease>> groups;
+  for (GrayRelease& release : *all)
+    groups[id_of(release)].push_back(std::move(release));
   std::vector<const GrayRelease*> to_ask;
-  for (const GrayRelease& release : *all) {
+  for (const auto& [id, group] : groups) {
     if (stop_.stop_requested()) return;
-    if (ids.insert(id_of(release)).second && !update(release)) to_ask.push_back(&release);
+    const GrayRelease& release = group.front();
+    const bool has_steps = release.due != Wall{} && !release.held;
+    if (!has_steps) watched_.erase(id);
+    if (!has_steps && !has_news(group)) {
+      if (!release.held) fleets_.erase(id);  // a paused one remembers what the person may dismiss
+      continue;
+    }
+    GrayFleet& fleet = fleets_[id];
+    fleet.observe(group, of_.survey, of_.shared_application, of_.clock);
+    if (!stop_if_harmful(release, fleet) && has_steps && !update(release, fleet)) to_ask.push_back(&release);
   }
-  std::erase_if(watched_, [&](const auto& each) { return !ids.contains(each.first); });
-  std::erase_if(questions_, [&](const auto& each) { return !ids.contains(each.first) && has_answer(each.second); });
+  const auto has_ended = [&](const auto& each) { return !groups.contains(each.first); };
+  std::erase_if(watched_, has_ended);
+  std::erase_if(fleets_, has_ended);
+  std::erase_if(questions_,
+                [&](const auto& each) { return !watched_.contains(each.first) && has_answer(each.second); });
   ask_guards(std::move(to_ask));
 }
 
@@ -62,29 +81,104 @@ void GrayStepper::wait_for_guards() const {
     question.answer.wait();
 }
 
-bool GrayStepper::update(const GrayRelease& release) {
+bool GrayStepper::has_news(const std::vector<GrayRelease>& group) {
+  if (!changed_at_ || of_.clock.now() - *changed_at_ >= kAskForNewsEvery) {
+    const std::vector<std::string> keys = of_.changed_configs();
+    changed_ = {keys.begin(), keys.end()};
+    changed_at_ = of_.clock.now();
+  }
+  return std::ranges::any_of(group, [&](const GrayRelease& each) { return changed_.contains(each.key); });
+}
+
+bool GrayStepper::stop_if_harmful(const GrayRelease& release, const GrayFleet& fleet) {
+  const auto harm = fleet.harm();
+  if (!harm) return false;
+  if (release.held && !harm->is_conclusive) return true;
+  kLog.warn("a gray release harms its instances, and is stopped",
+            {{"key", release.key}, {"name", release.name}, {"reason", harm->summary}});
+  if (harm->is_conclusive) {
+    static_cast<void>(end(release, false, harm->summary));
+  } else {
+    static_cast<void>(step(release, {.hold = true,
+                                     .problem = harm->summary + ". Anonymous callers, and one application that reads "
+                                                                "a shared config, can only pause it"}));
+  }
+  return true;
+}
+
+bool GrayStepper::adjust_members(const GrayRelease& release, const GrayFleet& fleet, Watched& watched) {
+  if (!release.steps.goes_on()) return false;
+  // Taking it back is a command of its own, because no freeze time or permission may prevent it.
+  if (auto remaining = fleet.remaining_members()) return step(release, {.members = std::move(remaining)}).has_value();
+  if (watched.tried && of_.clock.now() - *watched.tried < kTryAgainAfter) return false;
+  const GraySteps& steps = release.steps;
+  const bool has_begun = !release.rule.slots.empty() || !release.rule.members.empty() || !steps.tried.empty();
+  if (!has_begun && steps.promote && !release.rule.has_audience() && fleet.is_empty()) {
+    take_step(release, watched, "it has no instances", {});
+    return watched.step_problem.empty();
+  }
+  std::vector<std::string> members = fleet.further_members();
+  if (members.empty()) return false;
+  if (steps.tried.size() >= steps.instances + kMaxRetries) {
+    const std::string problem =
+        fmt::format("{} instances were tried, and none has run with it for a whole step", steps.tried.size());
+    return step(release, {.hold = true, .problem = problem}).has_value();
+  }
+  members.insert(members.begin(), release.rule.members.begin(), release.rule.members.end());
+  take_step(release, watched, "", {.members = std::move(members)});
+  return watched.step_problem.empty();
+}
+
+bool GrayStepper::update(const GrayRelease& release, const GrayFleet& fleet) {
   Watched& watched = watched_[id_of(release)];
   if (watched.revision != release.revision || watched.due != release.due)
     watched = {.revision = release.revision, .due = release.due};
+  if (adjust_members(release, fleet, watched)) return true;
   const Mono now = of_.clock.now();
-  const bool tries = release.due <= of_.clock.wall() && (!watched.tried || now - *watched.tried >= kTryAgainAfter);
+  const bool is_due = release.due <= of_.clock.wall() && !is_held_up(release, fleet, watched);
+  const bool tries = is_due && (!watched.tried || now - *watched.tried >= kTryAgainAfter);
   if (release.steps.has_guard()) {
     take_answer(release, watched);
     if (!watched.asked || now - *watched.asked >= (tries ? kNewEnough : kAskGuardEvery)) return false;
   } else {
     watched.is_good = true;
   }
-  if (tries && watched.is_good) take_step(release, watched);
+  if (tries && watched.is_good) {
+    if (!release.steps.goes_on()) {
+      static_cast<void>(step(release, {}));  // the guard is no longer asked
+      return true;
+    }
+    const char* const over = fleet.is_watched() ? "its last step is over" : "its last step is over; not watched";
+    take_step(release, watched, release.steps.shares.empty() ? over : "", {});
+  }
   store_problem(release, watched);
   return true;
 }
 
+bool GrayStepper::is_held_up(const GrayRelease& release, const GrayFleet& fleet, Watched& watched) {
+  const auto obstacle = release.steps.goes_on() ? fleet.obstacle(release.steps.shares.empty()) : std::nullopt;
+  if (!obstacle) watched.fleet_problem.clear();
+  if (!obstacle && watched.guard_problem.empty()) {
+    watched.blocked.reset();
+    return false;
+  }
+  if (!watched.blocked) watched.blocked = of_.clock.now();
+  const auto waited = of_.clock.now() - *watched.blocked;
+  if (obstacle && waited >= kTellAfter) watched.fleet_problem = "waiting: " + obstacle->text;
+  const bool may_take_long = !obstacle || obstacle->may_take_long;
+  if (waited < std::max(3 * release.steps.every, may_take_long ? kLongPatience : kPatience))
+    return obstacle.has_value();
+  static_cast<void>(step(release, {.hold = true, .problem = obstacle ? obstacle->text : "the guard does not respond"}));
+  return true;
+}
+
 void GrayStepper::store_problem(const GrayRelease& release, Watched& watched) {
-  const bool of_guard = !watched.guard_problem.empty();
-  const std::string& problem = of_guard ? watched.guard_problem : watched.step_problem;
+  const std::string cause = !watched.guard_problem.empty() ? "guard" : !watched.step_problem.empty() ? "checks" : "";
+  const std::string& problem = cause == "guard"    ? watched.guard_problem
+                               : cause == "checks" ? watched.step_problem
+                                                   : watched.fleet_problem;
   if (release.problem == problem) return;
-  const std::string cause = of_guard ? "guard" : "checks";
-  const bool is_news = !problem.empty() && !watched.reported.contains(cause);
+  const bool is_news = !cause.empty() && !watched.reported.contains(cause);
   const auto stored = step(release, {.wait = true, .problem = problem, .waits_for = is_news ? cause : ""});
   if (stored && is_news) watched.reported.insert(cause);
 }
@@ -125,24 +219,21 @@ void GrayStepper::act_on(const Result<Verdict>& verdict, const GrayRelease& rele
   }
 }
 
-void GrayStepper::take_step(const GrayRelease& release, Watched& watched) {
-  const auto done = advance(release);
-  watched.tried = of_.clock.now();
+void GrayStepper::take_step(const GrayRelease& release, Watched& watched, const std::string& promotion, Step how) {
+  const auto take = [&]() -> Result<> {
+    const Result<Revision> schemas = of_.check_step(release);
+    if (!schemas && schemas.error().code == Code::permission_denied)
+      return step(release, {.hold = true, .problem = schemas.error().message});
+    TRY(how.schemas, Result<Revision>(schemas));
+    return promotion.empty() ? step(release, how) : end(release, true, promotion, how.schemas);
+  };
+  const Result<> done = take();
   if (done) {
-    watched.step_problem = release.problem;  // the step has cleared it
+    watched.step_problem.clear();
   } else if (is_refusal(done.error())) {
     watched.step_problem = done.error().message;
+    watched.tried = of_.clock.now();
   }
-}
-
-Result<> GrayStepper::advance(const GrayRelease& release) {
-  const bool was_last = release.steps.shares.empty();
-  if (was_last && !release.steps.promote) return step(release, {});  // the guard is no longer asked
-  const Result<Revision> schemas = of_.check_step(release);
-  if (!schemas && schemas.error().code == Code::permission_denied)
-    return step(release, {.hold = true, .problem = schemas.error().message});
-  if (!schemas) return fail(Error(schemas.error()));
-  return was_last ? end(release, true, "its last step is over", *schemas) : step(release, {.schemas = *schemas});
 }
 
 Result<> GrayStepper::step(const GrayRelease& release, const Step& how) {
@@ -156,6 +247,7 @@ Result<> GrayStepper::step(const GrayRelease& release, const Step& how) {
   what.set_problem(how.problem);
   what.set_waits_for(how.waits_for);
   what.set_schemas(how.schemas);
+  if (how.members) what.mutable_members()->mutable_names()->Add(how.members->begin(), how.members->end());
   return propose_step(std::move(command));
 }
 
@@ -184,8 +276,13 @@ Result<> GrayStepper::propose_step(log::Command command) {
 
 void step_gray_releases(const GrayStepping& stepping, const std::stop_token& stop) {
   GrayStepper stepper(stepping, stop);
-  for (; !stop.stop_requested(); interruptible_sleep(kLookForSteps, stop))
+  while (!stop.stop_requested()) {
+    const Mono began = stepping.clock.now();
     stepper.run_once();
+    // Very many instances do not take a whole core.
+    const auto took = std::chrono::duration_cast<std::chrono::milliseconds>(stepping.clock.now() - began);
+    interruptible_sleep(std::clamp(took, kLookForSteps, 4 * kLookForSteps), stop);
+  }
 }
 
 }  // namespace cc::node

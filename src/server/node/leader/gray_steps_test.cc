@@ -38,7 +38,7 @@ class GrayStepperTest : public testing::Test {
     log::PutGrayRelease& what = *command.mutable_put_gray_release();
     state::set_key(*what.mutable_key(), key);
     what.set_name("canary");
-    what.set_share(1000);
+    if (steps.instances == 0) what.set_share(1000);
     steps.every = minutes(1);
     what.set_steps(to_text(steps));
     log::PublishConfigs::One& one = *what.mutable_content();
@@ -46,16 +46,6 @@ class GrayStepperTest : public testing::Test {
     one.set_content("a: 2\n");
     one.set_md5(md5_hex("a: 2\n"));
     one.set_sha256(sha256_hex("a: 2\n"));
-    propose(command);
-    clock_.advance(minutes(2));
-  }
-  // An instance reads the gray release from some node.
-  void read_by_instance() {
-    log::Command command = commands_.make();
-    log::RecordGrayRead& what = *command.mutable_record_gray_read();
-    state::set_key(*what.mutable_key(), state::kKey);
-    what.set_name("canary");
-    what.set_revision(canary()->content_revision);
     propose(command);
     clock_.advance(minutes(2));
   }
@@ -98,6 +88,7 @@ class GrayStepperTest : public testing::Test {
   state::Queries queries_{folder_.path() / "state.db", 4, [this](auto timeout) { return log_->flush(timeout); }};
   Result<Verdict> verdict_ = Verdict{};
   Result<Revision> checked_ = Revision{0};
+  service::Fleet fleet_{};
   std::atomic<int> asked_ = 0;
   std::promise<void> responds_;  // the guard http://hangs/ responds then
   std::shared_future<void> responded_ = responds_.get_future().share();
@@ -111,7 +102,9 @@ class GrayStepperTest : public testing::Test {
                                      ++asked_;
                                      return verdict_;
                                    },
-                               .check_step = [this](const GrayRelease&) { return checked_; }};
+                               .check_step = [this](const GrayRelease&) { return checked_; },
+                               .survey = [this](const std::string&) { return fleet_; },
+                               .changed_configs = [] { return std::vector<std::string>(); }};
   GrayStepper stepper_{stepping_, stop_};
 };
 
@@ -121,16 +114,41 @@ TEST_F(GrayStepperTest, TakesAStepThatIsDue) {
   EXPECT_EQ(canary()->rule.share(), 5000u);
 }
 
-TEST_F(GrayStepperTest, PromotesAfterTheLastStepIfAnInstanceHasReadTheContent) {
+TEST_F(GrayStepperTest, GoesByTimeAndSaysSoIfNoInstanceCanBeWatched) {
   start({.promote = true});
   run();
+  EXPECT_FALSE(canary());
+  EXPECT_THAT(queries_.audit({.action = "gray.promote"}, {}).value().items.at(0).after, HasSubstr("not watched"));
+}
+
+TEST_F(GrayStepperTest, PublishesAtOnceOnlyIfItIsCertainThatThereIsNoInstance) {
+  fleet_.is_filling = true;
+  start(GraySteps::usual());
+  run();
   ASSERT_TRUE(canary());
-  EXPECT_THAT(canary()->problem, HasSubstr("no instance has read"));
-  read_by_instance();
-  clock_.advance(seconds(10));
+  EXPECT_EQ(canary()->rule.share(), 0u);
+  fleet_.is_filling = false;
   run();
   EXPECT_FALSE(canary());
-  EXPECT_EQ(queries_.history(state::key(state::kKey), {}).value().items.front().version, 2u);
+}
+
+TEST_F(GrayStepperTest, PausesIfAMemberNeverReports) {
+  fleet_.instances = {{.key = state::kKey, .name = "shop-1", .who = identify("shop-1", "", ""), .owner = "key:1"}};
+  Instance& instance = fleet_.instances.front();
+  instance.is_waiter = instance.is_waiting = true;
+  start(GraySteps::usual());
+  run();
+  ASSERT_THAT(canary()->rule.members, testing::ElementsAre("shop-1"));
+  instance.content = canary()->content_id;
+  instance.got = clock_.wall();
+  instance.report = Report::expected;
+  run(minutes(1));
+  run(seconds(10));
+  EXPECT_EQ(canary()->problem, "waiting: shop-1 has not reported whether it works");
+  EXPECT_FALSE(canary()->held);
+  run(minutes(3));
+  EXPECT_TRUE(canary()->held);
+  EXPECT_EQ(canary()->rule.share(), 0u);
 }
 
 TEST_F(GrayStepperTest, ReportsASilentGuardOnceForEachStep) {
@@ -145,7 +163,6 @@ TEST_F(GrayStepperTest, ReportsASilentGuardOnceForEachStep) {
 
 TEST_F(GrayStepperTest, WaitsDuringAFreezeWithoutFillingTheLog) {
   start({.promote = true});
-  read_by_instance();
   freeze();
   run();
   EXPECT_THAT(canary()->problem, HasSubstr("takes no changes until"));

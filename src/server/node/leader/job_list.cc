@@ -10,6 +10,7 @@
 #include "server/node/leader/history_retention.h"
 #include "server/node/leader/name_timeline.h"
 #include "server/node/leader/notification_job.h"
+#include "server/node/leader/publish_watcher.h"
 #include "server/node/leader/replace_keyring.h"
 #include "server/node/leader/scheduled_changes.h"
 #include "server/node/leader/wait_for_log.h"
@@ -80,8 +81,20 @@ void add_leader_jobs(LeaderJobs& jobs, const JobContext& context) {
                         .queries = context.queries,
                         .clock = context.clock,
                         .ask_guard = ask_guard,
-                        .check_step = check_step},
+                        .check_step = check_step,
+                        .survey = [&](const std::string& key) { return service::survey_fleet(context.survey, key); },
+                        .changed_configs = [&] { return service::survey_changed_configs(context.survey); },
+                        .shared_application = context.settings.security.shared_application},
                        stop);
+  });
+  jobs.add("watch changes for all", [context](const std::stop_token& stop, consensus::Term) {
+    watch_publishes({.log = context.log,
+                     .queries = context.queries,
+                     .clock = context.clock,
+                     .shared_application = context.settings.security.shared_application,
+                     .changed_configs = [&] { return service::survey_changed_configs(context.survey); },
+                     .fleet = [&](const std::string& key) { return service::survey_fleet(context.survey, key); }},
+                    stop);
   });
   if (context.settings.notifications.enabled) {
     jobs.add("notifications", [sender = &context.notifications](const std::stop_token& stop, consensus::Term) {

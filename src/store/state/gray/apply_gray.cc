@@ -10,6 +10,7 @@
 #include "store/state/gray/errors.h"
 #include "store/state/gray/gray_commands.h"
 #include "store/state/gray/gray_rows.h"
+#include "store/state/gray/rollout.h"
 
 namespace cc::state {
 namespace {
@@ -40,15 +41,19 @@ void write(ApplyContext& context, const GrayRelease& gray, const std::string& co
   put_row<kGrayTable, "content">(context.db, gray, Blob{content});
 }
 
-// The number of slots of the gray release. `before`: the number that it has; 0: none yet.
-Result<std::uint32_t> share_of(const log::PutGrayRelease& what, const GraySteps& steps, std::uint32_t before) {
+// The number of slots of the gray release. `before`: the number that it has, unless it starts.
+Result<std::uint32_t> share_of(const log::PutGrayRelease& what, const GraySteps& steps,
+                               std::optional<std::uint32_t> before) {
   const bool has_steps = !steps.shares.empty();
   if (what.has_share()) {
+    if (steps.instances != 0) return fail(errors::GrayFirstStepGivenTwice{});
     if (!has_steps || steps.shares.front() > what.share()) return what.share();
     return fail(errors::GrayFirstStepTooSmall{.step = percent_text(steps.shares.front()),
                                               .percentage = percent_text(what.share())});
   }
-  if (before != 0) return before;
+  if (steps.instances != 0 || !what.rule().members().empty()) return before.value_or(0);
+  const bool loses_its_members = before == 0U && what.has_rule();
+  if (before && !loses_its_members) return *before;
   return has_steps ? steps.shares.front() : kSlots;
 }
 
@@ -72,6 +77,7 @@ void take_steps(ApplyContext& context, const log::PutGrayRelease& what, GrayRele
   if (what.has_steps() || what.has_held()) {
     gray.held = what.held();
     gray.problem.clear();
+    gray.steps.tried.clear();
     gray.due = end_of_step(context, gray.steps);
   }
   if (what.has_steps() || (what.has_held() && !what.held()))
@@ -81,7 +87,7 @@ void take_steps(ApplyContext& context, const log::PutGrayRelease& what, GrayRele
 // Removes steps that would change nothing.
 void drop_reached_steps(GrayRelease& gray) {
   std::erase_if(gray.steps.shares, [&](std::uint32_t share) { return share <= gray.rule.share(); });
-  if (!goes_on(gray.steps) && !gray.steps.has_guard()) gray.due = Wall{};
+  if (!gray.steps.goes_on() && !gray.steps.has_guard()) gray.due = Wall{};
 }
 
 // After a change of the content or the instances by hand. The next step waits for the whole time again, so that each
@@ -90,7 +96,7 @@ void drop_reached_steps(GrayRelease& gray) {
 void adjust_steps(const ApplyContext& context, const std::string& environment, bool has_new_content,
                   GrayRelease& gray) {
   gray.due = end_of_step(context, gray.steps);
-  if (!goes_on(gray.steps) || !has_new_content) return;
+  if (!gray.steps.goes_on() || !has_new_content) return;
   const bool is_approved = context.reviewed || !lacks_approvals(context, environment);
   if (!is_approved && !gray.held) {
     gray.held = true;
@@ -118,6 +124,7 @@ Result<std::vector<PlannedGrayRelease>> plan_other_members(ApplyContext& context
       TRYV(check_may_reach_more(context, member, of.current, what.schemas()));
     PlannedGrayRelease& planned = all.emplace_back(PlannedGrayRelease{.before = member, .release = member});
     common_part(planned.release) = common_part(changed);
+    TRYV(check_gray_by_hand(context, what, planned));
   }
   return all;
 }
@@ -145,14 +152,16 @@ Result<PlannedGrayRelease> plan_gray_release(ApplyContext& context, const log::P
                              .content = content};
   GrayRelease& gray = planned.release;
   if (group.joined) common_part(gray) = common_part(*group.joined);
-  gray.rule.change_request = group.change_request;
+  gray.rule.group = group.number;
   TRY(GraySteps steps, parse_steps(what.steps()));
-  TRY(const std::uint32_t share, share_of(what, steps, gray.rule.share()));
+  TRY(const std::uint32_t share,
+      share_of(what, steps, starts && !group.joined ? std::nullopt : std::optional(gray.rule.share())));
   const bool reaches_more = what.has_rule() || share > gray.rule.share();
   if (content == nullptr && reaches_more) TRYV(check_may_reach_more(context, gray, of.current, what.schemas()));
   if (what.has_rule()) {
     gray.rule.labels.assign(what.rule().labels().begin(), what.rule().labels().end());
     gray.rule.addresses.assign(what.rule().addresses().begin(), what.rule().addresses().end());
+    gray.rule.members.assign(what.rule().members().begin(), what.rule().members().end());
   }
   if (starts || what.has_rule() || what.has_share() || group.joined) TRYV(allot(gray.rule, share, group.others));
   if (content != nullptr) {
@@ -183,8 +192,7 @@ void store_gray_release(ApplyContext& context, PlannedGrayRelease& planned) {
   }
   if (planned.content != nullptr) {
     gray.content_revision = gray.revision;
-    const Revision before = std::exchange(gray.content_id, content_id_of(context, gray));
-    gray.was_read = gray.was_read && gray.content_id == before;
+    gray.content_id = content_id_of(context, gray);
     write(context, gray, planned.content->content());
   } else {
     write_without_content(context, gray);
@@ -200,6 +208,7 @@ Result<> apply(ApplyContext& context, const log::PutGrayRelease& what) {
   const GrayGroup group = find_gray_group(context.db, key_of(what.key()).to_string(), what.name());
   TRY(PlannedGrayRelease planned,
       plan_gray_release(context, what, what.key(), what.has_content() ? &what.content() : nullptr, group));
+  TRYV(check_gray_by_hand(context, what, planned));
   auto reviewed = std::exchange(context.reviewed, std::nullopt);
   TRY(std::vector<PlannedGrayRelease> others, plan_other_members(context, what, planned.release, group));
   if (!others.empty()) TRYV(check_known_members(context, what.others(), group));

@@ -14,17 +14,10 @@
 #include "store/state/gray/gray_change_request.h"
 #include "store/state/gray/gray_commands.h"
 #include "store/state/gray/gray_rows.h"
+#include "store/state/gray/rollout.h"
 
 namespace cc::state {
 namespace {
-
-Result<> check_promotion(ApplyContext& context, const log::EndGrayRelease& what, const GrayRelease& gray,
-                         const LatestRelease& current) {
-  TRYV(check_may_reach_more(context, gray, current, what.schemas()));
-  const bool by_leader = !what.reason().empty();
-  if (!by_leader || gray.was_read) return {};
-  return fail(errors::GrayReleaseUnread{.name = gray.name, .key = gray.key});
-}
 
 // A gray release that was checked and can be promoted.
 struct PlannedPromotion {
@@ -37,8 +30,9 @@ Result<PlannedPromotion> plan_promotion(ApplyContext& context, const log::EndGra
                                         const GrayRelease& gray) {
   context.set_action(AuditAction::gray_promote, gray.key);
   TRY(ConfigWithGray of, find_config_with_gray(context, gray.key, gray.name));
+  if (what.reason().empty()) TRYV(check_promotion_by_hand(context, gray));
   take_approvals(context, gray);
-  if (auto allowed = check_promotion(context, what, gray, of.current); !allowed) {
+  if (auto allowed = check_may_reach_more(context, gray, of.current, what.schemas()); !allowed) {
     // The leader retries, and each attempt would write an audit record.
     context.outdated = context.outdated || !what.reason().empty();
     return fail(std::move(allowed).error());
@@ -71,9 +65,12 @@ boost::json::object describe_end(const log::EndGrayRelease& what) {
 void promote(ApplyContext& context, const log::EndGrayRelease& what, PlannedPromotion& planned) {
   const GrayRelease& gray = planned.gray;
   take_approvals(context, gray);
+  if (start_of_rollout(gray.name) && !what.reason().empty()) context.on_behalf_of = gray.started_by;
+  const bool is_migration = complete_rollout(context, gray, planned.release);
   delete_gray_release(context, gray);
-  planned.release.draft_author = gray.author == context.command.actor() ? "" : gray.author;
+  planned.release.draft_author = gray.author == context.author() ? "" : gray.author;
   add_release(context, planned.current, std::move(planned.release), {}, gray.content_id);
+  if (is_migration) note_imported(context, gray.key);
   context.changed_parts.back().gray_name = gray.name;
   const Release& made = *context.cursor.changes.events.back().release;
   boost::json::object after = describe_end(what);
@@ -116,10 +113,12 @@ void take_next_step(const ApplyContext& context, const GrayGroup& group, GrayRel
   auto& shares = gray.steps.shares;
   std::erase_if(shares, [&](std::uint32_t share) { return share <= gray.rule.share(); });  // already reached
   if (!shares.empty()) {
+    const std::uint32_t before = gray.rule.share();
     const auto allotted = allot(gray.rule, shares.front(), group.others);
     gray.held = !allotted;
     if (allotted) {
       shares.erase(shares.begin());
+      if (before != 0) gray.steps.passed.push_back(before);
     } else {
       // Not the message of the error: the problem is replicated, and messages may differ between releases.
       gray.problem = fmt::format(
@@ -129,6 +128,25 @@ void take_next_step(const ApplyContext& context, const GrayGroup& group, GrayRel
     }
   }
   gray.due = end_of_step(context, gray.steps);
+}
+
+// The first step goes on with these members. It begins again if one of them is new.
+Result<> set_members(ApplyContext& context, const GrayGroup& group, const log::StepGrayRelease& what,
+                     GrayRelease& gray) {
+  const auto& names = what.members().names();
+  const auto is_in = [](const auto& all, const std::string& name) { return std::ranges::find(all, name) != all.end(); };
+  if (!std::ranges::all_of(names, [&](const std::string& name) { return is_in(gray.rule.members, name); })) {
+    TRYV(check_step_allowed(context, group, what.schemas()));
+    gray.due = end_of_step(context, gray.steps);
+  }
+  for (const std::string& member : gray.rule.members) {
+    if (!is_in(names, member)) gray.steps.tried.push_back(member);
+  }
+  if (!gray.rule.slots.empty()) gray.steps.shares.insert(gray.steps.shares.begin(), gray.rule.share());
+  gray.steps.instances = std::max(gray.steps.instances, 1U);
+  gray.rule.slots.clear();
+  gray.rule.members.assign(names.begin(), names.end());
+  return {};
 }
 
 }  // namespace
@@ -169,7 +187,7 @@ Result<> apply(ApplyContext& context, const log::StepGrayRelease& what) {
   const GrayGroup group = find_gray_group(context.db, of->key, what.name());
   GrayRelease gray = *of->named;
   gray.problem = what.problem();
-  const bool ends_last_step = !what.wait() && !what.hold() && !goes_on(gray.steps);
+  const bool ends_last_step = !what.wait() && !what.hold() && !gray.steps.goes_on();
   if (what.wait() || ends_last_step) {  // nothing changes for instances
     for (GrayRelease member : group.members) {
       member.problem = gray.problem;
@@ -181,6 +199,8 @@ Result<> apply(ApplyContext& context, const log::StepGrayRelease& what) {
   }
   if (what.hold()) {
     gray.held = true;
+  } else if (what.has_members()) {
+    TRYV(set_members(context, group, what, gray));
   } else {
     TRYV(check_step_allowed(context, group, what.schemas()));
     take_next_step(context, group, gray);
@@ -192,26 +212,10 @@ Result<> apply(ApplyContext& context, const log::StepGrayRelease& what) {
     changed.revision = context.revision();
     write_without_content(context, changed);
     tell_of_gray_releases(context, member.key);
-    log_gray_change(context, AuditAction::gray_change, changed, changed.comment);
+    if (!what.has_members()) log_gray_change(context, AuditAction::gray_change, changed, changed.comment);
     context.audit_change(AuditAction::gray_change, member.key, describe(member), describe(changed));
   }
   if (what.hold()) note_stopped(context, group.members, AuditAction::change_request_gray_hold, what.problem(), true);
-  return {};
-}
-
-Result<> apply(ApplyContext& context, const log::RecordGrayRead& what) {
-  GrayGroup group = find_gray_group(context.db, key_of(what.key()).to_string(), what.name());
-  if (group.members.empty()) return {};
-  GrayRelease& gray = group.members.front();
-  if (gray.was_read || what.revision() < gray.content_id) return {};
-  gray.was_read = true;
-  // Instances must have had the content for a whole step before it is promoted.
-  const bool is_last_step = gray.steps.promote && gray.steps.shares.empty();
-  const Wall due = is_last_step ? std::max(gray.due, end_of_step(context, gray.steps)) : gray.due;
-  for (GrayRelease& member : group.members) {
-    member.due = due;
-    write_without_content(context, member);
-  }
   return {};
 }
 

@@ -121,23 +121,27 @@ TEST_F(ApplyGray, ReachesMoreInstancesOnlyAfterACheckWithTheNewestSchema) {
   done(checked);
 }
 
-TEST_F(ApplyGray, RemembersThatAnInstanceHasReadItsCurrentContent) {
-  const auto record_read = [&](Revision got) {
-    log::Command command = commands.make();
-    set_key(*command.mutable_record_gray_read()->mutable_key(), kKey);
-    command.mutable_record_gray_read()->set_name("canary");
-    command.mutable_record_gray_read()->set_revision(got);
+TEST_F(ApplyGray, GivesAFirstStepOnlyToItsMembersAndKeepsThemInTheNext) {
+  const auto choose = [&](const std::string& name) {
+    log::Command command = step(all().front());
+    command.mutable_step_gray_release()->mutable_members()->add_names(name);
     done(command);
   };
-  const Revision first = done(put("canary", 20, "a: 2\n")).revision();
-  record_read(first);
-  done(put("canary", 50, "a: 2\n"));
-  EXPECT_TRUE(all().front().was_read);
-  const Revision second = done(put("canary", 50, "a: 3\n")).revision();
-  record_read(first);
-  EXPECT_FALSE(all().front().was_read);
-  record_read(second);
-  EXPECT_TRUE(all().front().was_read);
+  log::Command start = put("canary", 0, "a: 2\n");
+  start.mutable_put_gray_release()->clear_share();
+  start.mutable_put_gray_release()->set_steps(to_text(GraySteps::usual()));
+  done(start);
+  EXPECT_EQ(count("a: 2\n"), 0);
+  choose("shop-3");
+  choose("shop-7");
+  EXPECT_EQ(count("a: 2\n"), 1);
+  EXPECT_THAT(all().front().steps.tried, testing::ElementsAre("shop-3"));
+  done(step(all().front()));
+  EXPECT_EQ(content_of(7), "a: 2\n");
+  EXPECT_NEAR(count("a: 2\n"), 11, 2);
+  choose("shop-9");
+  EXPECT_EQ(count("a: 2\n"), 1);
+  EXPECT_EQ(all().front().steps.shares, GraySteps::usual().shares) << "the percentage is the next step again";
 }
 
 TEST_F(ApplyGray, BecomesTheNextReleaseWhenPromoted) {

@@ -101,20 +101,16 @@ Result<> check_may_reach_more(ApplyContext& context, const GrayRelease& gray, co
   return check_schemas(context, key, std::max(schemas, gray.content_revision));
 }
 
-bool goes_on(const GraySteps& steps) {
-  return !steps.shares.empty() || steps.promote;
-}
-
 Wall end_of_step(const ApplyContext& context, const GraySteps& steps) {
-  return goes_on(steps) || steps.has_guard() ? context.now() + steps.every : Wall{};
+  return steps.goes_on() || steps.has_guard() ? context.now() + steps.every : Wall{};
 }
 
 void write_without_content(ApplyContext& context, const GrayRelease& gray) {
   context.db.run(
       "UPDATE gray_release SET revision = ?, rule = ?, steps = ?, due = ?, held = ?, problem = ?, comment = ?, "
-      "change_request = ?, reviewed = ?, steps_by = ?, was_read = ? WHERE key = ? AND name = ?",
+      "change_request = ?, reviewed = ?, steps_by = ? WHERE key = ? AND name = ?",
       gray.revision, to_text(gray.rule), to_text(gray.steps), milliseconds(gray.due), gray.held, gray.problem,
-      gray.comment, gray.change_request, gray.reviewed, gray.steps_by, gray.was_read, gray.key, gray.name);
+      gray.comment, gray.change_request, gray.reviewed, gray.steps_by, gray.key, gray.name);
 }
 
 }  // namespace cc::state

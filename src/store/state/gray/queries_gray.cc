@@ -1,4 +1,5 @@
 // Queries for gray releases.
+#include <algorithm>
 #include <iterator>
 #include <utility>
 
@@ -10,8 +11,8 @@ namespace {
 
 void put_other_members(Database& database, const Visible& visible, std::vector<GrayRelease>& of_config) {
   for (GrayRelease& each : of_config) {
-    if (each.rule.change_request == 0) continue;
-    for (GrayRelease& member : find_gray_members(database, each.name, each.rule.change_request)) {
+    if (each.rule.group == 0) continue;
+    for (GrayRelease& member : find_gray_members(database, each.name, each.rule.group)) {
       if (member.key == each.key || (visible && !visible(ConfigKey::of(parts_of(member.key))))) continue;
       each.together_with.push_back(std::move(member.key));
     }
@@ -42,13 +43,14 @@ Result<std::vector<GrayRelease>> Queries::gray_releases(const std::string& key, 
   });
 }
 
-Result<std::vector<GrayRelease>> Queries::gray_releases_with_steps() const {
-  return query_committed([&](Database& db) -> Result<std::vector<GrayRelease>> {
-    std::vector<GrayRelease> found;
-    for (Rows rows = select_rows<kGrayTable, "WHERE due <> 0 AND held = 0 ORDER BY due, key, name">(db); rows.next();)
-      found.push_back(kGrayTable.read(rows));
-    return found;
-  });
+Result<std::vector<GrayRelease>> Queries::all_gray_releases() const {
+  const auto read = [](Database& db) -> Result<std::vector<GrayRelease>> {
+    return all_rows<kGrayTable, "ORDER BY key, name">(db);
+  };
+  TRY(std::vector<GrayRelease> committed, query_committed(read));
+  const auto has_steps = [](const GrayRelease& each) { return each.due != Wall{} && !each.held; };
+  if (std::ranges::none_of(committed, has_steps)) return committed;
+  return query(read);
 }
 
 }  // namespace cc::state

@@ -86,12 +86,14 @@ Task<Result<ChangedRequest>> start_gray_request(Context& context, const Call& ca
                                                 service::ChangeRequestToPublish what,
                                                 const contract::NamedRollout& gray) {
   CO_TRY(service::GrayChange change, gray_change_of(gray.name, gray.rollout));
+  const bool leader_chooses = change.steps && change.steps->instances > 0;
   auto done = co_await service::start_gray_change_request(context, call, std::move(what), std::move(change));
   CO_TRY(ChangedRequest started, co_await request_after(context, call, std::move(done)));
   std::vector<std::string> keys;
   for (const ProposedConfig& config : started.body.configs)
     keys.push_back(config.key.to_string());
-  started.body.selects_no_instance = co_await service::selects_no_instance(context, call, std::move(keys), gray.name);
+  if (!leader_chooses)
+    started.body.selects_no_instance = co_await service::selects_no_instance(context, call, std::move(keys), gray.name);
   co_return started;
 }
 
@@ -100,13 +102,17 @@ Task<Result<http::Response>> publish_request(Context& context, const Call& call,
   CO_TRY(const auto seen, seen_revision(http));
   const service::ChangeRequestToPublish what{
       .number = wanted.request.number, .comment = wanted.comment, .revision = seen};
+  ChangedRequest accepted;
   if (!wanted.at && !wanted.gray) {
     CO_TRY(const service::Change change, co_await service::publish_change_request(context, call, what));
-    const auto committed = committed_reply(change);
-    co_return write_response(contract::kPublishChangeRequestNow, call, &committed.body, committed.head);
-  }
-  ChangedRequest accepted;
-  if (wanted.gray) {
+    if (!change.rollout) {
+      const auto committed = committed_reply(change);
+      co_return write_response(contract::kPublishChangeRequestNow, call, &committed.body, committed.head);
+    }
+    const service::ChangeRequestDone done{.number = what.number, .repeated = change.repeated};
+    CO_TRY(accepted, co_await request_after(context, call, done));
+    accepted.body.rollout = change.rollout;
+  } else if (wanted.gray) {
     CO_TRY(accepted, co_await start_gray_request(context, call, what, *wanted.gray));
   } else {
     auto done = co_await service::schedule_change_request(context, call, what.number, wanted.at, seen);

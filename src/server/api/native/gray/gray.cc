@@ -2,6 +2,7 @@
 #include "contract/gray/gray.h"
 
 #include <map>
+#include <set>
 #include <utility>
 #include <vector>
 
@@ -9,6 +10,7 @@
 #include "server/api/native/responses.h"
 #include "server/api/native/routes.h"
 #include "server/service/cluster/cluster_instances.h"
+#include "server/service/gray/gray_preview.h"
 
 namespace cc::api::native {
 namespace {
@@ -30,12 +32,16 @@ Task<std::vector<ShownGrayRelease>> with_instances(Context& context, const Call&
     for (const auto& server : context.group->status().servers)
       counts->missing_nodes.push_back(server.id);
   }
-  std::map<std::pair<std::string, std::string>, std::uint64_t> instances;  // by key and name
-  for (const service::InstanceCount& each : counts->items)
-    instances[{each.key, each.gray}] += each.instances;
+  std::map<std::pair<std::string, std::string>, StateCounts> states;  // by key and name
+  std::set<std::string> watched;
+  for (const service::InstanceCount& each : counts->items) {
+    states[{each.key, each.gray}] += each.states;
+    if (each.states.total() > each.states.unknown) watched.insert(each.key);
+  }
   std::vector<ShownGrayRelease> shown;
   for (const GrayRelease& each : releases) {
-    shown.push_back(contract::shown_gray_release(each, instances[{each.key, each.name}]));
+    shown.push_back(contract::shown_gray_release(each, states[{each.key, each.name}]));
+    shown.back().watched = watched.contains(each.key);
     shown.back().missing_nodes = counts->missing_nodes;
   }
   co_return shown;
@@ -57,7 +63,9 @@ Task<Result<Reply<ShownGrayRelease>>> put_gray(Context& context, const Call& cal
   const Call brief = service::with_short_deadline(context, call);
   ShownGrayRelease shown = (co_await with_instances(context, brief, {changed.release})).front();
   shown.warnings = contract::warnings_of(changed.warnings);
-  shown.selects_no_instance = co_await service::selects_no_instance(context, brief, {shown.key}, wanted.gray.name);
+  const bool leader_chooses = shown.rule.slots.empty() && changed.release.steps.instances > 0;
+  if (!leader_chooses)
+    shown.selects_no_instance = co_await service::selects_no_instance(context, brief, {shown.key}, wanted.gray.name);
   co_return Reply{std::move(shown), head_of(changed)};
 }
 
@@ -90,9 +98,11 @@ Task<Result<contract::GrayList>> list_gray(Context& context, const Call& call, c
 Result<service::GrayChange> gray_change_of(const std::string& name, const contract::Rollout& rollout) {
   service::GrayChange change{.key = {}, .name = name};
   if (rollout.percent) change.share = rollout.percent->slots;
-  if (rollout.labels || rollout.addresses) {
+  if (rollout.labels || rollout.addresses || rollout.members) {
     const std::vector<std::string> none;
-    change.rule = GrayRule{.labels = rollout.labels.value_or(none), .addresses = rollout.addresses.value_or(none)};
+    change.rule = GrayRule{.labels = rollout.labels.value_or(none),
+                           .addresses = rollout.addresses.value_or(none),
+                           .members = rollout.members.value_or(none)};
   }
   if (!rollout.steps) return change;
   change.steps.emplace();
@@ -108,6 +118,8 @@ void add_gray_routes(Routes& routes) {
   const JsonLimits limits{.bytes = 6 * routes.context().limits.content + (1U << 20), .values = 3000};
   routes.serve(contract::kListGrayReleases, list_gray);
   routes.serve(contract::kPutGrayRelease, put_gray, {.limits = limits});
+  routes.serve(contract::kPreviewGrayRelease, service::preview_gray_release,
+               {.limits = {.bytes = 1U << 20, .values = 3000}});
   routes.serve(contract::kPromoteGrayRelease, promote_gray);
   routes.serve(contract::kAbandonGrayRelease, abandon_gray);
 }

@@ -1,0 +1,261 @@
+#include "server/node/leader/canary_analysis.h"
+
+#include <algorithm>
+#include <random>
+
+#include <gmock/gmock.h>
+
+namespace cc::node {
+namespace {
+
+using std::chrono::milliseconds;
+using std::chrono::seconds;
+using testing::ElementsAre;
+using testing::HasSubstr;
+
+// Instances that wait with content 1, and an analysis of content 2 that looks at them four times a second.
+class CanaryAnalysisTest : public testing::Test {
+ protected:
+  static constexpr Revision kOld = 1, kNew = 2;
+  static constexpr seconds kStep{10}, kPause{5};
+
+  // Instances that are added before the first pass() are known before the content.
+  void add(int count, const std::string& owner = "key:shop") {
+    for (int i = 0; i < count; ++i) {
+      const std::string name = "shop-" + std::to_string(fleet_.size());
+      const Wall since = has_begun_ ? now_ : now_ - std::chrono::hours(1) + seconds(fleet_.size());
+      fleet_.push_back({.key = "prod/shop/default/a.yaml",
+                        .name = name,
+                        .who = identify(name, "", ""),
+                        .owner = owner,
+                        .is_anonymous = owner == "network",
+                        .application = owner,
+                        .content = kOld,
+                        .got = since,
+                        .known_since = has_begun_ ? kNew : kOld,
+                        .first_seen = since,
+                        .is_waiter = true,
+                        .is_waiting = true,
+                        .pause = kPause,
+                        .state = InstanceState::running});
+    }
+  }
+  void give(std::size_t i) {
+    fleet_.at(i).content = kNew;
+    fleet_.at(i).got = now_;
+  }
+  void end(std::size_t i) {
+    fleet_.at(i).is_waiting = false;
+    fleet_.at(i).alive = now_;
+  }
+  void restart(std::size_t i) {
+    fleet_.at(i).restarts.push_back(fleet_.at(i).fresh_read = now_);
+    fleet_.at(i).is_waiting = true;
+  }
+  // Remembers the first harm.
+  void pass(milliseconds time) {
+    has_begun_ = true;
+    for (const Wall until = now_ + time; now_ < until;) {
+      now_ += milliseconds(250);
+      analysis_.observe(fleet_, {.now = now_, .step = kStep});
+      if (!harm_) harm_ = analysis_.harm();
+    }
+  }
+  void give_and_end(std::size_t i) {
+    give(i);
+    pass(milliseconds(500));
+    end(i);
+    pass(kPause + milliseconds(500));
+  }
+  static GrayMatcher rule_of(std::vector<std::string> members) { return {{.members = std::move(members)}, "key"}; }
+
+  Wall now_{std::chrono::hours(1000)};
+  bool has_begun_ = false;
+  std::vector<Instance> fleet_;
+  CanaryAnalysis analysis_{{.content = kNew, .since = kNew, .gray = "canary"}};
+  std::optional<Harm> harm_;
+};
+
+TEST_F(CanaryAnalysisTest, AllowsTheNextStepWhenAMemberHasRunWithTheContent) {
+  add(3);
+  pass(seconds(1));
+  ASSERT_THAT(analysis_.choose(rule_of({}), 1, {}, {}), ElementsAre("shop-0")) << "the oldest";
+  give(0);
+  pass(kStep / 2);
+  EXPECT_TRUE(analysis_.obstacle(rule_of({"shop-0"}), false));
+  pass(kStep / 2);
+  EXPECT_FALSE(analysis_.obstacle(rule_of({"shop-0"}), false));
+}
+
+TEST_F(CanaryAnalysisTest, OneRefusalIsHarmHoweverManyApply) {
+  add(50);
+  for (std::size_t i = 0; i < 50; ++i) {
+    give(i);
+    fleet_[i].report = i == 7 ? Report::refused : Report::applied;
+  }
+  pass(seconds(1));
+  ASSERT_TRUE(harm_);
+  EXPECT_EQ(harm_->summary, "shop-7 refused it");
+  EXPECT_TRUE(harm_->is_conclusive);
+}
+
+TEST_F(CanaryAnalysisTest, IgnoresInstancesThatWereAddedLater) {
+  add(3);
+  pass(seconds(1));
+  add(5, "key:liar");
+  for (std::size_t i = 3; i < 8; ++i) {
+    give(i);
+    fleet_[i].report = Report::refused;
+  }
+  pass(kStep);
+  EXPECT_FALSE(harm_);
+  EXPECT_THAT(analysis_.choose(rule_of({}), 9, {}, {}), testing::SizeIs(3));
+}
+
+TEST_F(CanaryAnalysisTest, AnonymousCallersOnlyPauseAndAPersonCanDismissThem) {
+  add(3, "network");
+  give(0);
+  fleet_[0].report = Report::refused;
+  pass(seconds(1));
+  ASSERT_TRUE(harm_);
+  EXPECT_FALSE(harm_->is_conclusive);
+  analysis_.dismiss();
+  pass(seconds(1));
+  EXPECT_FALSE(analysis_.harm());
+}
+
+TEST_F(CanaryAnalysisTest, NeedsTwoApplicationsAgainstASharedConfig) {
+  analysis_ = CanaryAnalysis({.content = kNew, .since = kNew, .gray = "canary", .is_shared = true});
+  add(2, "key:shop");
+  add(1, "key:bank");
+  for (std::size_t i = 0; i < 3; ++i) {
+    give(i);
+    fleet_[i].report = Report::refused;
+    pass(seconds(1));
+    EXPECT_EQ(analysis_.harm().value().is_conclusive, i == 2);
+  }
+}
+
+TEST_F(CanaryAnalysisTest, RepeatedEndsOfOneInstanceAreHarm) {
+  add(3);
+  give(0);
+  for (int round = 0; round < 2; ++round) {
+    pass(milliseconds(500));
+    EXPECT_FALSE(harm_);
+    end(0);
+    pass(seconds(2));
+    restart(0);
+  }
+  pass(milliseconds(250));
+  ASSERT_TRUE(harm_);
+  EXPECT_THAT(harm_->summary, HasSubstr("shop-0 ended again and again"));
+}
+
+TEST_F(CanaryAnalysisTest, DoesNotBlameTheContentForALoopThatBeganBeforeIt) {
+  add(3);
+  for (int round = 0; round < 8; ++round) {
+    if (round == 3) give(0);
+    pass(seconds(2));
+    restart(0);
+  }
+  EXPECT_FALSE(harm_);
+}
+
+TEST_F(CanaryAnalysisTest, ASingleLossLeadsToAnotherInstanceAndASecondToHarm) {
+  add(3);
+  give_and_end(0);
+  EXPECT_EQ(analysis_.state_of_member("shop-0", now_), CanaryAnalysis::Member::gone);
+  EXPECT_FALSE(analysis_.is_suspected());
+  ASSERT_THAT(analysis_.choose(rule_of({}), 1, {}, {"shop-0"}), ElementsAre("shop-2")) << "the youngest";
+  give_and_end(2);
+  EXPECT_TRUE(analysis_.is_suspected());
+  pass(seconds(6));
+  ASSERT_TRUE(harm_);
+  EXPECT_EQ(harm_->summary, "shop-0, shop-2 ended after getting it, and 1 without it did not");
+}
+
+TEST_F(CanaryAnalysisTest, TwoLossesAreNoHarmIfADeploymentReplacesTheThirdInstanceToo) {
+  add(3);
+  for (const std::size_t i : {0U, 2U}) {
+    give_and_end(i);
+    add(1);
+  }
+  pass(milliseconds(500));
+  end(1);
+  add(1);
+  pass(std::chrono::minutes(2));
+  EXPECT_FALSE(harm_);
+  EXPECT_THAT(analysis_.choose(rule_of({}), 1, {}, {"shop-0", "shop-2"}), ElementsAre("shop-5")) << "a successor";
+}
+
+TEST_F(CanaryAnalysisTest, AnotherCredentialCannotHideLossesBehindItsOwn) {
+  add(3);
+  add(20, "key:liar");
+  give_and_end(0);
+  for (std::size_t i = 3; i < 15; ++i)
+    end(i);
+  ASSERT_THAT(analysis_.choose(rule_of({}), 1, {}, {"shop-0"}), ElementsAre("shop-2"));
+  give_and_end(2);
+  pass(seconds(6));
+  EXPECT_TRUE(harm_);
+}
+
+TEST_F(CanaryAnalysisTest, FindsAContentThatEndsOnlySomeWhileADeploymentRuns) {
+  add(400);
+  for (std::size_t i = 0; i < 40; ++i)
+    give(i);
+  pass(seconds(1));
+  for (std::size_t i = 0; i < 15; ++i) {
+    end(i);
+    end(100 + i);
+  }
+  pass(kPause + seconds(1));
+  EXPECT_TRUE(harm_);
+}
+
+TEST_F(CanaryAnalysisTest, ADeploymentInAnyOrderIsNoHarm) {
+  add(200);
+  std::vector<std::size_t> order;
+  for (std::size_t i = 0; i < 200; ++i) {
+    if (i % 2 == 0) give(i);
+    order.push_back(i);
+  }
+  std::ranges::shuffle(order, std::mt19937(1));
+  for (const std::size_t i : order) {
+    pass(milliseconds(250));
+    end(i);
+    add(1);
+    if (fleet_.size() % 2 == 0) give(fleet_.size() - 1);
+  }
+  pass(kStep);
+  EXPECT_FALSE(harm_);
+}
+
+TEST_F(CanaryAnalysisTest, InstancesOfANodeThatDoesNotAnswerAreNotLost) {
+  add(10);
+  give(8);
+  give(9);
+  pass(seconds(1));
+  fleet_.pop_back();  // only that node knew it
+  end(8);
+  fleet_[8].alive -= seconds(30);  // what another node remembers
+  pass(std::chrono::minutes(2));
+  EXPECT_FALSE(harm_);
+}
+
+TEST_F(CanaryAnalysisTest, ALossIsForgottenIfTheInstanceGoesOnWithoutARestart) {
+  add(10);
+  give(1);
+  give_and_end(0);
+  fleet_[0].is_waiting = true;
+  end(1);
+  pass(kPause + seconds(1));
+  end(0);
+  pass(seconds(1));
+  fleet_[0].is_waiting = true;
+  pass(std::chrono::minutes(2));
+  EXPECT_FALSE(harm_);
+}
+
+}  // namespace
+}  // namespace cc::node

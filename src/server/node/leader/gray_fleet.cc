@@ -1,0 +1,140 @@
+#include "server/node/leader/gray_fleet.h"
+
+#include <algorithm>
+#include <ranges>
+#include <utility>
+
+#include <fmt/format.h>
+
+namespace cc::node {
+namespace {
+
+// After a node has stopped, the most patient client has come to another one within this time, and most within the
+// other.
+constexpr std::chrono::seconds kAllHaveReturned{40}, kMostHaveReturned{5};
+
+}  // namespace
+
+void GrayFleet::observe(std::span<const GrayRelease> group, const Survey& survey, std::string_view shared_application,
+                        const Clock& clock) {
+  const bool is_resumed = common_.held && !group.front().held;
+  common_ = group.front();
+  const bool has_steps = common_.due != Wall{};
+  now_ = clock.wall();
+  if (configs_.empty()) began_ = now_;
+  is_whole_ = is_empty_ = true;
+  std::map<std::string, Config> before = std::exchange(configs_, {});
+  for (const GrayRelease& release : group) {
+    const auto known = before.find(release.key);
+    const bool is_known = known != before.end() && known->second.content_revision == release.content_revision;
+    CanaryAnalysis analysis =
+        is_known ? std::move(known->second.analysis)
+                 : CanaryAnalysis({.content = release.content_id,
+                                   .since = release.content_revision,
+                                   .gray = release.name,
+                                   .is_shared = parts_of(release.key).application == shared_application});
+    CanaryAnalysis::Round round{.now = clock.wall()};
+    if (has_steps) round.step = common_.steps.every;
+    if (has_steps && !common_.held) round.watched_for = CanaryAnalysis::Duration::max();
+    const service::Fleet fleet = survey(release.key);
+    round.is_filling = fleet.is_filling;
+    analysis.observe(fleet.instances, round);
+    if (is_resumed) analysis.dismiss();
+    is_whole_ = is_whole_ && !fleet.is_filling && !fleet.has_missing_nodes;
+    is_empty_ = is_empty_ && is_whole_ && std::ranges::all_of(fleet.instances, [](const Instance& each) {
+                  return each.state == InstanceState::lost && each.restarts.empty();
+                });
+    configs_.emplace(release.key, Config{.content_revision = release.content_revision,
+                                         .analysis = std::move(analysis),
+                                         .rule = GrayMatcher(release.rule, release.key)});
+  }
+  std::map<std::string, Wall> chosen;
+  for (const std::string& member : common_.rule.members)
+    chosen.emplace(member, chosen_.contains(member) ? chosen_.at(member) : now_);
+  chosen_ = std::move(chosen);
+}
+
+std::optional<Harm> GrayFleet::harm() const {
+  std::optional<Harm> found;
+  for (const auto& [key, config] : configs_) {
+    auto harm = config.analysis.harm();
+    if (!harm || (found && (found->is_conclusive || !harm->is_conclusive))) continue;
+    if (configs_.size() > 1) harm->summary = fmt::format("{}: {}", key, harm->summary);
+    found = std::move(harm);
+  }
+  return found;
+}
+
+bool GrayFleet::is_watched() const {
+  return std::ranges::any_of(configs_ | std::views::values,
+                             [](const Config& each) { return each.analysis.is_watched(each.rule); });
+}
+
+std::optional<Obstacle> GrayFleet::obstacle(bool promotes) const {
+  const bool may_return = !is_whole_ && now_ - began_ < kAllHaveReturned && common_.steps.instances > 0;
+  const bool is_for_some = common_.rule.has_audience() || (common_.steps.instances == 0 && !chosen_.empty());
+  for (const auto& [key, config] : configs_) {
+    if (config.analysis.is_watched(config.rule)) {
+      if (auto obstacle = config.analysis.obstacle(config.rule, promotes)) return obstacle;
+    } else if (may_return) {
+      return Obstacle{.text = "a node has restarted or does not answer, and its instances may still return",
+                      .may_take_long = true};
+    } else if (promotes && is_for_some && !config.analysis.has_reached_any()) {
+      return Obstacle{.text = "no instance has read it"};
+    }
+  }
+  return std::nullopt;
+}
+
+bool GrayFleet::is_to_keep(const std::string& member) const {
+  using Member = CanaryAnalysis::Member;
+  bool is_known = false;
+  for (const auto& [key, config] : configs_) {
+    const Member state = config.analysis.state_of_member(member, chosen_.at(member));
+    if (state == Member::gone) return false;
+    is_known = is_known || state == Member::good;
+  }
+  // The leader replaces only its own choice: a name from a person may be misspelled.
+  return is_known || common_.steps.instances == 0 || now_ - chosen_.at(member) < kMostHaveReturned;
+}
+
+std::optional<std::vector<std::string>> GrayFleet::remaining_members() const {
+  const auto configs = configs_ | std::views::values;
+  std::vector<std::string> kept;
+  if (!common_.rule.slots.empty()) {
+    if (std::ranges::none_of(configs, [](const Config& each) { return each.analysis.has_lost_all(); }))
+      return std::nullopt;
+    return kept;
+  }
+  for (const std::string& member : common_.rule.members) {
+    if (is_to_keep(member)) kept.push_back(member);
+  }
+  if (kept.size() == common_.rule.members.size()) return std::nullopt;
+  return kept;
+}
+
+std::vector<std::string> GrayFleet::further_members() const {
+  const GraySteps& steps = common_.steps;
+  const auto configs = configs_ | std::views::values;
+  if (!common_.rule.slots.empty() || steps.instances == 0 ||
+      std::ranges::any_of(configs, [](const Config& each) { return each.analysis.is_suspected(); }))
+    return {};
+  std::vector<std::string> members = common_.rule.members;
+  const std::size_t had = members.size();
+  // One that is not known yet may still return, and have the content.
+  const auto is_known = [&](const std::string& member) {
+    return std::ranges::any_of(configs, [&](const Config& each) {
+      return each.analysis.state_of_member(member, now_) != CanaryAnalysis::Member::absent;
+    });
+  };
+  if (!std::ranges::all_of(members, is_known)) return {};
+  for (const Config& config : configs) {
+    const std::size_t count = steps.tried.empty() ? steps.instances : 1;
+    for (std::string& name : config.analysis.choose(config.rule, count, members, steps.tried))
+      members.push_back(std::move(name));
+  }
+  members.erase(members.begin(), members.begin() + static_cast<std::ptrdiff_t>(had));
+  return members;
+}
+
+}  // namespace cc::node

@@ -1,0 +1,57 @@
+// What the instances say about a gray release, and about those that change together with it.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <optional>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "base/clock.h"
+#include "model/gray.h"
+#include "server/node/leader/canary_analysis.h"
+#include "server/service/cluster/cluster_instances.h"
+
+namespace cc::node {
+
+// One CanaryAnalysis for each config of the group. Not thread-safe.
+class GrayFleet {
+ public:
+  using Survey = std::function<service::Fleet(const std::string& key)>;
+
+  // Asks for the instances of each config. A new content begins a new analysis, and so does a person who resumes.
+  // requires: `group` is not empty. All other functions require a call of this one.
+  void observe(std::span<const GrayRelease> group, const Survey& survey, std::string_view shared_application,
+               const Clock& clock);
+
+  std::optional<Harm> harm() const;
+  // Whether it is certain that none of the configs has a running instance.
+  bool is_empty() const { return is_empty_; }
+  // Whether an end of its instances would be noticed.
+  bool is_watched() const;
+  // `promotes`: the next step is the promotion.
+  std::optional<Obstacle> obstacle(bool promotes) const;
+
+  // The members that remain, if the content must be taken back from others, or from its whole percentage.
+  std::optional<std::vector<std::string>> remaining_members() const;
+  // In a first step: the instances that must become members, so that each config has one that can show whether it
+  // works.
+  std::vector<std::string> further_members() const;
+
+ private:
+  struct Config {
+    Revision content_revision = 0;
+    CanaryAnalysis analysis;
+    GrayMatcher rule;
+  };
+  bool is_to_keep(const std::string& member) const;
+
+  std::map<std::string, Config> configs_;  // by key
+  GrayRelease common_{};                   // one of the group, for what all have in common
+  std::map<std::string, Wall> chosen_;     // since when it is known to be a member
+  Wall began_{}, now_{};
+  bool is_whole_ = false, is_empty_ = false;
+};
+
+}  // namespace cc::node
