@@ -75,7 +75,9 @@ CREATE TABLE environment (
   production INTEGER NOT NULL DEFAULT 0,
   refuse_warnings TEXT NOT NULL DEFAULT '',  -- codes of warnings that prevent a publish, separated by commas
   approvals INTEGER NOT NULL DEFAULT 0,      -- the number that a change needs
-  freezes BLOB NOT NULL DEFAULT x''          -- times without changes: log.Freezes
+  freezes BLOB NOT NULL DEFAULT x'',         -- times without changes: log.Freezes
+  steps TEXT NOT NULL DEFAULT '',            -- required for each change, as in gray_release; '': none
+  exempt TEXT NOT NULL DEFAULT ''            -- applications, one on each line
 ) STRICT, WITHOUT ROWID;
 
 CREATE TABLE application (
@@ -166,6 +168,9 @@ CREATE TABLE change_log (
   gray_name TEXT NOT NULL,
   gray_share INTEGER NOT NULL,
   comment TEXT NOT NULL,
+  failed_key TEXT NOT NULL,         -- the config that harms instances, or whose gray release was stopped; '': none
+  failure TEXT NOT NULL,            -- why
+  inconclusive INTEGER NOT NULL,    -- as in the command RecordFailure
   PRIMARY KEY (revision, part)
 ) STRICT, WITHOUT ROWID;
 CREATE INDEX change_log_of_application ON change_log (environment, application, revision);
@@ -286,7 +291,9 @@ CREATE TABLE gray_release (
   content_id INTEGER NOT NULL DEFAULT 0,      -- equal for equal contents of a config: instances are notified of a change
   steps_by TEXT NOT NULL DEFAULT '',          -- the user or access key that set or resumed the steps; '': no steps
   started_by TEXT NOT NULL DEFAULT '',        -- `author` wrote the content
-  was_read INTEGER NOT NULL DEFAULT 0,        -- an instance has read this content, from any node
+  draft INTEGER NOT NULL DEFAULT 0,           -- of a rollout: the revision of the draft that its promotion discards
+  warnings TEXT NOT NULL DEFAULT '',          -- of a rollout: for its release
+  migration INTEGER NOT NULL DEFAULT 0,       -- of a rollout: its release is noted in the table `imported`
   PRIMARY KEY (key, name)
 ) STRICT;
 

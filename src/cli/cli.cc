@@ -12,6 +12,7 @@
 #include "cli/completion.h"
 #include "cli/help_format.h"
 #include "cli/option_checks.h"
+#include "cli/releases/rollout_wait.h"
 #include "cli/session.h"
 #include "cli/terminal.h"
 #include "cli/translated.h"
@@ -84,6 +85,7 @@ int run_chosen(const CLI::App& command, Session& session, const Program& program
   if (!is_output_closed(status.error()))
     fmt::print(stderr, "{}: {}{}\n", full_name(command), escape_lines_for_terminal(translated_error(status.error())),
                with_noun_first(command));
+  if (is_stopped_rollout(status.error())) return 3;
   return is_usage ? 2 : 1;
 }
 
@@ -131,7 +133,7 @@ int run(int argc, char** argv, const Program& program) {
   add_commands(root, session, program, argc > 1 ? argv[1] : "");
   accept_other_verbs(root);
   refuse_empty_values(root);
-  root.footer(program.notes + "Exit status: 0 success, 1 failure, 2 usage error.");
+  root.footer(program.notes + "Exit status: 0 success, 1 failure, 2 usage error, 3 a rollout was stopped.");
   if (argc == 1) {
     fmt::print(stderr, "{}", root.help());
     return 2;

@@ -21,6 +21,7 @@
 #include "cli/yaml.h"
 #include "contract/configs/check.h"
 #include "contract/configs/watch.h"
+#include "contract/gray/rollouts.h"
 #include "contract/identity/login.h"
 #include "model/errors.h"
 #include "server/identity/errors.h"
@@ -72,7 +73,7 @@ bool has_timed_out(const Failover::Answer& answer) {
 bool is_refused_by_node_behind(const Failover::Answer& answer) {
   if (!answer || answer->status != 503) return false;
   const Error error = http::error_of(*answer);
-  return error.reason == "node_may_be_behind" || error.reason == "node_left_behind";
+  return error.is<errors::NodeMayBeBehind>() || error.is<errors::NodeLeftBehind>();
 }
 
 Result<http::ClientResponse> with_advice(Result<http::ClientResponse> answer) {
@@ -351,6 +352,8 @@ void Session::warn_of_gray_release(const std::string& key, const std::string& na
 Result<> Session::check_change(http::ClientRequest request) {
   request.target += request.target.contains('?') ? "&dry_run=true" : "?dry_run=true";
   TRY(const http::ClientResponse answer, call(std::move(request)));
+  if (!answer.header(contract::kRolloutHeader).empty())
+    add_notice(translated("the environment requires steps: this change would be rolled out"));
   constexpr std::string_view kGray = "?gray=";
   for (const std::string_view each : split(answer.header("X-Config-Gray-Releases"), ',')) {
     const std::size_t at = each.find(kGray);
@@ -476,8 +479,9 @@ void add_shared_options(CLI::App& root, Session& session) {
 
 void add_emergency(CLI::App& command, Session& session) {
   command
-      .add_option("--emergency", session.emergency,
-                  "Publish without approvals and in freeze times, for this reason, which is recorded in the history")
+      .add_option(
+          "--emergency", session.emergency,
+          "Publish without approvals and steps, and in freeze times, for this reason, which is recorded in the history")
       ->check(Check([](const std::string& text) {
         return trim(text).empty() ? translated("give a reason for the emergency") : "";
       }))

@@ -54,6 +54,7 @@ class Session {
   Output output = Output::table;
   bool yes = false;      // --yes: destructive commands do not ask
   bool dry_run = false;  // --dry-run: say what would change
+  bool no_wait = false;  // --no-wait: do not wait for a rollout
 
   std::string emergency;  // --emergency: the reason for ignoring approvals and freeze times
 

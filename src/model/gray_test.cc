@@ -213,7 +213,7 @@ TEST(GrayReleases, RecogniseTheSameInstancesInAnyOrderAndNotation) {
 }
 
 TEST(GrayReleases, OfAChangeRequestSelectTheSameInstancesForAllItsConfigs) {
-  GrayRule rule{.change_request = 12};
+  GrayRule rule{.group = 12};
   ASSERT_TRUE(allot(rule, 20 * kPercent, {}));
   GrayHistory history(10);
   history.add(20, 10, {{.rule = rule, .content = 20}});

@@ -12,6 +12,7 @@
 #include "base/clock.h"
 #include "base/result.h"
 #include "model/freeze.h"
+#include "model/rollout.h"
 
 namespace cc {
 
@@ -133,7 +134,12 @@ struct Environment {
       refuse_warnings{};        // codes of warnings that block a publication (documents/lint/check.h), or "all"
   std::uint32_t approvals = 0;  // number of approvals that a change of its published configs requires; 0 for none
   std::vector<Freeze> freezes{};
+  std::optional<RequiredSteps> steps{};  // each change of a published config is rolled out in these steps
+  std::vector<std::string> exempt{};     // applications for which writes by other protocols go at once despite `steps`
   bool operator==(const Environment&) const = default;
+};
+struct StepsChange {
+  std::optional<RequiredSteps> to{};  // nullopt removes the rule
 };
 // Absent members stay as they are.
 struct EnvironmentChange {
@@ -146,6 +152,8 @@ struct EnvironmentChange {
   std::optional<std::uint64_t> approvals{};
   std::optional<std::vector<Freeze>> freezes{};  // replaces all freeze times; without offsets of time zones
   std::vector<Freeze> more_freezes{};
+  std::optional<StepsChange> steps{};
+  std::optional<std::vector<std::string>> exempt{};  // replaces all
 };
 struct Application {
   std::string name, department, owner, description;

@@ -25,6 +25,12 @@ std::vector<std::string> weakened_rules(const Environment& before, const Environ
   if (after.approvals < before.approvals) rules.emplace_back("approvals");
   if (std::ranges::any_of(before.freezes, is_lifted)) rules.emplace_back("freezes");
   if (std::ranges::any_of(before.refuse_warnings, is_accepted)) rules.emplace_back("refuse_warnings");
+  if (!before.steps) return rules;
+  const auto is_new = [&](const std::string& application) {
+    return std::ranges::find(before.exempt, application) == before.exempt.end();
+  };
+  if (!after.steps || !is_as_careful(*after.steps, *before.steps)) rules.emplace_back("steps");
+  if (after.steps && std::ranges::any_of(after.exempt, is_new)) rules.emplace_back("exempt");
   return rules;
 }
 

@@ -8,8 +8,8 @@
 
 namespace cc {
 
-// Of "approvals", "freezes" and "refuse_warnings", those that permit more afterwards. Freeze times that are over at
-// `now` do not count; one that is replaced by another does.
+// Of "approvals", "freezes", "refuse_warnings", "steps" and "exempt", those that permit more afterwards. Freeze times
+// that are over at `now` do not count; one that is replaced by another does.
 std::vector<std::string> weakened_rules(const Environment& before, const Environment& after, Wall now);
 
 }  // namespace cc

@@ -58,6 +58,17 @@ def publish_in_a_revision(admin, n):
     return admin.publish(fill(CONFIG, n), b"a: 1\n")["revision"]
 
 
+def start_and_abandon_a_rollout(admin, n):
+    key = fill(CONFIG, n)
+    publish(admin, n)
+    admin.get("/v1/configs/" + key, headers={"X-Config-Instance": "reader"}, expect=200)
+    admin.put("/v1/environments/dev", {"steps": {}}, expect=200)
+    name = admin.publish(key, b"a: 2\n", expect=202)["rollout"]["name"]
+    admin.put("/v1/environments/dev", {"steps": None}, expect=200)
+    admin.delete("/v1/gray/" + key, query={"gray": name}, expect=200)
+    return name
+
+
 BACK_TO_THE_START = {
     "query": {"place": "dev/app{n}", "to": "1"},
     "prepare": publish,
@@ -232,6 +243,10 @@ DOES = {
         "/v1/releases/" + CONFIG, query={"rollback": "1"}, prepare=publish, absent="/v1/releases/" + ABSENT
     ),
     ("GET", "/v1/gray"): Operation("/v1/gray"),
+    ("GET", "/v1/rollouts/{rollout}"): Operation(
+        "/v1/rollouts/{prepared}", prepare=start_and_abandon_a_rollout, absent="/v1/rollouts/rollout-1"
+    ),
+    ("POST", "/v1/gray/preview"): Operation("/v1/gray/preview", {"keys": [CONFIG], "percent": 20}),
     ("PUT", f"/v1/gray/{NAME}"): Operation(
         "/v1/gray/" + CONFIG,
         {"content": "a: 2\n"},
@@ -383,6 +398,7 @@ ENDS_THE_LOGIN = {("POST", "/v1/logout"), ("DELETE", "/v1/session")}
 ONLY_ANSWERS = (
     "/v1/watch",
     "/v1/check",
+    "/v1/gray/preview",
     "/v1/schemas/propose",
     "/v1/seal/{env}/{app}",
     "/v1/unseal/{env}/{app}",

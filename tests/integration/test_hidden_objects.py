@@ -89,6 +89,7 @@ MORE = {
         for kind, text in (("key", CONFIG), ("prefix", "dev/"), ("prefix", "dev/app"), ("prefix", FOLDER))
     ],
     "/v1/schemas/propose": [request("/v1/schemas/propose", {"configs": ["dev/*/*/a.yaml"]})],
+    "/v1/gray/preview": [request("/v1/gray/preview", {"keys": [CONFIG], "name": "canary", "percent": 100})],
     "/v1/check": [request("/v1/check", {"key": SECRET, "content": "a: [\n"})],
 }
 
@@ -297,7 +298,11 @@ def create_objects(node, admin):
     admin.put("/v1/gray/" + CONFIG, {"content": "a: 2\n"}, query={"gray": "canary"}, expect=201)
     key = admin.post("/v1/keys", {"application": "app1", "environment": "dev"}, expect=201).json()
     Client(node, key["key"]).read(CONFIG)  # an instance
-    return {"{revision}": revision, "{number}": number, "{id}": key["id"]}
+    Client(node, key["key"]).read(FOLDER + "application.yaml")
+    admin.put("/v1/environments/dev", {"steps": {"percents": [100], "every": "1h"}}, expect=200)
+    rollout = admin.publish(FOLDER + "application.yaml", "a: 2\n", expect=202)["rollout"]["name"]
+    admin.put("/v1/environments/dev", {"steps": None}, expect=200)
+    return {"{revision}": revision, "{number}": number, "{id}": key["id"], "{rollout}": rollout}
 
 
 def by_operation(numbers):
@@ -311,7 +316,7 @@ def before_and_after(tmp_path_factory):
     ).start()
     admin = log_in(node)
     tokens = tokens_of_callers(node, admin)
-    absent = {"{revision}": ABSENT_NUMBER, "{number}": ABSENT_NUMBER, "{id}": "ck_none"}
+    absent = {"{revision}": ABSENT_NUMBER, "{number}": ABSENT_NUMBER, "{id}": "ck_none", "{rollout}": "rollout-9999"}
     before = responses(node, tokens, by_operation(absent))
     yield before, responses(node, tokens, by_operation(create_objects(node, admin)))
     node.stop()

@@ -31,6 +31,7 @@ from node import ADMIN_PASSWORD, TIMEOUT_FACTOR, free_port, wait_until
 from raw import Raw, request
 from state_file import edited_state
 from test_watch import InBackground
+from zip_files import zipped
 
 ROOT = pathlib.Path(__file__).parents[2]
 LOGINS = {("POST", "/v1/login"), ("POST", "/v1/session")}
@@ -138,6 +139,7 @@ class Sweep:
             if "413" in responses and operation.body is not None:
                 self.raw(method, template, operation, f"Content-Length: {2 << 20}\r\n", expect=413)
         self.particular()
+        self.rolling_out()
         self.slow_bodies()
         self.without_a_connection()
         self.without_a_cluster()
@@ -149,6 +151,17 @@ class Sweep:
         answer = raw_answer(node or self.node, method, path, query, head, token or self.admin.token)
         assert answer.status == expect, (method, template, answer)
         self.contract.check(method, path, {}, answer)
+
+    def rolling_out(self):
+        """The first change starts a rollout, and the others have the same content."""
+        admin, key = self.admin, "stepped/shop/default/a.yaml"
+        admin.put("/v1/environments/stepped", {"steps": {"percents": [100], "every": "1h"}}, expect=201)
+        admin.publish(key, b"a: 1\n")
+        admin.get(f"/v1/configs/{key}", headers={"X-Config-Instance": "reader"}, expect=200)
+        admin.publish(key, b"a: 2\n", expect=202)
+        admin.post("/v1/configs", {"configs": [{"key": key, "content": "a: 2\n"}]}, expect=202)
+        for place in ("stepped", "stepped/shop"):
+            admin.post(f"/v1/import/{place}", zipped({key.removeprefix(place + "/"): "a: 2\n"}), expect=202)
 
     def particular(self):
         """Statuses of single operations."""
@@ -164,6 +177,7 @@ class Sweep:
             admin.put(path, b"a: 3\n", headers={"If-Match": '"1"'}, expect=412)
         admin.delete(f"/v1/drafts/{key}", headers={"If-Match": '"1"'}, expect=412)
         start_gray_release(admin, "particular")
+        admin.post("/v1/gray/preview", {"keys": [key], "percent": 1}, expect=412)
         for method, body in (("PUT", {"percent": 20}), ("POST", b""), ("DELETE", b"")):
             admin.send(
                 method,

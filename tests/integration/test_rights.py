@@ -73,6 +73,8 @@ MAY = {
     ("GET", "/v1/releases/{env}/{app}/{cluster}/{name}"): READERS,
     ("POST", "/v1/releases/{env}/{app}/{cluster}/{name}"): PUBLISHERS,
     ("GET", "/v1/gray"): READERS_SOMEWHERE,
+    ("GET", "/v1/rollouts/{rollout}"): READERS,
+    ("POST", "/v1/gray/preview"): READERS,
     ("PUT", "/v1/gray/{env}/{app}/{cluster}/{name}"): PUBLISHERS,
     ("POST", "/v1/gray/{env}/{app}/{cluster}/{name}"): PUBLISHERS,
     ("DELETE", "/v1/gray/{env}/{app}/{cluster}/{name}"): PUBLISHERS,
@@ -151,7 +153,7 @@ MAY = {
 }
 
 # With the permission only for another application, the object seems not to exist.
-HIDE_THE_OBJECT = ("/v1/change-requests/{number}", "/v1/revisions/{revision}/rollback", SUBSCRIPTION)
+HIDE_THE_OBJECT = ("/v1/change-requests/{number}", "/v1/revisions/{revision}/rollback", "/v1/rollouts/", SUBSCRIPTION)
 
 _numbers = itertools.count(50_000)
 

@@ -9,6 +9,7 @@
 #include "cli/commands.h"
 #include "cli/configs/time_option.h"
 #include "cli/option_checks.h"
+#include "cli/releases/gray_rollout.h"
 #include "cli/session.h"
 #include "cli/terminal.h"
 #include "cli/translated.h"
@@ -23,8 +24,17 @@ namespace {
 struct EnvOptions {
   EnvironmentChange change;  // with the options that need no conversion
   bool production = false, no_production = false, no_freezes = false;
-  std::vector<std::string> refuse_warnings, freezes;
+  std::vector<std::string> refuse_warnings, freezes, steps, exempt;
+  std::string every;
 };
+
+Result<StepsChange> steps_change(const EnvOptions& options) {
+  if (options.steps == std::vector<std::string>{"none"}) return StepsChange{};
+  TRY(const contract::StepPlan plan, step_plan_of(options.steps, options.every));
+  auto steps = contract::steps_of(plan);
+  if (!steps) return wrong_usage(std::move(steps).error());
+  return StepsChange{.to = RequiredSteps::of(*steps)};
+}
 
 Result<EnvironmentChange> environment_change(const EnvOptions& options) {
   EnvironmentChange change = options.change;
@@ -32,6 +42,11 @@ Result<EnvironmentChange> environment_change(const EnvOptions& options) {
   if (options.production || options.no_production) change.production = options.production;
   if (!options.refuse_warnings.empty()) change.refuse_warnings = options.refuse_warnings;
   if (options.refuse_warnings == std::vector<std::string>{"none"}) change.refuse_warnings.emplace();
+  if (!options.steps.empty()) {
+    TRY(change.steps, steps_change(options));
+  }
+  if (!options.exempt.empty()) change.exempt = options.exempt;
+  if (options.exempt == std::vector<std::string>{"none"}) change.exempt.emplace();
   std::vector<Freeze>& freezes = options.no_freezes ? change.freezes.emplace() : change.more_freezes;
   for (const std::string& each : options.freezes) {
     TRY(freezes.emplace_back(), parse_freeze(each, SystemClock().wall()));
@@ -70,7 +85,9 @@ Result<> add_environment(Session& session, const EnvOptions& options) {
 Result<> confirm_weaker_rules(Session& session, const Environment& before, const EnvironmentChange& change) {
   const Environment after{.refuse_warnings = change.refuse_warnings.value_or(before.refuse_warnings),
                           .approvals = static_cast<std::uint32_t>(change.approvals.value_or(before.approvals)),
-                          .freezes = change.freezes.value_or(before.freezes)};
+                          .freezes = change.freezes.value_or(before.freezes),
+                          .steps = change.steps ? change.steps->to : before.steps,
+                          .exempt = change.exempt.value_or(before.exempt)};
   const std::vector<std::string> rules = weakened_rules(before, after, SystemClock().wall());
   if (rules.empty() || !input_is_terminal()) return {};
   return session.confirm(translated("weaken the rules of {} ({})", before.name, list_text(rules)));
@@ -79,8 +96,9 @@ Result<> confirm_weaker_rules(Session& session, const Environment& before, const
 Result<> set_environment(Session& session, const EnvOptions& options) {
   TRY(const EnvironmentChange change, environment_change(options));
   if (contract::to_json(change).as_object().empty()) {
-    return wrong_usage(translated(
-        "no changes: give --description, --order, --color, --production, --refuse-warnings, --approvals or --freeze"));
+    return wrong_usage(
+        translated("no changes: give --description, --order, --color, --production, --refuse-warnings, --approvals, "
+                   "--freeze, --steps or --exempt"));
   }
   TRY(const auto before, session.call(contract::kReadEnvironment, {change.name}));
   TRYV(confirm_weaker_rules(session, before, change));
@@ -122,6 +140,21 @@ void add_look(CLI::App& command, EnvOptions& options) {
                   "may be repeated, and is added to existing freeze times")
       ->type_name("TIMES")
       ->allow_extra_args(false);
+  command
+      .add_option(
+          "--steps", options.steps,
+          "Roll out each change in steps: default, none, or a number of instances and percentages: 1,10%,50%,100%")
+      ->type_name("STEP,...")
+      ->delimiter(',');
+  command.add_option("--every", options.every, "Duration of each step; default: 1m")
+      ->type_name("DURATION")
+      ->needs("--steps");
+  command
+      .add_option("--exempt", options.exempt,
+                  "Application whose writes by Consul, Nacos and Apollo need no steps, or none; may be repeated, and "
+                  "replaces the list")
+      ->type_name("APP")
+      ->allow_extra_args(false);
 }
 
 }  // namespace
@@ -158,11 +191,11 @@ void add_env(CLI::App& root, Session& session) {
                     "Remove existing freeze times, and use only those of this command");
   add_yes(*command, session);
   add_dry_run(*command, session);
-  command->footer(
-      examples({"config-center env set qa --description \"acceptance\"",
-                "config-center env set prod --refuse-warnings all", "config-center env set prod --approvals 1",
-                "config-center env set prod --freeze '2026-12-24T18:00/2026-12-27T08:00 Christmas'",
-                "config-center env set prod --freeze 'Fri 16:00-Mon 08:00 Europe/Berlin'"}));
+  command->footer(examples({"config-center env set qa --description \"acceptance\"",
+                            "config-center env set prod --refuse-warnings all",
+                            "config-center env set prod --approvals 1", "config-center env set prod --steps default",
+                            "config-center env set prod --freeze '2026-12-24T18:00/2026-12-27T08:00 Christmas'",
+                            "config-center env set prod --freeze 'Fri 16:00-Mon 08:00 Europe/Berlin'"}));
   on_run(*command, session, [&session, options] { return set_environment(session, *options); });
 
   command = named("delete", "Delete an environment without configs");

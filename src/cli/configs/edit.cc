@@ -14,6 +14,7 @@
 #include "cli/configs/content_option.h"
 #include "cli/configs/release_output.h"
 #include "cli/releases/change_request_option.h"
+#include "cli/releases/rollout_wait.h"
 #include "cli/session.h"
 #include "cli/signals.h"
 #include "cli/terminal.h"
@@ -178,6 +179,7 @@ void add_edit(CLI::App& root, Session& session) {
   command->add_option("-m,--message", options->message, "Reason, for the history")->type_name("TEXT");
   command->add_flag("--draft", options->draft, "Edit the draft, or create one, instead of publishing");
   add_empty(*command, options->empty);
+  add_no_wait(*command, session);
   add_emergency(*command, session);
   command->get_option("--emergency")->excludes("--draft");
   add_change_request(*command, options->change_request)->excludes("--draft");

@@ -10,6 +10,7 @@
 #include "cli/configs/warnings_output.h"
 #include "cli/option_checks.h"
 #include "cli/releases/change_request_option.h"
+#include "cli/releases/rollout_wait.h"
 #include "cli/session.h"
 #include "cli/terminal.h"
 #include "cli/translated.h"
@@ -127,6 +128,7 @@ void add_publish(CLI::App& root, Session& session) {
   command->add_flag(
       "--force", options->force,
       "Publish even if the content is unchanged, or if the config has a newer release than the draft is based on");
+  add_no_wait(*command, session);
   add_emergency(*command, session);
   add_change_request(*command, options->change_request)->excludes("--force");
   add_yes(*command, session);

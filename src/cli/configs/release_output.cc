@@ -11,6 +11,7 @@
 #include "cli/address.h"
 #include "cli/configs/visible_diff.h"
 #include "cli/configs/warnings_output.h"
+#include "cli/releases/rollout_wait.h"
 #include "cli/terminal.h"
 #include "cli/translated.h"
 #include "documents/diff/diff.h"
@@ -57,18 +58,29 @@ Result<> print_release(Session& session, const client::Received<contract::Publis
   });
 }
 
-Result<> print_published(Session& session, const client::Received<contract::Published>& outcome) {
+Result<> print_published(Session& session, client::Received<contract::Published> outcome) {
+  if (outcome.rollout) {
+    TRYV(await_rollout(session, *outcome.rollout));
+    take_release(*outcome.rollout, outcome);
+    outcome.json = contract::to_json<contract::Published>(outcome);
+  }
+  tell_at_once(session, outcome.key, outcome.at_once);
+  if (is_rolling_out(outcome.rollout)) return print_release(session, outcome, rolling_out_text(*outcome.rollout));
   return print_release(
       session, outcome,
       translated("published {}: release {}, revision {}\n", outcome.key, outcome.version, outcome.revision));
 }
 
-Result<> print_commit(Session& session, const client::Received<contract::Committed>& outcome) {
+Result<> print_commit(Session& session, client::Received<contract::Committed> outcome) {
+  TRYV(await_rollout_of(session, outcome));
+  for (const contract::Published& each : outcome.published)
+    tell_at_once(session, each.key, each.at_once);
   print_warnings(session, outcome.published);
   return session.print(outcome.json, [&] {
     Table table(columns({"CONFIG", "RELEASE"}));
     for (const contract::Published& each : outcome.published)
-      table.add(cells(each.key, each.version));
+      table.add(cells(each.key, cell_if_set(each.version)));
+    if (is_rolling_out(outcome.rollout)) return table.to_text() + rolling_out_text(*outcome.rollout);
     const std::size_t count = outcome.published.size();
     return table.to_text() + translated_plural(count, "published {} config; revision {}\n",
                                                "published {} configs; revision {}\n", count, outcome.revision);

@@ -10,13 +10,13 @@
 
 namespace cc::cli {
 
-// Prints "published prod/shop/default/a.yaml: version 3, revision 17".
-Result<> print_published(Session& session, const client::Received<contract::Published>& outcome);
+// Waits for its rollout, if there is one. Prints "published prod/shop/default/a.yaml: release 3, revision 17".
+Result<> print_published(Session& session, client::Received<contract::Published> outcome);
 // Prints `done`, unless the config was unchanged.
 Result<> print_release(Session& session, const client::Received<contract::Published>& outcome, const std::string& done);
 
-// Prints the result of POST /v1/configs.
-Result<> print_commit(Session& session, const client::Received<contract::Committed>& outcome);
+// The same for the result of POST /v1/configs.
+Result<> print_commit(Session& session, client::Received<contract::Committed> outcome);
 
 // What the server sends instead of a secret that the caller may not see. No secret config can be published with it.
 inline constexpr std::string_view kMask = "***";

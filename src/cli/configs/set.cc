@@ -10,6 +10,7 @@
 #include "cli/configs/content_option.h"
 #include "cli/configs/release_output.h"
 #include "cli/releases/change_request_option.h"
+#include "cli/releases/rollout_wait.h"
 #include "cli/session.h"
 #include "cli/suggestion.h"
 #include "cli/translated.h"
@@ -189,6 +190,7 @@ void add_set(CLI::App& root, Session& session) {
       ->allow_extra_args(false)
       ->type_name("KEY");
   add_empty(*command, options->empty);
+  add_no_wait(*command, session);
   add_emergency(*command, session);
   add_change_request(*command, options->change_request);
   add_yes(*command, session);

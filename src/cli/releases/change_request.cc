@@ -16,6 +16,7 @@
 #include "cli/option_checks.h"
 #include "cli/releases/gray_rollout.h"
 #include "cli/releases/open_change_request.h"
+#include "cli/releases/rollout_wait.h"
 #include "cli/session.h"
 #include "cli/table_output.h"
 #include "cli/terminal.h"
@@ -386,6 +387,27 @@ Result<> start_gray(Session& session, const ChangeOptions& options, const contra
   });
 }
 
+Result<> publish_request_now(Session& session, const contract::PublishChangeRequest& wanted) {
+  TRY(const http::ClientResponse response, session.call(client::request_of(contract::kPublishChangeRequest, wanted)));
+  if (response.status != contract::kRollingOut.status) {
+    TRY(const auto committed, client::response_of(contract::kPublishChangeRequestNow, response));
+    return print_commit(session, committed);
+  }
+  TRY(const auto request, client::response_of(contract::kPublishChangeRequestLater, response));
+  client::Received<contract::Committed> commit{};
+  commit.rollout = request.rollout;
+  commit.revision = request.rollout.value().revision;
+  for (const ProposedConfig& config : request.configs) {
+    commit.published.push_back({.key = config.key.to_string(),
+                                .version = config.version,
+                                .revision = commit.revision,
+                                .md5 = {},
+                                .sha256 = {},
+                                .deleted = config.remove});
+  }
+  return print_commit(session, std::move(commit));
+}
+
 Result<> publish_change(Session& session, const ChangeOptions& options) {
   if (options.unschedule) {
     TRY(const auto request, session.call(contract::kUnscheduleChangeRequest, {options.number}));
@@ -406,10 +428,7 @@ Result<> publish_change(Session& session, const ChangeOptions& options) {
     wanted.gray = {.name = options.gray, .rollout = rollout};
     return start_gray(session, options, wanted);
   }
-  if (!wanted.at) {
-    TRY(const auto committed, session.call(contract::kPublishChangeRequestNow, wanted));
-    return print_commit(session, committed);
-  }
+  if (!wanted.at) return publish_request_now(session, wanted);
   TRY(const auto request, session.call(contract::kPublishChangeRequestLater, wanted));
   return session.print(
       request.json, [&] { return translated("to be published at {}: {}\n", cell(request.due), summary_of(request)); });
@@ -573,6 +592,7 @@ void add_change(CLI::App& root, Session& session) {
   add_rollout(*command, options->rollout);
   command->add_option("-m,--message", options->text, "Message for the history; default: the title")->type_name("TEXT");
   add_if_match(*command, options->if_match, "Only if the contents still have this revision");
+  add_no_wait(*command, session);
   add_emergency(*command, session);
   add_yes(*command, session);
   command->footer(examples({

@@ -16,6 +16,7 @@
 #include "cli/configs/warnings_output.h"
 #include "cli/option_checks.h"
 #include "cli/releases/change_request_option.h"
+#include "cli/releases/rollout_wait.h"
 #include "cli/session.h"
 #include "cli/terminal.h"
 #include "cli/translated.h"
@@ -269,6 +270,7 @@ void add_draft(CLI::App& root, Session& session) {
       ->type_name("REVISION");
   command->add_flag("--force", options->force,
                     "Publish even if a newer release exists than the one on which the draft is based");
+  add_no_wait(*command, session);
   add_emergency(*command, session);
   add_change_request(*command, options->change_request)->excludes("--force");
   add_yes(*command, session);

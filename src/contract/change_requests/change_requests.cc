@@ -153,7 +153,8 @@ Record describe(Of<ShownChangeRequest> of) {
                     "selects_no_instance",
                     "Only in the response to the start of a gray release. true: this node knows instances of the "
                     "configs, and it selects none of them")
-                    .if_set());
+                    .if_set(),
+                rollout_member<&ShownChangeRequest::rollout>());
 }
 
 Record describe(Of<ShownConfig> of) {

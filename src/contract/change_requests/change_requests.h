@@ -35,6 +35,7 @@ const Type& type_of(Of<ProposedConfig>);  // as a ListedConfig
 // Without contents and events.
 struct ShownChangeRequest : ChangeRequest {
   bool selects_no_instance = false;
+  std::optional<RolloutStatus> rollout{};
 };
 Record describe(Of<ChangeRequest>);
 Record describe(Of<ShownChangeRequest>);
@@ -194,7 +195,7 @@ inline constexpr Operation<Review, ShownChangeRequest> kReviewChangeRequest{
      .successes = {{{200, "The change request"}}},
      .further_errors = {404, 412}}};
 
-// Raw, since it has two responses: Committed, or with `at` or `gray` a ShownChangeRequest.
+// Raw, since it has two responses: Committed, or with `at`, `gray` or a rollout a ShownChangeRequest.
 inline constexpr Operation<PublishChangeRequest, Raw> kPublishChangeRequest{
     {.method = Method::post,
      .path = "/v1/change-requests/{number}/publish",
@@ -204,8 +205,8 @@ inline constexpr Operation<PublishChangeRequest, Raw> kPublishChangeRequest{
      .accepts = kIdempotencyKey | kEmergency,
      .successes = {{{.status = 200, .description = "All configs were published", .response = type_for<Committed>},
                     {.status = 202,
-                     .description =
-                         "The change request is scheduled. It is published at that time if all rules permit it then.",
+                     .description = "The change request is rolling out, has gray releases, or is scheduled. A "
+                                    "scheduled one is published at that time if all rules permit it then.",
                      .response = type_for<ShownChangeRequest>}}},
      .further_errors = {404, 412}}};
 // The same for clients, by the response that they expect.

@@ -157,7 +157,7 @@ inline constexpr Operation<ConfigToPublish, Published> kPublishConfig{
          "The content; it is stored unchanged. Empty with from=draft. Other content types are accepted, too.",
        "required": false, "content": {"application/octet-stream": {"schema": {"type": "string", "format": "binary"},
          "example": "pool:\n  size: 20\n"}}})",
-     .successes = {{{200, "A new release of an existing config"}, {201, "The first release of a config"}}},
+     .successes = {{{200, "A new release of an existing config"}, {201, "The first release of a config"}, kRollingOut}},
      .further_errors = {404, 412}}};
 
 struct ConfigToDelete {
@@ -203,7 +203,7 @@ inline constexpr Operation<ConfigWrites, Committed> kWriteConfigs{
      .tag = "Configs",
      .summary = "Publish and delete several configs in one commit, or none",
      .accepts = kChange | kEmergency,
-     .successes = {{{200, "All changes were made in one commit; unchanged configs were skipped"}}},
+     .successes = {{{200, "All changes were made in one commit; unchanged configs were skipped"}, kRollingOut}},
      .further_errors = {404, 412}}};
 
 struct ConfigsToMerge {

@@ -147,8 +147,9 @@ Record describe(Of<Published> of) {
        .example = R"({"key": "prod/order-service/default/application.yaml", "version": 3, "revision": 42,
          "md5": "0cc175b9c0f1b6a831c399e269772661",
          "sha256": "ca978112ca1bbdcafac231b39a23dc4da786eff8147c4e72b9807785afee48bb"})"},
-      member<&T::key>("key"), member<&T::version>("version").schema(kFromOne), member<&T::revision>("revision"),
-      md5_member<&T::md5>(), sha256_member<&T::sha256>(),
+      member<&T::key>("key"),
+      member<&T::version>("version", "Absent while it is rolling out").if_set().schema(kFromOne),
+      member<&T::revision>("revision"), md5_member<&T::md5>(), sha256_member<&T::sha256>(),
       member<&T::unchanged>(
           "unchanged",
           "true: this content is already published, and no release was created; force=true creates one anyway")
@@ -163,7 +164,8 @@ Record describe(Of<Published> of) {
       member<&T::together_with>(
           "together_with",
           "For a promoted gray release: the other configs of its group, which were published in the same commit")
-          .if_set());
+          .if_set(),
+      at_once_member<&T::at_once>(), rollout_member<&T::rollout>());
 }
 
 Record describe(Of<Committed> of) {
@@ -174,8 +176,8 @@ Record describe(Of<Committed> of) {
                  .example = R"({"revision": 42, "published": [{"key": "prod/order-service/default/application.yaml",
                    "version": 3, "revision": 42, "md5": "0cc175b9c0f1b6a831c399e269772661",
                    "sha256": "ca978112ca1bbdcafac231b39a23dc4da786eff8147c4e72b9807785afee48bb", "deleted": false}]})"},
-                member<&T::revision>("revision"), member<&T::published>("published"),
-                emergency_member<&T::emergency>());
+                member<&T::revision>("revision"), member<&T::published>("published"), emergency_member<&T::emergency>(),
+                rollout_member<&T::rollout>());
 }
 
 Record describe(Of<Deleted> of) {

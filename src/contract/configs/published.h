@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "contract/common.h"
+#include "contract/gray/rollouts.h"
 #include "documents/lint/problem.h"
 
 namespace cc::contract {
@@ -94,7 +95,7 @@ Error error_of(const Problem& problem);
 
 struct Published {
   std::string key;
-  Version version = 0;
+  Version version = 0;  // 0: it is rolling out
   Revision revision = 0;
   std::string md5, sha256;
   bool unchanged = false;
@@ -103,6 +104,8 @@ struct Published {
   std::optional<bool> deleted{};  // only in a Committed
   bool emergency = false;
   std::vector<std::string> together_with{};
+  std::string at_once{};
+  std::optional<RolloutStatus> rollout{};  // not in a Committed, which has its own
 };
 Record describe(Of<Published>);
 
@@ -110,6 +113,7 @@ struct Committed {
   Revision revision = 0;
   std::vector<Published> published;
   bool emergency = false;
+  std::optional<RolloutStatus> rollout{};
 };
 Record describe(Of<Committed>);
 

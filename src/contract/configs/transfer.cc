@@ -32,14 +32,16 @@ Record describe(Of<ApplicationImport> of) {
 
 Record describe(Of<ImportedConfig> of) {
   using T = ImportedConfig;
-  return record(of, {}, member<&T::key>("key"), member<&T::version>("version"), member<&T::revision>("revision"),
-                md5_member<&T::md5>(), sha256_member<&T::sha256>(), warnings_member<&T::warnings>(),
-                member<&T::gray_releases>("gray_releases",
-                                          "The names of the gray releases of the config: their instances do not get "
-                                          "this release. Absent if there are none")
-                    .if_set(),
-                member<&T::unchanged>("unchanged", "Whether the config was skipped because it is unchanged"),
-                member<&T::format>("format").schema(R"({"$ref": "#/components/schemas/Format"})"));
+  return record(
+      of, {}, member<&T::key>("key"), member<&T::version>("version", "Absent while it is rolling out").if_set(),
+      member<&T::revision>("revision"), md5_member<&T::md5>(), sha256_member<&T::sha256>(),
+      warnings_member<&T::warnings>(),
+      member<&T::gray_releases>("gray_releases",
+                                "The names of the gray releases of the config: their instances do not get "
+                                "this release. Absent if there are none")
+          .if_set(),
+      member<&T::unchanged>("unchanged", "Whether the config was skipped because it is unchanged"),
+      member<&T::format>("format").schema(R"({"$ref": "#/components/schemas/Format"})"), at_once_member<&T::at_once>());
 }
 
 Record describe(Of<Imported> of) {
@@ -64,7 +66,7 @@ Record describe(Of<Imported> of) {
       member<&T::refusal>("refused",
                           "Only of a dry run: why the import would be refused, such as a missing permission, approvals "
                           "or a freeze time. A change request may be possible"),
-      emergency_member<&T::emergency>());
+      emergency_member<&T::emergency>(), rollout_member<&T::rollout>());
 }
 
 }  // namespace cc::contract

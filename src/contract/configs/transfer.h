@@ -44,6 +44,7 @@ struct ImportedConfig {
   std::vector<std::string> gray_releases;
   bool unchanged = false;
   std::string format;
+  std::string at_once{};
 };
 Record describe(Of<ImportedConfig>);
 
@@ -55,6 +56,7 @@ struct Imported {
   std::optional<std::vector<std::string>> kept;
   std::optional<Error> refusal;
   bool emergency = false;
+  std::optional<RolloutStatus> rollout{};
 };
 Record describe(Of<Imported>);
 
@@ -107,7 +109,7 @@ inline constexpr Operation<EnvironmentImport, Imported> kImportEnvironment{
          "an export, which contains formats, revisions and which configs are secret; or an export of Nacos or Apollo.",
      .accepts = kIdempotencyKey | kEmergency,
      .body = kZipBody,
-     .successes = {kAllImported},
+     .successes = {kAllImported, kRollingOut},
      .further_errors = {404, 412}}};
 
 inline constexpr Operation<ApplicationImport, Imported> kImportApplication{
@@ -121,7 +123,7 @@ inline constexpr Operation<ApplicationImport, Imported> kImportApplication{
          "which contains formats, revisions and which configs are secret; or an export of Nacos or Apollo.",
      .accepts = kIdempotencyKey | kEmergency,
      .body = kZipBody,
-     .successes = {kAllImported},
+     .successes = {kAllImported, kRollingOut},
      .further_errors = {404, 412}}};
 
 }  // namespace cc::contract

@@ -1,5 +1,8 @@
 #include "contract/places/environments.h"
 
+#include <boost/json.hpp>
+
+#include "contract/gray/gray.h"
 #include "contract/places/errors.h"
 
 namespace cc::contract {
@@ -22,7 +25,38 @@ Record describe(Of<FreezeMembers> of) {
       member<&T::zone>("zone", "The time zone of weekly: Europe/Berlin"), member<&T::reason>("reason").defaulted());
 }
 
+// RequiredSteps as they travel.
+struct RequiredStepsMembers {
+  std::uint64_t instances = 0;
+  std::vector<Percent> percents{};
+  std::string every{};
+};
+
+Record describe(Of<RequiredStepsMembers> of) {
+  using T = RequiredStepsMembers;
+  return record(of,
+                {.description = "The steps in which each change of a published config is rolled out. Without instances "
+                                "and percents: 1 instance, 10, 50 and 100 %"},
+                member<&T::instances>("instances", "The first step is so many instances").if_set(),
+                member<&T::percents>("percents", "The percentages of the further steps").if_set(),
+                member<&T::every>("every", "The duration of each step; default: 1m").if_set());
+}
+
 namespace {
+
+constexpr std::string_view kAboutExempt =
+    "The applications for which writes by Consul, Nacos and Apollo are published at once, although steps are required";
+
+RequiredStepsMembers members_of_required_steps(const RequiredSteps& steps) {
+  StepPlan plan = plan_of(steps.with_promotion());
+  return {.instances = plan.instances, .percents = std::move(plan.percents), .every = std::move(plan.every)};
+}
+
+Result<RequiredSteps> required_steps_of_members(RequiredStepsMembers given) {
+  TRY(const GraySteps steps,
+      steps_of({.instances = given.instances, .percents = std::move(given.percents), .every = std::move(given.every)}));
+  return RequiredSteps::of(steps);
+}
 
 FreezeMembers members_of_freeze(const Freeze& freeze) {
   if (!freeze.weekly) return {.from = freeze.from, .until = freeze.until, .reason = freeze.reason};
@@ -46,6 +80,28 @@ const Type& type_of(Of<Freeze>) {
   return converted<Freeze, FreezeMembers, members_of_freeze, freeze_of_members>();
 }
 
+const Type& type_of(Of<RequiredSteps>) {
+  return converted<RequiredSteps, RequiredStepsMembers, members_of_required_steps, required_steps_of_members>();
+}
+
+const Type& type_of(Of<StepsChange>) {
+  static constexpr Type kType{
+      .kind = Type::Kind::any,
+      .write = [](const void* value) { return to_json(static_cast<const StepsChange*>(value)->to); },
+      .read = [](const json::value& from, void* into, std::string_view name, Reading reading) -> Result<> {
+        if (from.is_null()) return {};
+        TRY(static_cast<StepsChange*>(into)->to, from_json<RequiredSteps>(from, reading, name));
+        return {};
+      },
+      .schema =
+          [](json::object& named) {
+            json::object schema = type_for<RequiredSteps>().schema(named);
+            schema["type"] = json::array{"object", "null"};
+            return schema;
+          }};
+  return kType;
+}
+
 Record describe(Of<Environment> of) {
   using T = Environment;
   return record(
@@ -61,7 +117,8 @@ Record describe(Of<Environment> of) {
           "approvals", "The number of approvals by other users that a change needs, in a change request. Absent: none")
           .if_set()
           .schema(R"({"minimum": 1, "maximum": 10})"),
-      member<&T::freezes>("freezes").if_set(), hidden<&T::revision>());
+      member<&T::freezes>("freezes").if_set(), member<&T::steps>("steps", "Absent: changes are published at once"),
+      member<&T::exempt>("exempt", kAboutExempt).if_set(), hidden<&T::revision>());
 }
 
 Record describe(Of<EnvironmentNow> of) {
@@ -94,7 +151,9 @@ Record describe(Of<EnvironmentChange> of) {
       member<&T::approvals>("approvals", "The number of approvals by other users that a change needs; 0: none")
           .schema(R"({"maximum": 10})"),
       member<&T::freezes>("freezes", "Replaces all freeze times; []: none"),
-      member<&T::more_freezes>("add_freezes", "Freeze times to add").if_set());
+      member<&T::more_freezes>("add_freezes", "Freeze times to add").if_set(),
+      member<&T::steps>("steps", "Require steps for each change; {}: the default steps; null: none"),
+      member<&T::exempt>("exempt", kAboutExempt));
 }
 
 Record describe(Of<EnvironmentName> of) {

@@ -10,6 +10,8 @@
 namespace cc::contract {
 
 const Type& type_of(Of<Freeze>);
+const Type& type_of(Of<RequiredSteps>);
+const Type& type_of(Of<StepsChange>);  // null in JSON if it is empty
 Record describe(Of<Environment>);
 Record describe(Of<EnvironmentChange>);
 

@@ -28,8 +28,9 @@ using RevokedTokens = std::unordered_map<std::string, Wall>;  // token id → it
 // Settings for checking contents: server/service/checks/lint_and_schema_policy.h.
 struct ContentRules {
   using Lists = std::unordered_map<std::string, std::vector<std::string>>;
-  Lists readers;           // by application: "spring-boot@3.5"
-  Lists refused_warnings;  // by environment: codes, or "all"
+  Lists readers;                        // by application: "spring-boot@3.5"
+  Lists refused_warnings;               // by environment: codes, or "all"
+  std::vector<std::string> with_steps;  // the environments that require steps
 };
 
 // A parsed credential with a verified signature. It stays valid when the directory changes; the caller must be looked

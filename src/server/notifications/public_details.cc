@@ -42,6 +42,7 @@ constexpr auto kPublicMembers = std::to_array<PublicMember>({
     {"key", "配置"},
     {"labels", "标签"},
     {"language", "语言"},
+    {"exempt", "豁免的应用"},
     {"name", "名称"},
     {"owner", "负责人"},
     {"password", "密码"},  // only ever "changed"
@@ -57,6 +58,7 @@ constexpr auto kPublicMembers = std::to_array<PublicMember>({
     {"revoked_keys", "吊销的访问密钥"},
     {"role", "角色"},
     {"status", "状态"},
+    {"steps", "分步发布"},
     {"text", "内容"},
     {"time", "时间"},
     {"title", "标题"},

@@ -11,6 +11,7 @@
 #include "server/service/change_requests/emergency.h"
 #include "server/service/cluster/read_consistency.h"
 #include "server/service/errors.h"
+#include "server/service/gray/rollouts.h"
 #include "server/service/on_worker.h"
 #include "store/proto/command.pb.h"
 #include "store/state/errors.h"
@@ -43,6 +44,7 @@ Result<log::Outcome> outcome_of(Result<std::string> answer, std::string_view ide
 log::Outcome outcome_of_dry_run(const Context& context, const log::Command& command, const log::Outcome& checked) {
   log::Outcome outcome;
   *outcome.mutable_dependents() = checked.dependents();
+  *outcome.mutable_rollout()->mutable_keys() = checked.rollout().keys();
   outcome.set_revision(context.view.revision());
   const auto add = [&](const log::Key& key) {
     outcome.add_would_publish(
@@ -71,6 +73,8 @@ Task<Result<log::Outcome>> propose(Context& context, const Call& call, log::Comm
     co_return fail(errors::ExpiredBeforeProposal{});
   }
   if (!call.emergency.empty()) CO_TRYV(put_emergency(context, call, command));
+  if (call.emergency.empty() && !context.directory->content_rules().with_steps.empty())
+    co_await add_rollout_facts(context, call, command);
   command.set_request_id(call.request_id);
   // If the client sent no key, a random one is used, because the log proposes a command again when the leader changes.
   // A dry run is not proposed.

@@ -17,6 +17,7 @@
 #include "cli/configs/release_output.h"
 #include "cli/configs/warnings_output.h"
 #include "cli/releases/open_change_request.h"
+#include "cli/releases/rollout_wait.h"
 #include "cli/releases/transfer/config_folder.h"
 #include "cli/releases/transfer/folder_manifest.h"
 #include "cli/releases/transfer/folder_revisions.h"
@@ -86,6 +87,7 @@ void tell_what_was_read(const Tree& tree) {
 }
 
 std::string change_text(const contract::ImportedConfig& config) {
+  if (config.version == 0 && !config.unchanged) return translated("rolling out");
   return config.unchanged ? translated("unchanged") : config.version == 1 ? translated("new") : translated("changed");
 }
 
@@ -132,6 +134,15 @@ void warn_of_imported(Session& session, const contract::Imported& outcome) {
   for (const contract::ImportedConfig& each : outcome.published)
     configs.push_back({.key = each.key, .warnings = each.warnings, .gray_releases = each.gray_releases});
   print_warnings(session, configs);
+  const auto at_once = static_cast<std::size_t>(
+      std::ranges::count_if(outcome.published, [](const auto& each) { return !each.at_once.empty(); }));
+  if (at_once != 0) {
+    session.add_notice(translated_plural(
+        at_once, "{} config was published at once: it is new, or no instance gets another content",
+        "{} configs were published at once: they are new, or no instance gets another content", at_once));
+  }
+  if (session.dry_run && outcome.rollout)
+    session.add_notice(translated("the environment requires steps: this change would be rolled out"));
 }
 
 Result<> print_outcome(Session& session, ImportOutcome outcome, const ImportOptions& options, const Sources& sources,
@@ -152,12 +163,14 @@ Result<> print_outcome(Session& session, ImportOutcome outcome, const ImportOpti
         const std::string* const source = source_of(each, options.where, sources);
         table.add({source != nullptr ? *source : "", each.key, each.format, change_text(each)});
       } else {
-        table.add(cells(change_text(each), each.version, each.key));
+        table.add(cells(change_text(each), cell_if_set(each.version), each.key));
       }
     }
     for (const std::string& key : outcome.deleted)
       table.add({translated("deleted"), "", key});
     const auto [changed, unchanged] = counts;
+    if (!session.dry_run && is_rolling_out(outcome.rollout))
+      return table.to_text() + rolling_out_text(*outcome.rollout);
     if (!session.dry_run) {
       return table.to_text() +
              translated_plural(changed, "published {} config from {}; {} unchanged; revision {}\n",
@@ -427,6 +440,7 @@ void add_apply(CLI::App& root, Session& session) {
   command->add_flag("--in-parts", options->in_parts,
                     "Divide an import that is too large into several requests, each with its own revision");
   add_source_options(*command, options->source);
+  add_no_wait(*command, session);
   add_emergency(*command, session);
   command->get_option("--emergency")->excludes("--draft");
   add_change_request(*command, options->change_request)
@@ -437,7 +451,7 @@ void add_apply(CLI::App& root, Session& session) {
       ->add_flag("--verify", options->verify,
                  "Then compare what applications read from the other product and from here")
       ->needs("--from")
-      ->excludes("--draft", "--diff", "--dry-run", "--change-request");
+      ->excludes("--draft", "--diff", "--dry-run", "--change-request", "--no-wait");
   command->add_flag("--verify-only", options->only_verify, "Compare as --verify does, and import nothing")
       ->excludes("--verify", "--draft", "--diff", "--dry-run", "--change-request", "--prune");
   command->footer(examples({

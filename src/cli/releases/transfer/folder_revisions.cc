@@ -67,7 +67,7 @@ Result<> note_revisions(const Path& folder, std::string_view where, const contra
   TRY(ExportManifest listing, listing_of_export(folder, where));
   if (listing.origin.cluster_id.empty() || !outcome.compared) return {};
   for (const contract::ImportedConfig& each : outcome.published)
-    TRYV(note_config(listing.configs[name_in_folder(where, each.key)], each, true));
+    TRYV(note_config(listing.configs[name_in_folder(where, each.key)], each, each.version != 0 || each.unchanged));
   for (const std::string& key : outcome.deleted)
     listing.configs.erase(name_in_folder(where, key));
   return write_folder_listing(folder, listing);

@@ -12,7 +12,9 @@
 #include "base/system/zip.h"
 #include "base/text/table.h"
 #include "base/text/text.h"
+#include "cli/releases/rollout_wait.h"
 #include "cli/releases/transfer/folder_manifest.h"
+#include "cli/releases/transfer/folder_revisions.h"
 #include "cli/terminal.h"
 #include "cli/translated.h"
 
@@ -50,8 +52,8 @@ Error with_all_files(Error error) {
 }
 
 // Sends one request, which imports everything or nothing.
-Result<ImportOutcome> send_at_once(Session& session, const ImportOptions& options, const std::string& environment,
-                                   const std::string& application, Tree& tree) {
+Result<ImportOutcome> send_zip(Session& session, const ImportOptions& options, const std::string& environment,
+                               const std::string& application, Tree& tree) {
   const std::size_t count = tree.entries.size();
   if (!tree.listing.empty()) tree.entries.push_back({std::string(kManifestFile), write_manifest(tree.listing)});
   auto made = write_zip(tree.entries);
@@ -75,8 +77,19 @@ Result<ImportOutcome> send_at_once(Session& session, const ImportOptions& option
   return client::response_of(contract::kImportEnvironment, *response);
 }
 
+// The same, and waits for its rollout: a later part is not sent if an earlier one was stopped.
+Result<ImportOutcome> send_at_once(Session& session, const ImportOptions& options, const std::string& environment,
+                                   const std::string& application, Tree& tree) {
+  TRY(ImportOutcome outcome, send_zip(session, options, environment, application, tree));
+  if (session.dry_run || !outcome.rollout) return outcome;
+  // The wait can end with a stop or a signal. After a success, this is done again, and an error is reported.
+  if (options.source.kind.empty()) static_cast<void>(note_revisions(options.from, options.where, outcome));
+  TRYV(await_rollout_of(session, outcome));
+  return outcome;
+}
+
 // Adds the response of a later request.
-void add_outcome(ImportOutcome& to, const contract::Imported& from) {
+void add_outcome(Session& session, ImportOutcome& to, const contract::Imported& from) {
   const auto append = [](auto& all, const auto& more) { all.insert(all.end(), more.begin(), more.end()); };
   append(to.published, from.published);
   append(to.deleted, from.deleted);
@@ -84,6 +97,11 @@ void add_outcome(ImportOutcome& to, const contract::Imported& from) {
   append(to.as_text, from.as_text);
   if (to.kept && from.kept) append(*to.kept, *from.kept);
   to.revision = from.revision;
+  if (from.rollout) {
+    // The response has room for one.
+    if (is_rolling_out(to.rollout) && !session.dry_run) session.add_notice(trim(rolling_out_text(*to.rollout)));
+    to.rollout = from.rollout;
+  }
   if (from.refusal) to.refusal = from.refusal;
   to.json = contract::to_json<contract::Imported>(to);
 }
@@ -129,7 +147,7 @@ Result<ImportOutcome> send_tree(Session& session, const ImportOptions& options, 
         translated("{} of {} files were imported, the following ones were not; fix the problem and import again",
                    files / 2, files)));
   }
-  add_outcome(all, *second);
+  add_outcome(session, all, *second);
   return all;
 }
 
@@ -148,7 +166,7 @@ Result<ImportOutcome> send_by_application(Session& session, const ImportOptions&
     if (done.empty()) {
       all = *std::move(outcome);
     } else {
-      add_outcome(all, *outcome);
+      add_outcome(session, all, *outcome);
     }
     done.push_back(application);
   }

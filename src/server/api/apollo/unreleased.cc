@@ -156,7 +156,8 @@ Task<Result<>> save_item(service::Context& context, const service::Call& call, c
 
 Task<Result<Version>> release_namespace(service::Context& context, const service::Call& call, const ConfigKey& key,
                                         std::string comment) {
-  auto change = co_await service::publish_draft(context, call, {.key = key, .comment = comment});
+  auto change =
+      co_await service::publish_draft(context, call, {.key = key, .comment = comment, .by_other_protocol = true});
   if (change ? change->published.at(0).unchanged : change.error().code == Code::not_found) {
     const ReleasePtr published = context.view.find(key.to_string());
     if (!published || published->deleted)
@@ -167,7 +168,8 @@ Task<Result<Version>> release_namespace(service::Context& context, const service
                                         .format = published->format,
                                         .comment = std::move(comment),
                                         .expected = service::Expected(published->revision),
-                                        .force = true});
+                                        .force = true,
+                                        .by_other_protocol = true});
   }
   CO_TRYV(change);
   co_return change->published.at(0).version;

@@ -31,6 +31,7 @@ constexpr int kMaxAttempts = 10;
 Task<Result<http::Response>> write_one(service::Context& context, const service::Call& call, service::Write write) {
   const bool is_conditional = write.expected.has_value();
   service::Transaction transaction;
+  transaction.by_other_protocol = true;
   transaction.writes.push_back(std::move(write));
   const auto change = co_await service::write_configs(context, call, std::move(transaction));
   if (change) {
@@ -107,7 +108,8 @@ Task<Result<Done>> carry_out(service::Context& context, Options options, service
     for (service::Write& write : done.plan.writes)
       write.may_be_empty = may_be_empty(options, request);
     auto change = co_await service::write_configs(
-        context, call, {.writes = std::move(done.plan.writes), .comment = "", .reads = done.plan.reads});
+        context, call,
+        {.writes = std::move(done.plan.writes), .comment = "", .reads = done.plan.reads, .by_other_protocol = true});
     if (change) {
       done.change = *std::move(change);
       co_return done;

@@ -167,7 +167,8 @@ Task<Result<service::Change>> publish(service::Context& context, const service::
                               .format = format,
                               .secret = secrecy_of(context, key, publication.data_id),
                               .comment = std::move(publication.description),
-                              .expected = expected};
+                              .expected = expected,
+                              .by_other_protocol = true};
   auto published = co_await service::publish(context, call, release);
   if (!published && published.error().code == Code::not_found && co_await create_environment(context, call, key))
     published = co_await service::publish(context, call, std::move(release));
@@ -176,6 +177,7 @@ Task<Result<service::Change>> publish(service::Context& context, const service::
 
 Task<Result<>> remove(service::Context& context, const service::Call& call, const ConfigKey& key) {
   service::Transaction transaction;
+  transaction.by_other_protocol = true;
   transaction.writes.push_back({.key = key, .remove = true, .content = {}, .format = {}, .flags = {}, .expected = {}});
   CO_TRYV(co_await service::write_configs(context, call, std::move(transaction)));
   co_return Result<>{};

@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "base/text/text.h"
+#include "model/errors.h"
 #include "net/http/message/etag.h"
 #include "server/api/gray_releases_header.h"
 #include "server/api/native/errors.h"
@@ -52,12 +53,15 @@ contract::Published published_record(const service::Published& published) {
           .sha256 = published.sha256,
           .unchanged = published.unchanged,
           .warnings = contract::warnings_of(published.warnings),
-          .gray_releases = published.gray_releases};
+          .gray_releases = published.gray_releases,
+          .at_once = published.at_once};
 }
 
 ReplyHead head_of_change(const service::Change& change) {
-  ReplyHead head{.repeated = change.repeated};
+  ReplyHead head{.status = change.rollout ? 202U : 0U, .repeated = change.repeated};
   if (!change.dry_run) return head;
+  if (change.rollout)
+    head.headers.emplace_back(contract::kRolloutHeader, std::to_string(change.rollout->configs.size()));
   if (std::string all = gray_releases_text(change); !all.empty())
     head.headers.emplace_back(kGrayReleasesHeader, std::move(all));
   return head;
@@ -104,12 +108,14 @@ Result<Reply<contract::Published>> published_reply(const service::Change& change
   reply.body = published_record(change.published.front());
   reply.body.emergency = change.emergency;
   reply.body.together_with = change.together_with;
-  reply.head.status = change.published.front().first ? 201 : 200;
+  reply.body.rollout = change.rollout;
+  if (change.published.front().first) reply.head.status = 201;
   return reply;
 }
 
 Reply<contract::Committed> committed_reply(const service::Change& change) {
-  contract::Committed committed{.revision = change.revision, .published = {}, .emergency = change.emergency};
+  contract::Committed committed{
+      .revision = change.revision, .published = {}, .emergency = change.emergency, .rollout = change.rollout};
   for (const service::Published& one : change.published)
     committed.published.emplace_back(published_record(one)).deleted = one.deleted;
   return {.body = std::move(committed), .head = head_of_change(change)};

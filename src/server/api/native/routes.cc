@@ -26,6 +26,7 @@ void add_all_routes(http::Router& router, service::Context& context) {
   add_merged_routes(routes);
   add_explain_routes(routes);
   add_gray_routes(routes);
+  add_rollout_routes(routes);
   add_schema_routes(routes);
   add_draft_routes(routes);
   add_change_request_routes(routes);

@@ -14,6 +14,7 @@ void add_mapping_routes(Routes& routes);
 void add_merged_routes(Routes& routes);
 void add_explain_routes(Routes& routes);
 void add_gray_routes(Routes& routes);
+void add_rollout_routes(Routes& routes);
 void add_schema_routes(Routes& routes);
 void add_draft_routes(Routes& routes);
 void add_change_request_routes(Routes& routes);

@@ -75,7 +75,7 @@ Result<Verdict> GuardClient::ask_prometheus(const GraySteps& steps, const servic
 Result<Verdict> GuardClient::ask_webhook(const GrayRelease& release, const service::GuardAccess& guard,
                                          const std::stop_token& stop) {
   json::object body{{"key", release.key}, {"name", release.name}, {"percent", percent_text(release.rule.share())}};
-  if (release.rule.change_request != 0) body["change_request"] = release.rule.change_request;
+  if (release.rule.group != 0) body["change_request"] = release.rule.group;
   if (!release.steps.shares.empty()) body["next_percent"] = percent_text(release.steps.shares.front());
   notifications::Post request{
       .url = guard.url, .headers = {{"Content-Type", "application/json"}}, .body = json::serialize(body)};

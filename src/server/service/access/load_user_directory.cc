@@ -9,6 +9,7 @@ identity::UserDirectoryPtr make_user_directory(state::Identity identity, identit
   identity::Departments departments;
   identity::ContentRules rules;
   for (Environment& environment : identity.environments) {
+    if (environment.steps) rules.with_steps.push_back(environment.name);
     if (!environment.refuse_warnings.empty())
       rules.refused_warnings.emplace(std::move(environment.name), std::move(environment.refuse_warnings));
   }

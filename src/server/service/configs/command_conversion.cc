@@ -25,9 +25,19 @@ std::vector<std::string> gray_release_names(const Context& context, std::string_
   std::vector<std::string> names;
   const view::PackedRelease* const published = context.view.look_up(key);
   if (published == nullptr || published->gray() == nullptr) return names;
-  for (const ReleasePtr& gray : published->gray()->contents())
-    names.push_back(gray->gray_name);
+  for (const ReleasePtr& gray : published->gray()->contents()) {
+    if (!start_of_rollout(gray->gray_name)) names.push_back(gray->gray_name);
+  }
   return names;
+}
+
+std::optional<RolloutStatus> rollout_in(const log::Outcome& outcome) {
+  if (outcome.rollout().keys().empty()) return std::nullopt;
+  const Revision start = outcome.rollout().start();
+  RolloutStatus rollout{.name = start != 0 ? rollout_name(start) : "", .revision = start};
+  for (const std::string& key : outcome.rollout().keys())
+    rollout.configs.push_back({.key = key});
+  return rollout;
 }
 
 Change change_of(const Context& context, const Call& call, log::Outcome outcome, Warnings warnings) {
@@ -37,7 +47,8 @@ Change change_of(const Context& context, const Call& call, log::Outcome outcome,
                 .repeated = outcome.repeated_request(),
                 .emergency = !call.emergency.empty(),
                 .dry_run = call.dry_run,
-                .together_with = {outcome.others().begin(), outcome.others().end()}};
+                .together_with = {outcome.others().begin(), outcome.others().end()},
+                .rollout = rollout_in(outcome)};
   change.published.reserve(static_cast<std::size_t>(outcome.published_size()));
   for (log::Published& one : *outcome.mutable_published()) {
     const bool deleted = one.sha256().empty();
@@ -49,7 +60,8 @@ Change change_of(const Context& context, const Call& call, log::Outcome outcome,
                                 .unchanged = one.unchanged(),
                                 .format = std::move(*one.mutable_format()),
                                 .deleted = deleted,
-                                .first = one.first()});
+                                .first = one.first(),
+                                .at_once = one.at_once()});
     if (const auto found = warnings.find(change.published.back().key); found != warnings.end())
       change.published.back().warnings = std::move(found->second);
     hide_secret_checksums(context, *call.caller, change.published.back());

@@ -21,7 +21,9 @@ using Warnings = std::map<std::string, std::vector<lint::Problem>>;
 // latter. Adds warnings about the content to `warnings`, if the caller may see the draft.
 Task<Result<>> put_draft(Context& context, const Call& call, const ConfigKey& key, std::string_view name, bool force,
                          log::PublishConfigs::One& into, Warnings& warnings);
-// The names of the gray releases of a config. Their instances do not get its published release.
+std::optional<RolloutStatus> rollout_in(const log::Outcome& outcome);
+// The names of the gray releases of a config, without its rollout, which no other change leaves running. Their
+// instances do not get its published release.
 std::vector<std::string> gray_release_names(const Context& context, std::string_view key);
 Change change_of(const Context& context, const Call& call, log::Outcome outcome, Warnings warnings = {});
 void put(const ConfigKey& key, log::Key& into);

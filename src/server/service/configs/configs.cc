@@ -51,6 +51,7 @@ log::Command command_of(const Context& context, const Call& call, const NewRelea
   log::Command command;
   log::PublishConfigs& publishing = *command.mutable_publish_configs();
   publishing.set_comment(release.comment);
+  publishing.set_by_other_protocol(release.by_other_protocol);
   auto& one = *publishing.add_configs();
   put(key, *one.mutable_key());
   one.set_format(std::string(to_string(format)));
@@ -147,6 +148,7 @@ Task<Result<Change>> publish_draft(Context& context, const Call& call, DraftToPu
     log::Command command;
     log::PublishConfigs& publishing = *command.mutable_publish_configs();
     publishing.set_comment(wanted.comment);
+    publishing.set_by_other_protocol(wanted.by_other_protocol);
     auto& one = *publishing.add_configs();
     if (wanted.secret) one.set_secret(*wanted.secret);
     CO_TRYV(co_await put_draft(context, call, key, key.name, wanted.force, one, warnings));

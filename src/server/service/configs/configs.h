@@ -20,7 +20,7 @@ namespace cc::service {
 // The result of a commit for one config. Checksums of a secret config only for callers with the permission `reveal`.
 struct Published {
   std::string key;
-  Version version = 0;
+  Version version = 0;  // 0: it is rolling out
   Revision revision = 0;
   std::string md5, sha256;
   bool unchanged = false;  // not changed, because the same content was already published
@@ -29,6 +29,7 @@ struct Published {
   bool first = false;  // the config has never existed before; after a restore, its version can be higher than 1
   std::vector<lint::Problem> warnings{};     // about the given content, even if it was already published
   std::vector<std::string> gray_releases{};  // names of the gray releases whose instances do not get this release
+  std::string at_once{};                     // why it needed no steps, although its environment requires them
 };
 
 struct Change {
@@ -40,6 +41,7 @@ struct Change {
   bool dry_run = false;    // the change would be accepted; nothing was changed, and `published` is empty
   std::vector<std::string> together_with{};  // for a gray release: the other configs for which the same was done
   std::vector<Published> would_be_hidden{};  // for a dry run: key and gray_releases of configs with gray releases
+  std::optional<RolloutStatus> rollout{};    // also after a dry run, then without a name
 };
 
 struct NewRelease {
@@ -49,8 +51,9 @@ struct NewRelease {
   std::optional<bool> secret;    // absent: unchanged, even if the config was deleted before
   std::string comment;
   std::optional<Expected> expected;
-  bool force = false;         // makes a new release of the same content, so that watchers are notified again
-  bool may_be_empty = false;  // accepts blank content for a config that has content
+  bool force = false;              // makes a new release of the same content, so that watchers are notified again
+  bool may_be_empty = false;       // accepts blank content for a config that has content
+  bool by_other_protocol = false;  // its client reads back what it wrote, so it is refused if it needs a rollout
 };
 
 struct DraftToPublish {
@@ -60,6 +63,7 @@ struct DraftToPublish {
   std::optional<Expected> expected;  // of the config
   std::optional<Expected> expected_draft;
   bool force = false;  // also publishes if the config has changed since the draft was created, or has the same content
+  bool by_other_protocol = false;  // as above
 };
 
 // How encrypted values are returned.

@@ -14,6 +14,7 @@
 #include "server/service/checks/lint_and_schema_policy.h"
 #include "server/service/configs/errors.h"
 #include "server/service/configs/history_source.h"
+#include "server/service/gray/gray.h"
 #include "server/service/on_worker.h"
 #include "server/service/propose.h"
 #include "store/proto/command.pb.h"
@@ -59,6 +60,14 @@ Result<> check_freeze(Context& context, Freeze& freeze) {
     return fail(errors::FreezeTimeInPast{.until = format_time(freeze.until)});
   }
   return {};
+}
+
+Result<> check_rule_of_steps(const Context& context, const EnvironmentChange& change) {
+  for (const std::string& application : change.exempt.value_or(std::vector<std::string>()))
+    TRYV(check_name(application, "application", context.limits.name));
+  if (!change.steps || !change.steps->to) return {};
+  GrayChange gray{.key = {}, .name = {}, .steps = change.steps->to->with_promotion()};
+  return prepare_steps(context, GraySteps(), gray);
 }
 
 Result<> check_approvals_and_freezes(Context& context, EnvironmentChange& change) {
@@ -188,6 +197,7 @@ Task<Result<PutResult<Environment>>> put_environment(Context& context, const Cal
   CO_TRYV(check_look(change));
   if (change.refuse_warnings) CO_TRYV(check_refused_warnings(*change.refuse_warnings));
   CO_TRYV(check_approvals_and_freezes(context, change));
+  CO_TRYV(check_rule_of_steps(context, change));
   log::Command command;
   state::put(change, *command.mutable_put_environment());
   const Environment given = state::changed_by(

@@ -386,16 +386,26 @@ Task<bool> is_repeated(Context& context, const Call& call, const log::Command& c
   co_return (co_await propose(context, dry, command)).has_value();
 }
 
-// requires: call.dry_run
-Task<std::optional<Error>> import_refusal(Context& context, const Call& call, Import& import,
-                                          std::vector<File>& files) {
+// Adds the refusal or the rollout to the forecast. requires: call.dry_run
+Task<> forecast_rules(Context& context, const Call& call, Import& import, std::vector<File>& files,
+                      Imported& imported) {
   for (const File& file : files) {
     const auto allowed = call.caller->require(file.removed ? Permission::remove : Permission::publish,
                                               file.key.environment, file.key.application);
-    if (!allowed) co_return allowed.error();
+    if (allowed) continue;
+    imported.refusal = allowed.error();
+    co_return;
   }
   const auto outcome = co_await propose(context, call, command_of(context, call, import, files));
-  co_return outcome ? std::nullopt : std::optional(outcome.error());
+  if (!outcome) {
+    imported.refusal = outcome.error();
+    co_return;
+  }
+  imported.rollout = rollout_in(*outcome);
+  const std::set<std::string> rolling(outcome->rollout().keys().begin(), outcome->rollout().keys().end());
+  for (Published& one : imported.published) {
+    if (rolling.contains(one.key)) one.version = 0;
+  }
 }
 
 }  // namespace
@@ -483,7 +493,7 @@ Task<Result<Imported>> import_configs(Context& context, const Call& request, Imp
     }));
     static_cast<Change&>(imported) = forecast(context, *call.caller, files);
     add_masked();
-    imported.refusal = co_await import_refusal(context, call, import, files);
+    co_await forecast_rules(context, call, import, files, imported);
     if (!overwrites) imported.refusal = std::move(overwrites).error();
     co_return imported;
   }

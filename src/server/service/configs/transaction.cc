@@ -22,6 +22,7 @@ Task<Result<log::Command>> command_of(Context& context, const Call& call, const 
   log::Command command;
   log::PublishConfigs& publishing = *command.mutable_publish_configs();
   publishing.set_comment(transaction.comment);
+  publishing.set_by_other_protocol(transaction.by_other_protocol);
   for (const Write& write : transaction.writes) {
     auto& one = *publishing.add_configs();
     put(write.key, *one.mutable_key());

@@ -31,6 +31,7 @@ struct Transaction {
   std::vector<Write> writes;  // each config at most once
   std::string comment;
   std::vector<view::Interest> reads;  // the configs that the client has read, and on which the writes depend
+  bool by_other_protocol = false;     // as in NewRelease
 };
 
 // Requires the permission for each write. Unchanged configs get no new version. conflict if a config is not in the

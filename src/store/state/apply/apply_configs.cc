@@ -1,31 +1,24 @@
 // Publishes, deletes and rolls back configs.
 #include <algorithm>
 #include <set>
+#include <span>
 #include <utility>
 #include <vector>
 
 #include "base/crypto/crypto.h"
+#include "model/errors.h"
 #include "model/sealed.h"
 #include "store/state/apply/apply_context.h"
-#include "store/state/apply/change_rules.h"
 #include "store/state/apply/conflicts.h"
 #include "store/state/apply/draft_rows.h"
 #include "store/state/apply/errors.h"
 #include "store/state/apply/release_rows.h"
 #include "store/state/errors.h"
 #include "store/state/gray/gray_rows.h"
+#include "store/state/gray/rollout.h"
 
 namespace cc::state {
 namespace {
-
-// One config of a publish, after it was checked.
-struct PlannedRelease {
-  std::optional<LatestRelease> before;
-  Release release;
-  std::optional<Draft> draft;          // the published draft, without content
-  std::optional<std::uint64_t> flags;  // absent: unchanged
-  bool unchanged = false;
-};
 
 void audit_release(ApplyContext& context, AuditAction action, const std::optional<LatestRelease>& before) {
   const Release& release = *context.cursor.changes.events.back().release;
@@ -82,6 +75,7 @@ Result<> plan(ApplyContext& context, const log::PublishConfigs& what, const log:
   release.comment = what.comment();
   const std::string& key = release.key_text;
   planned.before = find_latest_release(context, key);
+  planned.has_no_instances = one.has_no_instances();
   if (!published(planned.before)) {
     if (one.remove()) {
       planned.unchanged = true;
@@ -116,6 +110,8 @@ Result<> plan(ApplyContext& context, const log::PublishConfigs& what, const log:
   if (one.has_flags()) planned.flags = one.flags();
   release.warnings = one.warnings();
   if (one.rolled_back_from() != 0) release.rolled_back_from = one.rolled_back_from();
+  planned.has_same_text = (planned.before && planned.before->revision == one.same_text_as()) ||
+                          (!release.secret && is_published(planned.before, release));
   const bool same_flags = !planned.flags || (planned.before && planned.before->flags == *planned.flags);
   planned.unchanged =
       what.skip_unchanged() && !one.always() && same_flags && is_published(planned.before, release, one.same_as());
@@ -148,13 +144,49 @@ void add_unchanged(ApplyContext& context, const std::string& key, const LatestRe
   published.set_unchanged(true);
 }
 
-void note_imported(ApplyContext& context, const log::PublishConfigs& what) {
-  for (const auto& one : what.configs()) {
-    const std::string key = key_of(one.key()).to_string();
-    const auto current = find_latest_release(context, key);
-    if (published(current))
-      context.db.run("INSERT OR REPLACE INTO imported VALUES (?, ?, ?)", key, current->revision, current->sha256);
+// A change request for a rollback has no action of its own.
+bool is_rollback(const log::PublishConfigs& what) {
+  const auto& all = what.configs();
+  const auto goes_back = [](const log::PublishConfigs::One& one) { return one.rolled_back_from() != 0; };
+  return what.action() == AuditAction::config_rollback ||
+         (std::ranges::any_of(all, goes_back) &&
+          std::ranges::all_of(all, [&](const auto& one) { return one.remove() || goes_back(one); }));
+}
+
+void write_planned(ApplyContext& context, AuditAction action, PlannedRelease& planned) {
+  if (planned.unchanged) {
+    if (published(planned.before)) add_unchanged(context, planned.release.key_text, *planned.before);
+    if (planned.draft) discard(context, *planned.draft);
+    return;
   }
+  const ConfigKey& key = planned.release.key;
+  if (!published(planned.before)) {
+    ensure_application_and_cluster(context, key.environment, key.application, key.cluster);
+    context.outcome.set_created(true);
+  }
+  if (planned.draft) context.db.run("DELETE FROM draft WHERE key = ?", planned.release.key_text);
+  const bool deleted = planned.release.deleted;
+  add_release(context, planned.before, std::move(planned.release), planned.flags);
+  if (!planned.at_once.empty())
+    context.outcome.mutable_published()->rbegin()->set_at_once(std::string(planned.at_once));
+  audit_release(context, deleted ? AuditAction::config_delete : action, planned.before);
+}
+
+// Publishes the checked configs, now or by a rollout, unless the rules of their environments refuse it.
+Result<> commit_planned(ApplyContext& context, std::span<PlannedRelease> all, const RolloutGate::Commit& commit) {
+  const AuditAction action = context.action();
+  RolloutGate gate(context, commit);
+  TRYV(gate.plan(all));
+  gate.begin();
+  for (PlannedRelease& planned : all) {
+    if (planned.rolls_out) continue;
+    const std::string imported = commit.migration ? planned.release.key_text : "";
+    write_planned(context, action, planned);
+    if (commit.migration) note_imported(context, imported);
+  }
+  gate.finish();
+  if (!context.changed()) context.audit_unchanged();
+  return {};
 }
 
 }  // namespace
@@ -177,42 +209,22 @@ Result<> apply(ApplyContext& context, const log::PublishConfigs& what) {
     TRYV(check_read(context, read));
 
   context.set_action(action, common_prefix(all));
-  for (const PlannedRelease& planned : all) {
-    if (!planned.unchanged) TRYV(check_change_allowed(context, planned.release.key.environment));
-  }
-  for (PlannedRelease& planned : all) {
-    const ConfigKey& key = planned.release.key;
-    if (planned.unchanged) {
-      if (published(planned.before)) add_unchanged(context, planned.release.key_text, *planned.before);
-      if (planned.draft) discard(context, *planned.draft);
-    } else {
-      if (!published(planned.before)) {
-        ensure_application_and_cluster(context, key.environment, key.application, key.cluster);
-        context.outcome.set_created(true);
-      }
-      if (planned.draft) context.db.run("DELETE FROM draft WHERE key = ?", planned.release.key_text);
-      const bool deleted = planned.release.deleted;
-      add_release(context, planned.before, std::move(planned.release), planned.flags);
-      audit_release(context, deleted ? AuditAction::config_delete : action, planned.before);
-    }
-  }
-  if (what.migration()) note_imported(context, what);
-  if (!context.changed()) context.audit_unchanged();
-  return {};
+  return commit_planned(context, all,
+                        {.comment = what.comment(),
+                         .is_rollback = is_rollback(what),
+                         .by_other_protocol = what.by_other_protocol(),
+                         .migration = what.migration()});
 }
 
 Result<> apply(ApplyContext& context, const log::DeleteConfig& what) {
-  Release tombstone = release_of(what.key());
-  const std::string key = tombstone.key_text;
+  PlannedRelease planned{.release = release_of(what.key()), .has_no_instances = what.has_no_instances()};
+  const std::string key = planned.release.key_text;
   context.set_action(AuditAction::config_delete, key);
-  TRY(const std::optional<LatestRelease> before, require_published(context, key));
-  if (what.has_expected()) TRYV(check_expected(context, what.expected(), key, before));
-  TRYV(check_change_allowed(context, tombstone.key.environment));
-  make_tombstone(*before, tombstone);
-  tombstone.comment = what.comment();
-  add_release(context, before, std::move(tombstone));
-  audit_release(context, AuditAction::config_delete, before);
-  return {};
+  TRY(planned.before, require_published(context, key));
+  if (what.has_expected()) TRYV(check_expected(context, what.expected(), key, planned.before));
+  make_tombstone(*planned.before, planned.release);
+  planned.release.comment = what.comment();
+  return commit_planned(context, {&planned, 1}, {});
 }
 
 Result<> apply(ApplyContext& context, const log::RollBackConfig& what) {
@@ -257,19 +269,10 @@ Result<> apply(ApplyContext& context, const log::RollBackConfig& what) {
   if (release.secret && !before->secret) TRYV(check_gray_releases_are_secret(context, key));
   release.comment = what.comment();
   release.rolled_back_from = what.to_version();
-  if (what.skip_unchanged() && is_published(before, release)) {
-    add_unchanged(context, key, *before);
-    context.audit_unchanged();
-    return {};
-  }
-  TRYV(check_change_allowed(context, release.key.environment));
-  TRYV(check_schemas(context, key, what.archived().schemas()));
-  context.outcome.set_created(!published(before));
-  if (!published(before))
-    ensure_application_and_cluster(context, release.key.environment, release.key.application, release.key.cluster);
-  add_release(context, before, std::move(release));
-  audit_release(context, AuditAction::config_rollback, before);
-  return {};
+  const bool unchanged = what.skip_unchanged() && is_published(before, release);
+  if (!unchanged) TRYV(check_schemas(context, key, what.archived().schemas()));
+  PlannedRelease planned{.before = before, .release = std::move(release), .unchanged = unchanged};
+  return commit_planned(context, {&planned, 1}, {.is_rollback = true});
 }
 
 }  // namespace cc::state

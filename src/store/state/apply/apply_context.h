@@ -35,6 +35,7 @@ struct ChangedPart {
   std::uint64_t change_request = 0, first_id = 0, configs = 1;
   std::string gray_key{}, gray_name{};
   std::uint32_t gray_share = 0;
+  std::string failure{};  // why the leader has stopped the gray release
 };
 
 class ApplyContext {
@@ -53,6 +54,10 @@ class ApplyContext {
   [[nodiscard]] std::unexpected<Error> refuse_outdated(const Phrase& change);
   std::optional<ReviewedChange> reviewed;
   std::vector<ChangedPart> changed_parts;  // change_log.h
+  std::string on_behalf_of;                // the user whose change the leader completes
+
+  // Who the history names for the releases of this command.
+  const std::string& author() const { return on_behalf_of.empty() ? command.actor() : on_behalf_of; }
 
   Wall now() const { return wall(command.time_ms()); }
   // Whether the group has raised the version of its commands to this one (command_version.h). Until then, commands
@@ -118,7 +123,7 @@ Result<> apply(ApplyContext& context, const log::ScheduleChangeRequest& what);
 Result<> apply(ApplyContext& context, const log::PutGrayRelease& what);
 Result<> apply(ApplyContext& context, const log::EndGrayRelease& what);
 Result<> apply(ApplyContext& context, const log::StepGrayRelease& what);
-Result<> apply(ApplyContext& context, const log::RecordGrayRead& what);
+Result<> apply(ApplyContext& context, const log::RecordFailure& what);
 Result<> apply(ApplyContext& context, const log::PutSubscription& what);
 Result<> apply(ApplyContext& context, const log::DeleteSubscription& what);
 Result<> apply(ApplyContext& context, const log::RepeatDeliveries& what);

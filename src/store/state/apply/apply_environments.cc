@@ -1,8 +1,10 @@
 // Environments, applications and clusters: their columns, and the commands that change them.
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "base/text/text.h"
 #include "model/errors.h"
+#include "model/gray.h"
 #include "model/weakened_rules.h"
 #include "store/state/apply/apply_context.h"
 #include "store/state/apply/change_rules.h"
@@ -27,13 +29,39 @@ struct FreezesCodec {
   static Bytes write(const std::vector<Freeze>& value) { return {write_freezes(value)}; }
 };
 
+struct RequiredStepsCodec {
+  static std::optional<RequiredSteps> parse(std::string_view text) {
+    const auto steps = parse_steps(text);
+    if (text.empty() || !steps) return std::nullopt;
+    return RequiredSteps::of(*steps);
+  }
+  static void read(const Rows& rows, int at, std::optional<RequiredSteps>& value) { value = parse(rows.view(at)); }
+  static std::string write(const std::optional<RequiredSteps>& value) {
+    return value ? to_text(value->with_promotion()) : "";
+  }
+};
+
+// For names, which can contain commas.
+struct NameLinesCodec {
+  static std::vector<std::string> parse(std::string_view text) {
+    std::vector<std::string> names;
+    for (const std::string_view line : split(text, '\n')) {
+      if (!line.empty()) names.emplace_back(line);
+    }
+    return names;
+  }
+  static void read(const Rows& rows, int at, std::vector<std::string>& value) { value = parse(rows.view(at)); }
+  static std::string write(const std::vector<std::string>& value) { return fmt::format("{}", fmt::join(value, "\n")); }
+};
+
 constexpr auto kEnvironmentTable = table_of<Environment>(
     "environment", column("name", &Environment::name), column("description", &Environment::description),
     column("revision", &Environment::revision), column("created", &Environment::created),
     column("ordinal", &Environment::order), column("color", &Environment::color),
     column("production", &Environment::production),
     column<CommasCodec>("refuse_warnings", &Environment::refuse_warnings), column("approvals", &Environment::approvals),
-    column<FreezesCodec>("freezes", &Environment::freezes));
+    column<FreezesCodec>("freezes", &Environment::freezes), column<RequiredStepsCodec>("steps", &Environment::steps),
+    column<NameLinesCodec>("exempt", &Environment::exempt));
 
 constexpr auto kApplicationTable = table_of<Application, 1>(
     "application", column("name", &Application::name), column("department", &Application::department),
@@ -91,8 +119,8 @@ boost::json::array describe_freezes(const std::vector<Freeze>& freezes) {
 
 // Fields without a value are left out.
 std::string describe(const Environment& environment, const std::vector<std::string>& weakened = {}) {
-  const auto& [name, description, revision, created, order, color, production, refuse_warnings, approvals, freezes] =
-      environment;
+  const auto& [name, description, revision, created, order, color, production, refuse_warnings, approvals, freezes,
+               steps, exempt] = environment;
   boost::json::object object{{"description", description}};
   if (order != 0) object["order"] = order;
   if (!color.empty()) object["color"] = color;
@@ -100,6 +128,8 @@ std::string describe(const Environment& environment, const std::vector<std::stri
   if (!refuse_warnings.empty()) object["refuse_warnings"] = CommasCodec::write(refuse_warnings);
   if (approvals != 0) object["approvals"] = approvals;
   if (!freezes.empty()) object["freezes"] = describe_freezes(freezes);
+  if (steps) object["steps"] = to_string(*steps);
+  if (!exempt.empty()) object["exempt"] = boost::json::array(exempt.begin(), exempt.end());
   if (!weakened.empty()) object["weakened"] = boost::json::array(weakened.begin(), weakened.end());
   return json_text(object);
 }
@@ -262,7 +292,8 @@ void ensure_application_and_cluster(ApplyContext& context, const std::string& en
 
 void put(const EnvironmentChange& change, log::PutEnvironment& into) {
   // A new member does not compile until it is named here.
-  const auto& [name, description, order, color, production, refuse_warnings, approvals, freezes, more_freezes] = change;
+  const auto& [name, description, order, color, production, refuse_warnings, approvals, freezes, more_freezes, steps,
+               exempt] = change;
   into.set_name(name);
   if (description) into.set_description(*description);
   if (order) into.set_order(static_cast<std::uint32_t>(*order));
@@ -277,6 +308,8 @@ void put(const EnvironmentChange& change, log::PutEnvironment& into) {
   }
   for (const Freeze& freeze : more_freezes)
     put(freeze, *into.add_add_freezes());
+  if (steps) into.set_steps(RequiredStepsCodec::write(steps->to));
+  if (exempt) into.set_exempt(NameLinesCodec::write(*exempt));
 }
 
 Environment changed_by(const log::PutEnvironment& what, Environment after) {
@@ -286,6 +319,8 @@ Environment changed_by(const log::PutEnvironment& what, Environment after) {
   if (what.has_production()) after.production = what.production();
   if (what.has_refuse_warnings()) after.refuse_warnings = CommasCodec::parse(what.refuse_warnings());
   if (what.has_approvals()) after.approvals = what.approvals();
+  if (what.has_steps()) after.steps = RequiredStepsCodec::parse(what.steps());
+  if (what.has_exempt()) after.exempt = NameLinesCodec::parse(what.exempt());
   return after;
 }
 
@@ -305,9 +340,10 @@ Result<> apply(ApplyContext& context, const log::PutEnvironment& what) {
   }
   save_record<kEnvironmentTable>(context, after);
   context.cursor.change_rules = read_change_rules(context.db);
-  if (before.value_or(Environment{}).refuse_warnings != after.refuse_warnings) context.cursor.changes.identity = true;
-  context.audit_change(before ? describe(*before) : "",
-                       describe(after, weakened_rules(before.value_or(Environment{}), after, context.now())));
+  const Environment earlier = before.value_or(Environment{});
+  if (earlier.refuse_warnings != after.refuse_warnings || earlier.steps != after.steps)
+    context.cursor.changes.identity = true;
+  context.audit_change(before ? describe(*before) : "", describe(after, weakened_rules(earlier, after, context.now())));
   return {};
 }
 
@@ -328,7 +364,7 @@ Result<> apply(ApplyContext& context, const log::DeleteEnvironment& what) {
       context.db.run("UPDATE access_key SET revoked = 1, revision = ? WHERE environment = ? AND revoked = 0",
                      context.revision(), what.name());
   context.cursor.changes.identity =
-      context.cursor.changes.identity || grants + keys != 0 || !before->refuse_warnings.empty();
+      context.cursor.changes.identity || grants + keys != 0 || !before->refuse_warnings.empty() || before->steps;
   context.audit_change(describe(*before), describe_withdrawn(grants, keys));
   end_subscriptions(context, what.name(), "");
   return {};

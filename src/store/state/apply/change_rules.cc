@@ -2,8 +2,8 @@
 
 #include "base/text/text.h"
 #include "store/state/apply/apply_context.h"
+#include "store/state/apply/environment_rows.h"
 #include "store/state/apply/errors.h"
-#include "store/state/apply/freezes.h"
 #include "store/state/apply/json_text.h"
 
 namespace cc::state {
@@ -32,11 +32,11 @@ std::unexpected<Error> not_approved(const ApplyContext& context, const std::stri
 
 AllChangeRules read_change_rules(Database& database) {
   AllChangeRules all;
-  Rows rows =
-      database.query("SELECT name, approvals, freezes FROM environment WHERE approvals <> 0 OR length(freezes) <> 0");
-  while (rows.next()) {
-    all.emplace(rows.text(0), ChangeRules{.approvals = static_cast<std::uint32_t>(rows.number(1)),
-                                          .freezes = read_freezes(rows.view(2))});
+  for (const Environment& each : all_environments(database)) {
+    if (each.approvals == 0 && each.freezes.empty() && !each.steps) continue;
+    all.emplace(
+        each.name,
+        ChangeRules{.approvals = each.approvals, .freezes = each.freezes, .steps = each.steps, .exempt = each.exempt});
   }
   return all;
 }

@@ -1,4 +1,4 @@
-// Rules of environments for changes of published configs: required approvals and freeze times.
+// Rules of environments for changes of published configs: required approvals, freeze times and steps.
 #pragma once
 
 #include <cstdint>
@@ -10,6 +10,7 @@
 #include "base/clock.h"
 #include "base/result.h"
 #include "model/freeze.h"
+#include "model/rollout.h"
 
 namespace cc::state {
 
@@ -19,6 +20,8 @@ class Database;
 struct ChangeRules {
   std::uint32_t approvals = 0;
   std::vector<Freeze> freezes;
+  std::optional<RequiredSteps> steps;  // store/state/gray/rollout.h
+  std::vector<std::string> exempt;
 };
 // By name, only environments with rules.
 using AllChangeRules = std::unordered_map<std::string, ChangeRules>;

@@ -138,7 +138,7 @@ void add_release(ApplyContext& context, const std::optional<LatestRelease>& befo
   release.version = release.deleted ? last : std::max(last, context.cursor.floors.version) + 1;
   release.revision = context.revision();
   release.etag = fmt::format(FMT_COMPILE("\"{}\""), release.revision);
-  release.author = context.command.actor();
+  release.author = context.author();
   release.time = context.now();
   release.size = release.content.size();
   release.change_request = context.reviewed ? context.reviewed->number : 0;
@@ -198,6 +198,12 @@ void add_release(ApplyContext& context, const std::optional<LatestRelease>& befo
   published.set_size(release.content.size());
   context.cursor.changes.events.push_back(
       {.revision = release.revision, .release = std::make_shared<const Release>(std::move(release))});
+}
+
+void note_imported(ApplyContext& context, const std::string& key) {
+  const auto current = find_latest_release(context, key);
+  if (published(current))
+    context.db.run("INSERT OR REPLACE INTO imported VALUES (?, ?, ?)", key, current->revision, current->sha256);
 }
 
 bool published(const std::optional<LatestRelease>& current) {

@@ -46,6 +46,9 @@ Release release_of(const log::Key& key);
 void add_release(ApplyContext& context, const std::optional<LatestRelease>& before, Release release,
                  std::optional<std::uint64_t> flags = {}, Revision promoted = 0);
 
+// Notes the latest release of the config as that of the last import from another product.
+void note_imported(ApplyContext& context, const std::string& key);
+
 bool published(const std::optional<LatestRelease>& current);
 // {"version":…,"revision":…,"format":…,"size":…,"md5":…,"sha256":…}; "" for a config that does not exist.
 // A secret config has "secret":true instead of size and checksums, which would help to guess it.

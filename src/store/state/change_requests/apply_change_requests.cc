@@ -387,6 +387,24 @@ void note_published(ApplyContext& context, log::ChangeItem& item, Version versio
   item.set_version(version);
 }
 
+// After some of its configs have become a rollout, whose promotion closes the request. The others are published.
+void note_rolling_out(ApplyContext& context, StoredChangeRequest& request) {
+  const log::Outcome::Rollout& rollout = context.outcome.rollout();
+  const std::set<std::string> rolling(rollout.keys().begin(), rollout.keys().end());
+  for (log::ChangeItem& item : *request.body.mutable_items()) {
+    const std::string key = key_of(item.key()).to_string();
+    const auto current = find_latest_release(context, key);
+    if (rolling.contains(key) || !current) continue;
+    note_published(context, item, current->version);
+    item.set_base_revision(published(current) ? current->revision : 0);  // so that it can be published again
+  }
+  request.due = 0;
+  const std::string name = rollout_name(rollout.start());
+  add_event(context, request, "gray", name);
+  finish(context, request, AuditAction::change_request_gray, "",
+         event_details(request, {{"title", request.body.title()}, {"gray", name}}));
+}
+
 // `keys`: the configs whose gray releases had contents of the change request with this revision.
 void note_promoted_configs(ApplyContext& context, std::uint64_t number, Revision revision,
                            const std::set<std::string>& keys) {
@@ -540,6 +558,10 @@ Result<> apply(ApplyContext& context, const log::PublishChangeRequest& what) {
   context.reviewed = review_of(context, request);
   if (what.has_gray()) return publish_for_some(context, request, what);
   TRYV(apply(context, what.configs()));
+  if (context.outcome.has_rollout()) {
+    if (context.changed() || request.due != 0) note_rolling_out(context, request);  // not if it was already running
+    return {};
+  }
 
   for (log::ChangeItem& item : *request.body.mutable_items()) {
     const std::string key = key_of(item.key()).to_string();

@@ -10,6 +10,7 @@
 #include "store/state/change_requests/approvals.h"
 #include "store/state/gray/errors.h"
 #include "store/state/gray/gray_rows.h"
+#include "store/state/gray/rollout.h"
 
 namespace cc::state {
 namespace {
@@ -51,8 +52,8 @@ Result<> check_groups_are_complete(ApplyContext& context, const StoredChangeRequ
     keys.insert(key_of(item.key()).to_string());
   std::set<std::uint64_t> groups;
   for (const GrayRelease& member : group.members) {
-    if (member.rule.change_request == 0 || !groups.insert(member.rule.change_request).second) continue;
-    for (const GrayRelease& each : find_gray_members(context.db, member.name, member.rule.change_request)) {
+    if (member.rule.group == 0 || !groups.insert(member.rule.group).second) continue;
+    for (const GrayRelease& each : find_gray_members(context.db, member.name, member.rule.group)) {
       if (keys.contains(each.key)) continue;
       return fail(errors::GrayReleaseHasOtherConfigs{.name = each.name, .key = each.key, .number = request.number});
     }
@@ -63,7 +64,7 @@ Result<> check_groups_are_complete(ApplyContext& context, const StoredChangeRequ
 // The group of the gray releases that the change request starts or changes. An existing one keeps its instances if they
 // were selected for a group, or if it stays alone.
 Result<GrayGroup> group_to_start(ApplyContext& context, const StoredChangeRequest& request, const std::string& name) {
-  GrayGroup group{.change_request = request.number};
+  GrayGroup group{.number = request.number};
   for (const log::ChangeItem& item : request.body.items()) {
     for (GrayRelease& each : find_gray_releases(context.db, key_of(item.key()).to_string())) {
       if (each.name == name) {
@@ -76,10 +77,10 @@ Result<GrayGroup> group_to_start(ApplyContext& context, const StoredChangeReques
   if (group.members.empty()) return group;
   TRYV(check_groups_are_complete(context, request, group));
   const auto of_group =
-      std::ranges::find_if(group.members, [](const GrayRelease& each) { return each.rule.change_request != 0; });
+      std::ranges::find_if(group.members, [](const GrayRelease& each) { return each.rule.group != 0; });
   group.joined = of_group != group.members.end() ? *of_group : group.members.front();
-  const std::uint64_t number = group.joined->rule.change_request;
-  if (number != 0 || request.body.items_size() == 1) group.change_request = number;
+  const std::uint64_t number = group.joined->rule.group;
+  if (number != 0 || request.body.items_size() == 1) group.number = number;
   return group;
 }
 
@@ -94,6 +95,7 @@ Result<std::vector<PlannedGrayRelease>> start_gray_releases(ApplyContext& contex
   std::vector<PlannedGrayRelease> all;
   for (const auto& one : what.configs().configs()) {
     TRY(PlannedGrayRelease planned, plan_gray_release(context, gray, one.key(), &one, group));
+    TRYV(check_gray_by_hand(context, gray, planned));
     all.push_back(std::move(planned));
   }
   for (PlannedGrayRelease& planned : all)

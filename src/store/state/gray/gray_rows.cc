@@ -126,14 +126,14 @@ std::vector<GrayRelease> find_gray_releases(Database& database, const std::strin
   return found;
 }
 
-std::vector<GrayRelease> find_gray_members(Database& database, const std::string& name, std::uint64_t change_request) {
+std::vector<GrayRelease> find_gray_members(Database& database, const std::string& name, std::uint64_t group) {
   std::vector<GrayRelease> members;
   // The condition on `rule` avoids reading the contents of all others, which are stored before the last columns.
   Rows rows = select_rows<kGrayTable, "WHERE name = ? AND instr(rule, ?) > 0 ORDER BY key">(
-      database, name, fmt::format(R"("change_request":{})", change_request));
+      database, name, fmt::format(R"("group":{})", group));
   while (rows.next()) {
     GrayRelease found = kGrayTable.read(rows);
-    if (found.rule.change_request == change_request) members.push_back(std::move(found));
+    if (found.rule.group == group) members.push_back(std::move(found));
   }
   return members;
 }
@@ -147,14 +147,16 @@ GrayGroup find_gray_group(Database& database, const std::string& key, const std:
   const auto of_config = find_gray_releases(database, key);
   const auto named = std::ranges::find(of_config, name, &GrayRelease::name);
   if (named != of_config.end()) {
-    group.change_request = named->rule.change_request;
+    group.number = named->rule.group;
     group.members.push_back(*named);
   }
-  if (group.change_request != 0) {
-    for (GrayRelease& each : find_gray_members(database, name, group.change_request)) {
+  if (group.number != 0) {
+    for (GrayRelease& each : find_gray_members(database, name, group.number)) {
       if (each.key != key) group.members.push_back(std::move(each));
     }
   }
+  // Like a publish, a rollout is for all instances that have no other gray release.
+  if (start_of_rollout(name)) return group;
   const auto add_others = [&](const std::vector<GrayRelease>& all) {
     for (const GrayRelease& each : all) {
       if (each.name != name) group.add_other(each.rule);
@@ -277,6 +279,7 @@ std::string describe(const GrayRelease& release) {
                              {"format", std::string(to_string(release.format))}};
   if (!release.rule.labels.empty()) object["labels"] = texts(release.rule.labels);
   if (!release.rule.addresses.empty()) object["addresses"] = texts(release.rule.addresses);
+  if (!release.rule.members.empty()) object["members"] = texts(release.rule.members);
   if (release.secret) {
     object["secret"] = true;
   } else {

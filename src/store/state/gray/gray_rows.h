@@ -32,19 +32,18 @@ inline constexpr auto kGrayTable = table_of<GrayRelease, 1>(
     column("comment", &GrayRelease::comment), column("started", &GrayRelease::started),
     column("size", &GrayRelease::size), column("change_request", &GrayRelease::change_request),
     column("reviewed", &GrayRelease::reviewed), column("content_id", &GrayRelease::content_id),
-    column("steps_by", &GrayRelease::steps_by), column("started_by", &GrayRelease::started_by),
-    column("was_read", &GrayRelease::was_read));
+    column("steps_by", &GrayRelease::steps_by), column("started_by", &GrayRelease::started_by));
 
 // The gray releases of a config, in the order in which their rules are checked.
 std::vector<GrayRelease> find_gray_releases(Database& database, const std::string& key);
 void sort_as_tried(std::vector<GrayRelease>& releases);  // for gray releases of one config
 
-// The gray releases with this name and this GrayRule::change_request, by key.
-std::vector<GrayRelease> find_gray_members(Database& database, const std::string& name, std::uint64_t change_request);
+// The gray releases with this name and this GrayRule::group, by key.
+std::vector<GrayRelease> find_gray_members(Database& database, const std::string& name, std::uint64_t group);
 
 // Gray releases that change together.
 struct GrayGroup {
-  std::uint64_t change_request = 0;  // GrayRule::change_request; 0: there is only one
+  std::uint64_t number = 0;  // GrayRule::group; 0: there is only one
   // Those that exist. The one that a command names is the first.
   std::vector<GrayRelease> members{};
   // The other gray releases of their configs, whose slots they do not get. Each rule occurs once.

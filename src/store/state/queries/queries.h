@@ -33,6 +33,7 @@ namespace cc::state {
 class Database;
 struct ChangeFilter;
 struct ChangeOfRevision;
+struct PublishedContent;
 
 struct ConfigFilter {
   std::string environment, application, cluster;  // "" is any
@@ -105,6 +106,8 @@ class Queries {
   Result<bool> has_first_release(const ConfigKey& key) const;
   // See recent_changes.h.
   Result<Page<ChangeOfRevision>> recent_changes(const ChangeFilter& filter, const PageRequest& page) const;
+  // Of those of the configs that exist. From the last commit, because it is called every second.
+  Result<std::vector<PublishedContent>> published_contents(const std::vector<std::string>& keys) const;
   // Of the configs whose keys begin with `prefix`, in order of key.
   Result<std::vector<ImportedRelease>> imported_releases(const std::string& prefix) const;
   Result<Sealing> sealing() const;
@@ -124,8 +127,12 @@ class Queries {
   // The gray releases of one config, or of all configs whose keys begin with `key`; by key, and in the order in which
   // their rules are checked. GrayRelease::together_with is set only for one config.
   Result<std::vector<GrayRelease>> gray_releases(const std::string& key, bool prefix, const Visible& visible) const;
-  // Gray releases whose steps are running, including the last one if a guard watches it. From the last commit.
-  Result<std::vector<GrayRelease>> gray_releases_with_steps() const;
+  // Without GrayRelease::together_with. For the leader, which asks often: while no steps are running, from the last
+  // commit.
+  Result<std::vector<GrayRelease>> all_gray_releases() const;
+
+  // With its visible configs. not_found if there are none, or if it has ended and is no longer in the recent changes.
+  Result<RolloutStatus> rollout(const std::string& name, const Visible& visible) const;
 
   Result<std::vector<Environment>> environments() const;
   Result<Page<Application>> applications(const PageRequest& page,

@@ -75,7 +75,7 @@ class ChangeLogReader {
   void read(const LoggedPlace* place, ChangeOfRevision& change) {
 #define CC_CHANGE_COLUMNS                                                                                          \
   "SELECT environment, application, time, author, action, comment, emergency, change_request, first_id, configs, " \
-  "gray_key, gray_name, gray_share FROM change_log "
+  "gray_key, gray_name, gray_share, failed_key, failure, inconclusive FROM change_log "
     Rows rows = place == nullptr
                     ? db_.query(CC_CHANGE_COLUMNS "WHERE revision = ? ORDER BY part", change.revision)
                     : db_.query(CC_CHANGE_COLUMNS
@@ -86,7 +86,11 @@ class ChangeLogReader {
     while (rows.next()) {
       const std::string environment = rows.text(0), application = rows.text(1);
       if (!is_in_scopes(environment, application)) continue;
+      const bool of_releases = rows.number(8) != 0;
+      // The rollout that these releases have replaced.
+      if (change.has_releases && rows.view(4) == AuditAction::gray_abandon) continue;
       if (change.places.empty()) {
+        change.has_releases = of_releases;
         change.time = rows.time(2);
         change.author = rows.text(3);
         change.comment = rows.text(5);
@@ -98,9 +102,15 @@ class ChangeLogReader {
       if (change.places.empty() || change.action == AuditAction::config_delete) change.action = rows.text(4);
       change.places.insert(fmt::format("{}/{}", environment, application));
       change.config_count += rows.number(9);
-      change.has_releases = rows.number(8) != 0;
+      const bool is_better = !change.failure || (change.failure->inconclusive && !rows.flag(15));
+      if (is_better && !rows.view(13).empty()) {
+        change.failure = FailureOfChange{.key = rows.text(13),
+                                         .reason = rows.text(14),
+                                         .inconclusive = rows.flag(15),
+                                         .changed_since = has_changed_since(rows.text(13), change)};
+      }
       if (change.configs.size() == ChangeOfRevision::kListedConfigs) continue;
-      if (change.has_releases) {
+      if (of_releases) {
         add_releases(rows.number(8), rows.number(9), change);
       } else {
         change.configs.push_back(gray_config(rows.text(10), change));
@@ -123,6 +133,18 @@ class ChangeLogReader {
     const auto& scopes = filter_.scopes;
     return scopes.contains({"", ""}) || scopes.contains({environment, ""}) || scopes.contains({"", application}) ||
            scopes.contains({environment, application});
+  }
+
+  bool has_changed_since(const std::string& key, const ChangeOfRevision& change) {
+    if (change.action == AuditAction::gray_abandon) return false;
+    if (!change.has_releases) {
+      return !db_.query("SELECT 1 FROM gray_release WHERE key = ? AND name = ? AND revision = ?", key, change.gray_name,
+                        change.revision)
+                  .next();
+    }
+    return !db_.query("SELECT 1 FROM config c JOIN release r ON r.id = c.release WHERE c.key = ? AND r.revision = ?",
+                      key, change.revision)
+                .next();
   }
 
   bool take_room(std::uint64_t bytes) {
@@ -232,6 +254,32 @@ Result<Page<ChangeOfRevision>> Queries::recent_changes(const ChangeFilter& filte
     const auto name = [](const ChangeOfRevision& change) { return std::to_string(change.revision); };
     for (ChangeOfRevision& change : read_recent_changes(db, filter, before, page.limit + 1))
       add_to_page(found, page.limit, kByChange, std::move(change), name);
+    return found;
+  });
+}
+
+Result<std::vector<PublishedContent>> Queries::published_contents(const std::vector<std::string>& keys) const {
+  return query_committed([&](Database& db) -> Result<std::vector<PublishedContent>> {
+    using Mark = PublishedContent::Mark;
+    std::vector<PublishedContent> found;
+    for (const std::string& key : keys) {
+      const ConfigKey place = ConfigKey::of(parts_of(key));
+      Rows rows = db.query(
+          "SELECT r.revision, r.time, l.failed_key <> '', l.inconclusive, ifnull(h.history, '') FROM config c "
+          "CROSS JOIN release r ON r.id = c.release CROSS JOIN change_log l INDEXED BY change_log_of_application "
+          "ON l.environment = ?2 AND l.application = ?3 AND l.revision = r.revision "
+          "LEFT JOIN gray_history h ON h.key = c.key WHERE c.key = ?1 AND c.deleted = 0 LIMIT 1",
+          key, place.environment, place.application);
+      if (!rows.next()) continue;
+      PublishedContent each{.key = key, .revision = rows.number(0), .content = rows.number(0), .time = rows.time(1)};
+      if (rows.flag(2)) each.mark = rows.flag(3) ? Mark::inconclusive : Mark::conclusive;
+      if (!rows.view(4).empty()) {
+        TRY(const GrayHistory history, GrayHistory::parse(rows.view(4)));
+        each.content = history.newest().main;
+        each.has_newer_gray = history.newest().revision > each.revision;
+      }
+      found.push_back(std::move(each));
+    }
     return found;
   });
 }

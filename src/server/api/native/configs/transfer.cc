@@ -43,7 +43,8 @@ contract::Imported shown_import(const service::Imported& done, bool is_migration
                            .compared = done.compared,
                            .kept = is_migration ? std::optional(printable_names(done.kept)) : std::nullopt,
                            .refusal = done.refusal,
-                           .emergency = done.emergency};
+                           .emergency = done.emergency,
+                           .rollout = done.rollout};
   for (const service::Published& one : done.published) {
     shown.published.push_back({.key = one.key,
                                .version = one.version,
@@ -53,7 +54,8 @@ contract::Imported shown_import(const service::Imported& done, bool is_migration
                                .warnings = contract::warnings_of(one.warnings),
                                .gray_releases = one.gray_releases,
                                .unchanged = one.unchanged,
-                               .format = one.format});
+                               .format = one.format,
+                               .at_once = one.at_once});
   }
   return shown;
 }
@@ -67,7 +69,8 @@ Task<Result<Reply<contract::Imported>>> receive_import(service::Context& context
   set_fingerprints(call, context, request);  // without the zip: the service adds its files
   const bool is_migration = wanted.what.migration;
   CO_TRY(const service::Imported done, co_await service::import_configs(context, call, std::move(wanted.what)));
-  co_return Reply{shown_import(done, is_migration), {.repeated = done.repeated}};
+  co_return Reply{shown_import(done, is_migration),
+                  {.status = done.rollout && !call.dry_run ? 202U : 0U, .repeated = done.repeated}};
 }
 
 }  // namespace

@@ -1,0 +1,48 @@
+// Rollouts: the changes in an environment that requires steps.
+#pragma once
+
+#include <string>
+
+#include "contract/common.h"
+#include "model/rollout.h"
+
+namespace cc::contract {
+
+const Type& type_of(Of<RolloutStatus::Phase>);
+Record describe(Of<RolloutStatus::Config>);
+Record describe(Of<RolloutStatus>);
+
+// For the responses of changes.
+template <auto pointer>
+auto rollout_member() {
+  return member<pointer>("rollout",
+                         "With status 202: the environment requires steps, so the configs that are named here are not "
+                         "published yet. GET /v1/rollouts/{rollout} tells the outcome");
+}
+template <auto pointer>
+auto at_once_member() {
+  return member<pointer>("at_once", "Why it was published at once, although its environment requires steps")
+      .if_set()
+      .schema(R"({"enum": ["new", "no_instances", "same_content"]})");
+}
+inline constexpr Success kRollingOut{202, "Rolling out: the environment requires steps"};
+// In the response to a dry run.
+inline constexpr std::string_view kRolloutHeader = "X-Config-Rollout";
+
+struct RolloutName {
+  std::string name;
+};
+Record describe(Of<RolloutName>);
+
+inline constexpr Operation<RolloutName, RolloutStatus> kReadRollout{
+    {.path = "/v1/rollouts/{rollout}",
+     .id = "readRollout",
+     .tag = "Releases",
+     .summary = "Read the status of a rollout, also after its end",
+     .description = "Until its end, a rollout is a gray release of this name for each of its configs. An ended one is "
+                    "known as long as it is in the recent changes.",
+     .accepts = kConsistency,
+     .successes = {{{200, "The rollout, with those of its configs that the caller may read"}}},
+     .further_errors = {404}}};
+
+}  // namespace cc::contract

@@ -1,0 +1,102 @@
+#include "server/service/gray/rollouts.h"
+
+#include <algorithm>
+#include <memory>
+#include <set>
+#include <utility>
+#include <vector>
+
+#include <fmt/format.h>
+
+#include "server/service/authorization.h"
+#include "server/service/cluster/cluster_instances.h"
+#include "server/service/configs/configs.h"
+#include "server/service/on_worker.h"
+#include "server/service/secrets/content_encryption.h"
+#include "server/service/secrets/secret_visibility.h"
+#include "store/proto/command.pb.h"
+
+namespace cc::service {
+namespace {
+
+// The published release, if its environment requires steps.
+ReleasePtr published_with_steps(const Context& context, const log::Key& key) {
+  const std::vector<std::string>& environments = context.directory->content_rules().with_steps;
+  if (std::ranges::find(environments, key.environment()) == environments.end()) return nullptr;
+  ReleasePtr release =
+      context.view.find(fmt::format("{}/{}/{}/{}", key.environment(), key.application(), key.cluster(), key.name()));
+  return release && !release->deleted ? release : nullptr;
+}
+
+// False if the caller may not see the published content: the answer would confirm a guess.
+bool keeps_text(const Context& context, const Call& call, const Release& published,
+                const log::PublishConfigs::One& one) {
+  if (one.remove() || one.format() != to_string(published.format)) return false;
+  if (!may_skip_unchanged(context, call, published.key)) return false;
+  if (one.from_draft() && !one.opened()) return false;  // the command lacks the content
+  return open_text(context.keyring.get(), published.key_text, one.content()) == published.content;
+}
+
+// Those of the configs of which a whole list shows no instance but lost ones.
+Task<std::set<std::string>> configs_without_instances(Context& context, Call call, std::vector<std::string> keys) {
+  constexpr std::size_t kKeysInQuestion = 200;
+  // The caller may publish without the permission to read.
+  call.caller = std::make_shared<const identity::Caller>(
+      identity::Caller{.kind = identity::Caller::Kind::system, .name = "system"});
+  std::set<std::string> found;
+  while (!keys.empty()) {
+    const auto first = keys.end() - static_cast<std::ptrdiff_t>(std::min(keys.size(), kKeysInQuestion));
+    const std::vector<std::string> part(first, keys.end());
+    keys.erase(first, keys.end());
+    const Call brief = with_short_deadline(context, call);
+    const auto counts = co_await count_instances(context, brief, part);
+    if (!counts || !counts->missing_nodes.empty() || counts->is_filling) break;
+    found.insert(part.begin(), part.end());
+    for (const InstanceCount& count : counts->items) {
+      if (count.states.total() > count.states.lost) found.erase(count.key);
+    }
+  }
+  co_return found;
+}
+
+}  // namespace
+
+Task<> add_rollout_facts(Context& context, const Call& call, log::Command& command) {
+  if (command.has_delete_config()) {
+    const ReleasePtr published = published_with_steps(context, command.delete_config().key());
+    if (!published) co_return;
+    std::vector<std::string> keys{published->key_text};
+    const std::set<std::string> unused = co_await configs_without_instances(context, call, std::move(keys));
+    command.mutable_delete_config()->set_has_no_instances(!unused.empty());
+    co_return;
+  }
+  log::PublishConfigs* const publishing = command.has_publish_configs() ? command.mutable_publish_configs()
+                                          : command.has_publish_change_request()
+                                              ? command.mutable_publish_change_request()->mutable_configs()
+                                              : nullptr;
+  if (publishing == nullptr || publishing->action() == AuditAction::config_rollback) co_return;
+  std::vector<std::string> keys;
+  std::vector<log::PublishConfigs::One*> changed;
+  for (log::PublishConfigs::One& one : *publishing->mutable_configs()) {
+    const ReleasePtr published = published_with_steps(context, one.key());
+    if (!published) continue;
+    if (keeps_text(context, call, *published, one)) {
+      one.set_same_text_as(published->revision);
+    } else {
+      keys.push_back(published->key_text);
+      changed.push_back(&one);
+    }
+  }
+  const std::set<std::string> unused = co_await configs_without_instances(context, call, keys);
+  for (std::size_t i = 0; i < keys.size(); ++i)
+    changed[i]->set_has_no_instances(unused.contains(keys[i]));
+}
+
+Task<Result<RolloutStatus>> read_rollout(Context& context, const Call& call, std::string name) {
+  CO_TRYV(authorize_somewhere(context, call, Permission::read, AuditAction::gray_list));
+  co_return co_await query_state(context, call, Work::query, [&](const state::Queries& queries) {
+    return queries.rollout(name, visible_to(call, Permission::read));
+  });
+}
+
+}  // namespace cc::service

@@ -1,0 +1,20 @@
+// Rollouts. The state decides which changes become one (store/state/gray/rollout.h).
+#pragma once
+
+#include <string>
+
+#include "base/async/task.h"
+#include "base/result.h"
+#include "model/rollout.h"
+#include "server/service/context.h"
+
+namespace cc::service {
+
+// Adds to a command what the state cannot know, for its configs in environments that require steps: which keep their
+// content, and which have no instances. If a node does not answer, all configs count as having instances.
+Task<> add_rollout_facts(Context& context, const Call& call, log::Command& command);
+
+// not_found unless the caller may read one of its configs.
+Task<Result<RolloutStatus>> read_rollout(Context& context, const Call& call, std::string name);
+
+}  // namespace cc::service

@@ -1,0 +1,86 @@
+// The rule of an environment that each change is rolled out in steps: docs/users/gray-releases.md.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <set>
+#include <span>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "base/result.h"
+#include "model/gray.h"
+#include "store/proto/command.pb.h"
+#include "store/state/apply/apply_context.h"
+#include "store/state/apply/latest_releases.h"
+#include "store/state/gray/gray_rows.h"
+
+namespace cc::state {
+
+// What a command does to one config, after it was checked.
+struct PlannedRelease {
+  std::optional<LatestRelease> before{};
+  Release release{};
+  std::optional<Draft> draft{};          // the published draft, without content
+  std::optional<std::uint64_t> flags{};  // absent: unchanged
+  bool unchanged = false;
+  bool has_same_text = false;     // as `before`, even if it is encrypted in another way
+  bool has_no_instances = false;  // by a whole list
+
+  // Set by RolloutGate::plan().
+  bool rolls_out = false;      // it gets no release now
+  std::string_view at_once{};  // log::Published::at_once
+};
+
+// The gate for every command that publishes, deletes or rolls back configs. It decides which of them wait for the steps
+// of a rollout, and which running rollouts end. Call its functions in this order, and write the releases of all other
+// configs between the last two.
+class RolloutGate {
+ public:
+  struct Commit {
+    std::string comment{};
+    bool is_rollback = false;
+    bool by_other_protocol = false, migration = false;  // as in log::PublishConfigs
+  };
+
+  RolloutGate(ApplyContext& context, Commit commit) : context_(context), commit_(std::move(commit)) {}
+  RolloutGate(const RolloutGate&) = delete;
+  RolloutGate& operator=(const RolloutGate&) = delete;
+
+  // Includes check_change_allowed(). Writes nothing. Sets Outcome::rollout.
+  Result<> plan(std::span<PlannedRelease> all);
+  // Starts the rollout, and removes the gray releases of the rollouts that the commit replaces.
+  void begin();
+  // Records the end of these.
+  void finish();
+
+ private:
+  // The steps that the change of this config needs, unless it is harmless; null: none.
+  const RequiredSteps* steps_for(const ConfigKey& key) const;
+  Result<> plan_one(PlannedRelease& planned);
+  Result<> join(PlannedRelease& planned, const GrayRelease& running);
+  Result<> plan_start();
+
+  ApplyContext& context_;
+  const Commit commit_;
+  std::vector<const PlannedRelease*> to_start_;
+  std::vector<log::PublishConfigs::One> contents_;  // of to_start_
+  std::vector<PlannedGrayRelease> started_;         // likewise
+  std::optional<GrayRelease> joined_;               // a running rollout that has contents of the commit
+  std::vector<GrayRelease> replaced_;               // all members of their groups
+  std::set<std::string> released_;                  // the configs with a rollout that get a release now
+};
+
+// The gate for a gray release that a user starts or changes. It keeps rollouts to their steps, and other gray releases
+// away from most instances. Emergencies are allowed.
+Result<> check_gray_by_hand(ApplyContext& context, const log::PutGrayRelease& what, const PlannedGrayRelease& planned);
+// The same for a promotion by a user, which is allowed for a rollout that the leader has paused.
+Result<> check_promotion_by_hand(const ApplyContext& context, const GrayRelease& gray);
+
+// Does for the promotion of a rollout what its publish has left undone. Must be called while the gray release exists.
+// Returns whether the release must be passed to note_imported().
+bool complete_rollout(ApplyContext& context, const GrayRelease& gray, Release& release);
+
+}  // namespace cc::state

@@ -1,0 +1,199 @@
+"""An environment that requires steps: each change becomes a rollout, and commands wait for it."""
+
+import itertools
+import json
+import signal
+
+import pytest
+
+from change_requests import open_request, publish, read, review
+from client import Client, config, draft, log_in
+from command import Command
+from node import Node, wait_until
+from test_backup import back_up
+
+OLD, NEW = b"a: 1\n", b"a: 2\n"
+FAST, SLOW = {"percents": [100], "every": "1s"}, {"percents": [50, 100], "every": "1h"}
+_numbers = itertools.count()
+
+
+@pytest.fixture(scope="module")
+def node(tmp_path_factory):
+    node = Node(tmp_path_factory.mktemp("rule"), protocols_nacos="true").start()
+    yield node
+    node.stop()
+    node.check_log()
+
+
+class Place:
+    """A new environment with a published config, which one instance has read."""
+
+    def __init__(self, node, admin, steps, **query):
+        self.admin, self.name = admin, f"live{next(_numbers)}"
+        self.key = f"{self.name}/shop/default/a.yaml"
+        admin.put(f"/v1/environments/{self.name}", {"steps": steps}, expect=201)
+        assert admin.publish(self.key, OLD, **query)["at_once"] == "new"
+        self.instance = Client(node, self.access_key("viewer"), checked=False)
+        self.instance.get(config(self.key), headers={"X-Config-Instance": "shop-0"}, expect=200)
+
+    def access_key(self, role):
+        body = {"application": "shop", "environment": self.name, "role": role}
+        return self.admin.post("/v1/keys", body, expect=201).json()["key"]
+
+    def set(self, **rules):
+        return self.admin.put(f"/v1/environments/{self.name}", rules, expect=200).json()
+
+    def start(self, content=NEW, **query):
+        return self.admin.publish(self.key, content, expect=202, **query)["rollout"]["name"]
+
+    def running(self):
+        return [each["name"] for each in self.admin.get("/v1/gray", query={"key": self.key}).json()["items"]]
+
+    def status(self, name):
+        return self.admin.get(f"/v1/rollouts/{name}", expect=200).json()
+
+    def abandon(self, name):
+        self.admin.delete(f"/v1/gray/{self.key}", query={"gray": name, "comment": "too slow"}, expect=200)
+
+    def content(self):
+        return self.admin.read(self.key).body
+
+
+@pytest.fixture
+def cli(node, admin, tmp_path):
+    command = Command(tmp_path / "home", node, CONFIG_CENTER_TOKEN=admin.token)
+    (command.home / "new.yaml").write_bytes(NEW)
+    return command
+
+
+def test_the_rule_is_set_shown_and_audited(cli, admin):
+    cli("env", "add", "ruled", "--steps", "default", "--exempt", "legacy")
+    shown = cli.json("env", "show", "ruled")
+    assert shown["steps"] == {"instances": 1, "percents": [10, 50, 100], "every": "1m"}
+    assert shown["exempt"] == ["legacy"]
+    cli("env", "set", "ruled", "--steps", "50%,10%", expect=1)
+    assert "steps" not in cli.json("env", "set", "ruled", "--steps", "none")
+    assert admin.items("/v1/audit", target="ruled")[0]["after"]["weakened"] == ["steps"]
+
+
+def test_a_pipeline_waits_until_its_change_is_published_for_all(node, admin, tmp_path):
+    place = Place(node, admin, FAST)
+    pipeline = Command(tmp_path, node, CONFIG_CENTER_TOKEN=place.access_key("publisher"))
+    admin.publish(f"{place.name}/shop/default/unused.yaml", OLD)
+    (tmp_path / "shop/default").mkdir(parents=True)
+    for name in ("a", "unused", "new"):
+        (tmp_path / f"shop/default/{name}.yaml").write_bytes(NEW)
+    apply = ("apply", "shop", "--to", f"{place.name}/shop", "-m", "larger")
+    assert "would be rolled out" in pipeline(*apply, "--dry-run").stderr
+
+    done = pipeline.json(*apply)
+    assert done["rollout"]["status"] == "published"
+    assert {each["key"].split("/")[-1]: (each["version"], each.get("at_once")) for each in done["published"]} == {
+        "a.yaml": (2, None),
+        "unused.yaml": (2, "no_instances"),
+        "new.yaml": (1, "new"),
+    }
+    release = admin.items(f"/v1/releases/{place.key}")[0]
+    assert release["author"].startswith("key:") and release["comment"] == "larger"
+    assert place.content() == NEW
+
+
+def test_a_stop_has_its_own_exit_status_and_keeps_the_draft(node, admin, cli):
+    place = Place(node, admin, SLOW)
+    admin.put(draft(place.key), NEW, expect=200)
+    with cli.start("draft", "publish", place.key, "-o", "json") as waiting:
+        [name] = wait_until(place.running, "the rollout starts")
+        place.abandon(name)
+        out, err = waiting.communicate()
+    assert waiting.returncode == 3 and "too slow" in err
+    assert json.loads(out)["rollout"]["status"] == "abandoned"
+    assert (place.content(), admin.get(draft(place.key), expect=200).body) == (OLD, NEW)
+
+
+def test_a_second_change_is_refused_and_the_same_one_waits_too(node, admin, cli):
+    place = Place(node, admin, SLOW)
+    assert "rolling out" in cli("publish", place.key, "-f", "new.yaml", "--no-wait").stdout
+    [name] = place.running()
+    again = admin.publish(place.key, NEW, expect=202)
+    assert again["rollout"]["name"] == name and "version" not in again
+    assert name in cli("set", place.key, "a=3", expect=1).stderr
+    with cli.start("publish", place.key, "-f", "new.yaml") as waiting:
+        assert "rolling out" in waiting.stderr.readline()
+        assert "50 %" in waiting.stderr.readline()
+        waiting.send_signal(signal.SIGINT)
+        assert "goes on" in waiting.communicate()[1]
+    assert place.running() == [name]
+
+
+def test_rollbacks_and_emergencies_go_at_once(node, admin, cli):
+    place = Place(node, admin, SLOW)
+    first = place.start()
+    cli("gray", "promote", place.key, first, expect=1)
+    cli("delete", place.key, "--yes", expect=1)
+    cli("set", place.key, "a=3", "--emergency", "outage")
+    second = place.start()
+    cli("rollback", place.key, "1", "--yes")
+    assert [place.status(name)["status"] for name in (first, second)] == ["abandoned", "abandoned"]
+    assert (place.content(), place.running()) == (OLD, [])
+    newest = admin.get("/v1/changes", query={"environment": place.name}).json()["items"][0]
+    assert (newest["action"], newest["config_count"]) == ("config.rollback", 1)
+
+
+def test_other_protocols_are_refused_unless_the_application_is_exempt(node, admin):
+    place = Place(node, admin, SLOW)
+    other = Client(node, admin.token, checked=False)
+    nacos = {"tenant": place.name, "group": "shop", "dataId": "a.yaml", "content": NEW.decode()}
+    assert "--exempt shop" in other.put(f"/v1/kv/{place.key}", NEW, expect=403).text
+    assert "--exempt shop" in other.post("/nacos/v1/cs/configs", query=nacos, expect=403).text
+    place.set(exempt=["shop"])
+    other.put(f"/v1/kv/{place.key}", NEW, expect=200)
+    assert place.content() == NEW
+    place.start(b"a: 3\n")
+
+
+def test_approvals_and_freeze_times_apply(node, admin, cli, make_user):
+    place = Place(node, admin, FAST)
+    place.set(approvals=1, freezes=[{"from": "2000-01-01T00:00:00Z", "until": "2100-01-01T00:00:00Z"}])
+    request = open_request(admin, place.key)
+    review(make_user("publisher"), request)
+    publish(admin, request, expect=403)
+    place.set(freezes=[])
+    admin.publish(place.key, NEW, expect=403)
+    assert cli.json("change", "publish", request["number"])["published"][0]["version"] == 2
+    assert (read(admin, request)["status"], place.content()) == ("published", NEW)
+
+
+def test_secrecy_changes_at_once_but_not_with_the_content(node, admin):
+    place = Place(node, admin, FAST)
+    admin.publish(place.key, NEW, secret="true", expect=403)
+    assert admin.publish(place.key, OLD, secret="true")["at_once"] == "same_content"
+    name = place.start(b"password: tiger\n")
+    wait_until(lambda: place.status(name)["status"] == "published", "the rollout ends")
+    assert place.content() == b"password: tiger\n"
+    assert not any(b"tiger" in file.read_bytes() for file in node.data.glob("state.db*"))
+
+
+def test_a_command_waits_through_a_restart_and_a_restored_rollout_is_paused(make_node, tmp_path):
+    node = make_node()
+    admin = log_in(node)
+    place = Place(node, admin, SLOW)
+    cli = Command(tmp_path / "home", node, CONFIG_CENTER_TOKEN=admin.token)
+    with cli.start("set", place.key, "a=2") as waiting:
+        assert "rolling out" in waiting.stderr.readline()
+        [name] = place.running()
+        made = back_up(cli, node, tmp_path / "backups")
+        node.stop()
+        assert any("no server answers" in line for line in waiting.stderr)
+        node.start()
+        cli("gray", "promote", place.key, name, "--emergency", "now")
+        assert "published 1 config" in waiting.communicate()[0]
+    assert waiting.returncode == 0
+
+    there = make_node(start=False, name="there")
+    encryption = (node.data / "secrets" / "encryption_key").read_text().strip()
+    restoring = Command(tmp_path / "there-home", CONFIG_CENTER_SECURITY_ENCRYPTION_KEY=encryption)
+    restoring("backup", "restore", made["file"], "--data-dir", there.data, "--yes")
+    place.admin = log_in(there.start())
+    assert place.status(name)["status"] == "paused"
+    place.admin.post(f"/v1/gray/{place.key}", query={"gray": name}, expect=200)
+    place.start(b"a: 3\n")
