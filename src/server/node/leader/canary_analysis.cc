@@ -6,6 +6,7 @@
 #include <set>
 #include <string_view>
 #include <tuple>
+#include <utility>
 
 #include <fmt/format.h>
 
@@ -52,12 +53,13 @@ bool has_name(const std::vector<std::string>& names, const std::string& name) {
   return std::ranges::find(names, name) != names.end();
 }
 
-// Whether it was in a loop of restarts at `time`.
-bool was_looping(const Instance& instance, Wall time) {
+// The time between its restarts, if it was in a loop of them at `time`.
+std::optional<Span> loop_at(const Instance& instance, Wall time) {
   const auto end = std::ranges::lower_bound(instance.restarts, time + kJitter / 10);
-  if (end - instance.restarts.begin() < 2) return false;
+  if (end - instance.restarts.begin() < 2) return std::nullopt;
   const Span period = end[-1] - end[-2];
-  return period < kLoop && time - end[-1] < 2 * period + kJitter;
+  if (period >= kLoop || time - end[-1] >= 2 * period + kJitter) return std::nullopt;
+  return period;
 }
 
 }  // namespace
@@ -92,7 +94,7 @@ void CanaryAnalysis::observe(std::span<const Instance> instances, const Round& r
     Track& track = at->second;
     track.is_listed = true;
     const bool has_got_it = each.content == subject_.content && !has_content(track);
-    if (has_got_it) track.is_chronic = was_looping(each, each.got);
+    if (has_got_it) track.loop = loop_at(each, each.got);
     if (each.content == subject_.content && (has_got_it || !track.exposed) && !track.is_lost)
       track.exposed = std::max(each.got, track.started);
     if (each.known_since >= subject_.since) first_newcomer_.try_emplace(each.owner, each.first_seen);
@@ -116,7 +118,7 @@ CanaryAnalysis::Track CanaryAnalysis::first_sight(const Instance& instance) cons
   track.is_unseen = is_silent && instance.state == InstanceState::unknown;
   track.is_lost = is_silent && track.alive < *began_ && instance.content != subject_.content;
   track.is_witness = instance.known_since < subject_.since && !track.is_lost;
-  track.is_chronic = was_looping(instance, instance.content == subject_.content ? instance.got : round_.now);
+  track.loop = loop_at(instance, instance.content == subject_.content ? instance.got : round_.now);
   track.started = instance.first_seen;
   for (const Wall restart : instance.restarts) {
     if (restart < *began_) track.started = restart;
@@ -137,10 +139,13 @@ void CanaryAnalysis::follow(Track& track, const Instance& instance) const {
     if (has_gone_on && has_ended && track.ends.back().is_exposed) {
       track.exposed = track.ends.back().at - track.ends.back().life;  // it was busy, or cut off
       track.ends.pop_back();
+    } else if (has_gone_on && has_ended) {
+      track.ends.back().forgotten = round_.now + 2 * kControlSilence;  // the exposed may need longer to return
     } else if (!has_gone_on) {
       track.started = std::max(track.started, instance.fresh_read);
     }
   }
+  std::erase_if(track.ends, [&](const End& each) { return each.forgotten < round_.now; });
   track.last = instance;
   track.alive = std::max(track.alive, alive);
   if (!has_content(track) || track.is_lost) return;
@@ -152,7 +157,8 @@ void CanaryAnalysis::note_restarts(Track& track, const Instance& instance) const
   for (const Wall restart : instance.restarts) {
     if (restart <= track.started + kJitter) continue;
     // After a loss, it is the same end.
-    if (!track.is_lost && !track.is_chronic) add_end(track, restart, false);
+    const bool is_usual = track.loop && restart - track.started > *track.loop / 2;
+    if (!track.is_lost && !(is_usual && track.exposed)) add_end(track, restart, false);
     track.started = restart;
     track.exposed.reset();
     if (instance.content == subject_.content && !track.is_lost) track.exposed = std::max(restart, instance.got);
@@ -207,7 +213,7 @@ void CanaryAnalysis::admit_successors() {
   bool has_lost_control = false;
   for (const auto& [id, track] : tracks_) {
     if (!track.is_witness || !track.last.is_waiter) continue;
-    owners.insert(track.last.owner);
+    if (track.last.known_since < subject_.since) owners.insert(track.last.owner);
     ++(track.is_lost ? lost : alive);
     has_lost_control = has_lost_control || (track.is_lost && !track.ends.empty() && !track.ends.back().is_exposed);
   }
@@ -226,7 +232,7 @@ void CanaryAnalysis::admit_successors() {
 void CanaryAnalysis::dismiss() {
   for (auto& [id, track] : tracks_) {
     track.is_dismissed = has_content(track) && track.last.report == Report::refused;
-    track.is_chronic = track.is_chronic || was_looping(track.last, round_.now);
+    track.loop = loop_at(track.last, round_.now);
     track.ends.clear();
   }
 }
@@ -234,7 +240,8 @@ void CanaryAnalysis::dismiss() {
 // --- judging ---
 
 bool CanaryAnalysis::has_other_gray(const Track& track) const {
-  return !track.last.gray.empty() && track.last.gray != subject_.gray && !has_content(track);
+  return !has_content(track) &&
+         std::ranges::find(round_.gray_contents, track.last.content) != round_.gray_contents.end();
 }
 
 bool CanaryAnalysis::is_present(const Track& track) const {
@@ -324,8 +331,8 @@ std::optional<CanaryAnalysis::Finding> CanaryAnalysis::judge_losses(const Cohort
   if (losses.size() < 2 + 2 * control_ends || count_outliving(cohort.witnesses, shortest) > 0) return std::nullopt;
   const auto [first, last] = std::ranges::minmax(losses, {}, &End::at);
   const Span longest = std::ranges::max(losses, {}, &End::life).life;
-  const bool look_like_crashes = !is_proven(cohort) && longest - shortest <= std::max(kQuiet, longest / 4) &&
-                                 first_newcomer > first.at + 2 * kJitter &&
+  const bool are_alike = longest <= kQuiet || longest - shortest <= std::max(2 * kJitter, longest / 10);
+  const bool look_like_crashes = !is_proven(cohort) && are_alike && first_newcomer > first.at + 2 * kJitter &&
                                  (controls > 0 || longest < 2 * kControlSilence);
   // A deployment that has replaced two instances replaces the next one at the same pace.
   const Span pace = (last.at - first.at) * 5 / 4 / static_cast<Span::rep>(losses.size() - 1) + kQuiet + kJitter;
@@ -333,28 +340,51 @@ std::optional<CanaryAnalysis::Finding> CanaryAnalysis::judge_losses(const Cohort
   return finding;
 }
 
+// Two deployments, or two restarts of a proxy, also end an instance twice. But they end others as well.
+std::vector<const Instance*> CanaryAnalysis::find_looping(const Cohort& cohort) const {
+  std::vector<End> all_ends;
+  std::size_t controls = 0, ended = 0;  // instances with ends
+  Span longest_life{};
+  for (const Track* const track : cohort.witnesses) {
+    all_ends.insert(all_ends.end(), track->ends.begin(), track->ends.end());
+    controls += std::ranges::all_of(track->ends, &End::is_exposed) ? 0 : 1;
+    ended += track->ends.empty() ? 0 : 1;
+    longest_life = std::max(longest_life, track->longest_life);
+  }
+  const bool has_run_long = round_.step && longest_life >= *round_.step * 3 / 2;
+  if (4 * controls >= cohort.witnesses.size() || (has_run_long && 4 * ended >= 3 * cohort.witnesses.size())) return {};
+
+  // At the same moment as a control, or as an instance that had got the content in an earlier step.
+  const auto has_other_cause = [&](const End& end) {
+    return std::ranges::any_of(all_ends, [&](const End& other) {
+      return std::chrono::abs(other.at - end.at) <= kQuiet &&
+             (!other.is_exposed ||
+              (has_run_long && std::chrono::abs(other.life - end.life) > *round_.step / 2 + kJitter &&
+               std::chrono::abs(other.at - end.at) < std::chrono::abs(other.life - end.life) / 2));
+    });
+  };
+  const auto is_loop = [](const End& one, const End& next) {
+    return one.is_exposed && next.is_exposed && next.at - one.at < kLoop;
+  };
+  std::vector<const Instance*> looping;
+  for (const Track* const track : cohort.witnesses) {
+    const auto loop = std::ranges::adjacent_find(track->ends, is_loop);
+    if (loop == track->ends.end()) continue;
+    // No proxy restarts as often as a program can.
+    const auto explained = std::count_if(loop, track->ends.end(), has_other_cause);
+    if (explained == 0 || track->ends.end() - loop - explained > 2) looping.push_back(&track->last);
+  }
+  return looping;
+}
+
 std::optional<CanaryAnalysis::Finding> CanaryAnalysis::judge(const Cohort& cohort) const {
-  std::vector<const Instance*> refusing, looping;
-  std::size_t control_ends = 0, ended = 0;
+  Finding refusal{.instances = {}, .what = "refused it"};
   for (const Track* const track : cohort.witnesses) {
     if (has_content(*track) && track->last.report == Report::refused && !track->is_dismissed)
-      refusing.push_back(&track->last);
-    const auto is_loop = [](const End& one, const End& next) {
-      return one.is_exposed && next.is_exposed && next.at - one.at < kLoop;
-    };
-    if (std::ranges::adjacent_find(track->ends, is_loop) != track->ends.end()) looping.push_back(&track->last);
-    control_ends += std::ranges::all_of(track->ends, &End::is_exposed) ? 0 : 1;
-    ended += track->ends.empty() ? 0 : 1;
+      refusal.instances.push_back(&track->last);
   }
-  if (!refusing.empty()) return Finding{.instances = std::move(refusing), .what = "refused it"};
-  // Two deployments, or two restarts of a proxy, also end an instance twice. But they end the others as well.
-  const std::size_t all = cohort.witnesses.size();
-  const bool have_all_restarted =
-      4 * control_ends >= all ||
-      (4 * ended >= 3 * all && round_.step && std::ranges::any_of(cohort.witnesses, [&](const Track* each) {
-         return each->longest_life >= *round_.step * 3 / 2;
-       }));
-  if (!looping.empty() && !have_all_restarted)
+  if (!refusal.instances.empty()) return refusal;
+  if (auto looping = find_looping(cohort); !looping.empty())
     return Finding{.instances = std::move(looping), .what = "ended again and again after getting it"};
   return judge_losses(cohort, false);
 }
@@ -414,7 +444,11 @@ std::optional<Obstacle> CanaryAnalysis::obstacle(const GrayMatcher& rule, bool p
       return Obstacle{.text = fmt::format("{} has not reported whether it works", instance_names({&track.last})),
                       .may_take_long = report == Report::applying};
     }
-    has_survivor = has_survivor || track.alive - *track.exposed >= *round_.step * 3 / 4;
+    // One that does not wait now may have just ended. One that has ended before must outlive that.
+    Span needed = track.last.is_waiting ? *round_.step * 3 / 4 : *round_.step;
+    for (const End& end : track.ends)
+      needed = std::max(needed, end.is_exposed ? std::min(end.life, *round_.step) + kQuiet : Span(0));
+    has_survivor = has_survivor || track.alive - *track.exposed >= needed;
   }
   if (has_survivor) return std::nullopt;
   if (selects_any) return Obstacle{.text = "no instance has run with it for a whole step"};
@@ -430,8 +464,11 @@ CanaryAnalysis::Member CanaryAnalysis::state_of_member(const std::string& name, 
     const Track& track = at->second;
     if (!track.is_witness) continue;
     const bool ignores_it = track.last.is_waiter && !has_content(track) && round_.now - chosen > 2 * track.last.pause;
-    if (track.is_lost || ignores_it) return Member::gone;
-    state = Member::good;
+    const bool is_gone = track.is_lost || ignores_it;
+    // Other credentials can use the same name.
+    if (track.is_lost && counts_as_proof(track) && std::ranges::any_of(track.ends, &End::is_exposed))
+      return Member::gone;
+    if (state != Member::good) state = is_gone ? Member::gone : Member::good;
   }
   return state;
 }
@@ -450,13 +487,25 @@ std::vector<std::string> CanaryAnalysis::choose(const GrayMatcher& rule, std::si
         (!needs_waiter || is_present(track)))
       candidates.push_back(&track);
   }
-  // Scaling down removes the youngest instances, so the oldest is tried first. If that is lost, a deployment may be at
-  // work, which has the youngest behind it, or comes to it last.
+  // Scaling down removes the youngest instances, so the oldest is tried first. But while instances are being replaced,
+  // the youngest has it behind it. After a loss, the other end is tried.
+  bool takes_youngest = tried.empty() && std::ranges::any_of(tracks_ | std::views::values, [&](const Track& each) {
+                          const Wall last_end = each.last.restarts.empty() ? Wall{} : each.last.restarts.back();
+                          const bool is_silent = each.last.is_waiter && !is_present(each);
+                          return round_.now - (is_silent ? each.alive : last_end) < kLongGrace / 2;
+                        });
+  if (!tried.empty()) {
+    const auto lost = tracks_.lower_bound({tried.back(), ""});
+    const Wall born =
+        lost != tracks_.end() && lost->first.first == tried.back() ? lost->second.last.first_seen : Wall{};
+    const auto older = std::ranges::count_if(candidates, [&](const Track* each) { return each->started < born; });
+    takes_youngest = std::cmp_less_equal(2 * older, candidates.size());
+  }
   std::ranges::stable_sort(candidates, {}, [&](const Track* each) {
     const Span age = round_.now - each->started;
     return std::tuple(has_name(tried, each->last.member_name()),
-                      each->is_chronic || each->last.report == Report::refused, !doubted.contains(each->last.owner),
-                      tried.empty() ? -age : age);
+                      each->loop.has_value() || each->last.report == Report::refused,
+                      !doubted.contains(each->last.owner), !each->last.is_waiting, takes_youngest ? age : -age);
   });
   std::vector<std::string> chosen;
   for (const Track* const each : candidates) {

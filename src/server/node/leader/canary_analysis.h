@@ -48,14 +48,14 @@ class CanaryAnalysis {
   struct Subject {
     Revision content = 0;    // Instance::content of those that have it
     Revision since = 0;      // the revision that introduced it
-    std::string gray{};      // its gray release; "": it is published for all
     bool is_shared = false;  // the config is one of the shared application
   };
   struct Round {
     Wall now{};  // before the nodes were asked
     Duration watched_for = kWatchedFor;
     std::optional<Duration> step{};  // the duration of a step, if steps are running
-    bool is_filling = false;         // a node has restarted, and has forgotten since when it knows its instances
+    bool is_filling = false;         // the nodes may have forgotten since when they know the instances that come now
+    std::vector<Revision> gray_contents{};  // of all gray releases of the config
   };
 
   explicit CanaryAnalysis(Subject subject) : subject_(std::move(subject)) {}
@@ -97,14 +97,15 @@ class CanaryAnalysis {
     Duration life{};   // with the content, if it was exposed
     double share = 0;  // of the exposed in its cohort at that time: the chance that an unrelated end hits one of them
     bool is_exposed = false, is_loss = false;
+    Wall forgotten = Wall::max();  // of a control that has gone on without a restart
   };
   struct Track {
     Instance last;  // as the nodes have last described it
     bool is_witness = false;
-    bool is_chronic = false;    // it kept restarting before it got the content
-    bool is_dismissed = false;  // its refusal
-    bool is_listed = true;      // in the last round
-    bool is_unseen = false;     // the node that knew most about it does not answer, or has restarted
+    std::optional<Duration> loop{};  // the time between its restarts, if it kept restarting before it got the content
+    bool is_dismissed = false;       // its refusal
+    bool is_listed = true;           // in the last round
+    bool is_unseen = false;          // the node that knew most about it does not answer, or has restarted
     bool is_lost = false;
     Wall alive{}, started{};
     std::optional<Wall> exposed{};  // since when, in this life
@@ -131,6 +132,7 @@ class CanaryAnalysis {
   std::vector<Cohort> cohorts() const;
   // `assumes_worst`: exposed instances that are silent now count as lost.
   std::optional<Finding> judge_losses(const Cohort& cohort, bool assumes_worst) const;
+  std::vector<const Instance*> find_looping(const Cohort& cohort) const;
   std::optional<Finding> judge(const Cohort& cohort) const;
 
   Subject subject_;

@@ -72,7 +72,7 @@ class CanaryAnalysisTest : public testing::Test {
   Wall now_{std::chrono::hours(1000)};
   bool has_begun_ = false;
   std::vector<Instance> fleet_;
-  CanaryAnalysis analysis_{{.content = kNew, .since = kNew, .gray = "canary"}};
+  CanaryAnalysis analysis_{{.content = kNew, .since = kNew}};
   std::optional<Harm> harm_;
 };
 
@@ -125,7 +125,7 @@ TEST_F(CanaryAnalysisTest, AnonymousCallersOnlyPauseAndAPersonCanDismissThem) {
 }
 
 TEST_F(CanaryAnalysisTest, NeedsTwoApplicationsAgainstASharedConfig) {
-  analysis_ = CanaryAnalysis({.content = kNew, .since = kNew, .gray = "canary", .is_shared = true});
+  analysis_ = CanaryAnalysis({.content = kNew, .since = kNew, .is_shared = true});
   add(2, "key:shop");
   add(1, "key:bank");
   for (std::size_t i = 0; i < 3; ++i) {

@@ -15,14 +15,19 @@ constexpr std::chrono::seconds kAllHaveReturned{40}, kMostHaveReturned{5};
 
 }  // namespace
 
-void GrayFleet::observe(std::span<const GrayRelease> group, const Survey& survey, std::string_view shared_application,
-                        const Clock& clock) {
+void GrayFleet::observe(std::span<const GrayRelease> group, const Sources& sources) {
+  const Clock& clock = sources.clock;
   const bool is_resumed = common_.held && !group.front().held;
   common_ = group.front();
   const bool has_steps = common_.due != Wall{};
   now_ = clock.wall();
-  if (configs_.empty()) began_ = now_;
-  is_whole_ = is_empty_ = true;
+  if (configs_.empty()) {
+    began_ = now_;
+    has_taken_over_ = !common_.rule.members.empty() || now_ - common_.started > std::chrono::seconds(2);
+  }
+  const bool is_early = now_ - began_ < kAllHaveReturned;
+  is_empty_ = true;
+  may_return_ = false;
   std::map<std::string, Config> before = std::exchange(configs_, {});
   for (const GrayRelease& release : group) {
     const auto known = before.find(release.key);
@@ -31,19 +36,21 @@ void GrayFleet::observe(std::span<const GrayRelease> group, const Survey& survey
         is_known ? std::move(known->second.analysis)
                  : CanaryAnalysis({.content = release.content_id,
                                    .since = release.content_revision,
-                                   .gray = release.name,
-                                   .is_shared = parts_of(release.key).application == shared_application});
-    CanaryAnalysis::Round round{.now = clock.wall()};
+                                   .is_shared = parts_of(release.key).application == sources.shared_application});
+    CanaryAnalysis::Round round{.now = clock.wall(), .gray_contents = sources.gray_contents.at(release.key)};
     if (has_steps) round.step = common_.steps.every;
     if (has_steps && !common_.held) round.watched_for = CanaryAnalysis::Duration::max();
-    const service::Fleet fleet = survey(release.key);
-    round.is_filling = fleet.is_filling;
+    const service::Fleet fleet = sources.survey(release.key);
+    round.is_filling = is_early && (fleet.is_filling || (has_taken_over_ && fleet.has_missing_nodes));
     analysis.observe(fleet.instances, round);
     if (is_resumed) analysis.dismiss();
-    is_whole_ = is_whole_ && !fleet.is_filling && !fleet.has_missing_nodes;
-    is_empty_ = is_empty_ && is_whole_ && std::ranges::all_of(fleet.instances, [](const Instance& each) {
-                  return each.state == InstanceState::lost && each.restarts.empty();
-                });
+    const auto is_lost = [](const Instance& each) { return each.state == InstanceState::lost; };
+    const bool may_return =
+        fleet.is_filling || fleet.has_missing_nodes || std::ranges::any_of(fleet.instances, [&](const Instance& each) {
+          return each.is_waiter && !each.is_waiting && now_ - each.seen < kAllHaveReturned;
+        });
+    may_return_ = may_return_ || (may_return && is_early);
+    is_empty_ = is_empty_ && !may_return && std::ranges::all_of(fleet.instances, is_lost);
     configs_.emplace(release.key, Config{.content_revision = release.content_revision,
                                          .analysis = std::move(analysis),
                                          .rule = GrayMatcher(release.rule, release.key)});
@@ -71,14 +78,12 @@ bool GrayFleet::is_watched() const {
 }
 
 std::optional<Obstacle> GrayFleet::obstacle(bool promotes) const {
-  const bool may_return = !is_whole_ && now_ - began_ < kAllHaveReturned && common_.steps.instances > 0;
   const bool is_for_some = common_.rule.has_audience() || (common_.steps.instances == 0 && !chosen_.empty());
   for (const auto& [key, config] : configs_) {
     if (config.analysis.is_watched(config.rule)) {
       if (auto obstacle = config.analysis.obstacle(config.rule, promotes)) return obstacle;
-    } else if (may_return) {
-      return Obstacle{.text = "a node has restarted or does not answer, and its instances may still return",
-                      .may_take_long = true};
+    } else if (may_return_ && common_.steps.instances > 0) {
+      return Obstacle{.text = "no instance waits now, but some may return after an outage", .may_take_long = true};
     } else if (promotes && is_for_some && !config.analysis.has_reached_any()) {
       return Obstacle{.text = "no instance has read it"};
     }

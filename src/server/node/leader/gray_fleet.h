@@ -20,10 +20,18 @@ class GrayFleet {
  public:
   using Survey = std::function<service::Fleet(const std::string& key)>;
 
+  struct Sources {
+    const Survey& survey;
+    const Clock& clock;
+    std::string_view shared_application;
+    const std::map<std::string, std::vector<Revision>>& gray_contents;  // of all gray releases, by key
+  };
+
   // Asks for the instances of each config. A new content begins a new analysis, and so does a person who resumes.
-  // requires: `group` is not empty. All other functions require a call of this one.
-  void observe(std::span<const GrayRelease> group, const Survey& survey, std::string_view shared_application,
-               const Clock& clock);
+  // requires: `group` is not empty. All const functions require a call of this one.
+  void observe(std::span<const GrayRelease> group, const Sources& sources);
+  // In place of observe(), while the gray release is paused and nothing happens.
+  void note_pause() { common_.held = true; }
 
   std::optional<Harm> harm() const;
   // Whether it is certain that none of the configs has a running instance.
@@ -51,7 +59,9 @@ class GrayFleet {
   GrayRelease common_{};                   // one of the group, for what all have in common
   std::map<std::string, Wall> chosen_;     // since when it is known to be a member
   Wall began_{}, now_{};
-  bool is_whole_ = false, is_empty_ = false;
+  bool is_empty_ = false;
+  bool may_return_ = false;      // instances that are not listed as running
+  bool has_taken_over_ = false;  // from another leader
 };
 
 }  // namespace cc::node

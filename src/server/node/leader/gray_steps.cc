@@ -52,8 +52,11 @@ void GrayStepper::run_once() {
   auto all = of_.queries.all_gray_releases();
   if (!all) return;  // the state is being replaced or cannot be read, which is reported elsewhere
   std::map<std::string, std::vector<GrayRelease>> groups;
-  for (GrayRelease& release : *all)
+  std::map<std::string, std::vector<Revision>> gray_contents;
+  for (GrayRelease& release : *all) {
+    gray_contents[release.key].push_back(release.content_id);
     groups[id_of(release)].push_back(std::move(release));
+  }
   std::vector<const GrayRelease*> to_ask;
   for (const auto& [id, group] : groups) {
     if (stop_.stop_requested()) return;
@@ -61,11 +64,18 @@ void GrayStepper::run_once() {
     const bool has_steps = release.due != Wall{} && !release.held;
     if (!has_steps) watched_.erase(id);
     if (!has_steps && !has_news(group)) {
-      if (!release.held) fleets_.erase(id);  // a paused one remembers what the person may dismiss
+      if (release.held) {
+        fleets_[id].note_pause();
+      } else {
+        fleets_.erase(id);
+      }
       continue;
     }
     GrayFleet& fleet = fleets_[id];
-    fleet.observe(group, of_.survey, of_.shared_application, of_.clock);
+    fleet.observe(group, {.survey = of_.survey,
+                          .clock = of_.clock,
+                          .shared_application = of_.shared_application,
+                          .gray_contents = gray_contents});
     if (!stop_if_harmful(release, fleet) && has_steps && !update(release, fleet)) to_ask.push_back(&release);
   }
   const auto has_ended = [&](const auto& each) { return !groups.contains(each.first); };
@@ -162,11 +172,14 @@ bool GrayStepper::is_held_up(const GrayRelease& release, const GrayFleet& fleet,
     watched.blocked.reset();
     return false;
   }
-  if (!watched.blocked) watched.blocked = of_.clock.now();
-  const auto waited = of_.clock.now() - *watched.blocked;
-  if (obstacle && waited >= kTellAfter) watched.fleet_problem = "waiting: " + obstacle->text;
   const bool may_take_long = !obstacle || obstacle->may_take_long;
-  if (waited < std::max(3 * release.steps.every, may_take_long ? kLongPatience : kPatience))
+  const Mono now = of_.clock.now();
+  if (!watched.blocked) watched.blocked = now;
+  if (may_take_long) watched.excused = now;
+  const auto waited = now - *watched.blocked, unexcused = now - std::max(*watched.blocked, watched.excused);
+  if (obstacle && waited >= kTellAfter) watched.fleet_problem = "waiting: " + obstacle->text;
+  const auto three_steps = 3 * release.steps.every;
+  if (waited < std::max(three_steps, kLongPatience) && unexcused < std::max(three_steps, kPatience))
     return obstacle.has_value();
   static_cast<void>(step(release, {.hold = true, .problem = obstacle ? obstacle->text : "the guard does not respond"}));
   return true;
