@@ -10,6 +10,7 @@
 #include "base/crypto/crypto.h"
 #include "server/node/leader/wait_for_log.h"
 #include "server/node/logger.h"
+#include "store/state/apply/errors.h"
 
 namespace cc::node {
 namespace {
@@ -168,11 +169,12 @@ bool GrayStepper::update(const GrayRelease& release, const GrayFleet& fleet) {
 bool GrayStepper::is_held_up(const GrayRelease& release, const GrayFleet& fleet, Watched& watched) {
   const auto obstacle = release.steps.goes_on() ? fleet.obstacle(release.steps.shares.empty()) : std::nullopt;
   if (!obstacle) watched.fleet_problem.clear();
-  if (!obstacle && watched.guard_problem.empty()) {
+  const bool is_refused = !watched.step_problem.empty() && !watched.is_frozen;
+  if (!obstacle && watched.guard_problem.empty() && !is_refused) {
     watched.blocked.reset();
     return false;
   }
-  const bool may_take_long = !obstacle || obstacle->may_take_long;
+  const bool may_take_long = !is_refused && (!obstacle || obstacle->may_take_long);
   const Mono now = of_.clock.now();
   if (!watched.blocked) watched.blocked = now;
   if (may_take_long) watched.excused = now;
@@ -181,7 +183,11 @@ bool GrayStepper::is_held_up(const GrayRelease& release, const GrayFleet& fleet,
   const auto three_steps = 3 * release.steps.every;
   if (waited < std::max(three_steps, kLongPatience) && unexcused < std::max(three_steps, kPatience))
     return obstacle.has_value();
-  static_cast<void>(step(release, {.hold = true, .problem = obstacle ? obstacle->text : "the guard does not respond"}));
+  // Not the refusal itself, which can quote a value: messages carry the reason for a pause.
+  const std::string why = is_refused ? "its next step is refused: try gray promote --dry-run to see why"
+                          : obstacle ? obstacle->text
+                                     : "the guard does not respond";
+  static_cast<void>(step(release, {.hold = true, .problem = why}));
   return true;
 }
 
@@ -245,6 +251,7 @@ void GrayStepper::take_step(const GrayRelease& release, Watched& watched, const 
     watched.step_problem.clear();
   } else if (is_refusal(done.error())) {
     watched.step_problem = done.error().message;
+    watched.is_frozen = done.error().is<errors::EnvironmentFrozen>();
     watched.tried = of_.clock.now();
   }
 }

@@ -61,6 +61,7 @@ class GrayStepper {
     std::optional<Mono> tried{};    // time of the last attempt of a step
     std::optional<Mono> blocked{};  // since when the instances or a silent guard hold up a step that is due
     Mono excused{};                 // when that was last expected to take long
+    bool is_frozen = false;         // `step_problem` is a freeze time, which ends by itself
     bool is_good = false;           // the last response of the guard
     std::string guard_problem{}, step_problem{}, fleet_problem{};
     std::set<std::string> reported{};  // values of Step::waits_for: a guard that comes and goes is reported once a step

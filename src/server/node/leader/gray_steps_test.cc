@@ -249,6 +249,14 @@ TEST_F(GrayStepperTest, WaitsWhileTheContentIsInvalid) {
   EXPECT_EQ(canary()->rule.share(), 5000u);
 }
 
+TEST_F(GrayStepperTest, PausesIfAStepStaysRefused) {
+  checked_ = fail(Code::invalid_argument, "a must be a string");
+  start({.shares = {5000}});
+  run();
+  run(minutes(4));
+  EXPECT_TRUE(canary()->held);
+}
+
 TEST_F(GrayStepperTest, IsNotDelayedByAnotherGuardThatDoesNotRespond) {
   propose(commands_.publish(state::kOther, "a: 1\n"));
   start({.shares = {5000}, .webhook = "http://hangs/"});
