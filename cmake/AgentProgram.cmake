@@ -3,17 +3,18 @@
 # Its files are compiled once more: each function gets a section of its own, so that the linker drops what is not used
 # with the libraries that it would need. fmt and spdlog are header-only here, since Debian has them as shared libraries only.
 set(names_base asio_impl async/deadline clock compression
-  crypto/certificate crypto/crypto error log system/file system/host_port
+  crypto/certificate crypto/crypto error log system/file system/host_port system/local_addresses
   text/table text/text)
 set(names_model noun quote types)
 set(names_documents formats/format formats/format_check formats/format_yaml formats/yaml_cpp_workarounds
   keys/flat_json keys/flat_keys keys/flat_properties keys/flat_scalar keys/flat_toml keys/flat_yaml keys/nested_keys
   keys/properties_text keys/document_tree keys/merged_document keys/source_selection settings/yaml_fields)
-set(names_contract common configs/configs configs/published configs/watch operation record type)
+set(names_contract cluster/instances common configs/configs configs/published configs/watch operation record type)
 set(names_client call changes difference failover token_source)
-set(names_agent action agent atomic_file config_watcher configs content environment_variables kubernetes/api
-  kubernetes/managed_objects kubernetes/object_data kubernetes/resource last_copy managed_files merged_configs
-  named_processes process_group program server_pool settings template)
+set(names_agent action agent atomic_file config_watcher configs content content_trial environment_variables
+  kubernetes/api kubernetes/managed_object kubernetes/managed_objects kubernetes/object_data kubernetes/pod_template
+  kubernetes/resource kubernetes/workload_status last_copy managed_files merged_configs named_processes outcomes
+  process_group program reporter server_pool settings template)
 set(names_http beast_impl client/client client/url message/dictionary message/request_response message/response_head
   transport/channel_binding transport/static_build)
 set(names_cli address administration/credentials cli clients/agent clients/agent_options clients/run complete completion

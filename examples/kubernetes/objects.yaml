@@ -1,5 +1,5 @@
 # An application without a sidecar: it uses envFrom and a volume. One agent keeps the ConfigMaps and the Secret up to
-# date, and restarts the application when its variables change.
+# date, and restarts the application when its variables change. If the new pods fail, it goes back.
 # docs/users/pods.md explains it. It needs the configs that agent.yaml names, and a rule for the service account:
 #   config-center key add shop --environment prod --issuer kubernetes \
 #     --claim kubernetes.io/namespace=NAMESPACE --claim kubernetes.io/serviceaccount/name=config-agent
@@ -29,11 +29,14 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata: {name: config-agent}
 rules:
-  # Kubernetes cannot limit `create` to names.
-  - {apiGroups: [""], resources: [configmaps, secrets], verbs: [create]}
-  - {apiGroups: [""], resources: [configmaps], resourceNames: [shop-variables, shop-pages], verbs: [get, patch]}
-  - {apiGroups: [""], resources: [secrets], resourceNames: [shop-passwords], verbs: [get, patch]}
+  # The names of snapshots end in a checksum, so a rule cannot list them.
+  - {apiGroups: [""], resources: [configmaps, secrets], verbs: [create, get, delete]}
+  - {apiGroups: [""], resources: [configmaps], resourceNames: [shop-variables, shop-pages], verbs: [patch]}
+  - {apiGroups: [""], resources: [secrets], resourceNames: [shop-passwords], verbs: [patch]}
   - {apiGroups: [apps], resources: [deployments], resourceNames: [shop], verbs: [get, patch]}
+  # To notice new pods that fail, and to say so. A StatefulSet also needs `delete` for pods.
+  - {apiGroups: [""], resources: [pods], verbs: [list]}
+  - {apiGroups: [""], resources: [events], verbs: [create]}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
@@ -75,6 +78,9 @@ apiVersion: apps/v1
 kind: Deployment
 metadata: {name: shop}
 spec:
+  # With this, or with a readiness probe, a pod that ends at its start replaces no old one.
+  minReadySeconds: 5
+  strategy: {rollingUpdate: {maxSurge: 1, maxUnavailable: 0}}
   selector: {matchLabels: {app: shop}}
   template:
     metadata: {labels: {app: shop}}
@@ -84,7 +90,7 @@ spec:
       containers:
         - name: shop
           image: busybox:1.37
-          command: [sh, -c, "trap exit TERM; sleep 1000000 & wait"]
+          command: [sh, -c, "[ $POOL_SIZE -gt 0 ] || exit 1; trap exit TERM; sleep 1000000 & wait"]
           envFrom:
             - configMapRef: {name: shop-variables}
             - secretRef: {name: shop-passwords}

@@ -4,6 +4,7 @@
 #include <chrono>
 #include <cstdlib>
 #include <memory>
+#include <mutex>
 #include <utility>
 
 #include <boost/json.hpp>
@@ -51,6 +52,7 @@ class GitHubToken {
   GitHubToken(http::Client runner, std::string target) : runner_(std::move(runner)), target_(std::move(target)) {}
 
   Result<std::string> current() {
+    const std::scoped_lock lock(mutex_);
     const Mono now = mono_now();
     if (!token_.empty() && now < fetched_ + lifetime_of(token_) / 2) return token_;
     auto renewed = fetch();
@@ -74,6 +76,7 @@ class GitHubToken {
                 errors::GithubAnsweredWithoutToken{.status = response.status});
   }
 
+  std::mutex mutex_;  // the agent watches and reports on two threads
   http::Client runner_;
   std::string target_, token_;
   Mono fetched_{};

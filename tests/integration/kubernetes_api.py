@@ -1,4 +1,4 @@
-"""A fake of the Kubernetes API: GET, POST and merge patches of objects, with faults. tests/kubernetes has the real one."""
+"""A fake of the Kubernetes API: objects, merge patches and lists of pods, with faults. tests/kubernetes has the real one."""
 
 import base64
 import copy
@@ -30,7 +30,7 @@ class KubernetesApi:
     def __init__(self, folder, authority):
         self.objects = {}
         self.requests = []  # (verb, name of the object)
-        self.forbidden = set()  # the same
+        self.forbidden = set()  # the same; a kind such as "pods" stands for all its objects
         self.before_write = lambda: None
         self._lock, self._versions, self._folder = threading.RLock(), itertools.count(1), folder
         folder.mkdir()
@@ -66,11 +66,19 @@ class KubernetesApi:
         """Creates or edits an object."""
         with self._lock:
             version = {"metadata": {"resourceVersion": str(next(self._versions))}}
-            self.objects[name] = merge_patch(merge_patch(self.objects.get(name), patch), version)
+            before = self.objects.get(name, {})
+            after = merge_patch(merge_patch(before, patch), version)
+            if "generation" in before.get("metadata", {}) and after.get("spec") != before.get("spec"):
+                after["metadata"]["generation"] += 1
+            self.objects[name] = after
 
     def delete(self, name):
         with self._lock:
             del self.objects[name]
+
+    def names(self, prefix):
+        with self._lock:
+            return sorted(name for name in self.objects if name.startswith(prefix))
 
     def data(self, name):
         """Decoded; None if the object does not exist."""
@@ -80,21 +88,29 @@ class KubernetesApi:
 
     def respond(self, verb, path, authorization, body):
         """(status, JSON)"""
-        group, _, name = path.partition(f"/namespaces/{NAMESPACE}/")
-        assert group == ("/api/v1" if name.startswith(("secrets", "configmaps")) else "/apis/apps/v1")
+        group, _, name = path.partition("?")[0].partition(f"/namespaces/{NAMESPACE}/")
+        kind = name.split("/")[0]
+        assert group == ("/api/v1" if kind in ("secrets", "configmaps", "pods", "events") else "/apis/apps/v1")
+        if verb == "get" and name == kind:
+            verb = "list"
         if verb == "create":
             name += "/" + body["metadata"]["name"]
         with self._lock:
             if authorization != f"Bearer {self._token}":
                 return 401, {"message": "Unauthorized"}
-            if (verb, name) in self.forbidden:
-                return 403, {"message": f'User "{ACCOUNT}" cannot {verb} resource "{name.split("/")[0]}"'}
+            if self.forbidden & {(verb, name), (verb, kind)}:
+                return 403, {"message": f'User "{ACCOUNT}" cannot {verb} resource "{kind}"'}
+            if verb == "list":
+                self.requests.append((verb, name))
+                return 200, {"items": [copy.deepcopy(self.objects[each]) for each in self.names(f"{kind}/")]}
             if verb != "get":
                 self.before_write()
             status = self._status(verb, self.objects.get(name), body)
-            if status == 200 and verb != "get":
+            if status == 200 and verb in ("create", "patch"):
                 self.change(name, body)
             self.requests.append((verb, name))
+            if status == 200 and verb == "delete":
+                return status, self.objects.pop(name)
             return status, copy.deepcopy(self.objects[name]) if status == 200 else {"message": "refused"}
 
     @staticmethod
@@ -113,7 +129,7 @@ class _Handler(http.server.BaseHTTPRequestHandler):
 
     def respond(self):
         body = json.loads(self.rfile.read(int(self.headers.get("Content-Length", 0))) or "{}")
-        verb = {"GET": "get", "POST": "create", "PATCH": "patch"}[self.command]
+        verb = {"GET": "get", "POST": "create", "PATCH": "patch", "DELETE": "delete"}[self.command]
         status, answer = self.server.api.respond(verb, self.path, self.headers["Authorization"], body)
         content = json.dumps(answer).encode()
         self.send_response(status)
@@ -121,7 +137,7 @@ class _Handler(http.server.BaseHTTPRequestHandler):
         self.end_headers()
         self.wfile.write(content)
 
-    do_GET = do_POST = do_PATCH = respond
+    do_GET = do_POST = do_PATCH = do_DELETE = respond
 
     def log_message(self, *_):
         pass

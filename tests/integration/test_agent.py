@@ -8,6 +8,7 @@ import pathlib
 import select
 import shlex
 import signal
+import socket
 import subprocess
 import threading
 import time
@@ -15,7 +16,7 @@ import time
 import pytest
 
 from authority import Authority
-from client import Client, config
+from client import Client, config, log_in
 from command import Command
 from machine import fill, mounted_disk
 from node import BINARY, DIES_WITH_THE_TEST, TIMEOUT_FACTOR, free_port, wait_until
@@ -109,6 +110,17 @@ def away(reader):
             node.signal(signal.SIGCONT)
 
     return call
+
+
+def wait_for_state(running, admin, key, state, revision=None):
+    """The only instance of the config, when it has this state, and runs this revision."""
+
+    def found():
+        items = admin.get(f"/v1/instances?key={key}", expect=200).json()["items"]
+        assert len(items) <= 1
+        return items and items[0]["state"] == state and revision in (None, items[0]["revision"]) and items[0]
+
+    return running.wait_for(found, f"the instance of {key} is {state}")
 
 
 # --- run ---
@@ -301,6 +313,29 @@ def test_run_restarts_the_program_when_its_variables_change(start, admin, key):
     running.says("the program keeps its variables")
     assert running.end() == 3  # the status of the program
     assert running.output() == "port 1\nstopped\nport 2\nstopped\n"
+
+
+def test_run_goes_back_to_the_last_good_content_also_after_its_own_restart(start, admin, key):
+    admin.publish(key, b"pool: 1\n")
+    program = "echo $POOL; [ $POOL != 0 ] || exit 9; exec sleep 1000"
+    running = start("run", "--restart", "--from", key, "--", "sh", "-c", program)
+    wait_for_state(running, admin, key, "applied")
+    admin.publish(key, b"pool: 0\n")
+    assert "status 9" in wait_for_state(running, admin, key, "refused")["refusal"]["reason"]
+    running.wait_for(lambda: running.output().split() == ["1", "0", "1"], "it goes back")
+    running.end()
+    running.start()
+    running.wait_for(lambda: running.output().split()[3:] == ["0", "1"], "it goes back to its copy")
+    admin.publish(key, b"pool: 0 # the same\n")
+    admin.publish(key, b"pool: 2\n")
+    running.wait_for(lambda: running.output().split()[3:] == ["0", "1", "2"], "it takes only the next content")
+
+
+def test_run_reports_a_program_that_fails_without_a_good_content(reader, admin, key):
+    admin.publish(key, b"pool: 0\n")
+    reader("run", "--restart", "--from", key, "--", "sh", "-c", "exit 9", expect=9)
+    (instance,) = admin.get(f"/v1/instances?key={key}", expect=200).json()["items"]
+    assert instance["state"] == "refused"
 
 
 def test_run_kills_a_program_that_does_not_stop_for_a_restart(start, admin, key):
@@ -552,6 +587,56 @@ def test_agent_keeps_good_files_when_new_content_is_invalid(start, admin, key, t
     assert target.read_text() == "a: good\n"
     admin.publish(key, b"a: good again\n")
     running.wait_for(lambda: target.read_text() == "a: good again\n", "the next good one is taken")
+
+
+def test_agent_reports_checks_and_commands_for_the_config_that_has_changed(start, admin, key, app, tmp_path):
+    other, go = f"dev/{app}/default/other.yaml", tmp_path / "go"
+    go.touch()
+    admin.publish(key, b"a: 1\n")
+    admin.publish(other, b"b: 1\n")
+    text = """
+files:
+- path: <folder>/a
+  configs: dev/<app>/default/
+  format: properties
+  check: 'until [ -e <folder>/go ]; do sleep 0.05; done; ! grep invalid $CONFIG_CENTER_FILE # a token'
+  command: '! grep fatal <folder>/a'
+"""
+    agent = start("agent", "--config", settings(tmp_path, text, app=app))
+    assert wait_for_state(agent, admin, key, "applied")["instance"] == socket.gethostname().removeprefix("localhost")
+    go.unlink()
+    wait_for_state(agent, admin, key, "running", admin.publish(key, b"a: invalid\n")["revision"])
+    go.touch()
+    reason = wait_for_state(agent, admin, key, "refused")["refusal"]["reason"]
+    assert "a=invalid" in reason and "a token" not in reason
+    wait_for_state(agent, admin, other, "applied")
+    wait_for_state(agent, admin, key, "applied", admin.publish(key, b"a: 2\n")["revision"])
+
+    # The output could quote the secret, which the readers of `key` need not know.
+    wait_for_state(agent, admin, other, "applied", admin.publish(other, b"b: 2\n", secret="true")["revision"])
+    admin.publish(key, b"a: fatal\n")
+    reason = wait_for_state(agent, admin, key, "refused")["refusal"]["reason"]
+    assert "reload failed" in reason and "a=fatal" not in reason
+
+
+def test_agent_reports_again_after_a_restart_of_the_node(make_node, tmp_path, key):
+    node = make_node(server_port=free_port())
+    admin = log_in(node)
+    admin.publish(key, b"a: 1\n")
+    command = Command(tmp_path / "home", node, CONFIG_CENTER_TOKEN=admin.token, CONFIG_CENTER_INSTANCE="one")
+    with contextlib.closing(Running(command, "agent", "--file", f"{key}={tmp_path}/a", "--check", "false")) as agent:
+        wait_for_state(agent, admin, key, "refused")
+        node.stop()
+        node.start()
+        wait_for_state(agent, log_in(node), key, "refused")
+
+
+def test_watch_reports_the_result_of_its_command(start, admin, key):
+    admin.publish(key, b"a: good\n")
+    watch = start("watch", key, "--initial", "--exec", "grep -q good")
+    wait_for_state(watch, admin, key, "applied")
+    admin.publish(key, b"a: bad\n")
+    assert "status 1" in wait_for_state(watch, admin, key, "refused")["refusal"]["reason"]
 
 
 @pytest.mark.parametrize("reason", ["one revision", "one command"])

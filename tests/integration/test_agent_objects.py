@@ -1,6 +1,8 @@
 """The agent keeps ConfigMaps and Secrets up to date and restarts workloads; config-center deploy kubernetes secret."""
 
 import base64
+import contextlib
+import json
 import re
 
 import pytest
@@ -8,9 +10,10 @@ import yaml
 
 from authority import Authority
 from client import config
+from command import Command
 from kubernetes_api import ACCOUNT, KubernetesApi
 from node import free_port
-from test_agent import reader, start  # noqa: F401 (fixtures)
+from test_agent import Running, reader, start, wait_for_state  # noqa: F401 (fixtures)
 
 OWNED = {"metadata": {"annotations": {"config-center/owner": ACCOUNT}}}
 
@@ -125,6 +128,143 @@ def test_workloads_restart_once_for_each_change_also_after_a_crash(api, once, ad
     api.forbidden = set()
     once(*objects)
     assert [restarts(api, name) for name in workloads] == [2, 2, 2]
+
+
+class Workload:
+    """A workload of one pod that names configmaps/a and secrets/a in each way. The test is its controller."""
+
+    def __init__(self, api, kind="deployment"):
+        self.api, self.name = api, f"{kind}s/shop"
+        variables = {
+            "envFrom": [{"configMapRef": {"name": "a"}}, {"secretRef": {"name": "a"}}],
+            "env": [{"valueFrom": {ref: {"name": "a", "key": "A"}}} for ref in ("configMapKeyRef", "secretKeyRef")],
+        }
+        volumes = [
+            {"configMap": {"name": "a"}},
+            {"secret": {"secretName": "a"}},
+            {"projected": {"sources": [{"configMap": {"name": "a"}}, {"secret": {"name": "a"}}]}},
+        ]
+        other = {"name": "a", "envFrom": [{"configMapRef": {"name": "a-other"}}]}
+        pod = {"initContainers": [variables], "containers": [variables, other], "volumes": volumes}
+        self.manifest = {"spec": {"template": {"spec": pod}}}
+        api.change(self.name, {"metadata": {"generation": 1}, **self.manifest})
+
+    def template(self):
+        return self.api.objects[self.name]["spec"]["template"]
+
+    def values(self):
+        """What a new pod gets, by all its references."""
+        text = json.dumps(self.template()["spec"])
+        found = re.findall(r'"(configMap|secret)\w*": {"\w+": "(a|a-[0-9a-f]{10})"', text)
+        assert len(found) == 12 and '{"name": "a", "envFrom": [{"configMapRef": {"name": "a-other"}}]}' in text
+        return {(self.api.data(f"{kind.lower()}s/{name}") or {}).get("A") for kind, name in found}
+
+    def observe(self, **status):
+        generation = self.api.objects[self.name]["metadata"]["generation"]
+        self.api.change(self.name, {"status": {"observedGeneration": generation, **status}})
+
+    def complete(self):
+        """Without pods, so that the agent does not wait for them to stay available."""
+        self.api.change(self.name, {"spec": {"replicas": 0}})
+        self.observe()
+
+    def roll(self, **status):
+        self.api.change(self.name, {"spec": {"replicas": 1}})
+        self.observe(**status)
+
+    def crash(self):
+        container = {"name": "shop", "restartCount": 1, "state": {"terminated": {"exitCode": 9}}}
+        metadata = {"name": "shop-0", "annotations": self.template()["metadata"]["annotations"]}
+        self.api.change("pods/shop-0", {"metadata": metadata, "status": {"containerStatuses": [container]}})
+        self.roll()
+
+
+@pytest.fixture
+def deploy(api, begin, admin, key):
+    """deploy(kind) → an agent, and its workload, which has A=1."""
+
+    def make(kind="deployment"):
+        admin.publish(key, b"a: 1\n")
+        workload = Workload(api, kind)
+        agent = begin(*({name: "a", "variables": key, "restart": f"{kind}/shop"} for name in ("config_map", "secret")))
+        agent.says("restart requested")
+        workload.complete()
+        wait_for_state(agent, admin, key, "applied")
+        return agent, workload
+
+    return make
+
+
+def test_only_new_pods_get_a_content_until_its_rollout_is_complete(api, deploy, admin, key):
+    agent, workload = deploy()
+    (old,) = api.names("secrets/a-")
+    for value in range(2, 8):
+        revision = admin.publish(key, f"a: {value}\n")["revision"]
+    agent.wait_for(lambda: workload.values() == {"7"}, "the template has the last content")
+    assert restarts(api, workload.name) == 2, "changes that follow each other start one rollout"
+    assert api.data(old) == api.data("secrets/a") == api.data("configmaps/a") == {"A": "1"}
+    assert api.objects[old]["immutable"]
+
+    api.change(workload.name, {"spec": {"paused": True}})
+    workload.roll()
+    agent.says("it is paused")
+    wait_for_state(agent, admin, key, "running", revision)
+    workload.complete()
+    wait_for_state(agent, admin, key, "applied", revision)
+    assert api.data("secrets/a") == {"A": "7"} and old not in api.objects and len(api.names("configmaps/a-")) == 1
+
+    # As after `helm upgrade`: the object itself has the content, so there is no further rollout.
+    api.change(workload.name, workload.manifest)
+    looks = api.requests.count(("get", workload.name))
+    agent.wait_for(lambda: api.requests.count(("get", workload.name)) > looks + 1, "the agent has seen it")
+    assert workload.values() == {"7"} and restarts(api, workload.name) == 2
+
+
+def test_content_that_ends_new_pods_is_taken_back_also_after_a_restart(api, deploy, admin, key):
+    agent, workload = deploy("statefulset")
+    good = workload.template()
+    admin.publish(key, b"a: 0\n")
+    agent.wait_for(lambda: workload.values() == {"0"}, "the rollout starts")
+    workload.crash()
+    assert "pod shop-0 ends again and again" in wait_for_state(agent, admin, key, "refused")["refusal"]["reason"]
+    assert workload.template() == good and api.data("configmaps/a") == {"A": "1"}
+    assert [api.objects[name]["reason"] for name in api.names("events/")] == ["ConfigRefused"]
+    workload.observe()
+    agent.wait_for(lambda: not api.names("pods/"), "the pod that blocks the StatefulSet is deleted")
+
+    agent.end()
+    workload.complete()
+    agent.start()
+    agent.wait_for(lambda: len(api.names("secrets/a-")) == 1, "the refused snapshot is deleted")
+    assert workload.template() == good and restarts(api, workload.name) == 3
+    admin.publish(key, b"a: 2\n")
+    agent.wait_for(lambda: workload.values() == {"2"}, "the next content is tried")
+
+
+def test_with_few_permissions_the_deadline_takes_a_content_back(api, deploy, admin, key):
+    for name in ("configmaps/a", "secrets/a"):
+        api.change(name, OWNED)
+    api.forbidden = {("create", kind) for kind in ("configmaps", "secrets", "events")} | {("list", "pods")}
+    agent, workload = deploy()
+    agent.says("old pods can get a new content, too")
+    admin.publish(key, b"a: 0\n")
+    agent.wait_for(lambda: restarts(api, workload.name) == 2, "the rollout starts")
+    assert workload.values() == {"0"}
+    workload.roll(conditions=[{"type": "Progressing", "reason": "ProgressDeadlineExceeded"}])
+    wait_for_state(agent, admin, key, "refused")
+    assert workload.values() == {"1"} and "cannot see the pods" in agent.log()
+
+
+def test_of_two_agents_for_one_object_the_earlier_one_stops(api, begin, settings, command, admin, key, tmp_path):
+    other = key.replace("application", "other")
+    admin.publish(key, b"a: 1\n")
+    admin.publish(other, b"a: 2\n")
+    first = begin({"config_map": "a", "variables": key, "restart": "deployment/not-yet"})
+    wait_for_state(first, admin, key, "applied")
+    second = Command(tmp_path / "second", command.node, **command.variables)
+    with contextlib.closing(Running(second, *settings({"config_map": "a", "variables": other}))):
+        assert "another agent" in wait_for_state(first, admin, key, "refused")["refusal"]["reason"]
+    assert api.data("configmaps/a") == {"A": "2"} and api.requests.count(("patch", "configmaps/a")) == 1
 
 
 def test_checksum_of_a_secret_cannot_be_computed_from_a_guess(api, once, admin, key):

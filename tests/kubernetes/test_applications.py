@@ -104,6 +104,8 @@ def test_agent_keeps_objects_up_to_date_and_restarts_the_deployment(namespace, r
     publish(release, "passwords.properties", "db.password=two\ndb.empty=\n")
     eventually(lambda: generation() > before, "the Deployment is restarted")
     assert variables() == "10 two []\n"
+    accepted = base64.b64encode(b"two").decode()
+    eventually(lambda: namespace.get("secret", "shop-passwords")["data"]["DB_PASSWORD"] == accepted, "it is accepted")
 
     # None of this restarts the application: a file, a comment, a deleted and an edited object, another agent.
     pod, before = rolled_out("shop"), generation()
@@ -138,6 +140,56 @@ def test_agent_keeps_objects_up_to_date_and_restarts_the_deployment(namespace, r
     namespace.kubectl("delete", "rolebinding", "config-agent")
     publish(release, "shop.properties", "pool.size=20\n")
     wait_for_log(namespace, agent, "Bind a Role with the verb")
+
+
+def test_only_the_first_new_pod_gets_a_bad_content_and_old_pods_keep_theirs(namespace, release, apply_example):
+    def pods():
+        """By name, without those that are being deleted."""
+        return {
+            pod["metadata"]["name"]: pod
+            for pod in namespace.get("pods")
+            if pod["metadata"]["labels"]["app"] == "shop" and "deletionTimestamp" not in pod["metadata"]
+        }
+
+    def states():
+        items = release.admin.get(f"/v1/instances?key={SHOP}/shop.properties", expect=200).json()["items"]
+        return [each["state"] for each in items if each["instance"] == agent]
+
+    def events(reason):
+        return [each for each in namespace.get("events") if each["reason"] == reason]
+
+    publish(release, "shop.properties", "pool.size=10\n")
+    publish(release, "passwords.properties", "db.password=one\n", "--secret")
+    publish(release, "pages/index.html", "hello\n")
+    apply_example("objects.yaml", "config-agent")
+    namespace.kubectl("scale", "deployment/shop", "--replicas=3")
+    namespace.kubectl("rollout", "status", "deployment/config-agent", f"--timeout={TIMEOUT}s")
+    (agent,) = (pod["metadata"]["name"] for pod in namespace.get("pods") if pod["metadata"]["labels"]["app"] != "shop")
+    eventually(lambda: states() == ["applied"], "the first content is applied")
+    namespace.kubectl("rollout", "status", "deployment/shop", f"--timeout={TIMEOUT}s")
+    old, created = set(pods()), {each["message"] for each in events("SuccessfulCreate")}
+
+    # While the Deployment is paused, the bad content is published and not yet refused.
+    namespace.kubectl("rollout", "pause", "deployment/shop")
+    publish(release, "shop.properties", "pool.size=0\n")
+    wait_for_log(namespace, agent, "it is paused")
+    restarted = min(old)
+    namespace.kubectl("exec", restarted, "--", "kill", "1", check=False)
+
+    def runs_again():
+        (container,) = pods()[restarted]["status"]["containerStatuses"]
+        return container["restartCount"] == 1 and container["ready"]
+
+    eventually(runs_again, "the old pod has restarted")
+    assert namespace.exec(restarted, "printenv", "POOL_SIZE") == "10\n"
+
+    namespace.kubectl("rollout", "resume", "deployment/shop")
+    eventually(lambda: states() == ["refused"], "the agent reports the refusal")
+    namespace.kubectl("rollout", "status", "deployment/shop", f"--timeout={TIMEOUT}s")
+    assert set(pods()) == old
+    assert len({each["message"] for each in events("SuccessfulCreate")} - created) == 1
+    assert [each["involvedObject"]["name"] for each in events("ConfigRefused")] == ["shop"]
+    assert namespace.get("configmap", "shop-variables")["data"] == {"POOL_SIZE": "10"}
 
 
 def test_random_secret_is_made_once(namespace, images):

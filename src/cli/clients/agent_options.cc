@@ -7,6 +7,7 @@
 
 #include "base/log.h"
 #include "base/system/file.h"
+#include "base/system/local_addresses.h"
 #include "base/text/text.h"
 #include "cli/option_checks.h"
 #include "client/token_source.h"
@@ -21,6 +22,16 @@ Path usual_copies() {
   const char* cache = std::getenv("XDG_CACHE_HOME");
   const Path base = cache != nullptr && *cache != '\0' ? Path(cache) : home() / ".cache";
   return base / "config-center";
+}
+
+// The host name says more than an address, and stays the same behind a proxy. Rules for addresses still match.
+std::vector<std::pair<std::string, std::string>> headers_with_host_name() {
+  constexpr std::string_view kNameHeader = "X-Config-Instance";
+  auto headers = http::instance_headers();
+  const bool has_name = std::ranges::any_of(headers, [&](const auto& each) { return each.first == kNameHeader; });
+  const std::string host = local_host_name();
+  if (!has_name && host != "localhost" && !host.starts_with("localhost.")) headers.emplace_back(kNameHeader, host);
+  return headers;
 }
 
 }  // namespace
@@ -64,7 +75,8 @@ Result<agent::ServerOptions> server_options(Session& session, const AgentOptions
                               .cert_file = tls.certificate,
                               .key_file = tls.key,
                               .user_agent = "config-center-agent/" CC_VERSION,
-                              .timeout = std::clamp(timeout, kShortestTimeout, kUsualTimeout)};
+                              .timeout = std::clamp(timeout, kShortestTimeout, kUsualTimeout),
+                              .instance_headers = headers_with_host_name()};
 }
 
 agent::LastCopy last_copy(const AgentOptions& options, const agent::ServerOptions& servers,

@@ -14,6 +14,7 @@
 #include "base/lru_cache.h"
 #include "base/text/text.h"
 #include "cli/address.h"
+#include "cli/clients/agent_options.h"
 #include "cli/clients/hook.h"
 #include "cli/commands.h"
 #include "cli/configs/release_output.h"
@@ -25,6 +26,7 @@
 #include "cli/translated.h"
 #include "cli/typed_names.h"
 #include "cli/yaml.h"
+#include "client/agent/reporter.h"
 #include "client/changes.h"
 #include "client/difference.h"
 #include "contract/places/environments.h"
@@ -89,6 +91,12 @@ class Watch {
       until_ = clock_.now() + *timeout;
     }
     TRYV(find_environments());
+    if (!options_.command.empty()) {
+      TRY(agent::ServerOptions servers, server_options(session_, {}, {}));
+      // The server must take the reports for those of the instance that reads.
+      servers.instance_headers = http::instance_headers();
+      reporter_.emplace(std::move(servers));
+    }
     TRY(client::ChangeBatch batch, persistently([&] { return client::read_everything(sender(), items_, {}); }));
     for (const contract::Change& change : batch.changes) {
       const bool is_wanted = options_.after ? change.revision > *options_.after : options_.initial && !change.deleted;
@@ -103,6 +111,7 @@ class Watch {
         return fail(Code::timeout, translated("no changes within {}", options_.timeout));
       }
       TRY(batch, persistently([&] { return wait_once(); }));
+      if (reporter_ && batch.changes.empty()) reporter_->repeat();
     }
   }
 
@@ -287,6 +296,12 @@ class Watch {
     return std::nullopt;
   }
 
+  void set_report(const agent::ConfigReport& report, bool deleted) {
+    std::erase_if(reports_, [&](const agent::ConfigReport& other) { return other.key == report.key; });
+    if (!deleted) reports_.push_back(report);
+    reporter_->report(reports_);
+  }
+
   // `read`: the result of read_config(); nothing for a deletion.
   Result<> run_command(const contract::Change& change, std::optional<Result<http::ClientResponse>> read) {
     const bool deleted = !read.has_value();
@@ -298,11 +313,13 @@ class Watch {
         {"CONFIG_CENTER_FILE", ""},
     };
     std::string content;
+    Revision revision = 0;
     if (!deleted) {
       TRY(auto answer, content_for_command(change.key, *std::move(read)));
       if (!answer) return {};
       variables["CONFIG_CENTER_REVISION"] = answer->header("X-Config-Revision");
       variables["CONFIG_CENTER_RELEASE"] = answer->header("X-Config-Version");
+      revision = client::revision_of(*answer).value_or(0);
       content = std::move(answer->body);
     }
     // Signals are deferred until the folder is deleted, because it contains configs.
@@ -315,7 +332,12 @@ class Watch {
       TRYV(write_file(input, content, 0600));
       variables["CONFIG_CENTER_FILE"] = input.string();
     }
+    agent::ConfigReport report{.key = change.key, .revision = revision, .state = agent::Progress::applying};
+    set_report(report, deleted);
     TRY(const int status, run_hook(options_.command, variables, input, signals));
+    report.state = status == 0 ? agent::Progress::applied : agent::Progress::refused;
+    if (status != 0) report.reason = fmt::format("the command failed with status {}", status);
+    if (DeferredSignals::noted() == 0) set_report(report, deleted);
     if (status == 0 || DeferredSignals::noted() != 0) return {};
     const std::string message = translated("the command failed with status {} for {}", status, change.key);
     if (options_.once) return fail(Code::internal, message);
@@ -335,6 +357,8 @@ class Watch {
   Revision newest_read_ = 0;            // of the contents that the command got
   bool has_printed_ = false;
   LruCache<LastRead> last_reads_{kMaxKnownContents};  // by key: the server sends differences from them
+  std::vector<agent::ConfigReport> reports_;
+  std::optional<agent::Reporter> reporter_;  // with a command
 };
 
 Result<> watch(Session& session, const WatchOptions& options) {

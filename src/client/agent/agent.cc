@@ -4,13 +4,17 @@
 
 #include <algorithm>
 #include <chrono>
+#include <optional>
 #include <utility>
 
+#include "base/clock.h"
 #include "client/agent/config_watcher.h"
 #include "client/agent/kubernetes/api.h"
 #include "client/agent/kubernetes/managed_objects.h"
 #include "client/agent/logger.h"
 #include "client/agent/managed_files.h"
+#include "client/agent/outcomes.h"
+#include "client/agent/reporter.h"
 
 namespace cc::agent {
 namespace {
@@ -21,38 +25,109 @@ constexpr milliseconds kFirstRetry{1'000};
 constexpr milliseconds kLastRetry{60'000};
 constexpr milliseconds kNoTimeout{-1};
 
-// All that the agent writes. The settings must outlive this.
+// The pauses between the attempts at work that fails.
+class RetryPause {
+ public:
+  milliseconds next() { return std::exchange(pause_, std::min(pause_ * 2, kLastRetry)); }
+  void reset() { pause_ = kFirstRetry; }
+
+ private:
+  milliseconds pause_ = kFirstRetry;
+};
+
+// All that the agent writes. The settings and the reporter must outlive this.
 class Outputs {
  public:
-  Outputs(const AgentSettings& settings, Path marks)
+  Outputs(const AgentSettings& settings, Path marks, Reporter& reporter)
       : settings_(settings),
+        reporter_(reporter),
         files_(settings, std::move(marks)),
         objects_(settings),
         ready_(settings.ready_file.empty() || is_ready(settings.ready_file)) {}
 
-  // `changed`: the configs differ from those of the last call. Returns false if something must be retried.
-  Result<bool> update(const Configs& configs, bool changed) {
-    if (changed || !files_good_) {
-      files_good_ = files_.update(configs);
-      // A program that waits for the ready file cannot be notified, and reads the files at its start.
-      if (!ready_) files_.cancel_pending_commands();
-      files_good_ &= files_.run_pending_commands();
+  // Makes all work due.
+  void take(Configs configs) {
+    configs_ = std::move(configs);
+    files_retry_.reset();
+    objects_retry_.reset();
+    files_due_ = objects_due_ = mono_now();
+    has_new_configs_ = true;
+    for (const FileSettings& file : settings_.files)
+      outcomes_.note_change(file.path.string(), file.configs, configs_);
+    for (const ObjectSettings& object : settings_.objects)
+      outcomes_.note_change(object.resource.text(), object.all_configs(), configs_);
+    reporter_.report(outcomes_.reports());
+  }
+
+  // Does the work that is due. Without `retries`, files that have failed stay as they are.
+  Result<> work(bool retries) {
+    if (files_due_ && mono_now() >= *files_due_) {
+      update_files();
+      files_due_.reset();
+      if (!files_good_ && retries) files_due_ = mono_now() + files_retry_.next();
     }
-    const bool good = objects_.update(configs, changed) && files_good_;
-    if (good && !ready_) {
+    if (objects_due_ && mono_now() >= *objects_due_) update_objects();
+    if (files_good_ && objects_state_.is_written && !ready_) {
       TRYV(write_file(settings_.ready_file, ""));
       ready_ = true;
-      log.info("ready", {{"revision", configs.position.revision}});
+      log.info("ready", {{"revision", configs_.position.revision}});
     }
-    return good;
+    return {};
+  }
+
+  milliseconds until_due() const {
+    if (!files_due_ && !objects_due_) return kNoTimeout;
+    const Mono due = std::min(files_due_.value_or(Mono::max()), objects_due_.value_or(Mono::max()));
+    return std::max(milliseconds(0), std::chrono::ceil<milliseconds>(due - mono_now()));
+  }
+  bool is_rolling_out() const { return objects_state_.look_again.has_value(); }
+  bool is_applied() const {
+    return files_good_ && objects_state_.is_written &&
+           std::ranges::all_of(settings_.objects, [&](const ObjectSettings& object) {
+             return objects_.outcome_of(object.resource).state == Progress::applied;
+           });
   }
 
  private:
+  void update_files() {
+    files_good_ = files_.update(configs_);
+    // A program that waits for the ready file cannot be notified, and reads the files at its start.
+    if (!ready_) files_.cancel_pending_commands();
+    report_files();  // a refusal does not wait for the commands of other files
+    files_good_ &= files_.run_pending_commands();
+    report_files();
+  }
+
+  void report_files() {
+    for (const FileSettings& file : settings_.files)
+      outcomes_.set(file.path.string(), file.configs, configs_, files_.outcome_of(file));
+    reporter_.report(outcomes_.reports());
+  }
+
+  void update_objects() {
+    objects_due_.reset();
+    if (settings_.objects.empty()) return;
+    objects_state_ = objects_.update(configs_, std::exchange(has_new_configs_, false));
+    for (const ObjectSettings& object : settings_.objects)
+      outcomes_.set(object.resource.text(), object.all_configs(), configs_, objects_.outcome_of(object.resource));
+    reporter_.report(outcomes_.reports());
+    if (objects_state_.is_written) objects_retry_.reset();
+    const milliseconds resync = settings_.resync_interval;
+    const milliseconds pause = objects_state_.is_written ? resync : std::min(resync, objects_retry_.next());
+    objects_due_ = std::min(mono_now() + pause, objects_state_.look_again.value_or(Mono::max()));
+  }
+
   const AgentSettings& settings_;
+  Reporter& reporter_;
   ManagedFiles files_;
   ManagedObjects objects_;
   bool ready_;
-  bool files_good_ = false;
+  Configs configs_;
+  Outcomes outcomes_;
+  bool files_good_ = false, has_new_configs_ = false;
+  ManagedObjects::State objects_state_;
+  RetryPause files_retry_, objects_retry_;
+  std::optional<Mono> files_due_, objects_due_;
 };
 
 }  // namespace
@@ -75,25 +150,27 @@ Result<bool> run_agent(const AgentSettings& settings, ServerPool& servers, const
     if (is_readable(stop)) return true;
     return fail(std::move(first).error());
   }
-  Outputs outputs(settings, copy.folder());
-  Configs configs = first->configs;
-  TRY(bool good, outputs.update(configs, true));
-  if (once) return good;
-
-  ConfigWatcher follower(servers, names, copy, *std::move(first));
-  const bool resyncs = !settings.objects.empty();
-  const milliseconds when_good = resyncs ? settings.resync_interval : kNoTimeout;
-  const milliseconds last_retry = resyncs ? std::min(settings.resync_interval, kLastRetry) : kLastRetry;
-  milliseconds retry = kFirstRetry;
-  while (!is_readable(stop)) {
-    wait_readable({stop, follower.readable_when_changed()}, good ? when_good : std::min(retry, last_retry));
-    if (is_readable(stop)) break;
-    auto newest = follower.take();
-    const bool changed = newest.has_value();
-    if (changed) configs = *std::move(newest);
-    retry = changed || good ? kFirstRetry : std::min(retry * 2, kLastRetry);
-    TRY(good, outputs.update(configs, changed));
+  if (!first->from_disk) save_or_warn(copy, first->configs);
+  Reporter reporter(servers.options());
+  Outputs outputs(settings, copy.folder(), reporter);
+  outputs.take(first->configs);
+  if (once) {
+    TRYV(outputs.work(false));
+    while (outputs.is_rolling_out()) {
+      wait_readable({stop}, outputs.until_due());
+      if (is_readable(stop)) break;
+      TRYV(outputs.work(false));
+    }
+    if (first->from_disk) reporter.report({});  // do not wait for a server again
+    return outputs.is_applied();
   }
+  // It waits at the server also while a check or a command runs, so that this instance does not count as lost.
+  ConfigWatcher follower(servers, reporter, names, copy, *std::move(first));
+  do {
+    if (auto newest = follower.take()) outputs.take(*std::move(newest));
+    TRYV(outputs.work(true));
+    wait_readable({stop, follower.readable_when_changed()}, outputs.until_due());
+  } while (!is_readable(stop));
   return true;
 }
 

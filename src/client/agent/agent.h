@@ -8,9 +8,9 @@
 
 namespace cc::agent {
 
-// Keeps the files and objects up to date until `stop`, a file descriptor, is readable. With `once`, it returns after
-// the first update: true if all are up to date. Without a server and without a last copy it waits for a server, except
-// with `once`.
+// Keeps the files and objects up to date, and reports the results, until `stop`, a file descriptor, is readable. With
+// `once`, it returns after the first update and its rollouts: true if all configs are applied. Without a server and
+// without a last copy it waits for a server, except with `once`.
 Result<bool> run_agent(const AgentSettings& settings, ServerPool& servers, const LastCopy& copy, bool once, int stop);
 
 // Whether an agent with this AgentSettings::ready_file has written all its files and objects at least once.

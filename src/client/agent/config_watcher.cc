@@ -19,19 +19,12 @@
 namespace cc::agent {
 namespace {
 
-// All configs are read again after this time. Servers list an instance for 15 minutes after a read, and permissions may
-// have changed.
+// All configs are read again after this time: permissions may have changed.
 constexpr std::chrono::minutes kReadAgain{10};
 constexpr std::chrono::milliseconds kFirstPause{100}, kLongestPause{2'000};
 
 std::string first_line(const Error& error) {
   return error.message.substr(0, error.message.find('\n'));
-}
-
-void save(const LastCopy& copy, const Configs& configs) {
-  if (const auto saved = copy.save(configs); !saved) {
-    log.warn("cannot save a copy of the configs; a start without a server will fail", {{"reason", saved.error()}});
-  }
 }
 
 }  // namespace
@@ -56,10 +49,7 @@ Result<FirstConfigs> first_configs(ServerPool& servers, const std::vector<std::s
   const Configs known = copy.load().value_or(Configs{});
   for (auto pause = kFirstPause;; pause = std::min(pause * 2, kLongestPause)) {
     auto configs = read_configs(servers, names, known);
-    if (configs) {
-      save(copy, *configs);
-      return FirstConfigs{.configs = *std::move(configs)};
-    }
+    if (configs) return FirstConfigs{.configs = *std::move(configs)};
     if (!is_temporary(configs.error())) return fail(std::move(configs).error());
     if (mono_now() + servers.retry_after() < until) {
       // A random time between half and all of `pause`, so that many instances do not reconnect at the same time.
@@ -84,13 +74,17 @@ Result<FirstConfigs> first_configs(ServerPool& servers, const std::vector<std::s
   }
 }
 
-ConfigWatcher::ConfigWatcher(ServerPool& servers, std::vector<std::string> names, LastCopy copy, FirstConfigs first)
+ConfigWatcher::ConfigWatcher(ServerPool& servers, Reporter& reporter, std::vector<std::string> names, LastCopy copy,
+                             FirstConfigs first)
     : servers_(servers),
+      reporter_(reporter),
       names_(std::move(names)),
       copy_(std::move(copy)),
       changed_(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)),
       thread_([this, configs = std::move(first.configs), from_disk = first.from_disk](const std::stop_token& stop) {
+        servers_.on_disconnect([this] { reporter_.repeat(); });
         run(stop, configs, from_disk);
+        servers_.on_disconnect({});
       }) {}
 
 ConfigWatcher::~ConfigWatcher() {
@@ -108,7 +102,7 @@ std::optional<Configs> ConfigWatcher::take() {
 }
 
 void ConfigWatcher::tell(const Configs& configs) {
-  save(copy_, configs);
+  save_or_warn(copy_, configs);
   const std::scoped_lock lock(mutex_);
   newest_ = configs;
   const std::uint64_t one = 1;
@@ -142,7 +136,11 @@ void ConfigWatcher::run(const std::stop_token& stop, Configs configs, bool from_
     const bool changed = next->by_key != configs.by_key || next->position.timeline != configs.position.timeline ||
                          next->is_timeline_confirmed != configs.is_timeline_confirmed;
     configs = *std::move(next);
-    if (changed) tell(configs);
+    if (changed) {
+      tell(configs);
+    } else {
+      reporter_.repeat();  // behind a load balancer, the end of a long poll is the only sign that a node has stopped
+    }
   }
 }
 

@@ -10,6 +10,7 @@
 
 #include "client/agent/configs.h"
 #include "client/agent/last_copy.h"
+#include "client/agent/reporter.h"
 
 namespace cc::agent {
 
@@ -21,14 +22,16 @@ struct FirstConfigs {
 // Reads all of `names`. If no server answers, or only with older configs than those of the last copy, it retries for
 // `start_timeout` and then uses the last copy. Returns unavailable if there is no copy, and permanent errors, such as a
 // wrong access key, immediately. `stop`: a file descriptor that becomes readable when the program must exit (-1: none).
-// This also returns unavailable.
+// This also returns unavailable. It does not save the copy.
 Result<FirstConfigs> first_configs(ServerPool& servers, const std::vector<std::string>& names, const LastCopy& copy,
                                    std::chrono::milliseconds start_timeout, int stop);
 
-// Also saves changes in the last copy. The servers must outlive this.
+// Also saves changes in the last copy, and has the reports repeated when a node may have lost them. The servers and the
+// reporter must outlive this.
 class ConfigWatcher {
  public:
-  ConfigWatcher(ServerPool& servers, std::vector<std::string> names, LastCopy copy, FirstConfigs first);
+  ConfigWatcher(ServerPool& servers, Reporter& reporter, std::vector<std::string> names, LastCopy copy,
+                FirstConfigs first);
   ~ConfigWatcher();  // cancels a waiting request
   ConfigWatcher(const ConfigWatcher&) = delete;
   ConfigWatcher& operator=(const ConfigWatcher&) = delete;
@@ -41,6 +44,7 @@ class ConfigWatcher {
   void tell(const Configs& configs);
 
   ServerPool& servers_;
+  Reporter& reporter_;
   const std::vector<std::string> names_;
   const LastCopy copy_;
   const int changed_;

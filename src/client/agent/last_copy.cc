@@ -13,6 +13,7 @@
 
 #include "base/crypto/crypto.h"
 #include "client/agent/errors.h"
+#include "client/agent/logger.h"
 
 namespace cc::agent {
 namespace {
@@ -90,6 +91,12 @@ LastCopy::LastCopy(Path folder, std::span<const std::string> servers, std::strin
   prefix_ = sha256_hex(identity).substr(0, 32);
 }
 
+LastCopy LastCopy::of_good_configs() const {
+  LastCopy other = *this;
+  other.prefix_ = "good-" + prefix_;
+  return other;
+}
+
 // Each list of servers has its own file, so that the programs of two clusters do not overwrite each other's copy.
 Path LastCopy::file() const {
   const std::string servers = sha256_hex(fmt::format("{}", fmt::join(servers_, "\n")));
@@ -131,6 +138,12 @@ Result<Configs> LastCopy::load() const {
   }
   if (!of_other_servers || timelines.size() > 1) return fail(errors::AgentCopyNotFound{.file = file().string()});
   return *std::move(of_other_servers);
+}
+
+void save_or_warn(const LastCopy& copy, const Configs& configs) {
+  if (const auto saved = copy.save(configs); !saved) {
+    log.warn("cannot save a copy of the configs; a start without a server will fail", {{"reason", saved.error()}});
+  }
 }
 
 }  // namespace cc::agent

@@ -20,6 +20,9 @@ class LastCopy {
   LastCopy(Path folder, std::span<const std::string> servers, std::string_view credential,
            std::span<const std::string> names);
 
+  // A separate copy, for configs with which a program has run. Other commands save each content that they read.
+  LastCopy of_good_configs() const;
+
   Result<> save(const Configs& configs) const;
   // The newest copy from a list with one of these servers. Otherwise the newest from any other list, unless that may
   // be of another cluster: it was not read with this access key or by this workload, or there are such copies of
@@ -35,5 +38,7 @@ class LastCopy {
   std::vector<std::string> servers_;  // sorted
   std::string reader_;                // a hash of the access key or the workload; otherwise empty
 };
+
+void save_or_warn(const LastCopy& copy, const Configs& configs);
 
 }  // namespace cc::agent

@@ -13,6 +13,7 @@
 #include "client/agent/environment_variables.h"
 #include "client/agent/errors.h"
 #include "client/agent/logger.h"
+#include "documents/keys/nested_keys.h"
 
 namespace cc::agent {
 namespace {
@@ -65,14 +66,42 @@ void ManagedFiles::save_pending_commands() const {
   }
 }
 
+// A check or a command can print all files of its program. The command line is not reported: it can contain a token.
+void ManagedFiles::refuse(std::map<std::string, Outcome>& failures, const FileSettings& file, std::string reason,
+                          const Error& cause) const {
+  Outcome outcome{.state = Progress::refused, .reason = std::move(reason), .details = cause.message};
+  for (const FileSettings& other : settings_.files) {
+    if (other.path != file.path && (file.on_change.is_none() || other.on_change != file.on_change)) continue;
+    outcome.quoted.insert(outcome.quoted.end(), other.configs.begin(), other.configs.end());
+    if (with_variables_.contains(other.path)) outcome.details.clear();
+  }
+  failures.insert_or_assign(file.path.string(), std::move(outcome));
+}
+
+Outcome ManagedFiles::outcome_of(const FileSettings& file) const {
+  const std::string path = file.path.string();
+  if (const auto failed = failed_updates_.find(path); failed != failed_updates_.end()) return failed->second;
+  if (!pending_.contains(path)) return {};
+  if (const auto failed = failed_commands_.find(path); failed != failed_commands_.end()) return failed->second;
+  return {.state = Progress::applying};
+}
+
 // Returns nullopt if the file is up to date.
-std::optional<ManagedFiles::Change> ManagedFiles::prepare(const FileSettings& file, const Configs& configs) const {
-  const ContentRules rules{
-      .profiles = settings_.profiles,
-      .resolve = [](const FlatKeys& keys) { return resolve_with_variables(keys, {}); },
-      .warn = [&](const std::string& warning) { log.warn(warning, {{"file", file.path.string()}}); }};
+std::optional<ManagedFiles::Change> ManagedFiles::prepare(const FileSettings& file, const Configs& configs) {
+  const auto resolve = [&](const FlatKeys& keys) {
+    auto resolved = resolve_with_variables(keys, {});
+    const auto plain = resolve_placeholders(keys);
+    if (resolved && (!plain || *plain != *resolved)) with_variables_.insert(file.path);
+    return resolved;
+  };
+  const ContentRules rules{.profiles = settings_.profiles, .resolve = resolve, .warn = [&](const std::string& warning) {
+                             log.warn(warning, {{"file", file.path.string()}});
+                           }};
   auto content = content_of(file, configs, rules);
-  if (!content) return Change{&file, fail(std::move(content).error())};
+  if (!content) {
+    refuse(failed_updates_, file, fmt::format("cannot make {}", file.path.string()), content.error());
+    return Change{&file, fail(std::move(content).error())};
+  }
   Access access = file.access;
   const auto used = select(configs, file.configs);
   access.new_mode = std::ranges::any_of(used, &Config::secret) ? 0600 : usual_mode_;
@@ -82,6 +111,7 @@ std::optional<ManagedFiles::Change> ManagedFiles::prepare(const FileSettings& fi
     const auto right =
         carry_out(file.check, settings_.command_timeout, {{"CONFIG_CENTER_FILE", next->path().string()}});
     if (!right) {
+      refuse(failed_updates_, file, fmt::format("the check of {} failed", file.path.string()), right.error());
       return Change{&file, fail(errors::AgentCheckRejected{.check = file.check.text(), .cause = right.error()})};
     }
   }
@@ -93,9 +123,15 @@ void ManagedFiles::report_failure(const std::vector<Change>& changes) {
   std::map<std::string, std::string> reasons;
   for (const Change& change : changes)
     if (!change.next) reasons.emplace(change.file->path.string(), change.next.error().message);
-  const std::string waits = fmt::format("it is replaced only together with {}", reasons.begin()->first);
-  for (const Change& change : changes)
-    reasons.emplace(change.file->path.string(), waits);
+  // Errors of the file system quote no content.
+  for (const auto& [path, reason] : reasons)
+    failed_updates_.emplace(path, Outcome{.state = Progress::refused, .reason = reason});
+  const std::string failed = reasons.begin()->first;
+  for (const Change& change : changes) {
+    const std::string path = change.file->path.string();
+    reasons.emplace(path, fmt::format("it is replaced only together with {}", failed));
+    failed_updates_.emplace(path, Outcome{.state = Progress::refused, .reason = fmt::format("waits for {}", failed)});
+  }
   for (const auto& [path, reason] : reasons)
     problems_.failed(kNotUpdated, path, reason);
 }
@@ -139,13 +175,14 @@ bool ManagedFiles::replace_together(std::vector<Change> changes, Revision revisi
     log.info("file replaced", {{"file", path.string()}, {"revision", revision}});
     problems_.succeeded(path.string());
     not_replaceable_.erase(path);
+    failed_commands_.erase(path.string());
   }
   return true;
 }
 
 bool ManagedFiles::run_pending_commands() {
   bool good = true;
-  std::vector<std::pair<const Action*, bool>> tried;  // with their results
+  std::vector<std::pair<const Action*, Result<>>> tried;  // with their results
   std::set<std::string> left;
   for (const FileSettings& file : settings_.files) {
     const Action& action = file.on_change;
@@ -164,9 +201,11 @@ bool ManagedFiles::run_pending_commands() {
       } else {
         problems_.failed("command failed; retrying later", about, carried_out.error().message);
       }
-      before = tried.emplace(tried.end(), &action, carried_out.has_value() || is_not_running);
+      before = tried.emplace(tried.end(), &action, is_not_running ? Result<>() : carried_out);
     }
     if (before->second) continue;
+    refuse(failed_commands_, file, fmt::format("{} was written, but the reload failed", file.path.string()),
+           before->second.error());
     left.insert(file.path.string());
     good = false;
   }
@@ -183,6 +222,7 @@ void ManagedFiles::cancel_pending_commands() {
 }
 
 bool ManagedFiles::update(const Configs& configs) {
+  failed_updates_.clear();
   std::list<Change> left;
   for (const FileSettings& file : settings_.files) {
     if (auto change = prepare(file, configs)) {

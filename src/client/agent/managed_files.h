@@ -1,12 +1,14 @@
 // Local files that are kept up to date with configs.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
 #include <vector>
 
 #include "client/agent/configs.h"
+#include "client/agent/outcomes.h"
 #include "client/agent/problem_log.h"
 #include "client/agent/settings.h"
 
@@ -26,6 +28,9 @@ class ManagedFiles {
   bool run_pending_commands();
   void cancel_pending_commands();
 
+  // Of the last update, and of the command after it.
+  Outcome outcome_of(const FileSettings& file) const;
+
  private:
   // A file that is not up to date.
   struct Change {
@@ -33,7 +38,9 @@ class ManagedFiles {
     Result<AtomicFile> next;  // has passed the check
   };
 
-  std::optional<Change> prepare(const FileSettings& file, const Configs& configs) const;
+  std::optional<Change> prepare(const FileSettings& file, const Configs& configs);
+  void refuse(std::map<std::string, Outcome>& failures, const FileSettings& file, std::string reason,
+              const Error& cause) const;
   bool replace_together(std::vector<Change> changes, Revision revision);
   void report_failure(const std::vector<Change>& changes);
   void save_pending_commands() const;
@@ -44,6 +51,8 @@ class ManagedFiles {
   const unsigned usual_mode_;
   std::set<std::string> pending_;   // paths of files whose command has not succeeded yet
   std::set<Path> not_replaceable_;  // files whose last replacement failed
+  std::set<Path> with_variables_;   // files that contain values of environment variables of this process
+  std::map<std::string, Outcome> failed_updates_, failed_commands_;  // by path
   ProblemLog problems_;
 };
 

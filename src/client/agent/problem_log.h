@@ -2,6 +2,7 @@
 #pragma once
 
 #include <map>
+#include <set>
 #include <string>
 #include <string_view>
 
@@ -19,6 +20,11 @@ class ProblemLog {
     known = message;
     log.error(sentence, {{"what", about}, {"reason", message}});
   }
+  // For what stays as it is. Logs each sentence once for `about`.
+  void warn(std::string_view sentence, const std::string& about, const std::string& message) {
+    if (warned_.insert(about + std::string(sentence)).second)
+      log.warn(sentence, {{"what", about}, {"reason", message}});
+  }
   // Logs only after a failure.
   void succeeded(const std::string& about) {
     if (messages_.erase(about) != 0) log.info("succeeded now", {{"what", about}});
@@ -26,6 +32,7 @@ class ProblemLog {
 
  private:
   std::map<std::string, std::string> messages_;
+  std::set<std::string> warned_;
 };
 
 }  // namespace cc::agent

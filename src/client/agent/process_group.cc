@@ -76,6 +76,10 @@ bool ProcessGroup::is_empty() const {
   return leader_ == 0 || (status_ && ::kill(-leader_, 0) != 0);
 }
 
+bool ProcessGroup::has_terminal() const {
+  return terminal_ >= 0 && leader_ != 0 && ::tcgetpgrp(terminal_) == leader_;
+}
+
 void ProcessGroup::reap() {
   int status = 0;
   for (pid_t process = 0; (process = ::waitpid(-1, &status, WNOHANG | WUNTRACED)) > 0;) {

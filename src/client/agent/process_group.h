@@ -35,6 +35,7 @@ class ProcessGroup {
   pid_t id() const { return leader_; }
   std::optional<int> exit_status() const { return status_; }  // of the program; 128 + N if signal N ended it
   bool is_empty() const;
+  bool has_terminal() const;  // keys such as Ctrl-C then reach only the program; also true after its end
 
  private:
   void follow_suspension(int signal) const;

@@ -15,17 +15,19 @@
 #include "base/system/exec_arguments.h"
 #include "client/agent/action.h"
 #include "client/agent/config_watcher.h"
+#include "client/agent/content_trial.h"
 #include "client/agent/environment_variables.h"
 #include "client/agent/errors.h"
 #include "client/agent/logger.h"
 #include "client/agent/merged_configs.h"
 #include "client/agent/process_group.h"
+#include "client/agent/reporter.h"
 
 namespace cc::agent {
 namespace {
 
 using std::chrono::milliseconds;
-using Environment = std::map<std::string, std::string>;
+using Environment = ContentTrial::Environment;
 
 constexpr int kNotFound = 127, kNotStarted = 126;  // the exit statuses of a shell
 constexpr milliseconds kForever{-1};
@@ -81,8 +83,8 @@ class SignalQueue {
 
 class Supervisor {
  public:
-  Supervisor(const ProgramSettings& settings, SignalQueue& signals, Environment variables)
-      : settings_(settings), signals_(signals), variables_(std::move(variables)) {}
+  Supervisor(const ProgramSettings& settings, SignalQueue& signals, ContentTrial& trial, Reporter& reporter)
+      : settings_(settings), signals_(signals), trial_(trial), reporter_(reporter) {}
 
   int run(ConfigWatcher& follower) {
     if (const int failed = start(); failed != 0) return failed;
@@ -90,13 +92,18 @@ class Supervisor {
       wait_readable({signals_.fd(), follower.readable_when_changed()}, until_next());
       while (const auto signal = signals_.next())
         take_signal(*signal);
+      if (auto configs = follower.take()) take_configs(*std::move(configs));
+      if (group_.exit_status() && !std::exchange(has_seen_end_, true)) take_end();
       if (group_.exit_status() && !group_.is_empty()) stop();  // the processes that the program has left
       if (kill_due_ && mono_now() >= *kill_due_) kill();
       if (group_.is_empty() || (give_up_due_ && mono_now() >= *give_up_due_ && group_.exit_status())) {
         if (!is_restarting_ || must_end_) return *group_.exit_status();
         if (const int failed = start(); failed != 0) return failed;
       }
-      if (const auto configs = follower.take()) take_configs(*configs);
+      if (const auto due = good_at(); due && mono_now() >= *due) {
+        trial_.pass();
+        report();
+      }
       if (change_due_ && mono_now() >= *change_due_) follow_change();
     }
   }
@@ -104,11 +111,39 @@ class Supervisor {
  private:
   // Returns 0, or an exit status if the program cannot be started.
   int start() {
-    is_restarting_ = has_stop_signal_ = false;
+    is_restarting_ = has_stop_signal_ = has_seen_end_ = false;
+    change_due_.reset();
     kill_due_.reset();
     give_up_due_.reset();
-    const auto started = group_.start(settings_.command, environment_with(variables_), signals_.mask_before());
-    return started ? 0 : start_failed(settings_.command.front(), started.error());
+    for (;;) {
+      const Environment& variables = trial_.begin(mono_now());
+      const auto started = group_.start(settings_.command, environment_with(variables), signals_.mask_before());
+      report();
+      if (started) return 0;
+      const int status = start_failed(settings_.command.front(), started.error());
+      if (started.error() != E2BIG || !goes_back_after(status)) return status;
+    }
+  }
+
+  void report() { reporter_.report(trial_.reports()); }
+
+  std::optional<Mono> good_at() const {
+    if (is_restarting_ || must_end_ || group_.exit_status()) return std::nullopt;
+    return trial_.good_at();
+  }
+
+  bool goes_back_after(int status) {
+    const bool has_other = trial_.end(status, mono_now());
+    report();
+    if (!has_other || settings_.on_change != OnChange::restart) return false;
+    if (!trial_.has_change()) log.warn("starting the program with the last good configs");
+    return true;
+  }
+
+  // A person at the terminal can end the program without a signal to this process.
+  void take_end() {
+    if (!is_restarting_ && !must_end_ && !group_.has_terminal())
+      is_restarting_ = goes_back_after(*group_.exit_status());
   }
 
   void signal_to_end(int signal) {
@@ -133,8 +168,9 @@ class Supervisor {
 
   milliseconds until_next() const {
     if (group_.exit_status()) return kGroupPoll;
-    std::optional<Mono> next = change_due_;
-    if (kill_due_ && (!next || *kill_due_ < *next)) next = kill_due_;
+    std::optional<Mono> next;
+    for (const std::optional<Mono>& due : {change_due_, kill_due_, good_at()})
+      if (due && (!next || *due < *next)) next = due;
     if (!next) return kForever;
     return std::max(milliseconds(0), std::chrono::ceil<milliseconds>(*next - mono_now()));
   }
@@ -153,15 +189,13 @@ class Supervisor {
     group_.signal_program(signal);
   }
 
-  void take_configs(const Configs& configs) {
+  void take_configs(Configs configs) {
     auto variables = variables_for(settings_, configs);
-    if (!variables) {
+    if (!variables)
       log.error("cannot use the new configs; the program keeps its variables", {{"reason", variables.error()}});
-      return;
-    }
-    if (*variables == variables_) return;
-    variables_ = *std::move(variables);
-    if (is_restarting_ || must_end_) return;  // the next start uses the new values
+    trial_.offer(std::move(configs), std::move(variables));
+    report();
+    if (!trial_.has_change() || is_restarting_ || must_end_) return;  // the next start uses the new values
     std::uniform_int_distribution<milliseconds::rep> delay(0, settings_.splay.count());
     std::random_device random;
     if (!change_due_) change_due_ = mono_now() + milliseconds(delay(random));
@@ -169,10 +203,11 @@ class Supervisor {
 
   void follow_change() {
     change_due_.reset();
-    if (group_.exit_status() || must_end_) return;
+    if (group_.exit_status() || must_end_ || !trial_.has_change()) return;
     if (settings_.on_change == OnChange::signal) {
       log.info("configs changed; sending a signal to the program", {{"signal", signal_name(settings_.change_signal)}});
       group_.signal_program(settings_.change_signal);
+      trial_.begin(mono_now());
       return;
     }
     log.info("configs changed; restarting the program");
@@ -182,16 +217,43 @@ class Supervisor {
 
   const ProgramSettings& settings_;
   SignalQueue& signals_;
-  Environment variables_;
+  ContentTrial& trial_;
+  Reporter& reporter_;
   ProcessGroup group_;
-  bool is_restarting_ = false, must_end_ = false, has_stop_signal_ = false;
+  bool is_restarting_ = false, must_end_ = false, has_stop_signal_ = false, has_seen_end_ = false;
   std::optional<Mono> change_due_, kill_due_, give_up_due_;
 };
 
-Result<Environment> first_variables(const ProgramSettings& settings, const FirstConfigs& first) {
-  auto variables = variables_for(settings, first.configs);
-  if (!variables && first.from_disk) return fail(std::move(variables).error().with_advice(errors::AgentFromLastCopy{}));
-  return variables;
+// Reports why the program cannot start.
+Error refuse_first_configs(const ProgramSettings& settings, const ServerPool& servers, const FirstConfigs& first,
+                           Error error) {
+  if (first.from_disk) return std::move(error).with_advice(errors::AgentFromLastCopy{});
+  ContentTrial trial(settings.configs, {}, std::nullopt);
+  trial.offer(first.configs, fail(error));
+  Reporter(servers.options()).report(trial.reports());
+  return error;
+}
+
+// The program replaces this process, so there is no report that it works.
+Result<int> become_program(const ProgramSettings& settings, ServerPool& servers, const LastCopy& copy) {
+  TRY(const FirstConfigs first, first_configs(servers, settings.configs, copy, settings.start_timeout, -1));
+  if (!first.from_disk) save_or_warn(copy, first.configs);
+  const auto variables = variables_for(settings, first.configs);
+  if (!variables) return fail(refuse_first_configs(settings, servers, first, variables.error()));
+  std::vector<std::string> words = settings.command;
+  std::vector<std::string> environment = environment_with(*variables);
+  ::execvpe(words.front().c_str(), null_terminated_array(words).data(), null_terminated_array(environment).data());
+  return start_failed(settings.command.front(), errno);
+}
+
+// `variables`: those of `first`, whose warnings need not be logged again.
+std::optional<ContentTrial::Content> last_good_content(const ProgramSettings& settings, const LastCopy& copy,
+                                                       const Configs& first, const Result<Environment>& variables) {
+  auto configs = copy.load();
+  if (!configs) return std::nullopt;
+  auto kept = configs->by_key == first.by_key ? variables : variables_for(settings, *configs);
+  if (!kept) return std::nullopt;
+  return ContentTrial::Content{.configs = *std::move(configs), .variables = *std::move(kept)};
 }
 
 }  // namespace
@@ -225,27 +287,37 @@ Result<Environment> variables_for(const ProgramSettings& settings, const Configs
 }
 
 Result<int> run_program(const ProgramSettings& settings, ServerPool& servers, const LastCopy& copy) {
-  if (settings.on_change == OnChange::nothing) {
-    TRY(const FirstConfigs first, first_configs(servers, settings.configs, copy, settings.start_timeout, -1));
-    TRY(const Environment variables, first_variables(settings, first));
-    std::vector<std::string> words = settings.command;
-    std::vector<std::string> environment = environment_with(variables);
-    ::execvpe(words.front().c_str(), null_terminated_array(words).data(), null_terminated_array(environment).data());
-    return start_failed(settings.command.front(), errno);
-  }
+  if (settings.on_change == OnChange::nothing) return become_program(settings, servers, copy);
+  // With --restart, only a content with which the program has run is saved. Otherwise, each one is.
+  const bool goes_back = settings.on_change == OnChange::restart;
+  const LastCopy of_good = goes_back ? copy.of_good_configs() : LastCopy(), of_newest = goes_back ? LastCopy() : copy;
   SignalQueue signals;
-  auto first = first_configs(servers, settings.configs, copy, settings.start_timeout, signals.fd());
+  const auto read_first = [&] {
+    return first_configs(servers, settings.configs, goes_back ? of_good : of_newest, settings.start_timeout,
+                         signals.fd());
+  };
+  auto first = read_first();
   while (!first) {
     const auto signal = signals.next();
     if (!signal) return fail(std::move(first).error());
     const int number = static_cast<int>(signal->ssi_signo);
     // The others do not end a process. SIGCHLD may come from a child process that is older than this program.
     if (is_request_to_end(number) || number == SIGHUP || number == SIGUSR1 || number == SIGUSR2) return 128 + number;
-    first = first_configs(servers, settings.configs, copy, settings.start_timeout, signals.fd());
+    first = read_first();
   }
-  TRY(Environment variables, first_variables(settings, *first));
-  ConfigWatcher follower(servers, settings.configs, copy, *std::move(first));
-  return Supervisor(settings, signals, std::move(variables)).run(follower);
+  if (!first->from_disk) save_or_warn(of_newest, first->configs);
+  auto variables = variables_for(settings, first->configs);
+  auto last_good = last_good_content(settings, of_good, first->configs, variables);
+  if (!variables) {
+    if (!last_good || variables.error().code == Code::not_found)
+      return fail(refuse_first_configs(settings, servers, *first, variables.error()));
+    log.error("cannot use the new configs; starting with the last good ones", {{"reason", variables.error()}});
+  }
+  ContentTrial trial(settings.configs, of_good, std::move(last_good));
+  trial.offer(first->configs, std::move(variables));
+  Reporter reporter(servers.options());
+  ConfigWatcher follower(servers, reporter, settings.configs, of_newest, *std::move(first));
+  return Supervisor(settings, signals, trial, reporter).run(follower);
 }
 
 }  // namespace cc::agent

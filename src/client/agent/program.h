@@ -35,7 +35,8 @@ Result<std::map<std::string, std::string>> variables_for(const ProgramSettings& 
 // Without OnChange, the program replaces this process, and the call returns only on an error. Otherwise it returns the
 // program's exit status, or 128 + N if signal N ended it. Signals to this process are forwarded to the program. A
 // restart and the return wait until the program's whole process group has ended. 127: the program does not exist. 126:
-// it cannot be started.
+// it cannot be started. With OnChange::restart, a program that ends soon after a change is started again with the last
+// good content: content_trial.h.
 Result<int> run_program(const ProgramSettings& settings, ServerPool& servers, const LastCopy& copy);
 
 }  // namespace cc::agent

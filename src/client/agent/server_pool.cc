@@ -27,8 +27,10 @@ bool is_temporary(const Error& error) {
          error.code == Code::internal || error.code == Code::corruption;
 }
 
-ServerPool::ServerPool(ServerOptions options)
-    : options_(std::move(options)), failover_(std::random_device()(), log_staleness) {}
+ServerPool::ServerPool(ServerOptions options) : ServerPool(std::move(options), log_staleness) {}
+
+ServerPool::ServerPool(ServerOptions options, client::Failover::TellStale tell_stale)
+    : options_(std::move(options)), failover_(std::random_device()(), std::move(tell_stale)) {}
 
 Result<http::Client*> ServerPool::connection() {
   if (client_) return &*client_;
@@ -38,13 +40,14 @@ Result<http::Client*> ServerPool::connection() {
                                              .cert_file = options_.cert_file,
                                              .key_file = options_.key_file,
                                              .timeout = options_.timeout,
-                                             .headers = http::instance_headers()}));
+                                             .headers = options_.instance_headers}));
   const std::scoped_lock lock(mutex_);
   if (interrupted_) return fail(errors::AgentStopped{});
   return &client_.emplace(std::move(made));
 }
 
 void ServerPool::disconnect() {
+  if (on_disconnect_) on_disconnect_();
   const std::scoped_lock lock(mutex_);
   client_.reset();
 }

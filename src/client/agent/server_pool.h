@@ -7,6 +7,7 @@
 #include <mutex>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "base/result.h"
@@ -21,11 +22,17 @@ struct ServerOptions {
   std::string ca_file, cert_file, key_file;    // as in http::ClientOptions
   std::string user_agent;                      // who asks: "config-center-agent/1.2.3"
   std::chrono::milliseconds timeout{5'000};    // of a request, in addition to the time of a long poll
+  std::vector<std::pair<std::string, std::string>> instance_headers{};  // the name and the labels of this instance
 };
 
 class ServerPool {
  public:
-  explicit ServerPool(ServerOptions options);
+  explicit ServerPool(ServerOptions options);  // logs when all servers are stale
+  ServerPool(ServerOptions options, client::Failover::TellStale tell_stale);
+
+  const ServerOptions& options() const { return options_; }
+  // `call` runs in ask(), whenever it gives up a connection.
+  void on_disconnect(std::function<void()> call) { on_disconnect_ = std::move(call); }
 
   // Returns a response with a status below 400. It is stale only if all servers that answer are, or
   // after a long poll. For errors, see is_temporary().
@@ -42,6 +49,7 @@ class ServerPool {
 
   ServerOptions options_;
   client::Failover failover_;
+  std::function<void()> on_disconnect_;
   std::mutex mutex_;  // protects the members that interrupt() uses
   std::optional<http::Client> client_;
   bool interrupted_ = false;

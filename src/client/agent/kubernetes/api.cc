@@ -8,6 +8,7 @@
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
+#include "base/clock.h"
 #include "base/crypto/crypto.h"
 #include "base/system/file.h"
 #include "base/text/text.h"
@@ -62,6 +63,22 @@ std::string text_at(const json::value& object, std::initializer_list<std::string
   return found != nullptr && found->is_string() ? std::string(found->get_string()) : "";
 }
 
+std::int64_t number_at(const json::value& object, std::initializer_list<std::string_view> path) {
+  const json::value* const found = member_at(object, path);
+  return found != nullptr && found->is_int64() ? found->get_int64() : 0;
+}
+
+bool is_true_at(const json::value& object, std::initializer_list<std::string_view> path) {
+  const json::value* const found = member_at(object, path);
+  return found != nullptr && found->is_bool() && found->get_bool();
+}
+
+std::span<const json::value> items_at(const json::value& object, std::initializer_list<std::string_view> path) {
+  const json::value* const found = member_at(object, path);
+  if (found == nullptr || !found->is_array()) return {};
+  return {found->get_array().data(), found->get_array().size()};
+}
+
 KubernetesApi::KubernetesApi(http::Client client, std::string namespace_name, std::string account)
     : client_(std::move(client)), namespace_(std::move(namespace_name)), account_(std::move(account)) {}
 
@@ -89,8 +106,10 @@ Result<KubernetesApi> KubernetesApi::of_pod(std::string namespace_name) {
 }
 
 std::string KubernetesApi::collection_of(const Resource& resource) const {
-  const bool is_core = resource.kind == ResourceKind::config_map || resource.kind == ResourceKind::secret;
-  return fmt::format("{}/namespaces/{}/{}s", is_core ? "/api/v1" : "/apis/apps/v1", namespace_, resource.kind_name());
+  const bool is_workload = resource.kind == ResourceKind::deployment || resource.kind == ResourceKind::stateful_set ||
+                           resource.kind == ResourceKind::daemon_set;
+  return fmt::format("{}/namespaces/{}/{}s", is_workload ? "/apis/apps/v1" : "/api/v1", namespace_,
+                     resource.kind_name());
 }
 
 Result<json::value> KubernetesApi::send(std::string_view verb, const Resource& resource,
@@ -118,24 +137,59 @@ Result<json::value> KubernetesApi::get(const Resource& resource) {
   return send("get", resource, {.target = fmt::format("{}/{}", collection_of(resource), resource.name)});
 }
 
-Result<> KubernetesApi::create(const Resource& resource, json::object object) {
+Result<json::value> KubernetesApi::create(const Resource& resource, json::object object) {
   json::value& metadata = object["metadata"];
   if (!metadata.is_object()) metadata.emplace_object();
   metadata.get_object()["name"] = resource.name;
-  TRYV(send("create", resource,
-            {.method = "POST",
-             .target = collection_of(resource),
-             .headers = {{"Content-Type", "application/json"}},
-             .body = json::serialize(object)}));
+  return send("create", resource,
+              {.method = "POST",
+               .target = collection_of(resource),
+               .headers = {{"Content-Type", "application/json"}},
+               .body = json::serialize(object)});
+}
+
+Result<json::value> KubernetesApi::patch(const Resource& resource, const json::value& changes) {
+  return send("patch", resource,
+              {.method = "PATCH",
+               .target = fmt::format("{}/{}", collection_of(resource), resource.name),
+               .headers = {{"Content-Type", "application/merge-patch+json"}},
+               .body = json::serialize(changes)});
+}
+
+Result<> KubernetesApi::remove(const Resource& resource) {
+  auto sent = send("delete", resource,
+                   {.method = "DELETE", .target = fmt::format("{}/{}", collection_of(resource), resource.name)});
+  if (!sent && sent.error().code != Code::not_found) return fail(std::move(sent).error());
   return {};
 }
 
-Result<> KubernetesApi::patch(const Resource& resource, const json::value& changes) {
-  TRYV(send("patch", resource,
-            {.method = "PATCH",
-             .target = fmt::format("{}/{}", collection_of(resource), resource.name),
-             .headers = {{"Content-Type", "application/merge-patch+json"}},
-             .body = json::serialize(changes)}));
+Result<json::value> KubernetesApi::list_pods(std::string_view label_selector) {
+  const Resource pods{.kind = ResourceKind::pod, .name = "*"};
+  return send("list", pods,
+              {.target = fmt::format("{}?labelSelector={}&resourceVersion=0", collection_of(pods),
+                                     percent_encode(label_selector))});
+}
+
+Result<> KubernetesApi::add_warning_event(const Resource& workload, const json::value& live, std::string_view reason,
+                                          std::string_view message) {
+  constexpr std::size_t kBytesOfEventName = 8;
+  json::object event, about;
+  about["apiVersion"] = "apps/v1";
+  about["kind"] = text_at(live, {"kind"});
+  about["namespace"] = namespace_;
+  about["name"] = workload.name;
+  about["uid"] = text_at(live, {"metadata", "uid"});
+  event["involvedObject"] = std::move(about);
+  event["type"] = "Warning";
+  event["reason"] = reason;
+  event["message"] = message;
+  event["source"].emplace_object()["component"] = "config-center-agent";
+  event["count"] = 1;
+  const std::string now = format_time(SystemClock().wall());
+  event["firstTimestamp"] = now;
+  event["lastTimestamp"] = now;
+  const std::string name = "config-center." + to_hex(random_bytes(kBytesOfEventName));
+  TRYV(create({.kind = ResourceKind::event, .name = name}, std::move(event)));
   return {};
 }
 

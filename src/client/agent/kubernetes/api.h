@@ -1,8 +1,10 @@
 // A client of the Kubernetes API, for one namespace, with the service account of the pod.
 #pragma once
 
+#include <cstdint>
 #include <initializer_list>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 
@@ -28,10 +30,16 @@ class KubernetesApi {
 
   // Returns not_found if the object does not exist. All requests return permission_denied with the missing RBAC rule.
   Result<boost::json::value> get(const Resource& resource);
-  // `object` needs no kind and no name. Returns already_exists if it exists.
-  Result<> create(const Resource& resource, boost::json::object object);
+  // `object` needs no kind and no name. Returns the stored object, or already_exists.
+  Result<boost::json::value> create(const Resource& resource, boost::json::object object);
   // A JSON merge patch. Returns already_exists if it has a metadata.resourceVersion that is not the current one.
-  Result<> patch(const Resource& resource, const boost::json::value& changes);
+  Result<boost::json::value> patch(const Resource& resource, const boost::json::value& changes);
+  Result<> remove(const Resource& resource);  // succeeds if it does not exist
+  // A list with `items`, from the cache of the server.
+  Result<boost::json::value> list_pods(std::string_view label_selector);
+  // An Event that `kubectl describe` shows for the workload. `live`: the workload as it was read.
+  Result<> add_warning_event(const Resource& workload, const boost::json::value& live, std::string_view reason,
+                             std::string_view message);
 
  private:
   KubernetesApi(http::Client client, std::string namespace_name, std::string account);
@@ -47,5 +55,9 @@ class KubernetesApi {
 const boost::json::value* member_at(const boost::json::value& object, std::initializer_list<std::string_view> path);
 // The same for a string; empty if there is none.
 std::string text_at(const boost::json::value& object, std::initializer_list<std::string_view> path);
+std::int64_t number_at(const boost::json::value& object, std::initializer_list<std::string_view> path);  // or 0
+bool is_true_at(const boost::json::value& object, std::initializer_list<std::string_view> path);
+std::span<const boost::json::value> items_at(const boost::json::value& object,
+                                             std::initializer_list<std::string_view> path);
 
 }  // namespace cc::agent

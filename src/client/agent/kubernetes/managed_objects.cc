@@ -1,202 +1,322 @@
 #include "client/agent/kubernetes/managed_objects.h"
 
 #include <algorithm>
-#include <set>
+#include <chrono>
 #include <utility>
 
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
-#include "base/crypto/crypto.h"
-#include "base/text/text.h"
 #include "client/agent/kubernetes/errors.h"
-#include "client/agent/kubernetes/object_data.h"
+#include "client/agent/kubernetes/pod_template.h"
 #include "client/agent/logger.h"
 
 namespace cc::agent {
 namespace {
 
 namespace json = boost::json;
+using RolloutPhase = WorkloadStatus::Phase;
 
-constexpr std::string_view kOwnerAnnotation = "config-center/owner";
-constexpr std::string_view kRevisionAnnotation = "config-center/revision";
-constexpr std::string_view kTimelineAnnotation = "config-center/timeline";
-constexpr std::string_view kSaltAnnotation = "config-center/salt";
-constexpr std::size_t kLongestAnnotationName = 63;  // after the slash
-constexpr std::size_t kDigitsForLongName = 16;
-constexpr std::size_t kSaltBytes = 16;
+// Changes that follow each other start one rollout.
+constexpr std::chrono::seconds kQuietTime{3}, kLongestQuietWait{30};
+constexpr std::chrono::seconds kRolloutPoll{2};
+// A pod without a readiness probe is available at once, also if it ends a moment later.
+constexpr std::chrono::seconds kStableFor{5};
 
-std::string annotation_of(const json::value& object, std::string_view name) {
-  return text_at(object, {"metadata", "annotations", name});
+// What may succeed without a person is no refusal: that would stop a gray release.
+Outcome outcome_of_problem(const Resource& resource, const Error& error) {
+  const bool may_pass =
+      error.is<errors::KubernetesNoResponse>() || error.is<errors::KubernetesObjectNewer>() ||
+      error.is<errors::KubernetesObjectOfOtherTimeline>() || error.is<errors::KubernetesRestartWaits>() ||
+      (error.is<errors::KubernetesRefused>() &&
+       (is_temporary(error) || error.code == Code::already_exists || error.code == Code::unauthenticated));
+  return {.state = may_pass ? Progress::applying : Progress::refused,
+          .reason = fmt::format("cannot update {}", resource.text()),
+          .details = error.message,
+          .keeps_old_content = !error.is<errors::KubernetesOtherWriter>()};
 }
 
-// The member `data` of an object.
-json::object encoded_data(const Resource& resource, const ObjectData& data) {
-  json::object encoded;
-  for (const auto& [key, value] : data)
-    encoded[key] = resource.kind == ResourceKind::secret ? to_base64(value) : value;
-  return encoded;
-}
-
-// The merge patch of `data` that gives `live` exactly the keys and values of `wanted`.
-json::object data_changes(const json::value& live, json::object wanted) {
-  const json::value* const data = member_at(live, {"data"});
-  if (data == nullptr || !data->is_object()) return wanted;
-  for (const auto& entry : data->get_object()) {
-    const json::value* const value = wanted.if_contains(entry.key());
-    if (value == nullptr) {
-      wanted[entry.key()] = nullptr;
-    } else if (*value == entry.value()) {
-      wanted.erase(entry.key());
-    }
-  }
-  return wanted;
-}
-
-// One annotation for each object, so that several agents can restart one workload.
-std::string checksum_annotation(const Resource& resource) {
-  std::string name = resource.name;
-  if (name.size() > kLongestAnnotationName) {
-    name = name.substr(0, kLongestAnnotationName - kDigitsForLongName) + sha256_hex(name).substr(0, kDigitsForLongName);
-  }
-  return fmt::format("{}.config-center/{}", resource.kind_name(), name);
-}
-
-// A change of this function restarts all workloads.
-std::string checksum_of_data(const ObjectData& data, std::string_view salt) {
-  Sha256 digest;
-  digest.add(salt);
-  for (const auto& [key, value] : data) {
-    digest.add(fmt::format("\n{} {}\n", key, value.size()));
-    digest.add(value);
-  }
-  return to_hex(digest.finish());
+Outcome outcome_of_writing(const ManagedObject& object, const Result<>& problem) {
+  if (object.invalid()) return outcome_of_problem(object.resource(), *object.invalid());
+  return problem ? Outcome{} : outcome_of_problem(object.resource(), problem.error());
 }
 
 }  // namespace
 
-ManagedObjects::ManagedObjects(const AgentSettings& settings) : settings_(settings) {
-  for (const ObjectSettings& each : settings_.objects) {
-    Object& object = objects_.emplace_back();
-    object.settings = &each;
-    if (each.resource.kind == ResourceKind::secret) object.salt = to_hex(random_bytes(kSaltBytes));
+ManagedObjects::ManagedObjects(const AgentSettings& settings) {
+  for (const ObjectSettings& each : settings.objects) {
+    for (const Resource& workload : each.restart)
+      workloads_[workload].objects.push_back(objects_.size());
+    objects_.push_back({.managed = ManagedObject(each, settings)});
   }
 }
 
-void ManagedObjects::render(Object& object, const Configs& configs) const {
-  auto data = data_of(*object.settings, configs, settings_.profiles);
-  if (!data) {
-    object.invalid = std::move(data).error();
-    return;
+void ManagedObjects::render(const Configs& configs, bool changed) {
+  const Mono now = mono_now();
+  bool must_wait = false;
+  for (Object& each : objects_) {
+    ManagedObject& object = each.managed;
+    const bool differs = (changed || object.invalid()) && object.render(configs);
+    if (object.settings().restart.empty()) object.want_next();
+    if (differs && object.has_next()) last_change_ = now;
+    must_wait |= object.has_next() && !object.is_next_good();  // a rollback goes at once
   }
-  object.data = *std::move(data);
-  object.revision = configs.position.revision;
-  object.timeline = configs.position.timeline;
-  object.is_timeline_confirmed = configs.is_timeline_confirmed;
-  object.invalid.reset();
+  if (!first_change_) first_change_ = now;
+  if (must_wait && now < std::min(last_change_ + kQuietTime, *first_change_ + kLongestQuietWait)) return;
+  first_change_.reset();
+  for (Object& each : objects_)
+    each.managed.want_next();
 }
 
-// requires: it has data
-Result<> ManagedObjects::write(KubernetesApi& api, Object& object) {
-  const Resource& resource = object.settings->resource;
-  const auto annotations = [&] {
-    json::object all{{kOwnerAnnotation, api.account()},
-                     {kRevisionAnnotation, std::to_string(object.revision)},
-                     {kTimelineAnnotation, object.timeline}};
-    if (!object.salt.empty()) all[kSaltAnnotation] = object.salt;
-    return all;
+void ManagedObjects::read_all(KubernetesApi& api) {
+  for (Object& each : objects_)
+    each.problem = each.managed.has_content() ? each.managed.read(api) : Result<>();
+  for (auto& [name, workload] : workloads_) {
+    auto live = api.get(name);
+    workload.live = live ? *std::move(live) : json::value();
+    workload.problem = {};
+    if (!live && live.error().code != Code::not_found) workload.problem = fail(std::move(live).error());
+  }
+  // An object that could not be read has no known checksum.
+  const auto has_changed_since = [&](const FailedRollout& failed) {
+    return std::ranges::any_of(objects_, [&](const Object& other) {
+      const auto tried = failed.checksums.find(other.managed.resource().text());
+      return tried != failed.checksums.end() && other.problem && other.managed.has_content() &&
+             tried->second != other.managed.wanted_checksum();
+    });
   };
-  json::object data = encoded_data(resource, *object.data);
-  const auto live = api.get(resource);
-  if (!live) {
-    if (live.error().code != Code::not_found) return fail(live.error());
-    const json::object labels{{"app.kubernetes.io/managed-by", "config-center-agent"}};
-    const json::object metadata{{"labels", labels}, {"annotations", annotations()}};
-    TRYV(api.create(resource, json::object{{"metadata", metadata}, {"data", std::move(data)}}));
-    log.info("object created", {{"object", resource.text()}, {"revision", object.revision}});
-    return {};
+  for (Object& each : objects_) {
+    const auto& failed = each.managed.failed_rollout();
+    if (failed && has_changed_since(*failed)) each.managed.set_failed_rollout(std::nullopt);
   }
-  if (annotation_of(*live, kOwnerAnnotation) != api.account()) {
-    return fail(errors::KubernetesNotOwned{
-        .object = resource.text(), .annotation = kOwnerAnnotation, .account = api.account()});
-  }
-  const std::string salt = annotation_of(*live, kSaltAnnotation);
-  if (!salt.empty()) object.salt = salt;
-  data = data_changes(*live, std::move(data));
-  const bool has_same_data = data.empty() && member_at(*live, {"binaryData"}) == nullptr;
-  if (has_same_data && salt == object.salt) return {};
-  const json::value* const immutable = member_at(*live, {"immutable"});
-  if (!has_same_data && immutable != nullptr && *immutable == json::value(true))
-    return fail(errors::KubernetesImmutable{.object = resource.text()});
-  // After a start, the configs can come from the last copy, or from a node that is behind.
-  const Revision written = parse_uint(annotation_of(*live, kRevisionAnnotation), "revision").value_or(0);
-  const std::string timeline = annotation_of(*live, kTimelineAnnotation);
-  if (!timeline.empty() && timeline != object.timeline) {  // revisions of two timelines cannot be compared
-    if (!object.is_timeline_confirmed) return fail(errors::KubernetesObjectOfOtherTimeline{.object = resource.text()});
-  } else if (written > object.revision) {
-    return fail(errors::KubernetesObjectNewer{
-        .object = resource.text(), .written = written, .known = object.revision, .annotation = kRevisionAnnotation});
-  }
-  // With the version, nothing is overwritten that was not checked above.
-  const json::object metadata{{"resourceVersion", text_at(*live, {"metadata", "resourceVersion"})},
-                              {"annotations", annotations()}};
-  TRYV(api.patch(resource, json::object{{"metadata", metadata}, {"data", std::move(data)}, {"binaryData", nullptr}}));
-  log.info("object updated", {{"object", resource.text()}, {"revision", object.revision}});
-  return {};
 }
 
-Result<> ManagedObjects::restart_if_changed(KubernetesApi& api, const Resource& workload) const {
-  json::object checksums;
-  for (const Object& object : objects_) {
-    const Resource& resource = object.settings->resource;
-    if (std::ranges::count(object.settings->restart, workload) == 0) continue;
-    if (!object.up_to_date) return fail(errors::KubernetesRestartWaits{.object = resource.text()});
-    checksums[checksum_annotation(resource)] = checksum_of_data(*object.data, object.salt);
-  }
-  const auto live = api.get(workload);
-  if (!live) return fail(live.error());
-  const bool is_current = std::ranges::all_of(checksums, [&](const json::key_value_pair& checksum) {
-    const json::value* const there = member_at(*live, {"spec", "template", "metadata", "annotations", checksum.key()});
-    return there != nullptr && *there == checksum.value();
-  });
-  if (is_current) return {};
-  json::object changes;
-  changes["spec"].emplace_object()["template"].emplace_object()["metadata"].emplace_object()["annotations"] = checksums;
-  TRYV(api.patch(workload, changes));
-  log.info("restart requested", {{"workload", workload.text()}});
-  return {};
-}
-
-bool ManagedObjects::report(std::string_view sentence, const std::string& about, const Result<>& result) {
-  if (result) {
-    problems_.succeeded(about);
-  } else {
-    problems_.failed(sentence, about, result.error().message);
-  }
-  return result.has_value();
-}
-
-bool ManagedObjects::update(const Configs& configs, bool changed) {
-  if (objects_.empty()) return true;
-  auto api = KubernetesApi::of_pod();
-  bool good = true;
-  std::set<Resource> workloads;
-  for (Object& object : objects_) {
-    if (changed || object.invalid) render(object, configs);
-    Result<> done;
-    if (!api) {
-      done = fail(api.error());
-    } else if (object.data) {
-      done = write(*api, object);
+void ManagedObjects::write_objects(KubernetesApi& api) {
+  for (Object& each : objects_) {
+    ManagedObject& object = each.managed;
+    if (!each.problem || !object.has_content()) continue;
+    const std::string about = object.resource().text();
+    bool with_snapshots = false, in_place = object.settings().restart.empty();
+    for (const auto& [name, workload] : workloads_) {
+      if (workload.live.is_null()) continue;
+      const std::string pair = fmt::format("{} in {}", about, name.text());
+      if (std::ranges::count(object.settings().restart, name) == 0) {
+        if (mounts_with_sub_path(workload.live, object.resource()))
+          problems_.warn("running pods never get a change", pair, "it is mounted with subPath; add it to `restart`");
+      } else if (uses_object(workload.live, object.resource())) {
+        with_snapshots = true;
+      } else {
+        in_place = true;
+        problems_.warn("old pods can get a new content, too", pair, "the pod template does not name the object");
+      }
     }
-    if (done && object.invalid) done = fail(*object.invalid);
-    object.up_to_date = report("cannot update the object", object.settings->resource.text(), done);
-    good &= object.up_to_date;
-    if (api) workloads.insert(object.settings->restart.begin(), object.settings->restart.end());
+    each.problem = object.write(api, with_snapshots, in_place);
+    if (object.without_snapshots())
+      problems_.warn("old pods can get a new content, too", about, object.without_snapshots()->message);
   }
-  for (const Resource& workload : workloads)
-    good &= report("cannot restart the workload", workload.text(), restart_if_changed(*api, workload));
-  return good;
+}
+
+Result<> ManagedObjects::point_at_contents(KubernetesApi& api, const Resource& name, Workload& workload) {
+  std::vector<PodContent> contents;
+  const ManagedObject* invalid = nullptr;
+  bool is_trial = false;
+  for (const std::size_t index : workload.objects) {
+    const ManagedObject& object = objects_[index].managed;
+    if (!objects_[index].problem || !object.has_content())
+      return fail(errors::KubernetesRestartWaits{.object = object.resource().text()});
+    if (object.invalid()) invalid = &object;
+    is_trial |= object.is_on_trial();
+    contents.push_back(object.pod_content());
+  }
+  workload.is_watched |= is_trial;
+  const auto patch = template_patch(workload.live, contents);
+  if (!patch) return {};
+  // Pods get no half of a change. The way back is always open.
+  if (is_trial && invalid != nullptr) return fail(errors::KubernetesRestartWaits{.object = invalid->resource().text()});
+  TRY(workload.live, api.patch(name, *patch));
+  log.info("restart requested", {{"workload", name.text()}});
+  workload.is_watched = true;
+  workload.complete_since.reset();
+  workload.failure.clear();
+  return {};
+}
+
+// Returns the failure of a pod that has the contents of the template.
+std::optional<std::string> ManagedObjects::check_pods(KubernetesApi& api, const Resource& name,
+                                                      const Workload& workload) {
+  const auto pods = api.list_pods(pod_selector_of(workload.live));
+  if (!pods) {
+    problems_.warn("cannot see the pods; only the progress deadline of a Deployment stops a bad content", name.text(),
+                   pods.error().message);
+    return std::nullopt;
+  }
+  for (const json::value& pod : items_at(*pods, {"items"})) {
+    auto failure = failure_of_pod(pod);
+    if (!failure) continue;
+    bool is_new = true, is_given_up = false;
+    for (const std::size_t index : workload.objects) {
+      const ManagedObject& object = objects_[index].managed;
+      const std::string has = text_at(pod, {"metadata", "annotations", checksum_annotation(object.resource())});
+      if (has == object.pod_content().checksum) continue;
+      is_new = false;
+      is_given_up |= !has.empty() && has != object.good_checksum();
+    }
+    if (is_new) return failure;
+    // A StatefulSet waits for such a pod for ever, also when its template has changed again.
+    const Resource stuck{.kind = ResourceKind::pod, .name = text_at(pod, {"metadata", "name"})};
+    if (!is_given_up || name.kind != ResourceKind::stateful_set || !stuck.name.starts_with(name.name + "-")) continue;
+    if (const auto deleted = api.remove(stuck); !deleted)
+      problems_.warn("delete this pod; its StatefulSet does not replace it", stuck.text(), deleted.error().message);
+  }
+  return std::nullopt;
+}
+
+// Returns whether there are contents to go back to.
+bool ManagedObjects::refuse(KubernetesApi& api, const Resource& name, Workload& workload, const std::string& cause) {
+  FailedRollout failed{.checksums = {}, .reason = fmt::format("the rollout of {} failed: {}", name.text(), cause)};
+  for (const std::size_t index : workload.objects) {
+    const ManagedObject& object = objects_[index].managed;
+    if (object.is_on_trial()) failed.checksums.emplace(object.resource().text(), object.wanted_checksum());
+  }
+  const bool goes_back = !failed.checksums.empty();
+  if (!goes_back && !workload.failure.empty()) return false;
+  workload.failure = failed.reason;
+  for (Object& each : objects_)
+    if (failed.checksums.contains(each.managed.resource().text())) each.managed.set_failed_rollout(failed);
+  const std::string_view next = goes_back ? "going back to the last good content" : "there is no earlier content";
+  log.error(fmt::format("the configs are refused; {}", next), {{"reason", failed.reason}});
+  const auto written =
+      api.add_warning_event(name, workload.live, "ConfigRefused", fmt::format("{}; {}", failed.reason, next));
+  if (!written) problems_.warn("cannot write an Event", name.text(), written.error().message);
+  return goes_back;
+}
+
+// Returns whether it has refused contents, so that the templates must change.
+bool ManagedObjects::watch(KubernetesApi& api, const Resource& name, Workload& workload) {
+  workload.status = status_of_workload(name.kind, workload.live);
+  const WorkloadStatus& status = workload.status;
+  if (status.phase != RolloutPhase::complete) workload.complete_since.reset();
+  if (!workload.is_watched || status.phase == RolloutPhase::unseen) return false;
+  if (status.phase == RolloutPhase::held) problems_.warn("the rollout waits", name.text(), status.reason);
+  std::optional<std::string> failure = status.has_pods ? check_pods(api, name, workload) : std::nullopt;
+  if (!failure && status.phase == RolloutPhase::stuck) failure = status.reason;
+  if (failure) {
+    workload.complete_since.reset();
+    return refuse(api, name, workload, *failure);
+  }
+  if (status.phase != RolloutPhase::complete) return false;
+  if (!workload.complete_since) workload.complete_since = mono_now();
+  if (status.has_pods && mono_now() < *workload.complete_since + kStableFor) return false;
+  workload.is_watched = false;
+  workload.failure.clear();
+  return false;
+}
+
+// Accepts its content and deletes its old snapshots, when its workloads have got so far.
+void ManagedObjects::finish(KubernetesApi& api, Object& object) {
+  if (!object.problem || !object.managed.has_content()) return;
+  bool has_old_pods = false;
+  for (const Resource& name : object.managed.settings().restart) {
+    const Workload& workload = workloads_.at(name);
+    if (!workload.problem || workload.is_watched) return;
+    has_old_pods |= workload.status.phase != RolloutPhase::complete;
+  }
+  if (object.managed.is_on_trial()) object.problem = object.managed.accept(api);
+  // Without `restart`, snapshots are from earlier settings, and an unknown workload can use them.
+  if (!object.problem || has_old_pods || object.managed.settings().restart.empty()) return;
+  if (const auto deleted = object.managed.delete_old_snapshots(api); !deleted)
+    problems_.warn("cannot delete an old snapshot", object.managed.resource().text(), deleted.error().message);
+}
+
+ManagedObjects::State ManagedObjects::log_problems() {
+  State state;
+  const auto note = [&](std::string_view sentence, const Resource& about, const Result<>& result) {
+    state.is_written &= result.has_value();
+    if (result) return problems_.succeeded(about.text());
+    problems_.failed(sentence, about.text(), result.error().message);
+  };
+  for (const Object& each : objects_) {
+    const std::optional<Error>& invalid = each.managed.invalid();
+    note("cannot update the object", each.managed.resource(),
+         each.problem && invalid ? Result<>(fail(*invalid)) : each.problem);
+  }
+  for (const auto& [name, workload] : workloads_) {
+    note("cannot restart the workload", name, workload.problem);
+    // What needs a person is checked with each resync.
+    if (workload.is_watched && workload.problem && workload.failure.empty() &&
+        workload.status.phase != RolloutPhase::held)
+      state.look_again = mono_now() + kRolloutPoll;
+  }
+  if (first_change_) {
+    state.look_again = std::min(
+        {state.look_again.value_or(Mono::max()), last_change_ + kQuietTime, *first_change_ + kLongestQuietWait});
+  }
+  return state;
+}
+
+ManagedObjects::State ManagedObjects::update(const Configs& configs, bool changed) {
+  render(configs, changed);
+  auto api = KubernetesApi::of_pod();
+  if (!api) {
+    for (Object& each : objects_)
+      each.problem = fail(api.error());
+    return log_problems();
+  }
+  // After a refusal, a second round goes back. It can refuse only other contents, so the rounds end.
+  for (bool has_refused = true; std::exchange(has_refused, false);) {
+    read_all(*api);
+    write_objects(*api);
+    for (auto& [name, workload] : workloads_) {
+      if (!workload.problem) continue;
+      if (workload.live.is_null()) {
+        problems_.warn("nothing is restarted", name.text(), "the workload does not exist");
+        workload.status = {};
+        workload.is_watched = false;
+        workload.failure.clear();
+        continue;
+      }
+      workload.problem = point_at_contents(*api, name, workload);
+      has_refused = workload.problem && watch(*api, name, workload);
+      if (has_refused) break;
+    }
+  }
+  for (Object& each : objects_)
+    finish(*api, each);
+  return log_problems();
+}
+
+Outcome ManagedObjects::outcome_of(const Resource& resource) const {
+  const Object& object =
+      *std::ranges::find_if(objects_, [&](const Object& each) { return each.managed.resource() == resource; });
+  const ManagedObject& managed = object.managed;
+  Outcome worst = outcome_of_writing(managed, object.problem);
+  const auto add = [&](Outcome other) {
+    if (other.state > worst.state) worst = std::move(other);
+  };
+  // What is known is about the content before it.
+  if (managed.has_next()) {
+    add({.state = Progress::applying});
+    return worst;
+  }
+  if (managed.failed_rollout()) add({.state = Progress::refused, .reason = managed.failed_rollout()->reason});
+  for (const Resource& name : managed.settings().restart) {
+    const Workload& workload = workloads_.at(name);
+    if (!workload.problem) {
+      add(outcome_of_problem(name, workload.problem.error()));
+      for (const std::size_t index : workload.objects) {
+        const Object& other = objects_[index];
+        add({.state = outcome_of_writing(other.managed, other.problem).state,
+             .reason = fmt::format("waits for {}", other.managed.resource().text())});
+      }
+    } else if (!workload.failure.empty()) {
+      add({.state = Progress::refused, .reason = workload.failure});
+    } else if (workload.is_watched) {
+      const std::string& held = workload.status.reason;
+      add({.state = Progress::applying, .reason = held.empty() ? "" : fmt::format("{}: {}", name.text(), held)});
+    }
+  }
+  if (managed.is_on_trial()) add({.state = Progress::applying});
+  return worst;
 }
 
 }  // namespace cc::agent

@@ -1,13 +1,18 @@
-// ConfigMaps and Secrets that are kept up to date with configs, and the workloads that are restarted after a change.
+// ConfigMaps and Secrets that are kept up to date with configs, and the rollouts of their workloads.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
 
+#include "base/clock.h"
 #include "client/agent/configs.h"
 #include "client/agent/kubernetes/api.h"
+#include "client/agent/kubernetes/managed_object.h"
 #include "client/agent/kubernetes/resource.h"
+#include "client/agent/kubernetes/workload_status.h"
+#include "client/agent/outcomes.h"
 #include "client/agent/problem_log.h"
 #include "client/agent/settings.h"
 
@@ -15,34 +20,49 @@ namespace cc::agent {
 
 class ManagedObjects {
  public:
+  struct State {
+    bool is_written = true;            // false: something has failed, and must be retried
+    std::optional<Mono> look_again{};  // a rollout runs, or is about to start
+  };
+
   explicit ManagedObjects(const AgentSettings& settings);  // the settings must outlive this
 
-  // Writes the objects that are missing or differ. Then puts their checksums into the pod template of each workload
-  // whose objects are all up to date, which restarts it if one differs. `changed`: the configs differ from those of the
-  // last call. Failures are logged. Returns false if something failed; then call it again later.
-  bool update(const Configs& configs, bool changed);
+  // Writes the objects that are missing or differ, points the pod templates at their contents, and checks the rollouts
+  // once, without waiting. After a failed rollout, the templates get the last good contents again. `changed`: the
+  // configs differ from those of the last call. Failures are logged.
+  State update(const Configs& configs, bool changed);
+
+  Outcome outcome_of(const Resource& resource) const;  // of an object, after the last update
 
  private:
   struct Object {
-    const ObjectSettings* settings = nullptr;
-    std::optional<ObjectData> data;  // the last good content
-    Revision revision = 0;           // of `data`, like the next two: see Configs
-    std::string timeline;
-    bool is_timeline_confirmed = false;
-    std::optional<Error> invalid;  // why the current configs give no content
-    // Of a Secret's checksum: who may read only pods must not be able to test guesses of a password. It is stored in
-    // the Secret, and kept here for the case that the Secret is deleted.
-    std::string salt;
-    bool up_to_date = false;
+    ManagedObject managed;
+    Result<> problem{};  // of reading or writing it
+  };
+  struct Workload {
+    std::vector<std::size_t> objects;  // indexes of those that restart it
+    boost::json::value live;           // null: it does not exist
+    Result<> problem;
+    WorkloadStatus status;
+    bool is_watched = false;             // until it is complete with the contents that it has now
+    std::optional<Mono> complete_since;  // while it is watched
+    std::string failure;                 // of contents that have no better predecessor
   };
 
-  void render(Object& object, const Configs& configs) const;
-  static Result<> write(KubernetesApi& api, Object& object);
-  Result<> restart_if_changed(KubernetesApi& api, const Resource& workload) const;
-  bool report(std::string_view sentence, const std::string& about, const Result<>& result);
+  void render(const Configs& configs, bool changed);
+  void read_all(KubernetesApi& api);
+  void write_objects(KubernetesApi& api);
+  Result<> point_at_contents(KubernetesApi& api, const Resource& name, Workload& workload);
+  bool watch(KubernetesApi& api, const Resource& name, Workload& workload);
+  std::optional<std::string> check_pods(KubernetesApi& api, const Resource& name, const Workload& workload);
+  bool refuse(KubernetesApi& api, const Resource& name, Workload& workload, const std::string& cause);
+  void finish(KubernetesApi& api, Object& object);
+  State log_problems();
 
-  const AgentSettings& settings_;
   std::vector<Object> objects_;
+  std::map<Resource, Workload> workloads_;
+  std::optional<Mono> first_change_;  // of those that wait for the quiet time
+  Mono last_change_{};
   ProblemLog problems_;
 };
 

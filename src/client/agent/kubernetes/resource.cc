@@ -31,6 +31,10 @@ std::string_view Resource::kind_name() const {
       return "statefulset";
     case ResourceKind::daemon_set:
       return "daemonset";
+    case ResourceKind::pod:
+      return "pod";
+    case ResourceKind::event:
+      return "event";
   }
   std::unreachable();
 }

@@ -10,7 +10,7 @@
 
 namespace cc::agent {
 
-enum class ResourceKind { config_map, secret, deployment, stateful_set, daemon_set };
+enum class ResourceKind { config_map, secret, deployment, stateful_set, daemon_set, pod, event };
 
 struct Resource {
   ResourceKind kind = ResourceKind::config_map;

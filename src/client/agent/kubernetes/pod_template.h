@@ -1,0 +1,39 @@
+// How the pod template of a workload names ConfigMaps and Secrets. No I/O.
+//
+// A snapshot is an immutable copy of an object, whose name ends in a checksum: shop-3f2a9c01de. A pod keeps the
+// snapshot with which it was created.
+#pragma once
+
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+
+#include <boost/json/value.hpp>
+
+#include "client/agent/kubernetes/resource.h"
+
+namespace cc::agent {
+
+Resource snapshot_of(const Resource& object, std::string_view checksum);
+bool is_snapshot_name(const Resource& object, std::string_view name);
+
+// The annotation of templates and pods that has the checksum of this object.
+std::string checksum_annotation(const Resource& object);
+
+// Whether volumes or variables name the object or one of its snapshots.
+bool uses_object(const boost::json::value& workload, const Resource& object);
+bool mounts_with_sub_path(const boost::json::value& workload, const Resource& object);
+
+// The content that the pods shall get from one object.
+struct PodContent {
+  Resource object;
+  std::string checksum;
+  bool is_in_snapshot = false, is_in_object = false;  // at least one
+};
+
+// The merge patch that gives the pods these contents; nothing if they have them. A patch prefers snapshots.
+std::optional<boost::json::object> template_patch(const boost::json::value& workload,
+                                                  std::span<const PodContent> contents);
+
+}  // namespace cc::agent
