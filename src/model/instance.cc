@@ -2,6 +2,22 @@
 
 namespace cc {
 
+std::string_view to_string(InstanceState state) {
+  switch (state) {
+    case InstanceState::applied:
+      return "applied";
+    case InstanceState::refused:
+      return "refused";
+    case InstanceState::running:
+      return "running";
+    case InstanceState::lost:
+      return "lost";
+    case InstanceState::unknown:
+      break;
+  }
+  return "unknown";
+}
+
 void StateCounts::add(InstanceState state) {
   switch (state) {
     case InstanceState::applied:

@@ -4,6 +4,7 @@
 #include <chrono>
 #include <cstdint>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "base/clock.h"
@@ -20,6 +21,8 @@ enum class InstanceState : unsigned char {
   lost,     // it has stopped waiting for longer than its usual pause, or starts again and again
   unknown,  // it only reads, or a node that may know more has not answered
 };
+
+std::string_view to_string(InstanceState state);
 
 struct StateCounts {
   std::uint64_t applied = 0, refused = 0, running = 0, lost = 0, unknown = 0;

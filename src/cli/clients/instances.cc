@@ -1,4 +1,4 @@
-#include <array>
+#include <optional>
 #include <set>
 #include <vector>
 
@@ -12,6 +12,7 @@
 #include "cli/clients/known_instances.h"
 #include "cli/commands.h"
 #include "cli/session.h"
+#include "cli/table_output.h"
 #include "cli/translated.h"
 
 namespace cc::cli {
@@ -33,6 +34,16 @@ Result<contract::InstanceFilter> key_or_prefix(const std::string& where) {
   return prefix.empty() ? contract::InstanceFilter() : contract::InstanceFilter{.prefix = prefix + "/"};
 }
 
+std::string states_text(const StateCounts& states) {
+  std::vector<std::string> parts;
+  if (states.applied != 0) parts.push_back(translated("{} applied", states.applied));
+  if (states.running != 0) parts.push_back(translated("{} running", states.running));
+  if (states.refused != 0) parts.push_back(translated("{} refused", states.refused));
+  if (states.lost != 0) parts.push_back(translated("{} lost", states.lost));
+  if (states.unknown != 0) parts.push_back(translated("{} unknown", states.unknown));
+  return list_text(parts);
+}
+
 void warn_of_missing_nodes(Session& session, const std::set<NodeId>& nodes) {
   if (nodes.empty()) return;
   std::vector<std::string> names;
@@ -46,17 +57,29 @@ void warn_of_missing_nodes(Session& session, const std::set<NodeId>& nodes) {
 
 namespace {
 
+// "release 2: the pool is empty"
+std::string last_refusal_text(const std::optional<contract::InstanceRefusal>& refusal) {
+  if (!refusal) return {};
+  const std::string content = !refusal->gray.empty()  ? translated("gray release {}", refusal->gray)
+                              : refusal->version != 0 ? translated("release {}", refusal->version)
+                                                      : translated("an earlier content");
+  return refusal->reason.empty() ? content : translated("{}: {}", content, refusal->reason);
+}
+
 Result<> list_instances(Session& session, const InstancesOptions& options) {
   TRY(contract::InstanceFilter filter, key_or_prefix(options.where));
   filter.page.limit = PageRequest::kMaxItems;
   client::Received<std::vector<contract::Instance>> shown{{}, boost::json::array()};
   // An instance has a row for each of its configs.
-  std::set<std::array<std::string, 3>> all, behind;
+  std::set<std::string> all, behind;
+  StateCounts states;
   std::set<NodeId> missing;
+  bool is_filling = false;
   do {
     TRY(auto page, session.call(contract::kListInstances, filter));
     for (std::size_t i = 0; i < page.items.size(); ++i) {
-      const std::array identity{page.items[i].address, page.items[i].name, page.items[i].client};
+      const std::string identity = page.items[i].name.empty() ? page.items[i].address : page.items[i].name;
+      states.add(page.items[i].state);
       all.insert(identity);
       if (page.items[i].behind) behind.insert(identity);
       if (options.behind && !page.items[i].behind) continue;
@@ -64,23 +87,31 @@ Result<> list_instances(Session& session, const InstancesOptions& options) {
       shown.json.as_array().push_back(std::move(page.json.at("items").at(i)));
     }
     missing.insert(page.missing_nodes.begin(), page.missing_nodes.end());
+    is_filling = is_filling || page.filling;
     filter.page.cursor = page.next;
   } while (!filter.page.cursor.empty());
 
   if (!all.empty())
     session.add_notice(translated_plural(all.size(), "{} of {} instance behind", "{} of {} instances behind",
                                          behind.size(), all.size()));
+  if (!all.empty()) session.add_notice(states_text(states));
   warn_of_missing_nodes(session, missing);
+  if (is_filling)
+    session.add_notice(
+        translated("incomplete: a node has started within the last minute, so instances may be missing"));
   return session.print_list(
       shown,
-      columns({"CONFIG", "RELEASE", "BEHIND", "GRAY RELEASE", "ADDRESS", "INSTANCE", "CLIENT", "PROTOCOL", "NODE",
-               "SITE", "SEEN"}),
+      columns({"CONFIG", "RELEASE", "STATE", "BEHIND", "GRAY RELEASE", "ADDRESS", "INSTANCE", "CLIENT", "PROTOCOL",
+               "NODE", "SITE", "SEEN", "LAST REFUSAL"}),
       [](const contract::Instance& each) {
-        return cells(each.key, each.version, each.behind, each.gray, each.address, each.name, each.client,
-                     each.protocol, each.node.text(), each.site, each.seen);
+        return cells(each.key, cell_if_set(each.version),
+                     translated_word("instance", std::string(to_string(each.state))), each.behind, each.gray,
+                     each.address, each.name, each.client, each.protocol, each.node.text(), each.site, each.seen,
+                     last_refusal_text(each.refusal));
       },
       !missing.empty() ? translated("none on the nodes that answered")
-      : all.empty()    ? translated("no client has requested it in the last 15 minutes")
+      : is_filling     ? translated("none so far")
+      : all.empty()    ? translated("no program waits for it, or has read it in the last 15 minutes")
                        : translated("all have the latest release"));
 }
 
@@ -88,9 +119,9 @@ Result<> list_instances(Session& session, const InstancesOptions& options) {
 
 void add_instances(CLI::App& root, Session& session) {
   auto options = std::make_shared<InstancesOptions>();
-  CLI::App* command = add_command(root, "instances", "Show the clients that read a config, and their releases");
+  CLI::App* command = add_command(root, "instances", "Show the instances of a config, with their releases and states");
   command->add_option("where", options->where, "Config, or environment[/application[/cluster]]")->type_name("PLACE");
-  command->add_flag("--behind", options->behind, "Only clients with an outdated release");
+  command->add_flag("--behind", options->behind, "Only instances with an outdated release");
   command->footer(examples({
       "config-center instances prod/shop/default/application.yaml",
       "config-center instances prod/shop --behind",

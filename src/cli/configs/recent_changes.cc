@@ -5,6 +5,7 @@
 #include <boost/json.hpp>
 
 #include "base/text/text.h"
+#include "cli/clients/known_instances.h"
 #include "cli/configs/key_summary_text.h"
 #include "cli/releases/open_change_request.h"
 #include "cli/translated.h"
@@ -78,14 +79,34 @@ std::vector<std::string> marks_of_change(const contract::RecentChange& change) {
   if (action == AuditAction::config_restore) marks.push_back(translated("restore from a backup"));
   if (action == AuditAction::gray_promote) marks.push_back(translated("gray release {} promoted", change.gray));
   if (action == AuditAction::gray_abandon) marks.push_back(translated("gray release {} abandoned", change.gray));
-  if (!change.gray_percent.empty())
+  if (change.gray_percent == "0") {
+    marks.push_back(translated("gray release {} for chosen instances", change.gray));
+  } else if (!change.gray_percent.empty()) {
     marks.push_back(translated("gray release {} for {} %", change.gray, change.gray_percent));
+  }
   if (change.change_request != 0) marks.push_back(translated("change request {}", change.change_request));
   if (const auto& instances = change.instances) {
     marks.push_back(translated("{} of {} instances", instances->have, instances->total));
-    if (instances->incomplete) marks.push_back(translated("a node has not answered"));
+    if (instances->states.total() != 0) marks.push_back(states_text(instances->states));
+    if (instances->incomplete) marks.push_back(translated("incomplete: a node has not answered, or has just started"));
   }
   return marks;
+}
+
+// requires: change.failure
+std::string change_failure_text(const contract::RecentChange& change) {
+  const contract::ChangeFailure& failure = *change.failure;
+  const std::string reason = printable(failure.reason);
+  if (change.action == AuditAction::gray_abandon) return "  " + translated("ABANDONED automatically: {}\n", reason);
+  if (change.action == AuditAction::gray_change) return "  " + translated("PAUSED automatically: {}\n", reason);
+  std::string text = "  " + translated("FAILED: {}: {}\n", failure.key, reason);
+  if (failure.inconclusive) {
+    text += "  " + translated(
+                       "not conclusive: the evidence comes from anonymous callers, or from one application "
+                       "alone about a shared config\n");
+  }
+  if (failure.changed_since) return text + "  " + translated("the config has changed since\n");
+  return text + "  " + translated("to roll it back: config-center rollback --revision {}\n", change.revision);
 }
 
 std::string recent_change_text(const contract::RecentChange& change) {
@@ -94,8 +115,10 @@ std::string recent_change_text(const contract::RecentChange& change) {
   if (change.place_count > change.places.size()) text += " …";
   for (const std::string& mark : marks_of_change(change))
     text += "  [" + mark + "]";
-  if (!change.comment.empty()) text += "  " + printable(change.comment);
+  const bool repeats_failure = change.failure && change.comment == change.failure->reason;
+  if (!change.comment.empty() && !repeats_failure) text += "  " + printable(change.comment);
   text += '\n';
+  if (change.failure) text += change_failure_text(change);
   for (const contract::ConfigSummary& config : change.configs)
     text += config_summary_text(config);
   if (const std::uint64_t more = change.config_count - change.configs.size(); more != 0)

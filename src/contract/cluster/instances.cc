@@ -1,5 +1,6 @@
 #include "contract/cluster/instances.h"
 
+#include "contract/cluster/errors.h"
 #include "contract/errors.h"
 
 namespace cc::contract {
@@ -10,7 +11,51 @@ Result<> check_instance_filter(const InstanceFilter& filter) {
   return {};
 }
 
+Result<> check_instance_report(const InstanceReport& report) {
+  if (report.configs.empty() || report.configs.size() > InstanceReport::kMaxConfigs)
+    return fail(errors::ReportConfigsOutOfRange{.count = report.configs.size(), .max = InstanceReport::kMaxConfigs});
+  return {};
+}
+
+std::string word_of_report(Report report) {
+  return report == Report::refused ? "refused" : report == Report::applying ? "applying" : "applied";
+}
+
+Result<Report> report_of_word(const std::string& word) {
+  for (const Report each : {Report::applied, Report::refused, Report::applying}) {
+    if (word == word_of_report(each)) return each;
+  }
+  return fail(errors::ReportStateUnknown{.value = word});
+}
+
 }  // namespace
+
+const Type& type_of(Of<Report>) {
+  return converted<Report, std::string, word_of_report, report_of_word>(
+      [](json::object& named) { return words_schema(named, {}, {}, {"applied", "refused", "applying"}); });
+}
+
+const Type& type_of(Of<InstanceState>) {
+  return response_word<InstanceState::unknown, InstanceState::unknown>();
+}
+
+Record describe(Of<StateCounts> of) {
+  using T = StateCounts;
+  return record(of, {.name = "StateCounts", .description = "The number of instances in each state"},
+                member<&T::applied>("applied", "By their own report"),
+                member<&T::refused>("refused", "By their own report"),
+                member<&T::running>("running", "They have kept waiting since they got the content"),
+                member<&T::lost>("lost", "They have stopped waiting, or start again and again"),
+                member<&T::unknown>("unknown", "They only read, or a node has not answered"));
+}
+
+Record describe(Of<InstanceRefusal> of) {
+  using T = InstanceRefusal;
+  return record(of, {.name = "InstanceRefusal"}, member<&T::version>("version", "The refused release; 0: not known"),
+                member<&T::gray>("gray", "The refused gray release; empty: the published content"),
+                member<&T::reason>("reason", "Untrusted text; absent unless the caller may see that content").if_set(),
+                member<&T::time>("time"));
+}
 
 Record describe(Of<Instance> of) {
   using T = Instance;
@@ -18,7 +63,7 @@ Record describe(Of<Instance> of) {
       of,
       {.name = "Instance", .example = R"({"key": "prod/order-service/default/application.yaml", "address": "10.0.0.7",
           "client": "order-service/2.1", "protocol": "config-center", "version": 3, "revision": 42,
-          "behind": false, "seen": "2026-01-02T03:04:05.678Z", "instance": "order-3",
+          "behind": false, "state": "running", "seen": "2026-01-02T03:04:05.678Z", "instance": "order-3",
           "gray": "canary", "node": 1})"},
       member<&T::key>("key"),
       member<&T::address>("address",
@@ -27,11 +72,17 @@ Record describe(Of<Instance> of) {
       member<&T::client>("client", "The User-Agent of the client"),
       member<&T::name>("instance", "The name of the instance in X-Config-Instance; can be empty"),
       member<&T::protocol>("protocol", "config-center, or the product whose protocol it uses, such as apollo"),
-      member<&T::version>("version", "The release of the config that the instance has"),
+      member<&T::version>(
+          "version",
+          "The release that the instance runs; 0: not known. In the state refused, it is an earlier one "
+          "than in refusal"),
       member<&T::revision>("revision"),
       member<&T::gray>("gray",
-                       "The gray release that the instance has; empty: the content published for all instances"),
+                       "The gray release that the instance runs; empty: the content published for all instances"),
       member<&T::behind>("behind", "Whether there is a newer release"),
+      member<&T::state>("state", "What is known about the instance and the content that it has got last"),
+      member<&T::refusal>("refusal", "The last content that it has refused, also if it has got another one since"),
+      member<&T::got>("got", "When it got its last content").if_set(),
       member<&T::seen>("seen", "The time of its latest request"),
       member<&T::node>("node", "The node that got this request").if_set(),
       member<&T::site>("site", "The site of that node; absent: the default site").if_set());
@@ -41,7 +92,8 @@ Record describe(Of<InstancePage> of) {
   using T = InstancePage;
   return record(of, about_page(record_of<Instance>()), member<&T::items>("items"),
                 member<&T::next>("next", "The cursor for the next page").if_set(),
-                member<&T::missing_nodes>("missing_nodes", kMissingNodes).if_set());
+                member<&T::missing_nodes>("missing_nodes", kMissingNodes).if_set(),
+                member<&T::filling>("filling", kFilling).if_set());
 }
 
 Record describe(Of<InstanceCountsRequest> of) {
@@ -54,16 +106,33 @@ Record describe(Of<InstanceCount> of) {
   using T = InstanceCount;
   return record(of, {.name = "InstanceCount"}, member<&T::version>("version"),
                 member<&T::gray>("gray", "The gray release; empty: the content published for all instances"),
-                member<&T::instances>("instances", "The number of instances with a request within 15 minutes"),
-                member<&T::active>("active", "Those with a request within 6 minutes; clients ask at least every five"));
+                member<&T::instances>("instances", "The number of instances that have got this content last"),
+                member<&T::states>("states"));
 }
 
 Record describe(Of<InstanceCounts> of) {
   using T = InstanceCounts;
+  return record(of, {.name = "InstanceCounts", .example = R"({"items": [{"version": 3, "gray": "", "instances": 18,
+          "states": {"applied": 0, "refused": 0, "running": 17, "lost": 1, "unknown": 0}}]})"},
+                member<&T::items>("items"), member<&T::missing_nodes>("missing_nodes", kMissingNodes).if_set(),
+                member<&T::filling>("filling", kFilling).if_set());
+}
+
+Record describe(Of<ReportedConfig> of) {
+  using T = ReportedConfig;
   return record(
-      of, {.name = "InstanceCounts", .example = R"({"items": [{"version": 3, "gray": "", "instances": 18, "active": 17},
-          {"version": 3, "gray": "canary", "instances": 2, "active": 2}]})"},
-      member<&T::items>("items"), member<&T::missing_nodes>("missing_nodes", kMissingNodes).if_set());
+      of, {}, member<&T::key>("key"),
+      member<&T::revision>("revision", "X-Config-Revision of the content; absent: what it has got last").if_set());
+}
+
+Record describe(Of<InstanceReport> of) {
+  using T = InstanceReport;
+  return checked_by<T, check_instance_report>(
+      record(of, {.name = "InstanceReport", .example = R"({"state": "refused", "reason": "pool.size must be positive",
+          "configs": [{"key": "prod/order-service/default/application.yaml", "revision": 42}]})"},
+             member<&T::state>("state", "applying: it works on it, which can take minutes"),
+             member<&T::reason>("reason", "Of a refusal. Only the first 300 bytes are kept").if_set(),
+             member<&T::configs>("configs").schema(R"({"minItems": 1, "maxItems": 1000})")));
 }
 
 Record describe(Of<InstanceFilter> of) {

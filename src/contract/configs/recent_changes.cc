@@ -17,8 +17,28 @@ Record describe(Of<ConfigSummary> of) {
 
 Record describe(Of<InstancesWithChange> of) {
   using T = InstancesWithChange;
-  return record(of, {}, member<&T::have>("have", "Those with exactly this release, or with this gray release"),
-                member<&T::total>("total"), member<&T::incomplete>("incomplete", "A node has not answered").if_set());
+  return record(
+      of, {}, member<&T::have>("have", "Those with exactly this release or gray release, unless they have refused it"),
+      member<&T::total>("total"),
+      member<&T::incomplete>("incomplete", "A node has not answered, or has started within a minute").if_set(),
+      member<&T::states>("states", "Of those that have got it, also those that have refused it"));
+}
+
+Record describe(Of<ChangeFailure> of) {
+  using T = ChangeFailure;
+  return record(
+      of,
+      {.name = "ChangeFailure",
+       .description = "With gray.abandon or gray.change: the gray release was abandoned or paused automatically. With "
+                      "other actions: instances have refused the published content or were lost, and it stays "
+                      "published until somebody rolls the revision back."},
+      member<&T::key>("key", "The config with which it was found; it need not be among the listed ones"),
+      member<&T::reason>("reason", "In English. It names instances, whose names are untrusted text"),
+      member<&T::inconclusive>("inconclusive",
+                               "The evidence against a published content comes from anonymous callers, or from one "
+                               "application alone about a shared config")
+          .if_set(),
+      member<&T::changed_since>("changed_since", "The config, or the paused gray release, has changed again").if_set());
 }
 
 Record describe(Of<RecentChange> of) {
@@ -28,7 +48,8 @@ Record describe(Of<RecentChange> of) {
          "author": "zhang", "comment": "smaller pool", "action": "config.publish", "places": ["prod/order-service"],
          "place_count": 1, "config_count": 1, "configs": [{"name": "prod/order-service/default/application.yaml",
          "difference": "keys", "left_version": 2, "right_version": 3,
-         "keys": [{"key": "pool.size", "left": "10", "right": "3"}]}], "instances": {"have": 11, "total": 12}})"},
+         "keys": [{"key": "pool.size", "left": "10", "right": "3"}]}], "instances": {"have": 11, "total": 12,
+         "states": {"applied": 0, "refused": 0, "running": 11, "lost": 0, "unknown": 0}}})"},
       member<&T::revision>("revision"), member<&T::time>("time"), member<&T::author>("author"),
       member<&T::comment>("comment"),
       member<&T::action>("action",
@@ -40,7 +61,8 @@ Record describe(Of<RecentChange> of) {
       member<&T::gray_percent>("gray_percent", "Its percentage after gray.start or gray.change").if_set(),
       member<&T::places>("places", "The first 10 of: environment/application"), member<&T::place_count>("place_count"),
       member<&T::config_count>("config_count"), member<&T::configs>("configs", "The first 5, with 5 keys each"),
-      member<&T::instances>("instances", "Of the listed config with most instances; absent if none is known"));
+      member<&T::instances>("instances", "Of the listed config with most instances; absent if none is known"),
+      member<&T::failure>("failure", "Absent unless it has failed"));
 }
 
 Record describe(Of<RecentChangesQuery> of) {

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "contract/cluster/instances.h"
 #include "contract/common.h"
 #include "contract/configs/compare.h"
 
@@ -22,8 +23,16 @@ Record describe(Of<ConfigSummary>);
 struct InstancesWithChange {
   std::uint64_t have = 0, total = 0;
   bool incomplete = false;
+  StateCounts states{};  // of those that have got it: `have`, and those that have refused it
 };
 Record describe(Of<InstancesWithChange>);
+
+// The leader has found that a change for all harms its instances, or has stopped a gray release.
+struct ChangeFailure {
+  std::string key{}, reason{};
+  bool inconclusive = false, changed_since = false;
+};
+Record describe(Of<ChangeFailure>);
 
 struct RecentChange {
   Revision revision = 0;
@@ -35,6 +44,7 @@ struct RecentChange {
   std::uint64_t place_count = 0, config_count = 0;
   std::vector<ConfigSummary> configs{};
   std::optional<InstancesWithChange> instances{};
+  std::optional<ChangeFailure> failure{};
 };
 Record describe(Of<RecentChange>);
 

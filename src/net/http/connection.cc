@@ -114,6 +114,10 @@ unsigned Connection::eviction_priority() const {
   return kNotEvictable;
 }
 
+void Connection::request_waits() {
+  all_->watch_for_disconnect(*this);
+}
+
 bool Connection::has_long_waited() {
   return phase_ == Phase::handling && std::exchange(waited_, true);
 }

@@ -21,7 +21,7 @@ namespace cc::http {
 
 class ConnectionManager;
 
-class Connection {
+class Connection final : private WaitObserver {
  public:
   // `reserved`: all regular places are taken; only health checks (Server::Options::probes) are answered.
   Connection(ConnectionManager& all, Socket socket, std::string remote_address, bool reserved);
@@ -59,6 +59,9 @@ class Connection {
   // still connected.
   bool has_long_waited();
   int descriptor() { return transport_.socket().native_handle(); }
+  bool is_waiting() const { return phase_ == Phase::handling && request_ && request_->waits(); }
+
+  int watched_descriptor = -1;  // for ConnectionManager::watch_for_disconnect()
 
  private:
   // The state, which determines the time limit.
@@ -79,6 +82,7 @@ class Connection {
     std::string_view body;  // of the response
   };
 
+  void request_waits() override;
   void begin(Phase phase);
   void begin(Phase phase, Mono now);
   Task<> wait();

@@ -97,6 +97,9 @@ void ConnectionManager::serve(std::list<Connection>::iterator connection, Task<>
 
 // A connection is removed only by the manager that accepted it, whose stop() therefore waits for it.
 void ConnectionManager::ended(std::list<Connection>::iterator connection) {
+  // Its descriptor may be closed, and in use again.
+  const auto watched = static_cast<std::size_t>(std::exchange(connection->watched_descriptor, -1));
+  if (watched < watched_.size() && watched_[watched] == &*connection) watched_[watched] = nullptr;
   if (&connection->home() != this) return send(connection, connection->home());
   if (!connection->has_unanswered_request()) return remove(connection);
   ++in_background_;
@@ -215,6 +218,25 @@ Task<> ConnectionManager::run_sweeps() {
       (at++)->check_deadline(now);
     abort_disconnected_clients();
   }
+}
+
+void ConnectionManager::watch_for_disconnect(Connection& connection) {
+  const int descriptor = connection.descriptor();
+  if (descriptor < 0 || connection.watched_descriptor >= 0) return;
+  const auto index = static_cast<std::size_t>(descriptor);
+  if (index >= watched_.size()) watched_.resize(index + 1);
+  watched_[index] = &connection;
+  connection.watched_descriptor = descriptor;
+  disconnects_.watch(descriptor);
+}
+
+Task<> ConnectionManager::run_disconnects() {
+  return disconnects_.run([this](int descriptor) {
+    Connection* const connection = watched_[static_cast<std::size_t>(descriptor)];
+    if (connection == nullptr || !connection->is_waiting()) return;
+    pollfd socket{.fd = connection->descriptor(), .events = POLLRDHUP, .revents = 0};
+    if (::poll(&socket, 1, 0) > 0) connection->abort();
+  });
 }
 
 void ConnectionManager::abort_disconnected_clients() {

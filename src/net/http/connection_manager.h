@@ -1,7 +1,7 @@
 // Manages the connections of one I/O thread: shared buffers, time limits, shutdown.
 //
 // A connection has no timer. A sweep every 500 ms at most closes those whose time limit is over, and aborts requests
-// whose client has disconnected.
+// whose client has disconnected. For a request that waits, a DisconnectWatcher does that at once.
 #pragma once
 
 #include <array>
@@ -9,11 +9,13 @@
 #include <list>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include <boost/asio/steady_timer.hpp>
 
 #include "base/clock.h"
 #include "net/http/connection.h"
+#include "net/http/disconnect_watcher.h"
 #include "net/http/message/compression.h"
 #include "net/http/server.h"
 #include "net/http/transport/transport.h"
@@ -35,7 +37,8 @@ class ConnectionManager {
   // monitoring does not consider the node dead; other requests get 503.
   void add(Socket socket, std::string remote_address);
 
-  Task<> run_sweeps();  // runs until it is cancelled
+  Task<> run_sweeps();       // runs until it is cancelled
+  Task<> run_disconnects();  // likewise
   void use(const Router& router) { router_ = &router; }
   // See Server.
   void use_background(ConnectionManager& background) { background_ = &background; }
@@ -47,6 +50,7 @@ class ConnectionManager {
   const Server::Options& options() const { return options_; }
   const Limits& limits() const { return options_.limits; }
   const Router& router() const { return *router_; }
+  void watch_for_disconnect(Connection& connection);  // until it leaves this manager
   bool is_probe(std::string_view path) const;
   bool stopping() const { return stopping_; }
   bool trusts_proxy(std::string_view address) const { return options_.trusts_proxy && options_.trusts_proxy(address); }
@@ -98,6 +102,8 @@ class ConnectionManager {
   std::uint64_t id_count_ = 0;
   bool last_answers_ = false, stopping_ = false, aborted_ = false;
   std::optional<Mono> untrusted_proxy_logged_;
+  DisconnectWatcher disconnects_{context_};
+  std::vector<Connection*> watched_;  // by their descriptors; null: none
   std::string date_, head_buffer_;
   std::array<char, kReadSize> read_buffer_;
 };

@@ -119,6 +119,7 @@ Connection::Received Connection::parse(std::string_view input, std::size_t& used
   if (request_->request_id.empty()) request_->request_id = all_->next_request_id();
   request_->remote_address = remote_address_;
   request_->transport = &transport_;
+  request_->wait_observer_ = this;
   if (trusted_) {
     auto client = client_behind(remote_address_, *request_, all_->options().trusts_proxy);
     if (!client) return refuse(std::move(client).error());

@@ -54,6 +54,7 @@ void Server::start() {
     }));
   }
   impl_->tasks.spawn("sweep", impl_->connections.run_sweeps());
+  impl_->tasks.spawn("disconnects", impl_->connections.run_disconnects());
 }
 
 void Server::close_after_answers() {

@@ -11,6 +11,7 @@
 #include "server/api/request_fingerprint.h"
 #include "server/identity/allowed_hosts.h"
 #include "server/service/cluster/audit_writer.h"
+#include "server/service/configs/property_sources.h"
 
 namespace cc::api {
 namespace {
@@ -79,6 +80,14 @@ Result<service::Call> known_call(service::Context& context, const http::Request&
 
 bool names_an_instance(const http::Request& request) {
   return !request.header(kInstance).empty() || !request.header(kLabels).empty();
+}
+
+void note_read_of_request(service::Context& context, const http::Request& request, const service::Requester& requester,
+                          const Release& release, ReadKind kind) {
+  // The first gets no content, and the second is for a tool that changes it.
+  if (request.method == http::Method::head || (requester.may_be_tool && wants_sealed_values(request))) return;
+  service::note_read(context, requester, release,
+                     kind == ReadKind::by_header && request.header("If-None-Match").empty());
 }
 
 }  // namespace
@@ -161,28 +170,36 @@ InstanceIdentity instance_of(const http::Request& request, const identity::Calle
                                                                                     : instance_of(request);
 }
 
-void record_client(service::Context& context, const http::Request& request, const service::Session& session,
-                   const Release& release, std::string_view protocol, const InstanceIdentity* who) {
-  const Wall now = context.clock.wall();
-  // Instances with the same credential and address share a session.
-  const std::uint64_t place = who != nullptr ? who->place : std::hash<std::string_view>()(request.header(kInstance));
-  if (context.instances == nullptr || !context.recent_reads.is_due(&session, release, now, place)) return;
-  // The console and the command line. Clients of other protocols are programs, also with the login of a user.
-  if (protocol == kNativeProtocol && session.is_of_user() && !names_an_instance(request)) return;
-  context.gray_reads.note(context.log, context.clock, release);
-  constexpr std::size_t kLongestName = 200;
-  context.instances->note({.key = release.key_text,
-                           .address = request.remote_address,
-                           .client = std::string(request.header("User-Agent").substr(0, kLongestName)),
-                           .name = std::string(request.header(kInstance).substr(0, kLongestName)),
-                           .protocol = std::string(protocol),
-                           .version = release.version,
-                           .revision = release.revision,
-                           .gray = release.gray_name,
-                           .gray_content = gray_content_id(release),
-                           .who = who != nullptr ? *who : instance_of(request),
-                           .seen = now},
-                          session.instance_owner());
+service::Requester requester_of(const http::Request& request, const identity::Caller& caller, std::string_view protocol,
+                                InstanceIdentity who) {
+  return {.caller = caller,
+          .protocol = protocol,
+          .address = request.remote_address,
+          .name = request.header(kInstance),
+          .user_agent = request.header("User-Agent"),
+          .who = std::move(who),
+          // Clients of other protocols are programs, also with the login of a user.
+          .may_be_tool = protocol == kNativeProtocol && !names_an_instance(request)};
+}
+
+void record_client(service::Context& context, const http::Request& request, const service::Call& call,
+                   const Release& release, std::string_view protocol, ReadKind kind) {
+  if (service::is_read_due(context, call.session.get(), call.instance.place, release.key_text, release.revision,
+                           context.clock.wall()))
+    note_read_of_request(context, request, requester_of(request, *call.caller, protocol, call.instance), release, kind);
+}
+
+void record_client(service::Context& context, const http::Request& request, const service::Call& call,
+                   const service::SelectedSources& selected, std::string_view protocol) {
+  const service::FlatConfig* noted = nullptr;  // the documents of a config usually follow each other
+  for (const service::PropertySource& source : selected.sources) {
+    if (std::exchange(noted, source.config.get()) != source.config.get())
+      record_client(context, request, call, *source.config->release, protocol);
+  }
+  // A gray release without keys for this instance is no source, but the instance has got it.
+  for (const auto& [key, release] : selected.by_caller) {
+    if (release && !release->deleted) record_client(context, request, call, *release, protocol);
+  }
 }
 
 ReleasePtr try_fast_read(service::Context& context, const http::Request& request, std::string_view key,
@@ -207,7 +224,12 @@ ReleasePtr try_fast_read(service::Context& context, const http::Request& request
   // Must be the last check: the slow path decides whether the request is allowed, and then counts it itself.
   if (!(*session)->admit(context.clock)) return nullptr;
   context.reads->add(release->key.environment);
-  record_client(context, request, **session, *release, protocol, who ? &*who : nullptr);
+  // Instances with the same credential and address share a session.
+  const std::uint64_t instance = who ? who->place : std::hash<std::string_view>()(request.header(kInstance));
+  if (service::is_read_due(context, session->get(), instance, release->key_text, release->revision, now)) {
+    note_read_of_request(context, request, requester_of(request, **caller, protocol, instance_of(request, **caller)),
+                         *release, ReadKind::by_header);
+  }
   return release->with_values && !wants_sealed_values(request) ? release->with_values : release;
 }
 

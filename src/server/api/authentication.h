@@ -7,6 +7,7 @@
 #include "base/async/task.h"
 #include "base/result.h"
 #include "net/http/message/request_response.h"
+#include "server/service/cluster/instance_tracking.h"
 #include "server/service/cluster/read_consistency.h"
 #include "server/service/context.h"
 
@@ -55,12 +56,23 @@ InstanceIdentity instance_of(const http::Request& request);
 // The same for the native protocol: users get the main release, unless they send one of the headers.
 InstanceIdentity instance_of(const http::Request& request, const identity::Caller& caller);
 
-inline constexpr std::string_view kNativeProtocol = "config-center";  // as service::Instance::protocol
+inline constexpr std::string_view kNativeProtocol = "config-center";  // as Instance::protocol
 
-// Records that the instance has `release`, for GET /v1/instances. Very cheap if the same was recorded recently. `who`
-// is null: instance_of(request). Users of the native protocol are not recorded, unless they send one of its headers.
-void record_client(service::Context& context, const http::Request& request, const service::Session& session,
-                   const Release& release, std::string_view protocol, const InstanceIdentity* who);
+// The sender of the request, for server/service/cluster/instance_tracking.h. It refers to `request` and `caller`.
+service::Requester requester_of(const http::Request& request, const identity::Caller& caller, std::string_view protocol,
+                                InstanceIdentity who);
+
+// What a read says about the content that its instance had before.
+enum class ReadKind : unsigned char {
+  by_header,  // it is conditional if it has If-None-Match
+  conditional,
+};
+// Notes that the instance of `call` gets `release`. Very cheap if the same was noted recently.
+void record_client(service::Context& context, const http::Request& request, const service::Call& call,
+                   const Release& release, std::string_view protocol, ReadKind kind = ReadKind::by_header);
+// The same for all configs of a merged answer.
+void record_client(service::Context& context, const http::Request& request, const service::Call& call,
+                   const service::SelectedSources& selected, std::string_view protocol);
 
 // The header `X-Config-Values: sealed`: a caller who may see the encrypted values of a config requests them encrypted,
 // as published.

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <atomic>
 #include <cstdlib>
+#include <filesystem>
 #include <future>
 #include <latch>
 #include <mutex>
@@ -18,6 +19,7 @@
 #include "base/system/host_port.h"
 #include "base/system/thread_priority.h"
 #include "base/text/text.h"
+#include "model/errors.h"
 #include "net/http/transport/plain_http.h"
 #include "server/archive/archive.h"
 #include "server/identity/password_checker.h"
@@ -51,7 +53,6 @@
 #include "server/service/cluster/audit_writer.h"
 #include "server/service/cluster/status.h"
 #include "server/service/cluster/survey.h"
-#include "server/service/errors.h"
 #include "store/state/command_version.h"
 #include "store/state/sqlite/damage_watch.h"
 
@@ -147,6 +148,9 @@ struct Node::Impl {
     events.state_is_wrong(
         fmt::format("the results of the log up to entry {} differ from those of the majority of the nodes", index));
   }
+  service::SurveySources survey_sources() {
+    return {.clock = clock, .group = *group, .instances = &instances, .metrics = &recent_metrics};
+  }
   std::string cluster_id() {
     const std::lock_guard lock(cluster_mutex);
     return cluster;
@@ -164,6 +168,7 @@ struct Node::Impl {
   std::unique_ptr<state::State> state;
   std::unique_ptr<StateMachine> machine;
   std::unique_ptr<consensus::Log> log;
+  std::unique_ptr<service::RaftGroup> group;  // of `log`
   std::unique_ptr<state::Queries> queries;
   std::unique_ptr<state::Queries> committed_queries;  // they do not wait for the log thread
   std::optional<redis::Servers> redis;                // nothing without Redis
@@ -193,7 +198,8 @@ struct Node::Impl {
   std::unique_ptr<Alerting> alerting;           // null without alert rules
   std::uint16_t port = 0, metrics_port = 0, nacos_port = 0;
   std::mutex cluster_mutex;
-  std::string cluster;  // its id, after the I/O threads have received it; guarded by cluster_mutex
+  std::string cluster;             // its id, after the I/O threads have received it; guarded by cluster_mutex
+  bool has_served_before = false;  // it had a state or a log at its start
   bool stopped = false;
   std::jthread maintenance_thread;              // ends before the objects that it uses
   std::jthread admission_thread;                // likewise
@@ -206,6 +212,9 @@ Result<> Node::Impl::open(const std::stop_token& stop, bool fetch_state) {
   TRY(auto peers, parse_peers(settings.raft.peers, settings.raft.node_id));
   const Path state_file = folder.path() / "state.db";
   TRY(state, state::State::open(state_file, {.known_version = known_version()}, stop));
+  std::error_code no_log;  // after a crash, the state of a young node can be empty
+  has_served_before =
+      !state->position().cluster_id.empty() || (!std::filesystem::is_empty(folder.path() / "raft", no_log) && !no_log);
   TRY(auto issuers, load_issuers(settings.workloads.issuers));
   TRY(auto audiences, parse_audiences(settings.workloads.audiences));
   identity::Policy policy = policy_of(settings);
@@ -256,6 +265,7 @@ Result<> Node::Impl::open(const std::stop_token& stop, bool fetch_state) {
                                  .refused = [this](const Error& why) { events.failed(why); },
                                  .outvoted = [this](auto index) { outvoted(index); },
                                  .may_restore = events.may_restore}));
+  group = service::group_of(*log);
   queries = std::make_unique<state::Queries>(state_file, service::Workers::kQueries + service::Workers::kScans,
                                              [this](auto timeout) { return flush_for_query(*log, timeout); });
   committed_queries = std::make_unique<state::Queries>(state_file, 1);
@@ -367,10 +377,8 @@ Result<> Node::Impl::start_serving() {
     live.set_value(std::move(settled));
   });
   TRYV(live.get_future().get());
-  log->answer_calls([this, group = std::shared_ptr(service::group_of(*log))](std::string_view question) {
-    return service::answer_question(
-        {.clock = clock, .group = *group, .instances = &instances, .metrics = &recent_metrics}, question);
-  });
+  instances.start(clock.wall(), has_served_before);
+  log->answer_calls([this](std::string_view question) { return service::answer_question(survey_sources(), question); });
   TRY(const auto logins, queries->recent_logins(kKnownLogins));
   for (const state::LoginAddress& login : std::views::reverse(logins))
     lockout.mark_known(login.user, login.address);
@@ -516,7 +524,8 @@ Result<std::unique_ptr<Node>> Node::start(Settings settings, DataFolder folder, 
                                .archive = impl->archive.get(),
                                .backups = impl->backups.get(),
                                .notifications = *impl->notifications,
-                               .edge = impl->edge.get()});
+                               .edge = impl->edge.get(),
+                               .survey = impl->survey_sources()});
   if (impl->maintenance) {
     impl->maintenance_thread = std::jthread([maintenance = &*impl->maintenance](const std::stop_token& stop) {
       set_background_priority();

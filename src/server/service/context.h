@@ -27,7 +27,6 @@
 #include "server/service/cluster/settled.h"
 #include "server/service/configs/flat_config_cache.h"
 #include "server/service/current.h"
-#include "server/service/gray/gray_reads.h"
 #include "server/service/response_work.h"
 #include "server/service/selection_cache.h"
 #include "server/service/watch_memory.h"
@@ -148,7 +147,6 @@ struct Context : ServiceSettings, SharedParts {
   // Reads of existing configs by environment; notifications of watchers are not counted.
   std::unique_ptr<CounterMap> reads = std::make_unique<CounterMap>();
   RecentReads recent_reads{};
-  GrayReads gray_reads{};
   RecentProbes probes{};
 };
 

@@ -42,13 +42,15 @@ Result<> authorize_watch(Context& context, const Call& call, std::span<const vie
   return {};
 }
 
-Watch::Watch(Context& context, SessionPtr session, InstanceIdentity who, std::vector<view::Interest> interests)
+Watch::Watch(Context& context, SessionPtr session, InstanceIdentity who, std::vector<view::Interest> interests,
+             InstanceWait instance_wait)
     : context_(context),
       session_(std::move(session)),
       who_(std::move(who)),
       interests_(std::move(interests)),
       timer_(context.io.get_executor()),
-      wake_([this] { timer_.cancel(); }) {
+      wake_([this] { timer_.cancel(); }),
+      instance_wait_(std::move(instance_wait)) {
   if (const auto& caller = session_->caller(context_.directory, context_.clock.wall()); caller) caller_ = *caller;
   session_->add_wait(wake_);
 }
@@ -102,6 +104,12 @@ view::View::Filter Watch::may_see() const {
 }
 
 bool Watch::must_wait(Mono until) {
+  const bool waits = register_wait(until);
+  instance_wait_.set_pending(waits);
+  return waits;
+}
+
+bool Watch::register_wait(Mono until) {
   context_.view.forget(waiter_);
   release_memory();
   if (!still_allowed() || context_.stopping) return false;

@@ -1,6 +1,6 @@
 // Waits for changes of configs.
 //
-//   Watch watch(context, call.session, call.instance, interests);
+//   Watch watch(context, call.session, call.instance, interests, std::move(instance_wait));
 //   while (watch.must_wait(deadline)) co_await watch.sleep();
 //   // watch.refused()? watch.stopping()? else watch.changes()
 //
@@ -20,6 +20,7 @@
 #include <boost/asio/deferred.hpp>
 
 #include "base/result.h"
+#include "server/service/cluster/instance_tracking.h"
 #include "server/service/context.h"
 
 namespace cc::service {
@@ -38,8 +39,10 @@ using WatchTimer = asio::basic_waitable_timer<std::chrono::steady_clock, asio::w
 class Watch {
  public:
   // requires: authorize_watch() succeeded.
-  // Reports changes of the releases that `who` gets.
-  Watch(Context& context, SessionPtr session, InstanceIdentity who, std::vector<view::Interest> interests);
+  // Reports changes of the releases that `who` gets. If it is destroyed while it must wait, the client has broken
+  // `instance_wait` off.
+  Watch(Context& context, SessionPtr session, InstanceIdentity who, std::vector<view::Interest> interests,
+        InstanceWait instance_wait);
   ~Watch();
   Watch(const Watch&) = delete;
   Watch& operator=(const Watch&) = delete;
@@ -54,6 +57,7 @@ class Watch {
   bool stopping() const { return context_.stopping; }
   const identity::CallerPtr& caller() const { return caller_; }
   const InstanceIdentity& instance() const { return who_; }
+  InstanceWait& instance_wait() { return instance_wait_; }
 
   struct Changes {
     std::vector<ReleasePtr> releases;  // oldest first; changes of one revision are never split
@@ -68,6 +72,7 @@ class Watch {
   void advance(Revision revision);
 
  private:
+  bool register_wait(Mono until);
   bool still_allowed();
   bool reserve_memory();  // false: refused
   void release_memory();
@@ -83,6 +88,7 @@ class Watch {
   WatchTimer timer_;
   std::function<void()> wake_;
   std::optional<Error> refused_;
+  InstanceWait instance_wait_;
 };
 
 // Waits for the next commit, even if it changes no config. Used like Watch, at the same cost.

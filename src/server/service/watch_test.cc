@@ -22,7 +22,7 @@ struct Ended {
 };
 
 Task<Ended> watch(Context& context, SessionPtr session, std::vector<view::Interest> interests, Mono until) {
-  Watch watch(context, std::move(session), {}, std::move(interests));
+  Watch watch(context, std::move(session), {}, std::move(interests), {});
   while (watch.must_wait(until))
     co_await watch.sleep();
   Ended ended{.refused = watch.refused(), .stopping = watch.stopping()};
@@ -92,7 +92,7 @@ TEST_F(WatchTest, WakesForADeletion) {
 
 TEST_F(WatchTest, SeesAChangeBetweenTheResponseAndTheNextRequest) {
   const Mono until = node.clock().now() + minutes(1);
-  Watch watch(node.context(), node.admin().session, {}, {{.text = "dev/shop/", .prefix = true, .after = 0}});
+  Watch watch(node.context(), node.admin().session, {}, {{.text = "dev/shop/", .prefix = true, .after = 0}}, {});
   auto published = publish("dev/shop/default/a", "0");
   for (int i = 1; i <= 20; ++i) {
     ASSERT_FALSE(watch.must_wait(until));
@@ -140,7 +140,8 @@ TEST_F(WatchTest, SkipsManyHiddenConfigsWithoutBlockingTheThread) {
   events.push_back(change("dev/shop/default/a", shown));
   node.view().update(view::pack(events), shown);
 
-  Watch watch(node.context(), node.as(node.token("vera")).session, {}, {{.text = "dev/", .prefix = true, .after = 0}});
+  Watch watch(node.context(), node.as(node.token("vera")).session, {}, {{.text = "dev/", .prefix = true, .after = 0}},
+              {});
   const Mono until = node.clock().now() + minutes(1);
   int turns = 0;
   while (watch.must_wait(until)) {
@@ -317,7 +318,7 @@ TEST_F(WatchTest, ReturnsNothingAtShutdownWithoutPermission) {
   node.user("vera", {grant});
   const auto revision = publish("dev/shop/default/a");
   Watch watch(node.context(), node.as(node.token("vera")).session, {},
-              {{.text = "dev/shop/default/a", .after = revision}});
+              {{.text = "dev/shop/default/a", .after = revision}}, {});
   ASSERT_TRUE(watch.must_wait(node.clock().now() + minutes(1)));
   node.grant("vera", grant, true);
   publish("dev/shop/default/a", "secret");
@@ -362,7 +363,7 @@ TEST_F(WatchTest, EndsALimitedResponseWithACompleteRevision) {
   publish("dev/shop/default/first");
   const auto together = node.must(std::move(command)).revision();
   const auto last = publish("dev/shop/default/last");
-  Watch watch(node.context(), node.admin().session, {}, {{.text = "dev/", .prefix = true, .after = 0}});
+  Watch watch(node.context(), node.admin().session, {}, {{.text = "dev/", .prefix = true, .after = 0}}, {});
   ASSERT_FALSE(watch.must_wait(node.clock().now() + minutes(1)));
   const auto first_part = watch.changes(3);
   EXPECT_EQ(first_part.releases.size(), 11u);

@@ -141,6 +141,10 @@ const PackedRelease::Small* PackedRelease::small() const {
   return larger() != nullptr ? &larger()->small : std::get_if<Small>(&rest_);
 }
 
+Version PackedRelease::version() const {
+  return small() != nullptr ? small()->version : std::get<ReleasePtr>(rest_)->version;
+}
+
 Format PackedRelease::format() const {
   return small() != nullptr ? static_cast<Format>(small()->format) : std::get<ReleasePtr>(rest_)->format;
 }

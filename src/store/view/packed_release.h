@@ -37,6 +37,7 @@ class PackedRelease {
   Revision revision() const { return revision_; }
   bool deleted() const { return deleted_; }
   bool secret() const { return secret_; }
+  Version version() const;
   Format format() const;
   Revision created() const;
   std::uint64_t content_size() const;

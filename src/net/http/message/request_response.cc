@@ -241,6 +241,7 @@ void Request::begin_to_wait(std::initializer_list<std::string_view> kept) {
   waits_ = true;
   release();
   headers_.swap(rest.headers_);
+  if (wait_observer_ != nullptr) wait_observer_->request_waits();
 }
 
 bool Request::defer() {

@@ -27,6 +27,15 @@ class Transport;
 
 enum class Coding : unsigned char { identity, gzip, zstd };
 
+// Is told when a request begins to wait.
+class WaitObserver {
+ public:
+  virtual void request_waits() = 0;
+
+ protected:
+  ~WaitObserver() = default;
+};
+
 // Exists until its response has been sent, also while a handler waits.
 class Request {
  public:
@@ -75,6 +84,7 @@ class Request {
   void reserve_headers(std::size_t bytes);
   // Call it before waiting for a change. Frees the body and the header fields: afterwards, header() finds only those in
   // `kept`. Target, captures, address and request id stay. The request's duration no longer counts in the metrics.
+  // If the client disconnects from now on, the handler is cancelled at once.
   void begin_to_wait(std::initializer_list<std::string_view> kept = {});
   bool waits() const { return waits_; }
   void release();                    // frees the same memory when only the response remains to be sent
@@ -85,6 +95,7 @@ class Request {
   enum class Deferral : unsigned char { impossible, possible, deferred };
 
   std::string headers_;  // name '\0' value '\0' ...
+  WaitObserver* wait_observer_ = nullptr;
   bool waits_ = false;
   Deferral deferral_ = Deferral::impossible;
 };

@@ -70,10 +70,16 @@ Selections::Ptr select_namespace(const service::Context& context, Selections& se
   return selected;
 }
 
-void note_readers(service::Context& context, const http::Request& request, const service::Session& session,
-                  const Found& found, const InstanceIdentity& who) {
-  for (const ReleasePtr& release : {found.own, found.shared}) {
-    if (release) record_client(context, request, session, *release, kProtocol.name, &who);
+// Clients that are not written in Java may send their address only when they read.
+void note_readers(service::Context& context, const http::Request& request, const service::Call& call,
+                  const Found& found) {
+  for (const ReleasePtr* const release : {&found.own, &found.shared}) {
+    if (!*release || !service::is_read_due(context, call.session.get(), call.instance.place, (*release)->key_text,
+                                           (*release)->revision, context.clock.wall()))
+      continue;
+    service::Requester requester = requester_of(request, *call.caller, kProtocol.name, call.instance);
+    requester.waits_without_address = !is_java_client(request);
+    service::note_read(context, requester, **release, request.query("releaseKey").value_or("").empty());
   }
 }
 
@@ -159,7 +165,7 @@ Task<Result<http::Response>> read(service::Context& context, Selections& selecti
   Found given;
   CO_TRY(given.own, service::reveal(context, call, found.own));
   CO_TRY(given.shared, service::reveal(context, call, found.shared));
-  note_readers(context, request, *call.session, found, call.instance);
+  note_readers(context, request, call, found);
   context.reads->add(environment);
   if (form == Form::raw) co_return raw_answer(given.own ? given.own : given.shared);
   const std::string release_key = form == Form::incremental      ? incremental_release_key(given)

@@ -83,6 +83,27 @@ Found find_namespace(const service::Context& context, const Place& place, const 
   return found;
 }
 
+std::vector<std::string> keys_of_namespace(const service::Context& context, const Place& place, const Namespace& name,
+                                           bool with_shared) {
+  const auto key_in = [&](const std::string& application) -> std::string {
+    for (const std::string& cluster : place.clusters) {
+      for (const std::string& config : name.configs) {
+        std::string key = fmt::format("{}/{}/{}/{}", place.environment, application, cluster, config);
+        const view::PackedRelease* const release = context.view.look_up(key);
+        if (release != nullptr && !release->deleted()) return key;
+      }
+    }
+    const ReleasePtr other = find_ignoring_case(context.view, place, application, name);
+    return other ? other->key_text : std::string();
+  };
+  std::vector<std::string> keys;
+  for (const std::string& application : applications_of(context, place, name, with_shared)) {
+    if (!keys.empty() && name.is_text) break;
+    if (std::string key = key_in(application); !key.empty()) keys.push_back(std::move(key));
+  }
+  return keys;
+}
+
 bool has_gray_releases(const Found& published) {
   return (published.own && published.own->gray) || (published.shared && published.shared->gray);
 }

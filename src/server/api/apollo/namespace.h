@@ -29,6 +29,9 @@ struct Found {
 };
 // The published configs of a namespace. `with_shared`: the caller may read the shared application.
 Found find_namespace(const service::Context& context, const Place& place, const Namespace& name, bool with_shared);
+// Their keys. Usually it needs no content, and so is much cheaper.
+std::vector<std::string> keys_of_namespace(const service::Context& context, const Place& place, const Namespace& name,
+                                           bool with_shared);
 
 bool has_gray_releases(const Found& published);
 // The releases of `published` that this instance gets, with gray releases.

@@ -29,6 +29,10 @@ constexpr std::chrono::seconds kLongestPoll{30};
 // After an error clients pause for up to 120 s; a client that polls too often gets "no changes" after this time
 // instead.
 constexpr std::chrono::seconds kPause{2};
+// apollo-client tries a read for about two seconds, and then not for five minutes, while its polls go on. So a client
+// that has not read a change at this node is told again: after this time, and then at the end of each poll. If it has
+// read the change at another node, that costs it a conditional read.
+constexpr std::chrono::seconds kTellAgainAfter{5};
 
 // An application and cluster that may contain a namespace. The names of its configs begin with `text`, or one is equal
 // to it.
@@ -90,9 +94,10 @@ Revision seen_by(const WatchedNamespace& one, Revision newest) {
 }
 
 // The changes that are newer than the client's IDs; nullopt when there are none. A deletion is not reported to a client
-// without an ID: some clients treat the 404 that follows as a server failure.
+// without an ID: some clients treat the 404 that follows as a server failure. `again`: also those that it has
+// been told of.
 std::optional<http::Response> news_for(const service::Context& context, const http::Request& request, bool with_shared,
-                                       const InstanceIdentity& who) {
+                                       const InstanceIdentity& who, bool again) {
   json::array news;
   const auto followed = watched_namespaces(request);
   if (!followed) return std::nullopt;
@@ -107,9 +112,9 @@ std::optional<http::Response> news_for(const service::Context& context, const ht
       is_published = is_published || source.is_published;
       if (source.newest != 0) details[source.label] = source.newest;
     }
-    if (newest <= seen || (seen == 0 && !is_published)) continue;
+    if ((newest <= seen && !(again && is_published)) || (seen == 0 && !is_published)) continue;
     // The release may be newer than what the client has read. With an older ID its next poll is answered, too.
-    const Revision id = one.ignores_answer && newest > 1 ? newest - 1 : newest;
+    const Revision id = one.ignores_answer && newest > 1 ? newest - 1 : std::max(newest, seen);
     news.push_back({{"namespaceName", one.name.name},
                     {"notificationId", id},
                     {"messages", json::object{{"details", std::move(details)}}}});
@@ -125,7 +130,22 @@ struct Poll {
   std::vector<view::Interest> interests;
   bool with_shared = false;
   Revision newest_id = 0;  // of the client
+  service::InstanceWait instance_wait{};
+  bool is_java = false;
 };
+
+// A client is an instance of the configs that it gets, not of all that could take their place.
+void note_poll(service::Context& context, const http::Request& request, const identity::Caller& caller,
+               const Place& place, const std::vector<WatchedNamespace>& followed, Poll& poll) {
+  const service::Requester requester = requester_of(request, caller, kProtocol.name, poll.instance);
+  // The clients without an address in their polls take an ID only after they have read.
+  const bool is_notification = poll.instance.sees != InstanceIdentity::Sees::any;
+  for (const WatchedNamespace& one : followed) {
+    for (const std::string& key : keys_of_namespace(context, place, one.name, poll.with_shared))
+      poll.instance_wait.add(context, requester, key, {.after = one.after, .is_notification = is_notification});
+  }
+  poll.is_java = is_java_client(request);
+}
 
 Result<Poll> poll_of(service::Context& context, const http::Request& request) {
   const Place place = place_of_poll(request);
@@ -145,17 +165,36 @@ Result<Poll> poll_of(service::Context& context, const http::Request& request) {
     }
   }
   TRYV(service::authorize_watch(context, call, poll.interests));
+  note_poll(context, request, *call.caller, place, followed, poll);
   return poll;
 }
 
+// Since when the client may have missed a read; nothing if it has not.
+std::optional<Wall> unread_since(const service::Context& context, service::Watch& watch, bool is_java) {
+  if (watch.instance().sees == InstanceIdentity::Sees::any) return std::nullopt;
+  const std::optional<Wall> since = watch.instance_wait().unread_since(is_java);
+  return since && context.clock.wall() - *since < service::kToldAgainFor ? since : std::nullopt;
+}
+
+[[gnu::noinline]] Mono end_of_first_wait(const service::Context& context, service::Watch& watch, bool is_java,
+                                         Mono until) {
+  const std::optional<Wall> since = unread_since(context, watch, is_java);
+  const auto left = since.value_or(Wall{}) + kTellAgainAfter - context.clock.wall();
+  return left.count() > 0 ? std::min<Mono>(until, context.clock.now() + left) : until;
+}
+
 // nullopt when the client must keep waiting. Not inlined, because its variables would then be part of the coroutine's
-// frame.
+// frame. `wake`: the end of the wait so far, which it moves to `until` when it has passed.
 [[gnu::noinline]] std::optional<Task<http::Response>> answer_of(service::Context& context, const http::Request& request,
-                                                                service::Watch& watch, bool with_shared) {
+                                                                service::Watch& watch, bool with_shared, bool is_java,
+                                                                Mono& wake, Mono until) {
   if (watch.refused()) return ready(spring_error(context, *watch.refused(), request));
   if (watch.stopping()) return ready(http::Response(304));
-  if (auto news = news_for(context, request, with_shared, watch.instance()))
+  const bool is_due = context.clock.now() >= wake;
+  const bool again = is_due && unread_since(context, watch, is_java);
+  if (auto news = news_for(context, request, with_shared, watch.instance(), again))
     return once_settled(context, *std::move(news));
+  if (is_due && std::exchange(wake, until) != until) return std::nullopt;
   // The time is up, or the change was to another config whose name has the same prefix.
   const auto changes = watch.changes(1);
   if (changes.releases.empty()) return ready(http::Response(304));
@@ -164,14 +203,15 @@ Result<Poll> poll_of(service::Context& context, const http::Request& request) {
 }
 
 // The frame of this coroutine is the memory cost of a waiting client.
-Task<http::Response> wait_for_news(service::Context& context, http::Request& request, service::SessionPtr session,
-                                   InstanceIdentity who, std::vector<view::Interest> interests, bool with_shared) {
+Task<http::Response> wait_for_news(service::Context& context, http::Request& request, Poll poll) {
   const Mono until = context.clock.now() + kLongestPoll;
-  service::Watch watch(context, std::move(session), std::move(who), std::move(interests));
-  for (;;) {
-    while (watch.must_wait(until))
+  service::Watch watch(context, std::move(poll.session), std::move(poll.instance), std::move(poll.interests),
+                       std::move(poll.instance_wait));
+  for (Mono wake = end_of_first_wait(context, watch, poll.is_java, until);;) {
+    while (watch.must_wait(wake))
       co_await watch.sleep();
-    if (auto response = answer_of(context, request, watch, with_shared)) co_return co_await *std::move(response);
+    if (auto response = answer_of(context, request, watch, poll.with_shared, poll.is_java, wake, until))
+      co_return co_await *std::move(response);
   }
 }
 
@@ -185,8 +225,7 @@ Task<http::Response> pause(service::Context& context) {
 Task<http::Response> catch_up_and_wait(service::Context& context, http::Request& request, Poll poll) {
   if (!co_await service::await_revision_of_client(context, poll.session, poll.newest_id))
     co_return co_await pause(context);
-  co_return co_await wait_for_news(context, request, std::move(poll.session), std::move(poll.instance),
-                                   std::move(poll.interests), poll.with_shared);
+  co_return co_await wait_for_news(context, request, std::move(poll));
 }
 
 Task<http::Response> poll_notifications(service::Context& context, http::Request& request) {
@@ -195,8 +234,7 @@ Task<http::Response> poll_notifications(service::Context& context, http::Request
   request.begin_to_wait();
   if (!poll) return pause(context);
   if (poll->newest_id > context.view.revision()) return catch_up_and_wait(context, request, *std::move(poll));
-  return wait_for_news(context, request, std::move(poll->session), std::move(poll->instance),
-                       std::move(poll->interests), poll->with_shared);
+  return wait_for_news(context, request, *std::move(poll));
 }
 
 }  // namespace

@@ -86,6 +86,10 @@ std::string release_key_of(const ReleasePtr& own, const ReleasePtr& shared) {
   return key;
 }
 
+bool is_java_client(const http::Request& request) {
+  return request.header("User-Agent").starts_with("Java");
+}
+
 Revision known_revision(const http::Request& request) {
   Revision known = 0;
   if (!request.target.contains('?')) return known;

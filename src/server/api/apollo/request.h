@@ -36,6 +36,8 @@ Result<std::vector<WatchedNamespace>> watched_namespaces(const http::Request& re
 // deletion, another config with the same revision can take effect.
 std::string release_key_of(const ReleasePtr& own, const ReleasePtr& shared);
 
+bool is_java_client(const http::Request& request);  // by its User-Agent
+
 // The newest revision that a client who reads is known to have, or to have been told of.
 Revision known_revision(const http::Request& request);
 

@@ -274,7 +274,7 @@ TEST_F(ConsulKv, RecordsAWaitingClientAsTheSameInstance) {
   put("dev/shop/default/a", "2");
   EXPECT_EQ(waiting->value().status, 200u);
   const auto instances =
-      service::instances_in(*api.node.context().instances, "dev/shop/default/a", false, api.node.clock().wall());
+      service::instances_in(*api.node.context().instances, "dev/shop/default/a", api.node.clock().wall());
   ASSERT_EQ(instances.size(), 1u);
   EXPECT_EQ(instances.front().client, "consul-template");
   EXPECT_EQ(instances.front().name, "shop-1");

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <memory>
 #include <new>
+#include <span>
 #include <string>
 #include <utility>
 #include <vector>
@@ -79,7 +80,8 @@ Task<http::Response> one_answer(service::Context& context, const service::Call& 
   auto shown = service::reveal(context, call, std::move(release));
   if (!shown) return ready(error_answer(shown.error()));
   context.reads->add((*shown)->key.environment);
-  record_client(context, request, *call.session, **shown, kProtocol.name, &call.instance);
+  record_client(context, request, call, **shown, kProtocol.name,
+                request.waits() ? ReadKind::conditional : ReadKind::by_header);
   return value_answer(context, request, show, *std::move(shown));
 }
 
@@ -117,6 +119,24 @@ std::string listing_json(const std::vector<view::PackedPtr>& releases, std::stri
   return json;
 }
 
+// An instance of a folder that is too large for that is still one of its configs with gray releases.
+void record_folder_read(service::Context& context, const service::Call& call, const http::Request& request,
+                        const service::Listing& listing) {
+  const std::string_view prefix = key_of(request);
+  if (!service::is_read_due(context, call.session.get(), call.instance.place, prefix,
+                            context.view.changes_below(prefix), context.clock.wall()))
+    return;
+  service::Requester requester = requester_of(request, *call.caller, kProtocol.name, call.instance);
+  requester.reads_folders = true;
+  if (listing.count <= service::kMaxConfigsOfFolder) {
+    service::note_reads(context, requester, service::configs_of_folder(context, *call.caller, prefix),
+                        !request.waits());
+  } else {
+    const std::size_t count = std::min(listing.gray.size(), service::kMaxConfigsOfFolder);
+    service::note_reads(context, requester, std::span(listing.gray).first(count), !request.waits());
+  }
+}
+
 Task<http::Response> many_answer(service::Context& context, service::Call call, http::Request& request, Show show,
                                  Revision index) {
   const std::string_view prefix = key_of(request);
@@ -132,7 +152,10 @@ Task<http::Response> many_answer(service::Context& context, service::Call call, 
   http::Response response = read_answer(context, none ? 404 : 200, index);
   if (listing->filtered) response.header("X-Consul-Results-Filtered-By-Acls", "true");
   if (none) co_return response;
-  if (!show.keys) service::record_listing_read(context, call, *listing);
+  if (!show.keys) {
+    service::record_listing_read(context, call, *listing);
+    record_folder_read(context, call, request, *listing);
+  }
 
   service::AnswerKey key(show.keys ? "consul keys" : "consul values");
   key.add(show.pretty ? "pretty" : "").add(show.keys ? show.separator : "").add_sources(listing->key);
@@ -183,6 +206,19 @@ std::vector<view::Interest> interests_of(const AnsweredQueries& answered, const 
   return interests;
 }
 
+// A client that lists only the names of keys gets no content.
+service::InstanceWait instance_wait_of(service::Context& context, const service::Call& call,
+                                       const http::Request& request, Revision index) {
+  service::InstanceWait wait;
+  const Show show = show_of(request);
+  if (show.keys) return wait;
+  service::Requester requester = requester_of(request, *call.caller, kProtocol.name, call.instance);
+  requester.reads_folders = show.many();
+  const view::Interest read{.text = std::string(key_of(request)), .prefix = show.many(), .after = index};
+  wait.add(context, requester, std::span(&read, 1), service::ChangeQuestion::Kind::long_poll);
+  return wait;
+}
+
 Task<http::Response> answer_now(service::Context& context, http::Request& request, service::SessionPtr session,
                                 const InstanceIdentity& who, Revision index) {
   const auto& caller = session->caller(context.directory, context.clock.wall());
@@ -197,9 +233,9 @@ Task<http::Response> answer_now(service::Context& context, http::Request& reques
 // The frame of this coroutine is the memory cost of a waiting client: keep objects that can be freed earlier out of it.
 Task<http::Response> wait_and_answer(service::Context& context, AnsweredQueries& answered, AnsweredQueries::Id query,
                                      http::Request& request, service::SessionPtr session, InstanceIdentity who,
-                                     std::vector<view::Interest> interests, Mono until) {
+                                     std::vector<view::Interest> interests, service::InstanceWait wait, Mono until) {
   const Revision seen = interests.front().after;
-  service::Watch watch(context, session, std::move(who), std::move(interests));
+  service::Watch watch(context, session, std::move(who), std::move(interests), std::move(wait));
   while (watch.must_wait(until))
     co_await watch.sleep();
   if (watch.refused()) co_return error_answer(*watch.refused());
@@ -236,9 +272,10 @@ Task<http::Response> answer_or_wait(service::Context& context, AnsweredQueries& 
   }
   const AnsweredQueries::Id query = AnsweredQueries::id_of(request);
   std::vector<view::Interest> interests = interests_of(answered, request, blocking.index);
+  service::InstanceWait wait = instance_wait_of(context, call, request, blocking.index);
   request.begin_to_wait({"User-Agent", "X-Config-Instance"});  // record_client() needs them at the end
   return wait_and_answer(context, answered, query, request, std::move(call.session), std::move(call.instance),
-                         std::move(interests), context.clock.now() + blocking.wait);
+                         std::move(interests), std::move(wait), context.clock.now() + blocking.wait);
 }
 
 Task<http::Response> catch_up_and_answer(service::Context& context, AnsweredQueries& answered, http::Request& request,

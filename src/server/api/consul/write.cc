@@ -11,8 +11,10 @@
 
 #include "base/crypto/crypto.h"
 #include "model/quote.h"
+#include "server/api/authentication.h"
 #include "server/api/consul/request.h"
 #include "server/api/consul/responses.h"
+#include "server/api/consul/routes.h"
 #include "server/api/consul/transaction.h"
 #include "server/api/gray_releases_header.h"
 #include "server/api/shared_response.h"
@@ -80,13 +82,16 @@ void audit_plan(service::Context& context, const service::Call& call, const Plan
     service::record_reveal(context, call, key);
 }
 
-// An automatic promotion waits until an instance has read the gray release.
-void note_gray_results(service::Context& context, const service::Call& call, const Plan& planned) {
+// The sender of a transaction that only reads is an instance. As for a folder, the number of its configs is limited.
+void record_transaction_read(service::Context& context, const service::Call& call, const http::Request& request,
+                             const Plan& planned) {
+  const bool is_large = planned.results.size() > service::kMaxConfigsOfFolder;
+  std::vector<std::string> keys;
   for (const Shown& shown : planned.results) {
-    if (!shown.gray || !shown.value) continue;
-    if (const ReleasePtr release = context.view.find(shown.key, call.instance))
-      context.gray_reads.note(context.log, context.clock, *release);
+    if ((shown.value || shown.packed) && (shown.gray || !is_large) && keys.size() < service::kMaxConfigsOfFolder)
+      keys.emplace_back(shown.packed ? shown.packed->key() : std::string_view(shown.key));
   }
+  service::note_reads(context, requester_of(request, *call.caller, kProtocol.name, call.instance), keys, true);
 }
 
 // Plans with the latest data of all nodes, and commits if none of it has changed in the meantime; otherwise plans
@@ -103,8 +108,10 @@ Task<Result<Done>> carry_out(service::Context& context, Options options, service
     audit_plan(context, call, done.plan);
     if (!done.plan.failures.empty()) co_return done;
     CO_TRYV(request.reserve_answer(done.plan.bytes / 3 * 4));  // in Base64; reserved before the commit
-    note_gray_results(context, call, done.plan);
-    if (done.plan.writes.empty()) co_return done;
+    if (done.plan.writes.empty()) {
+      record_transaction_read(context, call, request, done.plan);
+      co_return done;
+    }
     for (service::Write& write : done.plan.writes)
       write.may_be_empty = may_be_empty(options, request);
     auto change = co_await service::write_configs(

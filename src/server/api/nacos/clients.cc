@@ -132,7 +132,7 @@ class Client final : public grpc::Service {
 
   Result<service::SessionPtr> session_of(std::string_view authorization, std::string_view request);
   Task<Result<service::Call>> call_of(Credential credential, std::string_view request);
-  void record_client(const service::Call& call, const ConfigKey& key);
+  service::Requester requester_of(const service::Call& call) const;
 
   Clients& all_;
   grpc::Peer& peer_;
@@ -294,7 +294,11 @@ Task<Result<std::string>> Client::query(const service::Call& call, const json::o
   // Also after a refusal: if the push were repeated, so would be the refused request.
   if (subscriber_ && is_certain_) subscriber_->fetched(address);
   if (!release) co_return fail(release.error());
-  record_client(call, key);
+  if (*release && service::is_read_due(all_.context_, this, 0, (*release)->key_text, (*release)->revision,
+                                       all_.context_.clock.wall()))
+    service::note_read(all_.context_, requester_of(call), **release, true);
+  if (*release && subscriber_ && subscriber_->lacks_wait(address))
+    subscriber_->note_wait(requester_of(call), address, service::ChangeQuestion::kOutdated);
   // The client listens with the MD5 of this text. A node that lacks it would return the client to the older one.
   if (!service::is_all_settled(all_.context_)) co_await service::await_settled_config(all_.context_, key);
   const std::string request_id = text(request, "requestId");
@@ -367,9 +371,9 @@ Task<Result<std::string>> Client::listen(const service::Call& call, const json::
       }
       CO_TRYV(subscriber_->listen(call.session, address, key));
       const std::string theirs = text(one, "md5");
+      subscriber_->note_wait(requester_of(call), address, revision_of_md5(all_.context_, *md5, theirs));
       if (*md5 == theirs) {
         subscriber_->fetched(address);
-        record_client(call, key);
         continue;
       }
       // Also if the response names the config: the Rust client ignores the response to its first request.
@@ -404,24 +408,12 @@ Task<Result<std::string>> Client::fuzzy_watch(const service::Call& call, const j
   co_return done_reply(kResponse, request_id);
 }
 
-void Client::record_client(const service::Call& call, const ConfigKey& key) {
-  service::Context& context = all_.context_;
-  const ReleasePtr release = context.view.find(key.to_string(), instance_);
-  const Wall now = context.clock.wall();
-  if (!release || release->deleted || context.instances == nullptr || !context.recent_reads.is_due(this, *release, now))
-    return;
-  context.gray_reads.note(context.log, context.clock, *release);
-  context.instances->note({.key = release->key_text,
-                           .address = call.address,
-                           .client = name_,
-                           .protocol = std::string(kProtocol.name),
-                           .version = release->version,
-                           .revision = release->revision,
-                           .gray = release->gray_name,
-                           .gray_content = gray_content_id(*release),
-                           .who = instance_,
-                           .seen = now},
-                          service::instance_owner(*call.caller, call.address));
+service::Requester Client::requester_of(const service::Call& call) const {
+  return {.caller = *call.caller,
+          .protocol = kProtocol.name,
+          .address = call.address,
+          .user_agent = name_,
+          .who = instance_};
 }
 
 // --- all of them ---

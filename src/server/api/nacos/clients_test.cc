@@ -224,7 +224,7 @@ TEST_F(NacosClients, AreListedWithTheAddressThatTheySend) {
   client.service->on_message("/BiRequestStream/requestBiStream",
                              make_payload("ConnectionSetupRequest", "{}") + "\x12\x0b" + metadata);
   ask(client, "ConfigQueryRequest", config("a"));
-  const auto listed = service::instances_in(instances, "dev/shop/default/a", false, node.clock().wall());
+  const auto listed = service::instances_in(instances, "dev/shop/default/a", node.clock().wall());
   ASSERT_EQ(listed.size(), 1U);
   EXPECT_EQ(listed[0].address, "192.0.2.2");
 }

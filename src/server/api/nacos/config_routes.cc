@@ -35,7 +35,7 @@ Task<Result<http::Response>> get_config(Exchange& exchange) {
   CO_TRY(const ConfigKey key, exchange.key());
   call.instance = instance_of(request);  // applications log in as users
   CO_TRY(ReleasePtr release, read(context, call, key));
-  if (release) record_client(context, request, *call.session, *release, kProtocol.name, &call.instance);
+  if (release) record_client(context, request, call, *release, kProtocol.name);
   http::Response response;
   if (release && version != Version::v1 && release->content.size() > service::kLargestUnshared) {
     SharedBody body{.key = service::AnswerKey(version == Version::v2 ? "nacos v2" : "nacos v3"),

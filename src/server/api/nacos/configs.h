@@ -50,4 +50,9 @@ Result<> refuse_unsupported(const std::function<std::string(std::string_view nam
 // The name of a format in Nacos.
 std::string_view type_of(const Release& release);
 
+// ChangeQuestion::after for a client that has sent the MD5 `theirs`. `md5`: of md5_for().
+inline Revision revision_of_md5(const service::Context& context, std::string_view md5, std::string_view theirs) {
+  return theirs.empty() ? 0 : md5 == theirs ? context.view.revision() : service::ChangeQuestion::kOutdated;
+}
+
 }  // namespace cc::api::nacos

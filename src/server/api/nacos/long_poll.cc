@@ -9,6 +9,7 @@
 #include "server/api/nacos/handler.h"
 #include "server/api/nacos/request.h"
 #include "server/api/nacos/responses.h"
+#include "server/api/nacos/routes.h"
 #include "server/service/authorization.h"
 #include "server/service/watch.h"
 
@@ -26,6 +27,7 @@ struct Poll {
   std::optional<std::chrono::milliseconds> wait;
   // By which `interests` were found. After a change the poll ends without changes, and the client polls again at once.
   std::shared_ptr<const NameMappings> mappings;
+  service::InstanceWait instance_wait{};
 };
 
 // Configs that the caller may not read are skipped: the others of the same poll still work. permission_denied when none
@@ -41,6 +43,8 @@ Result<Poll> poll_of(service::Context& context, const NameMapping& names, http::
             .mappings = context.mappings};
   TRY(std::vector<ListenedConfig> all, parse_listened(listened));
   Result<> refused;
+  const service::Requester requester = requester_of(request, *call.caller, kProtocol.name, poll.instance);
+  const auto kind = poll.wait ? service::ChangeQuestion::Kind::long_poll : service::ChangeQuestion::Kind::once;
   for (ListenedConfig& one : all) {
     const auto key = names.key_of(one.address);
     if (!key || !call.caller->may(Permission::read, key->environment, key->application)) {
@@ -51,6 +55,10 @@ Result<Poll> poll_of(service::Context& context, const NameMapping& names, http::
       continue;
     }
     poll.interests.push_back({.text = key->to_string(), .prefix = false, .after = context.view.revision()});
+    if (const auto md5 = md5_for(context, *call.caller, *key, poll.instance)) {
+      poll.instance_wait.add(context, requester, poll.interests.back().text,
+                             {.kind = kind, .after = revision_of_md5(context, *md5, one.md5)});
+    }
     poll.listened.push_back(std::move(one));
   }
   if (poll.listened.empty()) return fail(std::move(refused).error());
@@ -85,9 +93,9 @@ http::Response changed_answer(std::string lines) {
 
 // The frame of this coroutine is the memory cost of a waiting client.
 Task<http::Response> wait_for_changes(service::Context& context, Poll poll, Mono until, bool certain) {
-  for (;;) {
-    service::Watch watch(context, poll.session, poll.instance, poll.interests);
-    while (poll.mappings == context.mappings && watch.must_wait(until))
+  service::Watch watch(context, poll.session, poll.instance, poll.interests, std::move(poll.instance_wait));
+  for (;; watch.advance(context.view.revision())) {
+    while (watch.must_wait(poll.mappings == context.mappings ? until : Mono::min()))
       co_await watch.sleep();
     if (poll.mappings != context.mappings) co_return changed_answer({});
     if (watch.refused()) co_return error_answer(Version::v1, *watch.refused());

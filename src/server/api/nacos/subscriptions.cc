@@ -131,7 +131,26 @@ Subscription* Subscriber::find(const Address& address) {
 void Subscriber::stop_listening(const Address& address) {
   const auto topic = all_.topics_.find(address);
   if (topic == all_.topics_.end()) return;
-  if (const auto at = subscriptions_.find(topic->second.get()); at != subscriptions_.end()) forget(at);
+  const auto at = subscriptions_.find(topic->second.get());
+  if (at == subscriptions_.end()) return;
+  at->second.instance_wait.set_pending(false);
+  forget(at);
+}
+
+void Subscriber::note_wait(const service::Requester& requester, const Address& address, Revision after) {
+  Subscription* const subscription = find(address);
+  if (subscription == nullptr) return;
+  service::InstanceWait wait;
+  wait.add(all_.context_, requester, all_.topics_.at(address)->key,
+           {.kind = service::ChangeQuestion::Kind::subscription, .after = after});
+  wait.set_pending(true);
+  subscription->instance_wait.set_pending(false);
+  subscription->instance_wait = std::move(wait);
+}
+
+bool Subscriber::lacks_wait(const Address& address) {
+  const Subscription* const subscription = find(address);
+  return subscription != nullptr && subscription->instance_wait.empty();
 }
 
 void Subscriber::forget(std::map<Topic*, Subscription>::iterator at) {
@@ -200,6 +219,8 @@ void Subscriptions::follow_mappings(const NameMapping& names) {
     for (Subscription& one : topic->subscriptions) {
       context_.watch_memory.used += service::WatchMemory::of(text) - service::WatchMemory::of(topic->key);
       one.subscriber->permitted_.reset();
+      one.instance_wait.set_pending(false);
+      one.instance_wait = {};
       one.subscriber->mark(one);
     }
     context_.view.forget(topic->waiter);
@@ -256,7 +277,12 @@ void Subscriptions::push_changes() {
     std::string md5 = published_md5(context_.view, topic->key);
     const Revision seen = std::exchange(topic->seen, context_.view.revision());
     const bool was_gray = std::exchange(topic->was_gray, is_gray(context_.view, topic->key));
-    if (!topic->was_gray && !was_gray && md5 == topic->md5) continue;  // the same text was published again
+    if (!topic->was_gray && !was_gray && md5 == topic->md5) {  // the same text was published again
+      for (Subscription& one : topic->subscriptions) {
+        if (!one.is_due) one.instance_wait.note_delivery(topic->key);
+      }
+      continue;
+    }
     topic->md5 = std::move(md5);
     const std::string push = push_of(*topic);
     for (Subscription& one : topic->subscriptions) {

@@ -21,6 +21,7 @@
 
 #include "net/grpc/server.h"
 #include "server/api/nacos/name_mapping.h"
+#include "server/service/cluster/instance_tracking.h"
 #include "server/service/context.h"
 #include "store/view/config_view.h"
 
@@ -35,7 +36,8 @@ using Link = boost::intrusive::list_base_hook<boost::intrusive::link_mode<boost:
 // The subscription of one client to one config.
 struct Subscription : Link {
   Subscriber* subscriber = nullptr;
-  bool is_due = false;  // changed, and not fetched since
+  bool is_due = false;                    // changed, and not fetched since
+  service::InstanceWait instance_wait{};  // the end of the connection breaks it off
 };
 
 // The connection of a client, from its registration until its end. Its peer and the Subscriptions must outlive it.
@@ -53,6 +55,10 @@ class Subscriber : public Link {
   // From now on, all subscriptions of the client depend on `session`.
   Result<> listen(const service::SessionPtr& session, const Address& address, const ConfigKey& key);
   void stop_listening(const Address& address);
+  // Notes the subscription as a wait of the instance. `after`: as in ChangeQuestion. Nothing happens without a
+  // subscription.
+  void note_wait(const service::Requester& requester, const Address& address, Revision after);
+  bool lacks_wait(const Address& address);  // it has subscribed before the config existed
   // The client has the newest content, or has just received it, or may not read it.
   void fetched(const Address& address);
   // Pushes the config soon, unless the client fetches it first.

@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 
 #include "base/text/text.h"
+#include "server/api/authentication.h"
 #include "server/api/native/errors.h"
 #include "server/api/native/handler.h"
 #include "server/api/native/responses.h"
@@ -60,7 +61,7 @@ Task<> tell(service::Context& context, std::shared_ptr<service::Watch> watch, ht
 
 http::Response event_stream(service::Context& context, Waiting waiting) {
   auto watch = std::make_shared<service::Watch>(context, std::move(waiting.session), std::move(waiting.instance),
-                                                std::move(waiting.interests));
+                                                std::move(waiting.interests), std::move(waiting.instance_wait));
   http::Response response(200);
   response.header("Content-Type", "text/event-stream").header("Cache-Control", "no-cache");
   mark_stale(context, response);
@@ -83,7 +84,8 @@ Task<http::Response> respond_to_watcher(service::Context& context, http::Request
 // The frame of this coroutine is the memory cost of a waiting client: keep objects that can be freed earlier out of it.
 Task<http::Response> wait_and_respond(service::Context& context, http::Request& request, Waiting waiting,
                                       BuildResponse say) {
-  service::Watch watch(context, std::move(waiting.session), std::move(waiting.instance), std::move(waiting.interests));
+  service::Watch watch(context, std::move(waiting.session), std::move(waiting.instance), std::move(waiting.interests),
+                       std::move(waiting.instance_wait));
   for (;;) {
     const Mono until =
         waiting.needs_current ? std::min<Mono>(waiting.until, context.clock.now() + kFreshnessCheck) : waiting.until;
@@ -119,6 +121,15 @@ Task<http::Response> catch_up_and_wait(service::Context& context, http::Request&
   co_return co_await wait_and_respond(context, request, std::move(waiting), say);
 }
 
+void note_wait(service::Context& context, const http::Request& request, bool events, Waiting& waiting) {
+  using Kind = service::ChangeQuestion::Kind;
+  const auto& caller = waiting.session->caller(context.directory, context.clock.wall());
+  if (!caller || waiting.is_of_other_timeline) return;
+  const Kind kind = events ? Kind::subscription : waiting.may_wait ? Kind::long_poll : Kind::once;
+  waiting.instance_wait.add(context, requester_of(request, **caller, kNativeProtocol, waiting.instance),
+                            waiting.interests, kind);
+}
+
 }  // namespace
 
 bool wants_events(const http::Request& request) {
@@ -143,6 +154,7 @@ Task<http::Response> wait_or_stream(service::Context& context, http::Request& re
                                     BuildResponse say) {
   if (!waiting) return ready(http::Response::error(waiting.error(), request.request_id));
   const bool events = wants_events(request);
+  note_wait(context, request, events, *waiting);
   request.begin_to_wait({kValuesHeader});
   if (waiting->fresh.asked()) return catch_up_and_wait(context, request, *std::move(waiting), say, events);
   if (events) return ready(event_stream(context, *std::move(waiting)));

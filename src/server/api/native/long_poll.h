@@ -31,6 +31,9 @@ struct Waiting {
   // Set for a client that can go to another node: its revision. Then a long poll ends within seconds if this node is
   // stale, or does not have that revision.
   std::optional<Revision> needs_current{};
+  bool may_wait = false;                  // the client has given a time to wait
+  bool is_of_other_timeline = false;      // the revisions of `interests` are
+  service::InstanceWait instance_wait{};  // set by wait_or_stream()
 };
 // Builds the response at the end of the wait: there are changes, or the time is up.
 using BuildResponse = Task<http::Response> (*)(service::Context& context, http::Request& request,

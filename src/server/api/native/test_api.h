@@ -22,10 +22,11 @@ class TestApi {
   using Running = std::shared_ptr<service::TestNode::Running<http::Response>>;
 
   explicit TestApi(void (*add_routes)(http::Router&, service::Context&) = add_all_routes) {
-    node.context().instances = &instances_;
+    node.context().instances = &instances;
     add_routes(router_, node.context());
   }
 
+  service::Instances instances;  // it outlives the waiting requests of the node
   service::TestNode node;
 
   // A request with `token`; "admin" is the administrator, "" an anonymous client.
@@ -69,7 +70,6 @@ class TestApi {
     co_return co_await (*match.handler)(*request);
   }
 
-  service::Instances instances_;
   http::Router router_;
 };
 

@@ -45,15 +45,6 @@ Task<Result<service::Call>> admit_client(service::Context& context, const http::
   co_return call;
 }
 
-void note_readers(service::Context& context, const http::Request& request, const service::Call& call,
-                  const PropertySources& sources) {
-  const service::FlatConfig* noted = nullptr;  // the documents of a config usually follow each other
-  for (const PropertySource& source : sources) {
-    if (std::exchange(noted, source.config.get()) != source.config.get())
-      record_client(context, request, *call.session, *source.config->release, kProtocol.name, &call.instance);
-  }
-}
-
 // --- the configuration of an application ---
 
 bool is_conditional(const PropertySource& source) {
@@ -122,7 +113,7 @@ Task<Result<http::Response>> read_environment(service::Context& context, http::R
   CO_TRY(const service::SelectedSourcesPtr found, co_await service::find_sources(context, call, asked));
   if (!service::is_all_settled(context))
     co_await service::await_settled_applications(context, asked.environment, asked.applications);
-  note_readers(context, request, call, found->sources);
+  record_client(context, request, call, *found, kProtocol.name);
   SharedBody body{.key = service::AnswerKey("spring environment"),
                   .maker = call.caller->name,
                   .work = service::bytes_to_merge(*found, false),
@@ -162,7 +153,7 @@ Task<Result<http::Response>> read_merged(service::Context& context, http::Reques
   CO_TRY(const service::SelectedSourcesPtr found, co_await service::find_sources(context, call, asked));
   if (!service::is_all_settled(context))
     co_await service::await_settled_applications(context, asked.environment, asked.applications);
-  note_readers(context, request, call, found->sources);
+  record_client(context, request, call, *found, kProtocol.name);
   CO_TRY(const bool resolves, resolves_placeholders(request));
   SharedBody body{.key = service::AnswerKey("spring merged"),
                   .maker = call.caller->name,
@@ -219,11 +210,11 @@ Task<Result<http::Response>> read_file(service::Context& context, http::Request&
   }
   CO_TRY(release, service::reveal(context, call, std::move(release)));
   context.reads->add(asked.environment);
-  record_client(context, request, *call.session, *release, kProtocol.name, &call.instance);
+  record_client(context, request, call, *release, kProtocol.name);
   if (!resolves || request.header("Accept").starts_with("application/octet-stream") || !release->content.contains("${"))
     co_return raw_answer(release);
   CO_TRY(const service::SelectedSourcesPtr found, co_await service::find_sources(context, call, asked));
-  note_readers(context, request, call, found->sources);
+  record_client(context, request, call, *found, kProtocol.name);
   SharedBody body{
       .key = service::AnswerKey("spring file"),
       .maker = call.caller->name,

@@ -12,6 +12,7 @@
 #include "server/node/settings/settings.h"
 #include "server/notifications/retrying_sender.h"
 #include "server/redis/edge_copy.h"
+#include "server/service/cluster/survey.h"
 #include "store/consensus/log.h"
 #include "store/state/queries/queries.h"
 
@@ -29,6 +30,7 @@ struct JobContext {
   ScheduledBackups* backups;                // null if scheduled backups are disabled
   notifications::RetryingSender& notifications;
   redis::EdgeCopy* edge;  // null without Redis
+  service::SurveySources survey;
 };
 
 // Call it before LeaderJobs::start(). Node adds the job that creates the cluster.

@@ -28,7 +28,6 @@ class Session {
 
   // See service::instance_owner(). Empty if the session has ended.
   std::string instance_owner() const;
-  bool is_of_user() const { return caller_ && *caller_ && (*caller_)->kind == identity::Caller::Kind::user; }
 
   // exhausted when the user or the address exceeds its rate limit. Call it once for each request.
   Result<> admit(const Clock& clock) const {

@@ -1,17 +1,18 @@
 #include "server/service/cluster/cluster_instances.h"
 
 #include <algorithm>
+#include <deque>
+#include <functional>
 #include <map>
-#include <optional>
-#include <ranges>
+#include <set>
 #include <tuple>
 #include <utility>
 
-#include "base/crypto/crypto.h"
-#include "base/little_endian.h"
+#include "server/service/cluster/instance_wire.h"
 #include "server/service/configs/readable_configs.h"
 #include "server/service/context.h"
 #include "server/service/on_worker.h"
+#include "server/service/secrets/secret_visibility.h"
 #include "store/consensus/wire.h"
 
 namespace cc::service {
@@ -19,258 +20,277 @@ namespace {
 
 using std::chrono::milliseconds;
 
-// Both answers have the position after which the node has more.
-constexpr std::size_t kRoomForPosition = 4096;
-constexpr std::size_t kBytesOfFieldHead = 4;  // the tag and the length of a field, at most
+constexpr std::size_t kRoomForPosition = 4096;  // each answer has the position after which the node has more
+constexpr milliseconds kLongestJobSurvey{1000};
 
-std::uint32_t age_in_ms(Wall seen, Wall now) {
-  return static_cast<std::uint32_t>(std::max<std::int64_t>((now - seen).count(), 0));
-}
+// Merges the sorted records of all nodes, a part at a time.
+class InstanceSurvey {
+ public:
+  struct Query {
+    std::vector<std::string> starts;  // of the positions; sorted
+    std::string after{};
+    Instances::Scopes scopes{{"", ""}};
+    std::size_t wanted = 0;  // records of a node in one round; 0: as many as fit
+    bool is_brief = false;   // only contents and states are needed
+  };
 
-// The newest of the records that several nodes have of one instance. A node records a repeated read only once a second,
-// and answers take different times to arrive: so among the records of the last second, the highest revision wins.
-template <class Records>
-auto& newest_record(Records&& records) {
-  using Record = std::ranges::range_value_t<Records>;
-  const Wall recent = std::ranges::max_element(records, {}, &Record::seen)->seen - std::chrono::seconds(1);
-  return *std::ranges::max_element(
-      records, {}, [&](const Record& each) { return std::tuple(each.seen >= recent, each.revision, each.seen); });
-}
+  InstanceSurvey(Survey& survey, const Clock& clock) : survey_(survey), clock_(clock) {}
 
-// --- lists ---
-
-peer::Question instances_question(const InstanceRange& range, std::size_t limit, std::size_t max_bytes) {
-  peer::Question question;
-  peer::InstancesQuestion& out = *question.mutable_instances();
-  out.set_limit(static_cast<std::uint32_t>(limit));
-  out.set_max_bytes(static_cast<std::uint32_t>(max_bytes));
-  out.set_key(range.key);
-  out.set_is_prefix(range.is_prefix);
-  out.set_after(range.after);
-  for (const auto& [environment, application] : range.scopes) {
-    peer::InstancesQuestion::Scope& scope = *out.add_scopes();
-    scope.set_environment(environment);
-    scope.set_application(application);
+  // Calls `take` for each instance, in the order of their positions, until it returns false.
+  void run(const Query& query, const std::function<bool(MergedInstance&)>& take) {
+    fetch(query, [&](const std::vector<Group>& groups) {
+      const std::map<std::string, Group> linked = fetch_linked(groups);
+      const MergeScope scope{
+          .now = clock_.wall(), .is_incomplete = is_filling_ || !survey_.missing().empty(), .last_start = last_start_};
+      for (const Group& group : groups) {
+        const auto link = linked.empty() ? linked.end() : linked.find(most_detailed(group).linked_position());
+        auto instance =
+            merge_records(group, link != linked.end() ? link->second : std::span<const InstanceRecord>(), scope);
+        if (!instance) continue;
+        std::tie(instance->node, instance->site) = nodes_[instance->source];
+        if (!take(*instance)) return false;
+      }
+      return true;
+    });
   }
-  return question;
-}
+  bool is_filling() const { return is_filling_; }
 
-void encode_instance(const Instance& instance, Wall now, peer::InstancesAnswer::Instance& out) {
-  out.set_key(instance.key);
-  out.set_address(instance.address);
-  out.set_client(instance.client);
-  out.set_name(instance.name);
-  out.set_protocol(instance.protocol);
-  out.set_gray(instance.gray);
-  out.set_version(instance.version);
-  out.set_revision(instance.revision);
-  out.set_gray_content(instance.gray_content);
-  out.set_age_ms(age_in_ms(instance.seen, now));
-  out.set_sees_own(instance.who.sees == InstanceIdentity::Sees::own);
-  out.set_place(instance.who.place);
-  out.mutable_ip()->assign(instance.who.address.begin(), instance.who.address.end());
-  out.mutable_labels()->Add(instance.who.labels.begin(), instance.who.labels.end());
-}
+ private:
+  using Group = std::vector<InstanceRecord>;  // those of one position
+  struct Cursor {
+    std::string after;
+    bool is_done = false;
+    std::deque<InstanceRecord> records{};  // received, and not yet in a group
+  };
+  using Cursors = std::map<NodeId, Cursor>;
 
-Instance decode_instance(const peer::InstancesAnswer::Instance& in, Wall now) {
-  Instance instance{.key = in.key(),
-                    .address = in.address(),
-                    .client = in.client(),
-                    .name = in.name(),
-                    .protocol = in.protocol(),
-                    .version = in.version(),
-                    .revision = in.revision(),
-                    .gray = in.gray(),
-                    .gray_content = in.gray_content(),
-                    .who = {.place = in.place(), .labels = {in.labels().begin(), in.labels().end()}},
-                    .seen = now - milliseconds(in.age_ms())};
-  if (in.sees_own()) instance.who.sees = InstanceIdentity::Sees::own;
-  if (in.ip().size() == instance.who.address.size()) std::ranges::copy(in.ip(), instance.who.address.begin());
-  return instance;
-}
+  static peer::Question question_of(const Query& query, const std::string& after, std::size_t max_bytes) {
+    peer::Question question;
+    peer::InstancesQuestion& out = *question.mutable_instances();
+    out.set_limit(static_cast<std::uint32_t>(query.wanted));
+    out.set_max_bytes(static_cast<std::uint32_t>(max_bytes));
+    out.set_after(after);
+    out.set_is_brief(query.is_brief);
+    for (const std::string& start : query.starts)
+      out.add_starts(start);
+    for (const auto& [environment, application] : query.scopes) {
+      peer::InstancesQuestion::Scope& scope = *out.add_scopes();
+      scope.set_environment(environment);
+      scope.set_application(application);
+    }
+    return question;
+  }
 
-// Adds instances after `range.after` to `into`. Returns the position up to which all nodes have sent theirs; "": the
-// end.
-std::string merge_round(Survey& survey, const InstanceRange& range, std::size_t wanted,
-                        std::vector<LocatedInstance>& into) {
-  std::map<std::string, std::vector<LocatedInstance>> records;  // by position
-  std::string complete_to;
-  for (const Survey::Answer& answer :
-       survey.ask([&](const NodeId&, std::size_t max) { return instances_question(range, wanted, max); })) {
+  std::uint16_t source_of(const Survey::Answer& answer) {
+    const auto node = std::pair(answer.node, answer.site);
+    const auto number = std::ranges::find(nodes_, node) - nodes_.begin();
+    if (std::cmp_equal(number, nodes_.size())) nodes_.push_back(node);
+    return static_cast<std::uint16_t>(number);
+  }
+
+  // False if the answer is invalid.
+  bool receive(const Survey::Answer& answer, Cursor& cursor) {
     const auto in = consensus::parse_as<peer::InstancesAnswer>(answer.bytes);
-    if (!in || (!in->more_after().empty() && in->more_after() <= range.after)) {
-      survey.give_up(answer.node);
-      continue;
+    if (!in || (!in->more_after().empty() && in->more_after() <= cursor.after)) return false;
+    // The answer was made between question and receipt. If its clock agrees, the times of all nodes compare exactly.
+    const Wall made =
+        std::clamp(Wall(milliseconds(in->now_ms())), std::min(answer.asked, answer.received), answer.received);
+    auto records = decode_records(*in, made);
+    if (!records) return false;
+    const std::uint16_t source = source_of(answer);
+    for (InstanceRecord& record : *records) {
+      record.source = source;
+      cursor.records.push_back(std::move(record));
     }
-    for (const peer::InstancesAnswer::Instance& record : in->instances()) {
-      LocatedInstance each{decode_instance(record, answer.received), answer.node, answer.site};
-      if (range.contains(each)) records[position_of(each)].push_back(std::move(each));
-    }
-    if (!in->more_after().empty() && (complete_to.empty() || in->more_after() < complete_to))
-      complete_to = in->more_after();
+    cursor.after = in->more_after();
+    cursor.is_done = cursor.after.empty();
+    is_filling_ = is_filling_ || in->is_filling();
+    last_start_ = std::max(last_start_, time_of_age(in->started(), made));
+    return true;
   }
-  for (auto& [position, same] : records) {
-    if (complete_to.empty() || position <= complete_to) into.push_back(std::move(newest_record(same)));
-  }
-  return complete_to;
-}
 
-InstanceListing survey_instances(Survey& survey, InstanceRange range, std::size_t limit) {
-  InstanceListing listing;
-  do {
-    range.after = merge_round(survey, range, limit + 1 - listing.items.size(), listing.items);
-  } while (!range.after.empty() && listing.items.size() <= limit);
-  if (listing.items.size() > limit) {
-    listing.items.resize(limit);
-    listing.next = position_of(listing.items.back());
-  }
-  listing.missing_nodes = survey.missing();
-  return listing;
-}
-
-// --- counts ---
-//
-// Counts of single nodes cannot be added: an instance may have used several. So a node sends a hash and an age for
-// each.
-
-constexpr std::size_t kBytesOfFingerprint = sizeof(std::uint64_t) + sizeof(std::uint32_t);
-constexpr std::size_t kMaxCounted = 2'500'000;  // records for one request: the full tables of 25 nodes
-
-struct HeldContent {
-  std::string key, gray;
-  Version version = 0;
-  Revision revision = 0, gray_content = 0;
-  auto operator<=>(const HeldContent&) const = default;
-};
-
-struct Fingerprint {
-  std::uint64_t hash = 0;  // of position_of()
-  Wall seen{};
-  Revision revision = 0;
-  InstanceCount* count = nullptr;  // where it is counted, if it is the newest record
-};
-
-peer::Question counts_question(const std::vector<std::string>& keys, const std::string& after, std::size_t max_bytes) {
-  peer::Question question;
-  peer::InstanceCountsQuestion& out = *question.mutable_instance_counts();
-  out.set_max_bytes(static_cast<std::uint32_t>(max_bytes));
-  out.set_after(after);
-  for (const std::string& key : keys)
-    out.add_keys(key);
-  return question;
-}
-
-// By key, version, gray release and Instance::gray_content.
-using CountsByContent = std::map<std::tuple<std::string, Version, std::string, Revision>, InstanceCount>;
-struct SurveyedCounts {
-  CountsByContent counts{};
-  std::vector<NodeId> missing_nodes{};
-};
-
-void read_fingerprints(const peer::InstanceCountsAnswer::Content& in, Wall now, CountsByContent& counts,
-                       std::vector<Fingerprint>& into) {
-  InstanceCount& count = counts[{in.key(), in.version(), in.gray(), in.gray_content()}];
-  count = {.key = in.key(), .version = in.version(), .gray = in.gray()};
-  for (std::string_view rest = in.fingerprints(); rest.size() >= kBytesOfFingerprint;
-       rest.remove_prefix(kBytesOfFingerprint)) {
-    into.push_back({.hash = get_little_endian<std::uint64_t>(rest),
-                    .seen = now - milliseconds(get_little_endian<std::uint32_t>(rest.substr(sizeof(std::uint64_t)))),
-                    .revision = in.revision(),
-                    .count = &count});
-  }
-}
-
-// requires: `keys` is sorted
-SurveyedCounts survey_counts(Survey& survey, const std::vector<std::string>& keys, Wall now) {
-  CountsByContent counts;
-  std::vector<Fingerprint> records;
-  std::map<NodeId, std::string> after;
-  while (survey.has_remaining()) {
-    for (const Survey::Answer& answer :
-         survey.ask([&](const NodeId& node, std::size_t max) { return counts_question(keys, after[node], max); })) {
-      const auto in = consensus::parse_as<peer::InstanceCountsAnswer>(answer.bytes);
-      if (!in) {
-        survey.give_up(answer.node);
-        continue;
+  // Takes the records up to the position to which all nodes have sent theirs.
+  static std::vector<Group> complete_groups(Cursors& cursors) {
+    std::vector<Group> groups;
+    for (;;) {
+      const std::string* first = nullptr;
+      for (const auto& [node, cursor] : cursors) {
+        if (cursor.records.empty() && !cursor.is_done) return groups;
+        if (!cursor.records.empty() && (first == nullptr || cursor.records.front().position < *first))
+          first = &cursor.records.front().position;
       }
-      for (const peer::InstanceCountsAnswer::Content& content : in->contents())
-        read_fingerprints(content, answer.received, counts, records);
-      if (in->more_after().empty()) {
-        survey.finished(answer.node);
-      } else if (in->more_after() <= after[answer.node] || records.size() > kMaxCounted) {
-        survey.give_up(answer.node);
+      if (first == nullptr) return groups;
+      const std::string position = *first;
+      Group& group = groups.emplace_back();
+      for (auto& [node, cursor] : cursors) {
+        if (cursor.records.empty() || cursor.records.front().position != position) continue;
+        group.push_back(std::move(cursor.records.front()));
+        cursor.records.pop_front();
       }
-      after[answer.node] = in->more_after();
     }
   }
-  std::ranges::sort(records, {}, &Fingerprint::hash);
-  for (auto first = records.begin(); first != records.end();) {
-    const auto end =
-        std::find_if(first, records.end(), [&](const Fingerprint& each) { return each.hash != first->hash; });
-    const Fingerprint& newest = newest_record(std::ranges::subrange(first, end));
-    ++newest.count->instances;
-    if (newest.seen >= now - InstanceCount::kActiveFor) ++newest.count->active;
-    first = end;
+
+  void fetch(const Query& query, const std::function<bool(const std::vector<Group>&)>& take) {
+    constexpr std::size_t kRecordsAhead = 5000;  // of one node: limits the memory while others catch up
+    Cursors cursors;
+    do {
+      const auto answers = survey_.ask(
+          [&](const NodeId& node, std::size_t max) { return question_of(query, cursors.at(node).after, max); },
+          [&](const NodeId& node) {
+            const Cursor& cursor = cursors.try_emplace(node, query.after).first->second;
+            return !cursor.is_done && cursor.records.size() < kRecordsAhead;
+          });
+      for (const Survey::Answer& answer : answers) {
+        if (!receive(answer, cursors.at(answer.node))) survey_.give_up(answer.node);
+      }
+      for (const NodeId& node : survey_.missing()) {
+        if (const auto at = cursors.find(node); at != cursors.end()) at->second.is_done = true;
+      }
+      if (!take(complete_groups(cursors))) return;
+    } while (std::ranges::any_of(cursors, [](const auto& each) { return !each.second.is_done; }));
   }
-  std::erase_if(counts, [&](const auto& each) {
-    return each.second.instances == 0 || !std::ranges::binary_search(keys, each.second.key);
-  });
-  return {.counts = std::move(counts), .missing_nodes = survey.missing()};
-}
 
-// --- promoted gray releases ---
+  // By position.
+  std::map<std::string, Group> fetch_linked(const std::vector<Group>& groups) {
+    constexpr std::size_t kBytesOfQuestion = consensus::PeerQuestion::kMaxBytes / 4;
+    std::set<std::string> positions;
+    for (const Group& group : groups)
+      positions.insert(most_detailed(group).linked_position());
+    positions.erase("");
+    std::map<std::string, Group> linked;
+    for (auto next = positions.begin(); next != positions.end();) {
+      Query query;
+      for (std::size_t bytes = 0; next != positions.end() && bytes < kBytesOfQuestion; ++next)
+        bytes += query.starts.emplace_back(*next).size();
+      fetch(query, [&](const std::vector<Group>& found) {
+        for (const Group& group : found)
+          linked[group.front().position] = group;
+        return true;
+      });
+    }
+    return linked;
+  }
 
-// `held`: an instance or a count.
+  Survey& survey_;
+  const Clock& clock_;
+  std::vector<std::pair<NodeId, std::string>> nodes_;  // with their sites, by InstanceRecord::source
+  bool is_filling_ = false;
+  Wall last_start_{};
+};
+
+// --- what only the view knows ---
+
+// `held`: anything with a version and the name of a gray release.
 template <class Held>
-void follow_promotion(const Context& context, Revision gray_content, Held& held) {
+void follow_promotion(const Context& context, const std::string& key, Revision content, Held& held) {
   if (held.gray.empty()) return;
-  const ReleasePtr published = context.view.find(held.key);
-  if (!published || !published->gray || !published->gray->is_published_now(held.gray, gray_content)) return;
-  held.version = published->version;
+  const view::PackedRelease* const published = context.view.look_up(key);
+  if (published == nullptr || published->gray() == nullptr || !published->gray()->is_published_now(held.gray, content))
+    return;
+  held.version = published->version();
   held.gray.clear();
 }
 
+// A reason can quote the content. If that is not known, it may be any.
+bool may_see_reason(const Context& context, const identity::Caller& caller, const std::string& key,
+                    const HeldContent& refused) {
+  if (caller.kind == identity::Caller::Kind::anonymous && (refused.id == 0 || refused.is_secret)) return false;
+  const ConfigKey config = ConfigKey::of(parts_of(key));
+  if ((refused.id == 0 || !refused.gray.empty()) &&
+      !caller.may(Permission::read_draft, config.environment, config.application))
+    return false;
+  return (refused.id != 0 && !refused.is_secret && !is_secret(context, config)) || may_reveal(caller, config);
+}
+
+void prepare_for_caller(const Context& context, const identity::Caller& caller, MergedInstance& instance) {
+  follow_promotion(context, instance.key, instance.content, instance);
+  follow_promotion(context, instance.key, instance.runs.id, instance.runs);
+  if (!instance.refusal) return;
+  follow_promotion(context, instance.key, instance.refusal->content.id, instance.refusal->content);
+  if (!may_see_reason(context, caller, instance.key, instance.refusal->content)) instance.refusal->reason.clear();
+}
+
+struct SurveyedCounts {
+  // By key, version, gray release and Instance::content.
+  std::map<std::tuple<std::string, Version, std::string, Revision>, StateCounts, std::less<>> by_content{};
+  std::vector<NodeId> missing_nodes{};
+  bool is_filling = false;
+};
+
 InstanceCounts counts_after_promotions(const Context& context, SurveyedCounts surveyed) {
   std::map<std::tuple<std::string, Version, std::string>, InstanceCount> sums;
-  for (auto& [content, count] : surveyed.counts) {
-    follow_promotion(context, std::get<3>(content), count);
-    const auto [at, is_new] = sums.try_emplace({count.key, count.version, count.gray}, count);
-    if (is_new) continue;
-    at->second.instances += count.instances;
-    at->second.active += count.active;
+  for (const auto& [held, states] : surveyed.by_content) {
+    const auto& [key, version, gray, content] = held;
+    InstanceCount count{.key = key, .version = version, .gray = gray};
+    follow_promotion(context, key, content, count);
+    sums.try_emplace({key, count.version, count.gray}, count).first->second.states += states;
   }
-  InstanceCounts out{.missing_nodes = std::move(surveyed.missing_nodes)};
-  for (auto& [content, sum] : sums)
+  InstanceCounts out{.missing_nodes = std::move(surveyed.missing_nodes), .is_filling = surveyed.is_filling};
+  for (auto& [held, sum] : sums)
     out.items.push_back(std::move(sum));
   return out;
+}
+
+Survey survey_of_job(const SurveySources& sources) {
+  Survey survey(sources, Deadline(sources.clock, sources.clock.now() + kLongestJobSurvey));
+  survey.give_up_unreachable();
+  return survey;
 }
 
 }  // namespace
 
 Task<Result<InstanceListing>> list_instances(Context& context, const Call& call, InstanceRange range,
                                              std::size_t limit) {
+  constexpr std::size_t kLeastOfRound = 100;  // some records are not listed
   const auto ask_nodes = [&](const Deadline& until) -> Result<InstanceListing> {
-    range.scopes = readable_scopes(*call.caller);
+    InstanceListing found;
+    if (range.key.starts_with(kAnyFolder) || range.key.contains('\n')) return found;
     Survey survey(context, until);
-    return survey_instances(survey, std::move(range), limit);
+    InstanceSurvey instances(survey, context.clock);
+    instances.run({.starts = {range.is_prefix ? range.key : range.key + '\n'},
+                   .after = range.after,
+                   .scopes = readable_scopes(*call.caller),
+                   .wanted = std::max(limit + 1, kLeastOfRound)},
+                  [&](MergedInstance& each) {
+                    if (each.was_replaced) return true;
+                    if (found.items.size() == limit) {
+                      found.next = found.items.back().position;
+                      return false;
+                    }
+                    found.items.push_back(std::move(each));
+                    return true;
+                  });
+    found.missing_nodes = survey.missing();
+    found.is_filling = instances.is_filling();
+    return found;
   };
   CO_TRY(InstanceListing listing, co_await on_worker(context, call, Work::survey, ask_nodes));
-  for (LocatedInstance& each : listing.items)
-    follow_promotion(context, each.gray_content, each);
+  for (MergedInstance& each : listing.items)
+    prepare_for_caller(context, *call.caller, each);
   co_return listing;
 }
 
 Task<Result<InstanceCounts>> count_instances(Context& context, const Call& call, std::vector<std::string> keys) {
-  std::erase_if(keys, [&](const std::string& key) {
+  std::set<std::string> starts;
+  for (const std::string& key : keys) {
     const KeyParts parts = parts_of(key);
-    return !call.caller->may(Permission::read, parts.environment, parts.application);
-  });
-  if (keys.empty()) co_return InstanceCounts{};
+    if (!key.starts_with(kAnyFolder) && !key.contains('\n') &&
+        call.caller->may(Permission::read, parts.environment, parts.application))
+      starts.insert(key + '\n');
+  }
+  if (starts.empty()) co_return InstanceCounts{};
   const auto ask_nodes = [&](const Deadline& until) -> Result<SurveyedCounts> {
-    std::ranges::sort(keys);
-    keys.erase(std::ranges::unique(keys).begin(), keys.end());
+    SurveyedCounts counts;
     Survey survey(context, until);
-    return survey_counts(survey, keys, context.clock.wall());
+    InstanceSurvey instances(survey, context.clock);
+    instances.run({.starts = std::vector(starts.begin(), starts.end()), .is_brief = true}, [&](MergedInstance& each) {
+      if (!each.was_replaced)
+        counts.by_content[{std::move(each.key), each.version, std::move(each.gray), each.content}].add(each.state);
+      return true;
+    });
+    counts.missing_nodes = survey.missing();
+    counts.is_filling = instances.is_filling();
+    return counts;
   };
   CO_TRY(SurveyedCounts surveyed, co_await on_worker(context, call, Work::survey, ask_nodes));
   co_return counts_after_promotions(context, std::move(surveyed));
@@ -281,58 +301,67 @@ Call with_short_deadline(const Context& context, Call call) {
   return call;
 }
 
+Fleet survey_fleet(const SurveySources& sources, const std::string& key) {
+  Fleet fleet;
+  Survey survey = survey_of_job(sources);
+  InstanceSurvey instances(survey, sources.clock);
+  instances.run({.starts = {key + '\n'}}, [&](MergedInstance& each) {
+    fleet.instances.push_back(std::move(static_cast<Instance&>(each)));
+    return true;
+  });
+  fleet.has_missing_nodes = !survey.missing().empty();
+  fleet.is_filling = instances.is_filling();
+  return fleet;
+}
+
+std::vector<std::string> survey_changed_configs(const SurveySources& sources) {
+  peer::Question question;
+  std::set<std::string> keys;
+  Survey survey = survey_of_job(sources);
+  for (const Survey::Answer& answer : survey.ask([&](const NodeId&, std::size_t max) {
+         question.mutable_changed_configs()->set_max_bytes(static_cast<std::uint32_t>(max));
+         return question;
+       })) {
+    if (const auto in = consensus::parse_as<peer::ChangedConfigsAnswer>(answer.bytes))
+      keys.insert(in->keys().begin(), in->keys().end());
+  }
+  return {keys.begin(), keys.end()};
+}
+
 std::string answer_about_instances(const SurveySources& sources, const peer::InstancesQuestion& question) {
   if (sources.instances == nullptr) return {};
   const std::size_t max = std::min<std::size_t>(question.max_bytes(), consensus::PeerQuestion::kMaxBytes);
-  InstanceRange range{
-      .key = question.key(), .is_prefix = question.is_prefix(), .after = question.after(), .scopes = {}};
+  Instances::Scopes scopes;
   for (const peer::InstancesQuestion::Scope& scope : question.scopes())
-    range.scopes.emplace(scope.environment(), scope.application());
+    scopes.emplace(scope.environment(), scope.application());
 
   const Wall now = sources.clock.wall();
   peer::InstancesAnswer out;
-  std::size_t bytes = 2 * kRoomForPosition;  // for it, and for a further record
-  out.set_more_after(sources.instances->visit(range, now, [&](std::string_view, const Instance& each) {
-    peer::InstancesAnswer::Instance& record = *out.add_instances();
-    encode_instance(each, now, record);
-    bytes += kBytesOfFieldHead + record.ByteSizeLong();
-    return std::cmp_less(out.instances_size(), question.limit()) && bytes < max;
-  }));
+  out.set_now_ms(now.time_since_epoch().count());
+  out.set_started(age_of_time(sources.instances->started(), now));
+  out.set_is_filling(sources.instances->is_filling(now));
+  RecordEncoder encoder(out, now, question.is_brief());
+  const auto add = [&](const InstanceRecord& each) {
+    encoder.add(each);
+    return std::cmp_not_equal(out.records_size(), question.limit()) &&
+           encoder.bytes() + 2 * kRoomForPosition < max;  // also room for a further record
+  };
+  for (const std::string& start : question.starts()) {
+    out.set_more_after(sources.instances->visit(start, question.after(), scopes, now, add));
+    if (!out.more_after().empty()) break;
+  }
   return out.SerializeAsString();
 }
 
-std::string answer_about_instance_counts(const SurveySources& sources, const peer::InstanceCountsQuestion& question) {
+std::string answer_about_changed_configs(const SurveySources& sources, const peer::ChangedConfigsQuestion& question) {
+  constexpr std::size_t kBytesOfFieldHead = 4;  // the tag and the length of a field, at most
   if (sources.instances == nullptr) return {};
-  const std::size_t max = std::min<std::size_t>(question.max_bytes(), consensus::PeerQuestion::kMaxBytes);
-  const Wall now = sources.clock.wall();
-  peer::InstanceCountsAnswer out;
-  std::map<HeldContent, peer::InstanceCountsAnswer::Content*> contents;  // of `out`
-  std::size_t bytes = 2 * kRoomForPosition;                              // for it, and for a further record
-  const auto add = [&](std::string_view position, const Instance& each) {
-    peer::InstanceCountsAnswer::Content*& content = contents[{.key = each.key,
-                                                              .gray = each.gray,
-                                                              .version = each.version,
-                                                              .revision = each.revision,
-                                                              .gray_content = each.gray_content}];
-    if (content == nullptr) {
-      content = out.add_contents();
-      content->set_key(each.key);
-      content->set_gray(each.gray);
-      content->set_version(each.version);
-      content->set_revision(each.revision);
-      content->set_gray_content(each.gray_content);
-      bytes += 2 * kBytesOfFieldHead + content->ByteSizeLong();  // its own head, and that of its fingerprints
-    }
-    char fingerprint[kBytesOfFingerprint];
-    put_little_endian(fingerprint, hash64(position));
-    put_little_endian(fingerprint + sizeof(std::uint64_t), age_in_ms(each.seen, now));
-    content->mutable_fingerprints()->append(fingerprint, sizeof fingerprint);
-    bytes += sizeof fingerprint;
-    return bytes < max;
-  };
-  for (const std::string& key : question.keys()) {
-    out.set_more_after(sources.instances->visit({.key = key, .after = question.after()}, now, add));
-    if (!out.more_after().empty()) break;
+  peer::ChangedConfigsAnswer out;
+  std::size_t bytes = 0;
+  for (std::string& key : sources.instances->changed_configs(sources.clock.wall())) {
+    bytes += kBytesOfFieldHead + key.size();
+    if (bytes > question.max_bytes()) break;
+    out.add_keys(std::move(key));
   }
   return out.SerializeAsString();
 }

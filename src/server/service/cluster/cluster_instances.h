@@ -1,21 +1,21 @@
-// The instances of all nodes. An instance that has used several nodes appears once, with its newest record. One whose
-// gray release was promoted is not notified, and appears with the published version at once.
+// The instances of all nodes. An instance that has used several nodes appears once: instance_record.h merges what they
+// know.
 #pragma once
 
-#include <chrono>
 #include <cstddef>
-#include <cstdint>
 #include <string>
 #include <vector>
 
 #include "base/async/task.h"
 #include "base/result.h"
+#include "model/instance.h"
 #include "model/node_id.h"
+#include "server/service/cluster/instance_record.h"
 #include "server/service/cluster/instances.h"
 #include "server/service/cluster/survey.h"
 
 namespace cc::peer {
-class InstanceCountsQuestion;
+class ChangedConfigsQuestion;
 class InstancesQuestion;
 }  // namespace cc::peer
 
@@ -23,36 +23,41 @@ namespace cc::service {
 
 struct Call;
 
-struct LocatedInstance : Instance {
-  NodeId node;  // the node that has the record
-  std::string site;
+// --- for requests ---
+//
+// An instance whose gray release was promoted is not notified, and appears with the published version at once. One that
+// has ended long after it got its content does not appear: it was replaced, and says nothing about that content.
+
+// A part of the list of instances.
+struct InstanceRange {
+  std::string key;  // of one config, or a prefix
+  bool is_prefix = false;
+  std::string after{};  // InstanceListing::next of the previous page
 };
 
 struct InstanceListing {
-  std::vector<LocatedInstance> items{};  // sorted by position_of()
-  std::string next{};                    // `after` of the next page; empty: this is the last one
-  std::vector<NodeId> missing_nodes{};   // their instances may be absent, or appear with an older record
+  std::vector<MergedInstance> items{};  // each is a cc::Instance; sorted by key and member_name()
+  std::string next{};                   // `after` of the next page; empty: this is the last one
+  std::vector<NodeId> missing_nodes{};  // their instances may be absent, or appear with an older content
+  bool is_filling = false;              // see Instances::start()
 };
-// At most `limit` instances of the range, for the configs that the caller may read. The function sets
-// InstanceRange::scopes. requires: limit > 0
+// At most `limit` instances of the range, for the configs that the caller may read. A refusal has its reason only if
+// the caller may see the refused content. requires: limit > 0
 Task<Result<InstanceListing>> list_instances(Context& context, const Call& call, InstanceRange range,
                                              std::size_t limit);
 
-// The instances of one config that have the same content.
+// The instances of one config that have got the same content last.
 struct InstanceCount {
-  // Apollo's clients ask every five minutes, all others more often.
-  static constexpr std::chrono::minutes kActiveFor{6};
-
   std::string key;
   Version version = 0;
   std::string gray{};
-  std::uint64_t instances = 0;
-  std::uint64_t active = 0;  // those with a request within kActiveFor
+  StateCounts states{};
   bool operator==(const InstanceCount&) const = default;
 };
 struct InstanceCounts {
   std::vector<InstanceCount> items{};  // sorted by key, version and gray release
   std::vector<NodeId> missing_nodes{};
+  bool is_filling = false;
 };
 // Counts for those of the configs that the caller may read.
 Task<Result<InstanceCounts>> count_instances(Context& context, const Call& call, std::vector<std::string> keys);
@@ -60,8 +65,26 @@ Task<Result<InstanceCounts>> count_instances(Context& context, const Call& call,
 // For the response to a change, which is already made: the same call, but it waits only briefly for other nodes.
 Call with_short_deadline(const Context& context, Call call);
 
-// For answer_question().
+// --- for the jobs of the leader ---
+//
+// They block for about a second at most, on any thread, and check no permissions.
+
+struct Fleet {
+  // Each that has ended stays for kLostFor, however long it had its content. Instance::version and gray are those of
+  // the request: compare Instance::content.
+  std::vector<cc::Instance> instances{};
+  bool has_missing_nodes = false;
+  bool is_filling = false;
+};
+Fleet survey_fleet(const SurveySources& sources, const std::string& key);
+
+// The keys of the configs of which a waiting or reporting instance has got another content than it had, or has
+// reported a new refusal, within Instances::kChangedFor. Sorted. Its cost does not depend on the number of instances.
+std::vector<std::string> survey_changed_configs(const SurveySources& sources);
+
+// --- for answer_question() ---
+
 std::string answer_about_instances(const SurveySources& sources, const peer::InstancesQuestion& question);
-std::string answer_about_instance_counts(const SurveySources& sources, const peer::InstanceCountsQuestion& question);
+std::string answer_about_changed_configs(const SurveySources& sources, const peer::ChangedConfigsQuestion& question);
 
 }  // namespace cc::service

@@ -1,28 +1,30 @@
 #include "server/service/cluster/instances.h"
 
 #include <algorithm>
+#include <map>
+#include <mutex>
 #include <thread>
 #include <utility>
 
+#include <boost/intrusive/list.hpp>
+#include <boost/intrusive/set.hpp>
 #include <fmt/format.h>
 
-#include "base/system/ip_address.h"
 #include "server/identity/address.h"
+#include "server/service/checks/client_language.h"
 
 namespace cc::service {
 namespace {
 
+namespace intrusive = boost::intrusive;
+using RecordDetail = InstanceRecord::Detail;
+
 // The scope of a key: "prod/shop" for "prod/shop/default/a.yaml".
-std::string place_of(std::string_view key) {
-  return std::string(key.substr(0, key.find('/', key.find('/') + 1)));
+std::string_view place_of(std::string_view key) {
+  return key.substr(0, key.find('/', key.find('/') + 1));
 }
 
-// All positions of the range begin with it.
-std::string first_position(const InstanceRange& range) {
-  return range.is_prefix ? range.key : range.key + '\n';
-}
-
-bool is_in_scopes(const InstanceRange::Scopes& scopes, std::string_view key) {
+bool is_in_scopes(const Instances::Scopes& scopes, std::string_view key) {
   if (scopes.contains({"", ""})) return true;
   const KeyParts parts = parts_of(key);
   const std::string environment(parts.environment), application(parts.application);
@@ -30,98 +32,435 @@ bool is_in_scopes(const InstanceRange::Scopes& scopes, std::string_view key) {
          scopes.contains({"", application});
 }
 
-}  // namespace
-
-bool InstanceRange::contains(const Instance& instance) const {
-  const std::string position = position_of(instance);
-  return position.starts_with(first_position(*this)) && position > after && is_in_scopes(scopes, instance.key);
+bool is_partial(const InstanceIdentity& who) {
+  return who.sees == InstanceIdentity::Sees::unlabelled || who.sees == InstanceIdentity::Sees::any;
 }
 
-std::string position_of(const Instance& instance) {
-  return instance.key + '\n' + instance.address + '\n' + instance.client + '\n' + instance.protocol + '\n' +
-         instance.name;
+// Waits that follow each other closely are one period, so that the few periods of a record reach far back.
+void note_sign_of_life(InstanceRecord& record, Wall now) {
+  constexpr std::chrono::milliseconds kSamePeriod{500};
+  record.alive = now;
+  if (record.open_waits != 0) return;
+  auto& periods = record.periods;
+  if (!periods.empty() && !periods.back().broke && now - periods.back().end <= kSamePeriod) {
+    periods.back().end = now;
+    return;
+  }
+  if (periods.size() == periods.capacity()) {
+    periods[1].begin = periods[0].begin;
+    periods.erase(periods.begin());
+  }
+  periods.push_back({.begin = now, .end = now});
+}
+
+bool has_read_since_last_wait(const InstanceRecord& record) {
+  return !record.fresh_reads.empty() &&
+         (record.periods.empty() || record.fresh_reads.back() >= record.periods.back().end);
+}
+
+void note_fresh_read(InstanceRecord& record, Wall now) {
+  auto& reads = record.fresh_reads;
+  if (record.open_waits != 0 || (has_read_since_last_wait(record) && now - reads.back() < std::chrono::seconds(1)))
+    return;
+  if (reads.size() == reads.capacity()) reads.erase(reads.begin());
+  reads.push_back(now);
+}
+
+}  // namespace
+
+struct Instances::Entry {
+  struct Owner;
+
+  InstanceRecord record;
+  intrusive::set_member_hook<intrusive::optimize_size<true>> by_position{};
+  intrusive::list_member_hook<> by_age{}, of_owner{};
+  Owner* owner = nullptr;  // null: it was evicted, and lives only for its holds
+  std::uint32_t holds = 0;
+  // Fresh reads of the same content during its present wait. Such a program reads all the time, not only at its start.
+  std::uint8_t needless_reads = 0;
+};
+
+struct Instances::Entry::Owner {
+  std::string_view name;  // its key in Table::owners
+  // Least recently seen first.
+  intrusive::list<Entry, intrusive::member_hook<Entry, intrusive::list_member_hook<>, &Entry::of_owner>> entries;
+  std::shared_ptr<const ClientTraits> traits;  // those of its last request, for sharing
+};
+
+// All functions require that `mutex` is held.
+struct Instances::Table {
+  struct PositionOf {
+    using type = std::string;
+    const std::string& operator()(const Entry& entry) const { return entry.record.position; }
+  };
+
+  explicit Table(std::size_t limit) : max(limit) {}
+
+  Entry& touch(std::string position, const InstanceSender& sender, RecordDetail detail, RequestMoment now);
+  Entry& add(std::string position, const std::string& owner_name, RequestMoment now);
+  void mark_seen(Entry& entry, Wall now);
+  void forget(Entry& entry);
+  HeldContentPtr shared(const HeldContent& content);
+  void hold_content(InstanceRecord& record, const HeldContent& content, Wall now);
+  void note_named_content(InstanceRecord& record, const view::PackedRelease& release, const ChangeQuestion& question,
+                          bool is_certain, Wall now);
+  void mark_changed(std::string_view key, Wall now);
+
+  const std::size_t max;
+  std::mutex mutex;
+  Wall started{}, filling_until{};
+  // It owns the entries.
+  intrusive::set<Entry, intrusive::member_hook<Entry, decltype(Entry::by_position), &Entry::by_position>,
+                 intrusive::key_of_value<PositionOf>>
+      entries;
+  // Those without a hold, least recently seen first.
+  intrusive::list<Entry, intrusive::member_hook<Entry, intrusive::list_member_hook<>, &Entry::by_age>> idle;
+  std::map<std::string, Entry::Owner, std::less<>> owners;
+  std::set<std::pair<std::size_t, std::string_view>> shares;                    // number of entries, and their owner
+  std::array<HeldContentPtr, 256> contents;                                     // recent ones, for sharing
+  std::map<std::string, Wall, std::less<>> changed;                             // by key
+  std::map<std::string, std::map<ClientLanguage, Wall>, std::less<>> runtimes;  // last seen, by place_of()
+};
+
+Instances::Entry& Instances::Table::add(std::string position, const std::string& owner_name, RequestMoment now) {
+  if (entries.size() >= max) forget(owners.find(shares.rbegin()->second)->second.entries.front());
+  const auto owner = owners.try_emplace(owner_name).first;
+  owner->second.name = owner->first;
+  auto made = std::make_unique<Entry>();
+  made->record.position = std::move(position);
+  made->record.known_since = now.revision;
+  made->record.first_seen = now.time;
+  made->owner = &owner->second;
+  auto& owned = owner->second.entries;
+  shares.emplace(owned.size() + 1, owner->second.name);
+  shares.erase({owned.size(), owner->second.name});
+  Entry& entry = *made.release();
+  entries.insert(entry);
+  owned.push_back(entry);
+  idle.push_back(entry);
+  return entry;
+}
+
+void Instances::Table::forget(Entry& entry) {
+  Entry::Owner& owner = *std::exchange(entry.owner, nullptr);
+  auto share = shares.extract({owner.entries.size(), owner.name});
+  owner.entries.erase(owner.entries.iterator_to(entry));
+  if (owner.entries.empty()) {
+    owners.erase(owners.find(owner.name));
+  } else {
+    share.value().first = owner.entries.size();
+    shares.insert(std::move(share));
+  }
+  entries.erase(entries.iterator_to(entry));
+  if (entry.holds != 0) return;
+  idle.erase(idle.iterator_to(entry));
+  const std::unique_ptr<Entry> last(&entry);
+}
+
+void Instances::Table::mark_seen(Entry& entry, Wall now) {
+  entry.record.seen = now;
+  if (entry.owner == nullptr) return;
+  auto& owned = entry.owner->entries;
+  owned.splice(owned.end(), owned, owned.iterator_to(entry));
+  if (entry.holds == 0) idle.splice(idle.end(), idle, idle.iterator_to(entry));
+}
+
+Instances::Entry& Instances::Table::touch(std::string position, const InstanceSender& sender, RecordDetail detail,
+                                          RequestMoment now) {
+  constexpr int kForgottenAtOnce = 8;  // more than one, so that the table shrinks
+  const auto is_expired = [&](const Entry& each) {
+    return each.holds == 0 && each.record.seen < now.time - kForgottenAfter;
+  };
+  for (int i = 0; i < kForgottenAtOnce && !idle.empty() && is_expired(idle.front()); ++i)
+    forget(idle.front());
+  const auto at = entries.find(position);
+  Entry* known = at == entries.end() ? nullptr : &*at;
+  if (known != nullptr && is_expired(*known)) forget(*std::exchange(known, nullptr));
+  Entry& entry = known != nullptr ? *known : add(std::move(position), sender.owner, now);
+  InstanceRecord& record = entry.record;
+
+  using std::chrono::floor, std::chrono::minutes;
+  bool is_runtime_due = floor<minutes>(record.seen) != floor<minutes>(now.time);
+  if (detail >= record.detail) {
+    record.detail = detail;
+    record.has_name = sender.has_name;
+    record.who = sender.who;
+    if (is_partial(record.who)) record.who.sees = InstanceIdentity::Sees::own;
+    if (!record.traits || *record.traits != sender.traits) {
+      std::shared_ptr<const ClientTraits>& usual = entry.owner->traits;
+      if (!usual || *usual != sender.traits) usual = std::make_shared<const ClientTraits>(sender.traits);
+      record.traits = usual;
+      is_runtime_due = true;
+    }
+  }
+  if (is_runtime_due && record.detail != RecordDetail::report && record.key() != kAnyFolder) {
+    const ClientLanguage runtime = client_language(record.traits->protocol, record.traits->client);
+    runtimes[std::string(place_of(record.key()))][runtime] = now.time;
+  }
+  mark_seen(entry, now.time);
+  return entry;
+}
+
+HeldContentPtr Instances::Table::shared(const HeldContent& content) {
+  HeldContentPtr& recent = contents[(content.revision * 31 + content.id * 7 + content.version) % contents.size()];
+  if (!recent || *recent != content) recent = std::make_shared<const HeldContent>(content);
+  return recent;
+}
+
+void Instances::Table::hold_content(InstanceRecord& record, const HeldContent& content, Wall now) {
+  if (record.notified && record.notified->revision <= content.revision) record.notified.reset();
+  record.confirmed = now;
+  if (record.held && *record.held == content) return;
+  if (!record.held || !is_same_delivery(*record.held, content)) record.got = now;
+  if (record.held && record.held->id != content.id) {
+    record.earlier = record.held;
+    if (record.waiter_since != Wall{} || record.reports) mark_changed(record.key(), now);
+  }
+  record.held = shared(content);
+}
+
+// `is_certain`: the record has the labels and the address with which the instance reads.
+void Instances::Table::note_named_content(InstanceRecord& record, const view::PackedRelease& release,
+                                          const ChangeQuestion& question, bool is_certain, Wall now) {
+  const HeldContent content = content_for(release, record.who);
+  if (content.revision > question.after) {
+    if (question.kind != ChangeQuestion::Kind::once) mark_changed(record.key(), now);
+    return;
+  }
+  const bool is_known = record.held && is_same_delivery(*record.held, content);
+  if (is_known || (!question.is_notification && is_certain)) {
+    record.notified.reset();
+    return hold_content(record, content, now);
+  }
+  if (!record.notified || !is_same_delivery(*record.notified, content)) {
+    if (record.notified && !record.held) record.earlier = record.notified;
+    record.notified_at = now;
+  }
+  record.notified = shared(content);
+}
+
+void Instances::Table::mark_changed(std::string_view key, Wall now) {
+  const auto at = changed.find(key);
+  (at != changed.end() ? at->second : changed[std::string(key)]) = now;
 }
 
 std::string instance_owner(const identity::Caller& caller, std::string_view address) {
   return caller.kind == identity::Caller::Kind::anonymous ? "network " + identity::network_of(address) : caller.name;
 }
 
-void Instances::note(Instance instance, std::string_view owner) {
-  constexpr int kForgottenAtOnce = 8;  // more than one, so that the table shrinks
-  const IpAddress& own = instance.who.address;
-  if (own != IpAddress{} && parse_ip(instance.address) != own) instance.address = cc::to_string(own);
-  std::string position = position_of(instance);
-  const std::lock_guard lock(mutex_);
-  for (int i = 0; i < kForgottenAtOnce && !by_age_.empty(); ++i) {
-    if (instances_.at(*by_age_.front()).instance.seen >= instance.seen - kForgottenAfter) break;
-    forget(*by_age_.front());
+HeldContent content_for(const view::PackedRelease& release, const InstanceIdentity& who) {
+  if (release.gray() == nullptr) {
+    return {.version = release.version(),
+            .revision = release.revision(),
+            .id = release.revision(),
+            .is_secret = release.secret() || release.has_values()};
   }
-  runtimes_[place_of(instance.key)][client_language(instance.protocol, instance.client)] = instance.seen;
-  const auto [at, is_new] = instances_.try_emplace(std::move(position));
-  Entry& entry = at->second;
-  entry.instance = std::move(instance);
-  if (!is_new) {
-    by_age_.splice(by_age_.end(), by_age_, entry.of_all);
-    entry.owner->second.splice(entry.owner->second.end(), entry.owner->second, entry.of_owner);
+  const ReleasePtr given = release.gray()->release_for(release.unpack(), who);
+  return {.version = given->version,
+          .revision = given->revision,
+          .id = content_id(*given),
+          .gray = given->gray_name,
+          .is_secret = given->secret || given->with_values != nullptr};
+}
+
+Instances::Instances(std::size_t max) : table_(std::make_unique<Table>(max)) {}
+
+Instances::~Instances() {
+  table_->idle.clear();
+  table_->owners.clear();
+  table_->entries.clear_and_dispose(std::default_delete<Entry>());
+}
+
+void Instances::start(Wall now, bool has_served_before) {
+  const std::lock_guard lock(table_->mutex);
+  table_->started = now;
+  if (has_served_before) table_->filling_until = now + kFillingFor;
+}
+
+Wall Instances::started() const {
+  const std::lock_guard lock(table_->mutex);
+  return table_->started;
+}
+
+bool Instances::is_filling(Wall now) const {
+  const std::lock_guard lock(table_->mutex);
+  // The first comparison is for a clock that was set back.
+  return now >= table_->started - kFillingFor && now < table_->filling_until;
+}
+
+void Instances::note_read(const InstanceSender& sender, std::string_view key, const HeldContent& content, bool is_fresh,
+                          RequestMoment now) {
+  std::string position = position_of(key, sender.member, sender.owner);
+  const std::lock_guard lock(table_->mutex);
+  Entry& entry = table_->touch(std::move(position), sender, RecordDetail::whole, now);
+  InstanceRecord& record = entry.record;
+  if (!is_fresh) {
+    note_sign_of_life(record, now.time);
+  } else if (record.open_waits == 0) {
+    note_fresh_read(record, now.time);
+  } else if (record.held && is_same_delivery(*record.held, content) &&
+             now.time - record.got >= std::chrono::seconds(1) && entry.needless_reads != UINT8_MAX) {
+    ++entry.needless_reads;
+  }
+  record.has_read = true;
+  table_->hold_content(record, content, now.time);
+  if (sender.traits.waits_from.empty() || record.waiter_since != Wall{}) return;
+  InstanceSender proxy{.member = sender.traits.waits_from, .owner = sender.owner, .traits = sender.traits};
+  proxy.traits.waits_from.clear();
+  table_->touch(position_of(key, proxy.member, proxy.owner), proxy, RecordDetail::report, now).record.is_proxy = true;
+}
+
+Instances::Hold Instances::note_question(const InstanceSender& sender, const view::PackedRelease* release,
+                                         ChangeQuestion question, RequestMoment now) {
+  using Kind = ChangeQuestion::Kind;
+  const bool exists = release != nullptr && !release->deleted();
+  const bool is_start = exists && question.after == 0;
+  const bool is_wait = question.kind == Kind::subscription || (question.kind == Kind::long_poll && !is_start);
+  std::string position = position_of(release != nullptr ? release->key() : kAnyFolder, sender.member, sender.owner);
+
+  const std::lock_guard lock(table_->mutex);
+  Entry& entry = table_->touch(std::move(position), sender,
+                               is_partial(sender.who) ? RecordDetail::without_labels : RecordDetail::whole, now);
+  InstanceRecord& record = entry.record;
+  if (question.kind != Kind::once && record.waiter_since == Wall{}) record.waiter_since = now.time;
+  record.pauses_after_break = sender.who.sees == InstanceIdentity::Sees::any;
+  if (is_start && !has_read_since_last_wait(record)) note_fresh_read(record, now.time);
+  if (!is_start || is_wait) note_sign_of_life(record, now.time);
+  // A newer revision than that of this node is from a node that is ahead: it does not name the content here.
+  if (exists && !is_start && question.after <= now.revision) {
+    const bool is_certain = record.detail == RecordDetail::whole || release->gray() == nullptr;
+    table_->note_named_content(record, *release, question, is_certain, now.time);
+  }
+  if (is_wait) ++record.open_waits;
+  if (entry.holds++ == 0) table_->idle.erase(table_->idle.iterator_to(entry));
+  return {.entry = &entry, .is_wait = is_wait};
+}
+
+void Instances::note_report(const InstanceSender& sender, const view::PackedRelease& release, Report report,
+                            Revision revision, const std::string& reason, RequestMoment now) {
+  std::string position = position_of(release.key(), sender.member, sender.owner);
+  const std::lock_guard lock(table_->mutex);
+  InstanceRecord& record = table_->touch(std::move(position), sender, RecordDetail::report, now).record;
+  record.alive = now.time;
+  InstanceReports reports = record.reports ? *record.reports : InstanceReports{};
+  // A report on an earlier content, which was overtaken.
+  if (revision != 0 && reports.names_revision && record.held && reports.content->revision == record.held->revision &&
+      revision < record.held->revision)
     return;
+
+  // After a restart of the nodes, a repeated report may be all that they learn of an instance.
+  const HeldContent present = content_for(release, record.who);
+  if (revision == present.revision) table_->hold_content(record, present, now.time);
+  HeldContentPtr content;
+  for (const HeldContentPtr& known : {record.earlier, reports.refused, record.notified, record.held}) {
+    if (known && known->revision == (revision != 0 ? revision : present.revision)) content = known;
   }
-  entry.owner = owners_.try_emplace(std::string(owner)).first;
-  Positions& owned = entry.owner->second;
-  shares_.erase(std::pair(owned.size(), entry.owner->first));
-  entry.of_owner = owned.insert(owned.end(), &at->first);
-  entry.of_all = by_age_.insert(by_age_.end(), &at->first);
-  shares_.emplace(owned.size(), entry.owner->first);
-  if (instances_.size() > max_) forget(*owners_.at(shares_.rbegin()->second).front());
+  // Without a revision it is about the content that was read here, or about one that was read at another node.
+  const bool is_unsure =
+      revision == 0 && (record.detail != RecordDetail::whole ? release.gray() != nullptr : record.held && !content);
+  if (!content || is_unsure)
+    content = table_->shared(revision != 0 || is_unsure ? HeldContent{.revision = revision} : present);
+
+  if (report == Report::applied) reports.applied = content;
+  if (report == Report::refused) {
+    if (reports.last != Report::refused || reports.refused->revision != content->revision) {
+      reports.refused_at = now.time;
+      table_->mark_changed(record.key(), now.time);
+    }
+    reports.refused = content;
+    reports.reason = reason;
+  }
+  reports.last = report;
+  reports.time = now.time;
+  reports.names_revision = revision != 0;
+  reports.content = std::move(content);
+  record.reports = std::make_shared<const InstanceReports>(std::move(reports));
 }
 
-void Instances::forget(const std::string& position) {
-  const auto at = instances_.find(position);
-  const Entry& entry = at->second;
-  Positions& owned = entry.owner->second;
-  shares_.erase(std::pair(owned.size(), entry.owner->first));
-  owned.erase(entry.of_owner);
-  by_age_.erase(entry.of_all);
-  if (owned.empty()) {
-    owners_.erase(entry.owner);
-  } else {
-    shares_.emplace(owned.size(), entry.owner->first);
-  }
-  instances_.erase(at);
+std::string_view Instances::key_of(Hold hold) {
+  return hold.entry->record.key();  // the position never changes
 }
 
-std::string Instances::visit(const InstanceRange& range, Wall now, const Visitor& visitor) const {
-  constexpr int kStepsUnderLock = 256;
-  const std::string start = first_position(range);
-  std::string from = std::max(start, range.after + '\0');
+void Instances::note_delivery(Hold hold, const view::PackedRelease& release, Wall now) {
+  const std::lock_guard lock(table_->mutex);
+  InstanceRecord& record = hold.entry->record;
+  record.has_read = true;
+  table_->hold_content(record, content_for(release, record.who), now);
+}
+
+std::optional<Wall> Instances::unread_since(Hold hold, bool also_first) const {
+  const std::lock_guard lock(table_->mutex);
+  const InstanceRecord& record = hold.entry->record;
+  if (!record.notified || !(also_first || record.held || record.earlier)) return std::nullopt;
+  return record.notified_at;
+}
+
+void Instances::release(Hold hold, bool broke, bool has_changed, Wall now) {
+  constexpr std::uint8_t kHabit = 2;
+  Entry& entry = *hold.entry;
+  InstanceRecord& record = entry.record;
+  const std::lock_guard lock(table_->mutex);
+  if (hold.is_wait) {
+    record.alive = now;
+    if (has_changed) table_->mark_changed(record.key(), now);
+    if (--record.open_waits == 0) {
+      record.periods.back().end = now;
+      record.periods.back().broke = broke && entry.needless_reads < kHabit;
+      entry.needless_reads = 0;
+      if (broke) breaks_.fetch_add(1, std::memory_order_relaxed);
+    }
+  }
+  table_->mark_seen(entry, now);
+  if (--entry.holds != 0) return;
+  if (entry.owner != nullptr) return table_->idle.push_back(entry);
+  const std::unique_ptr<Entry> evicted(&entry);
+}
+
+std::string Instances::visit(std::string_view start, std::string_view after, const Scopes& scopes, Wall now,
+                             const Visitor& visitor) const {
+  constexpr int kStepsUnderLock = 64;
+  const bool wants_folders = start.starts_with(kAnyFolder);
+  std::string from = std::max(std::string(start), std::string(after) + '\0');
   for (;; std::this_thread::yield()) {  // a waiting I/O thread gets the lock
-    const std::lock_guard lock(mutex_);
-    auto at = instances_.lower_bound(from);
+    const std::lock_guard lock(table_->mutex);
+    auto at = table_->entries.lower_bound(from);
     for (int step = 0;; ++step) {
-      if (at == instances_.end() || !at->first.starts_with(start)) return "";
+      if (at == table_->entries.end() || !at->record.position.starts_with(start)) return "";
       if (step == kStepsUnderLock) break;
-      const Instance& each = at->second.instance;
-      if (!is_in_scopes(range.scopes, each.key)) {
-        at = instances_.upper_bound(place_of(each.key) + "/\xff");  // skips the application
+      const InstanceRecord& each = at->record;
+      if (each.key() == kAnyFolder && !wants_folders) return "";
+      if (!is_in_scopes(scopes, each.key())) {
+        if (wants_folders) return "";
+        at = table_->entries.upper_bound(std::string(place_of(each.key())) + "/\xff");  // skips the application
         continue;
       }
-      if (each.seen >= now - kForgottenAfter && !visitor(at->first, each)) return at->first;
+      if ((at->holds != 0 || each.seen >= now - kForgottenAfter) && !visitor(each)) return each.position;
       ++at;
     }
-    from = at->first;
+    from = at->record.position;
   }
+}
+
+std::vector<std::string> Instances::changed_configs(Wall now) const {
+  std::vector<std::string> keys;
+  const std::lock_guard lock(table_->mutex);
+  std::erase_if(table_->changed, [&](const auto& each) { return each.second < now - kChangedFor; });
+  for (const auto& [key, time] : table_->changed)
+    keys.push_back(key);
+  return keys;
 }
 
 std::vector<std::string_view> Instances::readers(std::string_view environment, std::string_view application,
                                                  Wall now) const {
   std::vector<std::string_view> all;
-  const std::lock_guard lock(mutex_);
-  const auto place = runtimes_.find(fmt::format("{}/{}", environment, application));
-  if (place == runtimes_.end()) return all;
+  const std::lock_guard lock(table_->mutex);
+  const auto place = table_->runtimes.find(fmt::format("{}/{}", environment, application));
+  if (place == table_->runtimes.end()) return all;
   for (const auto& [runtime, seen] : place->second) {
     if (seen < now - kForgottenAfter) continue;
-    const auto readers = readers_of(runtime);
-    if (readers.empty()) return {};
-    all.insert(all.end(), readers.begin(), readers.end());
+    const auto parsers = readers_of(runtime);
+    if (parsers.empty()) return {};
+    all.insert(all.end(), parsers.begin(), parsers.end());
   }
   return all;
 }

@@ -1,14 +1,15 @@
-// Records which clients read which configs, and in which version. Stored in the memory of the node that they use;
-// cluster_instances.h combines the records of all nodes.
+// The table of the instances that use this node, in memory. instance_tracking.h fills it, and cluster_instances.h
+// combines the tables of all nodes.
 #pragma once
 
 #include <array>
+#include <atomic>
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
-#include <list>
-#include <map>
-#include <mutex>
+#include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -17,106 +18,138 @@
 
 #include "base/clock.h"
 #include "model/gray.h"
+#include "model/instance.h"
 #include "model/types.h"
 #include "server/identity/caller.h"
-#include "server/service/checks/client_language.h"
+#include "server/service/cluster/instance_record.h"
+#include "store/view/packed_release.h"
 
 namespace cc::service {
 
-struct Instance {
-  std::string key;       // the key of the config
-  std::string address;   // IP address of the connection; note() replaces it by the one in `who`
-  std::string client;    // User-Agent; may be empty
-  std::string name{};    // X-Config-Instance; may be empty
-  std::string protocol;  // "config-center", "consul", …
-  Version version = 0;   // the version that the client has
-  Revision revision = 0;
-  std::string gray{};         // the gray release that the client has; "": the main release
-  Revision gray_content = 0;  // its gray_content_id()
-  InstanceIdentity who{};
-  Wall seen{};  // time of the last request
-  bool operator==(const Instance&) const = default;
-};
-
-// The position of an instance in lists.
-std::string position_of(const Instance& instance);
 // Whose share of the table an instance uses: that of its user or access key, or without a login that of its network.
 std::string instance_owner(const identity::Caller& caller, std::string_view address);
 
-// A part of the list of instances.
-struct InstanceRange {
-  using Scopes = std::set<std::pair<std::string, std::string>>;  // environment and application; "": any
+// An instance, as one request shows it.
+struct InstanceSender {
+  std::string member;  // Instance::member_name()
+  std::string owner{};
+  bool has_name = false;
+  ClientTraits traits{};
+  InstanceIdentity who{};  // Sees::unlabelled and Sees::any: its reads show more
+};
 
-  std::string key;  // of one config, or a prefix
-  bool is_prefix = false;
-  std::string after{};  // position_of() the last instance of the previous page
-  Scopes scopes{{"", ""}};
+// How an instance asks whether a config has changed.
+struct ChangeQuestion {
+  enum class Kind : unsigned char {
+    once,          // it is answered at once
+    long_poll,     // it waits, unless the instance lacks the config
+    subscription,  // it stays open in any case
+  };
+  // A value of `after` for an instance that has a content, but does not show that it is the present one.
+  static constexpr Revision kOutdated = 1;
 
-  bool contains(const Instance& instance) const;
+  Kind kind = Kind::long_poll;
+  Revision after = 0;            // the instance has all changes up to this revision; 0: it has nothing
+  bool is_notification = false;  // it was told of these changes, but may not have read them
+};
+
+// The time of a request.
+struct RequestMoment {
+  Wall time{};
+  Revision revision = 0;  // the newest of the node
 };
 
 // Shared by all I/O threads of a node. Thread-safe.
 class Instances {
  public:
-  // `max`: maximum number of instances. A further one replaces the oldest instance of the owner that has most.
-  explicit Instances(std::size_t max = 100'000) : max_(max) {}
+  struct Entry;
+  // Keeps a record in memory. Pass it to release() exactly once.
+  struct Hold {
+    Entry* entry = nullptr;
+    bool is_wait = false;
+  };
+  using Scopes = std::set<std::pair<std::string, std::string>>;  // environment and application; "": any
 
-  static constexpr std::chrono::minutes kForgottenAfter{15};  // time without a request
+  static constexpr std::chrono::minutes kForgottenAfter{15};  // time without a request and without an open wait
+  static constexpr std::chrono::minutes kFillingFor{1};       // the longest poll of a usual client
+  static constexpr std::chrono::minutes kChangedFor{2};
 
-  // Instances behind one load balancer have the same connection address, but gray releases distinguish them by the
-  // address that they send. So this one is recorded, if there is one.
-  void note(Instance instance, std::string_view owner = {});
-  // Calls `visitor` for the instances of the range, in the order of their positions, until it returns false. Returns
-  // the position of that instance; "" at the end. note() waits only for a few calls, which must be short.
-  using Visitor = std::function<bool(std::string_view position, const Instance&)>;
-  std::string visit(const InstanceRange& range, Wall now, const Visitor& visitor) const;
+  // `max`: maximum number of records. A further one replaces the oldest record of the owner that has most.
+  explicit Instances(std::size_t max = 100'000);
+  ~Instances();  // requires: each Hold is released
+  Instances(const Instances&) = delete;
+  Instances& operator=(const Instances&) = delete;
+
+  // The node begins to serve. If it has served before, it has forgotten its instances, and is filling for kFillingFor.
+  void start(Wall now, bool has_served_before);
+  Wall started() const;
+  bool is_filling(Wall now) const;
+
+  // `is_fresh`: the request names no content that the instance has.
+  void note_read(const InstanceSender& sender, std::string_view key, const HeldContent& content, bool is_fresh,
+                 RequestMoment now);
+  // `release`: the published one, or a tombstone; null for kAnyFolder.
+  Hold note_question(const InstanceSender& sender, const view::PackedRelease* release, ChangeQuestion question,
+                     RequestMoment now);
+  // `revision`: as in contract::ReportedConfig. `reason`: short and printable.
+  void note_report(const InstanceSender& sender, const view::PackedRelease& release, Report report, Revision revision,
+                   const std::string& reason, RequestMoment now);
+
+  static std::string_view key_of(Hold hold);
+  // The instance has the content that it gets of `release` now.
+  void note_delivery(Hold hold, const view::PackedRelease& release, Wall now);
+  // Since when the instance is known to be notified of a content that it has not read here; nothing if it is not.
+  // `also_first`: also if this node knows of no earlier content.
+  std::optional<Wall> unread_since(Hold hold, bool also_first) const;
+  // `broke`: the client has ended the wait. `has_changed`: its config has changed during the wait.
+  void release(Hold hold, bool broke, bool has_changed, Wall now);
+  std::uint32_t breaks() const { return breaks_.load(std::memory_order_relaxed); }  // their number; it wraps around
+
+  // Calls `visitor` for the records whose positions begin with `start` and follow `after`, in order, until it returns
+  // false. Returns the position of that record; "" at the end. Requests wait for a few calls, which must be short.
+  using Visitor = std::function<bool(const InstanceRecord&)>;
+  std::string visit(std::string_view start, std::string_view after, const Scopes& scopes, Wall now,
+                    const Visitor& visitor) const;
+  // See survey_changed_configs().
+  std::vector<std::string> changed_configs(Wall now) const;
   // The parsers that clients of an application probably use (documents/lint/reader.h), by their User-Agent.
   // Empty when one of them is unknown.
   std::vector<std::string_view> readers(std::string_view environment, std::string_view application, Wall now) const;
 
  private:
-  using Positions = std::list<const std::string*>;  // keys of instances_, least recently seen first
-  using Owners = std::map<std::string, Positions, std::less<>>;
-  struct Entry {
-    Instance instance;
-    Owners::iterator owner;
-    Positions::iterator of_owner, of_all;
-  };
-  void forget(const std::string& position);  // requires: mutex_ is held
-
-  const std::size_t max_;
-  mutable std::mutex mutex_;
-  std::map<std::string, Entry, std::less<>> instances_;   // guarded by mutex_; by position_of()
-  Positions by_age_;                                      // guarded by mutex_
-  Owners owners_;                                         // guarded by mutex_
-  std::set<std::pair<std::size_t, std::string>> shares_;  // guarded by mutex_; number of instances, and their owner
-  // guarded by mutex_; when last seen, by environment/application
-  std::map<std::string, std::map<ClientLanguage, Wall>, std::less<>> runtimes_;
+  struct Table;
+  const std::unique_ptr<Table> table_;
+  std::atomic<std::uint32_t> breaks_{0};
 };
 
-// The reads that one I/O thread has recorded within the last second, so that frequent reads are cheap. Not thread-safe.
+// The content that `who` gets of a published release.
+HeldContent content_for(const view::PackedRelease& release, const InstanceIdentity& who);
+
+// The reads that one I/O thread has noted within the last second, so that frequent reads are cheap. Not thread-safe.
 class RecentReads {
  public:
-  // Whether to record again that `reader` has `release`. `reader` is only compared, not dereferenced. `instance`: hash
-  // of the instance, because several instances can share a reader.
-  bool is_due(const void* reader, const Release& release, Wall now, std::uint64_t instance = 0) {
-    const std::size_t key = std::hash<std::string_view>()(release.key_text) ^ instance;
-    Read& last = reads_[(std::hash<const void*>()(reader) * 31 + key) % reads_.size()];
-    if (last.reader == reader && last.key == key && last.revision == release.revision &&
-        now - last.at < std::chrono::seconds(1))
-      return false;
-    last = {.reader = reader, .key = key, .revision = release.revision, .at = now};
+  struct Read {
+    const void* reader = nullptr;  // only compared, not dereferenced
+    std::size_t subject = 0;       // hash of the key and of the instance: several instances can share a reader
+    Revision revision = 0;
+    std::uint32_t breaks = 0;  // Instances::breaks(): the first read after a break may be a restart
+    bool operator==(const Read&) const = default;
+  };
+  // Whether to note the read again.
+  bool is_due(const Read& read, Wall now) {
+    auto& [last, time] = reads_[(std::hash<const void*>()(read.reader) * 31 + read.subject) % reads_.size()];
+    if (last == read && now - time < std::chrono::seconds(1)) return false;
+    last = read;
+    time = now;
     return true;
   }
 
  private:
-  struct Read {
-    const void* reader = nullptr;
-    std::size_t key = 0;  // hash of the config's key and the instance
-    Revision revision = 0;
-    Wall at{};
+  struct Noted {
+    Read read;
+    Wall time;
   };
-  std::array<Read, 1024> reads_{};
+  std::array<Noted, 1024> reads_{};
 };
 
 }  // namespace cc::service

@@ -9,6 +9,7 @@
 #include <boost/json.hpp>
 
 #include "base/text/text.h"
+#include "model/errors.h"
 #include "server/service/cluster/errors.h"
 #include "server/service/errors.h"
 

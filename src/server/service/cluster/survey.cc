@@ -24,8 +24,8 @@ Result<std::string> answer_question(const SurveySources& sources, std::string_vi
       return answer_about_metrics(sources, in->metrics());
     case peer::Question::kInstances:
       return answer_about_instances(sources, in->instances());
-    case peer::Question::kInstanceCounts:
-      return answer_about_instance_counts(sources, in->instance_counts());
+    case peer::Question::kChangedConfigs:
+      return answer_about_changed_configs(sources, in->changed_configs());
     case peer::Question::TOPIC_NOT_SET:  // also a topic of a later release
       break;
   }
@@ -33,10 +33,15 @@ Result<std::string> answer_question(const SurveySources& sources, std::string_vi
 }
 
 Survey::Survey(const Context& context, Deadline until, const NodeId& only)
-    : group_(*context.group),
-      own_{.clock = context.clock, .group = group_, .instances = context.instances, .metrics = context.recent_metrics},
-      until_(std::move(until)) {
-  consensus::Status status = group_.status();
+    : Survey(SurveySources{.clock = context.clock,
+                           .group = *context.group,
+                           .instances = context.instances,
+                           .metrics = context.recent_metrics},
+             std::move(until), only) {}
+
+Survey::Survey(const SurveySources& own, Deadline until, const NodeId& only) : own_(own), until_(std::move(until)) {
+  consensus::Status status = own_.group.status();
+  knows_reachable_ = knows_members(status);
   self_ = status.node_id;
   remaining_ = std::move(status.servers);
   // A node that waits to be added, or was removed, has clients too.
@@ -45,27 +50,32 @@ Survey::Survey(const Context& context, Deadline until, const NodeId& only)
   if (!only.empty()) std::erase_if(remaining_, [&](const auto& each) { return each.id != only; });
 }
 
-std::vector<Survey::Answer> Survey::ask(const QuestionFor& question_for) {
+std::vector<Survey::Answer> Survey::ask(const QuestionFor& question_for,
+                                        const std::function<bool(const NodeId&)>& is_asked) {
+  std::vector<consensus::Status::Server> servers = remaining_;
+  if (is_asked) std::erase_if(servers, [&](const auto& each) { return !is_asked(each.id); });
   constexpr std::size_t kLeastBytes = 16u << 10;
-  const std::size_t max = std::clamp(kBytesOfRound / std::max<std::size_t>(remaining_.size(), 1), kLeastBytes,
+  const std::size_t max = std::clamp(kBytesOfRound / std::max<std::size_t>(servers.size(), 1), kLeastBytes,
                                      consensus::PeerQuestion::kMaxBytes);
   const auto timeout = std::min<std::chrono::milliseconds>(kTimeout, until_.left());
   const Mono end = std::chrono::steady_clock::now() + timeout;
 
   std::vector<std::pair<NodeId, std::future<std::optional<Answer>>>> asked;
-  for (const consensus::Status::Server& server : remaining_) {
+  for (const consensus::Status::Server& server : servers) {
     std::promise<std::optional<Answer>> promise;
     asked.emplace_back(server.id, promise.get_future());
-    auto keep = [&clock = own_.clock, node = server.id, site = server.site,
+    auto keep = [&clock = own_.clock, node = server.id, site = server.site, sent = own_.clock.wall(),
                  promise = std::move(promise)](Result<std::string> bytes) mutable {
       if (!bytes) return promise.set_value(std::nullopt);
-      promise.set_value(Answer{.node = node, .site = site, .bytes = *std::move(bytes), .received = clock.wall()});
+      promise.set_value(
+          Answer{.node = node, .site = site, .bytes = *std::move(bytes), .asked = sent, .received = clock.wall()});
     };
     std::string question = question_for(server.id, max).SerializeAsString();
     if (server.id == self_) {
       keep(answer_question(own_, question));
     } else {
-      group_.call({.to = server.id, .bytes = std::move(question), .max_answer_bytes = max}, timeout, std::move(keep));
+      own_.group.call({.to = server.id, .bytes = std::move(question), .max_answer_bytes = max}, timeout,
+                      std::move(keep));
     }
   }
 
@@ -81,13 +91,16 @@ std::vector<Survey::Answer> Survey::ask(const QuestionFor& question_for) {
   return answers;
 }
 
-void Survey::finished(const NodeId& node) {
+void Survey::give_up(const NodeId& node) {
+  missing_.push_back(node);
   std::erase_if(remaining_, [&](const auto& each) { return each.id == node; });
 }
 
-void Survey::give_up(const NodeId& node) {
-  missing_.push_back(node);
-  finished(node);
+void Survey::give_up_unreachable() {
+  if (!knows_reachable_) return;
+  for (const consensus::Status::Server& server : std::vector(remaining_)) {
+    if (!server.reachable && server.id != self_) give_up(server.id);
+  }
 }
 
 std::vector<NodeId> Survey::missing() const {

@@ -28,14 +28,14 @@ struct Context;
 // The thread-safe parts of a node from which it answers.
 struct SurveySources {
   const Clock& clock;
-  const RaftGroup& group;
+  RaftGroup& group;
   const Instances* instances = nullptr;    // null: it has none
   const RecentMetrics* metrics = nullptr;  // likewise
 };
 // The consensus::Log::Responder of a node. It checks no permissions: the node that asks has done that.
 Result<std::string> answer_question(const SurveySources& sources, std::string_view question);
 
-// The questions of one request, in one or more rounds. It blocks: use it on a worker for Work::survey.
+// The questions of one request, in one or more rounds. It blocks: use it on a worker for Work::survey, or in a job.
 class Survey {
  public:
   static constexpr std::chrono::seconds kTimeout{2};      // for one round
@@ -43,28 +43,30 @@ class Survey {
 
   // Of all members, or of `only` this one.
   Survey(const Context& context, Deadline until, const NodeId& only = {});
+  Survey(const SurveySources& own, Deadline until, const NodeId& only = {});
 
   struct Answer {
     NodeId node;
     std::string site;
     std::string bytes{};
-    Wall received{};  // by this node's clock. Answers contain ages instead of times, because clocks differ
+    Wall asked{}, received{};  // by this node's clock. Answers contain ages instead of times, because clocks differ
   };
   // `max_bytes`: the share of this node's answer.
   using QuestionFor = std::function<peer::Question(const NodeId& node, std::size_t max_bytes)>;
-  // Asks the remaining nodes at the same time, this one too. A node that does not answer becomes missing.
-  std::vector<Answer> ask(const QuestionFor& question_for);
+  // Asks the remaining nodes at the same time, this one too; with `is_asked`, only some of them. A node that does not
+  // answer becomes missing.
+  std::vector<Answer> ask(const QuestionFor& question_for, const std::function<bool(const NodeId&)>& is_asked = {});
 
   bool has_remaining() const { return !remaining_.empty(); }
-  void finished(const NodeId& node);    // it has sent everything, and is not asked again
   void give_up(const NodeId& node);     // it is missing, and is not asked again
+  void give_up_unreachable();           // the same for the nodes that this one, as the leader, has not heard from
   std::vector<NodeId> missing() const;  // sorted
 
  private:
-  RaftGroup& group_;
   const SurveySources own_;
   const Deadline until_;
   NodeId self_;
+  bool knows_reachable_ = false;
   std::vector<consensus::Status::Server> remaining_;
   std::vector<NodeId> missing_;
 };

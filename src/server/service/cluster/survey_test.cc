@@ -52,14 +52,9 @@ class SurveyOfThree : public testing::Test {
 
   const Clock& clock_of(std::size_t id) { return id == 2 ? ahead : node.clock(); }
   void read(std::size_t at, std::string name, Version version, std::chrono::seconds ago = {}, std::string key = kKey) {
-    tables.at(at).note({.key = std::move(key),
-                        .address = "10.0.0.1",
-                        .client = "java",
-                        .name = std::move(name),
-                        .protocol = "apollo",
-                        .version = version,
-                        .revision = version,
-                        .seen = clock_of(at).wall() - ago});
+    const InstanceSender sender{.member = std::move(name), .owner = "key:1", .has_name = true};
+    tables.at(at).note_read(sender, key, {.version = version, .revision = version, .id = version}, true,
+                            {.time = clock_of(at).wall() - ago});
   }
   Call call_with(std::vector<Grant> grants) {
     identity::Caller caller;
@@ -98,7 +93,7 @@ TEST_F(SurveyOfThree, TakesTheNewestRecordWhateverTheClocksSay) {
   EXPECT_EQ(found.items[0].node, 3);
   EXPECT_EQ(found.items[0].site, "east");
   EXPECT_EQ(found.items[0].seen, node.clock().wall() - 10s);
-  EXPECT_THAT(count(admin).items, ElementsAre(InstanceCount{.key = kKey, .version = 1, .instances = 1, .active = 1}));
+  EXPECT_THAT(count(admin).items, ElementsAre(InstanceCount{.key = kKey, .version = 1, .states = {.unknown = 1}}));
 }
 
 TEST_F(SurveyOfThree, TakesTheHigherRevisionOfRecordsOfTheSameSecond) {
@@ -114,7 +109,34 @@ TEST_F(SurveyOfThree, NamesTheNodesThatDoNotAnswer) {
   EXPECT_THAT(list(admin).missing_nodes, ElementsAre(NodeId(2)));
   const InstanceCounts counts = count(admin);
   EXPECT_THAT(counts.missing_nodes, ElementsAre(NodeId(2)));
-  EXPECT_THAT(counts.items, ElementsAre(InstanceCount{.key = kKey, .version = 1, .instances = 1, .active = 0}));
+  EXPECT_THAT(counts.items, ElementsAre(InstanceCount{.key = kKey, .version = 1, .states = {.unknown = 1}}));
+}
+
+TEST_F(SurveyOfThree, CountsTheWaitForAnotherFolderAtAnotherNode) {
+  const InstanceSender sender{.member = "a", .owner = "key:1", .traits = {.protocol = "consul", .reads_folders = true}};
+  const SurveySources own{.clock = node.clock(), .group = node.group(), .instances = &tables[1]};
+  node.group().pretend = [inner = node.group().pretend](consensus::Status& status) {
+    inner(status);
+    for (consensus::Status::Server& each : status.servers)
+      each.reachable = true;
+  };
+  tables[3].note_read(sender, kKey, {.version = 1, .revision = 1, .id = 1}, true, {.time = clock_of(3).wall() - 2min});
+  const Instances::Hold wait = tables[2].note_question(sender, nullptr, {}, {.time = clock_of(2).wall() - 50s});
+  EXPECT_THAT(survey_fleet(own, kKey).instances, ElementsAre(testing::Field(&Instance::state, InstanceState::running)));
+  EXPECT_THAT(list(admin).items, SizeIs(1)) << "the wait itself is no instance";
+  tables[2].release(wait, true, false, clock_of(2).wall() - 11s);
+  EXPECT_THAT(survey_fleet(own, kKey).instances, ElementsAre(testing::Field(&Instance::state, InstanceState::lost)));
+  down = 2;
+  EXPECT_TRUE(survey_fleet(own, kKey).has_missing_nodes);
+}
+
+TEST_F(SurveyOfThree, IsFillingForAMinuteAfterTheRestartOfANode) {
+  tables[2].start(clock_of(2).wall(), false);
+  tables[3].start(clock_of(3).wall() - 61s, true);
+  EXPECT_FALSE(list(admin).is_filling);
+  tables[2].start(clock_of(2).wall() - 59s, true);
+  EXPECT_TRUE(list(admin).is_filling);
+  EXPECT_TRUE(count(admin).is_filling);
 }
 
 TEST_F(SurveyOfThree, GetsFromOtherNodesOnlyWhatTheCallerMayRead) {
@@ -155,9 +177,8 @@ TEST_F(SurveyOfThree, CountsMoreInstancesThanOneAnswerHolds) {
     read(2, std::to_string(i), 1, 10s);
     if (i % 100 == 0) read(3, std::to_string(i), 2);
   }
-  EXPECT_THAT(count(admin).items,
-              ElementsAre(InstanceCount{.key = kKey, .version = 1, .instances = 21'780, .active = 21'780},
-                          InstanceCount{.key = kKey, .version = 2, .instances = 220, .active = 220}));
+  EXPECT_THAT(count(admin).items, ElementsAre(InstanceCount{.key = kKey, .version = 1, .states = {.unknown = 21'780}},
+                                              InstanceCount{.key = kKey, .version = 2, .states = {.unknown = 220}}));
 }
 
 TEST_F(SurveyOfThree, CombinesTheMetricsOfAllNodesOrShowsThoseOfOne) {

@@ -1,19 +1,18 @@
-// For tests: the records of one node.
+// For tests: the instances that one node knows.
 #pragma once
 
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "server/service/cluster/instances.h"
 
 namespace cc::service {
 
-inline std::vector<Instance> instances_in(const Instances& instances, const std::string& key, bool is_prefix,
-                                          Wall now) {
-  std::vector<Instance> all;
-  instances.visit({.key = key, .is_prefix = is_prefix}, now, [&](std::string_view, const Instance& each) {
-    all.push_back(each);
+// `start`: of their positions.
+inline std::vector<MergedInstance> instances_in(const Instances& instances, const std::string& start, Wall now) {
+  std::vector<MergedInstance> all;
+  instances.visit(start, "", {{"", ""}}, now, [&](const InstanceRecord& each) {
+    if (auto merged = merge_records({&each, 1}, {}, {.now = now})) all.push_back(*std::move(merged));
     return true;
   });
   return all;

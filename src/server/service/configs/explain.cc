@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <ranges>
 #include <set>
 #include <tuple>
 #include <utility>
@@ -25,6 +26,8 @@ namespace {
 struct IdentifiedInstance {
   InstanceIdentity who{};
   std::optional<contract::ExplainedInstance> described{};
+  std::string protocol{};
+  std::set<std::string> configs{};  // the keys of those that it has got
 };
 
 // People know the name or the address of an instance, but rarely all that it sends. So its latest request is preferred.
@@ -40,7 +43,7 @@ Task<Result<IdentifiedInstance>> identify_instance(Context& context, const Call&
   if (wanted.instance.empty()) co_return IdentifiedInstance{};
 
   InstanceRange range{.key = wanted.environment + "/" + wanted.application + "/", .is_prefix = true};
-  CO_TRY(const InstanceListing listing, co_await list_instances(context, call, std::move(range), kMaxRecords));
+  CO_TRY(const InstanceListing listing, co_await list_instances(context, call, range, kMaxRecords));
   const auto address = parse_ip(wanted.instance);
   const Instance* latest = nullptr;
   for (const Instance& each : listing.items) {
@@ -49,9 +52,54 @@ Task<Result<IdentifiedInstance>> identify_instance(Context& context, const Call&
       latest = &each;
   }
   if (latest == nullptr) co_return assumed;
-  co_return IdentifiedInstance{
+  IdentifiedInstance found{
       .who = latest->who,
-      .described = contract::ExplainedInstance{.name = latest->name, .address = latest->address, .seen = latest->seen}};
+      .described = contract::ExplainedInstance{.name = latest->name, .address = latest->address, .seen = latest->seen},
+      .protocol = latest->protocol};
+  // It may also read other applications, such as a second group of Nacos.
+  range.key = wanted.environment + "/";
+  CO_TRY(const InstanceListing others, co_await list_instances(context, call, range, kMaxRecords));
+  for (const InstanceListing* const part : {&listing, &others}) {
+    for (const Instance& each : part->items) {
+      if (each.owner == latest->owner && each.member_name() == latest->member_name() && each.version != 0)
+        found.configs.insert(each.key);
+    }
+  }
+  co_return found;
+}
+
+// Whether the instance reads other configs than `selected`, which the request has not chosen.
+bool reads_other_configs(const IdentifiedInstance& instance, const contract::KeyToExplain& wanted,
+                         const PropertySources& selected) {
+  if (instance.configs.empty() || wanted.configs || wanted.profiles || !wanted.apollo_namespace.empty()) return false;
+  return instance.protocol == "nacos" || std::ranges::none_of(selected, [&](const PropertySource& each) {
+           return instance.configs.contains(each.config->release->key_text);
+         });
+}
+
+// The server does not know in which order the instance merges them: those of the application come first, by name.
+// Configs without keys are left out.
+Task<Result<ClientSources>> select_configs_of_instance(Context& context, const Call& call,
+                                                       const contract::KeyToExplain& wanted,
+                                                       const std::set<std::string>& configs) {
+  constexpr std::size_t kMaxConfigs = 100;
+  std::vector<std::string> keys(configs.begin(), configs.end());
+  std::ranges::stable_partition(
+      keys, [&](const std::string& key) { return parts_of(key).application == wanted.application; });
+  keys.resize(std::min(keys.size(), kMaxConfigs));
+  ClientSources found;
+  for (const std::string& key : keys) {
+    ReleasePtr release = context.view.find(key, call.instance);
+    if (!release || release->deleted) continue;
+    const Result<FlatConfigPtr> config = co_await inspect_config(context, call, std::move(release));
+    if (!config && config.error().code != Code::invalid_argument) co_return fail(config.error());
+    if (!config) continue;
+    for (const FlatDocument& document : std::views::reverse((*config)->documents)) {
+      if (document.on_profile.empty()) found.sources.push_back({.config = *config, .document = &document, .name = key});
+    }
+  }
+  found.merge = [all = found.sources] { return merged_keys(all); };
+  co_return found;
 }
 
 // --- the key in the sources ---
@@ -241,8 +289,17 @@ Task<Result<contract::Explanation>> explain_key(Context& context, Call call, con
                     wanted.environment + "/" + wanted.application, wanted.environment, wanted.application));
   CO_TRY(IdentifiedInstance instance, co_await identify_instance(context, call, wanted));
   call.instance = std::move(instance.who);
-  CO_TRY(const ClientSources given, co_await select(context, call, wanted));
-  const std::vector<ReplacedSources> replaced = co_await select_replaced(context, call, wanted, select);
+  CO_TRY(ClientSources given, co_await select(context, call, wanted));
+  std::vector<ReplacedSources> replaced;
+  if (reads_other_configs(instance, wanted, given.sources)) {
+    CO_TRY(given, co_await select_configs_of_instance(context, call, wanted, instance.configs));
+    Call without_gray = call;
+    without_gray.instance = {};
+    if (auto published = co_await select_configs_of_instance(context, without_gray, wanted, instance.configs))
+      replaced.push_back({.by = contract::kByGrayRelease, .sources = std::move(published->sources)});
+  } else {
+    replaced = co_await select_replaced(context, call, wanted, select);
+  }
 
   contract::Explanation explanation{.key = wanted.key, .instance = std::move(instance.described)};
   CO_TRY(const PropertySource* const winner, co_await on_worker(context, call, Work::parse, [&](const Deadline& until) {

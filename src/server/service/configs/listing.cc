@@ -144,11 +144,6 @@ ListedReleases releases_of(const Context& context, const Call& call, std::string
 }
 
 void record_listing_read(Context& context, const Call& call, const Listing& listing) {
-  for (const std::string& key : listing.gray) {
-    const ReleasePtr release = context.view.find(key, call.instance);
-    if (!release->secret || may_reveal(*call.caller, release->key))
-      context.gray_reads.note(context.log, context.clock, *release);
-  }
   for (const auto& [environment, count] : listing.by_environment)
     context.reads->add(environment, count);
   if (call.caller->kind != identity::Caller::Kind::user) return;  // no record is written for the others

@@ -39,7 +39,7 @@ bool is_slow_to_list(Context& context, const Call& call, std::string_view prefix
 ListingPtr find_listing(Context& context, const Call& call, std::string_view prefix);
 // requires: find_listing() has returned `listing` for these arguments, and the view has not changed since.
 ListedReleases releases_of(const Context& context, const Call& call, std::string_view prefix, const Listing& listing);
-// Call it when the contents are sent: for the audit log, the metrics and gray releases.
+// Call it when the contents are sent: for the audit log and the metrics.
 void record_listing_read(Context& context, const Call& call, const Listing& listing);
 
 }  // namespace cc::service

@@ -86,15 +86,8 @@ SelectedSources sources_of_selection(const Context& context, SourceSelection sel
   return found;
 }
 
-// Checks and records that the caller gets this release. Returns it as the caller sees it.
-Result<ReleasePtr> take_source(Context& context, const Call& call, ReleasePtr found) {
-  TRY(ReleasePtr release, reveal(context, call, std::move(found)));
-  if (release) context.gray_reads.note(context.log, context.clock, *release);
-  return release;
-}
-
 Task<Result<FlatConfigPtr>> load_for_client(Context& context, const Call& call, ReleasePtr found) {
-  CO_TRY(ReleasePtr release, take_source(context, call, std::move(found)));
+  CO_TRY(ReleasePtr release, reveal(context, call, std::move(found)));
   co_return co_await context.flat.get(context, call, std::move(release));
 }
 
@@ -220,7 +213,7 @@ Task<Result<SelectedSourcesPtr>> find_sources(Context& context, const Call& call
   }
   if (selected) {
     for (const auto& [key, used] : selected->by_caller)
-      CO_TRYV(take_source(context, call, find_source_release(context, call, key)));
+      CO_TRYV(reveal(context, call, find_source_release(context, call, key)));
   } else {
     CO_TRY(SelectedSources made, co_await select_and_load(context, call, request, load_for_client));
     selected = std::make_shared<const SelectedSources>(std::move(made));

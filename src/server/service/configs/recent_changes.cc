@@ -62,6 +62,12 @@ contract::RecentChange shown_change(const identity::Caller& caller, const sealin
                                .config_count = change.config_count};
   if (!change.has_releases && change.action != AuditAction::gray_abandon)
     shown.gray_percent = percent_text(change.gray_share);
+  if (const auto& failure = change.failure) {
+    shown.failure = contract::ChangeFailure{.key = failure->key,
+                                            .reason = failure->reason,
+                                            .inconclusive = failure->inconclusive,
+                                            .changed_since = failure->changed_since};
+  }
   for (const std::string& place : change.places | std::views::take(kListedPlaces))
     shown.places.push_back(place);
   for (const state::ChangedConfig& config : change.configs)
@@ -74,12 +80,13 @@ void add_instances_with_change(const InstanceCounts& counts, contract::RecentCha
   const bool is_gray = !change.gray_percent.empty();
   for (const contract::ConfigSummary& config : change.configs) {
     if (!is_gray && !config.right) continue;
-    contract::InstancesWithChange found{.incomplete = !counts.missing_nodes.empty()};
+    contract::InstancesWithChange found{.incomplete = !counts.missing_nodes.empty() || counts.is_filling};
     for (const InstanceCount& count : std::ranges::equal_range(counts.items, config.name, {}, &InstanceCount::key)) {
-      found.total += count.instances;
+      found.total += count.states.total();
       if (is_gray ? count.gray == change.gray : count.gray.empty() && count.version == config.right)
-        found.have += count.instances;
+        found.states += count.states;
     }
+    found.have = found.states.total() - found.states.refused;
     if (found.total > (change.instances ? change.instances->total : 0)) change.instances = found;
   }
 }

@@ -5,6 +5,7 @@
 
 #include "base/crypto/crypto.h"
 #include "base/text/text.h"
+#include "server/api/authentication.h"
 #include "server/api/native/cluster/errors.h"
 #include "server/api/native/routes.h"
 #include "server/service/authorization.h"
@@ -13,20 +14,30 @@
 namespace cc::api::native {
 namespace {
 
-contract::Instance shown_instance(const service::Context& context, const service::LocatedInstance& instance) {
+contract::Instance shown_instance(const service::Context& context, const service::MergedInstance& instance) {
   const view::PackedRelease* const newest = context.view.look_up(instance.key);
-  return {.key = instance.key,
-          .address = instance.address,
-          .client = printable(instance.client),
-          .name = printable(instance.name),
-          .protocol = instance.protocol,
-          .version = instance.version,
-          .revision = instance.revision,
-          .gray = instance.gray,
-          .behind = newest != nullptr && view::revision_for(*newest, instance.who) > instance.revision,
-          .seen = instance.seen,
-          .node = instance.node,
-          .site = instance.site};
+  contract::Instance shown{
+      .key = instance.key,
+      .address = instance.address,
+      .client = printable(instance.client),
+      .name = printable(instance.name),
+      .protocol = instance.protocol,
+      .version = instance.runs.version,
+      .revision = instance.runs.revision,
+      .gray = instance.runs.gray,
+      .behind = newest != nullptr && view::revision_for(*newest, instance.who) > instance.runs.revision,
+      .state = instance.state,
+      .got = instance.got,
+      .seen = instance.seen,
+      .node = instance.node,
+      .site = instance.site};
+  if (const auto& refusal = instance.refusal) {
+    shown.refusal = contract::InstanceRefusal{.version = refusal->content.version,
+                                              .gray = refusal->content.gray,
+                                              .reason = refusal->reason,
+                                              .time = refusal->time};
+  }
+  return shown;
 }
 
 Task<Result<contract::InstancePage>> instance_page(service::Context& context, const service::Call& call,
@@ -37,8 +48,9 @@ Task<Result<contract::InstancePage>> instance_page(service::Context& context, co
   const service::InstanceRange range{
       .key = filter.key.value_or(filter.prefix.value_or("")), .is_prefix = !filter.key, .after = *after};
   CO_TRY(service::InstanceListing found, co_await service::list_instances(context, call, range, filter.page.limit));
-  contract::InstancePage page{.next = to_base64url(found.next), .missing_nodes = std::move(found.missing_nodes)};
-  for (const service::LocatedInstance& each : found.items)
+  contract::InstancePage page{
+      .next = to_base64url(found.next), .missing_nodes = std::move(found.missing_nodes), .filling = found.is_filling};
+  for (const service::MergedInstance& each : found.items)
     page.items.push_back(shown_instance(context, each));
   co_return page;
 }
@@ -47,11 +59,19 @@ Task<Result<contract::InstanceCounts>> instance_counts(service::Context& context
                                                        contract::InstanceCountsRequest request) {
   CO_TRYV(service::authorize_somewhere(context, call, Permission::read, AuditAction::instances_list));
   CO_TRY(service::InstanceCounts found, co_await service::count_instances(context, call, {request.key}));
-  contract::InstanceCounts counts{.missing_nodes = std::move(found.missing_nodes)};
+  contract::InstanceCounts counts{.missing_nodes = std::move(found.missing_nodes), .filling = found.is_filling};
   for (const service::InstanceCount& each : found.items)
     counts.items.push_back(
-        {.version = each.version, .gray = each.gray, .instances = each.instances, .active = each.active});
+        {.version = each.version, .gray = each.gray, .instances = each.states.total(), .states = each.states});
   co_return counts;
+}
+
+Result<contract::Nothing> take_report(service::Context& context, const service::Call& call,
+                                      const contract::InstanceReport& report, const http::Request& request) {
+  // Also for a user: clients of Nacos log in as users.
+  const service::Requester requester = requester_of(request, *call.caller, kNativeProtocol, instance_of(request));
+  TRYV(service::report_instance(context, call, requester, report));
+  return contract::Nothing{};
 }
 
 }  // namespace
@@ -59,6 +79,8 @@ Task<Result<contract::InstanceCounts>> instance_counts(service::Context& context
 void add_instance_routes(Routes& routes) {
   routes.serve(contract::kListInstances, instance_page);
   routes.serve(contract::kCountInstances, instance_counts);
+  routes.serve(contract::kReportInstance, take_report,
+               {.limits = {.bytes = 1U << 20, .values = 4 * contract::InstanceReport::kMaxConfigs}});
 }
 
 }  // namespace cc::api::native

@@ -40,8 +40,7 @@ http::Response newest_answer(const http::Request& request, std::string_view key,
 Result<http::Response> read_newest(service::Context& context, const service::Call& call, const http::Request& request) {
   TRY(const ConfigKey key, key_of(request));
   TRY(ReleasePtr release, service::read_config(context, call, key, wanted_values(request)));
-  if (release && !release->deleted)
-    record_client(context, request, *call.session, *release, kNativeProtocol, &call.instance);
+  if (release && !release->deleted) record_client(context, request, call, *release, kNativeProtocol);
   return newest_answer(request, key.to_string(), std::move(release));
 }
 
@@ -103,12 +102,10 @@ Result<Waiting> waiting_in_query(service::Context& context, const http::Request&
                   .instance = call.instance,
                   .interests = {},
                   .until = context.clock.now() + wait,
-                  .fresh = fresh};
+                  .fresh = fresh,
+                  .may_wait = wait.count() != 0};
   waiting.interests.push_back({.text = key.to_string(), .prefix = false, .after = after});
   TRYV(service::authorize_watch(context, call, waiting.interests));
-  const ReleasePtr release = context.view.find(key.to_string(), call.instance);
-  if (release && !release->deleted && release->revision <= after)
-    record_client(context, request, *waiting.session, *release, kNativeProtocol, &call.instance);
   return waiting;
 }
 
@@ -123,6 +120,7 @@ Task<http::Response> poll_answer(service::Context& context, http::Request& reque
       call.caller = watch.caller();
       service::record_reveal(context, call, release->key_text);
     }
+    watch.instance_wait().note_delivery(release->key_text);
     co_return newest_answer(request, release->key_text, release);
   }
   http::Response response(304);

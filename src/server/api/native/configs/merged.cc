@@ -4,6 +4,7 @@
 #include "contract/configs/configs.h"
 #include "documents/keys/merged_document.h"
 #include "documents/keys/nested_keys.h"
+#include "server/api/authentication.h"
 #include "server/api/native/errors.h"
 #include "server/api/native/handler.h"
 #include "server/api/native/routes.h"
@@ -64,6 +65,7 @@ Task<Result<http::Response>> read_merged(service::Context& context, const servic
   CO_TRYV(check_name(asked.cluster, "cluster", context.limits.name));
   CO_TRYV(service::authorize_sources(context, call, asked));
   CO_TRY(const service::SelectedSourcesPtr found, co_await service::find_sources(context, call, asked));
+  record_client(context, request, call, *found, kNativeProtocol);
   SharedBody body{.key = service::AnswerKey("merged"),
                   .maker = call.caller->name,
                   // A document needs the configs to be parsed again.

@@ -32,7 +32,8 @@ Result<Waiting> waiting_in_body(service::Context& context, const http::Request& 
                   .instance = call.instance,
                   .interests = {},
                   .until = context.clock.now() + wait,
-                  .fresh = fresh};
+                  .fresh = fresh,
+                  .may_wait = wait.count() != 0};
   waiting.interests.reserve(wanted.items.size());
   for (contract::WatchItem& item : wanted.items) {
     waiting.interests.push_back({.text = std::move(item.prefix ? *item.prefix : item.key.value()),
@@ -45,6 +46,7 @@ Result<Waiting> waiting_in_body(service::Context& context, const http::Request& 
   } else if (wanted.timeline) {  // the client's revisions mean nothing here: do not wait for them
     waiting.until = context.clock.now();
     waiting.fresh.min_revision = 0;
+    waiting.is_of_other_timeline = true;
   }
   return waiting;
 }

@@ -1,0 +1,224 @@
+#include "server/service/cluster/instance_tracking.h"
+
+#include <algorithm>
+#include <utility>
+
+#include <boost/container/small_vector.hpp>
+
+#include "base/system/ip_address.h"
+#include "base/text/text.h"
+#include "server/service/configs/readable_configs.h"
+#include "server/service/secrets/secret_visibility.h"
+
+namespace cc::service {
+namespace {
+
+// Limits of the work for one request.
+constexpr std::size_t kMaxConfigsOfWait = 1000, kMaxFoldersOfWait = 100;
+
+std::string application_of_credential(const identity::Caller& caller, const std::string& owner) {
+  // The grant for the shared application is the last one.
+  const bool has_one = caller.kind == identity::Caller::Kind::access_key && !caller.grants.empty() &&
+                       !caller.grants.front().scope.application.empty();
+  return has_one ? caller.grants.front().scope.application : owner;
+}
+
+InstanceSender instance_sender_of(const Requester& requester) {
+  constexpr std::size_t kLongestName = 200;
+  const IpAddress& own = requester.who.address;
+  const bool is_named = !requester.name.empty() && !parse_ip(requester.name);
+  InstanceSender sender{.member = is_named             ? std::string(requester.name.substr(0, kLongestName))
+                                  : own != IpAddress{} ? cc::to_string(own)
+                                                       : std::string(requester.address),
+                        .owner = instance_owner(requester.caller, requester.address),
+                        .has_name = !requester.name.empty(),
+                        .traits = {.protocol = std::string(requester.protocol),
+                                   .client = std::string(requester.user_agent.substr(0, kLongestName)),
+                                   .is_anonymous = requester.caller.kind == identity::Caller::Kind::anonymous,
+                                   .reads_folders = requester.reads_folders},
+                        .who = requester.who};
+  sender.traits.application = application_of_credential(requester.caller, sender.owner);
+  if (requester.waits_without_address && requester.name.empty()) {
+    if (const auto connection = parse_ip(requester.address); connection && *connection != own)
+      sender.traits.waits_from = cc::to_string(*connection);
+  }
+  return sender;
+}
+
+// Evidence counts only from a caller who gets the content.
+bool gets_content(const identity::Caller& caller, const view::PackedRelease& release) {
+  const KeyParts place = parts_of(release.key());
+  return caller.may(Permission::read, place.environment, place.application) &&
+         (!release.secret() ||
+          (caller.kind != identity::Caller::Kind::anonymous && may_reveal(caller, ConfigKey::of(place))));
+}
+
+bool is_instance_of(const Requester& requester, const view::PackedRelease& release, bool waits) {
+  if (!gets_content(requester.caller, release)) return false;
+  if (!requester.may_be_tool) return true;
+  const KeyParts place = parts_of(release.key());
+  return requester.caller.kind != identity::Caller::Kind::user &&
+         (waits || !requester.caller.may(Permission::publish, place.environment, place.application));
+}
+
+RequestMoment request_moment(const Context& context) {
+  return {.time = context.clock.wall(), .revision = context.view.revision()};
+}
+
+// The output of a program: line breaks become blanks, and other control characters become visible.
+std::string short_reason(std::string_view reason) {
+  constexpr std::size_t kLongest = contract::InstanceReport::kLongestReason;
+  std::string line(trim(reason).substr(0, 2 * kLongest));
+  std::ranges::replace_if(line, [](char c) { return c == '\n' || c == '\r' || c == '\t'; }, ' ');
+  return printable(line, kLongest);
+}
+
+}  // namespace
+
+void note_read(Context& context, const Requester& requester, const Release& release, bool is_fresh) {
+  const view::PackedRelease* const published = context.view.look_up(release.key_text);
+  if (context.instances == nullptr || published == nullptr || !is_instance_of(requester, *published, false)) return;
+  HeldContent content = content_for(*published, requester.who);
+  if (content.revision != release.revision || published->deleted()) {  // it has changed since the request began
+    content = {.version = release.version,
+               .revision = release.revision,
+               .id = content_id(release),
+               .gray = release.gray_name,
+               .is_secret = release.secret || release.with_values != nullptr || release.shows_values};
+  }
+  context.instances->note_read(instance_sender_of(requester), release.key_text, content, is_fresh,
+                               request_moment(context));
+}
+
+void note_reads(Context& context, const Requester& requester, std::span<const std::string> keys, bool is_fresh) {
+  if (context.instances == nullptr || keys.empty()) return;
+  const InstanceSender sender = instance_sender_of(requester);
+  for (const std::string& key : keys) {
+    const view::PackedRelease* const published = context.view.look_up(key);
+    if (published == nullptr || published->deleted() || !is_instance_of(requester, *published, false)) continue;
+    context.instances->note_read(sender, key, content_for(*published, requester.who), is_fresh,
+                                 request_moment(context));
+  }
+}
+
+std::vector<std::string> configs_of_folder(const Context& context, const identity::Caller& caller,
+                                           std::string_view prefix) {
+  const auto releases =
+      list_readable(context.view, caller, prefix, "", kMaxConfigsOfFolder + 1, view::Tombstones::omit);
+  std::vector<std::string> keys;
+  if (releases.size() > kMaxConfigsOfFolder) return keys;
+  keys.reserve(releases.size());
+  for (const view::PackedPtr& release : releases)
+    keys.emplace_back(release->key());
+  return keys;
+}
+
+// --- waits ---
+
+struct InstanceWait::Open {
+  explicit Open(Context& of) : context(of), began(of.view.revision()) {}
+  Open(const Open&) = delete;
+  Open& operator=(const Open&) = delete;
+  ~Open() {
+    const Wall now = context.clock.wall();
+    const bool broke = is_pending && !context.stopping;
+    // It does not use the view then: when the node ends, that may be on another thread.
+    const bool may_have_changed = !is_pending && !context.stopping && context.view.revision() != began;
+    for (const Instances::Hold each : holds) {
+      const view::PackedRelease* const release =
+          may_have_changed ? context.view.look_up(Instances::key_of(each)) : nullptr;
+      context.instances->release(each, broke, release != nullptr && release->changed() > began, now);
+    }
+  }
+
+  Context& context;
+  const Revision began;
+  boost::container::small_vector<Instances::Hold, 1> holds;
+  bool is_pending = false;
+};
+
+InstanceWait::InstanceWait() = default;
+InstanceWait::~InstanceWait() = default;
+InstanceWait::InstanceWait(InstanceWait&&) noexcept = default;
+InstanceWait& InstanceWait::operator=(InstanceWait&&) noexcept = default;
+
+void InstanceWait::hold(Context& context, const InstanceSender& sender, const view::PackedRelease* release,
+                        ChangeQuestion question) {
+  if (!open_) open_ = std::make_unique<Open>(context);
+  auto& holds = open_->holds;
+  if (holds.size() >= kMaxConfigsOfWait) return;
+  if (holds.size() == holds.capacity()) holds.reserve(2 * holds.size());  // so that no hold is lost without memory
+  holds.push_back(context.instances->note_question(sender, release, question, request_moment(context)));
+}
+
+void InstanceWait::add(Context& context, const Requester& requester, std::string_view key, ChangeQuestion question) {
+  const view::PackedRelease* const release = context.view.look_up(key);
+  if (context.instances != nullptr && release != nullptr &&
+      is_instance_of(requester, *release, question.kind != ChangeQuestion::Kind::once))
+    hold(context, instance_sender_of(requester), release, question);
+}
+
+void InstanceWait::add(Context& context, const Requester& requester, std::span<const view::Interest> interests,
+                       ChangeQuestion::Kind kind) {
+  if (context.instances == nullptr || (requester.may_be_tool && requester.caller.kind == identity::Caller::Kind::user))
+    return;
+  const InstanceSender sender = instance_sender_of(requester);
+  const auto add_config = [&](std::string_view key, Revision after) {
+    const view::PackedRelease* const release = context.view.look_up(key);
+    if (release != nullptr && is_instance_of(requester, *release, kind != ChangeQuestion::Kind::once))
+      hold(context, sender, release, {.kind = kind, .after = after});
+  };
+  if (requester.reads_folders) hold(context, sender, nullptr, {.kind = kind});
+  std::size_t folders = 0;
+  for (const view::Interest& interest : interests) {
+    if (open_ && open_->holds.size() >= kMaxConfigsOfWait) break;
+    if (!interest.prefix) {
+      add_config(interest.text, interest.after);
+    } else if (++folders <= kMaxFoldersOfWait) {
+      for (const std::string& key : configs_of_folder(context, requester.caller, interest.text))
+        add_config(key, interest.after);
+    }
+  }
+}
+
+void InstanceWait::set_pending(bool is_pending) {
+  if (open_) open_->is_pending = is_pending;
+}
+
+void InstanceWait::note_delivery(std::string_view key) {
+  if (!open_) return;
+  Context& context = open_->context;
+  const view::PackedRelease* const release = context.view.look_up(key);
+  const auto at = std::ranges::find(open_->holds, key, &Instances::key_of);
+  if (release != nullptr && !release->deleted() && at != open_->holds.end())
+    context.instances->note_delivery(*at, *release, context.clock.wall());
+}
+
+std::optional<Wall> InstanceWait::unread_since(bool also_first) const {
+  std::optional<Wall> latest;
+  if (!open_) return latest;
+  for (const Instances::Hold each : open_->holds)
+    latest = std::max(latest, open_->context.instances->unread_since(each, also_first));
+  return latest;
+}
+
+// --- reports ---
+
+Result<> report_instance(Context& context, const Call& call, const Requester& requester,
+                         const contract::InstanceReport& report) {
+  for (const contract::ReportedConfig& config : report.configs) {
+    TRY(const ConfigKey key, ConfigKey::parse(config.key));
+    TRYV(call.caller->require(Permission::read, key.environment, key.application));
+  }
+  if (context.instances == nullptr) return {};
+  const InstanceSender sender = instance_sender_of(requester);
+  const std::string reason = short_reason(report.reason);
+  for (const contract::ReportedConfig& config : report.configs) {
+    const view::PackedRelease* const release = context.view.look_up(config.key);
+    if (release == nullptr || release->deleted() || !gets_content(*call.caller, *release)) continue;
+    context.instances->note_report(sender, *release, report.state, config.revision, reason, request_moment(context));
+  }
+  return {};
+}
+
+}  // namespace cc::service
