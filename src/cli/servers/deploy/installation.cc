@@ -291,6 +291,11 @@ deploy::Stages stages_of(const Installation& installation, const deploy::Release
   const auto last = installation.records.last_good();
   const auto records = installation.records.all();  // if they cannot be read, carry_out() fails before any step
   const bool other_release = last && last->release != release.name;
+  // Nodes with and without certificates cannot connect, so the voters are out of step until all have restarted.
+  const auto changes_certificates = [&] {
+    const auto before = read_topology_file(installation.records.topology_of(last->number).string());
+    return before && before->security.node_certificates != installation.topology.security.node_certificates;
+  };
   return deploy::stages_of({.topology = installation.topology,
                             .secrets = installation.secrets,
                             .release = release,
@@ -300,7 +305,8 @@ deploy::Stages stages_of(const Installation& installation, const deploy::Release
                             .needed_backups = records ? deploy::needed_backups(*records) : std::vector<std::uint64_t>(),
                             .data = deployment.data,
                             .work = work,
-                            .last_restore = records ? deploy::last_restore(*records) : 0});
+                            .last_restore = records ? deploy::last_restore(*records) : 0,
+                            .waits_for_voters = !last || !changes_certificates()});
 }
 
 // With another primary, the nodes could use an empty database, and lack the history that only the archive has.
