@@ -1,0 +1,15 @@
+// Which instances a rule would select. It uses the functions that store and serve gray releases.
+#pragma once
+
+#include "base/async/task.h"
+#include "base/result.h"
+#include "contract/gray/preview.h"
+#include "server/service/context.h"
+
+namespace cc::service {
+
+// Requires the permission to read each config. Errors: those of check_rule() and allot().
+Task<Result<contract::GrayPreview>> preview_gray_release(Context& context, const Call& call,
+                                                         contract::PreviewedRule wanted);
+
+}  // namespace cc::service
