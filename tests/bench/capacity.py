@@ -97,7 +97,7 @@ def record_instances(node, token, count):
 local sent, answered = 0, 0
 function request()
   sent = sent + 1
-  wrk.headers["X-Config-Instance"] = string.format("shop-7d9c5b6f4-{node.folder.name}-%06d", sent % {count})
+  wrk.headers["X-Config-Instance"] = string.format("shop-7d9c5b6f4-%06d-{node.folder.name}", sent % {count})
   return wrk.format()
 end
 function response()

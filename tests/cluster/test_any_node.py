@@ -66,7 +66,7 @@ def test_each_node_answers_for_all_and_names_those_that_are_missing(make_group, 
         assert [each["instance"] for each in listed if each.get("site") == "east"] == ["shop-2"]
         assert not any(each["behind"] for each in listed)
         counts = complete(group, number, "/v1/instances/counts", key=KEY)["items"]
-        assert {each["gray"]: each["active"] for each in counts} == {"": 4, "canary": 2}
+        assert {each["gray"]: each["instances"] for each in counts} == {"": 4, "canary": 2}
         assert complete(group, number, "/v1/metrics/recent")["nodes"] == [1, 2, 3, 4]
     wait_until(lambda: get(group, 4, "/v1/gray", key=KEY)["items"][0]["instances"] == 2, "the gray release has two")
     assert complete(group, 1, "/v1/metrics/recent", node=4)["nodes"] == [4]

@@ -31,6 +31,8 @@ class Operation:
         def fill(value):
             if isinstance(value, str):
                 return value.replace("{n}", str(n)).replace("{prepared}", str(prepared))
+            if isinstance(value, list):
+                return [fill(each) for each in value]
             if isinstance(value, dict):
                 return {name: fill(each) for name, each in value.items()}
             return value
@@ -275,6 +277,9 @@ DOES = {
     ),
     ("GET", "/v1/instances"): Operation("/v1/instances"),
     ("GET", "/v1/instances/counts"): Operation("/v1/instances/counts", query={"key": "dev/shop/default/a.yaml"}),
+    ("POST", "/v1/instances/reports"): Operation(
+        "/v1/instances/reports", {"state": "applied", "configs": [{"key": CONFIG}]}
+    ),
     ("POST", "/v1/watch"): Operation("/v1/watch", {"items": [{"key": "dev/a/b/c", "revision": 0}]}),
     ("GET", "/v1/export/{env}"): Operation("/v1/export/dev", prepare=publish, absent="/v1/export/nowhere"),
     ("GET", "/v1/export/{env}/{app}"): Operation(
@@ -397,6 +402,7 @@ ENDS_THE_LOGIN = {("POST", "/v1/logout"), ("DELETE", "/v1/session")}
 # These change nothing in the log.
 ONLY_ANSWERS = (
     "/v1/watch",
+    "/v1/instances/reports",
     "/v1/check",
     "/v1/gray/preview",
     "/v1/schemas/propose",

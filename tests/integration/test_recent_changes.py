@@ -30,7 +30,9 @@ def test_lists_one_item_for_each_revision(admin, cli, app):
     newest, first = changes(admin, application=app)
     assert (newest["revision"], newest["places"], newest["config_count"]) == (revision, [f"prod/{app}"], 15)
     assert [each["keys"] for each in newest["configs"]] == [[{"key": "pool.size", "left": "10", "right": "3"}]] * 5
-    assert newest["instances"] == {"have": 1, "total": 1} and first["instances"] == {"have": 0, "total": 1}
+    none = dict.fromkeys(("applied", "refused", "running", "lost", "unknown"), 0)
+    assert newest["instances"] == {"have": 1, "total": 1, "states": none | {"unknown": 1}}
+    assert first["instances"] == {"have": 0, "total": 1, "states": none}
     assert first["configs"][0]["difference"] == "right_only" and first["configs"][0]["changed_since"]
 
     page = admin.get("/v1/changes", query={"application": app, "limit": 1}, expect=200).json()

@@ -87,6 +87,7 @@ MAY = {
     ("POST", "/v1/rollback/change-request"): WRITERS,
     ("GET", "/v1/instances"): READERS_SOMEWHERE,
     ("GET", "/v1/instances/counts"): READERS_SOMEWHERE,
+    ("POST", "/v1/instances/reports"): READERS,
     ("POST", "/v1/watch"): READING_USERS,
     ("GET", "/v1/export/{env}"): READERS,
     ("POST", "/v1/import/{env}"): PUBLISHERS,

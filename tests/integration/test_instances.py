@@ -1,0 +1,224 @@
+"""Instances: who is one, their states, and their reports. The times of the states are in the unit tests."""
+
+import hashlib
+import json
+import os
+import subprocess
+import urllib.parse
+
+import pytest
+
+import pasted
+from client import Client, config, log_in
+from command import Command
+from nacos_grpc import NacosGrpc
+from node import Node, free_port, wait_until
+from raw import Raw, request
+
+REPORTS = "/v1/instances/reports"
+
+
+@pytest.fixture(scope="module")
+def node(tmp_path_factory):
+    node = Node(tmp_path_factory.mktemp("instances"), protocols_nacos="true", protocols_nacos_grpc_port=free_port())
+    yield node.start()
+    node.stop()
+    node.check_log()
+
+
+@pytest.fixture
+def key(app):
+    return f"dev/{app}/default/application.properties"
+
+
+class Program:
+    """An instance with the address 10.0.0.7, by any protocol. It has the content `pool=5` of `revision`."""
+
+    def __init__(self, node, admin, key):
+        self.node, self.admin, self.key, self.app = node, admin, key, key.split("/")[1]
+        self.revision = admin.publish(key, b"pool=5\n")["revision"]
+        self.token = admin.post("/v1/keys", {"application": self.app}, expect=201).json()["key"]
+        self.nacos = {"tenant": "dev", "group": self.app, "dataId": "application.properties"}
+        self.md5 = hashlib.md5(b"pool=5\n").hexdigest()
+
+    def send(self, target, method="GET", body=None, **headers):
+        headers = {"X_Config_Instance": "10.0.0.7"} | headers
+        return Raw(self.node).send(request(method, target, self.token, body, **headers))
+
+    def read(self, target=None):
+        with self.send(target or config(self.key)) as connection:
+            assert connection.answer()[0] == 200
+
+    def report(self, state, reason="", **more):
+        body = {"state": state, "reason": reason, "configs": [{"key": self.key, **more}]}
+        Client(self.node, self.token).post(REPORTS, body, headers={"X-Config-Instance": "10.0.0.7"}, expect=204)
+
+    def listed(self, caller=None):
+        return (caller or self.admin).items("/v1/instances", key=self.key)
+
+    def shows(self, *names):
+        return [tuple(each.get(name) for name in names) for each in self.listed()]
+
+    # Each of these begins to wait, and returns the connection.
+
+    def native(self):
+        return self.send(f"{config(self.key)}?after={self.revision}&wait=60s")
+
+    def events(self):
+        return self.send(config(self.key), Accept="text/event-stream", Last_Event_ID=self.revision)
+
+    def prefix(self):
+        body = {"wait": "60s", "items": [{"prefix": f"dev/{self.app}/", "revision": self.revision}]}
+        return self.send("/v1/watch", "POST", json.dumps(body).encode(), Content_Type="application/json")
+
+    def apollo(self, ip="&ip=10.0.0.7"):
+        followed = urllib.parse.quote(json.dumps([{"namespaceName": "application", "notificationId": self.revision}]))
+        return self.send(f"/apollo/dev/notifications/v2?appId={self.app}{ip}&notifications={followed}")
+
+    def agollo(self):
+        return self.apollo(ip="")
+
+    def nacos_http(self):
+        listened = {"Listening-Configs": f"application.properties\2{self.app}\2{self.md5}\2dev\1"}
+        return self.send(
+            f"/nacos/v1/cs/configs/listener?accessToken={self.token}",
+            "POST",
+            urllib.parse.urlencode(listened).encode(),
+            Content_Type="application/x-www-form-urlencoded",
+            Long_Pulling_Timeout="60000",
+        )
+
+    def nacos_grpc(self):
+        client = NacosGrpc(self.node.host, self.node.settings["protocols_nacos_grpc_port"], self.token)
+        client.request("ConfigBatchListenRequest", {"configListenContexts": [self.nacos | {"md5": self.md5}]})
+        return client
+
+    def consul(self):
+        return self.send(f"/v1/kv/{self.key}?index={self.revision}&wait=60s")
+
+    def consul_folder(self):
+        return self.send(f"/v1/kv/dev/{self.app}/?recurse&index={self.revision}&wait=60s")
+
+    WAITS = (native, events, prefix, apollo, agollo, nacos_http, nacos_grpc, consul, consul_folder)
+
+
+@pytest.fixture
+def program(node, admin, key):
+    return Program(node, admin, key)
+
+
+@pytest.mark.parametrize("wait", Program.WAITS, ids=lambda each: each.__name__)
+def test_waiter_runs_with_the_release_that_it_names_and_is_lost_if_it_starts_again_and_again(program, wait):
+    connection = wait(program)
+    wait_until(lambda: program.shows("version", "state") == [(1, "running")], "it is listed")
+    address = program.listed()[0]["address"]
+
+    def start_again():
+        nonlocal connection
+        connection.close()
+        program.listed()  # a round trip, in which the node notices the end
+        Client(program.node, program.token).get(config(program.key), headers={"X-Config-Instance": address})
+        connection = wait(program)
+        return program.shows("state") == [("lost",)]
+
+    wait_until(start_again, "it is lost")
+    connection.close()
+
+
+@pytest.mark.parametrize(
+    "target",
+    [
+        "/v1/merged/dev/{}/default",
+        "/spring/dev/{}/default",
+        "/apollo/dev/configfiles/json/{}/default/application",
+        "/v1/kv/dev/{}/?recurse",
+    ],
+)
+def test_reader_is_listed_in_an_unknown_state(program, target):
+    program.read(target.format(program.app))
+    assert program.shows("version", "state") == [(1, "unknown")]
+
+
+def test_pipeline_is_no_instance(node, admin, program, tmp_path):
+    token = admin.post("/v1/keys", {"application": program.app, "role": "publisher"}, expect=201).json()["key"]
+    Command(tmp_path / "home", node, CONFIG_CENTER_TOKEN=token)("get", program.key)
+    assert program.listed() == []
+
+
+def test_refusal_shows_the_earlier_release_and_stays_visible(admin, cli, program):
+    program.read()
+    refused = admin.publish(program.key, b"pool=0\n")["revision"]
+    program.read()
+    program.report("applied", revision=program.revision)
+    assert program.shows("version", "state") == [(2, "unknown")], "that report is about the first release"
+    program.report("refused", "the pool\nis empty\x1b" + "!" * 1000, revision=refused)
+    [listed] = program.listed()
+    assert (listed["version"], listed["state"], listed["refusal"]["version"]) == (1, "refused", 2)
+    assert listed["refusal"]["reason"].startswith("the pool is empty\\x1B!") and len(listed["refusal"]["reason"]) < 310
+    [count] = admin.get("/v1/instances/counts", query={"key": program.key}, expect=200).json()["items"]
+    assert (count["version"], count["states"]["refused"]) == (2, 1)
+    assert "[0 of 1 instances]  [1 refused]" in cli("history", f"dev/{program.app}").stdout
+
+    admin.publish(program.key, b"pool=6\n")
+    program.read()
+    program.report("applied")
+    assert program.shows("version", "state") == [(3, "applied")]
+    assert "release 2: the pool is empty" in cli("instances", program.key).stdout
+    assert "the pool is empty" not in program.node.output()
+
+
+def test_reason_is_only_for_those_who_may_see_the_content(admin, make_user, program):
+    viewer = make_user("viewer")
+    program.read()
+    program.report("refused", "pool=5")
+    assert program.listed(viewer)[0]["refusal"]["reason"] == "pool=5"
+    admin.put("/v1/gray/" + program.key, {"content": "pool=9\n", "percent": 100}, query={"gray": "canary"}, expect=201)
+    program.read()
+    program.report("refused", "pool=9")
+    assert program.listed()[0]["refusal"]["reason"] == "pool=9"
+    refusal = program.listed(viewer)[0]["refusal"]
+    assert refusal["gray"] == "canary" and "reason" not in refusal
+
+
+def test_report_reaches_only_the_instance_of_its_own_credential(node, admin, program):
+    program.read(f"/apollo/dev/configs/{program.app}/default/application?ip=10.0.0.7")
+    body = {"state": "refused", "configs": [{"key": program.key, "revision": program.revision}]}
+    for application, status in ((program.app, 204), ("another", 403)):
+        liar = Client(node, admin.post("/v1/keys", {"application": application}, expect=201).json()["key"])
+        liar.post(REPORTS, body, headers={"X-Config-Instance": "10.0.0.7"}, expect=status)
+    program.report("applied")
+    assert sorted(program.shows("protocol", "state")) == [("apollo", "applied"), ("config-center", "refused")]
+
+
+def test_example_of_the_page_reports(node, admin):
+    program = Program(node, admin, "prod/shop/default/application.properties")
+    program.key = "prod/shop/default/application.yaml"
+    admin.publish(program.key, b"pool: {size: 0}\n")
+    Client(node, program.token).get(config(program.key), headers={"X-Config-Instance": "shop-3"}, expect=200)
+    [example] = pasted.blocks("docs/users/instances.md", "report")
+    subprocess.run(["sh", "-c", example], env=os.environ | {"KEY": program.token, "SERVER": node.url}, check=True)
+    assert program.shows("instance", "state") == [("shop-3", "refused")]
+
+
+def test_client_of_apollo_that_has_missed_a_read_is_told_again(admin, program):
+    program.read(f"/apollo/dev/configs/{program.app}/default/application?ip=10.0.0.7")
+    program.revision = admin.publish(program.key, b"pool=6\n")["revision"]
+    with program.apollo() as connection:
+        status, _, body = connection.answer()
+    assert (status, json.loads(body)[0]["notificationId"]) == (200, program.revision)
+    assert program.shows("version", "behind") == [(1, True)]
+
+
+def test_explain_searches_the_configs_of_a_client_of_nacos(admin, cli, program):
+    admin.publish(f"dev/{program.app}/default/order.yaml", b"pool: 7\n")
+    query = urllib.parse.urlencode(program.nacos | {"dataId": "order.yaml", "accessToken": program.token})
+    program.read("/nacos/v1/cs/configs?" + query)
+    source = cli.json("explain", f"dev/{program.app}", "pool", "--instance", "10.0.0.7")["source"]
+    assert (source["config"], source["value"]) == (f"dev/{program.app}/default/order.yaml", "7")
+
+
+def test_list_says_that_it_is_filling_after_a_restart(make_node, key):
+    node = make_node()
+    assert "filling" not in log_in(node).get("/v1/instances", expect=200).json()
+    node.restart()
+    assert log_in(node).get("/v1/instances", expect=200).json()["filling"]
