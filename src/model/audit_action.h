@@ -21,6 +21,7 @@ namespace cc {
   ACTION(config_import, "config.import") \
   ACTION(config_restore, "config.restore") \
   ACTION(config_reveal, "config.reveal") \
+  ACTION(release_fail, "release.fail") \
   ACTION(draft_save, "draft.save") \
   ACTION(draft_discard, "draft.discard") \
   ACTION(draft_promote, "draft.promote") \

@@ -82,8 +82,8 @@ Result<> dispatch(ApplyContext& context) {
       return apply(context, command.end_gray_release());
     case log::Command::kStepGrayRelease:
       return apply(context, command.step_gray_release());
-    case log::Command::kRecordGrayRead:
-      return apply(context, command.record_gray_read());
+    case log::Command::kRecordFailure:
+      return apply(context, command.record_failure());
     case log::Command::kPutSubscription:
       return apply(context, command.put_subscription());
     case log::Command::kDeleteSubscription:

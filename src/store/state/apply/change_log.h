@@ -1,5 +1,6 @@
 // Writes the table change_log, from which the recent changes are read (store/state/queries/recent_changes.h). A row
-// stays as long as a release of its revision; that of a gray release as long as its audit record.
+// stays as long as a release of its revision; that of a gray release as long as its audit record. Of the automatic
+// steps of a gray release only the newest has a row, until the promotion; the audit log has them all.
 #pragma once
 
 #include <cstdint>

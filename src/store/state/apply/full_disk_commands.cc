@@ -46,7 +46,7 @@ bool is_essential(std::string_view bytes) {
     case log::Command::kScheduleChangeRequest:
     case log::Command::kPutGrayRelease:
     case log::Command::kStepGrayRelease:
-    case log::Command::kRecordGrayRead:
+    case log::Command::kRecordFailure:
     case log::Command::kPutSubscription:
     case log::Command::kRepeatDeliveries:
     case log::Command::kRecordDeliveries:

@@ -16,6 +16,7 @@ Result<std::string> from_observer(std::string_view command, Wall now) {
     case log::Command::kPutKeyring:
     case log::Command::kForgetHistory:
     case log::Command::kRecordDeliveries:
+    case log::Command::kRecordFailure:
       return fail(errors::CommandNotFromObserver{});
     default:
       parsed.set_time_ms(now.time_since_epoch().count());

@@ -33,6 +33,25 @@ struct ChangedConfig {
   bool changed_since = false;
 };
 
+// See log::RecordFailure. For a gray release: why the leader has abandoned or paused it.
+struct FailureOfChange {
+  std::string key{}, reason{};
+  bool inconclusive = false;
+  bool changed_since = false;  // the config, or the paused gray release
+};
+
+// The published release of a config, for the job that watches its instances.
+struct PublishedContent {
+  enum class Mark : unsigned char { none, inconclusive, conclusive };
+
+  std::string key{};
+  Revision revision = 0;
+  Revision content = 0;  // content_id()
+  Wall time{};
+  bool has_newer_gray = false;  // a gray release has changed since
+  Mark mark = Mark::none;       // by log::RecordFailure, also for another config of its application and revision
+};
+
 // One revision, as far as it is within the scopes.
 struct ChangeOfRevision {
   static constexpr std::size_t kListedConfigs = 5;
@@ -45,7 +64,8 @@ struct ChangeOfRevision {
   bool has_releases = false;       // false: it has only changed gray releases
   std::set<std::string> places{};  // "prod/shop"
   std::uint64_t config_count = 0;
-  std::vector<ChangedConfig> configs{};  // the first ones
+  std::vector<ChangedConfig> configs{};      // the first ones
+  std::optional<FailureOfChange> failure{};  // of several applications: the first one, or the first conclusive one
 };
 
 // At most `limit` revisions that are older than `before`.

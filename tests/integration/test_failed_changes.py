@@ -1,0 +1,122 @@
+"""A change for all is watched too: if it harms its instances, the recent changes and a message say so."""
+
+import contextlib
+
+import pytest
+
+from accounts import make_key
+from fleet import Ends, Fleet, Refuses, content
+from fleet_clients import LongPoll
+from node import Node, wait_until
+from receivers import Hook
+from steps import Steps
+
+
+@pytest.fixture(scope="module")
+def node(tmp_path_factory):
+    node = Node(tmp_path_factory.mktemp("shared"), security_anonymous_read="true", notifications_receivers="any")
+    yield node.start()
+    node.stop()
+    node.check_log()
+
+
+@pytest.fixture
+def key(admin, app):
+    key = f"prod/{app}/default/application.properties"
+    admin.publish(key, content("old"))
+    return key
+
+
+@pytest.fixture
+def chat(admin, app, key):
+    """chat(last) → the messages of a subscription with the default events, after one contains `last`."""
+    with contextlib.closing(Hook()) as hook:
+        subscription = {"address": hook.at("/"), "application": app, "form": "slack"}
+        admin.put(f"/v1/notifications/subscriptions/{app}", subscription, expect=201)
+
+        def texts():
+            return [block["text"]["text"] for posted in list(hook.received) for block in posted.json()["blocks"]]
+
+        def until(last):
+            wait_until(lambda: any(last in text for text in texts()), f"a message contains {last}")
+            return texts()
+
+        yield until
+
+
+@contextlib.contextmanager
+def three_instances(node, admin, app, key, on_bad, anonymous=False):
+    token = None if anonymous else make_key(admin, app)["key"]
+    with contextlib.closing(Fleet(node.port, key, token, [LongPoll], on_bad)) as fleet:
+        fleet.start(3).wait_for(lambda: len(admin.items("/v1/instances", key=key)) == 3, "all instances are listed")
+        yield fleet
+
+
+def failed_change(admin, app, fleet):
+    def failed():
+        return [each for each in admin.items("/v1/changes", application=app) if "failure" in each]
+
+    fleet.wait_for(failed, "a change is marked")
+    [change] = failed()
+    return change
+
+
+def test_refused_change_is_marked_told_and_rolled_back_by_its_command(node, admin, cli, app, key, chat):
+    with three_instances(node, admin, app, key, Refuses("the password is hunter2")) as fleet:
+        admin.publish(key, content("harmless"))
+        fleet.wait_all_have("harmless")
+        revision = admin.publish(key, content("bad"))["revision"]
+        change = failed_change(admin, app, fleet)
+        reason = change["failure"]["reason"]
+        assert change["revision"] == revision and change["failure"] == {"key": key, "reason": reason}
+        assert reason.endswith("refused it") and any(name in reason for name in fleet.got("bad"))
+
+        command = f"config-center rollback --revision {revision}"
+        message, history = chat(command)[-1], cli("history", f"prod/{app}").stdout
+        assert reason in message and f"FAILED: {key}: {reason}" in history and command in history
+        [record] = admin.items("/v1/audit", target=key, action="release.fail")
+        assert "hunter2" not in f"{message} {history} {record}"
+
+        cli(*command.split()[1:], "--yes")
+        fleet.wait_all_have("harmless")
+        assert failed_change(admin, app, fleet)["failure"]["changed_since"]
+        assert command not in cli("history", f"prod/{app}").stdout
+
+    node.restart()
+    assert failed_change(admin, app, fleet)["failure"]["reason"] == reason
+
+
+def test_change_that_ends_its_instances_is_marked(node, admin, app, key):
+    with three_instances(node, admin, app, key, Ends(after=(0.3, 0.5), restart=1)) as fleet:
+        admin.publish(key, content("bad"))
+        assert "ended" in failed_change(admin, app, fleet)["failure"]["reason"]
+
+
+def test_mark_by_anonymous_instances_is_not_conclusive(node, admin, cli, app, key, chat):
+    with three_instances(node, admin, app, key, Refuses(), anonymous=True) as fleet:
+        admin.publish(key, content("bad"))
+        assert failed_change(admin, app, fleet)["failure"]["inconclusive"]
+    assert "not conclusive" in chat("found that instances fail")[-1]
+    assert "not conclusive" in cli("history", f"prod/{app}").stdout
+
+
+@pytest.mark.parametrize(
+    "anonymous, action, word", [(False, "gray.abandon", "abandoned"), (True, "gray.change", "paused")]
+)
+def test_stopped_gray_release_says_which_instance_and_why(node, admin, cli, app, key, chat, anonymous, action, word):
+    with three_instances(node, admin, app, key, Refuses(), anonymous) as fleet:
+        Steps(admin, key, "bad", "1h")
+        change = failed_change(admin, app, fleet)
+        why = f"{fleet.got('bad')[0]} refused it"
+    assert change["action"] == action and why in change["failure"]["reason"]
+    assert f"{word.upper()} automatically: {why}" in cli("history", f"prod/{app}").stdout
+    started, stopped = chat(f"system {word} the gray release")
+    assert "started a gray release" in started and why in stopped
+
+
+def test_steps_that_go_as_planned_send_no_message_and_leave_no_row(node, admin, app, key, chat):
+    with three_instances(node, admin, app, key, None):
+        Steps(admin, key, "new", "1s")
+        assert len(chat("promoted the gray release")) == 2
+    actions = [each["action"] for each in admin.items("/v1/changes", application=app)]
+    assert actions == ["gray.promote", "gray.start", "config.publish"]
