@@ -28,6 +28,7 @@ constexpr auto kWordings = std::to_array<Wording>({
     {AuditAction::config_delete, "deleted {}", "删除了 {}"},
     {AuditAction::config_rollback, "rolled back {}", "回滚了 {}"},
     {AuditAction::config_restore, "restored the configs of {} from a backup", "从备份恢复了 {} 的配置"},
+    {AuditAction::release_fail, "found that instances fail with {}", "发现实例出现故障，其配置为 {}"},
     {AuditAction::draft_save, "saved a draft of {}", "保存了 {} 的草稿"},
     {AuditAction::draft_discard, "discarded the draft of {}", "丢弃了 {} 的草稿"},
     {AuditAction::draft_promote, "prepared a draft of {} from another environment", "从其他环境同步了 {} 的草稿"},
@@ -176,11 +177,19 @@ std::string take_text(boost::json::object& details, std::string_view member) {
   return text;
 }
 
+// The leader's reasons name instances. Anybody can choose such a name, and chats and mail programs make links of URLs.
+std::string without_links(std::string text) {
+  for (std::size_t at = text.find("://"); at != std::string::npos; at = text.find("://", at))
+    text.replace(at, 1, "：");
+  return text;
+}
+
 // The texts of people and guards, the most important one first.
 std::vector<std::string> take_remarks(const Change& change, boost::json::object& details) {
   std::vector<std::string> remarks;
   const auto add = [&](const std::string& text) {
     std::string line = on_one_line(text, kLongestComment);
+    if (change.record.actor == "system") line = without_links(std::move(line));
     if (!line.empty() && std::ranges::find(remarks, line) == remarks.end()) remarks.push_back(std::move(line));
   };
   add(change.comment);
@@ -222,6 +231,10 @@ std::string url_of(const AuditRecord& record, std::string_view console_url) {
     console_url.remove_suffix(1);
   const std::string_view group = group_of(record.action);
   const KeyParts parts = parts_of(record.target);
+  if (record.action == AuditAction::release_fail) {  // the start page has the change, and offers its rollback
+    return fmt::format("{}/console/?environment={}&application={}", console_url, percent_encode(parts.environment),
+                       percent_encode(parts.application));
+  }
   const bool is_config = !parts.name.empty() && !parts.cluster.empty() && group != "schema";
   if (is_config) {
     const bool is_running = group == "gray-release" && record.action != AuditAction::gray_promote &&

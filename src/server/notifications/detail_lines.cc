@@ -111,6 +111,22 @@ Lines member_lines(const Change& change, Language language) {
   return lines;
 }
 
+Lines failure_lines(const AuditRecord& record, Language language) {
+  const bool chinese = language == Language::chinese;
+  const json::object details = public_details(record.action, record.after);
+  Lines lines;
+  if (details.contains("inconclusive")) {
+    lines.emplace_back(chinese ? "证据不充分：它来自匿名调用方，或者仅来自使用该共享配置的一个应用"
+                               : "not conclusive: the evidence comes from anonymous callers, or from one application "
+                                 "alone about a shared config");
+  }
+  const std::string version = value_text(details.at("version"), language);
+  const std::string command = "config-center rollback --revision " + value_text(details.at("revision"), language);
+  lines.push_back(chinese ? fmt::format("版本 {} 不会自动回滚。回滚命令：{}", version, command)
+                          : fmt::format("release {} is not rolled back automatically. To do so: {}", version, command));
+  return lines;
+}
+
 std::string key_line(const ChangedKey& key) {
   const std::string name = on_one_line(key.key);
   if (!key.before) return fmt::format("+ {}: {}", name, key.after.value_or(""));
@@ -154,6 +170,7 @@ Lines proposal_lines(const Change& change, Language language) {
 }  // namespace
 
 std::vector<std::string> detail_lines(const Change& change, Language language) {
+  if (change.record.action == AuditAction::release_fail) return failure_lines(change.record, language);
   // The gray releases of one commit have the same members. Those of other targets differ.
   const bool has_members = change.count == 1 || change.record.action.starts_with("gray.");
   Lines lines = has_members ? member_lines(change, language) : Lines();

@@ -19,10 +19,12 @@ constexpr std::string_view kAll = "all", kEmergency = "emergency";
 
 constexpr auto kGroups = std::to_array<EventGroup>({
     {"publish",
-     "every new release: configs published, imported, rolled back, promoted from a gray release, or restored", true},
+     "every new release: configs published, imported, rolled back, promoted from a gray release, or restored; and "
+     "releases that harm instances",
+     true},
     {"delete", "configs deleted", true},
     {"rollback", "configs rolled back", true},
-    {"gray-release", "gray releases started, changed, waiting, promoted, abandoned", true},
+    {"gray-release", "gray releases started, changed by a user, paused, waiting, promoted, abandoned", true},
     {"change-request", "change requests opened, reviewed, published", true},
     {kEmergency, "emergency changes, which bypass the rules of their environment, and weakened rules", true},
     {"draft", "drafts saved and discarded"},
@@ -43,6 +45,7 @@ constexpr auto kActions = std::to_array<Action>({
     {"config.delete", "delete"},
     {"config.rollback", "rollback"},
     {"config.", "publish"},
+    {"release.fail", "publish"},
     {"draft.", "draft"},
     {"gray.", "gray-release"},
     {"change_request.", "change-request"},
@@ -127,7 +130,8 @@ bool is_in_place(const Subscription& to, const AuditRecord& record, std::string_
 
 // Whether a change of a gray release has only paused or continued its steps.
 bool has_same_instances(const AuditRecord& record) {
-  constexpr auto kMembers = std::to_array<std::string_view>({"percent", "labels", "addresses", "format", "sha256"});
+  constexpr auto kMembers =
+      std::to_array<std::string_view>({"percent", "labels", "addresses", "members", "format", "sha256"});
   const json::object before = object_in(record.before), after = object_in(record.after);
   if (!after.contains("sha256")) return false;  // a secret config: its content may have changed
   return std::ranges::all_of(kMembers, [&](std::string_view member) {
@@ -144,6 +148,12 @@ bool may_change_configs(const AuditRecord& record) {
   if (record.action == AuditAction::gray_wait) return false;
   return record.action.starts_with("config.") || record.action.starts_with("gray.") ||
          std::ranges::any_of(kOthers, [&](AuditAction other) { return record.action == other; });
+}
+
+// Whether the leader has chosen members, or has begun the next step, as the user has planned it.
+bool is_planned_step(const AuditRecord& record) {
+  return record.action == AuditAction::gray_change && record.actor == "system" &&
+         !object_in(record.after).contains("held");
 }
 
 bool only_refreshes(MessageForm form) {
@@ -211,8 +221,9 @@ bool is_for(const Subscription& subscription, const AuditRecord& record) {
                          (wants("publish") && makes_version(record)) ||
                          (wants(kEmergency) && (emergency_of(record).is_one || weakens_rules(record)));
   if (!is_wanted) return false;
-  if (only_refreshes(subscription.form) && !may_change_configs(record)) return false;
-  return is_in_place(subscription, record, group);
+  const bool is_news =
+      only_refreshes(subscription.form) ? may_change_configs(record) : wants(kAll) || !is_planned_step(record);
+  return is_news && is_in_place(subscription, record, group);
 }
 
 bool includes_all_applications(const Subscription& subscription, const AuditRecord& record) {

@@ -38,7 +38,7 @@ Emergency emergency_of(const AuditRecord& record);
 bool weakens_rules(const AuditRecord& record);
 
 // Whether the scope and the groups of the subscription include this change. Spring applications are only refreshed by
-// changes that can give them other configs.
+// changes that can give them other configs. Other receivers get the automatic steps of gray releases only with "all".
 bool is_for(const Subscription& subscription, const AuditRecord& record);
 
 // Whether the subscription includes all applications of a change request; true for other changes. If not, its users may

@@ -52,6 +52,30 @@ TEST(Events, OfEachNewVersionBelongToPublish) {
   EXPECT_FALSE(is_publish("config.delete", R"({"version":3})"));
 }
 
+TEST(Events, OfAFailedReleaseReachTheSubscribersOfItsPublish) {
+  const AuditRecord failed = record_of("release.fail", "prod/shop/default/a.yaml", R"({"version":3})");
+  Subscription subscription = subscription_to({"publish"}, "prod", "shop");
+  EXPECT_TRUE(is_for(subscription, failed));
+  EXPECT_FALSE(is_for(subscription_to({"publish"}, "prod", "bank"), failed));
+  subscription.form = MessageForm::spring_refresh;
+  EXPECT_FALSE(is_for(subscription, failed)) << "no config has changed";
+}
+
+TEST(Events, OfAutomaticStepsOnlyRefreshApplications) {
+  AuditRecord step = record_of("gray.change", "prod/shop/default/a.yaml", R"({"members":["shop-1"],"sha256":"x"})");
+  step.before = R"({"sha256":"x"})";
+  Subscription usual = subscription_to(usual_events());
+  EXPECT_TRUE(is_for(usual, step)) << "a user has chosen the member";
+  step.actor = "system";
+  EXPECT_FALSE(is_for(usual, step));
+  EXPECT_TRUE(is_for(subscription_to({"all"}), step));
+  AuditRecord pause = step;
+  pause.after = R"({"held":true})";
+  EXPECT_TRUE(is_for(usual, pause));
+  usual.form = MessageForm::spring_refresh;
+  EXPECT_TRUE(is_for(usual, step));
+}
+
 TEST(Events, AreSelectedByPlace) {
   EXPECT_TRUE(is_for(subscription_to({"all"}, "prod", "shop"), kPublished));
   EXPECT_FALSE(is_for(subscription_to({"all"}, "dev"), kPublished));

@@ -63,6 +63,48 @@ TEST(Forms, MatchTheDocumentationOfEachService) {
             golden("webhook"));
 }
 
+Text text_of_leader(const std::string& action, const json::object& after, Language language) {
+  const std::vector<Change> changes{{.record = {.actor = "system",
+                                                .address = {},
+                                                .request_id = {},
+                                                .action = action,
+                                                .target = "prod/shop/default/a.yaml",
+                                                .outcome = "done",
+                                                .message = {},
+                                                .before = {},
+                                                .after = json::serialize(after)}}};
+  return text_of(changes, language, kConsole);
+}
+
+TEST(Forms, SayThatAReleaseHasFailedAndHowToRollItBack) {
+  json::object after{{"version", 7}, {"revision", 42}, {"reason", "shop-1 refused it"}};
+  const Entry entry = text_of_leader("release.fail", after, Language::english).entries.at(0);
+  EXPECT_EQ(entry.sentence, "system found that instances fail with prod/shop/default/a.yaml");
+  EXPECT_EQ(entry.comment, "shop-1 refused it");
+  EXPECT_THAT(entry.details, ElementsAre(HasSubstr("config-center rollback --revision 42")));
+  EXPECT_EQ(entry.url, "https://config.example.com/console/?environment=prod&application=shop");
+  after["inconclusive"] = true;
+  EXPECT_THAT(text_of_leader("release.fail", after, Language::chinese).entries.at(0).details,
+              ElementsAre(HasSubstr("证据不充分"), HasSubstr("rollback --revision 42")));
+}
+
+TEST(Forms, MakeNoLinkOrMentionOfTheNameOfAnInstance) {
+  const std::string why = "<!channel> [login](https://evil.example)\n# shop-1 refused it";
+  for (const Text& text :
+       {text_of_leader("release.fail", {{"version", 7}, {"revision", 42}, {"reason", why}}, Language::english),
+        text_of_leader("gray.abandon", {{"name", "canary"}, {"reason", why}}, Language::english),
+        text_of_leader("gray.change", {{"held", true}, {"held_because", why}}, Language::english)}) {
+    const auto is_inert = AllOf(HasSubstr("shop-1 refused it"), Not(HasSubstr("://evil")), Not(HasSubstr("\\n# ")));
+    const auto is_inert_markdown = AllOf(is_inert, Not(HasSubstr("<!")), Not(HasSubstr("[login]")));
+    EXPECT_THAT(slack_body(text, Language::english), AllOf(is_inert, Not(HasSubstr("<!"))));
+    EXPECT_THAT(dingtalk_body(text, Language::english), is_inert_markdown);
+    EXPECT_THAT(wecom_body(text, Language::english), is_inert_markdown);
+    EXPECT_THAT(teams_body(text, Language::english), is_inert);            // plain text
+    EXPECT_THAT(feishu_body(text, Language::english, nullptr), is_inert);  // likewise
+    EXPECT_THAT(text.title, Not(HasSubstr("evil"))) << "the subject of a mail";
+  }
+}
+
 TEST(Forms, IncludeMailHeadersForPrograms) {
   const std::string mail = mail_text(text_in(Language::chinese), Language::chinese, "config-center@example.com",
                                      "ops@example.com", "CLUSTER-4711", kTime);
