@@ -57,7 +57,7 @@ def load(shop):
 
 
 def upgrade(shop, packages):
-    shop("deploy", "apply", "--package", packages.other_than(shop.release()), "--no-verify")
+    return shop("deploy", "apply", "--package", packages.other_than(shop.release()), "--no-verify")
 
 
 def spare_hosts(shop):
@@ -183,8 +183,9 @@ def test_stops_and_starts_services_by_component_and_host(shop):
 def test_upgrade_fails_no_request(shop, packages, load):
     with load() as clients:
         began = time.monotonic()
-        upgrade(shop, packages)
+        told = upgrade(shop, packages)
         print(f"upgrade of three nodes: {time.monotonic() - began:.1f} s", flush=True)
+    assert told.count("the other voters were in step") == 3, told
     assert clients.failures == [] and clients.count > 50
     assert shop.json("deploy", "verify")["passed"]
 

@@ -28,6 +28,10 @@ wait_for_other_voters() {
   systemctl is-active --quiet "$node_unit" || return 0
   # If this node or the cluster does not work, the restart may be the repair. The question also fails if the running
   # node has another secret than its new settings.
-  voters_are_in_step "$this_voter" 5s >/dev/null 2>&1 || return 0
+  if ! faults=$(voters_are_in_step "$this_voter" 5s 2>&1); then
+    say other_voters_not_checked faults="${faults//$'\n'/ }"
+    return 0
+  fi
   faults=$(voters_are_in_step "$all_voters" 30s 2>&1) || die other_voters_not_in_step faults="$faults"
+  say other_voters_in_step
 }

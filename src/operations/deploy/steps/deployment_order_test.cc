@@ -169,8 +169,12 @@ TEST(Stages, RestartAVoterThatWorksOnlyWhileTheOthersDo) {
         "systemctl() { :; }\nrunuser() { [[ \"$*\" != *" + sick + "@* ]] || { echo 'it is stalled'; return 1; }; }\n";
     return run_process({"bash", "-eu"}, host + script, Deadline()).value();
   };
-  EXPECT_TRUE(with_sick("none").good());
-  EXPECT_TRUE(with_sick("1").good()) << "the restart may repair it";
+  const ProcessResult checked = with_sick("none"), unchecked = with_sick("1");
+  EXPECT_TRUE(checked.good());
+  EXPECT_EQ(in_english(phrases_of_script(checked.output)), "the other voters were in step");
+  EXPECT_TRUE(unchecked.good()) << "the restart may repair it";
+  EXPECT_THAT(in_english(phrases_of_script(unchecked.output)),
+              testing::MatchesRegex("restarted without checking the other voters.*: it is stalled"));
   const ProcessResult refused = with_sick("2");
   EXPECT_FALSE(refused.good());
   EXPECT_THAT(in_english(message_of_script(refused.errors)), testing::EndsWith("HOST: it is stalled"));

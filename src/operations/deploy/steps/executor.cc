@@ -216,23 +216,24 @@ class StageExecutor {
         done_.push_back(steps[i]);
       }
       if (!done) return note_failure(steps[i], done.error(), took);
-      note(outcome_of(steps[i], State::done, "", took));
+      note(outcome_of(steps[i], State::done, *done, took));
     }
   }
 
-  Result<> act(Connection& connection, const Step& step) const {
+  Result<ErrorValue> act(Connection& connection, const Step& step) const {
     const Deadline until(hosts_.clock, hosts_.clock.now() + step.timeout);
     if (step.upload) TRYV(connection.put(step.upload->from, step.upload->to, until));
     const std::string script =
         host_script("steps", "run_action", {{"step_action", step.action}, {"step_check", step.check}});
-    TRYV(run_script(connection, script, until));
+    TRY(const std::string output, run_script(connection, script, until));
     if (step.download) TRYV(connection.get(step.download->from, step.download->to, until));
-    return {};
+    return phrases_of_script(output);
   }
 
-  static Result<> run_script(Connection& connection, std::string_view script, const Deadline& until) {
+  // Returns its output.
+  static Result<std::string> run_script(Connection& connection, std::string_view script, const Deadline& until) {
     TRY(const ProcessResult finished, connection.run(as_root(script), until));
-    if (finished.good()) return {};
+    if (finished.good()) return finished.output;
     if (!trim(finished.errors).empty())
       return fail(Code::unavailable, Error(errors::Other{.text = message_of_script(finished.errors)}));
     return fail(errors::ScriptFailed{.status = finished.status});

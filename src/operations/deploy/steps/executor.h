@@ -27,7 +27,7 @@ struct Outcome {
   std::string stage, host;
   ErrorValue step = "";
   State state = State::unchanged;
-  ErrorValue message = "";  // the changes, or the error
+  ErrorValue message = "";  // the changes, the error, or what a successful action has said
   std::chrono::milliseconds took{};
 };
 std::string_view to_string(Outcome::State state) noexcept;

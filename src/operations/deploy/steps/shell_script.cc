@@ -104,6 +104,17 @@ ErrorValue message_of_script(std::string_view output) {
   return all;
 }
 
+ErrorValue phrases_of_script(std::string_view output) {
+  std::string said;
+  for (std::size_t begin = output.find(kPhraseBegins); begin != std::string_view::npos;) {
+    const std::size_t end = output.find(kPhraseEnds, begin);
+    if (end == std::string_view::npos) break;
+    said.append(output.substr(begin, end + 1 - begin)).push_back('\n');
+    begin = output.find(kPhraseBegins, end);
+  }
+  return message_of_script(said);
+}
+
 std::string as_root(std::string_view script) {
   const bool has_version = script.contains("postgresql/VERSION") || script.contains("postgresql@VERSION");
   return functions_of("root") + (has_version ? "run_as_root_with_version" : "run_as_root") + here_document(script);

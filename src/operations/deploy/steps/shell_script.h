@@ -35,6 +35,8 @@ std::string host_script(std::string_view file, std::string_view function, const 
 // What a script has printed, without blanks around it. The parts that `say` of scripts/common.sh has written are
 // phrases; the output of other programs stays as it is.
 ErrorValue message_of_script(std::string_view output);
+// The same without the output of other programs.
+ErrorValue phrases_of_script(std::string_view output);
 
 // Runs the script with bash as root. It ends at the first command that fails. Uses sudo without a password if the user
 // is not root. In "postgresql/VERSION" and "postgresql@VERSION", VERSION is replaced by the version of the host's
