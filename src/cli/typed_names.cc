@@ -22,6 +22,7 @@
 #include "contract/places/environments.h"
 #include "contract/schemas/schemas.h"
 #include "contract/subscriptions/subscriptions.h"
+#include "model/errors.h"
 
 namespace cc::cli {
 namespace {
@@ -245,7 +246,7 @@ Error with_meant_name(Session& session, const CLI::App& command, Error error) {
   const std::vector<TypedName> typed = typed_names(command);
   std::string meant = meant_in_list(typed, error);
   const bool may_be_about_name = error.code == Code::not_found || error.code == Code::permission_denied;
-  const bool was_right_once = error.reason == "config_was_deleted" || error.reason == "config_already_deleted";
+  const bool was_right_once = error.is<errors::ConfigWasDeleted>() || error.is<errors::ConfigAlreadyDeleted>();
   if (may_be_about_name && !was_right_once && session.has_asked()) {
     // A command can have thousands of keys, and each costs requests.
     constexpr std::size_t kMaxChecked = 8;

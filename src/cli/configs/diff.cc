@@ -16,6 +16,7 @@
 #include "cli/translated.h"
 #include "contract/configs/drafts.h"
 #include "contract/configs/releases.h"
+#include "model/errors.h"
 
 namespace cc::cli {
 namespace {
@@ -51,7 +52,7 @@ struct DraftSides {
 Result<DraftSides> sides_of(Session& session, const ConfigKey& key, const ReadConsistency& read_consistency) {
   DraftSides sides;
   auto answer = session.call(client::consistent(client::request_of(contract::kReadDraft, {key}), read_consistency));
-  if (!answer && answer.error().reason == "draft_not_found")
+  if (!answer && answer.error().is<errors::DraftNotFound>())
     return fail(std::move(answer).error().with_advice(translated("; to compare two releases, add them, such as 1..2")));
   TRY(http::ClientResponse draft, std::move(answer));
   sides.revision = draft.header("X-Config-Revision");

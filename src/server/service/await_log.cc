@@ -7,6 +7,7 @@
 #include <boost/asio/as_tuple.hpp>
 #include <boost/asio/deferred.hpp>
 
+#include "model/errors.h"
 #include "server/service/context.h"
 #include "server/service/errors.h"
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "model/errors.h"
 #include "server/service/cluster/read_consistency.h"
 #include "server/service/context.h"
 #include "server/service/errors.h"

@@ -3,6 +3,7 @@
 #include <limits>
 
 #include "base/crypto/crypto.h"
+#include "model/errors.h"
 #include "model/sealed.h"
 #include "store/state/apply/draft_rows.h"
 #include "store/state/apply/release_rows.h"
