@@ -31,8 +31,7 @@ void Replica::compare_pace() {
   std::vector<Pace::Voter> others;
   for (const Member& member : raft_->members().all) {
     const ProgressReport* const report = settling_.recent_report(member.node);
-    const bool works = report != nullptr && report->delivered != 0;  // otherwise its log is closed, or it has no state
-    if (works && member.membership == Membership::voter)
+    if (report != nullptr && report->has_open_log() && member.membership == Membership::voter)
       others.push_back({.delivered = report->delivered, .longest = report->times});
   }
   const bool was_slow = pace_.slow();
@@ -74,7 +73,8 @@ void Replica::note_long_apply() {
 void Replica::wait_for_long_apply(Mono now) {
   for (const Member& member : raft_->members().all) {
     const ProgressReport* const report = settling_.last_report(member.node);
-    if (report == nullptr || report->delivered == 0 || report->delivered >= long_apply_.index || report->slow) continue;
+    if (report == nullptr || !report->has_open_log() || report->delivered >= long_apply_.index || report->slow)
+      continue;
     const Mono followed_at = report->follows == raft_->term() ? settling_.last_heard(member.node) : Mono{};
     if (now - std::max(long_apply_.ended, followed_at) < long_apply_.patience) raft_->alive(member.id);
   }

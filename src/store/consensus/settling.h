@@ -36,6 +36,9 @@ struct ProgressReport {
   bool slow = false, stalled = false, left_behind = false;  // as in Status
   WorkTimes times{};                                        // Pace::longest()
   friend bool operator==(const ProgressReport&, const ProgressReport&) = default;
+
+  // False while the log of the sender is closed, or it has no state.
+  bool has_open_log() const { return delivered != 0; }
 };
 
 // The newest settled entry, and those who wait for a later one. Thread-safe; it may outlive the log.
