@@ -64,7 +64,7 @@ std::chrono::milliseconds set_aside_for(const Path& folder, std::chrono::millise
 bool must_make_room(const Settings& settings) {
   const auto free = free_space(settings.data_dir);
   if (!free || *free >= settings.server.min_free_disk) return false;
-  const auto room = state::file_space(settings.data_dir / "state.db");
+  const auto room = state::file_space(settings.state_file());
   return room && room->has_much_unused();
 }
 

@@ -40,7 +40,7 @@ std::optional<Path> folder_of_local_tls_node(const Session& session) {
     if (!is_local || url->port != std::to_string(settings->server.port)) return std::nullopt;
   }
   std::error_code unreadable;
-  if (!std::filesystem::exists(settings->data_dir / "state.db", unreadable)) return std::nullopt;
+  if (!std::filesystem::exists(settings->state_file(), unreadable)) return std::nullopt;
   return settings->data_dir;
 }
 

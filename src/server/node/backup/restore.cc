@@ -206,7 +206,7 @@ Result<Restored> build(const Settings& settings, const Restore& how, const Path&
 }  // namespace
 
 Result<Path> state_of(const Settings& settings) {
-  Path file = settings.data_dir / "state.db";
+  Path file = settings.state_file();
   if (is_there(file)) return file;
   return fail(errors::DataFolderHasNoState{.folder = settings.data_dir.string()});
 }

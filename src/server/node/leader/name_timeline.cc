@@ -12,7 +12,7 @@ void name_new_timeline(const JobContext& context, const std::stop_token& stop) {
   constexpr std::chrono::seconds kNamingTimeout{10};
   for (Backoff backoff; !stop.stop_requested(); backoff.wait(stop)) {
     if (context.cluster_id().empty()) continue;
-    const auto timeline = state::timeline_in(context.settings.data_dir / "state.db");
+    const auto timeline = state::timeline_in(context.settings.state_file());
     if (!timeline) continue;
     if (!timeline->id.empty()) return;
     // Any command names it. This one changes nothing else, and has a random part.

@@ -271,7 +271,7 @@ Result<> check_secret(const Settings& settings, std::string_view name, const std
   // Existing data may be encrypted with this secret, so it only causes a warning. It can be changed while the node
   // runs.
   if (const auto why = weakness_of(secret);
-      settings.production() && why && !std::filesystem::exists(settings.data_dir / "state.db")) {
+      settings.production() && why && !std::filesystem::exists(settings.state_file())) {
     return fail(Error(errors::SecretSettingWeak{.name = name, .weakness = *why}).with_advice(how));
   }
   return {};

@@ -144,6 +144,7 @@ struct Settings {
   GivenPassword admin_password;
 
   bool production() const { return app_env == "production"; }
+  Path state_file() const { return data_dir / "state.db"; }
 
   std::map<std::string, std::string, std::less<>> origin;  // setting → "default", or its file, variable or flag
   std::vector<SecretFile> secret_files;                    // files that were read
