@@ -17,6 +17,8 @@
 #include <gtest/gtest.h>
 
 #include "base/log.h"
+#include "store/consensus/messages.h"
+#include "store/consensus/simulation/cluster.h"
 
 namespace cc::consensus::simulation {
 namespace {
@@ -105,6 +107,49 @@ TEST(Simulation, TwoOfThreeNodesLoseTheirState) {
 }
 TEST(Simulation, FourOfFiveNodesLoseTheirState) {
   run({.nodes = 5, .states_are_lost = true});
+}
+
+// Whether a follower stays current for longer than a lease, only by the offers of a leader that then hangs.
+bool takes_offered_leases(bool is_removed) {
+  set_log_level(LogLevel::off);
+  Options settings;
+  settings.directory = "/nonexistent";
+  settings.join = true;
+  settings.secret = "not used";
+  settings.election_timeout = kStepsOfATimeout * kStep;
+  settings.heartbeat_interval = 2 * kStepsOfATick * kStep;
+  World world(1, {});
+  Counters counters;
+  History history(counters);
+  Cluster cluster(world, history, settings);
+  cluster.held = 0;
+  cluster.form(3);
+  cluster.run(10 * kStepsOfATimeout);
+  Node& leader = *cluster.leader();
+  Node& follower = *cluster.nodes[&leader == cluster.nodes[0].get() ? 1 : 0];
+  if (is_removed) {
+    leader.replica()->change({.kind = Change::Kind::remove, .node = follower.id()}, kRequestTimeout,
+                             [](const Result<>&) {});
+    for (std::uint64_t step = 0; step < kStepsOfATimeout && follower.raft()->members().all.size() == 3; ++step)
+      cluster.run(1);
+    EXPECT_EQ(follower.raft()->members().all.size(), 2U);
+  }
+  leader.clock.block(kStepsOfATimeout);
+  const Mono end = follower.clock.now() + Settling::lease_for(settings, true) + 10 * kStep;
+  while (follower.clock.now() < end) {
+    const ProgressReport offer{
+        .sent = leader.clock.now(), .sent_after = follower.clock.now(), .committed = follower.raft()->commit()};
+    follower.replica()->received(leader.id(), encode(offer));
+    cluster.run(1);
+  }
+  EXPECT_FALSE(follower.raft()->stale()) << "only the lease decides";
+  return !follower.replica()->stale();
+}
+
+// No change waits for it, so it could be current without what its site has settled.
+TEST(SimulatedLease, IsNotTakenByARemovedNode) {
+  EXPECT_TRUE(takes_offered_leases(false));
+  EXPECT_FALSE(takes_offered_leases(true));
 }
 
 TEST(SimulationSeed, RepeatsTheSameRun) {
