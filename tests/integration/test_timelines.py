@@ -108,6 +108,27 @@ def test_original_outlasts_a_copy_whose_clock_is_ahead(make, cli, clock, tmp_pat
         make(backup_restore_from="latest")
 
 
+def test_original_answers_a_copy_again_after_a_failed_backup(make, cli, clock, tmp_path):
+    original = make(variables=clock.environment, backup_schedule_cron="0 0 29 2 *")
+    back_up(cli, original)
+    copy = make(variables=ShiftedClock(tmp_path / "ahead", 60 * MINUTE).environment, backup_restore_from="latest")
+    back_up(cli, copy)
+    copy.stop()
+    original.restart()
+    wait_until(lambda: "a copy of this cluster" in original.log(), "it has found the copy")
+
+    storage = tmp_path / "backups"
+    away = storage.rename(tmp_path / "away")
+    storage.touch()  # no folder can be created in its place
+    clock.set(120 * MINUTE)  # the answer is due, and no scheduled backup
+    wait_until(lambda: "a backup failed and will be retried" in original.log(), "the answer fails")
+    storage.unlink()
+    away.rename(storage)
+    wait_until(lambda: "created and verified a backup" in original.log(), "it answers, 30 s later", 120)
+    with pytest.raises(StartFailed, match="a cluster and its copy"):
+        make(backup_restore_from="latest")
+
+
 def test_backup_list_asks_the_server_away_from_a_node(make, cli, tmp_path):
     node = make()
     laptop = Command(tmp_path / "laptop", node, CONFIG_CENTER_TOKEN=log_in(node).token)
