@@ -146,10 +146,6 @@ Result<> await_rollout(Session& session, RolloutStatus& rollout) {
   return fail(Code::conflict, rollout_goes_on(rollout));
 }
 
-bool is_stopped_rollout(const Error& error) {
-  return details_of(error).contains("stopped");
-}
-
 bool is_rolling_out(const std::optional<RolloutStatus>& rollout) {
   return rollout && rollout->phase != RolloutStatus::Phase::published;
 }

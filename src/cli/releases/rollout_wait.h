@@ -4,6 +4,7 @@
 #include <optional>
 #include <string>
 
+#include "base/error_json.h"
 #include "base/result.h"
 #include "cli/session.h"
 #include "model/rollout.h"
@@ -16,8 +17,10 @@ void add_no_wait(CLI::App& command, Session& session);
 // Outages of the servers do not end the wait. If it is paused or abandoned, prints its status as JSON or YAML, and
 // returns an error with is_stopped_rollout(). With --no-wait it returns at once.
 Result<> await_rollout(Session& session, RolloutStatus& rollout);
-// Exit status 3.
-bool is_stopped_rollout(const Error& error);
+// Exit status 3. Inline, because config-center-agent has none of these commands.
+inline bool is_stopped_rollout(const Error& error) {
+  return details_of(error).contains("stopped");
+}
 
 // Gives a config of a response the release that the rollout has made of it, if any.
 template <class Config>
