@@ -17,6 +17,8 @@ constexpr std::string_view kDefaults = R"(defaults
     option dontlog-normal
     # After a reload, an idle connection still gets a response to its next request, and is closed with it.
     option idle-close-on-response
+    # The nodes must notice at once that a waiting client has ended.
+    option abortonclose
     timeout connect 2s
     timeout check 2s
     timeout http-request 10s
