@@ -49,7 +49,10 @@ class InstanceAtThreeNodes : public testing::Test {
     const ChangeQuestion asked = question.value_or(ChangeQuestion{.after = published->revision()});
     return {*this, nodes.at(node), nodes.at(node).note_question(sender, published.get(), asked, next())};
   }
-  void wait_and_end(std::size_t node) { wait(node).breaks = true; }
+  void wait_and_end(std::size_t node) {
+    Wait last = wait(node);
+    last.breaks = true;
+  }
   void report(std::size_t node, Report state, Revision revision, const std::string& reason = {}) {
     nodes.at(node).note_report(sender, *published, state, revision, reason, next());
   }
