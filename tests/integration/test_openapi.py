@@ -115,7 +115,7 @@ class Sweep:
                 return client.send(method, **{**valid, **changed})
 
             if any(p["name"] == "dry_run" for p in self.contract.parameters[method, template]) and "204" in responses:
-                query = {**(operation.query or {}), "dry_run": "true"}
+                query = {**valid["query"], "dry_run": "true"}
                 assert send(self.admin, query=query).status == 204, (method, template)
             if "401" in responses and (method, template) not in LOGINS:
                 assert send(self.anyone).status == 401, (method, template)
@@ -177,7 +177,7 @@ class Sweep:
             admin.put(path, b"a: 3\n", headers={"If-Match": '"1"'}, expect=412)
         admin.delete(f"/v1/drafts/{key}", headers={"If-Match": '"1"'}, expect=412)
         start_gray_release(admin, "particular")
-        admin.post("/v1/gray/preview", {"keys": [key], "percent": 1}, expect=412)
+        admin.post("/v1/gray/preview", {"keys": [fill(CONFIG, "particular")], "percent": 1}, expect=412)
         for method, body in (("PUT", {"percent": 20}), ("POST", b""), ("DELETE", b"")):
             admin.send(
                 method,

@@ -1,5 +1,6 @@
 """An environment that requires steps: each change becomes a rollout, and commands wait for it."""
 
+import contextlib
 import itertools
 import json
 import signal
@@ -9,7 +10,9 @@ import pytest
 from change_requests import open_request, publish, read, review
 from client import Client, config, draft, log_in
 from command import Command
-from node import Node, wait_until
+from fleet import Fleet, Refuses, content
+from fleet_clients import Reporter
+from node import Node, free_port, wait_until
 from test_backup import back_up
 
 OLD, NEW = b"a: 1\n", b"a: 2\n"
@@ -66,6 +69,15 @@ def cli(node, admin, tmp_path):
     return command
 
 
+@contextlib.contextmanager
+def started(cli, *arguments):
+    with cli.start(*arguments) as process:
+        try:
+            yield process
+        finally:
+            process.kill()
+
+
 def test_the_rule_is_set_shown_and_audited(cli, admin):
     cli("env", "add", "ruled", "--steps", "default", "--exempt", "legacy")
     shown = cli.json("env", "show", "ruled")
@@ -101,13 +113,28 @@ def test_a_pipeline_waits_until_its_change_is_published_for_all(node, admin, tmp
 def test_a_stop_has_its_own_exit_status_and_keeps_the_draft(node, admin, cli):
     place = Place(node, admin, SLOW)
     admin.put(draft(place.key), NEW, expect=200)
-    with cli.start("draft", "publish", place.key, "-o", "json") as waiting:
+    with started(cli, "draft", "publish", place.key, "-o", "json") as waiting:
         [name] = wait_until(place.running, "the rollout starts")
         place.abandon(name)
         out, err = waiting.communicate()
     assert waiting.returncode == 3 and "too slow" in err
     assert json.loads(out)["rollout"]["status"] == "abandoned"
     assert (place.content(), admin.get(draft(place.key), expect=200).body) == (OLD, NEW)
+
+
+def test_a_refused_content_reaches_one_instance_and_the_command_shows_why(node, admin, cli):
+    key = "refusing/shop/default/application.properties"
+    admin.put("/v1/environments/refusing", {"steps": {"every": "1h"}}, expect=201)
+    admin.publish(key, content("old"))
+    token = admin.post("/v1/keys", {"application": "shop"}, expect=201).json()["key"]
+    with contextlib.closing(Fleet(node.port, key, token, [Reporter], Refuses("the pool is too small"), None)) as fleet:
+        fleet.start(3)
+        fleet.wait_for(
+            lambda: [each["state"] for each in admin.items("/v1/instances", key=key)] == ["applied"] * 3,
+            "all instances have reported",
+        )
+        assert "the pool is too small" in cli("publish", key, "-f", "-", input=content("bad"), expect=3).stderr
+        assert len(fleet.got("bad")) == 1
 
 
 def test_a_second_change_is_refused_and_the_same_one_waits_too(node, admin, cli):
@@ -117,7 +144,7 @@ def test_a_second_change_is_refused_and_the_same_one_waits_too(node, admin, cli)
     again = admin.publish(place.key, NEW, expect=202)
     assert again["rollout"]["name"] == name and "version" not in again
     assert name in cli("set", place.key, "a=3", expect=1).stderr
-    with cli.start("publish", place.key, "-f", "new.yaml") as waiting:
+    with started(cli, "publish", place.key, "-f", "new.yaml") as waiting:
         assert "rolling out" in waiting.stderr.readline()
         assert "50 %" in waiting.stderr.readline()
         waiting.send_signal(signal.SIGINT)
@@ -174,11 +201,11 @@ def test_secrecy_changes_at_once_but_not_with_the_content(node, admin):
 
 
 def test_a_command_waits_through_a_restart_and_a_restored_rollout_is_paused(make_node, tmp_path):
-    node = make_node()
+    node = make_node(server_port=free_port())
     admin = log_in(node)
     place = Place(node, admin, SLOW)
     cli = Command(tmp_path / "home", node, CONFIG_CENTER_TOKEN=admin.token)
-    with cli.start("set", place.key, "a=2") as waiting:
+    with started(cli, "set", place.key, "a=2") as waiting:
         assert "rolling out" in waiting.stderr.readline()
         [name] = place.running()
         made = back_up(cli, node, tmp_path / "backups")
