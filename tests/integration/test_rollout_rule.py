@@ -224,3 +224,14 @@ def test_a_command_waits_through_a_restart_and_a_restored_rollout_is_paused(make
     assert place.status(name)["status"] == "paused"
     place.admin.post(f"/v1/gray/{place.key}", query={"gray": name}, expect=200)
     place.start(b"a: 3\n")
+
+
+@pytest.mark.parametrize("everybody", [{"addresses": ["0.0.0.0/0"]}, {"members": ["shop-0", "shop-1", "shop-2"]}])
+def test_a_gray_release_by_hand_cannot_name_most_instances(node, admin, everybody):
+    place = Place(node, admin, SLOW)
+    for name in ("shop-1", "shop-2"):
+        place.instance.get(config(place.key), headers={"X-Config-Instance": name}, expect=200)
+    path, query = f"/v1/gray/{place.key}", {"gray": "mine"}
+    assert "at most 50 %" in admin.put(path, {"content": NEW.decode(), **everybody}, query=query, expect=403).error[1]
+    admin.put(path, {"content": NEW.decode(), "members": ["shop-0"]}, query=query, expect=201)
+    admin.put(path, everybody, query=query, expect=403)

@@ -14,6 +14,7 @@
 #include "server/service/cluster/read_consistency.h"
 #include "server/service/configs/command_conversion.h"
 #include "server/service/configs/configs.h"
+#include "server/service/gray/rollouts.h"
 #include "server/service/on_worker.h"
 #include "server/service/propose.h"
 #include "server/service/secrets/content_encryption.h"
@@ -111,6 +112,9 @@ Task<Result<log::Outcome>> propose_publishing(Context& context, const Call& call
     if (gray != nullptr) {
       GrayChange prepared = *gray;  // after the check of the permissions: errors show which hosts are permitted
       CO_TRYV(prepare_steps(context, GraySteps(), prepared));
+      const GrayRule rule = prepared.rule.value_or(GrayRule());
+      for (const ProposedConfig& config : request.configs)
+        CO_TRYV(co_await check_reach(context, call, config.key, rule, last_share(prepared, {})));
       put(prepared, *what.mutable_gray());
       what.mutable_gray()->set_comment(publishing.comment());
     }

@@ -11,6 +11,7 @@
 #include "server/service/configs/command_conversion.h"
 #include "server/service/gray/errors.h"
 #include "server/service/gray/gray_guard.h"
+#include "server/service/gray/rollouts.h"
 #include "server/service/on_worker.h"
 #include "server/service/propose.h"
 #include "server/service/secrets/content_encryption.h"
@@ -38,7 +39,7 @@ Result<> check_steps(const GraySteps& steps, const Limits& limits) {
   if (steps.shares.size() > kMaxSteps) return fail(errors::GrayTooManySteps{.limit = kMaxSteps});
   if (std::ranges::adjacent_find(steps.shares, std::ranges::greater_equal()) != steps.shares.end())
     return fail(errors::GrayStepsNotIncreasing{});
-  if (steps.shares.empty() && !steps.promote) return fail(errors::GrayStepsMissing{});
+  if (!steps.goes_on()) return fail(errors::GrayStepsMissing{});
   if (steps.every < kShortest || steps.every > kLongest) return fail(errors::InvalidGrayStepDuration{});
   if (!steps.prometheus.empty() && !steps.webhook.empty()) return fail(errors::GrayGuardAmbiguous{});
   if (steps.prometheus.empty() != steps.query.empty()) return fail(errors::GrayGuardQueryIncomplete{});
@@ -55,6 +56,14 @@ Result<> prepare_steps(const Context& context, const GraySteps& before, GrayChan
   return seal_guard(context, before, change.guard_token, *change.steps);
 }
 
+std::uint32_t last_share(const GrayChange& change, const GrayRelease& before) {
+  const GraySteps& steps = change.steps ? *change.steps : before.steps;
+  if (!steps.shares.empty()) return steps.shares.back();
+  const bool has_members = !(change.rule ? *change.rule : before.rule).members.empty();
+  const std::uint32_t share = before.rule.share();
+  return change.share.value_or(share != 0 || has_members ? share : kSlots);
+}
+
 void put(const GrayChange& change, log::PutGrayRelease& into) {
   into.set_name(change.name);
   if (change.rule) {
@@ -63,6 +72,8 @@ void put(const GrayChange& change, log::PutGrayRelease& into) {
       rule.add_labels(label);
     for (const std::string& address : change.rule->addresses)
       rule.add_addresses(address);
+    for (const std::string& member : change.rule->members)
+      rule.add_members(member);
   }
   if (change.share) into.set_share(*change.share);
   if (change.comment) into.set_comment(*change.comment);
@@ -124,7 +135,7 @@ Task<Result<log::Command>> command_of(Context& context, const Call& call, const 
 Task<Result<>> check_resumed_steps(Context& context, const Call& call, const GrayChange& change,
                                    const GrayRelease& gray) {
   if (call.emergency.empty() || change.held.value_or(true) || change.steps) co_return Result<>{};
-  if (gray.steps.shares.empty() && !gray.steps.promote) co_return Result<>{};
+  if (!gray.steps.goes_on()) co_return Result<>{};
   co_return co_await query_state(context, call, Work::query, [&](const state::Queries& queries) -> Result<> {
     log::Command next;
     next.set_time_ms(context.clock.wall().time_since_epoch().count());
@@ -250,6 +261,10 @@ Task<Result<ChangedGray>> put_gray_release(Context& context, const Call& call, G
     change.steps = given_steps;  // an earlier attempt has encrypted their guard
     CO_TRYV(prepare_steps(context, gray.steps, change));
     CO_TRYV(co_await check_resumed_steps(context, call, change, gray));
+    if (change.content || change.rule || last_share(change, gray) > last_share({}, gray)) {
+      const GrayRule rule = change.rule.value_or(gray.rule);
+      CO_TRYV(co_await check_reach(context, call, key, rule, last_share(change, gray)));
+    }
     CO_TRY(log::Command command, co_await command_of(context, call, change, changed.warnings));
     log::PutGrayRelease& what = *command.mutable_put_gray_release();
     CO_TRY(std::vector<ConfigKey> keys, authorize_others(context, call, AuditAction::gray_change, gray));

@@ -36,6 +36,8 @@ struct GrayChange {
 // Checks the steps of the change, if it has any, and encrypts the address of their guard. `before`: the current steps
 // of the gray release.
 Result<> prepare_steps(const Context& context, const GraySteps& before, GrayChange& change);
+// The number of slots that it will have after the change and its steps. `before`: without a name if it starts.
+std::uint32_t last_share(const GrayChange& change, const GrayRelease& before);
 // Sets all fields except key, content and expected revision.
 void put(const GrayChange& change, log::PutGrayRelease& into);
 

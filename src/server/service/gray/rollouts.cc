@@ -15,6 +15,7 @@
 #include "server/service/secrets/content_encryption.h"
 #include "server/service/secrets/secret_visibility.h"
 #include "store/proto/command.pb.h"
+#include "store/state/gray/errors.h"
 
 namespace cc::service {
 namespace {
@@ -37,12 +38,16 @@ bool keeps_text(const Context& context, const Call& call, const Release& publish
   return open_text(context.keyring.get(), published.key_text, one.content()) == published.content;
 }
 
+identity::CallerPtr caller_who_sees_all() {
+  return std::make_shared<const identity::Caller>(
+      identity::Caller{.kind = identity::Caller::Kind::system, .name = "system"});
+}
+
 // Those of the configs of which a whole list shows no instance but lost ones.
 Task<std::set<std::string>> configs_without_instances(Context& context, Call call, std::vector<std::string> keys) {
   constexpr std::size_t kKeysInQuestion = 200;
   // The caller may publish without the permission to read.
-  call.caller = std::make_shared<const identity::Caller>(
-      identity::Caller{.kind = identity::Caller::Kind::system, .name = "system"});
+  call.caller = caller_who_sees_all();
   std::set<std::string> found;
   while (!keys.empty()) {
     const auto first = keys.end() - static_cast<std::ptrdiff_t>(std::min(keys.size(), kKeysInQuestion));
@@ -90,6 +95,29 @@ Task<> add_rollout_facts(Context& context, const Call& call, log::Command& comma
   const std::set<std::string> unused = co_await configs_without_instances(context, call, keys);
   for (std::size_t i = 0; i < keys.size(); ++i)
     changed[i]->set_has_no_instances(unused.contains(keys[i]));
+}
+
+Task<Result<>> check_reach(Context& context, Call call, const ConfigKey& key, GrayRule rule, std::uint32_t share) {
+  constexpr std::size_t kSample = 10'000;
+  const std::vector<std::string>& environments = context.directory->content_rules().with_steps;
+  const bool needs_steps = std::ranges::find(environments, key.environment) != environments.end();
+  if (!needs_steps || !call.emergency.empty() || (!rule.has_audience() && rule.members.empty())) co_return Result<>{};
+  CO_TRYV(allot(rule, share, {}));
+  const InstanceRange range{.key = key.to_string()};
+  const GrayMatcher matcher(rule, range.key);
+  call.caller = caller_who_sees_all();
+  CO_TRY(const InstanceListing listing, co_await list_instances(context, call, range, kSample));
+  std::size_t all = 0, reached = 0;
+  for (const Instance& each : listing.items) {
+    if (each.state == InstanceState::lost) continue;
+    const ReleasePtr now = context.view.find(range.key, each.who);
+    const bool has_one = now && !now->gray_name.empty() && !start_of_rollout(now->gray_name);
+    ++all;
+    reached += has_one || matcher.matches(each.who) ? 1 : 0;
+  }
+  if (reached <= 1 || 2 * reached <= all) co_return Result<>{};
+  co_return fail(errors::GrayReachesTooMany{.environment = key.environment, .key = range.key, .limit = "50"},
+                 R"({"rule":"steps"})");
 }
 
 Task<Result<RolloutStatus>> read_rollout(Context& context, const Call& call, std::string name) {

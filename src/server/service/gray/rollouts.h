@@ -5,6 +5,7 @@
 
 #include "base/async/task.h"
 #include "base/result.h"
+#include "model/gray.h"
 #include "model/rollout.h"
 #include "server/service/context.h"
 
@@ -13,6 +14,10 @@ namespace cc::service {
 // Adds to a command what the state cannot know, for its configs in environments that require steps: which keep their
 // content, and which have no instances. If a node does not answer, all configs count as having instances.
 Task<> add_rollout_facts(Context& context, const Call& call, log::Command& command);
+
+// Where changes need steps, refuses a rule by which more than half of the known instances of the config, and more than
+// one, would have gray releases. The state limits percentages, but cannot know whom labels, addresses and names select.
+Task<Result<>> check_reach(Context& context, Call call, const ConfigKey& key, GrayRule rule, std::uint32_t share);
 
 // not_found unless the caller may read one of its configs.
 Task<Result<RolloutStatus>> read_rollout(Context& context, const Call& call, std::string name);
