@@ -117,8 +117,9 @@ def try_bad_content(installation, fleet, what, value):
     is_refusal = isinstance(fleet.on_bad, Refuses)
 
     def probe(is_last):
-        for member, (harmed, process) in list(fleet.harmed.get(value, {}).items()):
+        for member, events in list(fleet.harmed.get(value, {}).items()):
             if member not in delays and (is_last or installation.all_serve(fleet, "old", member)):
+                harmed, process = events[:2][-1]  # one that starts again at once is lost with its second end
                 delays[member] = time.time() - harmed - (0 if is_refusal else process.library.pause)
 
     while not (outcome := steps.outcome()) and time.time() < installation.deadline(steps):

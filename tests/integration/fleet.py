@@ -153,7 +153,7 @@ class Fleet:
         self.events = []  # (time, text)
         self.reached = {}  # {value: the members that ever got it, in this order}
         self.most_at_once = {}  # {bad value: running processes with it}
-        self.harmed = {}  # {bad value: {member: (time of its first refusal or crash, its process)}}
+        self.harmed = {}  # {bad value: {member: [(time of a refusal or crash, its process)]}}
         self._libraries, self._tasks, self._addresses, self._failure = itertools.cycle(libraries), set(), set(), None
 
     # --- for tests ---
@@ -262,7 +262,7 @@ class Fleet:
 
     def record_harm(self, process, value, event):
         process.note(event)
-        self.harmed.setdefault(value, {}).setdefault(process.member, (time.time(), process))
+        self.harmed.setdefault(value, {}).setdefault(process.member, []).append((time.time(), process))
 
     def _start(self, library, name, address):
         self.processes.append(Process(self, library, name, address))
