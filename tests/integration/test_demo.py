@@ -105,6 +105,28 @@ def test_instances_follow_what_the_visitor_does(start):
     demo.said(f"  visits-1 has release 3 of {visits}")
 
 
+def test_a_bad_value_is_stopped_at_one_instance_and_a_good_one_reaches_all(start, tmp_path):
+    demo = start("--port", "0")
+    assert "retries: -1" in demo.said("Ctrl-C")
+    key = "staging/petclinic-gateway/default/application.yml"
+    text = demo.run("get", key).stdout
+    changed = tmp_path / "application.yml"
+
+    changed.write_text(text.replace("retries: 2", "retries: -1"))
+    stopped = demo.run("publish", key, "--file", str(changed))
+    assert stopped.returncode != 0
+    [name] = re.findall(r"(\S+) refuses the new content", demo.said("petclinic.retries must not be negative"))
+    assert name in stopped.stdout + stopped.stderr
+    assert demo.run("get", key).stdout == text
+
+    demo.ask("env", "set", "staging", "--steps", "1,100%", "--every", "1s")
+    changed.write_text(text.replace("retries: 2", "retries: 3"))
+    done = demo.run("publish", key, "--file", str(changed))
+    assert done.returncode == 0, done.stderr
+    assert "retries: 3" in demo.run("get", key).stdout
+    assert [each["state"] for each in demo.ask("instances", key)] == ["applied"] * 20
+
+
 def test_ignores_the_settings_of_real_nodes_and_a_taken_port(start, tmp_path):
     (tmp_path / "real.yaml").write_text(f"data_dir: {tmp_path}/real\n")
     with socket.socket() as other:

@@ -12,11 +12,12 @@
 namespace cc::cli::demo {
 
 // Gets a translated sentence about what an actor has done. Called from their threads.
-using Report = std::function<void(const std::string& sentence)>;
+using Narrator = std::function<void(const std::string& sentence)>;
 
-// Starts the instances, which watch and read all that their access keys permit, and the reviewer, who approves the
-// change requests of kVisitor. Returns when each instance has its configs. Destroying a thread stops its actor.
+// Starts the instances, which watch, read and report on all that their access keys permit, and the reviewer, who
+// approves the change requests of kVisitor. Returns when each instance has its configs. Destroying a thread stops its
+// actor.
 Result<std::vector<std::jthread>> start_actors(const std::string& url, const LoadedExample& example,
-                                               const Report& report);
+                                               const Narrator& tell);
 
 }  // namespace cc::cli::demo

@@ -40,9 +40,11 @@ std::string welcome_text(const std::string& console, const Path& variables) {
   return translated("PetClinic runs in dev, staging and prod. Open the console:") + "\n\n  " + console + "\n\n" +
          translated(
              "Things to try:\n"
-             "  1. Review and publish the change request that waits for you.\n"
-             "  2. Promote or abandon the gray release of petclinic-gateway.\n"
-             "  3. Roll back one of the recent changes.") +
+             "  1. Publish a bad value, retries: -1, for petclinic-gateway in staging. One instance refuses it,\n"
+             "     and the others never get it. Then publish retries: 3, and watch it reach all in steps.\n"
+             "  2. Review and publish the change request that waits for you.\n"
+             "  3. Promote or abandon the gray release of petclinic-gateway in prod.\n"
+             "  4. Roll back one of the recent changes.") +
          "\n\n" + translated("To use the command line, in another terminal:") +
          fmt::format("\n  source {}\n  config-center list prod\n\n", deploy::shell_word(variables.string())) +
          translated("Ctrl-C ends the demo and deletes its data. Until then, the instances report here what they get.") +
@@ -71,11 +73,11 @@ Result<> run_until_signal(Session& session, std::optional<std::uint16_t> port, c
                   0600));
 
   std::mutex output;
-  const Report report = [&](const std::string& sentence) {
+  const Narrator tell = [&](const std::string& sentence) {
     const std::lock_guard lock(output);
     if (session.output == Output::table) (void)write_output("  " + escape_lines_for_terminal(sentence) + "\n");
   };
-  TRY(const auto actors, start_actors(url, example, report));
+  TRY(const auto actors, start_actors(url, example, tell));
 
   // Browsers do not send a fragment to the server. console/src/api/session.ts logs in with it.
   const std::string console = fmt::format("{}/#demo={}", url, password);

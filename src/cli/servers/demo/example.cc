@@ -138,13 +138,18 @@ Result<LoadedExample> load_example(const std::string& url, const std::string& pa
                        .reviewer = reviewer,
                        .reviewer_token = logins.at(reviewer).token,
                        .instances = {}};
+  std::map<std::string, std::string> refuses;
+  for (const auto& each : example.at("refuses").as_object())
+    refuses.emplace(std::string(each.key()), std::string(each.value().as_string()));
   for (const boost::json::value& group : example.at("instances").as_array()) {
     const std::string application = text_at(group, "application"), environment = text_at(group, "environment");
     TRY(const auto key,
         client::call(admin, contract::kCreateKey,
                      {.application = application, .environment = environment, .description = "Instances of the demo"}));
-    for (std::int64_t number = 1; number <= group.at("count").as_int64(); ++number)
-      loaded.instances.push_back({fmt::format("{}-{}", text_at(group, "name"), number), environment, key.text});
+    for (std::int64_t number = 1; number <= group.at("count").as_int64(); ++number) {
+      loaded.instances.push_back(
+          {fmt::format("{}-{}", text_at(group, "name"), number), environment, key.text, refuses});
+    }
   }
   return loaded;
 }

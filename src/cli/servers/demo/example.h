@@ -1,6 +1,7 @@
 // The example in examples/petclinic, whose README describes the format.
 #pragma once
 
+#include <map>
 #include <string>
 #include <vector>
 
@@ -12,6 +13,7 @@ inline constexpr const char* kVisitor = "admin";
 
 struct ExampleInstance {
   std::string name, environment, access_key;
+  std::map<std::string, std::string> refuses;  // a text in a config → the reason for which it refuses that config
 };
 
 struct LoadedExample {
