@@ -61,8 +61,7 @@ test("with approvals, a gray release for one host starts from a change request, 
   await dialog.getByRole("button", { name: "Publish" }).click();
 
   const gray = page.getByRole("region", { name: "Gray release canary" });
-  for (const text of ["10.0.0.7", "Next: 25 %", "Started by ben, content by admin"])
-    await gray.getByText(text).waitFor();
+  for (const text of ["10.0.0.7", "50 %", "Started by ben, content by admin"]) await gray.getByText(text).waitFor();
   assert.deepEqual(await violations(page), []);
   await gray.getByRole("button", { name: "Abandon" }).click();
   await page.getByRole("dialog").getByRole("button", { name: "Abandon" }).click();

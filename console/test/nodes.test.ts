@@ -65,7 +65,7 @@ test("another node leads, one is lost, and removed", async () => {
 
   const instances = await console.open("/instances");
   await instances.getByText("Incomplete: node 3 did not answer.").waitFor();
-  assert.equal(await instances.getByText("No instance has read this").count(), 0);
+  assert.equal(await instances.getByText("No instance reads this").count(), 0);
   await instances.close();
 
   await page.getByRole("button", { name: "Actions for Node 3" }).click();

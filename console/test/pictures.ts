@@ -1,10 +1,12 @@
 // Takes the pictures of the README and the documentation, in both languages: npm run pictures
+// Only some of them: npm run pictures -- start gray
 import { execFileSync } from "node:child_process";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Page } from "playwright-core";
 
 import { Console } from "./console.ts";
+import { Fleet } from "./fleet.ts";
 import type { Server } from "./node.ts";
 
 const root = join(import.meta.dirname, "../..");
@@ -20,7 +22,6 @@ const words = {
     why: "The database is at its limit of connections.",
     rollBack: /^Roll back/,
     promote: "Promote to prod",
-    differences: "Show the difference",
   },
   zh: {
     taken: "8080 已被占用",
@@ -30,7 +31,6 @@ const words = {
     why: "数据库连接数已接近上限。",
     rollBack: /^回滚(?!到时间点)/,
     promote: "同步到 prod",
-    differences: "查看差异",
   },
 };
 type Words = (typeof words)["en"];
@@ -67,8 +67,13 @@ async function fill(node: Server, said: Words) {
   const gateway = readFileSync(join(samples, "api-gateway.yml"), "utf8").replace("8080", "8090");
   await anna("PUT", `configs/dev/petclinic/default/api-gateway.yml?${comment(said.taken)}`, gateway);
   await node.ask("PUT", "drafts/staging/petclinic/default/api-gateway.yml", gateway);
-  const gray = { content: "orders:\n  per-minute: 900\n", percent: 25, comment: said.sale };
-  await lilei("PUT", "gray/prod/shop/default/limits.yaml?gray=canary", gray);
+  const gray = { content: "orders:\n  per-minute: 900\n", comment: said.sale };
+  const limits = "prod/shop/default/limits.yaml";
+  const fleets = await Promise.all(
+    [limits, "prod/shop/default/application.yaml"].map((key) => new Fleet(node, key).start(10)),
+  );
+  const steps = { percents: [50, 100], every: "5m", then_promote: true };
+  await lilei("PUT", `gray/${limits}?gray=canary`, { ...gray, percent: 25, steps });
   await lilei(
     "PUT",
     `configs/prod/shop/default/application.yaml?${comment(said.slow)}`,
@@ -80,10 +85,7 @@ async function fill(node: Server, said: Words) {
     description: said.why,
     configs: [{ key: "prod/shop/default/application.yaml", content: shop("prod", { pool: 3, timeout: 500 }) }],
   });
-  for (let number = 0; number < 10; number++) {
-    for (const name of ["application.yaml", "limits.yaml"])
-      await node.read(`prod/shop/default/${name}`, `shop-${number}`);
-  }
+  return fleets;
 }
 
 // With 256 colours a picture has a third of the size. The most frequent ones stay exact: the octree alone makes light grey
@@ -105,7 +107,7 @@ for (const language of ["en", "zh"] as const) {
   const said = words[language];
   const sample = new Console();
   await sample.start();
-  await fill(sample.node, said);
+  const fleets = await fill(sample.node, said);
 
   const take = async (
     name: string,
@@ -114,6 +116,7 @@ for (const language of ["en", "zh"] as const) {
     shown: string,
     act?: (page: Page) => Promise<void>,
   ) => {
+    if (process.argv.length > 2 && !process.argv.includes(name)) return;
     const page = await sample.open(path, { language });
     await page.setViewportSize({ width: 1280, height });
     await page.getByText(shown).first().waitFor();
@@ -134,10 +137,11 @@ for (const language of ["en", "zh"] as const) {
     page.keyboard.press("Control+Enter"),
   );
   await take("review", 704, "/changes/1", "pool.size");
-  await take("gray", 560, "/apps/shop/prod/default/limits.yaml?tab=gray", "canary", press(said.differences));
+  await take("gray", 538, "/apps/shop/prod/default/limits.yaml?tab=gray", "shop-10");
   await take("promote", 620, "/compare?from=staging/shop&to=prod/shop", "application.yaml", press(said.promote));
   await take("compare", 500, "/compare?from=staging/shop&to=prod/shop", "application.yaml");
   await take("secret", 500, "/apps/shop/prod/default/tokens.properties", "tokens.properties");
   await take("users", 630, "/access", "maria");
+  await Promise.all(fleets.map((fleet) => fleet.stop()));
   await sample.stop();
 }

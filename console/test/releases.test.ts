@@ -35,6 +35,7 @@ test("a changed text goes to some instances first, and then to all", async () =>
   const form = opened.getByRole("form", { name: "Start a gray release" });
   await form.getByRole("textbox", { name: "Share in percent" }).fill("100");
   await form.getByRole("combobox", { name: "Labels" }).fill("blue");
+  await opened.keyboard.press("Enter");
   await form.getByRole("button", { name: "Start a gray release" }).click();
 
   const canary = opened.getByRole("region", { name: "canary" });

@@ -8,8 +8,11 @@ export type GrayChange = Schemas["GrayChange"];
 
 const path = "/v1/gray/{env}/{app}/{cluster}/{name}";
 
+// The rule of its environment has made it of a change. No other gray release can have such a name.
+export const isRollout = ({ name }: Gray) => /^rollout-\d+$/.test(name);
+
 // Their instances change without a commit.
-const refetchInterval = ({ state }: { state: { data?: Gray[] | undefined } }) => (state.data?.length ? 10_000 : false);
+const refetchInterval = ({ state }: { state: { data?: Gray[] | undefined } }) => (state.data?.length ? 5000 : false);
 
 // Of all configs that the user may read.
 export const allGrayQuery = {
@@ -18,7 +21,7 @@ export const allGrayQuery = {
   refetchInterval,
 };
 
-// Gray releases that change together, as one. They select the same instances, which can read several of the configs.
+// Gray releases that change together, as the one with most instances. They select the same instances, which can read several of the configs.
 export interface GrayGroup extends Gray {
   keys: string[];
 }
@@ -28,10 +31,9 @@ export function groupsOf(grays: readonly Gray[]): GrayGroup[] {
   const groups = new Map<string, GrayGroup>();
   for (const gray of grays) {
     const id = `${gray.group ?? gray.key} ${gray.name}`;
-    const group = groups.get(id) ?? { ...gray, keys: [] };
-    group.keys.push(gray.key);
-    group.instances = Math.max(group.instances, gray.instances);
-    groups.set(id, group);
+    const group = groups.get(id);
+    const shown = group && group.instances >= gray.instances ? group : gray;
+    groups.set(id, { ...shown, keys: [...(group?.keys ?? []), gray.key] });
   }
   return [...groups.values()].sort((a, b) => b.started.localeCompare(a.started));
 }

@@ -7,14 +7,27 @@ import { environmentsQuery } from "./rights";
 
 export type Instance = Schemas["Instance"];
 export type NodeId = Schemas["NodeId"];
+export type State = Instance["state"];
+export type StateCounts = Schemas["StateCounts"];
+
+export const states = ["applied", "running", "refused", "lost", "unknown"] as const;
+
+const countEach = (count: (state: State) => number) =>
+  Object.fromEntries(states.map((state) => [state, count(state)])) as StateCounts;
+export const countStates = (instances: readonly Instance[]) =>
+  countEach((state) => instances.filter((one) => one.state === state).length);
+export const sumStates = (counts: readonly StateCounts[]) =>
+  countEach((state) => counts.reduce((sum, one) => sum + one[state], 0));
+export const totalOf = (counts: StateCounts) => states.reduce((sum, state) => sum + counts[state], 0);
 
 export interface Instances {
   items: Instance[];
   missing: NodeId[]; // nodes that did not answer
+  isFilling: boolean; // a node has just started, and has not heard from all instances yet
   isCut: boolean; // there are more than a browser should load
 }
 
-export const isComplete = ({ missing, isCut }: Instances) => missing.length === 0 && !isCut;
+export const isComplete = ({ missing, isFilling, isCut }: Instances) => missing.length === 0 && !isFilling && !isCut;
 
 // Of one config, of all configs of an application, or of all that the user may read.
 export interface Readers {
@@ -34,13 +47,19 @@ async function list(where: { key: string } | { prefix: string }): Promise<Instan
     cursor = page.next;
   } while (cursor && pages.length < mostPages);
   return join(
-    pages.map(({ items, missing_nodes = [] }) => ({ items, missing: missing_nodes, isCut: Boolean(cursor) })),
+    pages.map(({ items, missing_nodes = [], filling = false }) => ({
+      items,
+      missing: missing_nodes,
+      isFilling: filling,
+      isCut: Boolean(cursor),
+    })),
   );
 }
 
 const join = (parts: Instances[]): Instances => ({
   items: parts.flatMap(({ items }) => items),
   missing: [...new Set(parts.flatMap(({ missing }) => missing))],
+  isFilling: parts.some(({ isFilling }) => isFilling),
   isCut: parts.some(({ isCut }) => isCut),
 });
 
@@ -53,42 +72,50 @@ async function find({ config, application, environment }: Readers, client: Query
   return join(await Promise.all(environments.map((name) => list({ prefix: `${name}/${application}/` }))));
 }
 
-// Apollo's clients ask every five minutes, all others more often.
-const quietAfter = 6 * 60_000;
-export const isQuiet = ({ seen }: Instance, now = Date.now()) => now - Date.parse(seen) > quietAfter;
+export const nameOf = ({ instance, address }: Instance) => instance || address;
+export const isHarmed = ({ state }: Instance) => state === "refused" || state === "lost";
 
-// Those that lack the newest version come first, those that were not seen lately last.
-const rank = (instance: Instance) => (isQuiet(instance) ? 2 : instance.behind ? 0 : 1);
+// The gray release that it has got last, also if it has refused that; "": the published content.
+export const grayOf = ({ state, refusal, gray }: Instance) => (state === "refused" ? (refusal?.gray ?? "") : gray);
+
+const rank = ({ state, behind }: Instance) => (state === "refused" ? 0 : state === "lost" ? 1 : behind ? 2 : 3);
+const collator = new Intl.Collator(undefined, { numeric: true });
 
 // One program reads several configs.
 const programOf = ({ address, protocol, client, instance }: Instance) =>
   [address, protocol, client, instance].join("\n");
-export const countPrograms = (instances: readonly Instance[]) => new Set(instances.map(programOf)).size;
+export const idOf = (instance: Instance) => `${instance.key}\n${programOf(instance)}`;
+
+// One for each program, with the config that needs attention most. Requires the order of useInstances().
+export const programsOf = (instances: readonly Instance[]) => [
+  ...new Map([...instances].reverse().map((one) => [programOf(one), one])).values(),
+];
 
 // Instances come and go without a commit. Many of them are work for all nodes.
-const interval = (instances: number) => (instances > 2000 ? 60_000 : 5000);
+const interval = (instances: number, isQuick = false) =>
+  isQuick ? Math.max(1000, 3 * instances) : instances > 2000 ? 60_000 : 5000;
 
-export function useInstances(readers: Readers) {
+// Refused ones come first, then lost and outdated ones. `isQuick`: somebody watches them change.
+export function useInstances(readers: Readers, { isQuick = false } = {}) {
   return useQuery({
     queryKey: ["instances", readers],
     queryFn: async ({ client }) => {
       const found = await find(readers, client);
-      found.items.sort((a, b) => rank(a) - rank(b) || a.key.localeCompare(b.key));
+      found.items.sort(
+        (a, b) => rank(a) - rank(b) || collator.compare(a.key, b.key) || collator.compare(nameOf(a), nameOf(b)),
+      );
       return found;
     },
-    refetchInterval: ({ state }) => interval(state.data?.items.length ?? 0),
+    refetchInterval: ({ state }) => interval(state.data?.items.length ?? 0, isQuick),
   });
 }
 
-// Of those that are not quiet.
-export const sumActive = (counts: readonly Schemas["InstanceCount"][]) =>
-  counts.reduce((sum, { active }) => sum + active, 0);
-
-export function useInstanceCounts(config: ConfigKey) {
+export function useInstanceCounts(config: ConfigKey, { isQuick = false } = {}) {
   const key = formatKey(config);
   return useQuery({
     queryKey: ["instances", "counts", key],
     queryFn: () => ask(api.GET("/v1/instances/counts", { params: { query: { key } } })),
-    refetchInterval: ({ state }) => interval(sumActive(state.data?.items ?? [])),
+    refetchInterval: ({ state }) =>
+      interval(state.data?.items.reduce((sum, { instances }) => sum + instances, 0) ?? 0, isQuick),
   });
 }

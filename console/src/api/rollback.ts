@@ -3,8 +3,11 @@ import { api, ask, type Schemas } from "./client";
 import { emergencyHeader } from "./rules";
 
 // What one revision has changed; with `force` also configs that were changed again. Or all of a place, such as prod/shop,
-// back to a revision or a time.
-export type Target = { revision: number; place?: string | undefined; force?: boolean } | { place: string; to: string };
+// back to a revision or a time. Or one config back to a release.
+export type Target =
+  | { revision: number; place?: string | undefined; force?: boolean }
+  | { place: string; to: string }
+  | { place: string; version: number };
 
 export type Preview = Schemas["RollbackPreview"];
 
@@ -25,7 +28,10 @@ export const rollBack = (target: Target, { revision }: Preview, comment: string,
     }),
   );
 
-export const proposeRollback = (target: Target, { revision }: Preview, title: string) =>
+// Without a preview. The node refuses it if one of the configs has changed since.
+export const rollBackNow = (target: Target) => ask(api.POST("/v1/rollback", { params: { query: target } }));
+
+export const proposeRollback = (target: Target, { revision }: Pick<Preview, "revision">, title: string) =>
   ask(
     api.POST("/v1/rollback/change-request", { params: { query: { ...target, previewed: revision } }, body: { title } }),
   );

@@ -7,6 +7,7 @@ import {
   Modal,
   MultiSelect,
   NativeSelect,
+  Notification,
   PasswordInput,
   Select,
   Table,
@@ -36,7 +37,7 @@ const sans =
 const mono =
   'ui-monospace, "SF Mono", "Cascadia Mono", Menlo, Consolas, "DejaVu Sans Mono", "Noto Sans Mono CJK SC", monospace';
 
-// `close` names the cross of a dialog, in the user's language.
+// `close` names the cross of a dialog or a notification, in the user's language.
 export const themeWith = (close: string) =>
   createTheme({
     colors: { brand },
@@ -68,6 +69,7 @@ export const themeWith = (close: string) =>
       Tabs: Tabs.extend({ defaultProps: { keepMounted: false } }),
       Tooltip: Tooltip.extend({ defaultProps: { openDelay: 300, withArrow: true } }),
       Modal: Modal.extend({ defaultProps: { centered: true, closeButtonProps: { "aria-label": close } } }),
+      Notification: Notification.extend({ defaultProps: { closeButtonProps: { "aria-label": close } } }),
       // Its first entry has the focus, not an element that is none.
       Menu: Menu.extend({ defaultProps: { withInitialFocusPlaceholder: false } }),
     },

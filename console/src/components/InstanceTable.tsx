@@ -3,13 +3,24 @@ import { Alert, Badge, Box, EmptyState, Group, Loader, Text } from "@mantine/cor
 import { useMediaQuery } from "@mantine/hooks";
 import { IconPlugConnected } from "@tabler/icons-react";
 
-import { isComplete, isQuiet, useInstances, type Instance, type Instances, type Readers } from "../api/instances";
+import {
+  countStates,
+  idOf,
+  isComplete,
+  nameOf,
+  programsOf,
+  useInstances,
+  type Instance,
+  type Instances,
+  type Readers,
+} from "../api/instances";
 import { parseKey } from "../api/keys";
 import { ApplicationName } from "./ApplicationName";
 import { defineTexts, useTexts } from "../i18n";
 import { DataTable, type Column } from "./DataTable";
 import { EnvironmentBadge } from "./EnvironmentBadge";
 import { Failure } from "./Failure";
+import { StateName, States } from "./instances/States";
 import { ButtonLink, ConfigLink } from "./links";
 import { MissingNodes } from "./MissingNodes";
 import { Time } from "./Time";
@@ -18,6 +29,9 @@ const texts = defineTexts("instances-table", {
   en: {
     instances: "Instances",
     config: "Config",
+    name: "Instance",
+    state: "State",
+    refused_before: "Refused earlier:",
     address: "Address",
     client: "Client",
     protocol: "Protocol",
@@ -27,13 +41,16 @@ const texts = defineTexts("instances-table", {
     seen: "Last seen",
     outdated: "outdated",
     gray: "Uses the gray release {{name}}",
-    none: "No instance has read this within 15 minutes",
-    none_advice: "An instance is listed here as soon as it reads a config.",
+    none: "No instance reads this",
+    none_advice: "An instance is listed here as soon as it reads a config, or waits for one.",
     connect: "Connect an application",
   },
   zh: {
     instances: "实例",
     config: "配置",
+    name: "实例",
+    state: "状态",
+    refused_before: "此前拒绝过：",
     address: "地址",
     client: "客户端",
     protocol: "协议",
@@ -43,8 +60,8 @@ const texts = defineTexts("instances-table", {
     seen: "最近活跃",
     outdated: "旧版本",
     gray: "使用灰度发布 {{name}}",
-    none: "15 分钟内没有实例读取过",
-    none_advice: "实例读取配置后会立即出现在这里。",
+    none: "没有实例在读取",
+    none_advice: "实例读取或监听配置后会立即出现在这里。",
     connect: "接入应用",
   },
 });
@@ -62,7 +79,8 @@ function useColumns(ofOneConfig: boolean): Column<Instance>[] {
       id: "config",
       title: t("config"),
       sort: ({ key }) => key,
-      cell: ({ key, address }) => {
+      cell: (one) => {
+        const { key } = one;
         const place = parseKey(key);
         return (
           <>
@@ -76,7 +94,7 @@ function useColumns(ofOneConfig: boolean): Column<Instance>[] {
               </span>
             </Group>
             <Box hiddenFrom="sm" className="mono ellipsis">
-              {address}
+              {nameOf(one)}
             </Box>
           </>
         );
@@ -86,10 +104,16 @@ function useColumns(ofOneConfig: boolean): Column<Instance>[] {
       id: "version",
       title: t("version"),
       width: 150,
+      stacked: true,
       sort: (one) => one.version,
       cell: (one) => (
         <Group gap={8} wrap="nowrap">
-          {one.version}
+          <span>
+            <Text span inherit hiddenFrom="sm">
+              {t("version")}{" "}
+            </Text>
+            {one.version}
+          </span>
           {one.gray && (
             <Badge size="sm" color="violet" title={t("gray", { name: one.gray })}>
               {one.gray}
@@ -103,26 +127,46 @@ function useColumns(ofOneConfig: boolean): Column<Instance>[] {
         </Group>
       ),
     };
+    const address: Column<Instance> = {
+      id: "address",
+      title: t("address"),
+      width: 130,
+      wide: true,
+      sort: (one) => one.address,
+      cell: (one) => (
+        <span className="mono" title={one.address}>
+          {one.address}
+        </span>
+      ),
+    };
     return [
       ...(ofOneConfig ? [] : [config]),
-      version,
       {
-        id: "address",
-        title: t("address"),
-        width: 130,
+        id: "name",
+        title: t("name"),
+        width: ofOneConfig ? undefined : 150,
         wide: !ofOneConfig,
-        sort: (one) => one.address,
+        sort: nameOf,
         cell: (one) => (
           <span className="mono" title={[one.instance, one.address].filter(Boolean).join(" · ")}>
-            {one.instance || one.address}
+            {nameOf(one)}
           </span>
         ),
       },
       {
+        id: "state",
+        title: t("state"),
+        width: 110,
+        sort: (one) => one.state,
+        cell: (one) => <StateName state={one.state} />,
+      },
+      version,
+      ...(ofOneConfig ? [address] : []),
+      {
         id: "client",
         title: t("client"),
         wide: true,
-        width: ofOneConfig ? undefined : 110,
+        width: ofOneConfig ? 130 : 90,
         sort: (one) => one.client,
         cell: (one) => <span title={one.client}>{one.client}</span>,
       },
@@ -138,14 +182,14 @@ function useColumns(ofOneConfig: boolean): Column<Instance>[] {
         id: "node",
         title: t("node"),
         wide: true,
-        width: ofOneConfig ? 180 : 90,
+        width: 80,
         sort: nodeOf,
         cell: (one) => <span title={nodeOf(one)}>{nodeOf(one)}</span>,
       },
       {
         id: "seen",
         title: t("seen"),
-        wide: !ofOneConfig,
+        wide: true,
         width: 135,
         sort: (one) => one.seen,
         cell: (one) => <Time at={one.seen} />,
@@ -154,7 +198,17 @@ function useColumns(ofOneConfig: boolean): Column<Instance>[] {
   }, [t, ofOneConfig]);
 }
 
-// Outdated ones first; those that have not asked lately last, in grey.
+// What an instance has sent is shown as text, and cannot change the direction of the words around it.
+function Refusal({ state, refusal }: Instance) {
+  const t = useTexts(texts);
+  return (
+    <Text size="sm" c={state === "refused" ? "red" : "dimmed"} style={{ overflowWrap: "anywhere" }}>
+      {state !== "refused" && `${t("refused_before")} `}
+      <bdi className="mono">{refusal?.reason}</bdi> · <Time at={refusal?.time} />
+    </Text>
+  );
+}
+
 export function InstanceRows({
   instances,
   ofOneConfig = false,
@@ -169,9 +223,9 @@ export function InstanceRows({
       label={t("instances")}
       columns={useColumns(ofOneConfig)}
       rows={instances}
-      id={(one) => [one.key, one.instance, one.address, one.protocol, one.client].join("\n")}
-      fade={isQuiet}
-      rowHeight={isPhone && !ofOneConfig ? 62 : 41}
+      id={idOf}
+      details={(one) => one.refusal?.reason && <Refusal {...one} />}
+      rowHeight={isPhone ? (ofOneConfig ? 62 : 83) : 41}
     />
   );
 }
@@ -181,7 +235,7 @@ export function Gaps({ instances }: { instances: Instances }) {
   const t = useTexts(texts);
   return (
     <>
-      <MissingNodes nodes={instances.missing} />
+      <MissingNodes nodes={instances.missing} isFilling={instances.isFilling} />
       {instances.isCut && (
         <Alert color="gray" title={t("cut", { number: instances.items.length })} role="status" mb="md" />
       )}
@@ -222,6 +276,9 @@ export function InstanceTable(readers: Readers) {
   return (
     <>
       <Gaps instances={data} />
+      <Text size="sm" mb="xs">
+        <States counts={countStates(programsOf(data.items))} />
+      </Text>
       {data.items.length > 0 && <InstanceRows instances={data.items} ofOneConfig={readers.config !== undefined} />}
     </>
   );

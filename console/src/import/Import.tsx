@@ -7,6 +7,7 @@ import { isConflict, messageOf } from "../api/errors";
 import { applicationsQuery, environmentsQuery, useMay } from "../api/rights";
 import { useApplicationOption } from "../components/ApplicationName";
 import { Failure } from "../components/Failure";
+import { StepsNotice, useFollowRollout } from "../components/gray/rollouts";
 import { notifyDone } from "../components/notify";
 import { useTexts } from "../i18n";
 import { Choose } from "./Choose";
@@ -37,6 +38,7 @@ export default function Import({ app: given, close }: { app?: string; close: () 
   const t = useTexts(texts);
   const applicationOption = useApplicationOption();
   const may = useMay();
+  const followRollout = useFollowRollout();
   const [chosen, setChosen] = useState<Chosen[]>();
   const [env, setEnv] = useState<string>();
   const [application, setApplication] = useState<string | null>(null);
@@ -62,8 +64,9 @@ export default function Import({ app: given, close }: { app?: string; close: () 
   });
   const run = useMutation({
     mutationFn: (zip: Blob) => send(zip, target, false),
-    onSuccess: ({ published, deleted }) => {
-      notifyDone(t("done", { count: published.filter((one) => !one.unchanged).length + deleted.length }));
+    onSuccess: ({ published, deleted, rollout }) => {
+      if (!rollout) notifyDone(t("done", { count: published.filter((one) => !one.unchanged).length + deleted.length }));
+      followRollout({ rollout, published });
       close();
     },
   });
@@ -97,6 +100,7 @@ export default function Import({ app: given, close }: { app?: string; close: () 
         {!chosen && <Choose choose={setChosen} />}
         {isReady && preview.isPending && <Loader size="sm" />}
         {preview.data && <Preview {...preview.data} application={target.app} />}
+        <StepsNotice environments={[target.env]} />
         {refusal && (
           <Alert color="yellow" py="xs">
             {refusal}

@@ -9,6 +9,7 @@ import { linkTo, parseKey } from "../api/keys";
 import { environmentsQuery, useMay } from "../api/rights";
 import { useUser } from "../api/session";
 import { Failure } from "../components/Failure";
+import { StepsNotice } from "../components/gray/rollouts";
 import { notifyDone } from "../components/notify";
 import { useTexts } from "../i18n";
 import { choose, keyOfConfig, patternOf, type Choices } from "./choices";
@@ -184,6 +185,7 @@ export default function Promote({ app, cluster, configs, from: givenFrom, to: gi
             />
           </>
         )}
+        {to && <StepsNotice environments={[to]} />}
         {error && <Failure error={error} />}
         <Group justify="end">
           <Button variant="default" onClick={review ? () => setReview(undefined) : close}>

@@ -5,6 +5,7 @@ import { allGrayQuery, groupsOf, type GrayGroup } from "../../api/gray";
 import { parseKey } from "../../api/keys";
 import { useTexts } from "../../i18n";
 import { EnvironmentBadge } from "../EnvironmentBadge";
+import { States } from "../instances/States";
 import { AnchorLink, ConfigLink } from "../links";
 import { MissingNodes } from "../MissingNodes";
 import { Time } from "../Time";
@@ -33,6 +34,14 @@ function Row({ gray }: { gray: GrayGroup }) {
         <Text size="sm">
           {nameOf(gray)} · {t("instances", { count: gray.instances })}
         </Text>
+        <Text size="sm">
+          <States counts={gray.states} />
+        </Text>
+        {gray.steps && !gray.watched && (
+          <Badge size="sm" color="gray">
+            {t("not_watched")}
+          </Badge>
+        )}
         {(gray.held || gray.problem) && (
           <Badge size="sm" color="orange">
             {t(gray.held ? "held" : "waits")}

@@ -3,12 +3,13 @@ import { Alert, Button, Group, Modal, SegmentedControl, Stack, Text, TextInput }
 import { useMutation, useQueryClient } from "@tanstack/react-query";
 
 import { publishRequest, type OpenedRequest } from "../../api/changeRequests";
+import { useRules } from "../../api/rules";
 import { Failure } from "../../components/Failure";
+import { StepsNotice, useFollowRollout } from "../../components/gray/rollouts";
 import { useTexts } from "../../i18n";
-import { ruleOf, toRule } from "../config/gray/rule";
+import { ruleOf, toChange, withoutSteps } from "../config/gray/rule";
 import { RuleFields } from "../config/gray/RuleFields";
 import { StepFields } from "../config/gray/StepFields";
-import { stepsOf, toSteps } from "../config/gray/steps";
 import { texts as grayTexts } from "../config/gray/texts";
 import { useObstacles } from "./obstacles";
 import { texts } from "./texts";
@@ -31,9 +32,10 @@ export function Publish({ request, mayEmergency, close }: Props) {
   const [when, setWhen] = useState<When>("now");
   const isLater = when === "later";
   const [at, setAt] = useState("");
-  const [rule, setRule] = useState(ruleOf({}));
-  const [steps, setSteps] = useState(stepsOf({}));
+  const followRollout = useFollowRollout();
+  const [typed, setRule] = useState(ruleOf(undefined, useRules()(request.environment).steps));
   const lacksApprovals = request.approvals.length < request.approvals_needed; // automatic steps need them
+  const rule = lacksApprovals ? withoutSteps(typed) : typed;
   // The other instances keep what is published.
   const mayBeGray = request.configs.every((config) => !config.delete && config.published_version > 0);
   const [reason, setReason] = useState("");
@@ -46,12 +48,16 @@ export function Publish({ request, mayEmergency, close }: Props) {
         now: () => ({}),
         later: () => ({ at: new Date(at).toISOString() }),
         gray: () => ({
-          gray: { name: rule.name.trim(), ...toRule(rule), steps: lacksApprovals ? null : toSteps(steps) },
+          gray: { name: rule.name.trim(), ...toChange(rule) },
         }),
       }[when]();
       return publishRequest(request, how, isEmergency ? reason : undefined);
     },
-    onSuccess: close,
+    onSuccess: (done) => {
+      // The page of the request shows the picture of its rollout itself.
+      if ("published" in done && Array.isArray(done.published)) followRollout({ published: done.published });
+      close();
+    },
     onSettled: () => client.invalidateQueries({ queryKey: ["change-requests"] }),
   });
   const submit = (event: FormEvent) => {
@@ -83,13 +89,19 @@ export function Publish({ request, mayEmergency, close }: Props) {
           )}
           {when === "gray" && (
             <>
-              <RuleFields rule={rule} change={setRule} />
-              {!lacksApprovals && <StepFields steps={steps} change={setSteps} />}
+              <RuleFields
+                rule={rule}
+                change={setRule}
+                keys={request.configs.map(({ key }) => key)}
+                group={request.number}
+              />
+              {!lacksApprovals && <StepFields rule={rule} change={setRule} />}
               <Text size="sm" c="dimmed">
                 {ofGray("request_advice")}
               </Text>
             </>
           )}
+          {when !== "gray" && !isEmergency && <StepsNotice environments={[request.environment]} />}
           {obstacles.length > 0 && (
             <Alert color="yellow" py="xs">
               {obstacles.map((one) => (

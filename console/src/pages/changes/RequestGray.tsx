@@ -2,10 +2,11 @@ import { Alert, Group, Paper } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 
 import { isClosed, type OpenedRequest } from "../../api/changeRequests";
-import { allGrayQuery, groupsOf } from "../../api/gray";
+import { allGrayQuery, groupsOf, isRollout } from "../../api/gray";
 import { linkTo, parseKey } from "../../api/keys";
 import { useMay } from "../../api/rights";
 import { Failure } from "../../components/Failure";
+import { Picture } from "../../components/gray/Picture";
 import { ButtonLink } from "../../components/links";
 import { useTexts } from "../../i18n";
 import { GrayActions } from "../config/gray/GrayActions";
@@ -37,19 +38,22 @@ export function RequestGray({ request }: { request: OpenedRequest }) {
         <GraySummary gray={gray} title={t("of_request", { name: gray.name })} />
         {mayChange && (
           <Group gap="xs">
-            <ButtonLink
-              size="xs"
-              variant="default"
-              to="/apps/$app/$env/$cluster/$"
-              params={linkTo(parseKey(gray.key))}
-              search={{ tab: "gray" }}
-            >
-              {t("change")}
-            </ButtonLink>
+            {!isRollout(gray) && (
+              <ButtonLink
+                size="xs"
+                variant="default"
+                to="/apps/$app/$env/$cluster/$"
+                params={linkTo(parseKey(gray.key))}
+                search={{ tab: "gray" }}
+              >
+                {t("change")}
+              </ButtonLink>
+            )}
             <GrayActions gray={gray} />
           </Group>
         )}
       </Group>
+      <Picture gray={gray} />
     </Paper>
   ));
 }

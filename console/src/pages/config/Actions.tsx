@@ -24,6 +24,7 @@ import { usePromote } from "../../promote/usePromote";
 import type { Release } from "./data";
 import { download } from "./download";
 import { texts } from "./texts";
+import { useRollout } from "./useHiddenByGray";
 import type { usePanel } from "./usePanel";
 import type { Sheet } from "./useSheet";
 
@@ -41,6 +42,7 @@ interface Props {
 // In the order of Apollo's portal.
 export function Actions({ configKey, newest, sheet, mayEdit, mayPublish, panels, save, setSecret }: Props) {
   const t = useTexts(texts);
+  const rollout = useRollout(configKey);
   const may = useMay();
   const navigate = useNavigate();
   const { env, app, cluster, name } = configKey;
@@ -66,7 +68,7 @@ export function Actions({ configKey, newest, sheet, mayEdit, mayPublish, panels,
           {t(mayPublish && !isBlocked ? "publish" : "request")}
         </Button>
       )}
-      {mayPublish && newest && (newest.version > 1 || newest.deleted) && (
+      {mayPublish && newest && (newest.version > 1 || newest.deleted || rollout) && (
         <Button
           variant="default"
           leftSection={<IconArrowBackUp size={16} />}

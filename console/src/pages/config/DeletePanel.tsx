@@ -12,7 +12,7 @@ import { useTexts } from "../../i18n";
 import { deleteConfig } from "./changes";
 import type { Release } from "./data";
 import { PanelFrame } from "./PanelFrame";
-import { useReadBy } from "./Readers";
+import { ReadBy } from "./Readers";
 import { texts } from "./texts";
 
 interface Props {
@@ -25,7 +25,6 @@ export function DeletePanel({ configKey, newest, close }: Props) {
   const t = useTexts(texts);
   const client = useQueryClient();
   const navigate = useNavigate();
-  const readBy = useReadBy(configKey);
   const [comment, setComment] = useState("");
   const [error, setError] = useState<unknown>();
   const { env, name } = configKey;
@@ -55,7 +54,7 @@ export function DeletePanel({ configKey, newest, close }: Props) {
         </Text>
       </Group>
       <Text size="sm">
-        {readBy} {t("delete_advice")}
+        <ReadBy configKey={configKey} /> {t("delete_advice")}
       </Text>
       {approvals > 0 && (
         <Alert color="blue" py="xs">

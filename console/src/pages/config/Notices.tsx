@@ -8,6 +8,7 @@ import { grayQuery } from "../../api/gray";
 import { linkTo, type ConfigKey } from "../../api/keys";
 import { useMay } from "../../api/rights";
 import { useGrayWords } from "../../components/gray/words";
+import { States } from "../../components/instances/States";
 import { ButtonLink } from "../../components/links";
 import { notifyFailed } from "../../components/notify";
 import { Time } from "../../components/Time";
@@ -16,6 +17,7 @@ import { usePromote } from "../../promote/usePromote";
 import type { PublishedNow } from "./changes";
 import type { Draft, Release } from "./data";
 import { useGranter } from "./NoRight";
+import { FailedChange } from "./Outcome";
 import { useQuickReaders } from "./Readers";
 import type { Theirs } from "./takeOver";
 import { texts } from "./texts";
@@ -79,7 +81,7 @@ function Published({
   close: () => void;
 }) {
   const t = useTexts(texts);
-  const { all, current, incomplete } = useQuickReaders(configKey, now.version);
+  const { all, current, states, incomplete } = useQuickReaders(configKey, now.version);
   const hiddenByGray = useHiddenByGray(configKey);
   const promote = usePromote(configKey);
   const { setPanel } = panels;
@@ -96,7 +98,8 @@ function Published({
       }
     >
       {t("is_live", { version: now.version, env: configKey.env })}
-      {all > 0 && ` ${t("readers", { current, count: all })}`}
+      {all > 0 && ` ${t("readers", { current, count: all })} `}
+      <States counts={states} />
       {incomplete && ` · ${incomplete}`}
       {hiddenByGray && ` ${hiddenByGray}`}
     </Notice>
@@ -199,6 +202,7 @@ export function Notices({
   return (
     <>
       {published && <Published configKey={configKey} now={published} panels={panels} close={hidePublished} />}
+      {newest && <FailedChange configKey={configKey} />}
       {newest && <Grays configKey={configKey} />}
       <Requests requests={requests} />
       {release && (

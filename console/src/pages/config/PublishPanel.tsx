@@ -11,6 +11,7 @@ import { useStore } from "../../api/store";
 import { awaySince } from "../../api/transport";
 import { EnvironmentBadge } from "../../components/EnvironmentBadge";
 import { Failure } from "../../components/Failure";
+import { StepsNotice, useFollowRollout } from "../../components/gray/rollouts";
 import { useWays } from "../../components/useWays";
 import { Difference } from "../../editor/Difference";
 import type { Format, Problem } from "../../editor/types";
@@ -19,7 +20,7 @@ import { discardDraft, publishDraft, publishText, type PublishedNow } from "./ch
 import { noteDraft, type Release } from "./data";
 import { PanelFrame } from "./PanelFrame";
 import { Problems } from "./Problems";
-import { useReadBy } from "./Readers";
+import { ReadBy } from "./Readers";
 import { texts } from "./texts";
 import type { Sheet } from "./useSheet";
 
@@ -59,7 +60,7 @@ export function PublishPanel({
   const [error, setError] = useState<unknown>();
   const [stop, setStop] = useState<AbortController>();
   const form = useRef<HTMLFormElement>(null);
-  const readBy = useReadBy(configKey);
+  const followRollout = useFollowRollout();
   const { way, choose, notes, others } = useWays([configKey], mayPublish, save !== undefined);
   const { origin, draft } = sheet;
   const { env } = configKey;
@@ -83,6 +84,9 @@ export function PublishPanel({
     const done = saved
       ? await publishDraft(configKey, saved.revision, { comment, seen: origin, emergency, signal })
       : await publishText(configKey, { text, format, comment, seen: origin, emergency, signal });
+    followRollout({ rollout: done.rollout, published: [done] });
+    // The text and its draft stay until the rollout is published: after a stop, they can be mended.
+    if (done.version === undefined) return close();
     // Its text, and more, is live now. One that was saved meanwhile stays.
     if (draft && !saved) await discardDraft(configKey, draft.revision).catch(() => undefined);
     if (draft) await noteDraft(client, configKey, null);
@@ -124,6 +128,7 @@ export function PublishPanel({
           ))}
         </Alert>
       )}
+      {way !== "emergency" && origin.exists && <StepsNotice environments={[env]} />}
       <form
         ref={form}
         onSubmit={(event) => void (stop || hasErrors || isSame || isOutdated ? event.preventDefault() : submit(event))}
@@ -167,7 +172,7 @@ export function PublishPanel({
       <Group gap="xs">
         <EnvironmentBadge name={env} />
         <Text size="sm" c="dimmed">
-          {readBy}
+          <ReadBy configKey={configKey} />
         </Text>
         <Group gap="md" ml="auto">
           {way === "publish" && origin.exists && !isSame && (

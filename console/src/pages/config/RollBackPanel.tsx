@@ -9,9 +9,10 @@ import { releasesQuery, type Release } from "./data";
 import { RollBack } from "./history/RollBack";
 import { scrollToPanel } from "./PanelFrame";
 import { texts } from "./texts";
+import { useRollout } from "./useHiddenByGray";
 import classes from "./Workspace.module.css";
 
-// The version before is chosen already.
+// The version before is chosen already. During a rollout it is the published one.
 export function RollBackPanel({
   configKey,
   newest,
@@ -23,11 +24,14 @@ export function RollBackPanel({
 }) {
   const t = useTexts(texts);
   const [chosen, setChosen] = useState<number>();
+  const rollout = useRollout(configKey);
   const releases = useQuery(releasesQuery(configKey)).data?.filter(
-    (one) => !one.deleted && (newest.deleted || one.version !== newest.version),
+    (one) => !one.deleted && (newest.deleted || rollout !== undefined || one.version !== newest.version),
   );
   const target =
-    releases?.find((one) => one.version === chosen) ?? releases?.find((one) => one.md5 !== newest.md5) ?? releases?.[0];
+    releases?.find((one) => one.version === chosen) ??
+    releases?.find((one) => (rollout ? one.version === newest.version : one.md5 !== newest.md5)) ??
+    releases?.[0];
   return (
     <div
       key={target ? "loaded" : "loading"}

@@ -2,9 +2,10 @@ import { Badge, Button, Checkbox, EmptyState, Group, Loader, Select } from "@man
 import { IconCircleCheck } from "@tabler/icons-react";
 import { getRouteApi } from "@tanstack/react-router";
 
-import { countPrograms, isComplete, useInstances, type Instance } from "../../api/instances";
+import { countStates, isComplete, isHarmed, programsOf, useInstances, type Instance } from "../../api/instances";
 import { parseKey } from "../../api/keys";
 import { Failure } from "../../components/Failure";
+import { States } from "../../components/instances/States";
 import { Gaps, InstanceRows, NoInstances } from "../../components/InstanceTable";
 import { Page } from "../../components/Page";
 import { PlaceFilter } from "../../components/PlaceFilter";
@@ -17,12 +18,14 @@ const nameOf = ({ key }: Instance) => parseKey(key).name;
 
 function Summary({ instances, isAll }: { instances: readonly Instance[]; isAll: boolean }) {
   const t = useTexts(texts);
-  const outdated = countPrograms(instances.filter(({ behind }) => behind));
+  const outdated = programsOf(instances.filter(({ behind }) => behind)).length;
+  const programs = programsOf(instances);
   return (
     <Group gap="xs" role="status">
-      {t("count", { count: countPrograms(instances) })}
+      {t("count", { count: programs.length })}
+      <States counts={countStates(programs)} />
       {outdated > 0 && <Badge color="orange">{t("outdated", { number: outdated })}</Badge>}
-      {outdated === 0 && isAll && <Badge color="teal">{t("all_newest")}</Badge>}
+      {outdated === 0 && isAll && !programs.some(isHarmed) && <Badge color="teal">{t("all_newest")}</Badge>}
     </Group>
   );
 }

@@ -1,15 +1,20 @@
 import { Badge, Group, Stack, Text } from "@mantine/core";
+import { IconAlertOctagon } from "@tabler/icons-react";
+import { useMutation, useQueryClient } from "@tanstack/react-query";
 
 import { parseKey } from "../../api/keys";
 import { useMay } from "../../api/rights";
-import { canBeRolledBack } from "../../api/rollback";
+import { canBeRolledBack, rollBackNow } from "../../api/rollback";
 import { ApplicationName } from "../../components/ApplicationName";
 import { EnvironmentBadge } from "../../components/EnvironmentBadge";
+import { States } from "../../components/instances/States";
 import { KeyChanges } from "../../components/KeyChanges";
 import { AnchorLink, ConfigLink } from "../../components/links";
+import { notifyDone } from "../../components/notify";
 import { Time } from "../../components/Time";
 import { useTexts } from "../../i18n";
 import { RollBackButton, type OfRevision } from "../../rollback/RollBackButton";
+import { texts as rollbackTexts } from "../../rollback/texts";
 import type { Change } from "./changes";
 import classes from "./Start.module.css";
 import { texts } from "./texts";
@@ -65,7 +70,7 @@ function Marks({ change: { action, emergency, gray, gray_percent, change_request
       {emergency && <Badge color="red">{t("emergency")}</Badge>}
       {mark && (
         <Badge color={gray ? "violet" : "gray"}>
-          {[mark, gray, gray_percent && `${gray_percent} %`].filter(Boolean).join(" · ")}
+          {[mark, gray, Number(gray_percent) > 0 && `${gray_percent} %`].filter(Boolean).join(" · ")}
         </Badge>
       )}
       {change_request && (
@@ -77,12 +82,46 @@ function Marks({ change: { action, emergency, gray, gray_percent, change_request
   );
 }
 
+// What the leader has found. Its reason names instances.
+function Failed({ action, failure }: { action: string; failure: NonNullable<Change["failure"]> }) {
+  const t = useTexts(texts);
+  const what = action === "gray.abandon" ? "stopped" : action === "gray.change" ? "paused" : "harms";
+  return (
+    <Text inherit c={failure.changed_since ? "dimmed" : "red"}>
+      <IconAlertOctagon size={16} className={classes.icon} aria-hidden /> <b>{t(what)}</b>{" "}
+      <span lang="en">{failure.reason}</span> {failure.inconclusive && t("inconclusive")}
+    </Text>
+  );
+}
+
+// One click for a change that harms instances. Whatever needs a decision, such as approvals, opens the dialog.
+function RollBackNow({ target, count, open }: { target: OfRevision; count: number; open: () => void }) {
+  const t = useTexts(rollbackTexts);
+  const client = useQueryClient();
+  const act = useMutation({
+    mutationFn: () => rollBackNow(target).then(({ revision }) => notifyDone(t("done", { count, revision })), open),
+    onSettled: () => client.invalidateQueries({ queryKey: ["recent changes"] }),
+  });
+  return (
+    <RollBackButton
+      revision={target.revision}
+      open={() => act.mutate()}
+      aria-haspopup={false}
+      variant="filled"
+      color="red"
+      loading={act.isPending}
+      size="xs"
+      className={classes.action}
+    />
+  );
+}
+
 // One revision, as far as the user may read it.
 export function Row({ change, rollBack }: { change: Change; rollBack: (what: OfRevision) => void }) {
   const t = useTexts(texts);
   const may = useMay();
-  const { revision, author, action, configs, config_count, places, place_count, instances } = change;
-  const why = [change.emergency, change.comment].filter(Boolean).join(" · ");
+  const { revision, author, action, configs, config_count, places, place_count, instances, failure } = change;
+  const why = [change.emergency, change.comment].filter((text) => text && text !== failure?.reason).join(" · ");
   const compared = configs.filter(({ difference }) => difference !== "other" || !change.gray);
   const isReplaced =
     configs.length === config_count &&
@@ -92,8 +131,13 @@ export function Row({ change, rollBack }: { change: Change; rollBack: (what: OfR
   const mayRollBack = places
     .map(parseKey)
     .every(({ env, app }) => may("edit_draft", { environment: env, application: app }));
+  const isHarmful =
+    failure !== undefined && !failure.changed_since && !["gray.abandon", "gray.change"].includes(action);
+  // The row shows all that a rollback would change, and it would delete no config.
+  const isPlain = configs.length === config_count && configs.every(({ difference }) => difference !== "right_only");
+  const target = { revision, place: place_count === 1 ? places[0] : undefined };
   return (
-    <li className={classes.change} aria-label={t("revision", { revision })}>
+    <li className={classes.change} data-harmful={isHarmful || undefined} aria-label={t("revision", { revision })}>
       <div className={classes.who}>
         <Time at={change.time} />
         <AnchorLink
@@ -115,6 +159,7 @@ export function Row({ change, rollBack }: { change: Change; rollBack: (what: OfR
           <Where change={change} />
           <Marks change={change} />
         </Group>
+        {failure && <Failed action={action} failure={failure} />}
         {why && (
           <Text inherit lineClamp={2} title={why}>
             {why}
@@ -133,22 +178,23 @@ export function Row({ change, rollBack }: { change: Change; rollBack: (what: OfR
         </Text>
       )}
       {instances && !isReplaced && (
-        <Text
-          inherit
-          className={classes.instances}
-          c={instances.incomplete ? "orange" : instances.have === instances.total ? "teal" : "dimmed"}
-        >
-          {t("instances", { have: instances.have, count: instances.total })} {instances.incomplete && t("incomplete")}
-        </Text>
+        <div className={classes.instances}>
+          <Text
+            inherit
+            c={instances.incomplete ? "orange" : !failure && instances.have === instances.total ? "teal" : "dimmed"}
+          >
+            {t("instances", { have: instances.have, count: instances.total })} {instances.incomplete && t("incomplete")}
+          </Text>
+          <States counts={instances.states} />
+        </div>
       )}
-      {mayRollBack && canBeRolledBack(action) && (
-        <RollBackButton
-          revision={revision}
-          open={() => rollBack({ revision, place: place_count === 1 ? places[0] : undefined })}
-          size="xs"
-          className={classes.action}
-        />
-      )}
+      {mayRollBack &&
+        canBeRolledBack(action) &&
+        (isHarmful && isPlain ? (
+          <RollBackNow target={target} count={config_count} open={() => rollBack(target)} />
+        ) : (
+          <RollBackButton revision={revision} open={() => rollBack(target)} size="xs" className={classes.action} />
+        ))}
     </li>
   );
 }

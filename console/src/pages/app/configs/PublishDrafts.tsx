@@ -11,6 +11,7 @@ import { useMay } from "../../../api/rights";
 import { useRules } from "../../../api/rules";
 import { EnvironmentBadge } from "../../../components/EnvironmentBadge";
 import { Failure } from "../../../components/Failure";
+import { StepsNotice, useFollowRollout } from "../../../components/gray/rollouts";
 import { Time } from "../../../components/Time";
 import { Difference } from "../../../editor/Difference";
 import { useTexts } from "../../../i18n";
@@ -51,6 +52,7 @@ export default function PublishDrafts({ items, close }: { items: Drafted[]; clos
   const may = useMay();
   const navigate = useNavigate();
   const rulesOf = useRules();
+  const followRollout = useFollowRollout();
   const mayOn = (permission: "publish" | "edit_draft", { draft }: Drafted) => {
     const { env, app } = parseKey(draft.key);
     return may(permission, { environment: env, application: app });
@@ -76,8 +78,9 @@ export default function PublishDrafts({ items, close }: { items: Drafted[]; clos
   const publish = useMutation({
     mutationFn: () =>
       ask(api.POST("/v1/configs", { params: { query: { comment: comment || undefined } }, body: { configs } })),
-    onSuccess: ({ revision, published }) => {
-      announceCommit("published", revision, published.length);
+    onSuccess: ({ revision, published, rollout }) => {
+      if (!rollout) announceCommit("published", revision, published.length);
+      followRollout({ rollout, published });
       close();
     },
   });
@@ -124,6 +127,7 @@ export default function PublishDrafts({ items, close }: { items: Drafted[]; clos
             </Box>
           );
         })}
+        <StepsNotice environments={targets} />
         {error && <Failure error={error} />}
         <Group
           justify="end"

@@ -1,8 +1,9 @@
 import { Alert, Loader, Text } from "@mantine/core";
 import { IconCircleCheck } from "@tabler/icons-react";
 
-import { countPrograms, isQuiet, useInstances } from "../../../api/instances";
+import { countStates, programsOf, useInstances } from "../../../api/instances";
 import { parseKey } from "../../../api/keys";
+import { States } from "../../../components/instances/States";
 import { useMissingNodes } from "../../../components/MissingNodes";
 import { useTexts } from "../../../i18n";
 import { texts } from "./texts";
@@ -11,9 +12,9 @@ import { texts } from "./texts";
 export function FirstRequest({ app, environment }: { app: string; environment: string }) {
   const t = useTexts(texts);
   const { data } = useInstances({ application: app, environment });
-  const incomplete = useMissingNodes(data?.missing);
+  const incomplete = useMissingNodes(data?.missing, data?.isFilling);
   if (!data) return null;
-  const found = data.items.filter((one) => !isQuiet(one));
+  const found = data.items.filter(({ state }) => state !== "lost");
   const last = found.reduce((a, b) => (a && a.seen > b.seen ? a : b), found[0]);
   if (!last) {
     return (
@@ -26,12 +27,13 @@ export function FirstRequest({ app, environment }: { app: string; environment: s
     <Alert
       color="teal"
       icon={<IconCircleCheck />}
-      title={t("connected", { count: countPrograms(found) })}
+      title={t("connected", { count: programsOf(found).length })}
       role="status"
     >
       <Text size="sm">
         {t("last", { address: last.address, name: parseKey(last.key).name, version: last.version })} {incomplete}
       </Text>
+      <States counts={countStates(programsOf(found))} />
     </Alert>
   );
 }

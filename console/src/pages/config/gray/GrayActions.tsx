@@ -2,8 +2,9 @@ import { useState } from "react";
 import { Button } from "@mantine/core";
 import { useMutation, useQueryClient } from "@tanstack/react-query";
 
-import { abandonGray, promoteGray, putGray, type Gray } from "../../../api/gray";
+import { abandonGray, isRollout, promoteGray, putGray, type Gray } from "../../../api/gray";
 import { parseKey } from "../../../api/keys";
+import { useRules } from "../../../api/rules";
 import { ConfirmPopover } from "../../../components/ConfirmPopover";
 import { notifyDone, notifyFailed } from "../../../components/notify";
 import { useTexts } from "../../../i18n";
@@ -15,11 +16,14 @@ export function GrayActions({ gray }: { gray: Gray }) {
   const client = useQueryClient();
   const [asked, setAsked] = useState<"promote" | "abandon">();
   const key = parseKey(gray.key);
+  // Where steps are required, only a rollout that the leader has paused leaves the decision to a person.
+  const mayPromote = !useRules()(key.env).steps || (isRollout(gray) && gray.held && Boolean(gray.problem));
+  const isTested = gray.instances > 0 && gray.states.refused + gray.states.lost === 0 && !gray.problem;
   const show = () => client.invalidateQueries({ predicate: (query) => query.meta?.["live"] !== false });
 
   const promote = useMutation({
     mutationFn: () => promoteGray(gray),
-    onSuccess: ({ version }) => notifyDone(t("promoted", { version })),
+    onSuccess: ({ version = 0 }) => notifyDone(t("promoted", { version })),
     onError: notifyFailed,
     onSettled: show,
   });
@@ -49,18 +53,24 @@ export function GrayActions({ gray }: { gray: Gray }) {
           {t("abandon")}
         </Button>
       </ConfirmPopover>
-      <ConfirmPopover
-        opened={asked === "promote"}
-        close={() => setAsked(undefined)}
-        question={t("promote_question", { env: key.env })}
-        action={t("promote")}
-        act={() => promote.mutate()}
-        isBusy={promote.isPending}
-      >
-        <Button size="xs" onClick={() => setAsked("promote")}>
-          {t("promote")}
-        </Button>
-      </ConfirmPopover>
+      {mayPromote && (
+        <ConfirmPopover
+          opened={asked === "promote"}
+          close={() => setAsked(undefined)}
+          question={t("promote_question", { env: key.env })}
+          action={t("promote")}
+          act={() => promote.mutate()}
+          isBusy={promote.isPending}
+        >
+          <Button
+            size="xs"
+            variant={isTested && !gray.steps?.then_promote ? "filled" : "default"}
+            onClick={() => setAsked("promote")}
+          >
+            {t("promote")}
+          </Button>
+        </ConfirmPopover>
+      )}
     </>
   );
 }

@@ -2,9 +2,10 @@ import { useState } from "react";
 import { Button, Group, Paper, Skeleton } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 
-import { grayTextQuery, type Gray } from "../../../api/gray";
+import { grayTextQuery, isRollout, type Gray } from "../../../api/gray";
 import { parseKey } from "../../../api/keys";
 import { Failure } from "../../../components/Failure";
+import { Picture } from "../../../components/gray/Picture";
 import { Difference } from "../../../editor/Difference";
 import { useTexts } from "../../../i18n";
 import { releaseQuery, type Release } from "../data";
@@ -55,21 +56,24 @@ export function GrayCard({ gray, newest, mayChange }: { gray: Gray; newest: Rele
           </Button>
           {mayChange && (
             <>
-              <Button
-                size="xs"
-                variant="default"
-                onClick={() => {
-                  setEdited(gray);
-                  setOpen(open === "form" ? undefined : "form");
-                }}
-              >
-                {t("change")}
-              </Button>
+              {!isRollout(gray) && (
+                <Button
+                  size="xs"
+                  variant="default"
+                  onClick={() => {
+                    setEdited(gray);
+                    setOpen(open === "form" ? undefined : "form");
+                  }}
+                >
+                  {t("change")}
+                </Button>
+              )}
               <GrayActions gray={gray} />
             </>
           )}
         </Group>
       </Group>
+      <Picture gray={gray} />
       {open === "difference" && (
         <div style={{ marginTop: 12 }}>
           <Changed gray={gray} newest={newest} />

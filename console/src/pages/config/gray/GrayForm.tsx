@@ -12,10 +12,9 @@ import { Failure } from "../../../components/Failure";
 import { Editor } from "../../../editor/Editor";
 import type { Format } from "../../../editor/types";
 import { useTexts } from "../../../i18n";
-import { ruleOf, toRule } from "./rule";
+import { hasSteps, ruleOf, toChange, withoutSteps } from "./rule";
 import { RuleFields } from "./RuleFields";
 import { StepFields } from "./StepFields";
-import { stepsOf, toSteps } from "./steps";
 import { texts } from "./texts";
 
 interface Props {
@@ -32,15 +31,16 @@ export default function GrayForm({ configKey, gray, text: given, format, close }
   const navigate = useNavigate();
   const may = useMay();
   const { env, app } = configKey;
-  const { approvals, frozenUntil } = useRules()(env);
+  const { approvals, frozenUntil, steps: required } = useRules()(env);
   // The approvals of a change request also count for changes of its gray release.
   const needsApprovals = approvals > 0 && gray?.change_request === undefined;
   const isBlocked = needsApprovals || frozenUntil !== undefined;
   const isEmergency = isBlocked && may("emergency", { environment: env, application: app });
   const mayStart = !isBlocked || isEmergency;
-  const [rule, setRule] = useState(ruleOf(gray ?? {}));
+  const [rule, setRule] = useState(() =>
+    needsApprovals && !gray ? withoutSteps(ruleOf(gray)) : ruleOf(gray, required),
+  );
   const [comment, setComment] = useState(gray?.comment ?? "");
-  const [steps, setSteps] = useState(stepsOf(gray ?? {}));
   const [reason, setReason] = useState("");
   const [text, setText] = useState(given);
   const typed = useRef(() => text);
@@ -59,17 +59,13 @@ export default function GrayForm({ configKey, gray, text: given, format, close }
     mutationFn: () => {
       const content = typed.current();
       const isNewText = !gray || (!isHidden && content !== text);
-      const before = gray && toSteps(stepsOf(gray));
-      const next = toSteps(steps);
-      const hasNewSteps = JSON.stringify(next) !== JSON.stringify(before ?? null);
       return putGray(
         configKey,
         rule.name.trim(),
         gray,
         {
-          ...toRule(rule),
+          ...toChange(rule, gray),
           comment,
-          ...(hasNewSteps && { steps: next }),
           ...(isNewText && { content, format, empty: content.trim() === "" || undefined }),
         },
         isEmergency ? reason : undefined,
@@ -107,15 +103,15 @@ export default function GrayForm({ configKey, gray, text: given, format, close }
               )}
             </Alert>
           )}
-          {mayStart && <RuleFields rule={rule} change={setRule} isNamed={gray !== undefined} />}
+          {mayStart && (
+            <RuleFields rule={rule} change={setRule} isNamed={gray !== undefined} keys={[formatKey(configKey)]} />
+          )}
           <TextInput
             label={t("comment")}
             value={comment}
             onChange={(event) => setComment(event.currentTarget.value)}
             maxLength={1000}
           />
-          {/* Automatic steps have no approvals; existing ones can be removed. */}
-          {mayStart && (!needsApprovals || steps.isOn) && <StepFields steps={steps} change={setSteps} />}
           {isEmergency && (
             <TextInput
               label={t("emergency_reason")}
@@ -153,8 +149,14 @@ export default function GrayForm({ configKey, gray, text: given, format, close }
                 onChange={(now) => {
                   typed.current = now;
                 }}
-                height="min(24rem, 60vh)"
+                height="min(18rem, 60vh)"
               />
+            </Box>
+          )}
+          {/* Automatic steps have no approvals; existing ones can be removed. */}
+          {mayStart && (!needsApprovals || hasSteps(rule)) && (
+            <Box mt="md">
+              <StepFields rule={rule} change={setRule} />
             </Box>
           )}
         </Box>

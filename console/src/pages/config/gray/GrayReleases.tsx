@@ -8,6 +8,7 @@ import { Failure } from "../../../components/Failure";
 import type { Format } from "../../../editor/types";
 import { useTexts } from "../../../i18n";
 import type { Release } from "../data";
+import { Promoted } from "../Outcome";
 import { GrayCard } from "./GrayCard";
 import GrayForm from "./GrayForm";
 import { texts } from "./texts";
@@ -27,7 +28,11 @@ export default function GrayReleases(props: Props) {
   const t = useTexts(texts);
   const { data, error, refetch } = useQuery(grayQuery(configKey));
   const start = mayChange && !isStarting && (
-    <Button leftSection={<IconPlus size={16} />} onClick={() => setStarting(true)}>
+    <Button
+      variant={data?.length ? "default" : "filled"}
+      leftSection={<IconPlus size={16} />}
+      onClick={() => setStarting(true)}
+    >
       {t("start")}
     </Button>
   );
@@ -36,10 +41,11 @@ export default function GrayReleases(props: Props) {
   return (
     <Stack gap="md">
       {isStarting && <GrayForm configKey={configKey} text={text} format={format} close={() => setStarting(false)} />}
-      {data.length > 0 && <Group justify="flex-end">{start}</Group>}
       {data.map((gray) => (
         <GrayCard key={gray.name} gray={gray} newest={newest} mayChange={mayChange} />
       ))}
+      {data.length > 0 && <Group>{start}</Group>}
+      {data.length === 0 && !isStarting && <Promoted configKey={configKey} />}
       {data.length === 0 && !isStarting && (
         <EmptyState
           mt="xl"

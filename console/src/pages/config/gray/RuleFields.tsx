@@ -1,18 +1,19 @@
 import { NumberInput, SimpleGrid, TagsInput, TextInput } from "@mantine/core";
 
 import { useTexts } from "../../../i18n";
-import { percentOf, type Rule } from "./rule";
+import { hasSteps, percentOf, type Rule } from "./rule";
+import { Selection, type Subject } from "./Selection";
 import { fieldOrder } from "./StepFields";
 import { texts } from "./texts";
 
-interface Props {
+interface Props extends Subject {
   rule: Rule;
   change: (rule: Rule) => void;
   isNamed?: boolean; // it exists, and keeps its name
 }
 
 // The name of a gray release, and which instances get it.
-export function RuleFields({ rule, change, isNamed = false }: Props) {
+export function RuleFields({ rule, change, isNamed = false, keys, group }: Props) {
   const t = useTexts(texts);
   return (
     <>
@@ -35,7 +36,8 @@ export function RuleFields({ rule, change, isNamed = false }: Props) {
           min={0.01}
           max={100}
           decimalScale={2}
-          required
+          placeholder={hasSteps(rule) ? t("percent_by_steps") : undefined}
+          required={!hasSteps(rule) && rule.members.length === 0}
           data-autofocus
         />
       </SimpleGrid>
@@ -59,6 +61,15 @@ export function RuleFields({ rule, change, isNamed = false }: Props) {
           acceptValueOnBlur
         />
       </SimpleGrid>
+      <TagsInput
+        label={t("members")}
+        description={t("members_advice")}
+        inputWrapperOrder={fieldOrder}
+        value={rule.members}
+        onChange={(members) => change({ ...rule, members })}
+        acceptValueOnBlur
+      />
+      <Selection rule={rule} change={change} keys={keys} group={group} />
     </>
   );
 }

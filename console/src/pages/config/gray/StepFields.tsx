@@ -1,12 +1,13 @@
-import { Group, NativeSelect, Stack, Switch, TagsInput, TextInput } from "@mantine/core";
+import { Group, NativeSelect, NumberInput, SimpleGrid, Stack, Switch, TagsInput, TextInput } from "@mantine/core";
 
 import { useTexts } from "../../../i18n";
-import type { Steps } from "./steps";
+import { hasSteps, mayChooseFirst, type Rule, type Steps } from "./rule";
 import { texts } from "./texts";
 
-export function StepFields({ steps, change }: { steps: Steps; change: (steps: Steps) => void }) {
+export function StepFields({ rule, change }: { rule: Rule; change: (rule: Rule) => void }) {
   const t = useTexts(texts);
-  const set = (changed: Partial<Steps>) => change({ ...steps, ...changed });
+  const { steps } = rule;
+  const set = (changed: Partial<Steps>) => change({ ...rule, steps: { ...steps, ...changed } });
   const field = (name: "every" | "prometheus" | "query" | "webhook" | "token") => ({
     label: t(name),
     value: steps[name],
@@ -17,21 +18,32 @@ export function StepFields({ steps, change }: { steps: Steps; change: (steps: St
     <Stack gap="sm">
       <Switch
         label={t("steps")}
-        checked={steps.isOn}
+        description={t("steps_advice")}
+        checked={hasSteps(rule)}
         onChange={(event) => set({ isOn: event.currentTarget.checked })}
       />
-      {steps.isOn && (
+      {hasSteps(rule) && (
         <>
-          <Group grow align="start">
-            <TagsInput
-              label={t("percents")}
-              value={steps.percents}
-              onChange={(percents) => set({ percents })}
-              splitChars={[",", " ", "%"]}
-              acceptValueOnBlur
-            />
+          <SimpleGrid cols={{ base: 1, xs: 2 }} verticalSpacing="sm">
+            {mayChooseFirst(rule) && (
+              <NumberInput
+                label={t("first_step")}
+                value={steps.instances}
+                onChange={(instances) => set({ instances })}
+                min={0}
+                max={100}
+                allowDecimal={false}
+              />
+            )}
             <TextInput {...field("every")} description={t("every_advice")} inputWrapperOrder={fieldOrder} />
-          </Group>
+          </SimpleGrid>
+          <TagsInput
+            label={t("percents")}
+            value={steps.percents}
+            onChange={(percents) => set({ percents })}
+            splitChars={[",", " ", "%"]}
+            acceptValueOnBlur
+          />
           <Switch
             label={t("then_promote")}
             checked={steps.thenPromote}

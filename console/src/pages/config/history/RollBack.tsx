@@ -9,7 +9,7 @@ import { useWays } from "../../../components/useWays";
 import { useTexts } from "../../../i18n";
 import type { Release } from "../data";
 import { texts as configTexts } from "../texts";
-import { useHiddenByGray } from "../useHiddenByGray";
+import { useHiddenByGray, useRollout } from "../useHiddenByGray";
 import { Releases } from "./Releases";
 import { texts } from "./texts";
 import { useRollBack } from "./useRollBack";
@@ -35,6 +35,7 @@ export function RollBack({ configKey, live, target, close }: Props) {
     may("edit_draft", { environment: env, application: app }),
   );
   const hiddenByGray = useHiddenByGray(configKey);
+  const rollout = useRollout(configKey);
   const [seen, setSeen] = useState(live.revision);
   const [comment, setComment] = useState("");
   const [busy, setBusy] = useState(false);
@@ -70,6 +71,11 @@ export function RollBack({ configKey, live, target, close }: Props) {
           {notes.map((note, index) => (
             <div key={index}>{note}</div>
           ))}
+        </Alert>
+      )}
+      {rollout && (
+        <Alert color="violet" role="status" py="xs">
+          {t("abandons", { rollout })}
         </Alert>
       )}
       {hiddenByGray && (

@@ -1,12 +1,12 @@
 import { useQueryClient } from "@tanstack/react-query";
 import { useNavigate } from "@tanstack/react-router";
 
-import { openRequest } from "../../../api/changeRequests";
 import { formatKey, type ConfigKey } from "../../../api/keys";
+import { proposeRollback } from "../../../api/rollback";
 import { notifyDone, notifyFailed } from "../../../components/notify";
 import { useTexts } from "../../../i18n";
 import { deleteConfig, rollBack } from "../changes";
-import { releaseQuery, type Release } from "../data";
+import type { Release } from "../data";
 import { texts } from "./texts";
 
 // Publishes an earlier version again, in place of `live`, and offers to take that back. Or proposes it to others.
@@ -32,17 +32,15 @@ export function useRollBack(key: ConfigKey) {
   return {
     askAgain,
     propose: async (version: number, title: string, live: Release) => {
-      const { content, format } = await client.fetchQuery(releaseQuery(key, version));
-      const { number } = await openRequest(title, "", [
-        { key: formatKey(key), content, format, empty: true, if_match: live.deleted ? 0 : live.revision },
-      ]);
+      const { number } = await proposeRollback({ place: formatKey(key), version }, live, title);
       await navigate({ to: "/changes/$number", params: { number: String(number) } });
     },
     rollBack: async (version: number, comment: string, live: Release, emergency?: string) => {
       const seen = { revision: live.revision, exists: !live.deleted };
       const done = await rollBack(key, version, comment, seen, emergency);
       await askAgain();
-      notifyDone(t("rolled_back", { from: version, version: done.version }), {
+      if (done.unchanged) return notifyDone(t("stays", { version }));
+      notifyDone(t("rolled_back", { from: version, version: done.version ?? 0 }), {
         label: t("undo"),
         act: () => void undo(live, done.revision, emergency).catch(notifyFailed),
       });

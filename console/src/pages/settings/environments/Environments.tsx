@@ -13,6 +13,7 @@ import { notifyFailed } from "../../../components/notify";
 import { useTexts } from "../../../i18n";
 import { change } from "./change";
 import { Freezes } from "./Freezes";
+import { RequiredSteps } from "./RequiredSteps";
 import { Approvals, RefusedWarnings } from "./Rules";
 import { texts } from "./texts";
 
@@ -199,6 +200,7 @@ export default function Environments() {
     },
     { id: "strict", title: t("strict"), width: 130, wide: true, cell: (one) => <RefusedWarnings {...one} /> },
     { id: "approvals", title: t("approvals"), width: 112, cell: (one) => <Approvals {...one} /> },
+    { id: "steps", title: t("steps"), width: 104, stacked: true, cell: (one) => <RequiredSteps {...one} /> },
     { id: "freezes", title: t("freezes"), width: 112, cell: (one) => <Freezes {...one} /> },
     { id: "actions", title: t("actions"), width: 76, wide: true, align: "right", cell: (one) => <Delete {...one} /> },
   ];

@@ -64,6 +64,18 @@ export const texts = defineTexts("settings.environments", {
     purple: "purple",
     pink: "pink",
     gray: "grey",
+    steps: "Steps",
+    steps_of: "Steps of {{name}}",
+    steps_required: "in steps",
+    no_steps: "at once",
+    steps_advice:
+      "Each change then reaches a few instances first, and stops if they refuse it or are lost. New configs, rollbacks and emergencies are published at once.",
+    require_steps: "Roll out each change in steps",
+    exempt: "Exempt applications",
+    exempt_advice:
+      "Their writes by Consul, Nacos and Apollo are published at once. Those of other applications are refused.",
+    steps_question: "Changes in {{name}} will reach all instances at once. Subscribers are notified.",
+    steps_action: "Remove the steps",
   },
   zh: {
     title: "环境",
@@ -126,5 +138,16 @@ export const texts = defineTexts("settings.environments", {
     purple: "紫色",
     pink: "粉色",
     gray: "灰色",
+    steps: "分批发布",
+    steps_of: "{{name}} 的分批发布",
+    steps_required: "分批",
+    no_steps: "直接发布",
+    steps_advice:
+      "开启后，每次变更先到达少数实例；它们拒绝或失联时，变更自动停止。新建配置、回滚和紧急发布仍直接生效。",
+    require_steps: "每次变更都分批发布",
+    exempt: "豁免的应用",
+    exempt_advice: "这些应用通过 Consul、Nacos 和 Apollo 协议的写入会直接发布，其他应用的此类写入会被拒绝。",
+    steps_question: "{{name}} 的变更将同时到达所有实例。订阅者会收到通知。",
+    steps_action: "不再要求分批",
   },
 });

@@ -1,0 +1,58 @@
+import { useEffect, useState } from "react";
+import { IconCheck, IconPlayerPauseFilled } from "@tabler/icons-react";
+
+import type { Gray } from "../../api/gray";
+import { useTexts } from "../../i18n";
+import { exactTime } from "../Time";
+import classes from "./Picture.module.css";
+import { clockText, stepsOf, timeLeft } from "./progress";
+import { texts } from "./texts";
+import { useGrayWords } from "./words";
+
+function useNow() {
+  const [now, setNow] = useState(Date.now);
+  useEffect(() => {
+    const timer = setInterval(() => setNow(Date.now()), 250);
+    return () => clearInterval(timer);
+  }, []);
+  return now;
+}
+
+// The steps: those that are passed, the present one with its remaining time, and those to come.
+export function StepBar({ gray }: { gray: Gray }) {
+  const t = useTexts(texts);
+  const { stepName } = useGrayWords();
+  const now = useNow();
+  const { steps, held } = gray;
+  if (!steps) return null;
+  const left = held ? undefined : timeLeft(steps, now);
+  const isLast = steps.percents.length === 0 && !steps.then_promote && !steps.due;
+  const present = held ? (
+    <>
+      <IconPlayerPauseFilled size={12} aria-hidden /> {t("held")}
+    </>
+  ) : left?.seconds ? (
+    <span title={steps.due && exactTime(new Date(steps.due))}>{t("left", { time: clockText(left.seconds) })}</span>
+  ) : (
+    t(isLast ? "last_step" : "waits")
+  );
+  const passed = (
+    <>
+      <IconCheck size={13} aria-hidden /> {t("passed")}
+    </>
+  );
+  const done = { passed: 1, present: isLast ? 1 : 1 - (left?.part ?? 1), coming: 0 };
+  return (
+    <ol className={classes.steps} aria-label={t("steps")}>
+      {stepsOf(gray).map((step, index) => (
+        <li key={index} data-phase={step.phase} aria-current={step.phase === "present" ? "step" : undefined}>
+          <div className={classes.bar}>
+            <div style={{ width: `${100 * done[step.phase]}%` }} />
+          </div>
+          <div className={classes.step}>{stepName(step)}</div>{" "}
+          <div className={classes.phase}>{{ passed, present, coming: null }[step.phase]}</div>
+        </li>
+      ))}
+    </ol>
+  );
+}

@@ -1,0 +1,119 @@
+import { useState } from "react";
+import { Alert, Badge, Checkbox, Group, Paper, ScrollArea, Skeleton, Stack, Text, TextInput } from "@mantine/core";
+import { useDebouncedValue } from "@mantine/hooks";
+import { IconAlertTriangle } from "@tabler/icons-react";
+import { keepPreviousData, useQuery } from "@tanstack/react-query";
+
+import { api, ask, type Schemas } from "../../../api/client";
+import { messageOf } from "../../../api/errors";
+import { useTexts } from "../../../i18n";
+import { toRule, toSteps, type Rule } from "./rule";
+import { texts } from "./texts";
+
+export interface Subject {
+  keys: string[]; // of its configs
+  group?: number | undefined; // the change request from which it starts
+}
+
+const mostRows = 100;
+const collator = new Intl.Collator(undefined, { numeric: true });
+
+function usePreview(body: Schemas["PreviewedRule"]) {
+  const [settled] = useDebouncedValue(JSON.stringify(body), 250);
+  return useQuery({
+    queryKey: ["instances", "preview", settled],
+    queryFn: () => ask(api.POST("/v1/gray/preview", { body: JSON.parse(settled) as typeof body })),
+    placeholderData: keepPreviousData,
+    refetchInterval: 5000 * body.keys.length,
+    retry: false,
+  });
+}
+
+// The instances, and which of them the rule selects, as the node computes it. A tick makes one a member.
+export function Selection({ rule, change, keys, group }: Subject & { rule: Rule; change: (rule: Rule) => void }) {
+  const t = useTexts(texts);
+  const [filter, setFilter] = useState("");
+  const steps = toSteps(rule);
+  const chosenByNode = steps?.instances ?? 0;
+  const { percent, ...audience } = toRule(rule);
+  const first = chosenByNode > 0 || rule.members.length > 0 ? undefined : (steps?.percents?.[0] ?? 100);
+  const { data, error } = usePreview({ keys, group, name: rule.name.trim(), percent: percent ?? first, ...audience });
+  const warn = (text: string) => (
+    <Alert color="yellow" py="xs" icon={<IconAlertTriangle />} role="status">
+      {text}
+    </Alert>
+  );
+  if (error) return warn(messageOf(error));
+  if (!data) return <Skeleton h={60} />;
+
+  const { items, incomplete } = data;
+  const reached =
+    chosenByNode > 0
+      ? Math.min(chosenByNode, items.filter(({ matches }) => matches).length)
+      : items.filter(({ selected }) => selected).length;
+  const numbers = { number: reached, count: items.length };
+  const found = items
+    .filter(({ name, address }) => `${name} ${address}`.toLowerCase().includes(filter.trim().toLowerCase()))
+    // In a long list the selected ones would be out of sight.
+    .sort((a, b) => (items.length > mostRows && +b.selected - +a.selected) || collator.compare(a.name, b.name));
+  const toggle = (name: string) => {
+    const others = rule.members.filter((one) => one !== name);
+    change({ ...rule, members: rule.members.includes(name) ? others : [...others, name] });
+  };
+  return (
+    <Stack gap={6} role="group" aria-label={t("selection")}>
+      {reached > 0 ? (
+        <Text size="sm" role="status">
+          {t(chosenByNode > 0 ? "node_chooses" : "selects", numbers)}
+        </Text>
+      ) : items.length > 0 ? (
+        warn(t("selects_none", numbers))
+      ) : (
+        !incomplete && warn(t("no_instances"))
+      )}
+      {incomplete && warn(t("incomplete"))}
+      {(items.length > 12 || filter) && (
+        <TextInput
+          size="xs"
+          aria-label={t("find")}
+          placeholder={t("find")}
+          value={filter}
+          onChange={(event) => setFilter(event.currentTarget.value)}
+          onKeyDown={(event) => event.key === "Enter" && event.preventDefault()}
+        />
+      )}
+      {found.length > 0 && (
+        <Paper withBorder>
+          <ScrollArea.Autosize mah={176} type="auto" scrollbars="y">
+            {found.slice(0, mostRows).map(({ name, address, selected }) => (
+              <Group key={`${name} ${address}`} gap="xs" px="xs" h={30} wrap="nowrap">
+                <Checkbox
+                  size="xs"
+                  label={<span className="mono">{name}</span>}
+                  checked={rule.members.includes(name)}
+                  onChange={() => toggle(name)}
+                  classNames={{ label: "ellipsis" }}
+                  styles={{ labelWrapper: { minWidth: 0 }, label: { fontSize: "var(--mantine-font-size-sm)" } }}
+                  miw={0}
+                />
+                <Text size="xs" c="dimmed" className="mono" visibleFrom="xs">
+                  {address !== name && address}
+                </Text>
+                {selected && (
+                  <Badge size="sm" color="violet" ml="auto" flex="none">
+                    {t("gets_it")}
+                  </Badge>
+                )}
+              </Group>
+            ))}
+            {found.length > mostRows && (
+              <Text size="xs" c="dimmed" p="xs">
+                {t("more_instances", { number: found.length - mostRows })}
+              </Text>
+            )}
+          </ScrollArea.Autosize>
+        </Paper>
+      )}
+    </Stack>
+  );
+}

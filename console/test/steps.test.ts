@@ -1,0 +1,66 @@
+// The steps of a gray release in its picture and in its form, without a browser.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+
+import type { Gray } from "../src/api/gray.ts";
+import { clockText, stepsOf, timeLeft } from "../src/components/gray/progress.ts";
+import { ruleOf, toChange, type Rule } from "../src/pages/config/gray/rule.ts";
+
+const steps = { instances: 1, percents: [100], every: "1m", then_promote: true, on_failure: "hold" as const };
+const gray = {
+  name: "canary",
+  percent: 50,
+  labels: [],
+  addresses: [],
+  steps: { ...steps, passed: [10] },
+} as unknown as Gray;
+
+// As the node gets it.
+const sent = (changed: Partial<Rule>, of?: Gray) =>
+  JSON.parse(JSON.stringify(toChange({ ...ruleOf(of), ...changed }, of))) as ReturnType<typeof toChange>;
+
+test("the steps are the passed ones, the present one, and those to come", () => {
+  assert.deepEqual(stepsOf(gray), [
+    { instances: 1, phase: "passed" },
+    { percent: 10, phase: "passed" },
+    { percent: 50, phase: "present" },
+    { percent: 100, phase: "coming" },
+    { promotion: true, phase: "coming" },
+  ]);
+  assert.deepEqual(stepsOf({ percent: 0, steps })[0], { instances: 1, phase: "present" });
+  assert.deepEqual(stepsOf({ percent: 20 }), []);
+});
+
+test("the time left is within the step, also if the browser's clock is wrong", () => {
+  const due = "2026-01-02T03:04:05Z";
+  const before = (seconds: number) => timeLeft({ due, every: "1m30s" }, Date.parse(due) - 1000 * seconds);
+  assert.deepEqual(before(45), { seconds: 45, part: 0.5 });
+  assert.deepEqual(before(600), { seconds: 90, part: 1 });
+  assert.deepEqual(before(-5), { seconds: 0, part: 0 });
+  assert.deepEqual([42, 3900].map(clockText), ["0:42", "1:05:00"]);
+});
+
+test("the form proposes the default steps, and no share", () => {
+  assert.deepEqual(sent({}), { labels: [], addresses: [], members: [], steps: { ...steps, percents: [10, 50, 100] } });
+});
+
+test("a share or ticked instances replace the first steps", () => {
+  const { instances: _, ...later } = steps;
+  assert.deepEqual(sent({ percent: 50 }).steps, later);
+  assert.deepEqual(sent({ members: ["shop-1"] }).steps, { ...later, percents: [10, 50, 100] });
+});
+
+test("a text for a label reaches all its instances, and is not promoted unasked", () => {
+  assert.deepEqual(sent({ labels: ["blue"] }), {
+    percent: 100,
+    labels: ["blue"],
+    addresses: [],
+    members: [],
+    steps: null,
+  });
+});
+
+test("of a running gray release only the changed part is sent", () => {
+  assert.deepEqual(sent({}, gray), {});
+  assert.deepEqual(sent({ percent: 60 }, gray), { percent: 60, labels: [], addresses: [], members: [] });
+});
