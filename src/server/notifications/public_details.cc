@@ -58,7 +58,7 @@ constexpr auto kPublicMembers = std::to_array<PublicMember>({
     {"revoked_keys", "吊销的访问密钥"},
     {"role", "角色"},
     {"status", "状态"},
-    {"steps", "分步发布"},
+    {"steps", "分批发布"},
     {"text", "内容"},
     {"time", "时间"},
     {"title", "标题"},

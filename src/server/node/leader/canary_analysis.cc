@@ -104,8 +104,10 @@ void CanaryAnalysis::observe(std::span<const Instance> instances, const Round& r
   for (const auto& [track, instance] : listed)
     follow(*track, *instance);
   std::erase_if(tracks_, [](const auto& each) { return !each.second.is_listed && !each.second.is_witness; });
+  note_outage();
   for (auto& [id, track] : tracks_)
     note_silence(track);
+  forget_common_silences();
   admit_successors();
   has_trusted_waiter_ = std::ranges::any_of(tracks_ | std::views::values, [](const Track& each) {
     return each.is_witness && each.last.is_waiter && !each.last.is_anonymous;
@@ -145,8 +147,10 @@ void CanaryAnalysis::follow(Track& track, const Instance& instance) const {
       track.started = std::max(track.started, instance.fresh_read);
     }
   }
-  std::erase_if(track.ends, [&](const End& each) { return each.forgotten < round_.now; });
+  // A report is only in the memory of the node that got it.
+  const bool has_applied = track.last.content == instance.content && track.last.report == Report::applied;
   track.last = instance;
+  if (has_applied && instance.report == Report::expected) track.last.report = Report::applied;
   track.alive = std::max(track.alive, alive);
   if (!has_content(track) || track.is_lost) return;
   if (!track.exposed) track.exposed = std::max(instance.got, track.started);
@@ -170,6 +174,7 @@ void CanaryAnalysis::note_silence(Track& track) const {
   track.is_unseen = track.is_unseen || !track.is_listed;
   const Span silence = round_.now - track.alive;
   if (silence <= (track.exposed ? track.last.pause : kControlSilence)) return;
+  if (round_.now < outage_until_ && silence < kLongGrace) return;
   const bool tells_nothing = track.exposed ? track.is_unseen : track.alive < *began_;
   if (!tells_nothing) add_end(track, std::max(track.alive, track.exposed.value_or(Wall{})), true);
   track.is_lost = true;
@@ -186,6 +191,34 @@ void CanaryAnalysis::add_end(Track& track, Wall at, bool is_loss) const {
                         .share = track.share,
                         .is_exposed = is_exposed,
                         .is_loss = is_loss});
+}
+
+// If nobody is heard, not even a control, the way to the nodes is cut. Each instance then needs a while to return.
+void CanaryAnalysis::note_outage() {
+  const auto tracks = tracks_ | std::views::values;
+  const auto is_silent_control = [](const Track& each) {
+    return each.is_witness && each.last.is_waiter && !each.is_lost && !each.exposed;
+  };
+  if (std::ranges::none_of(tracks, [&](const Track& each) { return is_present(each); }) &&
+      std::ranges::any_of(tracks, is_silent_control))
+    outage_until_ = round_.now + 2 * kControlSilence;
+}
+
+// The silence of a control that has gone on is no end, and neither is a loss at the same moment.
+void CanaryAnalysis::forget_common_silences() {
+  std::set<Wall> times;
+  for (const auto& [id, track] : tracks_) {
+    for (const End& end : track.ends) {
+      if (end.forgotten < round_.now) times.insert(end.at);
+    }
+  }
+  if (times.empty()) return;
+  for (auto& [id, track] : tracks_) {
+    std::erase_if(track.ends, [&](const End& end) {
+      const auto near = times.lower_bound(end.at - kQuiet);
+      return end.forgotten < round_.now || (end.is_exposed && near != times.end() && *near <= end.at + kQuiet);
+    });
+  }
 }
 
 void CanaryAnalysis::note_shares() {
@@ -318,7 +351,8 @@ std::optional<CanaryAnalysis::Finding> CanaryAnalysis::judge_losses(const Cohort
 
   const auto count_outliving = [&](const std::vector<const Track*>& tracks, Span life) {
     return static_cast<std::size_t>(std::ranges::count_if(tracks, [&](const Track* each) {
-      return has_content(*each) && is_present(*each) && each->exposed && each->alive - *each->exposed > life + kQuiet;
+      return has_content(*each) && (assumes_worst ? is_present(*each) : !each->is_lost) && each->exposed &&
+             each->alive - *each->exposed > life + kQuiet;
     }));
   };
   const Span shortest = losses.empty() ? Span(0) : std::ranges::min(losses, {}, &End::life).life;
@@ -392,15 +426,17 @@ std::optional<CanaryAnalysis::Finding> CanaryAnalysis::judge(const Cohort& cohor
 std::optional<Harm> CanaryAnalysis::harm() const {
   std::optional<Harm> harm;
   std::set<std::string_view> applications;
+  bool has_credential = false;
   for (const Cohort& cohort : cohorts()) {  // the anonymous one is the last
     const auto finding = judge(cohort);
     if (!finding || round_.now < finding->from) continue;
     for (const Instance* const each : finding->instances) {
-      if (!each->is_anonymous) applications.insert(each->application);
+      has_credential = has_credential || !each->is_anonymous;
+      if (!each->application.empty()) applications.insert(each->application);
     }
     if (!harm) harm = Harm{.summary = fmt::format("{} {}", instance_names(finding->instances), finding->what)};
   }
-  if (harm) harm->is_conclusive = applications.size() >= (subject_.is_shared ? 2U : 1U);
+  if (harm) harm->is_conclusive = subject_.is_shared ? applications.size() >= 2 : has_credential;
   return harm;
 }
 
@@ -434,15 +470,19 @@ std::optional<Obstacle> CanaryAnalysis::obstacle(const GrayMatcher& rule, bool p
   const std::vector<Cohort> all = cohorts();
   if (std::ranges::any_of(all, [&](const Cohort& each) { return judge_losses(each, true).has_value(); }))
     return Obstacle{.text = "instances that got it have stopped waiting", .may_take_long = true};
+  // The report of one may have been lost with a node. It is repeated within a minute.
+  const bool has_one_applied = std::ranges::any_of(tracks_ | std::views::values, [&](const Track& each) {
+    return counts_as_proof(each) && has_content(each) && each.last.report == Report::applied;
+  });
   bool selects_any = false, has_survivor = false;
   for (const auto& [id, track] : tracks_) {
     if (!counts_as_proof(track) || track.is_lost || has_other_gray(track)) continue;
     selects_any = selects_any || rule.matches(track.last.who);
     if (!has_content(track) || !is_present(track) || !track.exposed) continue;
     const Report report = track.last.report;
-    if (report == Report::applying || report == Report::expected) {
+    if (report == Report::applying || (report == Report::expected && !has_one_applied)) {
       return Obstacle{.text = fmt::format("{} has not reported whether it works", instance_names({&track.last})),
-                      .may_take_long = report == Report::applying};
+                      .may_take_long = report == Report::applying || round_.now - track.last.got < kLongGrace};
     }
     // One that does not wait now may have just ended. One that has ended before must outlive that.
     Span needed = track.last.is_waiting ? *round_.step * 3 / 4 : *round_.step;
@@ -505,7 +545,8 @@ std::vector<std::string> CanaryAnalysis::choose(const GrayMatcher& rule, std::si
     const Span age = round_.now - each->started;
     return std::tuple(has_name(tried, each->last.member_name()),
                       each->loop.has_value() || each->last.report == Report::refused,
-                      !doubted.contains(each->last.owner), !each->last.is_waiting, takes_youngest ? age : -age);
+                      !doubted.contains(each->last.owner), each->last.may_be_several, !each->last.is_waiting,
+                      takes_youngest ? age : -age);
   });
   std::vector<std::string> chosen;
   for (const Track* const each : candidates) {

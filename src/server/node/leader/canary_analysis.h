@@ -27,8 +27,8 @@ struct Harm {
   // Says which instances, and what they did: "shop-3 refused it". Without the reasons of their reports, so that a
   // message may carry it.
   std::string summary;
-  // False if it comes from anonymous callers, or from one application alone about a shared config. It can then only
-  // pause.
+  // False if it comes from anonymous callers, or about a shared config not from the access keys of two applications. It
+  // can then only pause.
   bool is_conclusive = true;
 };
 
@@ -121,6 +121,8 @@ class CanaryAnalysis {
   void note_restarts(Track& track, const Instance& instance) const;
   void note_silence(Track& track) const;
   void add_end(Track& track, Wall at, bool is_loss) const;
+  void note_outage();
+  void forget_common_silences();
   void note_shares();
   void admit_successors();
 
@@ -138,6 +140,7 @@ class CanaryAnalysis {
   Subject subject_;
   Round round_{};
   std::optional<Wall> began_{};  // earlier ends have nothing to do with the content
+  Wall outage_until_{};
   bool began_while_filling_ = false;
   bool has_trusted_waiter_ = false;                              // a witness with a credential
   std::map<std::pair<std::string, std::string>, Track> tracks_;  // by Instance::member_name() and owner

@@ -29,7 +29,7 @@ class CanaryAnalysisTest : public testing::Test {
                         .who = identify(name, "", ""),
                         .owner = owner,
                         .is_anonymous = owner == "network",
-                        .application = owner,
+                        .application = owner.starts_with("key:") ? owner.substr(4) : "",
                         .content = kOld,
                         .got = since,
                         .known_since = has_begun_ ? kNew : kOld,
@@ -134,6 +134,29 @@ TEST_F(CanaryAnalysisTest, NeedsTwoApplicationsAgainstASharedConfig) {
     pass(seconds(1));
     EXPECT_EQ(analysis_.harm().value().is_conclusive, i == 2);
   }
+}
+
+TEST_F(CanaryAnalysisTest, AUserIsNoSecondApplication) {
+  for (const bool is_shared : {true, false}) {
+    analysis_ = CanaryAnalysis({.content = kNew, .since = kNew, .is_shared = is_shared});
+    has_begun_ = false;
+    fleet_.clear();
+    add(1, "alice");
+    add(1, is_shared ? "key:shop" : "bob");
+    for (std::size_t i = 0; i < 2; ++i) {
+      give(i);
+      fleet_[i].report = Report::refused;
+    }
+    pass(seconds(1));
+    EXPECT_EQ(analysis_.harm().value().is_conclusive, !is_shared);
+  }
+}
+
+TEST_F(CanaryAnalysisTest, ChoosesWhatMayBeSeveralProgramsLast) {
+  add(2);
+  fleet_[0].may_be_several = true;
+  pass(seconds(1));
+  EXPECT_THAT(analysis_.choose(rule_of({}), 2, {}, {}), ElementsAre("shop-1", "shop-0"));
 }
 
 TEST_F(CanaryAnalysisTest, RepeatedEndsOfOneInstanceAreHarm) {
@@ -241,6 +264,36 @@ TEST_F(CanaryAnalysisTest, InstancesOfANodeThatDoesNotAnswerAreNotLost) {
   fleet_[8].alive -= seconds(30);  // what another node remembers
   pass(std::chrono::minutes(2));
   EXPECT_FALSE(harm_);
+}
+
+TEST_F(CanaryAnalysisTest, NobodyIsLostInAnOutageOfTheLoadBalancer) {
+  add(10);
+  give(0);
+  give(1);
+  pass(seconds(1));
+  for (std::size_t i = 0; i < 10; ++i)
+    end(i);
+  pass(seconds(20));
+  EXPECT_EQ(analysis_.state_of_member("shop-0", now_), CanaryAnalysis::Member::good);
+  for (std::size_t i = 10; i-- > 0; pass(milliseconds(500))) {
+    fleet_[i].is_waiting = true;
+    fleet_[i].fresh_read = now_;
+  }
+  pass(std::chrono::minutes(2));
+  EXPECT_FALSE(harm_);
+}
+
+TEST_F(CanaryAnalysisTest, RemembersAReportThatTheNodesHaveLost) {
+  add(3);
+  give(0);
+  fleet_[0].report = Report::expected;
+  pass(kStep);
+  EXPECT_TRUE(analysis_.obstacle(rule_of({"shop-0"}), false));
+  for (const Report report : {Report::applied, Report::expected}) {
+    fleet_[0].report = report;
+    pass(seconds(1));
+    EXPECT_FALSE(analysis_.obstacle(rule_of({"shop-0"}), false));
+  }
 }
 
 TEST_F(CanaryAnalysisTest, ALossIsForgottenIfTheInstanceGoesOnWithoutARestart) {

@@ -15,11 +15,13 @@ using RecordSpan = std::span<const InstanceRecord>;
 
 // A node notes a repeated read only once in this time.
 constexpr std::chrono::seconds kReadResolution{1};
+// A reporter repeats its report each minute. After this time it is no longer expected to report on a new content.
+constexpr std::chrono::minutes kReporterSilence{3};
 
 // docs/users/instances.md has this table.
 std::chrono::milliseconds usual_pause(std::string_view protocol, bool pauses_after_break) {
   if (pauses_after_break) return std::chrono::seconds(35);  // agollo sleeps for 32 s after a failed poll
-  return std::chrono::seconds(protocol == "consul" ? 10 : 5);
+  return std::chrono::seconds(protocol == "consul" ? 8 : 5);
 }
 
 // The record with the highest `rank` among those that are `eligible`; null if there is none.
@@ -30,6 +32,16 @@ const InstanceRecord* best_record(RecordSpan records, Eligible eligible, Rank ra
     if (eligible(each) && (best == nullptr || rank(each) > rank(*best))) best = &each;
   }
   return best;
+}
+
+// The one that describes the instance best.
+const InstanceRecord& most_detailed(RecordSpan records) {
+  return *std::ranges::max_element(records, {},
+                                   [](const InstanceRecord& each) { return std::pair(each.detail, each.seen); });
+}
+
+bool is_folder_reader(RecordSpan records) {
+  return std::ranges::any_of(records, [](const InstanceRecord& each) { return each.traits->reads_folders; });
 }
 
 // --- the content ---
@@ -51,10 +63,11 @@ LastContent last_content(RecordSpan records, const MergeScope& scope) {
   const InstanceRecord* const told = best_record(
       records, [](const InstanceRecord& each) { return each.notified != nullptr; },
       [](const InstanceRecord& each) { return each.notified->revision; });
-  // A notification stands for the read only if the nodes may have forgotten that read.
-  if (told != nullptr && (read == nullptr || (told->notified->revision > read->held->revision &&
-                                              (scope.is_incomplete || read->confirmed < scope.last_start ||
-                                               told->notified_at < scope.now - kToldAgainFor)))) {
+  // A notification stands for the read only if the nodes may have forgotten that read, and know of no later one.
+  if (told != nullptr &&
+      (read == nullptr || (told->notified->revision > read->held->revision && read->confirmed < told->notified_at &&
+                           (scope.is_incomplete || read->confirmed < scope.last_start ||
+                            told->notified_at < scope.now - kToldAgainFor)))) {
     LastContent supposed{.content = told->notified, .got = told->notified_at};
     for (const InstanceRecord& each : records) {
       if (each.notified && is_same_delivery(*each.notified, *supposed.content))
@@ -101,9 +114,16 @@ void merge_reports(RecordSpan records, const LastContent& delivery, MergedInstan
       [&](const InstanceRecord& each) { return std::pair(is_about(*each.reports, delivery), each.reports->time); });
   if (reporter == nullptr) return;
   const InstanceReports& last = *reporter->reports;
-  into.report = is_about(last, delivery) ? last.last : Report::expected;
+  // Some instances can only tell that a content is invalid. No step may wait for their report.
+  const bool only_refuses = std::ranges::all_of(records, [](const InstanceRecord& each) {
+    return !each.reports || (each.reports->last == Report::refused && !each.reports->applied);
+  });
+  const bool has_stopped = last.time < delivery.got - kReporterSilence;
+  into.report = is_about(last, delivery) ? last.last : only_refuses || has_stopped ? Report::none : Report::expected;
   if (into.report == Report::refused) {
     into.refusal = {.content = *delivery.content, .reason = last.reason, .time = last.refused_at};
+    // It may have refused a content from a node that is missing, and its reason may quote that.
+    if (!last.names_revision && !is_same_delivery(*last.content, *delivery.content)) into.refusal->content.id = 0;
     into.runs = kept_content(records, *delivery.content);
     return;
   }
@@ -240,14 +260,11 @@ std::string_view InstanceRecord::owner() const {
   return rest.substr(0, rest.find('\n'));
 }
 
-std::string InstanceRecord::linked_position() const {
-  if (traits->reads_folders) return position_of(kAnyFolder, member(), owner());
-  return traits->waits_from.empty() ? std::string() : position_of(key(), traits->waits_from, owner());
-}
-
-const InstanceRecord& most_detailed(std::span<const InstanceRecord> records) {
-  return *std::ranges::max_element(records, {},
-                                   [](const InstanceRecord& each) { return std::pair(each.detail, each.seen); });
+std::string linked_position(std::span<const InstanceRecord> records) {
+  const InstanceRecord& record = most_detailed(records);
+  if (is_folder_reader(records)) return position_of(kAnyFolder, record.member(), record.owner());
+  const std::string& proxy = record.traits->waits_from;
+  return proxy.empty() ? std::string() : position_of(record.key(), proxy, record.owner());
 }
 
 std::optional<MergedInstance> merge_records(std::span<const InstanceRecord> records,
@@ -273,10 +290,15 @@ std::optional<MergedInstance> merge_records(std::span<const InstanceRecord> reco
   WaitHistory waits, of_link;
   waits.add(records);
   of_link.add(linked);
-  // Several waits from one address of a proxy cannot be told apart.
-  if (most_detailed(records).traits->reads_folders || (waits.waiter_since == Wall{} && of_link.open_waits <= 1)) {
+  instance.may_be_several = waits.open_waits > 1;
+  if (is_folder_reader(records)) {
     waits.add(linked);
     add_times_seen(linked, instance);
+  } else if (waits.waiter_since == Wall{} && of_link.open_waits <= 1) {  // several waits cannot be told apart
+    waits.add(linked);
+    // Not since when they are known: the waits from that address may have been those of another instance.
+    for (const InstanceRecord& each : linked)
+      instance.seen = std::max(instance.seen, each.seen);
   }
   const InstanceRecord::Period* const last_wait = waits.last_before(Wall::max());
   instance.is_waiter = waits.waiter_since != Wall{};
