@@ -98,4 +98,4 @@ def test_harmless_content_is_published_through_restarts_and_a_deployment(make_sh
 def test_steps_for_a_label_that_no_instance_has_end_in_a_pause(make_shop):
     shop = make_shop(3, [LongPoll])
     steps = Steps(shop.admin, KEY, "new", "1s", labels=["nobody"]).expect("paused", shop.fleet)
-    assert "no running instance" in steps.reason and not shop.fleet.got("new")
+    assert "no instance" in steps.reason and not shop.fleet.got("new")
