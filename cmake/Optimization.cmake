@@ -26,6 +26,7 @@ set(CC_HOT_FILES
   server/service/cluster/raft_group server/service/secrets/content_encryption server/service/secrets/secret_visibility
   server/service/access/rate_limits server/service/access/sessions server/service/answer_* server/service/authorization
   server/service/await_log server/service/checks/content_check server/service/checks/lint_and_schema_policy
+  server/service/cluster/cluster_instances server/service/cluster/instance_*
   server/service/cluster/instances server/service/cluster/settled server/service/configs/command_conversion
   server/service/configs/config_lookup server/service/configs/configs server/service/configs/property_sources
   server/service/context server/service/current server/service/propose server/service/watch

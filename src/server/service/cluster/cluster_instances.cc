@@ -43,7 +43,7 @@ class InstanceSurvey {
       const MergeScope scope{
           .now = clock_.wall(), .is_incomplete = is_filling_ || !survey_.missing().empty(), .last_start = last_start_};
       for (const Group& group : groups) {
-        const auto link = linked.empty() ? linked.end() : linked.find(most_detailed(group).linked_position());
+        const auto link = linked.empty() ? linked.end() : linked.find(linked_position(group));
         auto instance =
             merge_records(group, link != linked.end() ? link->second : std::span<const InstanceRecord>(), scope);
         if (!instance) continue;
@@ -54,6 +54,12 @@ class InstanceSurvey {
     });
   }
   bool is_filling() const { return is_filling_; }
+  // Whether a node has sent a part of its records, and not the rest.
+  bool is_cut_off() const {
+    const std::vector<NodeId> missing = survey_.missing();
+    return std::ranges::any_of(nodes_,
+                               [&](const auto& each) { return std::ranges::binary_search(missing, each.first); });
+  }
 
  private:
   using Group = std::vector<InstanceRecord>;  // those of one position
@@ -153,15 +159,18 @@ class InstanceSurvey {
   // By position.
   std::map<std::string, Group> fetch_linked(const std::vector<Group>& groups) {
     constexpr std::size_t kBytesOfQuestion = consensus::PeerQuestion::kMaxBytes / 4;
-    std::set<std::string> positions;
+    std::map<std::string, std::size_t> positions;  // with the number of instances that name it
     for (const Group& group : groups)
-      positions.insert(most_detailed(group).linked_position());
-    positions.erase("");
+      ++positions[linked_position(group)];
+    // The waits from the address of a proxy with several instances behind it can be those of any of them.
+    std::erase_if(positions, [](const auto& each) {
+      return each.first.empty() || (each.second > 1 && !each.first.starts_with(kAnyFolder));
+    });
     std::map<std::string, Group> linked;
     for (auto next = positions.begin(); next != positions.end();) {
       Query query;
       for (std::size_t bytes = 0; next != positions.end() && bytes < kBytesOfQuestion; ++next)
-        bytes += query.starts.emplace_back(*next).size();
+        bytes += query.starts.emplace_back(next->first).size();
       fetch(query, [&](const std::vector<Group>& found) {
         for (const Group& group : found)
           linked[group.front().position] = group;
@@ -311,6 +320,7 @@ Fleet survey_fleet(const SurveySources& sources, const std::string& key) {
   });
   fleet.has_missing_nodes = !survey.missing().empty();
   fleet.is_filling = instances.is_filling();
+  fleet.is_cut_off = instances.is_cut_off();
   return fleet;
 }
 

@@ -75,6 +75,7 @@ struct Fleet {
   std::vector<cc::Instance> instances{};
   bool has_missing_nodes = false;
   bool is_filling = false;
+  bool is_cut_off = false;  // a missing node has answered at first: it may have more records than the time allows
 };
 Fleet survey_fleet(const SurveySources& sources, const std::string& key);
 

@@ -108,9 +108,9 @@ struct InstanceRecord {
   std::string_view key() const;
   std::string_view member() const;
   std::string_view owner() const;
-  // The position of another record whose waits count for this instance; "" if there is none.
-  std::string linked_position() const;
 };
+// The position of other records whose waits count for the instance of `records`; "" if there is none.
+std::string linked_position(std::span<const InstanceRecord> records);
 
 struct MergedInstance : cc::Instance {
   struct Refusal {
@@ -138,7 +138,5 @@ struct MergeScope {
 // instance that has ended kLostFor ago, and for a record that only has the waits of others.
 std::optional<MergedInstance> merge_records(std::span<const InstanceRecord> records,
                                             std::span<const InstanceRecord> linked, const MergeScope& scope);
-// The one of `records` that describes the instance best.
-const InstanceRecord& most_detailed(std::span<const InstanceRecord> records);
 
 }  // namespace cc::service

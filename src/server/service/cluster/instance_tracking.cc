@@ -16,11 +16,11 @@ namespace {
 // Limits of the work for one request.
 constexpr std::size_t kMaxConfigsOfWait = 1000, kMaxFoldersOfWait = 100;
 
-std::string application_of_credential(const identity::Caller& caller, const std::string& owner) {
+std::string application_of_credential(const identity::Caller& caller) {
   // The grant for the shared application is the last one.
   const bool has_one = caller.kind == identity::Caller::Kind::access_key && !caller.grants.empty() &&
                        !caller.grants.front().scope.application.empty();
-  return has_one ? caller.grants.front().scope.application : owner;
+  return has_one ? caller.grants.front().scope.application : std::string();
 }
 
 InstanceSender instance_sender_of(const Requester& requester) {
@@ -37,7 +37,7 @@ InstanceSender instance_sender_of(const Requester& requester) {
                                    .is_anonymous = requester.caller.kind == identity::Caller::Kind::anonymous,
                                    .reads_folders = requester.reads_folders},
                         .who = requester.who};
-  sender.traits.application = application_of_credential(requester.caller, sender.owner);
+  sender.traits.application = application_of_credential(requester.caller);
   if (requester.waits_without_address && requester.name.empty()) {
     if (const auto connection = parse_ip(requester.address); connection && *connection != own)
       sender.traits.waits_from = cc::to_string(*connection);
@@ -148,7 +148,8 @@ void InstanceWait::hold(Context& context, const InstanceSender& sender, const vi
   auto& holds = open_->holds;
   if (holds.size() >= kMaxConfigsOfWait) return;
   if (holds.size() == holds.capacity()) holds.reserve(2 * holds.size());  // so that no hold is lost without memory
-  holds.push_back(context.instances->note_question(sender, release, question, request_moment(context)));
+  const Instances::Hold made = context.instances->note_question(sender, release, question, request_moment(context));
+  if (made.entry != nullptr) holds.push_back(made);
 }
 
 void InstanceWait::add(Context& context, const Requester& requester, std::string_view key, ChangeQuestion question) {
@@ -200,6 +201,22 @@ std::optional<Wall> InstanceWait::unread_since(bool also_first) const {
   for (const Instances::Hold each : open_->holds)
     latest = std::max(latest, open_->context.instances->unread_since(each, also_first));
   return latest;
+}
+
+std::optional<std::chrono::milliseconds> InstanceWait::longest() const {
+  if (!open_) return std::nullopt;
+  const Context& context = open_->context;
+  const Wall now = context.clock.wall();
+  std::optional<Wall> latest;
+  for (const Instances::Hold each : open_->holds) {
+    const std::string_view key = Instances::key_of(each);
+    const view::PackedRelease* const release =
+        key == kAnyFolder ? context.view.look_up(context.instances->tried_config(each)) : context.view.look_up(key);
+    if (release != nullptr) latest = std::max(latest, context.instances->trying_since(each, *release, now));
+  }
+  if (!latest) return std::nullopt;
+  // So an instance that has ended seems to live at most a quarter longer than it did.
+  return std::max<std::chrono::milliseconds>(std::chrono::seconds(1), (now - *latest) / 4);
 }
 
 // --- reports ---

@@ -2,6 +2,7 @@
 // fills the table of the node. All functions are for the I/O thread of `context`, and do nothing without a table.
 #pragma once
 
+#include <chrono>
 #include <cstddef>
 #include <memory>
 #include <optional>
@@ -29,7 +30,8 @@ struct Requester {
   std::string_view address;  // of its connection
   std::string_view name{}, user_agent{};
   InstanceIdentity who{};
-  // It uses /v1, and names no instance. Then a user is none, and neither is a publisher that does not wait.
+  // It names no instance, and uses a protocol that tools use too. Then a user is none, and neither is a publisher that
+  // does not wait.
   bool may_be_tool = false;
   bool reads_folders = false;          // see ClientTraits
   bool waits_without_address = false;  // see ClientTraits::waits_from
@@ -77,6 +79,9 @@ class InstanceWait {
   void note_delivery(std::string_view key);
   // See Instances::unread_since(); the latest of its configs.
   std::optional<Wall> unread_since(bool also_first) const;
+  // How long it may stay open from now on, if the instance is the first to try a gray release. Only a new request
+  // proves that it lives: a proxy can keep the wait of a client open that has ended.
+  std::optional<std::chrono::milliseconds> longest() const;
 
  private:
   struct Open;

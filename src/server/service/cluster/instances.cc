@@ -70,11 +70,18 @@ void note_fresh_read(InstanceRecord& record, Wall now) {
 
 struct Instances::Entry {
   struct Owner;
+  struct Trial {
+    std::string key;
+    Wall since;
+  };
 
   InstanceRecord record;
   intrusive::set_member_hook<intrusive::optimize_size<true>> by_position{};
   intrusive::list_member_hook<> by_age{}, of_owner{};
   Owner* owner = nullptr;  // null: it was evicted, and lives only for its holds
+  // Of kAnyFolder: see tried_config().
+  std::unique_ptr<Trial> trial{};
+  Wall named_as_proxy{};  // when InstanceRecord::is_proxy was last set
   std::uint32_t holds = 0;
   // Fresh reads of the same content during its present wait. Such a program reads all the time, not only at its start.
   std::uint8_t needless_reads = 0;
@@ -98,6 +105,7 @@ struct Instances::Table {
 
   Entry& touch(std::string position, const InstanceSender& sender, RecordDetail detail, RequestMoment now);
   Entry& add(std::string position, const std::string& owner_name, RequestMoment now);
+  bool has_room_to_hold(std::string_view owner_name) const;
   void mark_seen(Entry& entry, Wall now);
   void forget(Entry& entry);
   HeldContentPtr shared(const HeldContent& content);
@@ -109,6 +117,7 @@ struct Instances::Table {
   const std::size_t max;
   std::mutex mutex;
   Wall started{}, filling_until{};
+  std::size_t evicted = 0;  // entries that live only for their holds
   // It owns the entries.
   intrusive::set<Entry, intrusive::member_hook<Entry, decltype(Entry::by_position), &Entry::by_position>,
                  intrusive::key_of_value<PositionOf>>
@@ -152,9 +161,19 @@ void Instances::Table::forget(Entry& entry) {
     shares.insert(std::move(share));
   }
   entries.erase(entries.iterator_to(entry));
-  if (entry.holds != 0) return;
+  if (entry.holds != 0) {
+    ++evicted;
+    return;
+  }
   idle.erase(idle.iterator_to(entry));
   const std::unique_ptr<Entry> last(&entry);
+}
+
+// Not only the largest owner is refused: two of them could take turns.
+bool Instances::Table::has_room_to_hold(std::string_view owner_name) const {
+  if (evicted < max) return true;
+  const auto owner = owners.find(owner_name);
+  return owner == owners.end() || 2 * owner->second.entries.size() < shares.rbegin()->first;
 }
 
 void Instances::Table::mark_seen(Entry& entry, Wall now) {
@@ -186,9 +205,14 @@ Instances::Entry& Instances::Table::touch(std::string position, const InstanceSe
     record.has_name = sender.has_name;
     record.who = sender.who;
     if (is_partial(record.who)) record.who.sees = InstanceIdentity::Sees::own;
-    if (!record.traits || *record.traits != sender.traits) {
+    // With `format: files`, Spring Cloud Consul waits for folders, but reads single keys.
+    std::optional<ClientTraits> of_folders;
+    if (record.traits && record.traits->reads_folders && !sender.traits.reads_folders)
+      of_folders.emplace(sender.traits).reads_folders = true;
+    const ClientTraits& traits = of_folders ? *of_folders : sender.traits;
+    if (!record.traits || *record.traits != traits) {
       std::shared_ptr<const ClientTraits>& usual = entry.owner->traits;
-      if (!usual || *usual != sender.traits) usual = std::make_shared<const ClientTraits>(sender.traits);
+      if (!usual || *usual != traits) usual = std::make_shared<const ClientTraits>(traits);
       record.traits = usual;
       is_runtime_due = true;
     }
@@ -307,7 +331,9 @@ void Instances::note_read(const InstanceSender& sender, std::string_view key, co
   if (sender.traits.waits_from.empty() || record.waiter_since != Wall{}) return;
   InstanceSender proxy{.member = sender.traits.waits_from, .owner = sender.owner, .traits = sender.traits};
   proxy.traits.waits_from.clear();
-  table_->touch(position_of(key, proxy.member, proxy.owner), proxy, RecordDetail::report, now).record.is_proxy = true;
+  Entry& of_proxy = table_->touch(position_of(key, proxy.member, proxy.owner), proxy, RecordDetail::report, now);
+  of_proxy.record.is_proxy = true;
+  of_proxy.named_as_proxy = now.time;
 }
 
 Instances::Hold Instances::note_question(const InstanceSender& sender, const view::PackedRelease* release,
@@ -319,6 +345,7 @@ Instances::Hold Instances::note_question(const InstanceSender& sender, const vie
   std::string position = position_of(release != nullptr ? release->key() : kAnyFolder, sender.member, sender.owner);
 
   const std::lock_guard lock(table_->mutex);
+  if (!table_->has_room_to_hold(sender.owner)) return {};
   Entry& entry = table_->touch(std::move(position), sender,
                                is_partial(sender.who) ? RecordDetail::without_labels : RecordDetail::whole, now);
   InstanceRecord& record = entry.record;
@@ -395,6 +422,26 @@ std::optional<Wall> Instances::unread_since(Hold hold, bool also_first) const {
   return record.notified_at;
 }
 
+std::optional<Wall> Instances::trying_since(Hold hold, const view::PackedRelease& release, Wall now) {
+  if (release.gray() == nullptr) return std::nullopt;
+  const std::lock_guard lock(table_->mutex);
+  const InstanceRecord& record = hold.entry->record;
+  if (!release.gray()->is_first_to_try(record.who)) return std::nullopt;
+  if (hold.entry->trial) return hold.entry->trial->since;
+  const HeldContent content = content_for(release, record.who);
+  const auto is_it = [&](const HeldContentPtr& known) { return known && is_same_delivery(*known, content); };
+  const Wall since = is_it(record.held) ? record.got : is_it(record.notified) ? record.notified_at : now;
+  const auto folders = table_->entries.find(position_of(kAnyFolder, record.member(), record.owner()));
+  if (folders != table_->entries.end())
+    folders->trial = std::make_unique<Entry::Trial>(std::string(record.key()), since);
+  return since;
+}
+
+std::string Instances::tried_config(Hold hold) const {
+  const std::lock_guard lock(table_->mutex);
+  return hold.entry->trial ? hold.entry->trial->key : std::string();
+}
+
 void Instances::release(Hold hold, bool broke, bool has_changed, Wall now) {
   constexpr std::uint8_t kHabit = 2;
   Entry& entry = *hold.entry;
@@ -413,12 +460,13 @@ void Instances::release(Hold hold, bool broke, bool has_changed, Wall now) {
   table_->mark_seen(entry, now);
   if (--entry.holds != 0) return;
   if (entry.owner != nullptr) return table_->idle.push_back(entry);
+  --table_->evicted;
   const std::unique_ptr<Entry> evicted(&entry);
 }
 
 std::string Instances::visit(std::string_view start, std::string_view after, const Scopes& scopes, Wall now,
                              const Visitor& visitor) const {
-  constexpr int kStepsUnderLock = 64;
+  constexpr int kStepsUnderLock = 256;
   const bool wants_folders = start.starts_with(kAnyFolder);
   std::string from = std::max(std::string(start), std::string(after) + '\0');
   for (;; std::this_thread::yield()) {  // a waiting I/O thread gets the lock
@@ -434,6 +482,8 @@ std::string Instances::visit(std::string_view start, std::string_view after, con
         at = table_->entries.upper_bound(std::string(place_of(each.key())) + "/\xff");  // skips the application
         continue;
       }
+      // The readers that its waits belong to are forgotten, so it must stand for them.
+      if (each.is_proxy && at->named_as_proxy < now - kForgottenAfter) at->record.is_proxy = false;
       if ((at->holds != 0 || each.seen >= now - kForgottenAfter) && !visitor(each)) return each.position;
       ++at;
     }

@@ -65,7 +65,7 @@ class Instances {
   struct Entry;
   // Keeps a record in memory. Pass it to release() exactly once.
   struct Hold {
-    Entry* entry = nullptr;
+    Entry* entry = nullptr;  // null: it holds nothing, and is for no function
     bool is_wait = false;
   };
   using Scopes = std::set<std::pair<std::string, std::string>>;  // environment and application; "": any
@@ -88,7 +88,8 @@ class Instances {
   // `is_fresh`: the request names no content that the instance has.
   void note_read(const InstanceSender& sender, std::string_view key, const HeldContent& content, bool is_fresh,
                  RequestMoment now);
-  // `release`: the published one, or a tombstone; null for kAnyFolder.
+  // `release`: the published one, or a tombstone; null for kAnyFolder. While `max` replaced records are still held, it
+  // notes and holds nothing for the owners that have most.
   Hold note_question(const InstanceSender& sender, const view::PackedRelease* release, ChangeQuestion question,
                      RequestMoment now);
   // `revision`: as in contract::ReportedConfig. `reason`: short and printable.
@@ -101,6 +102,11 @@ class Instances {
   // Since when the instance is known to be notified of a content that it has not read here; nothing if it is not.
   // `also_first`: also if this node knows of no earlier content.
   std::optional<Wall> unread_since(Hold hold, bool also_first) const;
+  // Since when the instance has the content that it gets of `release`, if GrayReleases::is_first_to_try(); `now` if
+  // this node does not know. For a hold of kAnyFolder, `release` is that of tried_config().
+  std::optional<Wall> trying_since(Hold hold, const view::PackedRelease& release, Wall now);
+  // For a hold of kAnyFolder: the config for which trying_since() has last found its instance; "" if there is none.
+  std::string tried_config(Hold hold) const;
   // `broke`: the client has ended the wait. `has_changed`: its config has changed during the wait.
   void release(Hold hold, bool broke, bool has_changed, Wall now);
   std::uint32_t breaks() const { return breaks_.load(std::memory_order_relaxed); }  // their number; it wraps around

@@ -70,7 +70,7 @@ class InstanceAtThreeNodes : public testing::Test {
   std::optional<MergedInstance> find() const {
     const auto records = records_at(position_of(kConfig, sender.member, sender.owner));
     if (records.empty()) return std::nullopt;
-    const std::string link = most_detailed(records).linked_position();
+    const std::string link = linked_position(records);
     return merge_records(records, link.empty() ? std::vector<InstanceRecord>() : records_at(link),
                          {.now = now, .is_incomplete = is_incomplete, .last_start = last_start});
   }
@@ -225,6 +225,65 @@ TEST_F(InstanceAtThreeNodes, GetsTheWaitsFromItsConnectionIfTheyCanOnlyBeItsOwn)
   EXPECT_EQ(state(), InstanceState::unknown);
 }
 
+TEST_F(InstanceAtThreeNodes, IsNoOlderForTheWaitsFromItsConnectionWhichStandForItWhenItIsForgotten) {
+  const InstanceSender poller{.member = "192.0.2.1", .owner = "key:1", .who = {.sees = InstanceIdentity::Sees::any}};
+  sender = poller;
+  const Wait open = wait(0);
+  publish();
+  sender = {.member = "10.0.0.7", .owner = "key:1", .traits = {.waits_from = poller.member}};
+  read(0);
+  EXPECT_EQ(merged().known_since, 20u);
+  now += Instances::kForgottenAfter + 1s;
+  EXPECT_FALSE(find());
+  sender = poller;
+  EXPECT_EQ(state(), InstanceState::running);
+}
+
+TEST_F(InstanceAtThreeNodes, RunsWhileItWaitsForAnotherFolderAlsoAfterReadingASingleKey) {
+  sender.traits.reads_folders = true;
+  wait(0);
+  const Wait other{*this, nodes[2], nodes[2].note_question(sender, nullptr, {}, next())};
+  sender.traits.reads_folders = false;
+  read(0);
+  read(1);
+  now += 50s;
+  EXPECT_EQ(state(), InstanceState::running);
+}
+
+TEST_F(InstanceAtThreeNodes, MayBeSeveralProgramsWhileItHasSeveralWaits) {
+  const Wait open = wait(0);
+  EXPECT_FALSE(merged().may_be_several);
+  const Wait second = wait(1);
+  EXPECT_TRUE(merged().may_be_several);
+}
+
+TEST_F(InstanceAtThreeNodes, HasTheContentThatItReadsAfterANotification) {
+  const HeldContent own = content_for(*published, sender.who);
+  publish();
+  const Wait open = wait(0, ChangeQuestion{.after = 20, .is_notification = true});
+  nodes[1].note_read(sender, kConfig, own, false, next());
+  is_incomplete = true;
+  EXPECT_EQ(merged().version, 1u);
+}
+
+TEST_F(InstanceAtThreeNodes, IsNotExpectedToReportIfItHadStoppedReporting) {
+  read(0);
+  report(0, Report::applied, 10);
+  now += 4min;
+  publish();
+  read(0);
+  EXPECT_EQ(merged().report, Report::none);
+}
+
+TEST_F(InstanceAtThreeNodes, MayHaveRefusedAnyContentIfItMayHaveReadAtAMissingNode) {
+  read(0);
+  report(0, Report::refused, 0, "quotes release 1");
+  EXPECT_EQ(merged().refusal.value().content.id, 10u);
+  publish();
+  report(0, Report::refused, 0, "quotes release 2");
+  EXPECT_EQ(merged().refusal.value().content.id, 0u);
+}
+
 TEST_F(InstanceAtThreeNodes, HasAContentOfWhichItWasNotifiedOnlyIfItsReadMayBeForgotten) {
   read(0);
   publish();
@@ -247,6 +306,14 @@ TEST_F(InstanceAtThreeNodes, HasNotReportedOnANewerContent) {
     if (named != 0) report(0, Report::applied, named);
     EXPECT_EQ(merged().report, Report::expected);
   }
+}
+
+TEST_F(InstanceAtThreeNodes, IsNotExpectedToReportIfItHasOnlyEverRefused) {
+  read(0);
+  report(1, Report::refused, 10, "invalid");
+  publish();
+  read(2);
+  EXPECT_EQ(merged().report, Report::none);
 }
 
 TEST_F(InstanceAtThreeNodes, RunsTheEarlierContentAfterARefusalWhichStaysVisible) {
@@ -282,14 +349,17 @@ TEST_F(InstanceAtThreeNodes, TakesRoomFromTheOwnerThatHasMostEvenIfItWaits) {
                                next());
   };
   std::vector<Instances::Hold> holds{add("bill", "bill-1")};
-  for (int i = 0; i < 10; ++i)
+  for (int i = 0; i < 6; ++i)
     holds.push_back(add("shop", "shop-" + std::to_string(i)));
-  holds.push_back(add("shop", "shop-7"));  // is no longer the oldest
+  holds.push_back(add("shop", "shop-3"));  // is no longer the oldest
   holds.push_back(add("bill", "bill-2"));
   std::vector<std::string> names;
   for (const MergedInstance& each : instances_in(small, "dev/", now))
     names.push_back(each.name);
-  EXPECT_THAT(names, ElementsAre("bill-1", "bill-2", "shop-7", "shop-9"));
+  EXPECT_THAT(names, ElementsAre("bill-1", "bill-2", "shop-3", "shop-5"));
+  EXPECT_EQ(add("shop", "shop-6").entry, nullptr) << "as many replaced records are held as the table has";
+  holds.push_back(add("bank", "bank-1"));
+  ASSERT_NE(holds.back().entry, nullptr);
   for (const Instances::Hold each : holds)
     small.release(each, true, false, now);
 }

@@ -130,6 +130,45 @@ TEST_F(SurveyOfThree, CountsTheWaitForAnotherFolderAtAnotherNode) {
   EXPECT_TRUE(survey_fleet(own, kKey).has_missing_nodes);
 }
 
+TEST_F(SurveyOfThree, GivesTheWaitsFromAProxyToNoneOfSeveralInstancesBehindIt) {
+  const InstanceSender poller{.member = "192.0.2.1", .owner = "key:1"};
+  const auto read_behind_proxy = [&](const char* address) {
+    tables[1].note_read({.member = address, .owner = "key:1", .traits = {.waits_from = poller.member}}, kKey,
+                        {.version = 1, .revision = 1, .id = 1}, true, {.time = clock_of(1).wall()});
+    return count(admin).items.at(0).states;
+  };
+  Release release;
+  release.key_text = kKey;
+  release.key = ConfigKey::of(parts_of(kKey));
+  release.version = release.revision = 1;
+  release.etag = "\"1\"";
+  const view::PackedPtr published = view::PackedRelease::pack(std::move(release));
+  const Instances::Hold wait =
+      tables[3].note_question(poller, published.get(), {.after = 1}, {.time = clock_of(3).wall()});
+  EXPECT_EQ(read_behind_proxy("10.0.0.7"), StateCounts{.running = 1});
+  EXPECT_EQ(read_behind_proxy("10.0.0.8"), StateCounts{.unknown = 2});
+  tables[3].release(wait, false, false, clock_of(3).wall());
+}
+
+TEST_F(SurveyOfThree, IsCutOffIfANodeStopsAnsweringBeforeItsLastRecord) {
+  node.group().pretend = [inner = node.group().pretend](consensus::Status& status) {
+    inner(status);
+    for (consensus::Status::Server& each : status.servers)
+      each.reachable = true;
+  };
+  const SurveySources own{.clock = node.clock(), .group = node.group(), .instances = &tables[1]};
+  for (int i = 0; i < 3000; ++i)
+    read(2, std::to_string(i) + std::string(190, 'x'), 1);
+  down = 2;
+  EXPECT_FALSE(survey_fleet(own, kKey).is_cut_off);
+  down = NodeId();
+  rewrite = [this](const std::string& answer) {
+    down = 2;
+    return answer;
+  };
+  EXPECT_TRUE(survey_fleet(own, kKey).is_cut_off);
+}
+
 TEST_F(SurveyOfThree, IsFillingForAMinuteAfterTheRestartOfANode) {
   tables[2].start(clock_of(2).wall(), false);
   tables[3].start(clock_of(3).wall() - 61s, true);

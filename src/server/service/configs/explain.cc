@@ -84,8 +84,9 @@ Task<Result<ClientSources>> select_configs_of_instance(Context& context, const C
                                                        const std::set<std::string>& configs) {
   constexpr std::size_t kMaxConfigs = 100;
   std::vector<std::string> keys(configs.begin(), configs.end());
-  std::ranges::stable_partition(
-      keys, [&](const std::string& key) { return parts_of(key).application == wanted.application; });
+  std::ranges::sort(keys, {}, [&](const std::string& key) {
+    return std::pair(parts_of(key).application != wanted.application, std::string_view(key));
+  });
   keys.resize(std::min(keys.size(), kMaxConfigs));
   ClientSources found;
   for (const std::string& key : keys) {
