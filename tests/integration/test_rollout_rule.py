@@ -166,6 +166,77 @@ def test_rollbacks_and_emergencies_go_at_once(node, admin, cli):
     assert (newest["action"], newest["config_count"]) == ("config.rollback", 1)
 
 
+def test_a_rollback_during_a_rollout_undoes_only_the_rollout(node, admin, cli):
+    place = Place(node, admin, SLOW)
+    good = admin.publish(place.key, b"a: 5\n", headers={"X-Config-Emergency": "outage"})
+    name = place.start()
+    assert f"abandon {name}" in cli("rollback", place.key, "--dry-run").stdout
+    assert f"abandoned {name}" in cli("rollback", place.key).stdout
+    assert place.status(name)["status"] == "abandoned"
+
+    name = place.start()
+    assert "nothing to roll back" in cli("rollback", place.name, "--to", place.status(name)["revision"]).stdout
+    assert "2 → 5" in cli("rollback", place.name, "--to", good["revision"], "--yes").stdout
+    assert place.status(name)["status"] == "abandoned"
+
+    unused = f"{place.name}/shop/default/unused.yaml"
+    admin.publish(unused, OLD)
+    name = cli.json("set", place.key, unused, "a=2", "--no-wait")["rollout"]["name"]
+    cli("rollback", "--revision", place.status(name)["revision"])
+    assert (place.status(name)["status"], admin.read(unused).body) == ("abandoned", OLD)
+    assert admin.items(f"/v1/releases/{place.key}")[0]["version"] == good["version"]
+
+
+def test_setting_the_published_value_during_a_rollout_is_a_second_change(node, admin, cli):
+    place = Place(node, admin, SLOW)
+    name = place.start()
+    for configs in (place.key, f"{place.name}/*/default/a.yaml"):
+        assert name in cli("set", configs, "a=1", "--yes", expect=1).stderr
+    cli("set", place.key, "a=1", "--emergency", "outage")
+    assert place.status(name)["status"] == "abandoned"
+
+
+def test_a_rollback_request_passes_without_steps_unless_more_is_added(node, admin, cli, make_user):
+    place, reviewer = Place(node, admin, SLOW), make_user("publisher")
+    added = f"{place.name}/shop/default/added.yaml"
+    revision = admin.publish(added, NEW)["revision"]
+    place.instance.get(config(added), headers={"X-Config-Instance": "shop-0"}, expect=200)
+    admin.publish(place.key, b"a: 5\n", headers={"X-Config-Emergency": "outage"})
+    place.set(approvals=1)
+
+    def approved(request):
+        request = read(admin, request)
+        review(reviewer, request)
+        return request
+
+    mixed = cli.json("rollback", place.key, "--change-request", "Back")
+    cli("delete", added, "--change-request", "Back")
+    assert len(read(admin, mixed)["configs"]) == 2
+    assert "a deletion would reach all" in publish(admin, approved(mixed), expect=403).text
+    publish(admin, approved(cli.json("rollback", "--revision", revision, "--change-request", "Not that one")))
+    admin.get(config(added), expect=404)
+
+
+def test_steps_by_hand_begin_with_no_more_instances_than_the_required_ones(node, admin):
+    place = Place(node, admin, SLOW)
+
+    def start(steps, expect):
+        body = {"content": NEW.decode(), "steps": {"every": "1h", **steps}}
+        return admin.put(f"/v1/gray/{place.key}", body, query={"gray": "canary"}, expect=expect)
+
+    assert "no faster" in start({"instances": 100, "percents": [1]}, 403).text
+    assert "no faster" in start({"instances": 100, "percents": [50, 100], "then_promote": True}, 403).text
+    start({"instances": 1, "percents": [1]}, 201)
+
+
+def test_a_rollout_is_published_beside_a_gray_release_with_a_percentage(node, admin):
+    place = Place(node, admin, FAST)
+    admin.put(f"/v1/gray/{place.key}", {"content": "a: 9\n", "percent": 1}, query={"gray": "trial"}, expect=201)
+    name = place.start()
+    wait_until(lambda: place.status(name)["status"] != "rolling out", "the rollout ends")
+    assert (place.status(name)["status"], place.running()) == ("published", ["trial"])
+
+
 def test_other_protocols_are_refused_unless_the_application_is_exempt(node, admin):
     place = Place(node, admin, SLOW)
     other = Client(node, admin.token, checked=False)
@@ -175,7 +246,11 @@ def test_other_protocols_are_refused_unless_the_application_is_exempt(node, admi
     place.set(exempt=["shop"])
     other.put(f"/v1/kv/{place.key}", NEW, expect=200)
     assert place.content() == NEW
-    place.start(b"a: 3\n")
+    name = place.start(b"a: 3\n")
+    other.put(f"/v1/kv/{place.key}", NEW, expect=200)
+    assert place.running() == [name], "a write that changes nothing leaves the rollout alone"
+    other.put(f"/v1/kv/{place.key}", OLD, expect=200)
+    assert place.running() == []
 
 
 def test_approvals_and_freeze_times_apply(node, admin, cli, make_user):

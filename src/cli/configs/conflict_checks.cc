@@ -3,7 +3,9 @@
 #include "cli/translated.h"
 #include "contract/configs/drafts.h"
 #include "contract/configs/releases.h"
+#include "contract/gray/gray.h"
 #include "contract/identity/login.h"
+#include "model/rollout.h"
 
 namespace cc::cli {
 
@@ -31,6 +33,14 @@ Result<std::string> newest_change(Session& session, const ConfigKey& key) {
                                  ? translated("{} deleted the config at {}", newest.author, time)
                                  : translated("{} published release {} at {}", newest.author, newest.version, time);
   return newest.comment.empty() ? change : translated("{} ({})", change, newest.comment);
+}
+
+Result<std::string> running_rollout(Session& session, const ConfigKey& key) {
+  TRY(const auto found, session.call(contract::kListGrayReleases, {.key = key.to_string()}));
+  for (const contract::ShownGrayRelease& each : found.items) {
+    if (start_of_rollout(each.name)) return each.name;
+  }
+  return std::string();
 }
 
 }  // namespace cc::cli

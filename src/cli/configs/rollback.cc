@@ -69,14 +69,25 @@ Result<> roll_back_config(Session& session, const RollbackOptions& options) {
                                         .version = options.version,
                                         .comment = options.message,
                                         .precondition = contract::expecting(options.if_match)};
+  TRY(const std::string rollout, running_rollout(session, key));
   if (session.dry_run) {
     TRYV(session.check_change(client::request_of(contract::kRollBackConfig, wanted)));
+    std::string what = translated("roll back {} to release {}", options.key, version);
+    if (!rollout.empty()) what = translated("{}, and abandon {}", what, rollout);
     TRY(const http::ClientResponse old,
         session.call(client::request_of(contract::kReadConfig, {key, options.version})));
-    return print_planned_release(session, translated("roll back {} to release {}", options.key, version), key, old);
+    return print_planned_release(session, what, key, old);
   }
   TRY(auto release, session.call(contract::kRollBackConfig, wanted));
   const Result<> abandoned = abandon_gray_releases(session, options, release, release.json);
+  if (!rollout.empty() && release.unchanged) {
+    print_warnings(session, {static_cast<const contract::Published&>(release)});
+    TRYV(session.print(release.json, [&] {
+      return translated("abandoned {}: {} stays at release {}\n", rollout, release.key, release.version);
+    }));
+    return abandoned;
+  }
+  if (!rollout.empty()) session.add_notice(translated("abandoned the gray release {} of {}", rollout, release.key));
   TRYV(print_release(session, release,
                      translated("rolled back {}: release {}, revision {} (the content of release {})\n", release.key,
                                 release.version, release.revision, version)));
@@ -203,16 +214,19 @@ Result<> roll_back_with_preview(Session& session, const RollbackOptions& options
 }
 
 // For a config without a version: selects the one before the published one, or the last one of a deleted config.
+// During a rollout, that is the change to undo, so it selects the published one.
 Result<RollbackOptions> with_previous_version(Session& session, RollbackOptions options) {
   TRY(const ConfigKey key, parse_key(options.key));
   // Between two versions there can be a deletion.
   TRY(const auto history, session.call(contract::kReadHistory, {.key = key, .page = {.limit = 3}}));
   const auto& all = history.items;
-  const auto previous = std::find_if(all.begin() + (all.empty() ? 0 : 1), all.end(),
+  // After the history, so that a promotion between the two requests is a conflict.
+  TRY(const std::string rollout, running_rollout(session, key));
+  const auto previous = std::find_if(all.begin() + (all.empty() || !rollout.empty() ? 0 : 1), all.end(),
                                      [](const ReleaseInfo& each) { return !each.deleted; });
   if (previous == all.end()) return fail(Code::conflict, translated("{} has no earlier release", options.key));
   // Two people who react to one incident must not publish the bad version again.
-  if (const ReleaseInfo& newest = all.front(); newest.rolled_back_from) {
+  if (const ReleaseInfo& newest = all.front(); newest.rolled_back_from && rollout.empty()) {
     return fail(Code::conflict,
                 translated("{0} has already rolled {1} back to release {2}. To go to another release, add its number; "
                            "to list them: config-center history {1}",

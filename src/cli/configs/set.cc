@@ -7,6 +7,7 @@
 #include "cli/address.h"
 #include "cli/commands.h"
 #include "cli/configs/config_name_patterns.h"
+#include "cli/configs/conflict_checks.h"
 #include "cli/configs/content_option.h"
 #include "cli/configs/release_output.h"
 #include "cli/releases/change_request_option.h"
@@ -83,7 +84,13 @@ Result<> edit_one(Session& session, const SetOptions& options, const std::string
     return {};
   }
   if (!after) return fail(std::move(after).error().with_context(name));
-  if (*after != content || *after != before->content) edited.push_back({key, *std::move(before), *std::move(after)});
+  if (*after == content && *after == before->content) {
+    if (options.change_request.is_given()) return {};
+    // A rollout would replace the wanted values. The server refuses the change then, or abandons the rollout.
+    TRY(const std::string rollout, running_rollout(session, key));
+    if (rollout.empty()) return {};
+  }
+  edited.push_back({key, *std::move(before), *std::move(after)});
   return {};
 }
 

@@ -66,6 +66,7 @@ Task<Result<log::PublishConfigs::One>> one_of(Context& context, const Call& call
   const std::string name = key.to_string();
   log::PublishConfigs::One one;
   put(key, *one.mutable_key());
+  one.set_rolled_back_from(config.rolled_back_from);
   if (config.remove) {
     one.set_remove(true);
     co_return one;
@@ -80,7 +81,6 @@ Task<Result<log::PublishConfigs::One>> one_of(Context& context, const Call& call
   CO_TRY(CheckedContent sums,
          co_await check_and_seal(context, call, policy, name, config.format, *content, in_clear(true)));
   if (!secret) warnings[name] = sums.warnings;
-  one.set_rolled_back_from(config.rolled_back_from);
   one.set_format(std::string(to_string(config.format)));
   if (config.secret) one.set_secret(*config.secret);
   if (is_secret(context, key)) mark_same_as_published(context.view.find(name), sums, one);

@@ -90,6 +90,7 @@ Task<Result<log::ChangeItem>> item_of(Context& context, const Call& call, Wanted
   log::ChangeItem item;
   put(key, *item.mutable_key());
   if (wanted.expected) put(Expected(*wanted.expected), *item.mutable_expected());
+  item.set_rolled_back_from(wanted.rolled_back_from);
   if (wanted.remove || wanted.keep) {
     item.set_remove(wanted.remove);
     item.set_keep(wanted.keep);
@@ -115,7 +116,6 @@ Task<Result<log::ChangeItem>> item_of(Context& context, const Call& call, Wanted
     co_return fail(checked.error().code, errors::HiddenDraftInvalid{.name = name, .author = author});
   }
   CO_TRYV(checked);
-  item.set_rolled_back_from(wanted.rolled_back_from);
   item.set_format(std::string(to_string(format)));
   if (wanted.secret) item.set_secret(*wanted.secret);
   if (context.keyring) content = context.keyring->seal(name, content);

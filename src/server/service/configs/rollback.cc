@@ -7,6 +7,7 @@
 #include <boost/json.hpp>
 
 #include "base/text/text.h"
+#include "model/rollout.h"
 #include "server/service/authorization.h"
 #include "server/service/checks/content_check.h"
 #include "server/service/checks/lint_and_schema_policy.h"
@@ -35,11 +36,13 @@ struct Reversal {
   ReleasePtr then;        // null: it did not exist
   Revision expected = 0;  // of the config; 0: it must not exist
   bool changed_since = false;
+  ReleasePtr rollout{};  // the content of a running rollout that is undone, also if `then` is the published release
 
   bool is_secret() const { return now->secret || (then && then->secret); }
   bool is_hidden_from(const identity::Caller& caller) const { return is_secret() && !may_reveal(caller, now->key); }
   // Hidden contents are not compared: the result would confirm a guess.
   bool changes_for(const identity::Caller& caller) const {
+    if (rollout) return true;
     if (!then || now->deleted) return then || !now->deleted;
     if (then->version == now->version) return false;
     return is_hidden_from(caller) || then->content != now->content || then->format != now->format;
@@ -69,6 +72,15 @@ std::vector<view::PackedPtr> newest_release_of(const Context& context, const std
   auto found = context.view.list(key, "", 1, view::Tombstones::include);
   std::erase_if(found, [&](const view::PackedPtr& each) { return each->key() != key; });
   return found;
+}
+
+// The content of the rollout of the config, if it runs and has begun after `at`; otherwise null.
+ReleasePtr rollout_since(const Release& published, const contract::Moment& at) {
+  if (!published.gray) return nullptr;
+  for (const ReleasePtr& content : published.gray->contents()) {
+    if (start_of_rollout(content->gray_name) && !was_published_at(*content, at)) return content;
+  }
+  return nullptr;
 }
 
 Result<> add_reversal(const Limits& limits, Reversal reversal, std::uint64_t& bytes, RollbackPlan& plan) {
@@ -106,6 +118,7 @@ Result<> require_readable(Context& context, const Call& call, Revision revision,
 Task<Result<RollbackPlan>> plan_for_revision(Context& context, const Call& call, const RollbackTarget& target) {
   const std::string prefix = rollback_prefix(target);
   std::vector<state::ConfigChange> changes;
+  std::vector<GrayRelease> rolling_out;  // the part of the revision that has no releases yet
   bool is_complete = false;
   CO_TRYV(co_await query_state(context, call, Work::query, [&](const state::Queries& queries) -> Result<> {
     TRY(changes, queries.changes_in(target.revision));
@@ -118,6 +131,12 @@ Task<Result<RollbackPlan>> plan_for_revision(Context& context, const Call& call,
     });
     is_complete = changes.size() >= made;
     std::erase_if(changes, [&](const auto& change) { return !is_in_place(target, change.after.key_text); });
+    TRY(rolling_out, queries.all_gray_releases());
+    std::erase_if(rolling_out, [&](const GrayRelease& gray) {
+      const KeyParts parts = parts_of(gray.key);
+      return start_of_rollout(gray.name) != target.revision || !is_in_place(target, gray.key) ||
+             !call.caller->may(Permission::read, parts.environment, parts.application);
+    });
     return {};
   }));
   CO_TRYV(require_readable(context, call, target.revision, changes));
@@ -129,6 +148,11 @@ Task<Result<RollbackPlan>> plan_for_revision(Context& context, const Call& call,
     const auto found = newest_release_of(context, change.after.key_text);
     if (found.empty()) co_return fail(errors::ConfigNotFound{.key = change.after.key_text});
     newest.push_back(found.front());
+  }
+  for (const GrayRelease& gray : rolling_out) {
+    const ReleasePtr now = context.view.find(gray.key);
+    if (ReleasePtr rollout = now && now->gray ? now->gray->find(gray.name) : nullptr)
+      plan.configs.push_back({.now = now, .then = now, .expected = now->revision, .rollout = std::move(rollout)});
   }
   CO_TRYV(co_await query_history(context, call, Work::query, [&](const HistorySource& source) -> Result<> {
     std::uint64_t bytes = 0;
@@ -171,12 +195,16 @@ Task<Result<RollbackPlan>> plan_for_place(Context& context, const Call& call, co
       if (source.until().passed()) return fail(errors::CompareTimeout{});
       const ReleasePtr now = packed->unpack();
       Version version = target.version;
+      ReleasePtr rollout = rollout_since(*now, version == 0 ? at : contract::Moment(now->revision));
       if (version == 0) {
-        if (was_published_at(*now, at)) continue;
+        if (!rollout && was_published_at(*now, at)) continue;
         TRY(version, source.version_at(now->key, at, HistorySource::Restores::refuse));
       }
       TRY(ReleasePtr then, release_or_none(source, now->key, version));
-      Reversal reversal{.now = now, .then = std::move(then), .expected = now->deleted ? 0 : now->revision};
+      Reversal reversal{.now = now,
+                        .then = std::move(then),
+                        .expected = now->deleted ? 0 : now->revision,
+                        .rollout = std::move(rollout)};
       if (reversal.changes_for(*call.caller)) TRYV(add_reversal(context.limits, std::move(reversal), bytes, plan));
     }
     return {};
@@ -276,10 +304,11 @@ void summarize_plan(const identity::Caller& caller, const RollbackPlan& plan, co
         now.key_text, now.deleted ? 0 : now.version, reversal.then ? reversal.then->version : 0, is_hidden));
     summary.changed_since = reversal.changed_since;
     if (is_hidden || now.deleted || !reversal.then) continue;
-    const std::size_t bytes = now.content.size() + reversal.then->content.size();
+    const Release& undone = reversal.rollout && reversal.then->version == now.version ? *reversal.rollout : now;
+    const std::size_t bytes = undone.content.size() + reversal.then->content.size();
     if (bytes > std::min(kLargestPreviewed, room)) continue;
     room -= bytes;
-    summarize_keys(now, *reversal.then, reversal.is_secret(), kPreviewedKeys, summary);
+    summarize_keys(undone, *reversal.then, reversal.is_secret(), kPreviewedKeys, summary);
   }
 }
 
@@ -333,12 +362,13 @@ Task<Result<ChangeRequestDone>> open_rollback_request(Context& context, const Ca
       co_return fail(errors::RollbackPreviewOutdated{.key = reversal.now->key_text});
     WantedConfig& config = change.configs.emplace_back(
         WantedConfig{.key = reversal.now->key, .remove = !then, .expected = reversal.expected, .may_be_empty = true});
+    // The mark lets it pass without steps. A deletion has no earlier version, so it names the one that it undoes.
+    config.rolled_back_from = then ? then->version : reversal.now->version;
     if (!then) continue;
     // The author of a change request sees its contents.
     if (reversal.is_secret()) CO_TRYV(authorize(context, call, Permission::reveal, kAction, config.key));
     config.content = then->content;
     config.format = then->format;
-    config.rolled_back_from = then->version;
     if (then->secret) config.secret = true;
   }
   co_return co_await put_change_request(context, call, std::move(change));

@@ -144,13 +144,11 @@ void add_unchanged(ApplyContext& context, const std::string& key, const LatestRe
   published.set_unchanged(true);
 }
 
-// A change request for a rollback has no action of its own.
+// A change request for a rollback has no action of its own. Each of its configs is marked, also a deleted one.
 bool is_rollback(const log::PublishConfigs& what) {
   const auto& all = what.configs();
   const auto goes_back = [](const log::PublishConfigs::One& one) { return one.rolled_back_from() != 0; };
-  return what.action() == AuditAction::config_rollback ||
-         (std::ranges::any_of(all, goes_back) &&
-          std::ranges::all_of(all, [&](const auto& one) { return one.remove() || goes_back(one); }));
+  return what.action() == AuditAction::config_rollback || std::ranges::all_of(all, goes_back);
 }
 
 void write_planned(ApplyContext& context, AuditAction action, PlannedRelease& planned) {

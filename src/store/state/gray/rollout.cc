@@ -112,7 +112,8 @@ Result<> RolloutGate::plan_one(PlannedRelease& planned) {
   // Also if it is unchanged: the rollout would replace the content that the caller wants.
   if (running && has_rule) return join(planned, *running);
   if (!planned.unchanged) TRYV(check_change_allowed(context_, environment));
-  if (running) {
+  // Jobs that synchronize by other protocols write the published content again and again.
+  if (running && !(planned.unchanged && commit_.by_other_protocol)) {
     if (!planned.unchanged) released_.insert(key);
     if (std::ranges::find(replaced_, running->name, &GrayRelease::name) != replaced_.end()) return {};
     for (GrayRelease& member : find_gray_members(context_.db, running->name, running->rule.group))
@@ -227,11 +228,18 @@ Result<> check_gray_by_hand(ApplyContext& context, const log::PutGrayRelease& wh
   const bool has_content = planned.content != nullptr;
   if (is_rollout) {
     if (!has_content && !what.has_rule() && !what.has_share() && !what.has_steps()) return {};
-    return fail(errors::RolloutKeepsItsSteps{.environment = environment, .name = gray.name}, kRuleOfSteps);
+    return fail(errors::RolloutKeepsItsSteps{.name = gray.name, .environment = environment}, kRuleOfSteps);
   }
   const bool reaches_more =
       has_content || what.has_rule() || what.has_steps() || gray.rule.share() > planned.before->rule.share();
   if (!reaches_more) return {};
+  const auto refuse_steps = [&] {
+    return fail(errors::GrayStepsWeakerThanRequired{.environment = environment, .steps = to_string(*rules->steps)},
+                kRuleOfSteps);
+  };
+  // The number of instances is not known here, so a few of them may be all.
+  if (!gray.rule.has_audience() && gray.steps.instances > std::max<std::uint32_t>(1, rules->steps->instances))
+    return refuse_steps();
   if (go_far(gray.steps)) {
     // Only steps that begin here, with all instances to choose from, show as much as those of the rule.
     RequiredSteps planned_steps = RequiredSteps::of(gray.steps);
@@ -242,8 +250,7 @@ Result<> check_gray_by_hand(ApplyContext& context, const log::PutGrayRelease& wh
     const bool is_as_required =
         starts && !gray.rule.has_audience() && gray.rule.members.empty() && is_as_careful(planned_steps, *rules->steps);
     if (is_as_required) return {};
-    return fail(errors::GrayStepsWeakerThanRequired{.environment = environment, .steps = to_string(*rules->steps)},
-                kRuleOfSteps);
+    return refuse_steps();
   }
   if (gray.rule.has_audience() || share_by_hand(context, gray) <= kMaxShareByHand) return {};
   return fail(
@@ -258,7 +265,7 @@ Result<> check_promotion_by_hand(const ApplyContext& context, const GrayRelease&
     return fail(errors::GrayPromotionNeedsSteps{.environment = environment, .name = gray.name}, kRuleOfSteps);
   // A user who pauses it gives no problem.
   if (gray.held && !gray.problem.empty()) return {};
-  return fail(errors::RolloutKeepsItsSteps{.environment = environment, .name = gray.name}, kRuleOfSteps);
+  return fail(errors::RolloutKeepsItsSteps{.name = gray.name, .environment = environment}, kRuleOfSteps);
 }
 
 bool complete_rollout(ApplyContext& context, const GrayRelease& gray, Release& release) {
