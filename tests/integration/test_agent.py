@@ -338,6 +338,20 @@ def test_run_reports_a_program_that_fails_without_a_good_content(reader, admin, 
     assert instance["state"] == "refused"
 
 
+def test_run_with_a_signal_reports_only_refusals(start, admin, key):
+    admin.publish(key, b"a: 1\n")
+    running = start("run", "--signal", "CONT", "--from", key, "--", "sleep", "1000")
+    wait_for_state(running, admin, key, "running")
+    admin.publish(key, b"no keys", format="text")
+    wait_for_state(running, admin, key, "refused")
+    revision = admin.publish(key, b"a: 2\n", format="yaml")["revision"]
+    # The program of another `run` has started later, and has passed its trial.
+    other = key.replace("application", "other")
+    admin.publish(other, b"a: 1\n")
+    wait_for_state(start("run", "--restart", "--from", other, "--", "sleep", "1000"), admin, other, "applied")
+    wait_for_state(running, admin, key, "running", revision)
+
+
 def test_run_kills_a_program_that_does_not_stop_for_a_restart(start, admin, key):
     admin.publish(key, b"port: 1\n")
     running = start(
@@ -908,6 +922,37 @@ print(os.waitpid(worker, 0)[1])
             assert program.communicate(timeout=60 * TIMEOUT_FACTOR)[0] == "0\n"
         finally:
             program.kill()
+
+
+@pytest.mark.parametrize("by", ["process", "pid_file"])
+def test_agent_refuses_a_content_whose_signal_ends_the_program(start, admin, key, tmp_path, by):
+    name = f"program-{by}-{os.getpid()}"
+    receiver = name if by == "process" else tmp_path / "pid"
+    text = (
+        f"{{ready_file: <folder>/ready, files: [{{path: <folder>/a, config: <key>, signal: USR1, {by}: {receiver}}}]}}"
+    )
+    admin.publish(key, b"a: 1\n")
+    agent = start("agent", "--config", settings(tmp_path, text, key=key))
+    agent.wait_for((tmp_path / "ready").exists, "the ready file")
+    with subprocess.Popen([name, "-c", "read line"], executable="/bin/sh", stdin=subprocess.PIPE) as program:
+        (tmp_path / "pid").write_text(str(program.pid))
+        admin.publish(key, b"a: 2\n")
+        assert program.wait(60 * TIMEOUT_FACTOR) == -signal.SIGUSR1
+    assert "ended after the signal" in wait_for_state(agent, admin, key, "refused")["refusal"]["reason"]
+
+
+@pytest.mark.parametrize("action", ["url: 'http://127.0.0.1:<port>/'", "signal: HUP, pid_file: <folder>/none"])
+def test_agent_does_not_refuse_at_once_if_it_cannot_reach_the_program(start, admin, key, tmp_path, action):
+    other = key.replace("application", "other")
+    for each in (key, other):
+        admin.publish(each, b"a: 1\n")
+    # The results of both commands are reported together.
+    text = (
+        f"files: [{{path: <folder>/a, config: <key>, {action}}}, {{path: <folder>/b, config: <other>, command: ':'}}]"
+    )
+    agent = start("agent", "--config", settings(tmp_path, text, key=key, other=other, port=free_port()))
+    wait_for_state(agent, admin, other, "applied")
+    assert wait_for_state(agent, admin, key, "running").get("refusal") is None and "command failed" in agent.log()
 
 
 def test_agent_repeats_a_request_until_it_succeeds(start, admin, key, tmp_path):

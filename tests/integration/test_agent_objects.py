@@ -172,6 +172,9 @@ class Workload:
         self.api.change(self.name, {"spec": {"replicas": 1}})
         self.observe(**status)
 
+    def run(self):
+        self.roll(replicas=1, updatedReplicas=1, availableReplicas=1)
+
     def crash(self):
         container = {"name": "shop", "restartCount": 1, "state": {"terminated": {"exitCode": 9}}}
         metadata = {"name": "shop-0", "annotations": self.template()["metadata"]["annotations"]}
@@ -239,6 +242,49 @@ def test_content_that_ends_new_pods_is_taken_back_also_after_a_restart(api, depl
     assert workload.template() == good and restarts(api, workload.name) == 3
     admin.publish(key, b"a: 2\n")
     agent.wait_for(lambda: workload.values() == {"2"}, "the next content is tried")
+
+
+@pytest.mark.parametrize("restarts_agent", [False, True])
+def test_content_is_taken_back_if_pods_end_after_its_rollout(api, deploy, admin, key, restarts_agent):
+    agent, workload = deploy()
+    good = workload.template()
+    revision = admin.publish(key, b"a: 0\n")["revision"]
+    agent.wait_for(lambda: workload.values() == {"0"}, "the rollout starts")
+    workload.run()
+    wait_for_state(agent, admin, key, "applied", revision)
+    assert api.data("secrets/a") == {"A": "0"} and len(api.names("secrets/a-")) == 2
+    if restarts_agent:
+        agent.end()
+        agent.start()
+    workload.crash()
+    wait_for_state(agent, admin, key, "refused")
+    assert workload.template() == good and api.data("secrets/a") == api.data("configmaps/a") == {"A": "1"}
+
+
+def test_the_way_back_replaces_no_pod_that_names_the_object(api, deploy, admin, key):
+    agent, workload = deploy()
+    api.change(workload.name, workload.manifest)
+    good = workload.template()
+    admin.publish(key, b"a: 0\n")
+    agent.wait_for(lambda: workload.values() == {"0"}, "the rollout starts")
+    workload.crash()
+    wait_for_state(agent, admin, key, "refused")
+    assert workload.template() == good and not api.objects[workload.name]["metadata"]["annotations"]
+
+
+def test_rollout_in_place_is_still_watched_after_a_restart(api, deploy, admin, key):
+    for name in ("configmaps/a", "secrets/a"):
+        api.change(name, OWNED)
+    api.forbidden = {("create", "configmaps"), ("create", "secrets")}
+    agent, workload = deploy()
+    admin.publish(key, b"a: 0\n")
+    agent.wait_for(lambda: restarts(api, workload.name) == 2, "the rollout starts")
+    agent.end()
+    workload.crash()
+    agent.start()
+    wait_for_state(agent, admin, key, "refused")
+    admin.publish(key, b"a: 1\n")
+    agent.wait_for(lambda: workload.values() == {"1"}, "a rollback mends it")
 
 
 def test_with_few_permissions_the_deadline_takes_a_content_back(api, deploy, admin, key):

@@ -40,13 +40,13 @@ Result<> signal_process(pid_t process, int signal) {
   return fail(std::move(error));
 }
 
-Result<> signal_by_pid_file(const Action& action) {
+Result<> signal_by_pid_file(const Action& action, int signal) {
   TRY(const std::string text, read_file(action.pid_file));
   const auto process = parse_uint(trim(text), "process");
   if (!process || *process <= 1) {
     return fail(errors::PidFileInvalid{.file = action.pid_file.string()});
   }
-  return signal_process(static_cast<pid_t>(*process), action.signal);
+  return signal_process(static_cast<pid_t>(*process), signal);
 }
 
 // One delivered signal is a success: any other user can start a process with this name.
@@ -172,9 +172,15 @@ std::string Action::text() const {
   return is_shell ? command[2] : fmt::format("{}", fmt::join(command, " "));
 }
 
+bool has_receiver(const Action& action) {
+  if (action.process.empty()) return signal_by_pid_file(action, 0).has_value();
+  return !main_processes_named(action.process).empty();
+}
+
 Result<> carry_out(const Action& action, std::chrono::milliseconds limit, const ProcessVariables& variables) {
   if (!action.url.empty()) return send_action_request(action, limit);
-  if (action.signal != 0) return action.process.empty() ? signal_by_pid_file(action) : signal_by_name(action);
+  if (action.signal != 0)
+    return action.process.empty() ? signal_by_pid_file(action, action.signal) : signal_by_name(action);
   const CapturedOutput output;
   TRY(const pid_t child, start_command(action.command, variables, output.fd()));
   const Mono until = mono_now() + limit;

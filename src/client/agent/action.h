@@ -37,5 +37,7 @@ std::string signal_name(int signal);  // "SIGHUP"
 // Runs the action and waits for its end. An error contains the output of the command. timeout: it was killed after
 // `limit`. errors::AgentProcessNotFound: no process has the name.
 Result<> carry_out(const Action& action, std::chrono::milliseconds limit, const ProcessVariables& variables = {});
+// Whether a process runs that would get the signal of this action.
+bool has_receiver(const Action& action);
 
 }  // namespace cc::agent

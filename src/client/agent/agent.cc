@@ -24,6 +24,7 @@ using std::chrono::milliseconds;
 constexpr milliseconds kFirstRetry{1'000};
 constexpr milliseconds kLastRetry{60'000};
 constexpr milliseconds kNoTimeout{-1};
+constexpr milliseconds kReceiverPoll{500};
 
 // The pauses between the attempts at work that fails.
 class RetryPause {
@@ -35,14 +36,16 @@ class RetryPause {
   milliseconds pause_ = kFirstRetry;
 };
 
-// All that the agent writes. The settings and the reporter must outlive this.
+// All that the agent writes. The settings and the reporter must outlive this. `once`: nothing is retried, and nothing
+// is watched after it was applied.
 class Outputs {
  public:
-  Outputs(const AgentSettings& settings, Path marks, Reporter& reporter)
+  Outputs(const AgentSettings& settings, Path marks, Reporter& reporter, bool once)
       : settings_(settings),
         reporter_(reporter),
+        once_(once),
         files_(settings, std::move(marks)),
-        objects_(settings),
+        objects_(settings, once ? milliseconds(0) : ManagedObjects::kSuspectFor),
         ready_(settings.ready_file.empty() || is_ready(settings.ready_file)) {}
 
   // Makes all work due.
@@ -59,12 +62,18 @@ class Outputs {
     reporter_.report(outcomes_.reports());
   }
 
-  // Does the work that is due. Without `retries`, files that have failed stay as they are.
-  Result<> work(bool retries) {
+  // Does the work that is due.
+  Result<> work() {
     if (files_due_ && mono_now() >= *files_due_) {
       update_files();
       files_due_.reset();
-      if (!files_good_ && retries) files_due_ = mono_now() + files_retry_.next();
+      if (!files_good_ && !once_) files_due_ = mono_now() + files_retry_.next();
+      if (!once_) receivers_due_ = mono_now() + kReceiverPoll;
+    }
+    if (receivers_due_ && mono_now() >= *receivers_due_) {
+      receivers_due_.reset();
+      if (files_.watch_receivers()) receivers_due_ = mono_now() + kReceiverPoll;
+      report_files();
     }
     if (objects_due_ && mono_now() >= *objects_due_) update_objects();
     if (files_good_ && objects_state_.is_written && !ready_) {
@@ -76,8 +85,10 @@ class Outputs {
   }
 
   milliseconds until_due() const {
-    if (!files_due_ && !objects_due_) return kNoTimeout;
-    const Mono due = std::min(files_due_.value_or(Mono::max()), objects_due_.value_or(Mono::max()));
+    Mono due = Mono::max();
+    for (const std::optional<Mono>& each : {files_due_, receivers_due_, objects_due_})
+      due = std::min(due, each.value_or(Mono::max()));
+    if (due == Mono::max()) return kNoTimeout;
     return std::max(milliseconds(0), std::chrono::ceil<milliseconds>(due - mono_now()));
   }
   bool is_rolling_out() const { return objects_state_.look_again.has_value(); }
@@ -119,6 +130,7 @@ class Outputs {
 
   const AgentSettings& settings_;
   Reporter& reporter_;
+  const bool once_;
   ManagedFiles files_;
   ManagedObjects objects_;
   bool ready_;
@@ -127,7 +139,7 @@ class Outputs {
   bool files_good_ = false, has_new_configs_ = false;
   ManagedObjects::State objects_state_;
   RetryPause files_retry_, objects_retry_;
-  std::optional<Mono> files_due_, objects_due_;
+  std::optional<Mono> files_due_, receivers_due_, objects_due_;
 };
 
 }  // namespace
@@ -152,14 +164,14 @@ Result<bool> run_agent(const AgentSettings& settings, ServerPool& servers, const
   }
   if (!first->from_disk) save_or_warn(copy, first->configs);
   Reporter reporter(servers.options());
-  Outputs outputs(settings, copy.folder(), reporter);
+  Outputs outputs(settings, copy.folder(), reporter, once);
   outputs.take(first->configs);
   if (once) {
-    TRYV(outputs.work(false));
+    TRYV(outputs.work());
     while (outputs.is_rolling_out()) {
       wait_readable({stop}, outputs.until_due());
       if (is_readable(stop)) break;
-      TRYV(outputs.work(false));
+      TRYV(outputs.work());
     }
     if (first->from_disk) reporter.report({});  // do not wait for a server again
     return outputs.is_applied();
@@ -168,7 +180,7 @@ Result<bool> run_agent(const AgentSettings& settings, ServerPool& servers, const
   ConfigWatcher follower(servers, reporter, names, copy, *std::move(first));
   do {
     if (auto newest = follower.take()) outputs.take(*std::move(newest));
-    TRYV(outputs.work(true));
+    TRYV(outputs.work());
     wait_readable({stop, follower.readable_when_changed()}, outputs.until_due());
   } while (!is_readable(stop));
   return true;

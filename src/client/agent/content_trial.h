@@ -27,7 +27,7 @@ class ContentTrial {
   // Some programs need longer to start, and then fail. Until this time, a failure still counts against the content.
   static constexpr std::chrono::seconds kSuspectFor{30};
 
-  // Good contents are saved in `copy`. `last_good`: what it has now.
+  // The first good content is saved in `copy`, and a later one after kSuspectFor. `last_good`: what it has now.
   ContentTrial(std::vector<std::string> names, LastCopy copy, std::optional<Content> last_good);
 
   // The newest configs, and their variables or the reason why they have none. The variables of a refused content are
@@ -37,8 +37,8 @@ class ContentTrial {
 
   // The program starts, or is told of the change. requires: there is a last good content, or a valid one was offered
   const Environment& begin(Mono now);
-  // When pass() must be called if the program still runs; nothing if the content is good.
-  std::optional<Mono> good_at() const;
+  // When pass() must be called if the program still runs; nothing if the content is no longer suspect.
+  std::optional<Mono> passes_at() const;
   void pass();
   // The program has ended by itself. Returns whether begin() has another content for it.
   bool end(int status, Mono now);
@@ -50,7 +50,10 @@ class ContentTrial {
     Environment variables;
     std::string reason;
   };
+  enum class Stage { on_trial, good, proven };
+  const std::optional<Content>& way_back() const;
   bool is_suspect(int status, Mono now) const;
+  void save_as_proven();
 
   const std::vector<std::string> names_;
   const LastCopy copy_;
@@ -59,7 +62,8 @@ class ContentTrial {
   std::optional<Refusal> refusal_;
   std::optional<Content> running_, next_;
   std::optional<Content> fallback_;  // the last good one before `running_`; without one, the first that has run
-  bool is_good_;                     // of `running_`
+  std::optional<Content> proven_;    // that of the copy: `fallback_` can still fail
+  Stage stage_;                      // of `running_`
   int beginnings_ = 0;
   Mono begun_{};
   Outcomes outcomes_;

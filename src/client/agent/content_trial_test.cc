@@ -40,10 +40,28 @@ TEST_F(ContentTrialTest, AContentIsAppliedAndSavedOnlyAfterItsTrial) {
   offer("new");
   EXPECT_EQ(begin(), "new");
   EXPECT_EQ(state(), Progress::applying);
-  EXPECT_EQ(saved(), "old");
+  EXPECT_EQ(trial->passes_at(), now + ContentTrial::kGoodAfter);
   trial->pass();
   EXPECT_EQ(state(), Progress::applied);
+  EXPECT_EQ(saved(), "old");
+  EXPECT_EQ(trial->passes_at(), now + ContentTrial::kSuspectFor);
+  trial->pass();
   EXPECT_EQ(saved(), "new");
+  EXPECT_FALSE(trial->passes_at());
+}
+
+TEST_F(ContentTrialTest, AContentThatWasReplacedWhileSuspectIsNotTheOnlyWayBack) {
+  run_well_with("good");
+  run_well_with("slowly bad");
+  run_well_with("slowly bad too");
+  for (const std::string earlier : {"slowly bad", "good"}) {
+    ASSERT_TRUE(trial->end(1, now + ContentTrial::kGoodAfter));
+    EXPECT_EQ(begin(), earlier);
+    trial->pass();
+    EXPECT_EQ(state(), Progress::refused);
+    EXPECT_EQ(saved(), "good");
+  }
+  EXPECT_FALSE(trial->end(1, now + ContentTrial::kGoodAfter));
 }
 
 TEST_F(ContentTrialTest, GoesBackOnceAndDoesNotTryTheRefusedContentAgain) {

@@ -3,6 +3,8 @@
 #include <sys/stat.h>
 
 #include <algorithm>
+#include <chrono>
+#include <csignal>
 #include <list>
 #include <utility>
 
@@ -19,6 +21,21 @@ namespace cc::agent {
 namespace {
 
 constexpr std::string_view kNotUpdated = "cannot update the file";
+// A program that is just restarting cannot get a signal or a request.
+constexpr std::chrono::seconds kUndeliveredFor{30};
+constexpr std::chrono::seconds kReceiverWatchedFor{10};
+// A pod that is deleted stops its program first, and the sidecar a moment later.
+constexpr std::chrono::seconds kReceiverMissingFor{3};
+
+bool is_meant_to_end(int signal) {
+  return signal == SIGTERM || signal == SIGINT || signal == SIGQUIT || signal == SIGKILL;
+}
+
+// Not an error that is retried: a process that starts later reads the new files, and a signal could end it before it is
+// set up.
+bool has_found_no_process(const Result<>& result) {
+  return !result && result.error().is<errors::AgentProcessNotFound>();
+}
 
 unsigned mode_of_new_files() {
   const mode_t mask = ::umask(0);
@@ -81,9 +98,18 @@ void ManagedFiles::refuse(std::map<std::string, Outcome>& failures, const FileSe
 Outcome ManagedFiles::outcome_of(const FileSettings& file) const {
   const std::string path = file.path.string();
   if (const auto failed = failed_updates_.find(path); failed != failed_updates_.end()) return failed->second;
-  if (!pending_.contains(path)) return {};
-  if (const auto failed = failed_commands_.find(path); failed != failed_commands_.end()) return failed->second;
-  return {.state = Progress::applying};
+  if (pending_.contains(path)) {
+    const auto failed = failed_commands_.find(path);
+    return failed != failed_commands_.end() ? failed->second : Outcome{.state = Progress::applying};
+  }
+  const auto receiver = receivers_.find(&file);
+  if (receiver == receivers_.end()) return {};
+  if (receiver->second.has_ended) {
+    return {.state = Progress::refused,
+            .reason = fmt::format("{} was written, but the program ended after the signal", path),
+            .is_late = true};
+  }
+  return receiver->second.missing_since ? Outcome{.state = Progress::applying, .is_late = true} : Outcome{};
 }
 
 // Returns nullopt if the file is up to date.
@@ -176,8 +202,42 @@ bool ManagedFiles::replace_together(std::vector<Change> changes, Revision revisi
     problems_.succeeded(path.string());
     not_replaceable_.erase(path);
     failed_commands_.erase(path.string());
+    undelivered_since_.erase(path.string());
   }
   return true;
+}
+
+void ManagedFiles::note_command(const FileSettings& file, const Result<>& result) {
+  const Mono now = mono_now();
+  const Action& action = file.on_change;
+  if (result || has_found_no_process(result)) {
+    if (action.signal == 0) return;
+    receivers_.insert_or_assign(&file, Receiver{.watched_until = now + kReceiverWatchedFor,
+                                                .missing_since = result ? std::nullopt : std::optional(now),
+                                                .must_survive = result && !is_meant_to_end(action.signal)});
+    return;
+  }
+  const std::string path = file.path.string();
+  const bool is_undelivered = action.command.empty() && !result.error().is<errors::AgentRequestFailed>();
+  if (is_undelivered && now < undelivered_since_.try_emplace(path, now).first->second + kUndeliveredFor) return;
+  refuse(failed_commands_, file, fmt::format("{} was written, but the reload failed", path), result.error());
+}
+
+bool ManagedFiles::watch_receivers() {
+  const Mono now = mono_now();
+  for (auto& [file, receiver] : receivers_) {
+    if (has_receiver(file->on_change)) {
+      receiver.missing_since.reset();
+      continue;
+    }
+    receiver.watched_until = now + kReceiverWatchedFor;
+    if (!receiver.missing_since) receiver.missing_since = now;
+    if (!receiver.must_survive || now < *receiver.missing_since + kReceiverMissingFor) continue;
+    if (!std::exchange(receiver.has_ended, true))
+      log.error("the program has ended after the signal", {{"file", file->path.string()}});
+  }
+  std::erase_if(receivers_, [&](const auto& each) { return now >= each.second.watched_until; });
+  return !receivers_.empty();
 }
 
 bool ManagedFiles::run_pending_commands() {
@@ -191,21 +251,18 @@ bool ManagedFiles::run_pending_commands() {
     if (before == tried.end()) {
       const std::string about = action.text();
       const auto carried_out = carry_out(action, settings_.command_timeout);
-      // Not repeated: a process that starts later reads the new files, and a signal could end it before it is set up.
-      const bool is_not_running = !carried_out && carried_out.error().is<errors::AgentProcessNotFound>();
       if (carried_out) {
         log.info("command succeeded after a change", {{"command", about}});
         problems_.succeeded(about);
-      } else if (is_not_running) {
+      } else if (has_found_no_process(carried_out)) {
         log.warn("no signal was sent after a change", {{"reason", carried_out.error()}});
       } else {
         problems_.failed("command failed; retrying later", about, carried_out.error().message);
       }
-      before = tried.emplace(tried.end(), &action, is_not_running ? Result<>() : carried_out);
+      before = tried.emplace(tried.end(), &action, carried_out);
     }
-    if (before->second) continue;
-    refuse(failed_commands_, file, fmt::format("{} was written, but the reload failed", file.path.string()),
-           before->second.error());
+    note_command(file, before->second);
+    if (before->second || has_found_no_process(before->second)) continue;
     left.insert(file.path.string());
     good = false;
   }

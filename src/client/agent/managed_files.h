@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "base/clock.h"
 #include "client/agent/configs.h"
 #include "client/agent/outcomes.h"
 #include "client/agent/problem_log.h"
@@ -27,6 +28,8 @@ class ManagedFiles {
   // Runs each pending command once. Returns false if one has failed, which stays pending.
   bool run_pending_commands();
   void cancel_pending_commands();
+  // Checks once whether the processes that were to get a signal run. Returns whether to call it again soon.
+  bool watch_receivers();
 
   // Of the last update, and of the command after it.
   Outcome outcome_of(const FileSettings& file) const;
@@ -38,6 +41,14 @@ class ManagedFiles {
     Result<AtomicFile> next;  // has passed the check
   };
 
+  // The process of a signal, until it has run for a while after the change.
+  struct Receiver {
+    Mono watched_until;
+    std::optional<Mono> missing_since{};
+    bool must_survive = false, has_ended = false;
+  };
+
+  void note_command(const FileSettings& file, const Result<>& result);
   std::optional<Change> prepare(const FileSettings& file, const Configs& configs);
   void refuse(std::map<std::string, Outcome>& failures, const FileSettings& file, std::string reason,
               const Error& cause) const;
@@ -53,6 +64,8 @@ class ManagedFiles {
   std::set<Path> not_replaceable_;  // files whose last replacement failed
   std::set<Path> with_variables_;   // files that contain values of environment variables of this process
   std::map<std::string, Outcome> failed_updates_, failed_commands_;  // by path
+  std::map<std::string, Mono> undelivered_since_;                    // of a signal or request; by path
+  std::map<const FileSettings*, Receiver> receivers_;
   ProblemLog problems_;
 };
 

@@ -38,18 +38,24 @@ void Outcomes::set(const std::string& output, const std::vector<std::string>& na
   std::map<std::string, std::size_t> hashes;
   for (const Config* config : used)
     hashes.emplace(config->key, hash_of_config(*config));
-  if (outcome.state == Progress::applied) {
-    known.applied = hashes;
-    known.blamed.clear();
-  }
   if (!outcome.keeps_old_content) known.applied.clear();
   std::set<std::string> changed;
   for (const auto& [key, hash] : hashes) {
     const auto before = known.applied.find(key);
     if (before == known.applied.end() || before->second != hash) changed.insert(key);
   }
-  // Without a difference, the return to the old content has not succeeded yet.
-  if (!changed.empty()) known.blamed = std::move(changed);
+  if (changed.empty() && outcome.is_late) {
+    changed = known.applied_last;
+    for (const std::string& key : changed)
+      known.applied.erase(key);
+  }
+  if (outcome.state == Progress::applied) {
+    known.applied = hashes;
+    known.blamed.clear();
+    if (!changed.empty()) known.applied_last = std::move(changed);
+  } else if (!changed.empty()) {  // without a difference, the return to the old content has not succeeded yet
+    known.blamed = std::move(changed);
+  }
   std::vector<const Config*> quoted = select(configs, outcome.quoted);
   quoted.insert(quoted.end(), used.begin(), used.end());
   known.reports.clear();

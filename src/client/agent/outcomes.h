@@ -30,6 +30,7 @@ struct Outcome {
   std::string details{};
   std::vector<std::string> quoted{};
   bool keeps_old_content = true;  // false: also the configs that have not changed are not in use
+  bool is_late = false;           // without a newer change, it counts for the one that was applied last
 };
 
 // `output`: any unique text. `names`: the keys or prefixes of its configs. Not thread-safe.
@@ -48,6 +49,7 @@ class Outcomes {
   struct Output {
     std::map<std::string, std::size_t> applied;  // by key: a hash of the config
     std::set<std::string> blamed;                // the keys for which the last outcome has counted
+    std::set<std::string> applied_last;          // the keys of the last change that was applied
     std::vector<ConfigReport> reports;
   };
   std::map<std::string, Output> outputs_;

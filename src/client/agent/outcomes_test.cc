@@ -34,6 +34,20 @@ TEST_F(OutcomesTest, BlamesOnlyTheConfigsThatHaveChanged) {
   EXPECT_EQ(report_on(b), (ConfigReport{b, 4, Progress::refused, "no: line 1"}));
 }
 
+TEST_F(OutcomesTest, ALateRefusalCountsForTheChangeThatWasAppliedLast) {
+  publish(a, "1");
+  publish(b, "1");
+  outcomes.set("file", {a, b}, configs, {});
+  publish(b, "2");
+  outcomes.set("file", {a, b}, configs, {});
+  outcomes.set("file", {a, b}, configs, {});
+  outcomes.set("file", {a, b}, configs, refusal);
+  EXPECT_EQ(report_on(b).state, Progress::applied);
+  outcomes.set("file", {a, b}, configs, {.state = Progress::refused, .is_late = true});
+  EXPECT_EQ(report_on(a).state, Progress::applied);
+  EXPECT_EQ(report_on(b).state, Progress::refused);
+}
+
 TEST_F(OutcomesTest, AConfigIsRefusedIfAnyOutputRefusesIt) {
   publish(a, "1");
   outcomes.set("one", {a}, configs, {});

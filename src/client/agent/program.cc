@@ -100,7 +100,7 @@ class Supervisor {
         if (!is_restarting_ || must_end_) return *group_.exit_status();
         if (const int failed = start(); failed != 0) return failed;
       }
-      if (const auto due = good_at(); due && mono_now() >= *due) {
+      if (const auto due = passes_at(); due && mono_now() >= *due) {
         trial_.pass();
         report();
       }
@@ -125,11 +125,17 @@ class Supervisor {
     }
   }
 
-  void report() { reporter_.report(trial_.reports()); }
+  void report() {
+    std::vector<ConfigReport> reports = trial_.reports();
+    // A running process keeps its variables, so its survival of a signal says nothing about them.
+    if (settings_.on_change == OnChange::signal)
+      std::erase_if(reports, [](const ConfigReport& each) { return each.state != Progress::refused; });
+    reporter_.report(reports);
+  }
 
-  std::optional<Mono> good_at() const {
+  std::optional<Mono> passes_at() const {
     if (is_restarting_ || must_end_ || group_.exit_status()) return std::nullopt;
-    return trial_.good_at();
+    return trial_.passes_at();
   }
 
   bool goes_back_after(int status) {
@@ -169,7 +175,7 @@ class Supervisor {
   milliseconds until_next() const {
     if (group_.exit_status()) return kGroupPoll;
     std::optional<Mono> next;
-    for (const std::optional<Mono>& due : {change_due_, kill_due_, good_at()})
+    for (const std::optional<Mono>& due : {change_due_, kill_due_, passes_at()})
       if (due && (!next || *due < *next)) next = due;
     if (!next) return kForever;
     return std::max(milliseconds(0), std::chrono::ceil<milliseconds>(*next - mono_now()));

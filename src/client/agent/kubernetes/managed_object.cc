@@ -1,6 +1,7 @@
 #include "client/agent/kubernetes/managed_object.h"
 
 #include <algorithm>
+#include <ranges>
 #include <utility>
 
 #include <boost/json.hpp>
@@ -25,6 +26,7 @@ constexpr std::string_view kTimelineAnnotation = "config-center/timeline";
 constexpr std::string_view kSaltAnnotation = "config-center/salt";
 constexpr std::string_view kSnapshotsAnnotation = "config-center/snapshots";
 constexpr std::string_view kRefusedAnnotation = "config-center/refused";
+constexpr std::string_view kEarlierAnnotation = "config-center/earlier";
 constexpr std::size_t kSaltBytes = 16;
 constexpr std::size_t kDigitsOfWriter = 16;
 
@@ -177,6 +179,29 @@ Result<> ManagedObject::check_age() const {
   return {};
 }
 
+// The contents to go back to, if the object has `data` and its pods fail.
+std::vector<ManagedObject::Earlier> ManagedObject::earlier_than(const ObjectData& data) const {
+  if (settings_->restart.empty()) return {};
+  std::vector<Earlier> all = earlier_;
+  all.push_back({.checksum = good_checksum(), .data = good_});
+  all.erase(std::ranges::find(all, checksum_of_data(data, salt_), &Earlier::checksum), all.end());
+  if (all.size() > 2) all.erase(all.begin() + 1, all.end() - 1);
+  return all;
+}
+
+void ManagedObject::read_earlier(KubernetesApi& api) {
+  const std::string checksums = annotation_of(live_, kEarlierAnnotation);
+  for (const std::string_view checksum : split(checksums, ' ')) {
+    const Resource snapshot = snapshot_of(resource(), checksum);
+    if (!is_snapshot_name(resource(), snapshot.name)) continue;
+    Earlier& earlier = earlier_.emplace_back(Earlier{.checksum = std::string(checksum), .data = std::nullopt});
+    const auto found = api.get(snapshot);
+    if (!found) continue;
+    ObjectData data = decoded_data(resource(), *found);
+    if (checksum_of_data(data, salt_) == checksum) earlier.data = std::move(data);
+  }
+}
+
 Result<> ManagedObject::read(KubernetesApi& api) {
   auto live = api.get(resource());
   if (!live && live.error().code != Code::not_found) return fail(std::move(live).error());
@@ -197,7 +222,10 @@ Result<> ManagedObject::read(KubernetesApi& api) {
     const std::string snapshots = annotation_of(live_, kSnapshotsAnnotation);
     for (const std::string_view name : split(snapshots, ' '))
       if (is_snapshot_name(resource(), name)) snapshots_.emplace(name);
-    if (!good_ && !annotation_of(live_, kRevisionAnnotation).empty()) good_ = decoded_data(resource(), live_);
+    if (!good_ && !annotation_of(live_, kRevisionAnnotation).empty()) {
+      good_ = decoded_data(resource(), live_);
+      read_earlier(api);
+    }
   }
   if (!good_) good_ = wanted_->data;
   return {};
@@ -228,11 +256,13 @@ Result<> ManagedObject::create_snapshot(KubernetesApi& api, const ObjectData& da
 }
 
 Result<> ManagedObject::store(KubernetesApi& api, const ObjectData& data) {
+  const std::vector<Earlier> earlier = earlier_than(data);
   const std::pair<std::string_view, std::string> facts[] = {
       {kOwnerAnnotation, api.account()},
       {kWriterAnnotation, writer()},
       {kSaltAnnotation, salt_},
       {kSnapshotsAnnotation, fmt::format("{}", fmt::join(snapshots_, " "))},
+      {kEarlierAnnotation, fmt::format("{}", fmt::join(earlier | std::views::transform(&Earlier::checksum), " "))},
       {kRefusedAnnotation, failed_ ? failed_rollout_text(*failed_) : ""}};
   json::object annotations;
   for (const auto& [name, value] : facts)
@@ -287,15 +317,25 @@ PodContent ManagedObject::pod_content() const {
 
 Result<> ManagedObject::accept(KubernetesApi& api) {
   TRYV(store(api, wanted_->data));
+  earlier_ = earlier_than(wanted_->data);
   good_ = wanted_->data;
   return {};
 }
 
+bool ManagedObject::take_back() {
+  if (earlier_.empty() || !earlier_.back().data) return false;
+  good_ = std::move(earlier_.back().data);
+  earlier_.pop_back();
+  return true;
+}
+
 Result<> ManagedObject::delete_old_snapshots(KubernetesApi& api) {
-  const std::string in_use = snapshot_of(resource(), good_checksum()).name;
+  std::set<std::string> needed{snapshot_of(resource(), good_checksum()).name};
+  for (const Earlier& each : earlier_)
+    needed.insert(snapshot_of(resource(), each.checksum).name);
   Result<> result;
   for (const std::string& name : std::set<std::string>(snapshots_)) {
-    if (name == in_use) continue;
+    if (needed.contains(name)) continue;
     const Result<> deleted = api.remove({.kind = resource().kind, .name = name});
     if (!deleted) result = deleted;
     if (deleted || deleted.error().code == Code::permission_denied) snapshots_.erase(name);

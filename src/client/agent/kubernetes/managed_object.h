@@ -1,7 +1,8 @@
 // One ConfigMap or Secret of the agent, and its snapshots (pod_template.h).
 //
 // The object has the last good content. A new content is `wanted`, and only in a snapshot, until its rollouts have
-// succeeded. The annotations of the object have all that the agent must know after its own restart.
+// succeeded. Pods can still fail then, so the earlier content is kept for a while. The annotations of the object have
+// all that the agent must know after its own restart.
 #pragma once
 
 #include <map>
@@ -50,7 +51,11 @@ class ManagedObject {
   PodContent pod_content() const;  // after write()
 
   bool is_on_trial() const { return !failed_ && wanted_ && good_ && wanted_->data != *good_; }
-  Result<> accept(KubernetesApi& api);  // the wanted content is good
+  Result<> accept(KubernetesApi& api);                   // the wanted content is good
+  bool is_suspect() const { return !earlier_.empty(); }  // the good content, from accept() until trust()
+  void trust() { earlier_.clear(); }
+  // Makes the earlier content the good one. Returns false if none is known. Then call set_failed_rollout().
+  bool take_back();
   // Requires that no pod needs another content than the good one. A snapshot that may not be deleted is forgotten.
   Result<> delete_old_snapshots(KubernetesApi& api);
 
@@ -66,6 +71,13 @@ class ManagedObject {
     bool is_timeline_confirmed = false;
   };
 
+  struct Earlier {
+    std::string checksum;
+    std::optional<ObjectData> data;  // after a restart, only a snapshot has it
+  };
+
+  std::vector<Earlier> earlier_than(const ObjectData& data) const;
+  void read_earlier(KubernetesApi& api);
   const ObjectData& target() const { return failed_ ? *good_ : wanted_->data; }
   std::string writer() const;
   Result<> check_age() const;
@@ -78,8 +90,9 @@ class ManagedObject {
   std::optional<Rendered> next_, wanted_;
   std::optional<Error> invalid_, without_snapshots_;
   std::optional<ObjectData> good_;
-  boost::json::value live_;    // null: it does not exist
-  std::string stored_writer_;  // empty until this agent has written the object, or found it as it should be
+  std::vector<Earlier> earlier_;  // the last trusted content, and the last good one if that is another
+  boost::json::value live_;       // null: it does not exist
+  std::string stored_writer_;     // empty until this agent has written the object, or found it as it should be
   // Of a Secret's checksum: who may read only pods must not be able to test guesses of a password. It is stored in
   // the Secret, and kept here for the case that the Secret is deleted.
   std::string salt_;

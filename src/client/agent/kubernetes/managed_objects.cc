@@ -43,7 +43,8 @@ Outcome outcome_of_writing(const ManagedObject& object, const Result<>& problem)
 
 }  // namespace
 
-ManagedObjects::ManagedObjects(const AgentSettings& settings) {
+ManagedObjects::ManagedObjects(const AgentSettings& settings, std::chrono::milliseconds suspect_for)
+    : suspect_for_(suspect_for) {
   for (const ObjectSettings& each : settings.objects) {
     for (const Resource& workload : each.restart)
       workloads_[workload].objects.push_back(objects_.size());
@@ -119,16 +120,19 @@ void ManagedObjects::write_objects(KubernetesApi& api) {
 Result<> ManagedObjects::point_at_contents(KubernetesApi& api, const Resource& name, Workload& workload) {
   std::vector<PodContent> contents;
   const ManagedObject* invalid = nullptr;
-  bool is_trial = false;
+  bool is_trial = false, is_suspect = false;
   for (const std::size_t index : workload.objects) {
     const ManagedObject& object = objects_[index].managed;
     if (!objects_[index].problem || !object.has_content())
       return fail(errors::KubernetesRestartWaits{.object = object.resource().text()});
     if (object.invalid()) invalid = &object;
     is_trial |= object.is_on_trial();
+    is_suspect |= object.is_suspect();
     contents.push_back(object.pod_content());
   }
-  workload.is_watched |= is_trial;
+  // An agent that starts does not know how far the last rollout has got.
+  workload.is_watched |= is_trial || (is_suspect && !workload.was_seen);
+  workload.was_seen = true;
   const auto patch = template_patch(workload.live, contents);
   if (!patch) return {};
   // Pods get no half of a change. The way back is always open.
@@ -178,6 +182,12 @@ bool ManagedObjects::refuse(KubernetesApi& api, const Resource& name, Workload& 
     const ManagedObject& object = objects_[index].managed;
     if (object.is_on_trial()) failed.checksums.emplace(object.resource().text(), object.wanted_checksum());
   }
+  if (failed.checksums.empty()) {
+    for (const std::size_t index : workload.objects) {
+      ManagedObject& object = objects_[index].managed;
+      if (object.take_back()) failed.checksums.emplace(object.resource().text(), object.wanted_checksum());
+    }
+  }
   const bool goes_back = !failed.checksums.empty();
   if (!goes_back && !workload.failure.empty()) return false;
   workload.failure = failed.reason;
@@ -196,18 +206,26 @@ bool ManagedObjects::watch(KubernetesApi& api, const Resource& name, Workload& w
   workload.status = status_of_workload(name.kind, workload.live);
   const WorkloadStatus& status = workload.status;
   if (status.phase != RolloutPhase::complete) workload.complete_since.reset();
-  if (!workload.is_watched || status.phase == RolloutPhase::unseen) return false;
+  if (workload.is_watched || (workload.suspect_until && mono_now() >= *workload.suspect_until))
+    workload.suspect_until.reset();
+  if ((!workload.is_watched && !workload.suspect_until) || status.phase == RolloutPhase::unseen) return false;
   if (status.phase == RolloutPhase::held) problems_.warn("the rollout waits", name.text(), status.reason);
   std::optional<std::string> failure = status.has_pods ? check_pods(api, name, workload) : std::nullopt;
   if (!failure && status.phase == RolloutPhase::stuck) failure = status.reason;
   if (failure) {
+    workload.is_watched = true;
     workload.complete_since.reset();
     return refuse(api, name, workload, *failure);
   }
   if (status.phase != RolloutPhase::complete) return false;
+  if (!status.has_pods) workload.suspect_until.reset();
+  if (!workload.is_watched) return false;
   if (!workload.complete_since) workload.complete_since = mono_now();
-  if (status.has_pods && mono_now() < *workload.complete_since + kStableFor) return false;
+  // Pods that have failed are available again between their ends.
+  const Mono stable = *workload.complete_since + kStableFor;
+  if (status.has_pods && mono_now() < (workload.failure.empty() ? stable : stable + suspect_for_)) return false;
   workload.is_watched = false;
+  if (status.has_pods && suspect_for_.count() > 0) workload.suspect_until = mono_now() + suspect_for_;
   workload.failure.clear();
   return false;
 }
@@ -215,13 +233,15 @@ bool ManagedObjects::watch(KubernetesApi& api, const Resource& name, Workload& w
 // Accepts its content and deletes its old snapshots, when its workloads have got so far.
 void ManagedObjects::finish(KubernetesApi& api, Object& object) {
   if (!object.problem || !object.managed.has_content()) return;
-  bool has_old_pods = false;
+  bool has_old_pods = false, is_suspect = false;
   for (const Resource& name : object.managed.settings().restart) {
     const Workload& workload = workloads_.at(name);
     if (!workload.problem || workload.is_watched) return;
     has_old_pods |= workload.status.phase != RolloutPhase::complete;
+    is_suspect |= workload.suspect_until.has_value();
   }
   if (object.managed.is_on_trial()) object.problem = object.managed.accept(api);
+  if (!is_suspect) object.managed.trust();
   // Without `restart`, snapshots are from earlier settings, and an unknown workload can use them.
   if (!object.problem || has_old_pods || object.managed.settings().restart.empty()) return;
   if (const auto deleted = object.managed.delete_old_snapshots(api); !deleted)
@@ -243,7 +263,7 @@ ManagedObjects::State ManagedObjects::log_problems() {
   for (const auto& [name, workload] : workloads_) {
     note("cannot restart the workload", name, workload.problem);
     // What needs a person is checked with each resync.
-    if (workload.is_watched && workload.problem && workload.failure.empty() &&
+    if ((workload.is_watched || workload.suspect_until) && workload.problem && workload.failure.empty() &&
         workload.status.phase != RolloutPhase::held)
       state.look_again = mono_now() + kRolloutPoll;
   }
@@ -272,6 +292,7 @@ ManagedObjects::State ManagedObjects::update(const Configs& configs, bool change
         problems_.warn("nothing is restarted", name.text(), "the workload does not exist");
         workload.status = {};
         workload.is_watched = false;
+        workload.suspect_until.reset();
         workload.failure.clear();
         continue;
       }
@@ -298,7 +319,8 @@ Outcome ManagedObjects::outcome_of(const Resource& resource) const {
     add({.state = Progress::applying});
     return worst;
   }
-  if (managed.failed_rollout()) add({.state = Progress::refused, .reason = managed.failed_rollout()->reason});
+  if (managed.failed_rollout())
+    add({.state = Progress::refused, .reason = managed.failed_rollout()->reason, .is_late = true});
   for (const Resource& name : managed.settings().restart) {
     const Workload& workload = workloads_.at(name);
     if (!workload.problem) {
@@ -309,7 +331,7 @@ Outcome ManagedObjects::outcome_of(const Resource& resource) const {
              .reason = fmt::format("waits for {}", other.managed.resource().text())});
       }
     } else if (!workload.failure.empty()) {
-      add({.state = Progress::refused, .reason = workload.failure});
+      add({.state = Progress::refused, .reason = workload.failure, .is_late = true});
     } else if (workload.is_watched) {
       const std::string& held = workload.status.reason;
       add({.state = Progress::applying, .reason = held.empty() ? "" : fmt::format("{}: {}", name.text(), held)});

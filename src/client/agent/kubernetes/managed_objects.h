@@ -1,6 +1,7 @@
 // ConfigMaps and Secrets that are kept up to date with configs, and the rollouts of their workloads.
 #pragma once
 
+#include <chrono>
 #include <map>
 #include <optional>
 #include <string>
@@ -22,10 +23,14 @@ class ManagedObjects {
  public:
   struct State {
     bool is_written = true;            // false: something has failed, and must be retried
-    std::optional<Mono> look_again{};  // a rollout runs, or is about to start
+    std::optional<Mono> look_again{};  // a rollout is watched, or is about to start
   };
 
-  explicit ManagedObjects(const AgentSettings& settings);  // the settings must outlive this
+  // Some programs need long to start, and then fail.
+  static constexpr std::chrono::milliseconds kSuspectFor = std::chrono::minutes(2);
+
+  // For `suspect_for` after a rollout, pods that fail still refuse its contents. The settings must outlive this.
+  ManagedObjects(const AgentSettings& settings, std::chrono::milliseconds suspect_for);
 
   // Writes the objects that are missing or differ, points the pod templates at their contents, and checks the rollouts
   // once, without waiting. After a failed rollout, the templates get the last good contents again. `changed`: the
@@ -46,7 +51,9 @@ class ManagedObjects {
     WorkloadStatus status;
     bool is_watched = false;             // until it is complete with the contents that it has now
     std::optional<Mono> complete_since;  // while it is watched
-    std::string failure;                 // of contents that have no better predecessor
+    std::optional<Mono> suspect_until;   // after that
+    bool was_seen = false;
+    std::string failure;  // of contents that have no better predecessor
   };
 
   void render(const Configs& configs, bool changed);
@@ -59,6 +66,7 @@ class ManagedObjects {
   void finish(KubernetesApi& api, Object& object);
   State log_problems();
 
+  const std::chrono::milliseconds suspect_for_;
   std::vector<Object> objects_;
   std::map<Resource, Workload> workloads_;
   std::optional<Mono> first_change_;  // of those that wait for the quiet time

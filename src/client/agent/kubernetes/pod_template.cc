@@ -103,31 +103,40 @@ bool mounts_with_sub_path(const json::value& workload, const Resource& object) {
 std::optional<json::object> template_patch(const json::value& workload, std::span<const PodContent> contents) {
   const json::value before = pod_spec_of(workload);
   json::value spec = before;
-  json::object annotations;
-  bool is_current = true;
+  // The notes are annotations of the workload itself: the checksum with which its template has named the object.
+  json::object annotations, notes;
   for (const PodContent& content : contents) {
     const std::string annotation = checksum_annotation(content.object);
+    const std::string had = text_at(workload, {"spec", "template", "metadata", "annotations", annotation});
+    const bool is_noted = text_at(workload, {"metadata", "annotations", annotation}) == content.checksum;
+    const std::string snapshot = snapshot_of(content.object, content.checksum).name;
+    const std::vector<json::string*> references = references_in(spec, content.object);
+    const auto is_object = [&](const json::string* name) { return std::string_view(*name) == content.object.name; };
+    // `helm upgrade` and `kubectl apply` bring back the name of the object. That needs no second rollout.
+    const auto has_content = [&](const json::string* name) {
+      return is_object(name) ? content.is_in_object : content.is_in_snapshot && std::string_view(*name) == snapshot;
+    };
+    if (had == content.checksum && std::ranges::all_of(references, has_content)) continue;
     annotations[annotation] = content.checksum;
-    is_current &= text_at(workload, {"spec", "template", "metadata", "annotations", annotation}) == content.checksum;
-    const std::string best =
-        content.is_in_snapshot ? snapshot_of(content.object, content.checksum).name : content.object.name;
-    for (json::string* const reference : references_in(spec, content.object)) {
-      const std::string_view name = *reference;
-      // `helm upgrade` and `kubectl apply` bring back the name of the object. That needs no second rollout.
-      is_current &= name == best || (name == content.object.name && content.is_in_object);
-      *reference = best;
-    }
+    const bool takes_snapshot = content.is_in_snapshot && !(is_noted && content.is_in_object);
+    if (is_noted) notes[annotation] = nullptr;
+    if (takes_snapshot && !had.empty() && had != content.checksum && std::ranges::any_of(references, is_object))
+      notes[annotation] = had;
+    for (json::string* const reference : references)
+      *reference = takes_snapshot ? snapshot : content.object.name;
   }
-  if (is_current) return std::nullopt;
-  json::object patch, pod, lists;
+  if (annotations.empty()) return std::nullopt;
+  json::object patch, metadata, pod, lists;
+  if (!notes.empty()) metadata["annotations"] = std::move(notes);
   pod["metadata"].emplace_object()["annotations"] = std::move(annotations);
   for (const json::key_value_pair& member : spec.get_object())
     if (member.value() != before.at(member.key())) lists[member.key()] = member.value();
   if (!lists.empty()) {
     pod["spec"] = std::move(lists);
     // A merge patch replaces whole lists. With the version, it cannot undo a change of an image.
-    patch["metadata"].emplace_object()["resourceVersion"] = text_at(workload, {"metadata", "resourceVersion"});
+    metadata["resourceVersion"] = text_at(workload, {"metadata", "resourceVersion"});
   }
+  if (!metadata.empty()) patch["metadata"] = std::move(metadata);
   patch["spec"].emplace_object()["template"] = std::move(pod);
   return patch;
 }

@@ -32,7 +32,8 @@ struct PodContent {
   bool is_in_snapshot = false, is_in_object = false;  // at least one
 };
 
-// The merge patch that gives the pods these contents; nothing if they have them. A patch prefers snapshots.
+// The merge patch that gives the pods these contents; nothing if they have them. A patch prefers snapshots. But
+// it restores the name of the object for a content that had it, so that the way back replaces no healthy pod.
 std::optional<boost::json::object> template_patch(const boost::json::value& workload,
                                                   std::span<const PodContent> contents);
 
