@@ -464,8 +464,12 @@ Revision GrayReleases::revision_for(Revision main, const InstanceIdentity& who) 
   return history_.generations()[choose(who).generation].revision;
 }
 
-Revision gray_content_id(const Release& release) {
-  return release.gray_name.empty() || !is_given(release) ? 0 : content_id(release);
+bool GrayReleases::is_first_to_try(const InstanceIdentity& who) const {
+  if (who.sees != InstanceIdentity::Sees::own) return false;
+  for (const GrayHistory::Assignment& each : history_.newest().assignments) {
+    if (matchers_[each.rule].matches(who)) return !matchers_[each.rule].has_slots();
+  }
+  return false;
 }
 
 Revision content_id(const Release& release) {

@@ -166,7 +166,7 @@ class GrayReleases {
   ReleasePtr find(std::string_view name) const;  // null if there is none
 
   // Whether the content that an instance got from the gray release `name` is now the published one, and no longer that
-  // of this gray release. Such an instance is not notified. `content`: gray_content_id() of its release.
+  // of this gray release. Such an instance is not notified. `content`: content_id() of its release.
   bool is_published_now(std::string_view name, Revision content) const;
 
   // See content_id().
@@ -178,6 +178,8 @@ class GrayReleases {
   ReleasePtr release_for(const ReleasePtr& main, const InstanceIdentity& who) const;
   // Only the revision of that release; `main` is the revision of the published release.
   Revision revision_for(Revision main, const InstanceIdentity& who) const;
+  // Whether the instance gets a gray release that only its members get, as in a first step.
+  bool is_first_to_try(const InstanceIdentity& who) const;
 
  private:
   struct Choice {
@@ -204,8 +206,6 @@ inline constexpr std::string_view kTagOfGray = "-g";
 inline bool is_given(const Release& release) {
   return release.etag.contains(kTagOfGray);
 }
-// GrayRelease::content_id of a gray release that an instance gets; 0 for other releases.
-Revision gray_content_id(const Release& release);
 // Identifies the content of the release that an instance gets now. It stays the same when its gray release is promoted,
 // and when the instance returns to the published release.
 Revision content_id(const Release& release);

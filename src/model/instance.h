@@ -55,7 +55,7 @@ struct Instance {
   // Its credential is part of its identity, so nobody can speak for the instance of another one.
   std::string owner{};        // the name of its user or access key; without a login, its network
   bool is_anonymous = false;  // it has no credential
-  std::string application{};  // the one that its credential is for; without such an application, its owner
+  std::string application{};  // the one that its access key is for; may be empty
 
   // The content that it has got last.
   Version version = 0;
@@ -69,6 +69,8 @@ struct Instance {
 
   bool is_waiter = false;   // it has waited for changes, or asked for them: a long silence means that it has ended
   bool is_waiting = false;  // now
+  // It has several open waits, so it may be several programs with the same address and credential.
+  bool may_be_several = false;
   // Its last sign of life: a wait that began or ended, a report, or a request that names the content that it has. A
   // program that ends at each start also reads, so a read without such a name is none.
   Wall alive{};

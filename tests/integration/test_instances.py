@@ -1,9 +1,12 @@
 """Instances: who is one, their states, and their reports. The times of the states are in the unit tests."""
 
+import contextlib
 import hashlib
 import json
 import os
+import select
 import subprocess
+import time
 import urllib.parse
 
 import pytest
@@ -45,8 +48,8 @@ class Program:
         headers = {"X_Config_Instance": "10.0.0.7"} | headers
         return Raw(self.node).send(request(method, target, self.token, body, **headers))
 
-    def read(self, target=None):
-        with self.send(target or config(self.key)) as connection:
+    def read(self, target=None, **headers):
+        with self.send(target or config(self.key), **headers) as connection:
             assert connection.answer()[0] == 200
 
     def report(self, state, reason="", **more):
@@ -125,6 +128,31 @@ def test_waiter_runs_with_the_release_that_it_names_and_is_lost_if_it_starts_aga
     connection.close()
 
 
+def test_only_the_first_to_try_a_gray_release_must_ask_again_soon(admin, program):
+    other = f"dev/{program.app}/blue/application.properties"
+    admin.publish(other, b"pool=1\n")
+    rule = {"content": "pool=9\n", "members": ["10.0.0.7", "127.0.0.1"]}
+    admin.put("/v1/gray/" + program.key, rule, query={"gray": "canary"}, expect=201)
+    got = Client(program.node, program.token).get(config(program.key), headers={"X-Config-Instance": "10.0.0.7"})
+    program.revision, program.md5 = int(got.headers["X-Config-Revision"]), hashlib.md5(b"pool=9\n").hexdigest()
+    program.read(f"/apollo/dev/configs/{program.app}/default/application?ip=10.0.0.7")
+    began = time.monotonic()
+    with contextlib.ExitStack() as stack:
+        target = f"{config(program.key)}?after={program.revision}&wait=60s"
+        control = stack.enter_context(program.send(target, X_Config_Instance="10.0.0.8"))
+        waits = [program.native, program.prefix, program.apollo, program.nacos_http, program.consul]
+        stream, *polls = (stack.enter_context(wait()) for wait in [program.events, *waits, program.consul_folder])
+        assert [poll.answer()[0] for poll in polls] == [304, 200, 304, 200, 200, 200]
+        with program.send(f"/v1/kv/dev/{program.app}/blue/?recurse&index={program.revision}&wait=60s") as folder:
+            assert folder.answer()[0] == 200, "Spring Cloud Consul goes on to its other folders"
+        received = b""
+        while b":\n\n" not in received:
+            received += (part := stream.socket.recv(4096))
+            assert part
+        assert time.monotonic() - began < 15, "the usual heartbeat; polls are longer"
+        assert not select.select([control.socket], [], [], 0)[0]
+
+
 @pytest.mark.parametrize(
     "target",
     [
@@ -142,7 +170,11 @@ def test_reader_is_listed_in_an_unknown_state(program, target):
 def test_pipeline_is_no_instance(node, admin, program, tmp_path):
     token = admin.post("/v1/keys", {"application": program.app, "role": "publisher"}, expect=201).json()["key"]
     Command(tmp_path / "home", node, CONFIG_CENTER_TOKEN=token)("get", program.key)
+    program.token = token
+    program.read(f"/v1/kv/{program.key}", X_Config_Instance="")
     assert program.listed() == []
+    program.read(f"/v1/kv/{program.key}?index=1&wait=60s", X_Config_Instance="")
+    assert program.shows("protocol", "version") == [("consul", 1)], "a program that waits is one"
 
 
 def test_refusal_shows_the_earlier_release_and_stays_visible(admin, cli, program):

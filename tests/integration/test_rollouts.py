@@ -1,6 +1,7 @@
 """A bad config stops itself: gray releases with steps, for simulated fleets. Steps of a bad content are longer than any
 test, so only a verdict ends them."""
 
+import asyncio
 import contextlib
 import itertools
 import time
@@ -104,6 +105,40 @@ def test_bad_content_is_at_one_of_three_instances_at_a_time_and_reaches_two(admi
     Steps(admin, key, "bad", LONG).expect("abandoned", fleet)
     assert len(fleet.got("bad")) == 2 and fleet.most_at_once["bad"] == 1
     fleet.wait_all_have("old")
+
+
+async def start_proxy_that_swallows_fin(port):
+    """Like HAProxy without `option abortonclose`, it notices the end of a client only when it has something for it."""
+
+    async def serve(from_client, to_client):
+        from_node, to_node = await asyncio.open_connection("127.0.0.1", port)
+
+        async def pass_requests():
+            with contextlib.suppress(OSError):
+                while data := await from_client.read(65536):
+                    to_node.write(data)
+
+        requests = asyncio.create_task(pass_requests())
+        with contextlib.closing(to_node), contextlib.closing(to_client), contextlib.suppress(OSError):
+            while (data := await from_node.read(65536)) and not requests.done():
+                to_client.write(data)
+
+    return await asyncio.start_server(serve, "127.0.0.1")
+
+
+def test_member_is_lost_also_behind_a_proxy_that_keeps_its_wait_open(node, admin, app, key):
+    async def close(server):
+        server.close()
+
+    proxy = in_background(start_proxy_that_swallows_fin(node.port)).result()
+    port, token = proxy.sockets[0].getsockname()[1], make_key(admin, app)["key"]
+    with contextlib.closing(Fleet(port, key, token, [LongPoll], Ends(after=(0.3, 0.3), restart=None))) as fleet:
+        fleet.start(3).wait_for(lambda: list(states(admin, key).values()) == ["running"] * 3, "all are listed")
+        steps = Steps(admin, key, "bad", LONG)
+        fleet.wait_for(lambda: len(fleet.got("bad")) == 2, "another instance is tried before the poll ends", 45)
+        assert steps.shown()["steps"]["tried"] == fleet.got("bad")[:1]
+        steps.abandon()
+    in_background(close(proxy)).result()
 
 
 # --- harmless contents ---

@@ -172,14 +172,16 @@ InstanceIdentity instance_of(const http::Request& request, const identity::Calle
 
 service::Requester requester_of(const http::Request& request, const identity::Caller& caller, std::string_view protocol,
                                 InstanceIdentity who) {
+  // Terraform and `consul kv get`. Other clients of other protocols are programs, also with the login of a user.
+  const bool may_be_pipeline =
+      protocol == "consul" && caller.kind == identity::Caller::Kind::access_key && !request.waits();
   return {.caller = caller,
           .protocol = protocol,
           .address = request.remote_address,
           .name = request.header(kInstance),
           .user_agent = request.header("User-Agent"),
           .who = std::move(who),
-          // Clients of other protocols are programs, also with the login of a user.
-          .may_be_tool = protocol == kNativeProtocol && !names_an_instance(request)};
+          .may_be_tool = (protocol == kNativeProtocol || may_be_pipeline) && !names_an_instance(request)};
 }
 
 void record_client(service::Context& context, const http::Request& request, const service::Call& call,

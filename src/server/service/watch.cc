@@ -103,6 +103,11 @@ view::View::Filter Watch::may_see() const {
   };
 }
 
+Mono Watch::end_of_wait(Mono wanted) const {
+  const auto longest = instance_wait_.longest();
+  return longest ? std::min<Mono>(wanted, context_.clock.now() + *longest) : wanted;
+}
+
 bool Watch::must_wait(Mono until) {
   const bool waits = register_wait(until);
   instance_wait_.set_pending(waits);

@@ -1,7 +1,8 @@
 // Waits for changes of configs.
 //
 //   Watch watch(context, call.session, call.instance, interests, std::move(instance_wait));
-//   while (watch.must_wait(deadline)) co_await watch.sleep();
+//   const Mono until = watch.end_of_wait(deadline);
+//   while (watch.must_wait(until)) co_await watch.sleep();
 //   // watch.refused()? watch.stopping()? else watch.changes()
 //
 // must_wait() checks the view and registers for changes in one step on the I/O thread, so that no change is missed. A
@@ -47,6 +48,8 @@ class Watch {
   Watch(const Watch&) = delete;
   Watch& operator=(const Watch&) = delete;
 
+  // When a wait that begins now must end with "no change": at `wanted`, or earlier for InstanceWait::longest().
+  Mono end_of_wait(Mono wanted) const;
   // False if there is a response to send: a change, a timeout, the node stops, the caller may no longer watch, or there
   // is no memory for a long list of keys.
   // Otherwise the caller must await sleep() and call this again.

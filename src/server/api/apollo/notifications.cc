@@ -204,9 +204,9 @@ std::optional<Wall> unread_since(const service::Context& context, service::Watch
 
 // The frame of this coroutine is the memory cost of a waiting client.
 Task<http::Response> wait_for_news(service::Context& context, http::Request& request, Poll poll) {
-  const Mono until = context.clock.now() + kLongestPoll;
   service::Watch watch(context, std::move(poll.session), std::move(poll.instance), std::move(poll.interests),
                        std::move(poll.instance_wait));
+  const Mono until = watch.end_of_wait(context.clock.now() + kLongestPoll);
   for (Mono wake = end_of_first_wait(context, watch, poll.is_java, until);;) {
     while (watch.must_wait(wake))
       co_await watch.sleep();

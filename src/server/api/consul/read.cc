@@ -236,6 +236,7 @@ Task<http::Response> wait_and_answer(service::Context& context, AnsweredQueries&
                                      std::vector<view::Interest> interests, service::InstanceWait wait, Mono until) {
   const Revision seen = interests.front().after;
   service::Watch watch(context, session, std::move(who), std::move(interests), std::move(wait));
+  until = watch.end_of_wait(until);
   while (watch.must_wait(until))
     co_await watch.sleep();
   if (watch.refused()) co_return error_answer(*watch.refused());

@@ -94,6 +94,7 @@ http::Response changed_answer(std::string lines) {
 // The frame of this coroutine is the memory cost of a waiting client.
 Task<http::Response> wait_for_changes(service::Context& context, Poll poll, Mono until, bool certain) {
   service::Watch watch(context, poll.session, poll.instance, poll.interests, std::move(poll.instance_wait));
+  until = watch.end_of_wait(until);
   for (;; watch.advance(context.view.revision())) {
     while (watch.must_wait(poll.mappings == context.mappings ? until : Mono::min()))
       co_await watch.sleep();

@@ -45,7 +45,7 @@ std::string next_piece(service::Watch& watch) {
 
 Task<> tell(service::Context& context, std::shared_ptr<service::Watch> watch, http::StreamWriter& writer) {
   for (;;) {
-    const Mono quiet_until = context.clock.now() + kQuiet;
+    const Mono quiet_until = watch->end_of_wait(context.clock.now() + kQuiet);
     while (watch->must_wait(quiet_until))
       co_await watch->sleep();
     if (watch->stopping() || watch->refused()) co_return;
@@ -86,6 +86,7 @@ Task<http::Response> wait_and_respond(service::Context& context, http::Request& 
                                       BuildResponse say) {
   service::Watch watch(context, std::move(waiting.session), std::move(waiting.instance), std::move(waiting.interests),
                        std::move(waiting.instance_wait));
+  waiting.until = watch.end_of_wait(waiting.until);
   for (;;) {
     const Mono until =
         waiting.needs_current ? std::min<Mono>(waiting.until, context.clock.now() + kFreshnessCheck) : waiting.until;

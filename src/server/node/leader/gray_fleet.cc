@@ -27,7 +27,7 @@ void GrayFleet::observe(std::span<const GrayRelease> group, const Sources& sourc
   }
   const bool is_early = now_ - began_ < kAllHaveReturned;
   is_empty_ = true;
-  may_return_ = false;
+  may_return_ = is_cut_off_ = false;
   std::map<std::string, Config> before = std::exchange(configs_, {});
   for (const GrayRelease& release : group) {
     const auto known = before.find(release.key);
@@ -50,6 +50,7 @@ void GrayFleet::observe(std::span<const GrayRelease> group, const Sources& sourc
           return each.is_waiter && !each.is_waiting && now_ - each.seen < kAllHaveReturned;
         });
     may_return_ = may_return_ || (may_return && is_early);
+    is_cut_off_ = is_cut_off_ || fleet.is_cut_off;
     is_empty_ = is_empty_ && !may_return && std::ranges::all_of(fleet.instances, is_lost);
     configs_.emplace(release.key, Config{.content_revision = release.content_revision,
                                          .analysis = std::move(analysis),
@@ -78,6 +79,8 @@ bool GrayFleet::is_watched() const {
 }
 
 std::optional<Obstacle> GrayFleet::obstacle(bool promotes) const {
+  // Otherwise a caller could hide refusals behind many instances of its own.
+  if (is_cut_off_) return Obstacle{.text = "a node does not list all its instances in time", .may_take_long = true};
   const bool is_for_some = common_.rule.has_audience() || (common_.steps.instances == 0 && !chosen_.empty());
   for (const auto& [key, config] : configs_) {
     if (config.analysis.is_watched(config.rule)) {

@@ -60,6 +60,7 @@ class GrayFleet {
   std::map<std::string, Wall> chosen_;     // since when it is known to be a member
   Wall began_{}, now_{};
   bool is_empty_ = false;
+  bool is_cut_off_ = false;      // see service::Fleet
   bool may_return_ = false;      // instances that are not listed as running
   bool has_taken_over_ = false;  // from another leader
 };

@@ -132,6 +132,16 @@ TEST_F(GrayStepperTest, PublishesAtOnceOnlyIfItIsCertainThatThereIsNoInstance) {
   EXPECT_FALSE(canary());
 }
 
+TEST_F(GrayStepperTest, TakesNoStepWhileTheListOfInstancesIsCutOff) {
+  fleet_.is_cut_off = true;
+  start({.shares = {5000}});
+  run();
+  EXPECT_EQ(canary()->rule.share(), 1000u);
+  fleet_.is_cut_off = false;
+  run();
+  EXPECT_EQ(canary()->rule.share(), 5000u);
+}
+
 TEST_F(GrayStepperTest, PausesIfAMemberNeverReports) {
   fleet_.instances = {{.key = state::kKey, .name = "shop-1", .who = identify("shop-1", "", ""), .owner = "key:1"}};
   Instance& instance = fleet_.instances.front();
