@@ -45,8 +45,6 @@ void take_approvals(ApplyContext& context, const GrayRelease& gray);
 Result<> check_may_reach_more(ApplyContext& context, const GrayRelease& gray, const LatestRelease& current,
                               Revision schemas);
 
-// Whether automatic steps or a promotion follow.
-bool goes_on(const GraySteps& steps);
 // GrayRelease::due for a step that begins now. The last step lasts as long as the others if a guard watches it.
 Wall end_of_step(const ApplyContext& context, const GraySteps& steps);
 
