@@ -45,7 +45,8 @@ test("the form proposes the default steps, and no share", () => {
 });
 
 test("a share or ticked instances replace the first steps", () => {
-  const { instances: _, ...later } = steps;
+  const later: Partial<typeof steps> = { ...steps };
+  delete later.instances;
   assert.deepEqual(sent({ percent: 50 }).steps, later);
   assert.deepEqual(sent({ members: ["shop-1"] }).steps, { ...later, percents: [10, 50, 100] });
 });

@@ -13,7 +13,7 @@
 #include "server/service/authorization.h"
 #include "server/service/cluster/cluster_instances.h"
 #include "server/service/gray/gray.h"
-#include "store/state/gray/gray_rows.h"
+#include "store/state/gray/gray_order.h"
 
 namespace cc::service {
 namespace {

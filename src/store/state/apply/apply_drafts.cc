@@ -1,8 +1,8 @@
 // Saves and discards drafts.
 #include <fmt/format.h>
 
-#include "store/state/apply/apply_context.h"
 #include "model/errors.h"
+#include "store/state/apply/apply_context.h"
 #include "store/state/apply/conflicts.h"
 #include "store/state/apply/draft_rows.h"
 #include "store/state/apply/errors.h"

@@ -10,6 +10,7 @@
 
 #include "model/gray.h"
 #include "store/state/apply/apply_context.h"
+#include "store/state/gray/gray_order.h"
 #include "store/state/sqlite/columns.h"
 
 namespace cc::state {
@@ -36,7 +37,6 @@ inline constexpr auto kGrayTable = table_of<GrayRelease, 1>(
 
 // The gray releases of a config, in the order in which their rules are checked.
 std::vector<GrayRelease> find_gray_releases(Database& database, const std::string& key);
-void sort_as_tried(std::vector<GrayRelease>& releases);  // for gray releases of one config
 
 // The gray releases with this name and this GrayRule::group, by key.
 std::vector<GrayRelease> find_gray_members(Database& database, const std::string& name, std::uint64_t group);

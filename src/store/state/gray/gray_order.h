@@ -1,0 +1,13 @@
+// The order in which the rules of gray releases are tried.
+#pragma once
+
+#include <vector>
+
+#include "model/gray.h"
+
+namespace cc::state {
+
+// For the gray releases of one config.
+void sort_as_tried(std::vector<GrayRelease>& releases);
+
+}  // namespace cc::state
