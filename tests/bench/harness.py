@@ -257,10 +257,9 @@ def wrk_report(url, seconds, headers, threads=2, connections=CLIENTS):
     return text
 
 
-def wrk(url, seconds, token=None, instance=None):
+def wrk(url, seconds, token=None):
     """Responses per second."""
-    headers = {"Authorization": token and f"Bearer {token}", "X-Config-Instance": instance}
-    report = wrk_report(url, seconds, {name: value for name, value in headers.items() if value})
+    report = wrk_report(url, seconds, {"Authorization": f"Bearer {token}"} if token else {})
     return float(re.search(r"Requests/sec:\s+([\d.]+)", report)[1])
 
 

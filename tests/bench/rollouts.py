@@ -10,7 +10,7 @@ import statistics
 import threading
 import time
 
-from harness import BUILD, CONTENT, Bar, per_second, program, ratio, say, wrk
+from harness import BUILD, CONTENT, Bar, per_second, program, ratio, say
 from accounts import make_key
 from bed import Loopback
 from client import Client, config, log_in
@@ -20,6 +20,7 @@ from group import Group
 from load_balancer import LoadBalancer
 from node import Node, free_port, wait_until
 from steps import Steps, insist
+from worst_minute import seconds_per_request
 
 STEPS = 4  # of the default plan
 SMALL_FLEETS = 39  # beside the large one, for harmless changes
@@ -378,15 +379,17 @@ def measure_costs(folder, options):
             before = node.resident()
             settle(fleet.start(count))
             memory.append((node.resident() - before) / count)
-    for turn in range(options.rounds):
+    for turn in range(options.rounds * options.seconds):  # of one second each
         for node, token, rates in sides[:: -1 if turn % 2 else 1]:
-            rates.append(wrk(node.url + config("prod/shop/default/read.txt"), options.seconds, token, "shop-1"))
+            url = node.url + config("prod/shop/default/read.txt")
+            headers = {"Authorization": f"Bearer {token}", "X-Config-Instance": "shop-1"}
+            rates.append(1 / seconds_per_request(url, headers, [node.process.pid]))
     for node, _, _ in sides:
         node.stop()
     ours, theirs = (rates for _, _, rates in sides)
     return [
         Bar(
-            "reads of an instance, against the other build",
+            "reads of an instance in a second of processor time, against the other build",
             per_second(ours),
             per_second(theirs),
             ratio(ours, theirs),
