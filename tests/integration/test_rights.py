@@ -57,7 +57,7 @@ MAY = {
     ("GET", "/v1/schemas/{env}/{app}/{cluster}/{name}"): READERS,
     ("PUT", "/v1/schemas/{env}/{app}/{cluster}/{name}"): ADMINS,
     ("DELETE", "/v1/schemas/{env}/{app}/{cluster}/{name}"): ADMINS,
-    ("POST", "/v1/schemas/propose"): READING_USERS,
+    ("POST", "/v1/schemas/propose"): READERS,
     ("GET", "/v1/drafts"): WRITERS_SOMEWHERE,
     ("GET", "/v1/drafts/{env}/{app}/{cluster}/{name}"): WRITERS,
     ("HEAD", "/v1/drafts/{env}/{app}/{cluster}/{name}"): WRITERS,
