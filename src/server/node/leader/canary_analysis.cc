@@ -170,8 +170,9 @@ void CanaryAnalysis::note_restarts(Track& track, const Instance& instance) const
 }
 
 void CanaryAnalysis::note_silence(Track& track) const {
+  track.is_unseen = track.is_unseen || (!track.is_listed && !track.is_lost);
+  track.was_unseen = track.was_unseen || track.is_unseen;
   if (track.is_lost || !track.last.is_waiter) return;
-  track.is_unseen = track.is_unseen || !track.is_listed;
   const Span silence = round_.now - track.alive;
   if (silence <= (track.exposed ? track.last.pause : kControlSilence)) return;
   if (round_.now < outage_until_ && silence < kLongGrace) return;
@@ -466,10 +467,24 @@ bool CanaryAnalysis::is_suspected() const {
   return std::ranges::any_of(cohorts(), [&](const Cohort& each) { return judge_losses(each, false).has_value(); });
 }
 
+// An instance that waits at a hung node comes to another one only when its request times out. It then gets its turn.
+bool CanaryAnalysis::is_awaited(const Track& track) const {
+  constexpr Span kLongestPoll = std::chrono::seconds(90);
+  if (!round_.has_missing_nodes || !track.was_unseen || !track.last.is_waiter ||
+      track.last.known_since >= subject_.since)
+    return false;
+  if (track.is_unseen) return round_.now - track.alive < kLongestPoll;
+  return is_present(track) && has_content(track) && round_.now - track.last.got < *round_.step * 3 / 4;
+}
+
 std::optional<Obstacle> CanaryAnalysis::obstacle(const GrayMatcher& rule, bool promotes) const {
   const std::vector<Cohort> all = cohorts();
   if (std::ranges::any_of(all, [&](const Cohort& each) { return judge_losses(each, true).has_value(); }))
     return Obstacle{.text = "instances that got it have stopped waiting", .may_take_long = true};
+  if (promotes && std::ranges::any_of(tracks_ | std::views::values, [&](const Track& each) {
+        return is_awaited(each) && rule.matches(each.last.who);
+      }))
+    return Obstacle{.text = "a node does not answer, and its instances have not tried it", .may_take_long = true};
   // The report of one may have been lost with a node. It is repeated within a minute.
   const bool has_one_applied = std::ranges::any_of(tracks_ | std::views::values, [&](const Track& each) {
     return counts_as_proof(each) && has_content(each) && each.last.report == Report::applied;

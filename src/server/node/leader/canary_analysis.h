@@ -55,6 +55,7 @@ class CanaryAnalysis {
     Duration watched_for = kWatchedFor;
     std::optional<Duration> step{};  // the duration of a step, if steps are running
     bool is_filling = false;         // the nodes may have forgotten since when they know the instances that come now
+    bool has_missing_nodes = false;
     std::vector<Revision> gray_contents{};  // of all gray releases of the config
   };
 
@@ -106,6 +107,7 @@ class CanaryAnalysis {
     bool is_dismissed = false;       // its refusal
     bool is_listed = true;           // in the last round
     bool is_unseen = false;          // the node that knew most about it does not answer, or has restarted
+    bool was_unseen = false;
     bool is_lost = false;
     Wall alive{}, started{};
     std::optional<Wall> exposed{};  // since when, in this life
@@ -126,6 +128,7 @@ class CanaryAnalysis {
   void note_shares();
   void admit_successors();
 
+  bool is_awaited(const Track& track) const;
   bool has_content(const Track& track) const { return track.last.content == subject_.content; }
   bool has_other_gray(const Track& track) const;
   bool is_present(const Track& track) const;

@@ -57,7 +57,7 @@ class CanaryAnalysisTest : public testing::Test {
     has_begun_ = true;
     for (const Wall until = now_ + time; now_ < until;) {
       now_ += milliseconds(250);
-      analysis_.observe(fleet_, {.now = now_, .step = kStep});
+      analysis_.observe(fleet_, {.now = now_, .step = kStep, .has_missing_nodes = has_missing_nodes_});
       if (!harm_) harm_ = analysis_.harm();
     }
   }
@@ -70,7 +70,7 @@ class CanaryAnalysisTest : public testing::Test {
   static GrayMatcher rule_of(std::vector<std::string> members) { return {{.members = std::move(members)}, "key"}; }
 
   Wall now_{std::chrono::hours(1000)};
-  bool has_begun_ = false;
+  bool has_begun_ = false, has_missing_nodes_ = false;
   std::vector<Instance> fleet_;
   CanaryAnalysis analysis_{{.content = kNew, .since = kNew}};
   std::optional<Harm> harm_;
@@ -264,6 +264,26 @@ TEST_F(CanaryAnalysisTest, InstancesOfANodeThatDoesNotAnswerAreNotLost) {
   fleet_[8].alive -= seconds(30);  // what another node remembers
   pass(std::chrono::minutes(2));
   EXPECT_FALSE(harm_);
+}
+
+TEST_F(CanaryAnalysisTest, ThePromotionWaitsForTheInstancesOfAHungNode) {
+  const GrayMatcher all({.slots = {{.begin = 0, .end = kSlots}}}, "key");
+  add(3);
+  pass(seconds(1));
+  const Instance hidden = fleet_.back();
+  fleet_.pop_back();
+  has_missing_nodes_ = true;
+  give(0);
+  give(1);
+  pass(4 * kStep);
+  EXPECT_FALSE(analysis_.obstacle(all, false));
+  EXPECT_TRUE(analysis_.obstacle(all, true));
+  fleet_.push_back(hidden);
+  give(2);
+  pass(kStep / 2);
+  EXPECT_TRUE(analysis_.obstacle(all, true));
+  pass(kStep / 2);
+  EXPECT_FALSE(analysis_.obstacle(all, true));
 }
 
 TEST_F(CanaryAnalysisTest, NobodyIsLostInAnOutageOfTheLoadBalancer) {

@@ -42,6 +42,7 @@ void GrayFleet::observe(std::span<const GrayRelease> group, const Sources& sourc
     if (has_steps && !common_.held) round.watched_for = CanaryAnalysis::Duration::max();
     const service::Fleet fleet = sources.survey(release.key);
     round.is_filling = is_early && (fleet.is_filling || (has_taken_over_ && fleet.has_missing_nodes));
+    round.has_missing_nodes = fleet.has_missing_nodes;
     analysis.observe(fleet.instances, round);
     if (is_resumed) analysis.dismiss();
     const auto is_lost = [](const Instance& each) { return each.state == InstanceState::lost; };
