@@ -115,16 +115,17 @@ export function RequiredSteps(environment: Environment) {
   const [isOpen, setOpen] = useState(false);
   const close = () => setOpen(false);
   const title = t("steps_of", { name: environment.name });
+  const state = t(environment.steps ? "steps_required" : "no_steps");
   return (
     <>
       <Button
         size="compact-sm"
         variant="default"
-        aria-label={title}
+        aria-label={`${title}: ${state}`}
         aria-haspopup="dialog"
         onClick={() => setOpen(true)}
       >
-        {t(environment.steps ? "steps_required" : "no_steps")}
+        {state}
       </Button>
       {isOpen && (
         <Modal opened onClose={close} title={title} size="lg">
