@@ -122,6 +122,36 @@ def test_a_stop_has_its_own_exit_status_and_keeps_the_draft(node, admin, cli):
     assert (place.content(), admin.get(draft(place.key), expect=200).body) == (OLD, NEW)
 
 
+def test_a_stopped_apply_names_what_it_has_published(node, admin, cli, tmp_path):
+    place = Place(node, admin, SLOW)
+    (tmp_path / "shop/default").mkdir(parents=True)
+    for name in ("a", "new"):
+        (tmp_path / f"shop/default/{name}.yaml").write_bytes(NEW)
+    with started(cli, "apply", str(tmp_path / "shop"), "--to", f"{place.name}/shop") as waiting:
+        [name] = wait_until(place.running, "the rollout starts")
+        place.abandon(name)
+        err = waiting.communicate()[1]
+    assert waiting.returncode == 3
+    assert "new.yaml was published at once" in err and "its content was not published" in err
+
+
+@pytest.mark.parametrize("reason", ["withdrawn", "sent back", "other contents"])
+def test_a_rollout_ends_with_the_contents_of_its_change_request(node, admin, cli, make_user, reason):
+    place = Place(node, admin, SLOW)
+    request = open_request(admin, place.key)
+    name = publish(admin, request, expect=202).json()["rollout"]["name"]
+    assert f"rolling out as {name}" in cli("change", "show", request["number"]).stderr
+    if reason == "withdrawn":
+        cli("change", "withdraw", request["number"], "--yes")
+    elif reason == "sent back":
+        review(make_user("publisher"), request, "send_back", text="too early")
+    else:
+        cli("change", "update", request["number"], place.key, "--file", "-", input=b"a: 77\n")
+    status = place.status(name)
+    assert (status["status"], place.running(), place.content()) == ("abandoned", [], OLD)
+    assert reason in status["reason"]
+
+
 def test_a_refused_content_reaches_one_instance_and_the_command_shows_why(node, admin, cli):
     key = "refusing/shop/default/application.properties"
     admin.put("/v1/environments/refusing", {"steps": {"every": "1h"}}, expect=201)
@@ -148,7 +178,7 @@ def test_a_second_change_is_refused_and_the_same_one_waits_too(node, admin, cli)
         assert "rolling out" in waiting.stderr.readline()
         assert "50 %" in waiting.stderr.readline()
         waiting.send_signal(signal.SIGINT)
-        assert "goes on" in waiting.communicate()[1]
+        assert "may go on" in waiting.communicate()[1]
     assert place.running() == [name]
 
 
@@ -157,7 +187,7 @@ def test_rollbacks_and_emergencies_go_at_once(node, admin, cli):
     first = place.start()
     cli("gray", "promote", place.key, first, expect=1)
     cli("delete", place.key, "--yes", expect=1)
-    cli("set", place.key, "a=3", "--emergency", "outage")
+    assert f"abandoned the gray release {first}" in cli("set", place.key, "a=3", "--emergency", "outage").stderr
     second = place.start()
     cli("rollback", place.key, "1", "--yes")
     assert [place.status(name)["status"] for name in (first, second)] == ["abandoned", "abandoned"]

@@ -57,9 +57,10 @@ Result<EnvironmentChange> environment_change(const EnvOptions& options) {
 Result<> list_environments(Session& session) {
   TRY(const auto items, session.list(contract::kListEnvironments));
   return session.print_list(
-      items, columns({"NAME", "ORDER", "COLOR", "PRODUCTION", "DESCRIPTION", "CREATED"}),
+      items, columns({"NAME", "ORDER", "COLOR", "PRODUCTION", "APPROVALS", "REQUIRED STEPS", "DESCRIPTION", "CREATED"}),
       [](const Environment& each) {
-        return cells(each.name, cell_if_set(each.order), each.color, each.production, each.description, each.created);
+        return cells(each.name, cell_if_set(each.order), each.color, each.production, cell_if_set(each.approvals),
+                     each.steps ? to_string(*each.steps) : std::string(), each.description, each.created);
       },
       translated("no environments; to add one: config-center env add NAME"));
 }

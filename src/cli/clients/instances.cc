@@ -1,3 +1,4 @@
+#include <algorithm>
 #include <optional>
 #include <set>
 #include <vector>
@@ -44,15 +45,18 @@ std::string states_text(const StateCounts& states) {
   return list_text(parts);
 }
 
-void warn_of_missing_nodes(Session& session, const std::set<NodeId>& nodes) {
-  if (nodes.empty()) return;
+std::string missing_nodes_text(const std::set<NodeId>& nodes) {
   std::vector<std::string> names;
   names.reserve(nodes.size());
   for (const NodeId& node : nodes)
     names.push_back(node.text());
-  session.add_notice(translated_plural(
-      names.size(), "incomplete: node {} did not answer, so its instances are missing or outdated",
-      "incomplete: nodes {} did not answer, so their instances are missing or outdated", list_text(names)));
+  return translated_plural(names.size(), "incomplete: node {} did not answer, so its instances are missing or outdated",
+                           "incomplete: nodes {} did not answer, so their instances are missing or outdated",
+                           list_text(names));
+}
+
+void warn_of_missing_nodes(Session& session, const std::set<NodeId>& nodes) {
+  if (!nodes.empty()) session.add_notice(missing_nodes_text(nodes));
 }
 
 namespace {
@@ -95,6 +99,11 @@ Result<> list_instances(Session& session, const InstancesOptions& options) {
     session.add_notice(translated_plural(all.size(), "{} of {} instance behind", "{} of {} instances behind",
                                          behind.size(), all.size()));
   if (!all.empty()) session.add_notice(states_text(states));
+  const auto lacks_reason = [](const contract::Instance& each) { return each.refusal && each.refusal->reason.empty(); };
+  if (std::ranges::any_of(shown, lacks_reason)) {
+    session.add_notice(
+        translated("a refusal has no reason: the instance gave none, or you lack the permission reveal or read_draft"));
+  }
   warn_of_missing_nodes(session, missing);
   if (is_filling)
     session.add_notice(

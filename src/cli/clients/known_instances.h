@@ -18,5 +18,7 @@ std::string states_text(const StateCounts& states);
 
 // Adds a notice that instances were listed or counted without these nodes, if there are any.
 void warn_of_missing_nodes(Session& session, const std::set<NodeId>& nodes);
+// The text of that warning. requires: !nodes.empty()
+std::string missing_nodes_text(const std::set<NodeId>& nodes);
 
 }  // namespace cc::cli

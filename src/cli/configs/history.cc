@@ -45,6 +45,8 @@ std::string release_comment(const ReleaseInfo& release) {
 Result<> history_of_config(Session& session, const HistoryOptions& options) {
   TRY(const ConfigKey key, parse_key(options.where));
   TRY(const auto releases, session.list(contract::kReadHistory, {.key = key}, options.page, options.read_consistency));
+  if (!releases.empty() && options.page.cursor.empty())
+    tell_of_failed_release(session, key, releases.front().revision, releases.front().time);
   return session.print(releases.json, [&] {
     const bool any_warnings =
         std::ranges::any_of(releases, [](const ReleaseInfo& each) { return !each.warnings.empty(); });

@@ -1,5 +1,6 @@
 #include "cli/configs/recent_changes.h"
 
+#include <chrono>
 #include <vector>
 
 #include <boost/json.hpp>
@@ -52,8 +53,11 @@ Result<> add_running_gray_releases(Session& session, const RecentChangesQuery& q
     const contract::ShownGrayRelease& gray = running.items[i];
     if (!is_asked_for(query, parts_of(gray.key))) continue;
     pending.gray_releases.push_back(running.json.at("items").at(i));
-    pending.text += translated("gray release {} of {} is running: {} %, instances: {}\n", gray.name, gray.key,
-                               percent_text(gray.rule.share()), gray.instances);
+    const std::string percent = percent_text(gray.rule.share());
+    pending.text += gray.held ? translated("gray release {} of {} is paused: {} %, instances: {}\n", gray.name,
+                                           gray.key, percent, gray.instances)
+                              : translated("gray release {} of {} is running: {} %, instances: {}\n", gray.name,
+                                           gray.key, percent, gray.instances);
   }
   return {};
 }
@@ -165,6 +169,19 @@ std::string config_summary_text(const contract::ConfigSummary& config) {
   for (const std::string& line : lines)
     text += "  " + config.name + "  " + line + '\n';
   return text;
+}
+
+void tell_of_failed_release(Session& session, const ConfigKey& key, Revision revision, Wall time) {
+  // The list has no filter for a revision.
+  constexpr std::chrono::seconds kAround(1);
+  const RecentChangesQuery query{
+      .environment = key.environment, .application = key.application, .since = time - kAround, .until = time + kAround};
+  const auto page = session.call(contract::kListRecentChanges, query);
+  if (!page) return;
+  for (const contract::RecentChange& change : page->items) {
+    if (change.revision == revision && change.failure && change.failure->key == key.to_string())
+      session.add_notice(trim(change_failure_text(change)));
+  }
 }
 
 Result<> print_recent_changes(Session& session, const RecentChangesQuery& query, const ListOptions& page,

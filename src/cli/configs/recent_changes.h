@@ -14,4 +14,7 @@ std::string config_summary_text(const contract::ConfigSummary& config);
 Result<> print_recent_changes(Session& session, const contract::RecentChangesQuery& query, const ListOptions& page,
                               const ReadConsistency& consistency);
 
+// Adds a notice if the release of the config with this revision and time is known to have failed.
+void tell_of_failed_release(Session& session, const ConfigKey& key, Revision revision, Wall time);
+
 }  // namespace cc::cli

@@ -64,7 +64,7 @@ Result<> print_published(Session& session, client::Received<contract::Published>
     take_release(*outcome.rollout, outcome);
     outcome.json = contract::to_json<contract::Published>(outcome);
   }
-  tell_at_once(session, outcome.key, outcome.at_once);
+  tell_at_once(outcome.key, outcome.at_once);
   if (is_rolling_out(outcome.rollout)) return print_release(session, outcome, rolling_out_text(*outcome.rollout));
   return print_release(
       session, outcome,
@@ -73,13 +73,14 @@ Result<> print_published(Session& session, client::Received<contract::Published>
 
 Result<> print_commit(Session& session, client::Received<contract::Committed> outcome) {
   TRYV(await_rollout_of(session, outcome));
-  for (const contract::Published& each : outcome.published)
-    tell_at_once(session, each.key, each.at_once);
   print_warnings(session, outcome.published);
   return session.print(outcome.json, [&] {
     Table table(columns({"CONFIG", "RELEASE"}));
-    for (const contract::Published& each : outcome.published)
-      table.add(cells(each.key, cell_if_set(each.version)));
+    for (const contract::Published& each : outcome.published) {
+      const bool waits =
+          is_rolling_out(outcome.rollout) && each.version == 0 && each.at_once.empty() && !each.unchanged;
+      table.add(cells(each.key, waits ? translated("rolling out") : cell_if_set(each.version)));
+    }
     if (is_rolling_out(outcome.rollout)) return table.to_text() + rolling_out_text(*outcome.rollout);
     const std::size_t count = outcome.published.size();
     return table.to_text() + translated_plural(count, "published {} config; revision {}\n",

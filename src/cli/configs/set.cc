@@ -176,7 +176,7 @@ Result<> set_values(Session& session, const SetOptions& options) {
       fmt::print(stderr, "{}", translated("to be changed: {}\n", each.key.to_string()));
     TRYV(session.confirm(translated_plural(edited.size(), "change {} config", "change {} configs", edited.size())));
   }
-  TRY(const auto outcome, session.call(contract::kWriteConfigs, writes));
+  TRY(const auto outcome, write_configs(session, writes));
   return print_commit(session, outcome);
 }
 

@@ -291,6 +291,10 @@ std::string next_command(const ChangeRequestWithContent& shown) {
   if (const ReviewEvent* const stop = stop_of_gray_release(shown)) {
     return translated("its gray release was stopped ({}); check the cause before you publish it", visible(stop->text));
   }
+  for (const std::string& name : request.gray) {
+    if (start_of_rollout(name))
+      return translated("it is rolling out as {}; to follow it: config-center gray list", name);
+  }
   return is_approved(request) ? translated("to publish it: config-center change publish {} --if-match {}",
                                            request.number, request.revision)
                               : translated("to approve it: config-center change approve {} --if-match {}",

@@ -140,7 +140,7 @@ Result<> publish_draft(Session& session, const DraftOptions& options) {
     TRYV(session.check_change(client::request_of(contract::kPublishConfig, config)));
     return print_planned_release(session, translated("publish the draft of {}", options.key), key, draft);
   }
-  TRY(const auto outcome, session.call(contract::kPublishConfig, config));
+  TRY(const auto outcome, call_to_publish(session, contract::kPublishConfig, config, {key}));
   return print_published(session, outcome);
 }
 
@@ -168,7 +168,7 @@ Result<> publish_drafts(Session& session, const DraftOptions& options) {
     fmt::print(stderr, "{}", list);
     TRYV(session.confirm(what));
   }
-  TRY(const auto outcome, session.call(contract::kWriteConfigs, writes));
+  TRY(const auto outcome, write_configs(session, writes));
   return print_commit(session, outcome);
 }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 #include <cstdio>
+#include <set>
 #include <thread>
 #include <utility>
 
@@ -49,10 +50,13 @@ std::string rollout_progress(Session& session, const RolloutStatus& rollout) {
     is_watched = is_watched || each.watched;
     any = &each;
   }
-  if (any == nullptr || (any->rule.share() == 0 && any->rule.members.empty())) return "";
+  if (any == nullptr) return "";
+  const std::set<NodeId> missing(any->missing_nodes.begin(), any->missing_nodes.end());
+  if (any->rule.share() == 0 && any->rule.members.empty()) return missing.empty() ? "" : missing_nodes_text(missing);
   const std::string step = any->rule.share() == 0 ? translated("first on {}", visible(list_text(any->rule.members)))
                                                   : percent_text(any->rule.share()) + " %";
   const std::string text = states.total() == 0 ? step : fmt::format("{}: {}", step, states_text(states));
+  if (!missing.empty()) return fmt::format("{}; {}", text, missing_nodes_text(missing));
   return is_watched ? text : translated("{} (not watched)", text);
 }
 
@@ -80,7 +84,10 @@ Error stop_of_rollout(Session& session, const RolloutStatus& rollout) {
   const std::string& key = rollout.configs.front().key;
   const std::string text =
       rollout.phase == RolloutStatus::Phase::abandoned
-          ? translated("{} was abandoned ({}); its configs keep their published content", rollout.name, reason)
+          ? translated("{} was abandoned ({}); its content was not published", rollout.name, reason)
+      : rollout.reason.empty()  // check_promotion_by_hand() refuses it
+          ? translated("{0} is paused ({1}). To decide: config-center gray change {2} {0} --resume, or gray abandon",
+                       rollout.name, reason, key)
           : translated(
                 "{0} is paused ({1}). To decide: config-center gray change {2} {0} --resume, or gray promote, or gray "
                 "abandon",
@@ -89,7 +96,7 @@ Error stop_of_rollout(Session& session, const RolloutStatus& rollout) {
 }
 
 std::string rollout_goes_on(const RolloutStatus& rollout) {
-  return translated("{} goes on without this command; to follow it: config-center gray list {}", rollout.name,
+  return translated("{} may go on without this command; to follow it: config-center gray list {}", rollout.name,
                     rollout.configs.front().key);
 }
 
@@ -157,12 +164,13 @@ std::string rolling_out_text(const RolloutStatus& rollout) {
                            rollout.name, rollout.configs.front().key);
 }
 
-void tell_at_once(Session& session, const std::string& key, const std::string& at_once) {
+void tell_at_once(const std::string& key, const std::string& at_once) {
   if (at_once.empty()) return;
-  session.add_notice(at_once == "new" ? translated("{} was published at once, because it is new", key)
-                     : at_once == "no_instances"
-                         ? translated("{} was changed at once, because it has no instances", key)
-                         : translated("{} was published at once, because its content is the same", key));
+  fmt::print(stderr, "{}\n",
+             at_once == "new" ? translated("{} was published at once, because it is new", key)
+             : at_once == "no_instances"
+                 ? translated("{} was changed at once, because it has no instances", key)
+                 : translated("{} was published at once, because its content is the same", key));
 }
 
 }  // namespace cc::cli

@@ -33,9 +33,15 @@ void take_release(const RolloutStatus& rollout, Config& config) {
   }
 }
 
-// await_rollout() for a response with several configs, which is updated.
+// Says on standard error why the config needed no steps. `at_once`: as in contract::Published.
+void tell_at_once(const std::string& key, const std::string& at_once);
+
+// await_rollout() for a response with several configs, which is updated. First names those that needed no steps: they
+// stay published however the wait ends.
 template <class Response>
 Result<> await_rollout_of(Session& session, client::Received<Response>& response) {
+  for (const auto& config : response.published)
+    tell_at_once(config.key, config.at_once);
   if (!response.rollout) return {};
   TRYV(await_rollout(session, *response.rollout));
   if (response.rollout->phase == RolloutStatus::Phase::published) response.revision = response.rollout->revision;
@@ -49,7 +55,5 @@ Result<> await_rollout_of(Session& session, client::Received<Response>& response
 bool is_rolling_out(const std::optional<RolloutStatus>& rollout);
 // "rolling out 2 configs as rollout-42; …", with a line break.
 std::string rolling_out_text(const RolloutStatus& rollout);
-// Adds a notice that says why the config needed no steps. `at_once`: as in contract::Published.
-void tell_at_once(Session& session, const std::string& key, const std::string& at_once);
 
 }  // namespace cc::cli

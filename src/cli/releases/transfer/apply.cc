@@ -411,7 +411,8 @@ Result<int> apply_source(Session& session, ImportOptions options) {
 void add_apply(CLI::App& root, Session& session) {
   auto options = std::make_shared<ImportOptions>();
   CLI::App* command = add_command(
-      root, "apply", "Publish a folder or a zip file, or import from another product: all in one revision, or none");
+      root, "apply",
+      "Publish a folder or a zip file, or import from another product: in one revision, unless steps are required");
   command
       ->add_option("source", options->from,
                    "Folder, file that ends in .zip, or - for a zip on standard input; also exports of Nacos and "

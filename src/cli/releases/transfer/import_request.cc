@@ -84,6 +84,8 @@ Result<ImportOutcome> send_at_once(Session& session, const ImportOptions& option
   if (session.dry_run || !outcome.rollout) return outcome;
   // The wait can end with a stop or a signal. After a success, this is done again, and an error is reported.
   if (options.source.kind.empty()) static_cast<void>(note_revisions(options.from, options.where, outcome));
+  for (const std::string& key : outcome.deleted)
+    tell_at_once(key, "no_instances");  // the rule allows no other deletion
   TRYV(await_rollout_of(session, outcome));
   return outcome;
 }

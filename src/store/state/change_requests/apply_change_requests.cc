@@ -21,6 +21,7 @@
 #include "store/state/errors.h"
 #include "store/state/gray/gray_change_request.h"
 #include "store/state/gray/gray_rows.h"
+#include "store/state/gray/rollout.h"
 
 namespace cc::state {
 namespace {
@@ -491,6 +492,7 @@ Result<> apply(ApplyContext& context, const log::PutChangeRequest& what) {
   add_update_events(context, what, before, request);
   finish(context, request, is_new ? AuditAction::change_request_open : AuditAction::change_request_update,
          is_new ? "" : describe(before), describe(request));
+  if (replaces) abandon_rollout_of(context, before, "its change request has got other contents");
   return {};
 }
 
@@ -535,6 +537,8 @@ Result<> apply(ApplyContext& context, const log::ReviewChangeRequest& what) {
   if (event.line() != 0) review["line"] = event.line();
   if (event.thread() != 0) review["thread"] = event.thread();
   finish(context, request, *action, "", event_details(request, std::move(review)));
+  if (verdict == "send_back") abandon_rollout_of(context, request, "its change request was sent back");
+  if (verdict == "withdraw") abandon_rollout_of(context, request, "its change request was withdrawn");
   return {};
 }
 

@@ -85,6 +85,12 @@ std::uint32_t share_by_hand(ApplyContext& context, const GrayRelease& changed) {
   return share;
 }
 
+void record_abandoned_rollout(ApplyContext& context, const GrayRelease& gray, const std::string& reason) {
+  log_gray_change(context, AuditAction::gray_abandon, gray, reason);
+  context.audit_change(AuditAction::gray_abandon, gray.key, state::describe(gray),
+                       json_text({{"name", gray.name}, {"comment", reason}}));
+}
+
 }  // namespace
 
 const RequiredSteps* RolloutGate::steps_for(const ConfigKey& key) const {
@@ -207,15 +213,26 @@ void RolloutGate::finish() {
   const std::string reason = commit_.is_rollback                     ? "a rollback has replaced it"
                              : !context_.command.emergency().empty() ? "an emergency has replaced it"
                                                                      : "a change that needs no steps has replaced it";
-  for (const GrayRelease& gray : replaced_) {
-    log_gray_change(context_, AuditAction::gray_abandon, gray, reason);
-    context_.audit_change(AuditAction::gray_abandon, gray.key, state::describe(gray),
-                          json_text({{"name", gray.name}, {"comment", reason}}));
-  }
+  for (const GrayRelease& gray : replaced_)
+    record_abandoned_rollout(context_, gray, reason);
   // The command that publishes a change request writes that request itself.
   if (context_.reviewed)
     std::erase_if(replaced_, [&](const GrayRelease& each) { return each.change_request == context_.reviewed->number; });
   note_stopped(context_, replaced_, AuditAction::change_request_gray_abandon, reason, false);
+}
+
+void abandon_rollout_of(ApplyContext& context, const StoredChangeRequest& request, const std::string& reason) {
+  for (const log::ChangeItem& item : request.body.items()) {
+    const std::optional<GrayRelease> running = find_running_rollout(context, key_of(item.key()).to_string());
+    if (!running || running->change_request != request.number) continue;
+    const std::vector<GrayRelease> members = find_gray_members(context.db, running->name, running->rule.group);
+    for (const GrayRelease& gray : members) {
+      context.db.run("DELETE FROM gray_release WHERE key = ? AND name = ?", gray.key, gray.name);
+      tell_of_gray_releases(context, gray.key);
+      record_abandoned_rollout(context, gray, reason);
+    }
+    note_stopped(context, members, AuditAction::change_request_gray_abandon, reason, false);
+  }
 }
 
 Result<> check_gray_by_hand(ApplyContext& context, const log::PutGrayRelease& what, const PlannedGrayRelease& planned) {

@@ -15,6 +15,7 @@
 #include "store/proto/command.pb.h"
 #include "store/state/apply/apply_context.h"
 #include "store/state/apply/latest_releases.h"
+#include "store/state/change_requests/change_request_rows.h"
 #include "store/state/gray/gray_rows.h"
 
 namespace cc::state {
@@ -72,6 +73,11 @@ class RolloutGate {
   std::vector<GrayRelease> replaced_;               // all members of their groups
   std::set<std::string> released_;                  // the configs with a rollout that get a release now
 };
+
+// Abandons the rollout that has contents of the change request, if there is one, and adds the event to the stored
+// request. So it must be called after the command has written that. `request`: with the configs from before the
+// command.
+void abandon_rollout_of(ApplyContext& context, const StoredChangeRequest& request, const std::string& reason);
 
 // The gate for a gray release that a user starts or changes. It keeps rollouts to their steps, and other gray releases
 // away from most instances. Emergencies are allowed.
