@@ -182,7 +182,7 @@ def test_only_the_first_new_pod_gets_a_bad_content_and_old_pods_keep_theirs(name
         return container["restartCount"] == 1 and container["ready"]
 
     eventually(runs_again, "the old pod has restarted")
-    assert namespace.exec(restarted, "printenv", "POOL_SIZE") == "10\n"
+    assert namespace.exec(restarted, "sh", "-c", 'echo "$POOL_SIZE"') == "10\n"
 
     namespace.kubectl("rollout", "resume", "deployment/shop")
     eventually(lambda: states() == ["refused"], "the agent reports the refusal")

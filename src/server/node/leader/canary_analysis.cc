@@ -556,12 +556,12 @@ std::vector<std::string> CanaryAnalysis::choose(const GrayMatcher& rule, std::si
     const auto older = std::ranges::count_if(candidates, [&](const Track* each) { return each->started < born; });
     takes_youngest = std::cmp_less_equal(2 * older, candidates.size());
   }
-  std::ranges::stable_sort(candidates, {}, [&](const Track* each) {
+  std::ranges::sort(candidates, {}, [&](const Track* each) {
     const Span age = round_.now - each->started;
     return std::tuple(has_name(tried, each->last.member_name()),
                       each->loop.has_value() || each->last.report == Report::refused,
                       !doubted.contains(each->last.owner), each->last.may_be_several, !each->last.is_waiting,
-                      takes_youngest ? age : -age);
+                      takes_youngest ? age : -age, std::string_view(each->last.member_name()));
   });
   std::vector<std::string> chosen;
   for (const Track* const each : candidates) {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <ranges>
+#include <tuple>
 #include <utility>
 
 #include "base/async/interruptible_sleep.h"
@@ -74,11 +75,13 @@ std::vector<PublishWatcher::WatchedConfig*> PublishWatcher::next_turns() {
     if (published.revision != 0 && published.time >= oldest && published.mark != FailureMark::conclusive)
       ranked.emplace_back(0, &config);
   }
-  std::ranges::stable_sort(ranked, {}, [](const auto& each) { return each.second->turn; });
+  std::ranges::sort(ranked, {},
+                    [](const auto& each) { return std::tie(each.second->turn, each.second->published.key); });
   std::map<Revision, std::size_t> seen;
   for (auto& [rank, config] : ranked)
     rank = seen[config->published.revision]++;
-  std::ranges::stable_sort(ranked, {}, [](const auto& each) { return each.first; });
+  std::ranges::sort(
+      ranked, {}, [](const auto& each) { return std::tie(each.first, each.second->turn, each.second->published.key); });
   std::vector<WatchedConfig*> turns;
   for (const auto& each : ranked | std::views::take(kSurveysInRound))
     turns.push_back(each.second);
