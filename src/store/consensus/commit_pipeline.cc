@@ -18,6 +18,9 @@ namespace {
 constexpr std::size_t kMaxUncommitted = 8192;
 constexpr std::size_t kMaxBytesUncommitted = 16u << 20;
 constexpr auto kLongestTransaction = std::chrono::milliseconds(250);
+// A command of this size is committed before the node reports it. The others excuse its silence only until that report,
+// and writing the pages can take much longer than applying.
+constexpr std::size_t kLargeCommand = 512u << 10;
 // Longer than the pauses between the batches of a busy group, also when its nodes wait for a processor.
 constexpr auto kQuiet = std::chrono::milliseconds(50);
 
@@ -204,6 +207,7 @@ Result<> Pipeline::apply() {
     ++applied_in_batch_;
     ++uncommitted_;
     uncommitted_bytes_ += each->command.size();
+    if (each->command.size() >= kLargeCommand) transaction_began_ = batch_began_ - kLongestTransaction;
     if (each->proposal) answered_.push_back({*std::move(each->proposal), *std::move(outcome), each->index});
   }
   committed_.clear();
