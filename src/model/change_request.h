@@ -26,7 +26,7 @@ struct ProposedConfig {
   Version version = 0;  // the version published from it; 0 if it was not published or nothing changed
   bool hidden = false;  // the content requires the permission reveal. Set by services if it was removed for the caller
   Revision draft = 0;   // the revision of the draft with this content; 0: none
-  Version rolled_back_from = 0;  // the version that had this content before; 0 if it is no rollback
+  Version rolled_back_from = 0;  // the version that had this content, or that a removal undoes; 0: no rollback
 };
 
 struct ReviewEvent {

@@ -35,7 +35,7 @@ struct StateCounts {
 
 // What an instance has said about the content that it has got last.
 enum class Report : unsigned char {
-  none,      // it has never reported
+  none,      // it does not report that it has applied a content
   expected,  // it has reported on an earlier content, but not yet on this one
   applying,  // it works on it, which can take minutes
   applied,
