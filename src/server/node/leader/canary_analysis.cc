@@ -309,6 +309,7 @@ std::vector<CanaryAnalysis::Cohort> CanaryAnalysis::cohorts() const {
     (track.is_witness ? cohort.witnesses : cohort.newcomers).push_back(&track);
   }
   std::vector<Cohort> out;
+  out.reserve(all.size());
   for (auto& [name, cohort] : all)
     out.push_back(std::move(cohort));
   return out;

@@ -59,7 +59,7 @@ class CanaryAnalysis {
     std::vector<Revision> gray_contents{};  // of all gray releases of the config
   };
 
-  explicit CanaryAnalysis(Subject subject) : subject_(std::move(subject)) {}
+  explicit CanaryAnalysis(const Subject& subject) : subject_(subject) {}
 
   // Takes all instances of the config. Call it every second or more often: the closer, the more exact.
   void observe(std::span<const Instance> instances, const Round& round);
