@@ -10,6 +10,7 @@
 #include "base/crypto/crypto.h"
 #include "server/node/leader/wait_for_log.h"
 #include "server/node/logger.h"
+#include "server/service/configs/command_conversion.h"
 #include "store/state/apply/errors.h"
 
 namespace cc::node {
@@ -30,14 +31,6 @@ constexpr std::chrono::milliseconds kTellAfter{5'000}, kPatience{30'000}, kLongP
 std::string id_of(const GrayRelease& release) {
   const std::uint64_t group = release.rule.group;
   return (group == 0 ? release.key : std::to_string(group)) + '\n' + release.name;
-}
-
-void put_key(const GrayRelease& release, log::Key& key) {
-  const KeyParts parts = parts_of(release.key);
-  key.set_environment(std::string(parts.environment));
-  key.set_application(std::string(parts.application));
-  key.set_cluster(std::string(parts.cluster));
-  key.set_name(std::string(parts.name));
 }
 
 // Whether the state refuses the command. Outages are not recorded in the state.
@@ -259,7 +252,7 @@ void GrayStepper::take_step(const GrayRelease& release, Watched& watched, const 
 Result<> GrayStepper::step(const GrayRelease& release, const Step& how) {
   log::Command command;
   log::StepGrayRelease& what = *command.mutable_step_gray_release();
-  put_key(release, *what.mutable_key());
+  service::put(ConfigKey::of(parts_of(release.key)), *what.mutable_key());
   what.set_name(release.name);
   what.set_revision(release.revision);
   what.set_hold(how.hold);
@@ -274,7 +267,7 @@ Result<> GrayStepper::step(const GrayRelease& release, const Step& how) {
 Result<> GrayStepper::end(const GrayRelease& release, bool promote, const std::string& reason, Revision schemas) {
   log::Command command;
   log::EndGrayRelease& what = *command.mutable_end_gray_release();
-  put_key(release, *what.mutable_key());
+  service::put(ConfigKey::of(parts_of(release.key)), *what.mutable_key());
   what.set_name(release.name);
   what.mutable_expected()->set_revision(release.revision);
   what.set_promote(promote);

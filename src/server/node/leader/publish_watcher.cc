@@ -9,6 +9,7 @@
 #include "base/crypto/crypto.h"
 #include "server/node/leader/wait_for_log.h"
 #include "server/node/logger.h"
+#include "server/service/configs/command_conversion.h"
 #include "store/proto/command.pb.h"
 
 namespace cc::node {
@@ -122,11 +123,7 @@ void PublishWatcher::mark(state::PublishedContent& published, const Harm& harm) 
   command.set_time_ms(of_.clock.wall().time_since_epoch().count());
   command.set_actor("system");
   log::RecordFailure& what = *command.mutable_record_failure();
-  const ConfigKey key = ConfigKey::of(parts_of(published.key));
-  what.mutable_key()->set_environment(key.environment);
-  what.mutable_key()->set_application(key.application);
-  what.mutable_key()->set_cluster(key.cluster);
-  what.mutable_key()->set_name(key.name);
+  service::put(ConfigKey::of(parts_of(published.key)), *what.mutable_key());
   what.set_revision(published.revision);
   what.set_reason(harm.summary);
   what.set_inconclusive(!harm.is_conclusive);
