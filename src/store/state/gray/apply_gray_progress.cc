@@ -115,12 +115,7 @@ void take_next_step(const ApplyContext& context, const GrayGroup& group, GrayRel
   std::erase_if(shares, [&](std::uint32_t share) { return share <= gray.rule.share(); });  // already reached
   if (!shares.empty()) {
     const std::uint32_t before = gray.rule.share();
-    // Nobody has planned a rollout around the other gray releases: their instances stay out of it.
-    std::uint32_t available = kSlots;
-    for (const GrayRule& other : group.others) {
-      if (start_of_rollout(gray.name) && !other.has_audience()) available -= std::min(available, other.share());
-    }
-    const auto allotted = allot(gray.rule, std::clamp(available, before, shares.front()), group.others);
+    const auto allotted = allot(gray.rule, shares.front(), group.others);
     gray.held = !allotted;
     if (allotted) {
       shares.erase(shares.begin());
