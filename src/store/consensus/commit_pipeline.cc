@@ -18,9 +18,9 @@ namespace {
 constexpr std::size_t kMaxUncommitted = 8192;
 constexpr std::size_t kMaxBytesUncommitted = 16u << 20;
 constexpr auto kLongestTransaction = std::chrono::milliseconds(250);
-// A command of this size is committed before the node reports it. The others excuse its silence only until that report,
+// A batch of this size is committed before the node reports it. The others excuse its silence only until that report,
 // and writing the pages can take much longer than applying.
-constexpr std::size_t kLargeCommand = 512u << 10;
+constexpr std::size_t kLargeBatch = 512u << 10;
 // Longer than the pauses between the batches of a busy group, also when its nodes wait for a processor.
 constexpr auto kQuiet = std::chrono::milliseconds(50);
 
@@ -193,7 +193,7 @@ Result<> Pipeline::apply() {
   const Pace::Applying applying(pace_);
   batch_began_ = clock_.now();
   if (uncommitted_ == 0) transaction_began_ = batch_began_;
-  committed_bytes_ = 0;
+  last_batch_bytes_ = std::exchange(committed_bytes_, 0);
   for (auto each = committed_.begin(); each != committed_.end(); ++each) {
     CHECK(each->index > applied_, each->index, applied_);
     auto outcome = machine_.apply(each->index, each->command);
@@ -207,7 +207,6 @@ Result<> Pipeline::apply() {
     ++applied_in_batch_;
     ++uncommitted_;
     uncommitted_bytes_ += each->command.size();
-    if (each->command.size() >= kLargeCommand) transaction_began_ = batch_began_ - kLongestTransaction;
     if (each->proposal) answered_.push_back({*std::move(each->proposal), *std::move(outcome), each->index});
   }
   committed_.clear();
@@ -305,7 +304,8 @@ Result<> Pipeline::commit() {
 
 Mono Pipeline::commit_due() const {
   if (uncommitted_ == 0) return Mono::max();
-  if (uncommitted_ >= kMaxUncommitted || uncommitted_bytes_ >= kMaxBytesUncommitted) return {};
+  if (uncommitted_ >= kMaxUncommitted || uncommitted_bytes_ >= kMaxBytesUncommitted || last_batch_bytes_ >= kLargeBatch)
+    return {};
   return std::min(batch_ended_ + kQuiet, transaction_began_ + kLongestTransaction);
 }
 

@@ -131,7 +131,7 @@ class Pipeline {
   Index last_delivery_ = 0;           // the newest command that the machine has begun to deliver
   std::size_t applied_in_batch_ = 0;  // number of commands
   std::size_t uncommitted_ = 0;       // commands in the machine's open transaction
-  std::size_t uncommitted_bytes_ = 0;
+  std::size_t uncommitted_bytes_ = 0, last_batch_bytes_ = 0;
   Mono batch_began_, batch_ended_, transaction_began_;
   Index applied_ = 0;                // last index in the machine's state, including its open transaction
   Index reached_ = 0;                // like applied_, but includes entries that are not commands
