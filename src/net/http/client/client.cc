@@ -439,6 +439,11 @@ Error error_of(const ClientResponse& response) {
   const boost::json::object* const object = broken ? nullptr : body.if_object();
   const boost::json::value* const member = object != nullptr ? object->if_contains("error") : nullptr;
   if (auto error = member != nullptr ? error_from_json(*member) : std::nullopt) return *std::move(error);
+  if (response.status >= 502 && response.status <= 504) {
+    return fail(code_of_status(response.status),
+                errors::ProxyWithoutServer{.status = response.status, .status_text = reason_of(response.status)})
+        .error();
+  }
   return fail(code_of_status(response.status),
               errors::ResponseNotFromConfigCenter{.status = response.status, .status_text = reason_of(response.status)})
       .error();

@@ -62,6 +62,8 @@ TEST(ErrorOf, DerivesAnErrorFromTheStatusOfOtherServers) {
     EXPECT_THAT(error.message, HasSubstr("502 Bad Gateway"));
   }
   EXPECT_EQ(error_of({.status = 404, .headers = {}, .body = ""}).code, Code::not_found);
+  EXPECT_THAT(error_of({.status = 404, .headers = {}, .body = ""}).message, HasSubstr("check the url"));
+  EXPECT_THAT(error_of({.status = 503, .headers = {}, .body = ""}).message, HasSubstr("no response from a node"));
 }
 
 struct HttpClient : ServerTest {
