@@ -15,15 +15,13 @@ std::size_t hash_of_config(const Config& config) {
   return std::hash<std::string>()(fmt::format("{} {} {}", to_string(config.format), config.secret, config.content));
 }
 
-// "prod/shop": permissions are given for an environment and an application.
-std::string_view application_of_key(std::string_view key) {
-  return key.substr(0, key.find('/', key.find('/') + 1));
-}
-
 std::string reason_for_readers(const Config& config, const Outcome& outcome, const std::vector<const Config*>& quoted) {
   if (outcome.details.empty()) return outcome.reason;
   const bool may_read_all = std::ranges::all_of(quoted, [&](const Config* other) {
-    return (config.secret || !other->secret) && application_of_key(other->key) == application_of_key(config.key);
+    // Permissions are given for an environment and an application.
+    const KeyParts own = parts_of(config.key), its = parts_of(other->key);
+    return (config.secret || !other->secret) && its.environment == own.environment &&
+           its.application == own.application;
   });
   if (!may_read_all) return fmt::format("{}; the log of the instance has the details", outcome.reason);
   return fmt::format("{}: {}", outcome.reason, outcome.details);

@@ -71,36 +71,51 @@ ReleasePtr find_ignoring_case(const view::View& view, const Place& place, std::s
   return nullptr;
 }
 
+namespace {
+
+// Offers the configs that could serve a namespace to `take(application, cluster, config)`, in the order of precedence.
+// It returns whether that config exists, which ends the search in its application.
+template <class Take>
+void search_namespace(const service::Context& context, const Place& place, const Namespace& name, bool with_shared,
+                      const Take& take) {
+  const auto search_in = [&](const std::string& application) -> bool {
+    for (const std::string& cluster : place.clusters) {
+      for (const std::string& config : name.configs) {
+        if (take(application, cluster, config)) return true;
+      }
+    }
+    const ReleasePtr other = find_ignoring_case(context.view, place, application, name);
+    return other && take(application, other->key.cluster, other->key.name);
+  };
+  for (const std::string& application : applications_of(context, place, name, with_shared)) {
+    if (search_in(application) && name.is_text) break;  // text is replaced by the application's own; keys are merged
+  }
+}
+
+}  // namespace
+
 Found find_namespace(const service::Context& context, const Place& place, const Namespace& name, bool with_shared) {
   Found found;
-  for (const std::string& application : applications_of(context, place, name, with_shared)) {
-    if (found.own && name.is_text) break;  // text is replaced by the application's own; keys are merged
-    ReleasePtr release = service::find_config(context.view, place.environment, application, place.clusters,
-                                              name.configs, view::kSeesMain);
-    if (!release) release = find_ignoring_case(context.view, place, application, name);
-    (application == place.application ? found.own : found.shared) = std::move(release);
-  }
+  const auto take = [&](std::string_view application, std::string_view cluster, std::string_view config) {
+    ReleasePtr& release = application == place.application ? found.own : found.shared;
+    release = service::find_config(context.view, place.environment, application, cluster, config, view::kSeesMain);
+    return release != nullptr;
+  };
+  search_namespace(context, place, name, with_shared, take);
   return found;
 }
 
 std::vector<std::string> keys_of_namespace(const service::Context& context, const Place& place, const Namespace& name,
                                            bool with_shared) {
-  const auto key_in = [&](const std::string& application) -> std::string {
-    for (const std::string& cluster : place.clusters) {
-      for (const std::string& config : name.configs) {
-        std::string key = fmt::format("{}/{}/{}/{}", place.environment, application, cluster, config);
-        const view::PackedRelease* const release = context.view.look_up(key);
-        if (release != nullptr && !release->deleted()) return key;
-      }
-    }
-    const ReleasePtr other = find_ignoring_case(context.view, place, application, name);
-    return other ? other->key_text : std::string();
-  };
   std::vector<std::string> keys;
-  for (const std::string& application : applications_of(context, place, name, with_shared)) {
-    if (!keys.empty() && name.is_text) break;
-    if (std::string key = key_in(application); !key.empty()) keys.push_back(std::move(key));
-  }
+  const auto take = [&](std::string_view application, std::string_view cluster, std::string_view config) {
+    std::string key = fmt::format("{}/{}/{}/{}", place.environment, application, cluster, config);
+    const view::PackedRelease* const release = context.view.look_up(key);
+    if (release == nullptr || release->deleted()) return false;
+    keys.push_back(std::move(key));
+    return true;
+  };
+  search_namespace(context, place, name, with_shared, take);
   return keys;
 }
 
