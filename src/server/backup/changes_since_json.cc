@@ -104,7 +104,8 @@ state::ChangesSince read_since(const json::object& object) {
                              .version = number_of(config, "version"),
                              .deleted = config.at("deleted").as_bool(),
                              .author = text_of(config, "author"),
-                             .time = time_of(config, "time")});
+                             .time = time_of(config, "time"),
+                             .only_gray = config.at("only_gray").as_bool()});
   }
   for (const json::value& each : object.at("others").as_array()) {
     const json::object& other = each.as_object();
@@ -128,7 +129,8 @@ json::object to_json(const state::ChangesSince& since) {
                        {"version", config.version},
                        {"deleted", config.deleted},
                        {"author", config.author},
-                       {"time", format_time(config.time)}});
+                       {"time", format_time(config.time)},
+                       {"only_gray", config.only_gray}});
   }
   for (const auto& other : since.others) {
     others.push_back({{"action", other.action},

@@ -65,10 +65,11 @@ std::string text_of(const state::ChangesSince& since) {
   if (since.configs.empty() && since.others.empty()) return translated("no changes since revision {}\n", since.from);
   std::string out =
       translated("since revision {} (now {}): {}, {}\n\n", since.from, since.revision,
-                 translated_plural(since.configs.size(), "{} config", "{} configs", since.configs.size()),
+                 translated_plural(since.changed_configs(), "{} config", "{} configs", since.changed_configs()),
                  translated_plural(since.others.size(), "{} other change", "{} other changes", since.others.size()));
   Table table(columns({"WHAT", "CHANGED", "BY", "AT"}));
   for (const auto& config : since.configs) {
+    if (config.only_gray) continue;  // the changes of its gray releases are among the others
     table.add({config.key, config.deleted ? translated("deleted") : translated("now release {}", config.version),
                config.author, format_time(config.time)});
   }

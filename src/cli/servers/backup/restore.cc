@@ -109,7 +109,7 @@ std::string what_it_does(const node::Restore& how, const backup::Manifest& manif
                         "restore {} ({} configs, revision {}) to {}", manifest.name(), manifest.contents.configs,
                         manifest.contents.position.revision, settings.data_dir.string());
   if (how.seen == Seen::since && how.since.configs.size() + how.since.others.size() != 0) {
-    const std::size_t configs = how.since.configs.size(), others = how.since.others.size();
+    const std::size_t configs = how.since.changed_configs(), others = how.since.others.size();
     out +=
         translated(", which loses changes of {} and {}", translated_plural(configs, "{} config", "{} configs", configs),
                    translated_plural(others, "{} other change", "{} other changes", others));

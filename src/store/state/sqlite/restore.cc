@@ -208,6 +208,10 @@ Result<> must_include_all_changes(const ChangesSince& since, const RestoreOption
 
 }  // namespace
 
+std::size_t ChangesSince::changed_configs() const {
+  return static_cast<std::size_t>(std::ranges::count(configs, false, &Config::only_gray));
+}
+
 Result<ChangesSince> changed_since(const Path& file, const Position& earlier, Wall now) {
   return guarded(file, [&]() -> Result<ChangesSince> {
     const auto database = open_reader(file);
@@ -226,7 +230,7 @@ Result<ChangesSince> changed_since(const Path& file, const Position& earlier, Wa
     since.access = read_later_access(*database, earlier.revision);
     since.from = earlier.revision;
     since.found = now;
-    for (Rows rows = database->query("SELECT c.key, c.version, c.deleted, r.author, r.time FROM config c "
+    for (Rows rows = database->query("SELECT c.key, c.version, c.deleted, r.author, r.time, r.revision FROM config c "
                                      "JOIN release r ON r.id = c.release WHERE r.revision > ?1 OR c.key IN "
                                      "(SELECT key FROM gray_history WHERE revision > ?1) ORDER BY c.key",
                                      earlier.revision);
@@ -235,7 +239,8 @@ Result<ChangesSince> changed_since(const Path& file, const Position& earlier, Wa
                                .version = rows.number(1),
                                .deleted = rows.flag(2),
                                .author = rows.text(3),
-                               .time = rows.time(4)});
+                               .time = rows.time(4),
+                               .only_gray = rows.number(5) <= earlier.revision});
     }
     for (Rows rows = database->query("SELECT action, target, actor, time FROM audit WHERE revision > ? "
                                      "AND action NOT LIKE 'config.%' ORDER BY id",

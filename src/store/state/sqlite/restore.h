@@ -35,8 +35,11 @@ struct ChangesSince {
     bool deleted = false;
     std::string author;
     Wall time{};
+    bool only_gray = false;  // its release is the same, but clients may have seen other gray releases
   };
-  std::vector<Config> configs;  // published or deleted since then, by key
+  std::vector<Config> configs;  // what a restore publishes again, by key
+  // The number of those that were published or deleted since then.
+  std::size_t changed_configs() const;
   struct Other {
     std::string action, target, actor;
     Wall time{};
