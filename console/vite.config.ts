@@ -1,4 +1,5 @@
 import { execFileSync } from "node:child_process";
+import { readFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import react from "@vitejs/plugin-react";
 import { defineConfig, type Plugin } from "vite";
@@ -14,6 +15,17 @@ const chineseErrors: Plugin = {
     if (id !== "\0chinese-errors") return null;
     const script = join(import.meta.dirname, "../cmake/error_catalog.py");
     return `export default ${execFileSync(process.env["PYTHON"] ?? "python3", [script, "json"], { encoding: "utf8" })}`;
+  },
+};
+
+// The module "virtual:default-steps": the node's default steps of a gray release, from the description of its API.
+const defaultSteps: Plugin = {
+  name: "default-steps",
+  resolveId: (id) => (id === "virtual:default-steps" ? "\0default-steps" : null),
+  load(id) {
+    if (id !== "\0default-steps") return null;
+    const api = JSON.parse(readFileSync(join(import.meta.dirname, "../src/contract/openapi.json"), "utf8"));
+    return `export default ${JSON.stringify(api.components.schemas.Environment.properties.steps["x-default"])}`;
   },
 };
 
@@ -34,7 +46,7 @@ const patientImports: Plugin = {
 
 export default defineConfig(({ command }) => ({
   base: "/console/",
-  plugins: [react(), chineseErrors, patientImports],
+  plugins: [react(), chineseErrors, defaultSteps, patientImports],
   // The server puts a new random value in place of @NONCE@ for each answer.
   html: command === "build" ? { cspNonce: "@NONCE@" } : {},
   build: {

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
+import api from "../../src/contract/openapi.json" with { type: "json" };
 import type { Gray } from "../src/api/gray.ts";
 import { clockText, stepsOf, timeLeft } from "../src/components/gray/progress.ts";
 import { ruleOf, toChange, type Rule } from "../src/pages/config/gray/rule.ts";
@@ -15,9 +16,11 @@ const gray = {
   steps: { ...steps, passed: [10] },
 } as unknown as Gray;
 
+const defaultSteps = api.components.schemas.Environment.properties.steps["x-default"];
+
 // As the node gets it.
 const sent = (changed: Partial<Rule>, of?: Gray) =>
-  JSON.parse(JSON.stringify(toChange({ ...ruleOf(of), ...changed }, of))) as ReturnType<typeof toChange>;
+  JSON.parse(JSON.stringify(toChange({ ...ruleOf(of, defaultSteps), ...changed }, of))) as ReturnType<typeof toChange>;
 
 test("the steps are the passed ones, the present one, and those to come", () => {
   assert.deepEqual(stepsOf(gray), [

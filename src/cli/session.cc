@@ -329,6 +329,10 @@ Error Session::error_of_answer(const http::ClientResponse& answer) {
 Result<http::ClientResponse> Session::call(http::ClientRequest request) {
   TRY(http::ClientResponse answer, send(std::move(request)));
   if (answer.status >= 400) return fail(error_of_answer(answer));
+  if (const std::string names(answer.header(contract::kAbandonedHeader)); !names.empty()) {
+    for (const std::string_view name : split(names, ','))
+      add_notice(translated("abandoned the gray release {}", trim(name)));
+  }
   return answer;
 }
 

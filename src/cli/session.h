@@ -96,7 +96,8 @@ class Session {
   // Passes the body of a response with a status below 400 to `on_bytes`, until it returns false.
   Result<http::ClientResponse> stream(http::ClientRequest request,
                                       const std::function<bool(std::string_view)>& on_bytes);
-  // Like send(), but returns a status >= 400 as an error with advice.
+  // Like send(), but returns a status >= 400 as an error with advice. Adds a notice for each rollout that a change has
+  // abandoned.
   Result<http::ClientResponse> call(http::ClientRequest request);
   // For --dry-run: returns the error that the change would cause. The server checks it by the same rules and changes
   // nothing. Warns of the gray releases that would keep the change from instances.

@@ -68,6 +68,7 @@ json::object success_response(const OperationInfo& operation, const Success& suc
   json::object headers;
   std::string names = "X-Request-Id ";
   if ((operation.accepts & kIdempotencyKey) != 0) names += "X-Config-Repeated ";
+  if ((operation.accepts & kEmergency) != 0) names += "X-Config-Abandoned ";
   if ((operation.accepts & kConsistency) != 0 || operation.if_behind == IfBehind::answer) names += "X-Config-Stale ";
   names += success.headers;
   for (const std::string_view name : split(trim(names), ' '))

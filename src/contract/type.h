@@ -233,4 +233,25 @@ Result<T> from_json(const json::value& from, Reading reading, std::string_view n
   return value;
 }
 
+// The type of a T whose only member is an optional object. It travels as that object, or as null. In a request, an
+// optional T can therefore be absent, null or an object.
+template <class T, class Object, std::optional<Object> T::* held>
+const Type& object_or_null() {
+  static constexpr Type kType{
+      .kind = Type::Kind::any,
+      .write = [](const void* value) { return to_json(static_cast<const T*>(value)->*held); },
+      .read = [](const json::value& from, void* into, std::string_view name, Reading reading) -> Result<> {
+        if (from.is_null()) return {};
+        TRY(static_cast<T*>(into)->*held, from_json<Object>(from, reading, name));
+        return {};
+      },
+      .schema =
+          [](json::object& named) {
+            json::object schema = type_of(Of<Object>()).schema(named);
+            schema["type"] = json::array{"object", "null"};
+            return schema;
+          }};
+  return kType;
+}
+
 }  // namespace cc::contract

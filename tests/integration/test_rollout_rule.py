@@ -98,7 +98,9 @@ def test_a_pipeline_waits_until_its_change_is_published_for_all(node, admin, tmp
     apply = ("apply", "shop", "--to", f"{place.name}/shop", "-m", "larger")
     assert "would be rolled out" in pipeline(*apply, "--dry-run").stderr
 
-    done = pipeline.json(*apply)
+    applied = pipeline(*apply, "-o", "json")
+    assert applied.stderr.count("at once") == 2, "once for each config"
+    done = json.loads(applied.stdout)
     assert done["rollout"]["status"] == "published"
     assert {each["key"].split("/")[-1]: (each["version"], each.get("at_once")) for each in done["published"]} == {
         "a.yaml": (2, None),
@@ -108,6 +110,8 @@ def test_a_pipeline_waits_until_its_change_is_published_for_all(node, admin, tmp
     release = admin.items(f"/v1/releases/{place.key}")[0]
     assert release["author"].startswith("key:") and release["comment"] == "larger"
     assert place.content() == NEW
+    (tmp_path / "shop/default/later.yaml").write_bytes(NEW)
+    assert pipeline(*apply).stderr.count("at once") == 1
 
 
 def test_a_stop_has_its_own_exit_status_and_keeps_the_draft(node, admin, cli):
@@ -194,6 +198,24 @@ def test_rollbacks_and_emergencies_go_at_once(node, admin, cli):
     assert (place.content(), place.running()) == (OLD, [])
     newest = admin.get("/v1/changes", query={"environment": place.name}).json()["items"][0]
     assert (newest["action"], newest["config_count"]) == ("config.rollback", 1)
+
+
+def test_each_emergency_names_the_rollout_that_it_has_abandoned(node, admin, cli):
+    place = Place(node, admin, SLOW)
+    cli.variables["VISUAL"] = "sed -i s/3/4/"
+    (cli.home / "shop/default").mkdir(parents=True)
+    (cli.home / "shop/default/a.yaml").write_bytes(b"a: 3\n")
+    for command in (
+        ("apply", "shop", "--to", f"{place.name}/shop"),
+        ("edit", place.key),
+        ("change", "publish"),
+        ("delete", place.key, "--yes"),
+    ):
+        if command[0] == "change":
+            command += (cli.json("set", place.key, "a=5", "--change-request", "five")["number"],)
+        name = place.start()
+        told = cli(*command, "--emergency", "outage").stderr
+        assert told.count(f"abandoned the gray release {name}") == 1, command
 
 
 def test_a_rollback_during_a_rollout_undoes_only_the_rollout(node, admin, cli):
@@ -314,6 +336,10 @@ def test_a_command_waits_through_a_restart_and_a_restored_rollout_is_paused(make
         assert "rolling out" in waiting.stderr.readline()
         [name] = place.running()
         made = back_up(cli, node, tmp_path / "backups")
+        for option in ("--hold", "--resume"):
+            cli("gray", "change", place.key, name, option)
+        compared = cli("backup", "compare", made["file"], "--data-dir", node.data).stdout
+        assert "0 configs" in compared and "gray.change" in compared and "now release" not in compared
         node.stop()
         assert any("no server answers" in line for line in waiting.stderr)
         node.start()

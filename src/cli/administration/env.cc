@@ -9,7 +9,7 @@
 #include "cli/commands.h"
 #include "cli/configs/time_option.h"
 #include "cli/option_checks.h"
-#include "cli/releases/gray_rollout.h"
+#include "cli/releases/gray_targeting.h"
 #include "cli/session.h"
 #include "cli/terminal.h"
 #include "cli/translated.h"

@@ -43,23 +43,4 @@ Result<std::string> running_rollout(Session& session, const ConfigKey& key) {
   return std::string();
 }
 
-std::vector<std::string> notices_of_emergency(Session& session, const std::vector<ConfigKey>& keys) {
-  std::vector<std::string> notices;
-  if (session.emergency.empty()) return notices;
-  for (const ConfigKey& key : keys) {
-    // An error here must not stop an emergency.
-    const std::string name = running_rollout(session, key).value_or("");
-    if (!name.empty()) notices.push_back(translated("abandoned the gray release {} of {}", name, key.to_string()));
-  }
-  return notices;
-}
-
-Result<client::Received<contract::Committed>> write_configs(Session& session, const contract::ConfigWrites& writes) {
-  std::vector<ConfigKey> keys;
-  keys.reserve(writes.configs.size());
-  for (const auto& each : writes.configs)
-    keys.push_back(each.key);
-  return call_to_publish(session, contract::kWriteConfigs, writes, keys);
-}
-
 }  // namespace cc::cli

@@ -5,7 +5,6 @@
 #include "cli/commands.h"
 #include "cli/configs/config_name_patterns.h"
 #include "cli/configs/confirm_new_application.h"
-#include "cli/configs/conflict_checks.h"
 #include "cli/configs/content_option.h"
 #include "cli/configs/release_output.h"
 #include "cli/configs/warnings_output.h"
@@ -15,6 +14,7 @@
 #include "cli/session.h"
 #include "cli/terminal.h"
 #include "cli/translated.h"
+#include "contract/configs/configs.h"
 #include "contract/configs/drafts.h"
 
 namespace cc::cli {
@@ -103,7 +103,7 @@ Result<> publish_config(Session& session, const PublishOptions& options) {
 
   if (options.change_request.is_given()) return propose_config(session, options, config);
   if (session.dry_run) return show_only(session, options, config);
-  TRY(const auto outcome, call_to_publish(session, contract::kPublishConfig, config, {key}));
+  TRY(const auto outcome, session.call(contract::kPublishConfig, config));
   return print_published(session, outcome);
 }
 

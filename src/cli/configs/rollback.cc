@@ -79,6 +79,7 @@ Result<> roll_back_config(Session& session, const RollbackOptions& options) {
     return print_planned_release(session, what, key, old);
   }
   TRY(auto release, session.call(contract::kRollBackConfig, wanted));
+  if (!rollout.empty() && release.unchanged) session.notice.clear();  // the result names the rollout
   const Result<> abandoned = abandon_gray_releases(session, options, release, release.json);
   if (!rollout.empty() && release.unchanged) {
     print_warnings(session, {static_cast<const contract::Published&>(release)});
@@ -87,7 +88,6 @@ Result<> roll_back_config(Session& session, const RollbackOptions& options) {
     }));
     return abandoned;
   }
-  if (!rollout.empty()) session.add_notice(translated("abandoned the gray release {} of {}", rollout, release.key));
   TRYV(print_release(session, release,
                      translated("rolled back {}: release {}, revision {} (the content of release {})\n", release.key,
                                 release.version, release.revision, version)));

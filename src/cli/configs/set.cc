@@ -15,6 +15,7 @@
 #include "cli/session.h"
 #include "cli/suggestion.h"
 #include "cli/translated.h"
+#include "contract/configs/configs.h"
 #include "documents/diff/diff.h"
 #include "documents/keys/copy_keys.h"
 #include "documents/keys/flat_keys.h"
@@ -176,7 +177,7 @@ Result<> set_values(Session& session, const SetOptions& options) {
       fmt::print(stderr, "{}", translated("to be changed: {}\n", each.key.to_string()));
     TRYV(session.confirm(translated_plural(edited.size(), "change {} config", "change {} configs", edited.size())));
   }
-  TRY(const auto outcome, write_configs(session, writes));
+  TRY(const auto outcome, session.call(contract::kWriteConfigs, writes));
   return print_commit(session, outcome);
 }
 

@@ -14,7 +14,7 @@
 #include "cli/configs/release_output.h"
 #include "cli/configs/time_option.h"
 #include "cli/option_checks.h"
-#include "cli/releases/gray_rollout.h"
+#include "cli/releases/gray_targeting.h"
 #include "cli/releases/open_change_request.h"
 #include "cli/releases/rollout_wait.h"
 #include "cli/session.h"
@@ -37,7 +37,7 @@ struct ChangeOptions {
   std::uint32_t thread = 0;
   std::string title, file, format, text, on, where, status, author, at, gray;
   std::optional<std::string> description;
-  GrayRollout rollout;
+  TargetingOptions targeting;
   std::optional<std::uint64_t> if_match;
   bool secret = false, empty = false, unschedule = false, waiting = false, undo = false;
   ListOptions page;
@@ -417,10 +417,10 @@ Result<> publish_change(Session& session, const ChangeOptions& options) {
     TRY(const auto request, session.call(contract::kUnscheduleChangeRequest, {options.number}));
     return session.print(request.json, [&] { return translated("unscheduled {}\n", summary_of(request)); });
   }
-  TRY(const contract::Rollout rollout, rollout_of(options.rollout, true));
-  if (options.gray.empty() && !rollout.is_empty())
+  TRY(const contract::GrayTargeting targeting, targeting_of(options.targeting, true));
+  if (options.gray.empty() && !targeting.is_empty())
     return wrong_usage(translated("--percent, --label, --address and --steps require --gray NAME"));
-  if (!options.gray.empty() && rollout.is_empty())
+  if (!options.gray.empty() && targeting.is_empty())
     return wrong_usage(translated("--gray NAME requires --percent, --label, --address or --steps"));
   contract::PublishChangeRequest wanted{.request = {}, .comment = options.text};
   if (!options.at.empty()) {
@@ -429,7 +429,7 @@ Result<> publish_change(Session& session, const ChangeOptions& options) {
   TRY(const std::uint64_t seen, revision_to_publish(session, options));
   wanted.request = contract::seen_at(options.number, seen);
   if (!options.gray.empty()) {
-    wanted.gray = {.name = options.gray, .rollout = rollout};
+    wanted.gray = {.name = options.gray, .targeting = targeting};
     return start_gray(session, options, wanted);
   }
   if (!wanted.at) return publish_request_now(session, wanted);
@@ -593,7 +593,7 @@ void add_change(CLI::App& root, Session& session) {
       ->excludes("--at")
       ->excludes("--unschedule")
       ->type_name("NAME");
-  add_rollout(*command, options->rollout);
+  add_targeting(*command, options->targeting);
   command->add_option("-m,--message", options->text, "Message for the history; default: the title")->type_name("TEXT");
   add_if_match(*command, options->if_match, "Only if the contents still have this revision");
   add_no_wait(*command, session);

@@ -20,6 +20,7 @@
 #include "cli/session.h"
 #include "cli/terminal.h"
 #include "cli/translated.h"
+#include "contract/configs/configs.h"
 #include "contract/configs/drafts.h"
 #include "contract/places/environments.h"
 
@@ -140,7 +141,7 @@ Result<> publish_draft(Session& session, const DraftOptions& options) {
     TRYV(session.check_change(client::request_of(contract::kPublishConfig, config)));
     return print_planned_release(session, translated("publish the draft of {}", options.key), key, draft);
   }
-  TRY(const auto outcome, call_to_publish(session, contract::kPublishConfig, config, {key}));
+  TRY(const auto outcome, session.call(contract::kPublishConfig, config));
   return print_published(session, outcome);
 }
 
@@ -168,7 +169,7 @@ Result<> publish_drafts(Session& session, const DraftOptions& options) {
     fmt::print(stderr, "{}", list);
     TRYV(session.confirm(what));
   }
-  TRY(const auto outcome, write_configs(session, writes));
+  TRY(const auto outcome, session.call(contract::kWriteConfigs, writes));
   return print_commit(session, outcome);
 }
 

@@ -14,7 +14,7 @@
 #include "cli/configs/warnings_output.h"
 #include "cli/option_checks.h"
 #include "cli/releases/change_request_option.h"
-#include "cli/releases/gray_rollout.h"
+#include "cli/releases/gray_targeting.h"
 #include "cli/releases/open_change_request.h"
 #include "cli/session.h"
 #include "cli/table_output.h"
@@ -25,7 +25,7 @@ namespace {
 
 struct GrayOptions {
   std::string key, name, file, format, message, where;
-  GrayRollout rollout;
+  TargetingOptions targeting;
   ChangeRequestOption change_request;
   std::optional<std::uint64_t> if_match;
   bool no_steps = false, hold = false, resume = false, for_all = false, empty = false, force = false;
@@ -36,10 +36,10 @@ using contract::ShownGrayRelease;
 // Without the content.
 Result<contract::GrayChange> gray_change_of(const GrayOptions& options, const ConfigKey& key, bool starts) {
   contract::GrayChange change{.gray = {key, options.name}, .may_be_empty = options.empty, .force = options.force};
-  TRY(change.rollout, rollout_of(options.rollout, starts));
-  if (options.no_steps) change.rollout.steps = contract::StepsOrNone{};
+  TRY(change.targeting, targeting_of(options.targeting, starts));
+  if (options.no_steps) change.targeting.steps = contract::StepsOrNone{};
   if (options.hold || options.resume) change.held = options.hold;
-  if (options.for_all && !change.rollout.labels) change.rollout.labels = change.rollout.addresses.emplace();
+  if (options.for_all && !change.targeting.labels) change.targeting.labels = change.targeting.addresses.emplace();
   TRY(change.format, parse_format_option(options.format));
   if (!options.message.empty()) change.comment = options.message;
   if (options.if_match) {
@@ -51,7 +51,7 @@ Result<contract::GrayChange> gray_change_of(const GrayOptions& options, const Co
 }
 
 bool changes_nothing(const contract::GrayChange& change) {
-  return !change.content && !change.format && !change.comment && change.rollout.is_empty() && !change.held &&
+  return !change.content && !change.format && !change.comment && change.targeting.is_empty() && !change.held &&
          !change.may_be_empty && !change.force;
 }
 
@@ -245,7 +245,7 @@ Result<> abandon_gray(Session& session, const GrayOptions& options) {
 
 // Options of both `start` and `change`.
 void add_rule_options(CLI::App& command, GrayOptions& options) {
-  add_rollout(command, options.rollout);
+  add_targeting(command, options.targeting);
   command.add_option("--format", options.format, "Format of the content; default: that of the config")
       ->check(one_of({"properties", "yaml", "json", "toml", "xml", "text"}))
       ->type_name("FORMAT");

@@ -330,9 +330,9 @@ Record describe(Of<Review> of) {
                  .schema(kFromOne)));
 }
 
-Record describe(Of<NamedRollout> of) {
-  return record(of, {}, member<&NamedRollout::name>("name").schema(R"({"maxLength": 64})"),
-                flat<&NamedRollout::rollout>());
+Record describe(Of<NamedTargeting> of) {
+  return record(of, {}, member<&NamedTargeting::name>("name").schema(R"({"maxLength": 64})"),
+                flat<&NamedTargeting::targeting>());
 }
 
 Record describe(Of<PublishChangeRequest> of) {

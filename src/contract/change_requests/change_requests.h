@@ -130,17 +130,17 @@ struct Review {
 };
 Record describe(Of<Review>);
 
-struct NamedRollout {
+struct NamedTargeting {
   std::string name;
-  Rollout rollout;
+  GrayTargeting targeting;
 };
-Record describe(Of<NamedRollout>);
+Record describe(Of<NamedTargeting>);
 
 struct PublishChangeRequest {
   SeenChangeRequest request;
   std::string comment{};
   std::optional<Wall> at{};
-  std::optional<NamedRollout> gray{};  // not together with `at`
+  std::optional<NamedTargeting> gray{};  // not together with `at`
 };
 Record describe(Of<PublishChangeRequest>);
 

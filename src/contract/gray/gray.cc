@@ -139,25 +139,11 @@ StepPlan plan_of(const GraySteps& steps) {
 }
 
 const Type& type_of(Of<StepsOrNone>) {
-  static constexpr Type kType{
-      .kind = Type::Kind::any,
-      .write = [](const void* value) { return to_json(static_cast<const StepsOrNone*>(value)->wanted); },
-      .read = [](const json::value& from, void* into, std::string_view name, Reading reading) -> Result<> {
-        if (from.is_null()) return {};
-        TRY(static_cast<StepsOrNone*>(into)->wanted, from_json<WantedSteps>(from, reading, name));
-        return {};
-      },
-      .schema =
-          [](json::object& named) {
-            json::object schema = type_for<WantedSteps>().schema(named);
-            schema["type"] = json::array{"object", "null"};
-            return schema;
-          }};
-  return kType;
+  return object_or_null<StepsOrNone, WantedSteps, &StepsOrNone::wanted>();
 }
 
-Record describe(Of<Rollout> of) {
-  using T = Rollout;
+Record describe(Of<GrayTargeting> of) {
+  using T = GrayTargeting;
   return record(
       of, {},
       member<&T::percent>("percent",
@@ -183,7 +169,7 @@ Record describe(Of<GrayChange> of) {
        .description = "Absent members stay unchanged",
        .example = R"({"content": "pool: 20\n", "percent": 20, "comment": "larger pool"})"},
       flat<&T::gray>(), flat<&T::precondition>(), member<&T::content>("content", "Required to start a gray release"),
-      member<&T::format>("format").as(wanted_format_type()), member<&T::comment>("comment"), flat<&T::rollout>(),
+      member<&T::format>("format").as(wanted_format_type()), member<&T::comment>("comment"), flat<&T::targeting>(),
       member<&T::held>("held", "true: pause the automatic steps; false: resume them"),
       member<&T::may_be_empty>("empty", "The content can be blank").if_set(),
       member<&T::force>("force", "Publish even if previously encrypted values are now in clear text").if_set());

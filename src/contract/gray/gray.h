@@ -48,14 +48,14 @@ const Type& type_of(Of<StepsOrNone>);
 
 // Which instances get a gray release, now and later. Absent members stay as they are; labels, addresses and members are
 // replaced together.
-struct Rollout {
+struct GrayTargeting {
   std::optional<Percent> percent{};
   std::optional<std::vector<std::string>> labels{}, addresses{}, members{};
   std::optional<StepsOrNone> steps{};
 
   bool is_empty() const { return !percent && !labels && !addresses && !members && !steps; }
 };
-Record describe(Of<Rollout>);
+Record describe(Of<GrayTargeting>);
 
 struct GrayName {
   ConfigKey key;
@@ -70,7 +70,7 @@ struct GrayChange {
   std::optional<std::string> content{};
   std::optional<Format> format{};
   std::optional<std::string> comment{};
-  Rollout rollout{};
+  GrayTargeting targeting{};
   std::optional<bool> held{};
   bool may_be_empty = false, force = false;
 };

@@ -28,6 +28,8 @@ auto at_once_member() {
 inline constexpr Success kRollingOut{202, "Rolling out: the environment requires steps"};
 // In the response to a dry run.
 inline constexpr std::string_view kRolloutHeader = "X-Config-Rollout";
+// In the response to a change that has replaced rollouts.
+inline constexpr std::string_view kAbandonedHeader = "X-Config-Abandoned";
 
 struct RolloutName {
   std::string name;

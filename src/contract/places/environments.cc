@@ -58,6 +58,13 @@ Result<RequiredSteps> required_steps_of_members(RequiredStepsMembers given) {
   return RequiredSteps::of(steps);
 }
 
+// The console fills its forms with these default steps.
+json::object schema_of_required_steps(json::object& named) {
+  json::object schema = type_for<RequiredStepsMembers>().schema(named);
+  schema["x-default"] = to_json(members_of_required_steps(RequiredSteps::of(GraySteps::usual())));
+  return schema;
+}
+
 FreezeMembers members_of_freeze(const Freeze& freeze) {
   if (!freeze.weekly) return {.from = freeze.from, .until = freeze.until, .reason = freeze.reason};
   return {.weekly = to_string(*freeze.weekly), .zone = freeze.weekly->zone, .reason = freeze.reason};
@@ -81,25 +88,12 @@ const Type& type_of(Of<Freeze>) {
 }
 
 const Type& type_of(Of<RequiredSteps>) {
-  return converted<RequiredSteps, RequiredStepsMembers, members_of_required_steps, required_steps_of_members>();
+  return converted<RequiredSteps, RequiredStepsMembers, members_of_required_steps, required_steps_of_members>(
+      schema_of_required_steps);
 }
 
 const Type& type_of(Of<StepsChange>) {
-  static constexpr Type kType{
-      .kind = Type::Kind::any,
-      .write = [](const void* value) { return to_json(static_cast<const StepsChange*>(value)->to); },
-      .read = [](const json::value& from, void* into, std::string_view name, Reading reading) -> Result<> {
-        if (from.is_null()) return {};
-        TRY(static_cast<StepsChange*>(into)->to, from_json<RequiredSteps>(from, reading, name));
-        return {};
-      },
-      .schema =
-          [](json::object& named) {
-            json::object schema = type_for<RequiredSteps>().schema(named);
-            schema["type"] = json::array{"object", "null"};
-            return schema;
-          }};
-  return kType;
+  return object_or_null<StepsChange, RequiredSteps, &StepsChange::to>();
 }
 
 Record describe(Of<Environment> of) {

@@ -9,11 +9,13 @@
 
 namespace cc::service {
 
+identity::CallerPtr system_caller() {
+  return std::make_shared<const identity::Caller>(
+      identity::Caller{.kind = identity::Caller::Kind::system, .name = "system"});
+}
+
 Task<Result<Call>> system_call(Context& context) {
-  Call call{.caller = std::make_shared<const identity::Caller>(
-                identity::Caller{.kind = identity::Caller::Kind::system, .name = "system"}),
-            .request_id = random_id(),
-            .deadline = context.clock.now() + context.timeout};
+  Call call{.caller = system_caller(), .request_id = random_id(), .deadline = context.clock.now() + context.timeout};
   CO_TRY(const Current current, co_await confirm_current(context, call.deadline));
   current.give_to(call);
   co_return call;

@@ -12,6 +12,8 @@
 
 namespace cc::service {
 
+// The node itself, which has all permissions.
+identity::CallerPtr system_caller();
 // A new call with all permissions, for what the leader does by itself. Errors: as confirm_current().
 Task<Result<Call>> system_call(Context& context);
 

@@ -1,6 +1,7 @@
 import { useState, type FormEvent } from "react";
 import { Alert, Button, Group, Modal, SegmentedControl, Stack, Text, TextInput } from "@mantine/core";
 import { useMutation, useQueryClient } from "@tanstack/react-query";
+import defaultSteps from "virtual:default-steps";
 
 import { publishRequest, type OpenedRequest } from "../../api/changeRequests";
 import { useRules } from "../../api/rules";
@@ -33,7 +34,7 @@ export function Publish({ request, mayEmergency, close }: Props) {
   const isLater = when === "later";
   const [at, setAt] = useState("");
   const followRollout = useFollowRollout();
-  const [typed, setRule] = useState(ruleOf(undefined, useRules()(request.environment).steps));
+  const [typed, setRule] = useState(ruleOf(undefined, useRules()(request.environment).steps ?? defaultSteps));
   const lacksApprovals = request.approvals.length < request.approvals_needed; // automatic steps need them
   const rule = lacksApprovals ? withoutSteps(typed) : typed;
   // The other instances keep what is published.

@@ -134,13 +134,6 @@ void warn_of_imported(Session& session, const contract::Imported& outcome) {
   for (const contract::ImportedConfig& each : outcome.published)
     configs.push_back({.key = each.key, .warnings = each.warnings, .gray_releases = each.gray_releases});
   print_warnings(session, configs);
-  const auto at_once = static_cast<std::size_t>(
-      std::ranges::count_if(outcome.published, [](const auto& each) { return !each.at_once.empty(); }));
-  if (at_once != 0) {
-    session.add_notice(translated_plural(
-        at_once, "{} config was published at once: it is new, or no instance gets another content",
-        "{} configs were published at once: they are new, or no instance gets another content", at_once));
-  }
   if (session.dry_run && outcome.rollout)
     session.add_notice(translated("the environment requires steps: this change would be rolled out"));
 }

@@ -36,7 +36,7 @@ Result<> start_beta(Session& session, const std::string& key, const importers::B
                     {.gray = {config, kBetaName},
                      .content = beta.content,
                      .comment = kBetaComment,
-                     .rollout = {.percent = contract::Percent{kSlots}, .addresses = beta.addresses}}));
+                     .targeting = {.percent = contract::Percent{kSlots}, .addresses = beta.addresses}}));
   fmt::print(stderr, "{}\n", translated("{}: the gray release beta runs for {}", key, addresses));
   return {};
 }

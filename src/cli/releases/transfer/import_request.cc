@@ -81,7 +81,12 @@ Result<ImportOutcome> send_zip(Session& session, const ImportOptions& options, c
 Result<ImportOutcome> send_at_once(Session& session, const ImportOptions& options, const std::string& environment,
                                    const std::string& application, Tree& tree) {
   TRY(ImportOutcome outcome, send_zip(session, options, environment, application, tree));
-  if (session.dry_run || !outcome.rollout) return outcome;
+  if (session.dry_run) return outcome;
+  if (!outcome.rollout) {
+    for (const contract::ImportedConfig& each : outcome.published)
+      tell_at_once(each.key, each.at_once);
+    return outcome;
+  }
   // The wait can end with a stop or a signal. After a success, this is done again, and an error is reported.
   if (options.source.kind.empty()) static_cast<void>(note_revisions(options.from, options.where, outcome));
   for (const std::string& key : outcome.deleted)

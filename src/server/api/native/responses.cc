@@ -1,10 +1,13 @@
 #include "server/api/native/responses.h"
 
+#include <algorithm>
 #include <array>
 #include <charconv>
+#include <span>
 #include <utility>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "base/text/text.h"
 #include "model/errors.h"
@@ -57,8 +60,15 @@ contract::Published published_record(const service::Published& published) {
           .at_once = published.at_once};
 }
 
+}  // namespace
+
 ReplyHead head_of_change(const service::Change& change) {
+  constexpr std::size_t kMaxAbandoned = 100;  // proxies limit the size of headers
   ReplyHead head{.status = change.rollout ? 202U : 0U, .repeated = change.repeated};
+  if (!change.abandoned.empty()) {
+    const auto names = std::span(change.abandoned).first(std::min(change.abandoned.size(), kMaxAbandoned));
+    head.headers.emplace_back(contract::kAbandonedHeader, fmt::to_string(fmt::join(names, ", ")));
+  }
   if (!change.dry_run) return head;
   if (change.rollout)
     head.headers.emplace_back(contract::kRolloutHeader, std::to_string(change.rollout->configs.size()));
@@ -66,8 +76,6 @@ ReplyHead head_of_change(const service::Change& change) {
     head.headers.emplace_back(kGrayReleasesHeader, std::move(all));
   return head;
 }
-
-}  // namespace
 
 http::Response content_answer(const http::Request& request, ReleasePtr release) {
   const std::string_view opaque = std::string_view(release->etag).substr(1, release->etag.size() - 2);

@@ -17,6 +17,8 @@ http::Response content_answer(const http::Request& request, ReleasePtr release);
 // 404; for a tombstone with its revision. `release` may be null.
 http::Response no_content_answer(const http::Request& request, std::string_view key, const ReleasePtr& release);
 
+// The status and the headers of a change of published configs.
+ReplyHead head_of_change(const service::Change& change);
 // The only published config of the change; 201 if it is new, 202 if it is rolling out. After a dry run: the gray
 // releases that would hide it.
 Result<Reply<contract::Published>> published_reply(const service::Change& change);

@@ -48,7 +48,8 @@ Change change_of(const Context& context, const Call& call, log::Outcome outcome,
                 .emergency = !call.emergency.empty(),
                 .dry_run = call.dry_run,
                 .together_with = {outcome.others().begin(), outcome.others().end()},
-                .rollout = rollout_in(outcome)};
+                .rollout = rollout_in(outcome),
+                .abandoned = {outcome.abandoned().begin(), outcome.abandoned().end()}};
   change.published.reserve(static_cast<std::size_t>(outcome.published_size()));
   for (log::Published& one : *outcome.mutable_published()) {
     const bool deleted = one.sha256().empty();

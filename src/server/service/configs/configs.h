@@ -42,6 +42,7 @@ struct Change {
   std::vector<std::string> together_with{};  // for a gray release: the other configs for which the same was done
   std::vector<Published> would_be_hidden{};  // for a dry run: key and gray_releases of configs with gray releases
   std::optional<RolloutStatus> rollout{};    // also after a dry run, then without a name
+  std::vector<std::string> abandoned{};      // names of the rollouts that it has replaced
 };
 
 struct NewRelease {

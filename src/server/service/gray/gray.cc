@@ -294,6 +294,9 @@ Task<bool> selects_no_instance(Context& context, const Call& call, std::vector<s
   int pages = 0;
   bool knows_any = false;
   for (const std::string& key : keys) {
+    const ConfigKey config = ConfigKey::of(parts_of(key));
+    const Result<GrayRelease> gray = co_await stored_gray_release(context, brief, config, name);
+    if (!gray || (gray->rule.slots.empty() && gray->steps.instances > 0)) co_return false;
     InstanceRange range{.key = key};
     do {
       const auto page = co_await list_instances(context, brief, range, PageRequest::kMaxItems);

@@ -15,8 +15,8 @@ namespace cc::service {
 // content, and which have no instances. If a node does not answer, all configs count as having instances.
 Task<> add_rollout_facts(Context& context, const Call& call, log::Command& command);
 
-// Where changes need steps, refuses a rule by which more than half of the known instances of the config, and more than
-// one, would have gray releases. The state limits percentages, but cannot know whom labels, addresses and names select.
+// Where changes need steps, refuses a rule by which more than state::kMaxShareByHand of the known instances of the
+// config, and more than one, would have gray releases.
 Task<Result<>> check_reach(Context& context, Call call, const ConfigKey& key, GrayRule rule, std::uint32_t share);
 
 // not_found unless the caller may read one of its configs.

@@ -9,14 +9,13 @@
 #include "store/state/change_requests/approvals.h"
 #include "store/state/gray/errors.h"
 #include "store/state/gray/gray_change_request.h"
+#include "store/state/gray/share_by_hand.h"
 
 namespace cc::state {
 namespace {
 
 // The leader asks all nodes for the instances of each of them.
 constexpr std::size_t kMaxConfigsOfRollout = 1000;
-// For the gray releases of a config that select by percentage alone.
-constexpr std::uint32_t kMaxShareByHand = kSlots / 2;
 
 constexpr const char* kRuleOfSteps = R"({"rule":"steps"})";
 
@@ -213,8 +212,11 @@ void RolloutGate::finish() {
   const std::string reason = commit_.is_rollback                     ? "a rollback has replaced it"
                              : !context_.command.emergency().empty() ? "an emergency has replaced it"
                                                                      : "a change that needs no steps has replaced it";
-  for (const GrayRelease& gray : replaced_)
+  for (const GrayRelease& gray : replaced_) {
     record_abandoned_rollout(context_, gray, reason);
+    const auto& named = context_.outcome.abandoned();
+    if (std::find(named.begin(), named.end(), gray.name) == named.end()) context_.outcome.add_abandoned(gray.name);
+  }
   // The command that publishes a change request writes that request itself.
   if (context_.reviewed)
     std::erase_if(replaced_, [&](const GrayRelease& each) { return each.change_request == context_.reviewed->number; });

@@ -2,6 +2,7 @@ import { useEffectEvent, useLayoutEffect, useRef, useState, type FormEvent } fro
 import { Alert, Box, Button, Group, SimpleGrid, Stack, Text, TextInput } from "@mantine/core";
 import { useMutation, useQueryClient } from "@tanstack/react-query";
 import { useNavigate } from "@tanstack/react-router";
+import defaultSteps from "virtual:default-steps";
 
 import { openRequest } from "../../../api/changeRequests";
 import { putGray, type Gray } from "../../../api/gray";
@@ -38,7 +39,7 @@ export default function GrayForm({ configKey, gray, text: given, format, close }
   const isEmergency = isBlocked && may("emergency", { environment: env, application: app });
   const mayStart = !isBlocked || isEmergency;
   const [rule, setRule] = useState(() =>
-    needsApprovals && !gray ? withoutSteps(ruleOf(gray)) : ruleOf(gray, required),
+    needsApprovals && !gray ? withoutSteps(ruleOf(gray, defaultSteps)) : ruleOf(gray, required ?? defaultSteps),
   );
   const [comment, setComment] = useState(gray?.comment ?? "");
   const [reason, setReason] = useState("");

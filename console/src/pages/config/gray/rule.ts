@@ -26,13 +26,10 @@ export interface Rule {
   steps: Steps;
 }
 
-// Those of the node, for which it has no request.
-export const usualSteps = { instances: 1, percents: [10, 50, 100], every: "1m" };
-
-// The fields for a gray release, or for a new one with the steps that its environment requires.
-export function ruleOf(gray: Gray | undefined, required: RequiredSteps = usualSteps): Rule {
+// The fields for a gray release, or for a new one. `proposed`: the steps that they show if it has none.
+export function ruleOf(gray: Gray | undefined, proposed: RequiredSteps = {}): Rule {
   const steps = gray?.steps;
-  const { instances = 0, percents = [], every = usualSteps.every } = steps ?? required;
+  const { instances = 0, percents = [], every = "" } = steps ?? proposed;
   return {
     name: gray?.name ?? "canary",
     percent: gray && (gray.percent || ""),

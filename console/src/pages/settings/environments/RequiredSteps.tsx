@@ -14,12 +14,12 @@ import {
   TextInput,
 } from "@mantine/core";
 import { useMutation, useQuery } from "@tanstack/react-query";
+import defaultSteps from "virtual:default-steps";
 
 import type { Schemas } from "../../../api/client";
 import { applicationsQuery } from "../../../api/rights";
 import { Failure } from "../../../components/Failure";
 import { useTexts } from "../../../i18n";
-import { usualSteps } from "../../config/gray/rule";
 import { texts as grayTexts } from "../../config/gray/texts";
 import { change } from "./change";
 import { texts } from "./texts";
@@ -29,7 +29,7 @@ type Environment = Schemas["Environment"];
 function Form({ environment, close }: { environment: Environment; close: () => void }) {
   const t = useTexts(texts);
   const ofGray = useTexts(grayTexts);
-  const { name, steps = usualSteps } = environment;
+  const { name, steps = defaultSteps } = environment;
   const [isOn, setOn] = useState(environment.steps !== undefined);
   const [instances, setInstances] = useState<string | number>(steps.instances ?? "");
   const [percents, setPercents] = useState((steps.percents ?? []).map(String));

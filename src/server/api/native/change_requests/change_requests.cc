@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "server/api/native/change_requests/errors.h"
-#include "server/api/native/gray/rollout.h"
+#include "server/api/native/gray/targeting.h"
 #include "server/api/native/responses.h"
 #include "server/api/native/routes.h"
 #include "server/service/configs/rollback.h"
@@ -84,16 +84,14 @@ Task<Result<ChangedRequest>> review_request(Context& context, const Call& call, 
 
 Task<Result<ChangedRequest>> start_gray_request(Context& context, const Call& call,
                                                 service::ChangeRequestToPublish what,
-                                                const contract::NamedRollout& gray) {
-  CO_TRY(service::GrayChange change, gray_change_of(gray.name, gray.rollout));
-  const bool leader_chooses = change.steps && change.steps->instances > 0;
+                                                const contract::NamedTargeting& gray) {
+  CO_TRY(service::GrayChange change, gray_change_of(gray.name, gray.targeting));
   auto done = co_await service::start_gray_change_request(context, call, std::move(what), std::move(change));
   CO_TRY(ChangedRequest started, co_await request_after(context, call, std::move(done)));
   std::vector<std::string> keys;
   for (const ProposedConfig& config : started.body.configs)
     keys.push_back(config.key.to_string());
-  if (!leader_chooses)
-    started.body.selects_no_instance = co_await service::selects_no_instance(context, call, std::move(keys), gray.name);
+  started.body.selects_no_instance = co_await service::selects_no_instance(context, call, std::move(keys), gray.name);
   co_return started;
 }
 

@@ -182,7 +182,7 @@ Task<Result<Reply<contract::Deleted>>> delete_config(service::Context& context, 
          co_await service::delete_config(context, call, config.key, std::move(config.comment), expected));
   contract::Deleted deleted{.key = config.key.to_string(), .revision = change.revision, .emergency = change.emergency};
   if (!change.published.empty()) deleted.version = change.published.front().version;
-  co_return Reply<contract::Deleted>{std::move(deleted), {.repeated = change.repeated}};
+  co_return Reply<contract::Deleted>{std::move(deleted), head_of_change(change)};
 }
 
 Result<contract::SealedValue> seal_one_value(service::Context& context, const service::Call& call,

@@ -3,6 +3,7 @@
 #include "base/text/text.h"
 #include "net/http/message/chunked_response.h"
 #include "server/api/native/body_check.h"
+#include "server/api/native/responses.h"
 #include "server/api/native/routes.h"
 #include "server/api/request_fingerprint.h"
 #include "server/service/configs/export.h"
@@ -69,8 +70,7 @@ Task<Result<Reply<contract::Imported>>> receive_import(service::Context& context
   set_fingerprints(call, context, request);  // without the zip: the service adds its files
   const bool is_migration = wanted.what.migration;
   CO_TRY(const service::Imported done, co_await service::import_configs(context, call, std::move(wanted.what)));
-  co_return Reply{shown_import(done, is_migration),
-                  {.status = done.rollout && !call.dry_run ? 202U : 0U, .repeated = done.repeated}};
+  co_return Reply{shown_import(done, is_migration), call.dry_run ? ReplyHead{} : head_of_change(done)};
 }
 
 }  // namespace

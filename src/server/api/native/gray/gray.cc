@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-#include "server/api/native/gray/rollout.h"
+#include "server/api/native/gray/targeting.h"
 #include "server/api/native/responses.h"
 #include "server/api/native/routes.h"
 #include "server/service/cluster/cluster_instances.h"
@@ -49,7 +49,7 @@ Task<std::vector<ShownGrayRelease>> with_instances(Context& context, const Call&
 
 Task<Result<Reply<ShownGrayRelease>>> put_gray(Context& context, const Call& call, contract::GrayChange wanted,
                                                http::Request& http) {
-  CO_TRY(service::GrayChange change, gray_change_of(wanted.gray.name, wanted.rollout));
+  CO_TRY(service::GrayChange change, gray_change_of(wanted.gray.name, wanted.targeting));
   CO_TRY(change.expected, expected_of(http));
   change.key = wanted.gray.key;
   change.content = std::move(wanted.content);
@@ -63,9 +63,7 @@ Task<Result<Reply<ShownGrayRelease>>> put_gray(Context& context, const Call& cal
   const Call brief = service::with_short_deadline(context, call);
   ShownGrayRelease shown = (co_await with_instances(context, brief, {changed.release})).front();
   shown.warnings = contract::warnings_of(changed.warnings);
-  const bool leader_chooses = shown.rule.slots.empty() && changed.release.steps.instances > 0;
-  if (!leader_chooses)
-    shown.selects_no_instance = co_await service::selects_no_instance(context, brief, {shown.key}, wanted.gray.name);
+  shown.selects_no_instance = co_await service::selects_no_instance(context, brief, {shown.key}, wanted.gray.name);
   co_return Reply{std::move(shown), head_of(changed)};
 }
 
@@ -95,18 +93,18 @@ Task<Result<contract::GrayList>> list_gray(Context& context, const Call& call, c
 
 }  // namespace
 
-Result<service::GrayChange> gray_change_of(const std::string& name, const contract::Rollout& rollout) {
+Result<service::GrayChange> gray_change_of(const std::string& name, const contract::GrayTargeting& targeting) {
   service::GrayChange change{.key = {}, .name = name};
-  if (rollout.percent) change.share = rollout.percent->slots;
-  if (rollout.labels || rollout.addresses || rollout.members) {
+  if (targeting.percent) change.share = targeting.percent->slots;
+  if (targeting.labels || targeting.addresses || targeting.members) {
     const std::vector<std::string> none;
-    change.rule = GrayRule{.labels = rollout.labels.value_or(none),
-                           .addresses = rollout.addresses.value_or(none),
-                           .members = rollout.members.value_or(none)};
+    change.rule = GrayRule{.labels = targeting.labels.value_or(none),
+                           .addresses = targeting.addresses.value_or(none),
+                           .members = targeting.members.value_or(none)};
   }
-  if (!rollout.steps) return change;
+  if (!targeting.steps) return change;
   change.steps.emplace();
-  if (const auto& wanted = rollout.steps->wanted) {
+  if (const auto& wanted = targeting.steps->wanted) {
     TRY(change.steps, contract::steps_of(wanted->plan));
     change.guard_token = wanted->token;
   }

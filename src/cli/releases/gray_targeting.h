@@ -15,7 +15,7 @@ namespace cc::cli {
 
 class Session;
 
-struct GrayRollout {
+struct TargetingOptions {
   std::string percent;
   std::vector<std::string> labels, addresses, members, steps;
   std::string every, prometheus, query, webhook, token_file, on_failure;
@@ -26,10 +26,10 @@ struct GrayRollout {
 // instances. Only "default" has the promotion.
 Result<contract::StepPlan> step_plan_of(const std::vector<std::string>& steps, const std::string& every);
 
-void add_rollout(CLI::App& command, GrayRollout& rollout);
+void add_targeting(CLI::App& command, TargetingOptions& options);
 // The options in the format of the API; empty without options. `starts`: without a percentage, the first step starts
 // now.
-Result<contract::Rollout> rollout_of(const GrayRollout& rollout, bool starts);
+Result<contract::GrayTargeting> targeting_of(const TargetingOptions& options, bool starts);
 
 // Adds the notice for a response with selects_no_instance.
 void warn_of_no_instance(Session& session, const std::string& name);

@@ -1,4 +1,4 @@
-#include "cli/releases/gray_rollout.h"
+#include "cli/releases/gray_targeting.h"
 
 #include <cstdlib>
 #include <optional>
@@ -30,23 +30,23 @@ Result<contract::Percent> percent_of(std::string text) {
 }
 
 // nullopt without steps.
-Result<std::optional<contract::StepsOrNone>> steps_of(const GrayRollout& rollout, contract::StepPlan plan) {
-  plan.then_promote = plan.then_promote || rollout.then_promote;
+Result<std::optional<contract::StepsOrNone>> steps_of(const TargetingOptions& options, contract::StepPlan plan) {
+  plan.then_promote = plan.then_promote || options.then_promote;
   if (plan.percents.empty() && !plan.then_promote) {
-    const bool guarded = !rollout.prometheus.empty() || !rollout.webhook.empty() || !rollout.token_file.empty();
-    if (guarded || plan.instances != 0 || !rollout.every.empty() || !rollout.on_failure.empty())
+    const bool guarded = !options.prometheus.empty() || !options.webhook.empty() || !options.token_file.empty();
+    if (guarded || plan.instances != 0 || !options.every.empty() || !options.on_failure.empty())
       return wrong_usage(translated("the next steps are missing: --steps default, or --steps 1,25%,100% --every 30m"));
     return std::nullopt;
   }
-  plan.on_failure = rollout.on_failure;
-  plan.prometheus = rollout.prometheus;
-  plan.query = rollout.query;
-  plan.webhook = rollout.webhook;
+  plan.on_failure = options.on_failure;
+  plan.prometheus = options.prometheus;
+  plan.query = options.query;
+  plan.webhook = options.webhook;
   contract::WantedSteps steps{.plan = std::move(plan)};
-  if (!rollout.token_file.empty()) {
-    TRY(const std::string text, read_file_or_input(rollout.token_file));
+  if (!options.token_file.empty()) {
+    TRY(const std::string text, read_file_or_input(options.token_file));
     const std::string token(trim(std::string_view(text).substr(0, text.find_first_of("\r\n"))));
-    if (token.empty()) return wrong_usage(translated("the first line of {} contains no token", rollout.token_file));
+    if (token.empty()) return wrong_usage(translated("the first line of {} contains no token", options.token_file));
     steps.token = token;
   }
   return contract::StepsOrNone{std::move(steps)};
@@ -76,71 +76,71 @@ Result<contract::StepPlan> step_plan_of(const std::vector<std::string>& steps, c
   return plan;
 }
 
-void add_rollout(CLI::App& command, GrayRollout& rollout) {
+void add_targeting(CLI::App& command, TargetingOptions& options) {
   command
-      .add_option("--percent", rollout.percent,
+      .add_option("--percent", options.percent,
                   "Percentage of instances; raising it keeps the instances that already have the gray release")
       ->type_name("PERCENT");
   command
-      .add_option("--label", rollout.labels, "Only instances with this label, or with another given label or address")
+      .add_option("--label", options.labels, "Only instances with this label, or with another given label or address")
       ->allow_extra_args(false)
       ->type_name("LABEL");
   command
-      .add_option("--address", rollout.addresses,
+      .add_option("--address", options.addresses,
                   "Only instances with these addresses: 10.0.0.7, 10.0.0.0/24, 10.0.0.10-10.0.0.20")
       ->allow_extra_args(false)
       ->type_name("ADDRESS");
   command
-      .add_option("--instance", rollout.members, "This instance gets it, beside any percentage: its name or address")
+      .add_option("--instance", options.members, "This instance gets it, beside any percentage: its name or address")
       ->allow_extra_args(false)
       ->type_name("NAME");
   command
-      .add_option("--steps", rollout.steps,
+      .add_option("--steps", options.steps,
                   "Reach more instances automatically. default is 1,10%,50%,100% with --then-promote: 1 is a number "
                   "of instances")
       ->delimiter(',')
       ->allow_extra_args(false)
       ->type_name("STEPS");
-  command.add_option("--every", rollout.every, "Duration of each step; default: 1m")->type_name("DURATION");
-  command.add_flag("--then-promote", rollout.then_promote,
+  command.add_option("--every", options.every, "Duration of each step; default: 1m")->type_name("DURATION");
+  command.add_flag("--then-promote", options.then_promote,
                    "After the last step, publish the content for all instances");
   CLI::Option* prometheus = command
-                                .add_option("--guard-prometheus", rollout.prometheus,
+                                .add_option("--guard-prometheus", options.prometheus,
                                             "URL of a Prometheus server that is queried before and during each step")
                                 ->type_name("URL");
-  command.add_option("--guard-query", rollout.query, "Query that returns results only if there is a problem")
+  command.add_option("--guard-query", options.query, "Query that returns results only if there is a problem")
       ->needs(prometheus)
       ->type_name("PROMQL");
   command
-      .add_option("--guard-webhook", rollout.webhook, "URL to check instead: status 200 means success, 409 a problem")
+      .add_option("--guard-webhook", options.webhook, "URL to check instead: status 200 means success, 409 a problem")
       ->excludes(prometheus)
       ->type_name("URL");
   command
-      .add_option("--guard-token-file", rollout.token_file,
+      .add_option("--guard-token-file", options.token_file,
                   "File with a bearer token for the guard; a password goes into its URL: https://USER:PASSWORD@HOST")
       ->type_name("FILE");
   command
-      .add_option("--on-failure", rollout.on_failure,
+      .add_option("--on-failure", options.on_failure,
                   "Action if the guard reports a problem: hold (default) or abandon")
       ->check(one_of({"hold", "abandon"}))
       ->type_name("WHAT");
 }
 
-Result<contract::Rollout> rollout_of(const GrayRollout& rollout, bool starts) {
-  contract::Rollout wanted;
-  TRY(contract::StepPlan plan, step_plan_of(rollout.steps, rollout.every));
-  if (!rollout.members.empty()) plan.instances = 0;  // they are the first step
-  if (!rollout.percent.empty()) {
-    TRY(wanted.percent, percent_of(rollout.percent));
-  } else if (starts && plan.instances == 0 && rollout.members.empty() && !plan.percents.empty()) {
+Result<contract::GrayTargeting> targeting_of(const TargetingOptions& options, bool starts) {
+  contract::GrayTargeting wanted;
+  TRY(contract::StepPlan plan, step_plan_of(options.steps, options.every));
+  if (!options.members.empty()) plan.instances = 0;  // they are the first step
+  if (!options.percent.empty()) {
+    TRY(wanted.percent, percent_of(options.percent));
+  } else if (starts && plan.instances == 0 && options.members.empty() && !plan.percents.empty()) {
     wanted.percent = plan.percents.front();  // the first step starts now
     plan.percents.erase(plan.percents.begin());
   }
-  TRY(wanted.steps, steps_of(rollout, std::move(plan)));
-  if (!rollout.labels.empty() || !rollout.addresses.empty() || !rollout.members.empty()) {
-    wanted.labels = rollout.labels;
-    wanted.addresses = rollout.addresses;
-    if (!rollout.members.empty()) wanted.members = rollout.members;
+  TRY(wanted.steps, steps_of(options, std::move(plan)));
+  if (!options.labels.empty() || !options.addresses.empty() || !options.members.empty()) {
+    wanted.labels = options.labels;
+    wanted.addresses = options.addresses;
+    if (!options.members.empty()) wanted.members = options.members;
   }
   return wanted;
 }
