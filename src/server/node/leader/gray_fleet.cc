@@ -45,14 +45,13 @@ void GrayFleet::observe(std::span<const GrayRelease> group, const Sources& sourc
     round.has_missing_nodes = fleet.has_missing_nodes;
     analysis.observe(fleet.instances, round);
     if (is_resumed) analysis.dismiss();
-    const auto is_lost = [](const Instance& each) { return each.state == InstanceState::lost; };
     const bool may_return =
         fleet.is_filling || fleet.has_missing_nodes || std::ranges::any_of(fleet.instances, [&](const Instance& each) {
           return each.is_waiter && !each.is_waiting && now_ - each.seen < kAllHaveReturned;
         });
     may_return_ = may_return_ || (may_return && is_early);
     is_cut_off_ = is_cut_off_ || fleet.is_cut_off;
-    is_empty_ = is_empty_ && !may_return && std::ranges::all_of(fleet.instances, is_lost);
+    is_empty_ = is_empty_ && fleet.is_empty();
     configs_.emplace(release.key, Config{.content_revision = release.content_revision,
                                          .analysis = std::move(analysis),
                                          .rule = GrayMatcher(release.rule, release.key)});

@@ -34,7 +34,7 @@ class GrayFleet {
   void note_pause() { common_.held = true; }
 
   std::optional<Harm> harm() const;
-  // Whether it is certain that none of the configs has a running instance.
+  // Whether service::Fleet::is_empty() holds for all the configs.
   bool is_empty() const { return is_empty_; }
   // Whether an end of its instances would be noticed.
   bool is_watched() const;

@@ -132,6 +132,13 @@ TEST_F(GrayStepperTest, PublishesAtOnceOnlyIfItIsCertainThatThereIsNoInstance) {
   EXPECT_FALSE(canary());
 }
 
+TEST_F(GrayStepperTest, KeepsTheStepsIfAllInstancesAreLost) {
+  fleet_.instances = {{.key = state::kKey, .name = "cut-off", .is_waiter = true, .state = InstanceState::lost}};
+  start(GraySteps::usual());
+  run();
+  EXPECT_TRUE(canary());
+}
+
 TEST_F(GrayStepperTest, TakesNoStepWhileTheListOfInstancesIsCutOff) {
   fleet_.is_cut_off = true;
   start({.shares = {5000}});

@@ -305,6 +305,32 @@ Task<Result<InstanceCounts>> count_instances(Context& context, const Call& call,
   co_return counts_after_promotions(context, std::move(surveyed));
 }
 
+Task<std::set<std::string>> configs_without_instances(Context& context, const Call& call,
+                                                      std::vector<std::string> keys) {
+  constexpr std::size_t kKeysInQuestion = 200;
+  using Keys = std::set<std::string>;
+  Keys found;
+  while (!keys.empty()) {
+    Keys part, starts;
+    for (; !keys.empty() && part.size() < kKeysInQuestion; keys.pop_back())
+      starts.insert(*part.insert(keys.back()).first + '\n');
+    const auto ask_nodes = [&](const Deadline& until) -> Result<bool> {
+      Survey survey(context, until);
+      InstanceSurvey instances(survey, context.clock);
+      instances.run({.starts = std::vector(starts.begin(), starts.end()), .is_brief = true}, [&](MergedInstance& each) {
+        part.erase(each.key);
+        return !part.empty();
+      });
+      return survey.missing().empty() && !instances.is_filling();
+    };
+    const Call brief = with_short_deadline(context, call);
+    const Result<bool> is_whole = co_await on_worker(context, brief, Work::survey, ask_nodes);
+    if (!is_whole.value_or(false)) break;
+    found.merge(part);
+  }
+  co_return found;
+}
+
 Call with_short_deadline(const Context& context, Call call) {
   if (!context.group->alone()) call.deadline = std::min(call.deadline, context.clock.now() + milliseconds(500));
   return call;

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstddef>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -62,6 +63,11 @@ struct InstanceCounts {
 // Counts for those of the configs that the caller may read.
 Task<Result<InstanceCounts>> count_instances(Context& context, const Call& call, std::vector<std::string> keys);
 
+// Those of the configs for which Fleet::is_empty() holds; none if the nodes do not answer briefly. It checks no
+// permissions, because a caller may publish without the permission to read.
+Task<std::set<std::string>> configs_without_instances(Context& context, const Call& call,
+                                                      std::vector<std::string> keys);
+
 // For the response to a change, which is already made: the same call, but it waits only briefly for other nodes.
 Call with_short_deadline(const Context& context, Call call);
 
@@ -76,6 +82,10 @@ struct Fleet {
   bool has_missing_nodes = false;
   bool is_filling = false;
   bool is_cut_off = false;  // a missing node has answered at first: it may have more records than the time allows
+
+  // Whether it is certain that the config has no instance. One that has ended still counts: it may only be cut off by
+  // a proxy, and Apollo's client then waits for up to two minutes before it tries again.
+  bool is_empty() const { return instances.empty() && !has_missing_nodes && !is_filling; }
 };
 Fleet survey_fleet(const SurveySources& sources, const std::string& key);
 

@@ -112,6 +112,21 @@ TEST_F(SurveyOfThree, NamesTheNodesThatDoNotAnswer) {
   EXPECT_THAT(counts.items, ElementsAre(InstanceCount{.key = kKey, .version = 1, .states = {.unknown = 1}}));
 }
 
+TEST_F(SurveyOfThree, AConfigHasInstancesUntilAWholeListHasNotEvenLostOnes) {
+  const auto without = [&] { return node.run(configs_without_instances(node.context(), admin, {kKey})); };
+  EXPECT_THAT(without(), ElementsAre(kKey));
+  down = 2;
+  EXPECT_THAT(without(), SizeIs(0));
+  down = {};
+
+  const InstanceSender sender{.member = "a", .owner = "key:1", .traits = {.reads_folders = true}};
+  const Wall outage = clock_of(3).wall() - 2min;
+  tables[3].note_read(sender, kKey, {.version = 1, .revision = 1, .id = 1}, true, {.time = outage - 1s});
+  tables[3].release(tables[3].note_question(sender, nullptr, {}, {.time = outage - 1s}), true, false, outage);
+  ASSERT_THAT(count(admin).items, ElementsAre(InstanceCount{.key = kKey, .version = 1, .states = {.lost = 1}}));
+  EXPECT_THAT(without(), SizeIs(0));
+}
+
 TEST_F(SurveyOfThree, CountsTheWaitForAnotherFolderAtAnotherNode) {
   const InstanceSender sender{.member = "a", .owner = "key:1", .traits = {.protocol = "consul", .reads_folders = true}};
   const SurveySources own{.clock = node.clock(), .group = node.group(), .instances = &tables[1]};

@@ -1,13 +1,13 @@
 #include "server/service/gray/rollouts.h"
 
 #include <algorithm>
-#include <memory>
 #include <set>
 #include <utility>
 #include <vector>
 
 #include <fmt/format.h>
 
+#include "server/service/admin_helpers.h"
 #include "server/service/authorization.h"
 #include "server/service/cluster/cluster_instances.h"
 #include "server/service/configs/configs.h"
@@ -16,6 +16,7 @@
 #include "server/service/secrets/secret_visibility.h"
 #include "store/proto/command.pb.h"
 #include "store/state/gray/errors.h"
+#include "store/state/gray/share_by_hand.h"
 
 namespace cc::service {
 namespace {
@@ -36,32 +37,6 @@ bool keeps_text(const Context& context, const Call& call, const Release& publish
   if (!may_skip_unchanged(context, call, published.key)) return false;
   if (one.from_draft() && !one.opened()) return false;  // the command lacks the content
   return open_text(context.keyring.get(), published.key_text, one.content()) == published.content;
-}
-
-identity::CallerPtr caller_who_sees_all() {
-  return std::make_shared<const identity::Caller>(
-      identity::Caller{.kind = identity::Caller::Kind::system, .name = "system"});
-}
-
-// Those of the configs of which a whole list shows no instance but lost ones.
-Task<std::set<std::string>> configs_without_instances(Context& context, Call call, std::vector<std::string> keys) {
-  constexpr std::size_t kKeysInQuestion = 200;
-  // The caller may publish without the permission to read.
-  call.caller = caller_who_sees_all();
-  std::set<std::string> found;
-  while (!keys.empty()) {
-    const auto first = keys.end() - static_cast<std::ptrdiff_t>(std::min(keys.size(), kKeysInQuestion));
-    const std::vector<std::string> part(first, keys.end());
-    keys.erase(first, keys.end());
-    const Call brief = with_short_deadline(context, call);
-    const auto counts = co_await count_instances(context, brief, part);
-    if (!counts || !counts->missing_nodes.empty() || counts->is_filling) break;
-    found.insert(part.begin(), part.end());
-    for (const InstanceCount& count : counts->items) {
-      if (count.states.total() > count.states.lost) found.erase(count.key);
-    }
-  }
-  co_return found;
 }
 
 }  // namespace
@@ -105,7 +80,7 @@ Task<Result<>> check_reach(Context& context, Call call, const ConfigKey& key, Gr
   CO_TRYV(allot(rule, share, {}));
   const InstanceRange range{.key = key.to_string()};
   const GrayMatcher matcher(rule, range.key);
-  call.caller = caller_who_sees_all();
+  call.caller = system_caller();
   CO_TRY(const InstanceListing listing, co_await list_instances(context, call, range, kSample));
   std::size_t all = 0, reached = 0;
   for (const Instance& each : listing.items) {
@@ -115,9 +90,11 @@ Task<Result<>> check_reach(Context& context, Call call, const ConfigKey& key, Gr
     ++all;
     reached += has_one || matcher.matches(each.who) ? 1 : 0;
   }
-  if (reached <= 1 || 2 * reached <= all) co_return Result<>{};
-  co_return fail(errors::GrayReachesTooMany{.environment = key.environment, .key = range.key, .limit = "50"},
-                 R"({"rule":"steps"})");
+  if (reached <= 1 || reached * kSlots <= all * state::kMaxShareByHand) co_return Result<>{};
+  co_return fail(
+      errors::GrayReachesTooMany{
+          .environment = key.environment, .key = range.key, .limit = percent_text(state::kMaxShareByHand)},
+      R"({"rule":"steps"})");
 }
 
 Task<Result<RolloutStatus>> read_rollout(Context& context, const Call& call, std::string name) {
