@@ -318,14 +318,12 @@ TEST_F(CanaryAnalysisTest, RemembersAReportThatTheNodesHaveLost) {
 
 TEST_F(CanaryAnalysisTest, ALossIsForgottenIfTheInstanceGoesOnWithoutARestart) {
   add(10);
-  give(1);
+  for (const std::size_t i : {0uz, 1uz}) {  // as ends, these would be harm
+    give_and_end(i);
+    fleet_[i].is_waiting = true;
+    pass(milliseconds(250));
+  }
   give_and_end(0);
-  fleet_[0].is_waiting = true;
-  end(1);
-  pass(kPause + seconds(1));
-  end(0);
-  pass(seconds(1));
-  fleet_[0].is_waiting = true;
   pass(std::chrono::minutes(2));
   EXPECT_FALSE(harm_);
 }
