@@ -318,14 +318,25 @@ TEST_F(CanaryAnalysisTest, RemembersAReportThatTheNodesHaveLost) {
 
 TEST_F(CanaryAnalysisTest, ALossIsForgottenIfTheInstanceGoesOnWithoutARestart) {
   add(10);
-  for (const std::size_t i : {0uz, 1uz}) {  // as ends, these would be harm
-    give_and_end(i);
-    fleet_[i].is_waiting = true;
-    pass(milliseconds(250));
-  }
   give_and_end(0);
+  fleet_[0].is_waiting = true;
+  pass(seconds(1));
+  end(0);  // a second end would be harm
   pass(std::chrono::minutes(2));
   EXPECT_FALSE(harm_);
+}
+
+TEST_F(CanaryAnalysisTest, AControlThatWasOnlyBusyExcusesNoLoss) {
+  add(10);
+  pass(seconds(1));
+  end(9);
+  pass(kPause + seconds(1));
+  fleet_[9].is_waiting = true;
+  pass(seconds(20));
+  give_and_end(0);
+  give_and_end(1);
+  pass(std::chrono::minutes(2));
+  EXPECT_TRUE(harm_);
 }
 
 }  // namespace
