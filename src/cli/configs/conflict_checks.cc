@@ -1,5 +1,6 @@
 #include "cli/configs/conflict_checks.h"
 
+#include "base/text/text.h"
 #include "cli/translated.h"
 #include "contract/configs/drafts.h"
 #include "contract/configs/releases.h"

@@ -89,6 +89,7 @@ Task<Result<ChangedRequest>> start_gray_request(Context& context, const Call& ca
   auto done = co_await service::start_gray_change_request(context, call, std::move(what), std::move(change));
   CO_TRY(ChangedRequest started, co_await request_after(context, call, std::move(done)));
   std::vector<std::string> keys;
+  keys.reserve(started.body.configs.size());
   for (const ProposedConfig& config : started.body.configs)
     keys.push_back(config.key.to_string());
   started.body.selects_no_instance = co_await service::selects_no_instance(context, call, std::move(keys), gray.name);

@@ -24,6 +24,7 @@ using service::Context;
 Task<std::vector<ShownGrayRelease>> with_instances(Context& context, const Call& call,
                                                    std::vector<GrayRelease> releases) {
   std::vector<std::string> keys;
+  keys.reserve(releases.size());
   for (const GrayRelease& each : releases)
     keys.push_back(each.key);
   auto counts = co_await service::count_instances(context, call, std::move(keys));
