@@ -75,7 +75,7 @@ Result<ReleasePtr> read_gray_release(Context& context, const Call& call, const C
                                      Values values);
 
 // Whether these configs have instances, and the gray release with this name selects none of them. False also if that
-// is unknown, because a node does not answer quickly, or because the leader chooses its first instances.
+// is unknown: a node does not answer quickly, its list is still filling, or the leader chooses the first instances.
 Task<bool> selects_no_instance(Context& context, const Call& call, std::vector<std::string> keys, std::string name);
 
 }  // namespace cc::service
