@@ -355,6 +355,9 @@ DOES = {
     ("GET", "/v1/environments"): Operation("/v1/environments"),
     ("GET", "/v1/environments/{env}"): Operation("/v1/environments/dev", absent="/v1/environments/nowhere"),
     ("PUT", "/v1/environments/{env}"): Operation("/v1/environments/env{n}", {"description": "x"}),
+    ("POST", "/v1/environments/{env}"): Operation(
+        "/v1/environments/copy{n}", {"from": "env{n}"}, prepare=make_environment, absent={"body": {"from": "nowhere"}}
+    ),
     ("DELETE", "/v1/environments/{env}"): Operation(
         "/v1/environments/env{n}", prepare=make_environment, absent="/v1/environments/nowhere"
     ),

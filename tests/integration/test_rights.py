@@ -123,6 +123,7 @@ MAY = {
     ("GET", "/v1/environments"): LOGGED_IN,
     ("GET", "/v1/environments/{env}"): READERS_SOMEWHERE,
     ("PUT", "/v1/environments/{env}"): ADMINS,
+    ("POST", "/v1/environments/{env}"): ADMINS,
     ("DELETE", "/v1/environments/{env}"): ADMINS,
     ("GET", "/v1/applications"): LOGGED_IN,
     ("GET", "/v1/applications/{app}"): READERS,

@@ -12,6 +12,13 @@ const texts = defineTexts("dependents", {
     scheduled_publish: "Scheduled publish of change request",
     approval: "Approval of change request",
     gray_steps: "Automatic steps of gray release",
+    config: "Config",
+    draft: "Draft",
+    gray_release: "Gray release",
+    role: "Role of",
+    schema: "Schema",
+    mapping: "Mapping",
+    stays: "{{kind}} {{name}}: is kept",
     ended: "ended",
     paused: "paused",
     kept: "still works; replace it",
@@ -25,11 +32,25 @@ const texts = defineTexts("dependents", {
     scheduled_publish: "定时发布：变更申请",
     approval: "批准：变更申请",
     gray_steps: "自动推进：灰度发布",
+    config: "配置",
+    draft: "草稿",
+    gray_release: "灰度发布",
+    role: "角色",
+    schema: "Schema",
+    mapping: "映射",
+    stays: "{{kind}} {{name}}：保留",
     ended: "已终止",
     paused: "已暂停",
     kept: "仍然有效，请更换",
   },
 });
+
+// Describes a dependent of an application that is to be deleted.
+export function useDependentText() {
+  const t = useTexts(texts);
+  return ({ kind, name, scope, effect }: Schemas["Dependent"]) =>
+    effect === "kept" ? t("stays", { kind: t(kind), name }) : `${t(kind)} ${name} (${scope})`;
+}
 
 // Shows what has ended with a user or an access key, if that is more than its sessions.
 export function useNotifyDependents() {

@@ -19,6 +19,7 @@ interface Props {
 
 export function MissingValues({ missing, from, to, answers, change }: Props) {
   const t = useTexts(texts);
+  const hasSeveralApplications = new Set(missing.map(({ config }) => parseKey(config).app)).size > 1;
   return (
     <Alert color="yellow" title={t("missing", { environment: to })}>
       <Stack gap="sm">
@@ -29,7 +30,7 @@ export function MissingValues({ missing, from, to, answers, change }: Props) {
           return (
             <div key={id} role="group" aria-label={id} style={{ overflowWrap: "anywhere" }}>
               <TextInput
-                label={`${parseKey(config).name}: ${key}`}
+                label={`${hasSeveralApplications ? `${parseKey(config).app} / ` : ""}${parseKey(config).name}: ${key}`}
                 labelProps={{ className: "mono" }}
                 autoComplete="off"
                 disabled={answer === true}

@@ -48,7 +48,7 @@ export function Patterns({ app, patterns }: { app: string; patterns: ReturnType<
         <Text size="sm" c="dimmed">
           {t("patterns_advice")}
         </Text>
-        {[app, ""].map((one) => (
+        {[...new Set([app, ""])].map((one) => (
           <TagsInput
             key={one}
             label={one ? t("patterns_of", { app }) : t("patterns_of_all")}

@@ -21,7 +21,7 @@ import { texts } from "./texts";
 type Promoted = Schemas["PromotedConfig"];
 
 interface Props {
-  app: string;
+  app: string; // "": all
   cluster?: string | undefined; // absent: all
   configs?: string[] | undefined; // names; absent: all
   from?: string | undefined;
@@ -91,7 +91,7 @@ export default function Promote({ app, cluster, configs, from: givenFrom, to: gi
       const show = () =>
         only
           ? navigate({ to: "/apps/$app/$env/$cluster/$", params: linkTo(parseKey(only.key)) })
-          : navigate({ to: "/apps/$app", params: { app }, search: { only: "drafts" } });
+          : app ? navigate({ to: "/apps/$app", params: { app }, search: { only: "drafts" } }) : navigate({ to: "/compare", search: { from: from ?? undefined, to: to ?? undefined } });
       notifyDone(t("saved", { count: drafts.length, environment: to ?? "" }), {
         label: t("show"),
         act: () => void show(),
@@ -114,7 +114,7 @@ export default function Promote({ app, cluster, configs, from: givenFrom, to: gi
     setAnswers({});
   };
   const alwaysKeep = (config: string, key: string) => {
-    patterns.add(app, patternOf(key));
+    patterns.add(parseKey(config).app, patternOf(key));
     setChoices({ ...choices, take: choices.take.filter((one) => one !== keyOfConfig(config, patternOf(key))) });
   };
 
@@ -154,12 +154,13 @@ export default function Promote({ app, cluster, configs, from: givenFrom, to: gi
             <PromotedConfig
               key={config.key}
               config={config}
+              showsApplication={!app}
               from={from}
               to={to}
               choose={(key, isPromoted) =>
                 setChoices(choose(choices, keyOfConfig(config.key, patternOf(key)), isPromoted))
               }
-              alwaysKeep={patterns.mayChange(app) ? (key) => alwaysKeep(config.key, key) : undefined}
+              alwaysKeep={patterns.mayChange(parseKey(config.key).app) ? (key) => alwaysKeep(config.key, key) : undefined}
             />
           ))}
         {from && to && missing.length > 0 && (
@@ -205,7 +206,7 @@ export default function Promote({ app, cluster, configs, from: givenFrom, to: gi
                 variant="default"
                 disabled={!isReady}
                 onClick={() =>
-                  setReview({ title: t("request_title", { app, from: from ?? "", to: to ?? "" }), description: "" })
+                  setReview({ title: t("request_title", { app: app || t("all_applications"), from: from ?? "", to: to ?? "" }), description: "" })
                 }
               >
                 {t("request")}

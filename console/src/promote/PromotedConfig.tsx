@@ -25,6 +25,7 @@ function ChangedInTarget({ change, to }: { change: NonNullable<Promoted["changed
 
 interface Props {
   config: Promoted;
+  showsApplication: boolean;
   from: string;
   to: string;
   choose: (key: string, isPromoted: boolean) => void;
@@ -32,10 +33,10 @@ interface Props {
 }
 
 // One row for each key that differs. It is ticked if the target gets the value of the source.
-export function PromotedConfig({ config, from, to, choose, alwaysKeep }: Props) {
+export function PromotedConfig({ config, showsApplication, from, to, choose, alwaysKeep }: Props) {
   const t = useTexts(texts);
   const { name: user } = useUser();
-  const { cluster, name } = parseKey(config.key);
+  const { app, cluster, name } = parseKey(config.key);
   const rows = [
     ...config.keys.map((row) => ({ ...row, isPromoted: true })),
     ...(config.kept_values ?? []).map((row) => ({ ...row, isPromoted: false })),
@@ -44,6 +45,7 @@ export function PromotedConfig({ config, from, to, choose, alwaysKeep }: Props) 
     <section aria-label={name}>
       <Group gap="xs">
         <Text size="sm" fw={600} className="mono" style={{ overflowWrap: "anywhere" }}>
+          {showsApplication && `${app} / `}
           {cluster !== "default" && `${cluster} / `}
           {name}
         </Text>

@@ -6,10 +6,10 @@ export interface Choices {
   keep: string[];
 }
 
-// The key in one config only: "default/redis.yaml:host".
+// The key in one config only: "shop/default/redis.yaml:host".
 export function keyOfConfig(config: string, key: string) {
-  const { cluster, name } = parseKey(config);
-  return `${cluster}/${name}:${key}`;
+  const { app, cluster, name } = parseKey(config);
+  return `${app}/${cluster}/${name}:${key}`;
 }
 
 // Patterns apply to all documents of a config, and to a list of values as a whole.

@@ -42,6 +42,7 @@ export const texts = defineTexts("promote", {
     saved_one: "{{count}} draft saved in {{environment}}",
     saved_other: "{{count}} drafts saved in {{environment}}",
     request_title: "Promote {{app}} from {{from}} to {{to}}",
+    all_applications: "all applications",
     cancel: "Cancel",
   },
   zh: {
@@ -83,6 +84,7 @@ export const texts = defineTexts("promote", {
     request: "提交变更申请",
     saved_other: "已在 {{environment}} 保存 {{count}} 个草稿",
     request_title: "将 {{app}} 从 {{from}} 同步到 {{to}}",
+    all_applications: "所有应用",
     cancel: "取消",
   },
 });

@@ -1,7 +1,9 @@
 #include <CLI/CLI.hpp>
 #include <boost/json.hpp>
+#include <fmt/format.h>
 
 #include "cli/administration/application_names.h"
+#include "cli/administration/dependents_output.h"
 #include "cli/commands.h"
 #include "cli/session.h"
 #include "cli/translated.h"
@@ -15,6 +17,7 @@ struct AppOptions {
   contract::ApplicationChange change;  // with the options that need no conversion
   std::vector<std::string> readers;
   ListOptions page;
+  bool with_configs = false;
 };
 
 contract::ApplicationChange application_change(const AppOptions& options) {
@@ -65,11 +68,40 @@ Result<> set_application(Session& session, const AppOptions& options) {
                         translated("changed the application \"{}\"\n", change.name));
 }
 
-Result<> remove_application(Session& session, const std::string& name) {
+std::string deletion_text(const contract::DeletedApplication& preview) {
+  std::string text = dependents_table(preview.dependents);
+  for (const contract::ConfigInUse& each : preview.in_use) {
+    text += translated_plural(each.instances, "{} instance would lose {}\n", "{} instances would lose {}\n",
+                              each.instances, each.key);
+  }
+  if (preview.may_have_more_instances)
+    text += translated("There may be more instances: a node has not answered, or has just started.\n");
+  return text + translated("A rollback can bring back the configs, but nothing else.\n");
+}
+
+Result<> remove_application(Session& session, const AppOptions& options) {
+  const std::string& name = options.change.name;
   const std::string what = translated("delete the application \"{}\"", name);
+  contract::ApplicationToDelete wanted{.name = name, .with_configs = options.with_configs};
+  if (options.with_configs && (session.dry_run || !session.yes)) {
+    http::ClientRequest dry_run = client::request_of(contract::kDeleteApplication, wanted);
+    dry_run.target += "&dry_run=true";
+    TRY(const http::ClientResponse response, session.call(std::move(dry_run)));
+    TRY(const auto preview, client::response_of(contract::kDeleteApplication, response));
+    if (session.dry_run) {
+      return session.print(
+          preview.json, [&] { return deletion_text(preview) + translated("would {}; nothing was changed\n", what); });
+    }
+    fmt::print(stderr, "{}", deletion_text(preview));
+    wanted.previewed = preview.revision;
+  }
+  if (session.dry_run) return session.print_checked(client::request_of(contract::kDeleteApplication, wanted), what);
   TRYV(session.confirm(what));
-  return session.change(contract::kDeleteApplication, {name}, what,
-                        translated("deleted the application \"{}\"\n", name));
+  TRY(const auto done, session.call(contract::kDeleteApplication, wanted));
+  return session.print(done.json, [&] {
+    return (wanted.previewed ? "" : dependents_table(done.dependents)) +
+           translated("deleted the application \"{}\"\n", name);
+  });
 }
 
 void add_members(CLI::App& command, AppOptions& options) {
@@ -120,11 +152,14 @@ void add_app(CLI::App& root, Session& session) {
                             "config-center app set shop --reader spring-boot@3.5 --reader pyyaml"}));
   on_run(*command, session, [&session, options] { return set_application(session, *options); });
 
-  command = named("delete", "Delete an application without configs");
+  command = named("delete", "Delete an application with its roles and access keys; the history is kept");
+  command->add_flag("--with-configs", options->with_configs, "Also delete its configs and drafts in all environments");
+  add_emergency(*command, session);
   add_yes(*command, session);
   add_dry_run(*command, session);
-  command->footer(examples({"config-center app delete shop --yes"}));
-  on_run(*command, session, [&session, options] { return remove_application(session, options->change.name); });
+  command->footer(
+      examples({"config-center app delete shop --yes", "config-center app delete shop --with-configs --dry-run"}));
+  on_run(*command, session, [&session, options] { return remove_application(session, *options); });
 
   add_app_cluster(*group, session);
   add_mapping(*group, session);

@@ -11,17 +11,21 @@
 
 namespace cc::cli {
 
-std::string dependents_text(const std::vector<contract::Dependent>& all) {
+std::string dependents_table(const std::vector<contract::Dependent>& all) {
   if (all.empty()) return "";
   Table table(columns({"DEPENDENT", "NAME", "PLACE", "STATE"}));
   for (const contract::Dependent& each : all)
     table.add(
         {translated_word("dependent", each.kind), each.name, each.scope, translated_word("dependent", each.effect)});
+  return table_text(table);
+}
+
+std::string dependents_text(const std::vector<contract::Dependent>& all) {
   const auto has = [&all](std::string_view kind, std::string_view effect) {
     return std::ranges::any_of(
         all, [&](const contract::Dependent& each) { return each.kind == kind && each.effect == effect; });
   };
-  std::string text = table_text(table);
+  std::string text = dependents_table(all);
   if (has("access_key", "kept")) {
     text += translated(
         "Access keys of applications stay valid, and the user may have copies. Give the applications new ones, then "

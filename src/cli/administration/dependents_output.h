@@ -10,7 +10,9 @@
 
 namespace cc::cli {
 
-// A table of them, and what to do about them. Empty if there are none.
+// Empty if there are none.
+std::string dependents_table(const std::vector<contract::Dependent>& all);
+// The same, and what to do about those of a user or an access key.
 std::string dependents_text(const std::vector<contract::Dependent>& all);
 
 // As Session::print_dry_run(), with the dependents that the change would have.

@@ -25,7 +25,7 @@ struct EnvOptions {
   EnvironmentChange change;  // with the options that need no conversion
   bool production = false, no_production = false, no_freezes = false;
   std::vector<std::string> refuse_warnings, freezes, steps, exempt;
-  std::string every;
+  std::string every, from;
 };
 
 Result<StepsChange> steps_change(const EnvOptions& options) {
@@ -70,6 +70,25 @@ Result<> show_environment(Session& session, const std::string& name) {
   return session.print(item.json, [&] { return to_yaml(item.json); });
 }
 
+Result<> copy_environment(Session& session, const std::string& from, const EnvironmentChange& created) {
+  TRY(const auto copy,
+      session.call(contract::kCopyEnvironment, {.created = created, .from = from, .dry_run = session.dry_run}));
+  for (const std::string& key : copy.with_gray_releases)
+    session.add_notice(translated("warning: the gray releases of {} are not copied", key));
+  if (!copy.configs.empty())
+    session.add_notice(translated("warning: the copies have the addresses and passwords of {}", from));
+  return session.print(copy.json, [&] {
+    std::string text;
+    for (const std::string& key : copy.configs)
+      text += key + "\n";
+    if (session.dry_run)
+      return text +
+             translated("would add the environment {} as a copy of {}; nothing was changed\n", created.name, from);
+    return text +
+           translated("added the environment {} as a copy of {}, revision {}\n", created.name, from, copy.revision);
+  });
+}
+
 Result<> add_environment(Session& session, const EnvOptions& options) {
   const std::string& name = options.change.name;
   TRY(const auto there, session.find(contract::kReadEnvironment, {name}));
@@ -78,6 +97,7 @@ Result<> add_environment(Session& session, const EnvOptions& options) {
                 translated("the environment \"{0}\" already exists; to change it: config-center env set {0}", name));
   }
   TRY(const EnvironmentChange change, environment_change(options));
+  if (!options.from.empty()) return copy_environment(session, options.from, change);
   return session.change(contract::kPutEnvironment, change, translated("add the environment \"{}\"", name),
                         translated("added the environment {}\n", name));
 }
@@ -179,10 +199,12 @@ void add_env(CLI::App& root, Session& session) {
   on_run(*command, session, [&session, options] { return show_environment(session, options->change.name); });
 
   command = named("add", "Add an environment");
+  command->add_option("--from", options->from, "Copy all published configs of this environment")->type_name("ENV");
   add_look(*command, *options);
   add_dry_run(*command, session);
   command->footer(examples({"config-center env add qa --description \"quality assurance\"",
-                            "config-center env add live --production --color red --order 4"}));
+                            "config-center env add live --production --color red --order 4",
+                            "config-center env add load-test --from staging --dry-run"}));
   on_run(*command, session, [&session, options] { return add_environment(session, *options); });
 
   command = named("set", "Change the settings of an environment");

@@ -65,29 +65,41 @@ Result<> ask_for_missing(const Promotion& planned, contract::PromotionRequest::V
           "no value for {0}; nothing was changed. To promote without it: --unset {0}. For an empty value: --set {0}=",
           key));
     }
-    values[config.substr(config.find('/', config.find('/') + 1) + 1) + ":" + key] = value;
+    values[config.substr(config.find('/') + 1) + ":" + key] = value;
   }
   return {};
 }
 
-std::string name_in_application(const PromotedConfig& config) {
-  return config.key.cluster + "/" + config.key.name;
+// What follows the environment: "/shop/default" for "staging/shop/default", and "" for "staging".
+std::string below_environment(const PromoteOptions& options) {
+  return options.from.substr(std::min(options.from.find('/'), options.from.size()));
 }
 
-// "prod/shop" for a promotion from "staging/shop/default" to "prod".
+// Empty for a whole environment.
+std::string promoted_application(const PromoteOptions& options) {
+  const std::string below = below_environment(options);
+  return below.empty() ? "" : below.substr(1, below.find('/', 1) - 1);
+}
+
+std::string name_in_source(const PromoteOptions& options, const PromotedConfig& config) {
+  return (options.from.contains('/') ? "" : config.key.application + "/") + config.key.cluster + "/" + config.key.name;
+}
+
+// "prod/shop" for a promotion from "staging/shop/default" to "prod"; "prod/*" for one from "staging".
 std::string target_application(const PromoteOptions& options) {
-  const std::size_t slash = options.from.find('/');
-  return options.to + options.from.substr(slash, options.from.find('/', slash + 1) - slash);
+  const std::string application = promoted_application(options);
+  return options.to + "/" + (application.empty() ? "*" : application);
 }
 
 struct Counts {
   std::size_t changed = 0, unchanged = 0, deleted = 0;
 };
 
-Counts add_promoted(Table& table, const std::vector<PromotedConfig>& configs, bool prune) {
+Counts add_promoted(Table& table, const std::vector<PromotedConfig>& configs, const PromoteOptions& options) {
+  const bool prune = options.prune;
   Counts counts;
   for (const PromotedConfig& config : configs) {
-    const std::string name = name_in_application(config);
+    const std::string name = name_in_source(options, config);
     const Promoted result = config.result;
     const std::string now = config.version ? translated("release {}", *config.version) : "-";
     if (result == Promoted::unchanged) {
@@ -113,12 +125,14 @@ Counts add_promoted(Table& table, const std::vector<PromotedConfig>& configs, bo
   return counts;
 }
 
-std::string kept_text(const std::string& environment, const std::vector<PromotedConfig>& configs) {
+std::string kept_text(const PromoteOptions& options, const std::vector<PromotedConfig>& configs) {
   std::string out;
   for (const PromotedConfig& config : configs) {
-    if (!config.kept.empty())
-      out += translated("unchanged in {}: {}: {}\n", environment, name_in_application(config),
-                        visible(list_text(config.kept)));
+    for (const contract::PromotedKey& kept : config.kept_values) {
+      out += translated("unchanged in {}: {}: {} = {} ({} has {})\n", options.to, name_in_source(options, config),
+                        visible(kept.key), visible(kept.before.value_or("-")), config.from.environment,
+                        visible(kept.after.value_or("-")));
+    }
   }
   return out;
 }
@@ -175,7 +189,7 @@ std::function<bool(const std::string&)> compared_by(const PromoteOptions& option
   std::set<std::string> compared, hidden;
   for (const PromotedConfig& config : promotion.configs)
     (config.result == Promoted::hidden ? hidden : compared).insert(config.key.to_string());
-  const std::string place = options.to + options.from.substr(options.from.find('/'));
+  const std::string place = options.to + below_environment(options);
   const bool is_whole = options.configs.empty() && options.keys.empty();
   return [=](const std::string& key) {
     if (hidden.contains(key)) return false;
@@ -190,7 +204,7 @@ bool find_other_drafts(Session& session, const PromoteOptions& options, const Pr
     if (config.changes()) promoted.insert(config.key.to_string());
     if (config.result == Promoted::target_only) target_only.insert(config.key.to_string());
   }
-  const std::string application = target_application(options).substr(options.to.size() + 1);
+  const std::string application = promoted_application(options);
   const auto drafts = session.list(contract::kListDrafts, {{options.to, application}});
   if (!drafts) return true;  // not known
   std::vector<Draft> others;
@@ -218,11 +232,11 @@ Result<> print_promotion(Session& session, const PromoteOptions& options,
   const bool has_others = !session.dry_run && find_other_drafts(session, options, promotion);
   return session.print(promotion.json, [&] {
     Table table({translated("CONFIG"), translated("KEY"), options.to, translated("PROMOTED")});
-    const Counts counts = add_promoted(table, configs, options.prune);
+    const Counts counts = add_promoted(table, configs, options);
     std::string out = table.rows() == 0 ? "" : table_text(table);
     for (const PromotedConfig& config : configs)
       out += printed_diff(config.diff);
-    out += kept_text(options.to, configs);
+    out += kept_text(options, configs);
     for (const contract::MissingValue& each : promotion.missing) {
       const std::string key = visible(each.key);
       out += translated("missing value in {}: {}: {} (--set {}=VALUE, or --take {})\n", options.to, each.config, key,
@@ -297,7 +311,7 @@ void add_promote(CLI::App& root, Session& session) {
   auto options = std::make_shared<PromoteOptions>();
   CLI::App* command =
       add_command(root, "promote", "Copy configs or keys from one environment to another as drafts; publishes nothing");
-  command->add_option("from", options->from, "environment/application[/cluster[/name]]")
+  command->add_option("from", options->from, "environment[/application[/cluster[/name]]]")
       ->required()
       ->type_name("CONFIG|PREFIX");
   command->add_option("to", options->to, "Target environment")->required()->type_name("ENV");
@@ -329,6 +343,7 @@ void add_promote(CLI::App& root, Session& session) {
   add_dry_run(*command, session);
   command->footer(examples({
       "config-center promote staging/shop prod --dry-run",
+      "config-center promote dev staging",
       "config-center promote staging/shop prod --set spring.datasource.url=jdbc:mysql://db/shop",
       "config-center promote staging/shop prod --config application.yaml --key server.port 'pool.*'",
       "config-center promote staging/shop/default/application.yaml prod --diff",

@@ -43,13 +43,13 @@ Record describe(Of<PromotionRequest> of) {
   return record(
       of, {.name = "PromotionRequest", .example = R"({"from": "dev/order-service", "to": "prod",
          "values": {"spring.datasource.url": "jdbc:mysql://db/orders"}, "dry_run": true})"},
-      member<&T::from>("from", "environment/application[/cluster[/name]]"),
+      member<&T::from>("from", "environment[/application[/cluster[/name]]]"),
       member<&T::to>("to", "The target environment"),
       member<&T::configs>("configs", "Only configs with these names").if_set(),
       member<&T::keys>("keys", "Only these keys, as patterns: server.port, pool.*").if_set(),
       member<&T::take>("take",
                        "Environment-specific keys that get the value of the source, as patterns. Here, in `keep` and "
-                       "in `values`, NAME:KEY and CLUSTER/NAME:KEY mean the key of one config")
+                       "in `values`, [[APPLICATION/]CLUSTER/]NAME:KEY means the key of one config")
           .if_set(),
       member<&T::keep>("keep", "Further keys that stay as they are in the target, as patterns").if_set(),
       member<&T::values>(

@@ -38,6 +38,29 @@ Record describe(Of<ApplicationChange> of) {
                 member<&T::description>("description"), member<&T::readers>("readers", kAboutReaders));
 }
 
+Record describe(Of<ApplicationToDelete> of) {
+  using T = ApplicationToDelete;
+  return record(
+      of, {}, application_in_path<&T::name>(),
+      in_query<&T::with_configs>("with_configs", "Also delete its configs and drafts in all environments", "false"),
+      in_query<&T::previewed>("previewed", "The revision of a preview; 412 if more would be deleted now"));
+}
+
+Record describe(Of<ConfigInUse> of) {
+  return record(of, {}, member<&ConfigInUse::key>("key"), member<&ConfigInUse::instances>("instances"));
+}
+
+Record describe(Of<DeletedApplication> of) {
+  using T = DeletedApplication;
+  return record(
+      of, {.name = "DeletedApplication", .example = R"({"name": "order-service", "revision": 50})"},
+      member<&T::name>("name"), member<&T::revision>("revision", "Of the commit; of a preview: for `previewed`"),
+      member<&T::dependents>("dependents", "An access key for several applications ends only for this one").if_set(),
+      member<&T::in_use>("in_use", "Only of a preview: the configs that instances would lose").if_set(),
+      member<&T::may_have_more_instances>("may_have_more_instances", "A node has not answered, or has just started")
+          .if_set());
+}
+
 Record describe(Of<Cluster> of) {
   using T = Cluster;
   return record(of, {.name = "Cluster", .example = R"({"environment": "prod", "application": "order-service",

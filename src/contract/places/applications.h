@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "contract/common.h"
+#include "contract/identity/dependent.h"
 
 namespace cc::contract {
 
@@ -55,14 +56,38 @@ inline constexpr Operation<ApplicationChange, Application> kPutApplication{
      .successes = {{{200, "The application was changed"}, {201, "The application was created"}}},
      .further_errors = {409}}};
 
-inline constexpr Operation<ApplicationName, Removed> kDeleteApplication{
+struct ApplicationToDelete {
+  std::string name;
+  bool with_configs = false;
+  std::optional<Revision> previewed{};
+};
+Record describe(Of<ApplicationToDelete>);
+
+struct ConfigInUse {
+  std::string key;
+  std::uint64_t instances = 0;
+};
+Record describe(Of<ConfigInUse>);
+
+struct DeletedApplication {
+  std::string name;
+  Revision revision = 0;
+  std::vector<Dependent> dependents{};
+  std::vector<ConfigInUse> in_use{};
+  bool may_have_more_instances = false;
+};
+Record describe(Of<DeletedApplication>);
+
+inline constexpr Operation<ApplicationToDelete, DeletedApplication> kDeleteApplication{
     {.method = Method::delete_,
      .path = "/v1/applications/{app}",
      .id = "deleteApplication",
      .tag = "Places",
-     .summary = "Delete an application without configs",
-     .accepts = kChange,
-     .successes = {{{200, "Deleted, with its empty clusters", {}, R"({"name": "order-service", "revision": 50})"}}},
+     .summary = "Delete an application",
+     .description = "With its clusters, roles, access keys and subscriptions, in one revision. Its history is kept. A "
+                    "dry run with `with_configs` returns the preview, with status 200.",
+     .accepts = kChange | kEmergency,
+     .successes = {{{200, "What was deleted, or would be deleted"}}},
      .further_errors = {404, 412}}};
 
 Record describe(Of<Cluster>);

@@ -150,6 +150,24 @@ Record describe(Of<EnvironmentChange> of) {
       member<&T::exempt>("exempt", kAboutExempt));
 }
 
+Record describe(Of<EnvironmentToCopy> of) {
+  using T = EnvironmentToCopy;
+  return record(of, {.name = "EnvironmentToCopy", .example = R"({"from": "staging", "dry_run": true})"},
+                flat<&T::created>(), member<&T::from>("from", "The environment whose configs are copied"),
+                member<&T::previewed>("previewed", "The revision of a preview; 412 if a config has changed since"),
+                member<&T::dry_run>("dry_run", "Only show what would be copied").if_set());
+}
+
+Record describe(Of<CopiedEnvironment> of) {
+  using T = CopiedEnvironment;
+  return record(
+      of, {.name = "CopiedEnvironment", .example = R"({"revision": 50,
+                   "configs": ["qa/order-service/default/application.yaml"], "with_gray_releases": []})"},
+      member<&T::revision>("revision", "Of the commit; of a preview: for `previewed`"),
+      member<&T::configs>("configs", "The addresses of the copies"),
+      member<&T::with_gray_releases>("with_gray_releases", "Configs of the source whose gray releases are not copied"));
+}
+
 Record describe(Of<EnvironmentName> of) {
   return record(of, {}, environment_in_path<&EnvironmentName::name>());
 }

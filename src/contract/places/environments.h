@@ -57,6 +57,32 @@ inline constexpr Operation<EnvironmentChange, EnvironmentNow> kPutEnvironment{
      .accepts = kChange,
      .successes = {{{200, "The environment was changed"}, {201, "The environment was created"}}}}};
 
+struct EnvironmentToCopy {
+  EnvironmentChange created;
+  std::string from;
+  std::optional<Revision> previewed{};
+  bool dry_run = false;  // the service follows Call::dry_run
+};
+Record describe(Of<EnvironmentToCopy>);
+
+struct CopiedEnvironment {
+  Revision revision = 0;
+  std::vector<std::string> configs{}, with_gray_releases{};
+};
+Record describe(Of<CopiedEnvironment>);
+
+inline constexpr Operation<EnvironmentToCopy, CopiedEnvironment> kCopyEnvironment{
+    {.method = Method::post,
+     .path = "/v1/environments/{env}",
+     .id = "copyEnvironment",
+     .tag = "Places",
+     .summary = "Create an environment as a copy of another one",
+     .description = "Publishes all published configs of `from` in the new environment, in one revision. Their values "
+                    "stay the same, also addresses and passwords. Rules, roles and access keys are not copied.",
+     .accepts = kIdempotencyKey,
+     .successes = {{{200, "What was copied, or would be copied"}}},
+     .further_errors = {404, 409, 412}}};
+
 inline constexpr Operation<EnvironmentName, Removed> kDeleteEnvironment{
     {.method = Method::delete_,
      .path = "/v1/environments/{env}",

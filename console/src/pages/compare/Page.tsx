@@ -145,8 +145,8 @@ export default function Page() {
   const may = useMay();
   const [isPromoting, setPromoting] = useState(false);
   const [left, right] = sides ?? [];
-  const app = left?.app === right?.app && left?.env !== right?.env ? left?.app : undefined;
-  const mayPromote = app && may("edit_draft", { environment: right?.env ?? "", application: app });
+  const app = left?.app === right?.app && left?.env !== right?.env ? (left?.app ?? "") : undefined;
+  const mayPromote = app !== undefined && may("edit_draft", { environment: right?.env ?? "", application: app });
   return (
     <Frame
       title={title}
@@ -159,7 +159,7 @@ export default function Page() {
         )
       }
     >
-      {app && isPromoting && (
+      {app !== undefined && isPromoting && (
         <Suspense fallback={null}>
           <Promote
             app={app}

@@ -36,6 +36,8 @@ std::vector<const log::Key*> changed_keys(const log::Command& command) {
       return keys_of(command.publish_configs());
     case log::Command::kPublishChangeRequest:
       return keys_of(command.publish_change_request().configs());
+    case log::Command::kDeleteApplication:
+      return keys_of(command.delete_application().configs());
     case log::Command::kDeleteConfig:
       return {&command.delete_config().key()};
     case log::Command::kRollBackConfig:

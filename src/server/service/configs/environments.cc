@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "base/crypto/crypto.h"
 #include "base/text/text.h"
 #include "model/environment_colors.h"
 #include "model/name_check.h"
@@ -12,12 +13,18 @@
 #include "server/service/authorization.h"
 #include "server/service/checks/content_check.h"
 #include "server/service/checks/lint_and_schema_policy.h"
+#include "server/service/cluster/cluster_instances.h"
+#include "server/service/configs/command_conversion.h"
 #include "server/service/configs/errors.h"
 #include "server/service/configs/history_source.h"
+#include "server/service/configs/promotion_selection.h"
 #include "server/service/gray/gray.h"
 #include "server/service/on_worker.h"
 #include "server/service/propose.h"
+#include "server/service/secrets/content_encryption.h"
+#include "server/service/secrets/secret_visibility.h"
 #include "store/proto/command.pb.h"
+#include "store/sealing/sealed_values_in_text.h"
 #include "store/state/apply/environment_change.h"
 #include "store/state/apply/errors.h"
 
@@ -167,6 +174,127 @@ Result<> authorize_list(Context& context, const Call& call, AuditAction action) 
   return authorize(context, call, Permission::read, action, "");
 }
 
+Result<> check_environment_change(Context& context, const Call& call, EnvironmentChange& change) {
+  TRYV(authorize(context, call, Permission::manage_environments, AuditAction::environment_put, change.name,
+                 change.name));
+  TRYV(check_new_name(change.name, "environment", context.limits.name));
+  if (change.description) TRYV(check_text(context.limits, *change.description, "description"));
+  TRYV(check_look(change));
+  if (change.refuse_warnings) TRYV(check_refused_warnings(*change.refuse_warnings));
+  TRYV(check_approvals_and_freezes(context, change));
+  return check_rule_of_steps(context, change);
+}
+
+struct ConfigToCopy {
+  view::PackedPtr source;
+  ContentPolicy policy;  // of the copy
+};
+
+Result<std::vector<ConfigToCopy>> configs_to_copy(const Context& context, const std::string& from,
+                                                  const std::string& to) {
+  std::vector<ConfigToCopy> all;
+  std::uint64_t size = 0;
+  for (view::PackedPtr& each : published_below(context, from + "/")) {
+    size += each->content_size();
+    ConfigKey key = ConfigKey::of(parts_of(each->key()));
+    const bool secret = is_secret(context, key);
+    key.environment = to;
+    all.push_back({std::move(each), content_policy(context, key, secret || is_secret(context, key))});
+  }
+  if (size <= context.limits.transfer) return all;
+  return fail(
+      errors::EnvironmentTooLargeToCopy{.size = format_size(size), .limit = format_size(context.limits.transfer)});
+}
+
+// Blocks. Adds the source to `revealed` if it has secrets: the caller must be allowed to see them.
+Result<> put_copy(const sealing::Keyring* keyring, const ConfigToCopy& config, const Deadline& until,
+                  log::PublishConfigs::One& into, std::vector<ConfigKey>& revealed) {
+  const ReleasePtr source = config.source->unpack();
+  const ContentPolicy& policy = config.policy;
+  std::string content(source->content);
+  const bool has_values = keyring != nullptr && sealing::has_sealed_values(content);
+  if (source->secret || has_values) revealed.push_back(source->key);
+  if (has_values) content = sealing::move_values(*keyring, source->key, content, policy.key, "");
+  TRY(CheckedContent sums, check_content(policy, source->format, content, source->key_text, until));
+  sums.md5 = md5_hex(content);
+  sums.sha256 = sha256_hex(content);
+  put(policy.key, *into.mutable_key());
+  into.set_format(std::string(to_string(source->format)));
+  into.set_secret(policy.secret);
+  into.set_flags(source->flags);
+  put_warnings(policy.secret, sums.warnings, into);
+  put_content(keyring, policy.key, policy.secret, std::move(content), std::move(sums), into);
+  return {};
+}
+
+// Fills in the command, and `copy` as a preview. Returns the sources that have secrets.
+Task<Result<std::vector<ConfigKey>>> plan_copy(Context& context, const Call& call,
+                                               const contract::EnvironmentToCopy& wanted, log::PutEnvironment& into,
+                                               EnvironmentCopy& copy) {
+  copy = {};
+  copy.revision = context.view.revision();
+  CO_TRY(const auto configs, configs_to_copy(context, wanted.from, wanted.created.name));
+  state::put(wanted.created, into);
+  into.set_create_only(true);
+  log::PublishConfigs& publishing = *into.mutable_configs();
+  publishing.set_comment("Copied from " + wanted.from);
+  log::PublishConfigs::Read& read = *publishing.add_reads();
+  read.set_text(wanted.from + "/");
+  read.set_prefix(true);
+  read.set_revision(wanted.previewed.value_or(copy.revision));
+  for (const ConfigToCopy& each : configs) {
+    const ConfigKey source = ConfigKey::of(parts_of(each.source->key()));
+    copy.configs.push_back(each.policy.key.to_string());
+    if (!gray_release_names(context, each.source->key()).empty()) copy.with_gray_releases.push_back(source.to_string());
+  }
+  std::vector<ConfigKey> revealed;
+  const Result<> checked =
+      co_await on_worker(context, call, Work::parse, [&, keyring = context.keyring](const Deadline& until) -> Result<> {
+        for (const ConfigToCopy& each : configs) {
+          TRYV(check_in_time(until));
+          TRYV(put_copy(keyring.get(), each, until, *publishing.add_configs(), revealed));
+        }
+        return {};
+      });
+  // Before the error of a check, which would tell about a secret.
+  for (const ConfigKey& key : revealed)
+    CO_TRYV(authorize(context, call, Permission::reveal, AuditAction::environment_put, key));
+  CO_TRYV(checked);
+  co_return revealed;
+}
+
+// Adds the removal of each published config of the application.
+Task<Result<>> put_removals(Context& context, const Call& call, const std::string& application,
+                            log::PublishConfigs& into) {
+  into.set_comment("The application was deleted");
+  CO_TRY(const auto environments, co_await environments_of(context, call));
+  for (const Environment& environment : environments) {
+    for (const view::PackedPtr& each : published_below(context, fmt::format("{}/{}/", environment.name, application))) {
+      const ConfigKey key = ConfigKey::of(parts_of(each->key()));
+      CO_TRYV(authorize(context, call, Permission::remove, AuditAction::application_delete, key));
+      log::PublishConfigs::One& one = *into.add_configs();
+      put(key, *one.mutable_key());
+      one.set_remove(true);
+    }
+  }
+  co_return Result<>{};
+}
+
+Task<Result<>> add_configs_in_use(Context& context, const Call& call, contract::DeletedApplication& preview) {
+  std::vector<std::string> keys;
+  for (const contract::Dependent& each : preview.dependents) {
+    if (each.kind == "config") keys.push_back(each.name);
+  }
+  if (keys.empty()) co_return Result<>{};
+  CO_TRY(const InstanceCounts counts, co_await count_instances(context, call, std::move(keys)));
+  for (const InstanceCount& each : counts.items) {
+    if (preview.in_use.empty() || preview.in_use.back().key != each.key) preview.in_use.push_back({.key = each.key});
+    preview.in_use.back().instances += each.states.total();
+  }
+  preview.may_have_more_instances = counts.is_filling || !counts.missing_nodes.empty();
+  co_return Result<>{};
+}
+
 }  // namespace
 
 Task<Result<Page<Environment>>> list_environments(Context& context, const Call& call, PageRequest page) {
@@ -190,14 +318,7 @@ Task<Result<Environment>> read_environment(Context& context, const Call& call, s
 // they return the given values, because the change was successful.
 
 Task<Result<PutResult<Environment>>> put_environment(Context& context, const Call& call, EnvironmentChange change) {
-  CO_TRYV(authorize(context, call, Permission::manage_environments, AuditAction::environment_put, change.name,
-                    change.name));
-  CO_TRYV(check_new_name(change.name, "environment", context.limits.name));
-  if (change.description) CO_TRYV(check_text(context.limits, *change.description, "description"));
-  CO_TRYV(check_look(change));
-  if (change.refuse_warnings) CO_TRYV(check_refused_warnings(*change.refuse_warnings));
-  CO_TRYV(check_approvals_and_freezes(context, change));
-  CO_TRYV(check_rule_of_steps(context, change));
+  CO_TRYV(check_environment_change(context, call, change));
   log::Command command;
   state::put(change, *command.mutable_put_environment());
   const Environment given = state::changed_by(
@@ -207,6 +328,30 @@ Task<Result<PutResult<Environment>>> put_environment(Context& context, const Cal
   const auto now = co_await find_environment(context, call, change.name);
   co_return PutResult<Environment>{
       .item = now ? now->value_or(given) : given, .created = done.created, .repeated = done.repeated};
+}
+
+Task<Result<EnvironmentCopy>> copy_environment(Context& context, const Call& call, contract::EnvironmentToCopy wanted) {
+  const std::string& name = wanted.created.name;
+  CO_TRYV(check_environment_change(context, call, wanted.created));
+  CO_TRYV(authorize(context, call, Permission::publish, AuditAction::environment_put, name, name));
+  CO_TRYV(authorize(context, call, Permission::read, AuditAction::environment_put, name, wanted.from));
+  CO_TRYV(co_await read_environment(context, call, wanted.from));
+  EnvironmentCopy copy;
+  std::vector<ConfigKey> revealed;
+  Result<log::Outcome> outcome;
+  ProposalRetry retry;
+  do {
+    log::Command command;
+    CO_TRY(revealed, co_await plan_copy(context, call, wanted, *command.mutable_put_environment(), copy));
+    outcome = co_await propose(context, call, std::move(command));
+  } while (co_await retry.must_retry(context, call, outcome));
+  CO_TRYV(outcome);
+  if (call.dry_run) co_return copy;
+  copy.revision = outcome->revision();
+  copy.repeated = outcome->repeated_request();
+  for (const ConfigKey& key : revealed)
+    record_reveal(context, call, key.to_string());
+  co_return copy;
 }
 
 Task<Result<CommitResult>> delete_environment(Context& context, const Call& call, std::string name) {
@@ -278,12 +423,32 @@ Task<Result<PutResult<Application>>> put_application(Context& context, const Cal
       .item = now ? now->value_or(given) : given, .created = done.created, .repeated = done.repeated};
 }
 
-Task<Result<CommitResult>> delete_application(Context& context, const Call& call, std::string name) {
+Task<Result<ApplicationDeletion>> delete_application(Context& context, const Call& call,
+                                                     contract::ApplicationToDelete wanted) {
+  const std::string& name = wanted.name;
   CO_TRYV(authorize(context, call, Permission::manage_applications, AuditAction::application_delete, name, "", name));
   CO_TRYV(check_name(name, "application", context.limits.name));
-  log::Command command;
-  command.mutable_delete_application()->set_name(name);
-  co_return co_await propose_done(context, call, std::move(command));
+  ApplicationDeletion done{{.name = name, .revision = context.view.revision()}};
+  Result<log::Outcome> outcome;
+  ProposalRetry retry;
+  do {
+    log::Command command;
+    log::DeleteApplication& what = *command.mutable_delete_application();
+    what.set_name(name);
+    if (wanted.previewed) what.set_previewed(*wanted.previewed);
+    if (wanted.with_configs) CO_TRYV(co_await put_removals(context, call, name, *what.mutable_configs()));
+    outcome = co_await propose(context, call, std::move(command));
+  } while (co_await retry.must_retry(context, call, outcome));
+  CO_TRYV(outcome);
+  for (const log::Dependent& each : outcome->dependents())
+    done.dependents.push_back({each.kind(), each.name(), each.scope(), each.effect()});
+  if (call.dry_run) {
+    CO_TRYV(co_await add_configs_in_use(context, call, done));
+  } else {
+    done.revision = outcome->revision();
+    done.repeated = outcome->repeated_request();
+  }
+  co_return done;
 }
 
 Task<Result<Page<Cluster>>> list_clusters(Context& context, const Call& call, std::string environment,

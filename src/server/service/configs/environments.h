@@ -9,6 +9,7 @@
 #include "base/async/task.h"
 #include "base/result.h"
 #include "contract/places/applications.h"
+#include "contract/places/environments.h"
 #include "model/types.h"
 #include "server/service/commit_result.h"
 #include "server/service/context.h"
@@ -23,6 +24,12 @@ using contract::ClusterName;
 Task<Result<Page<Environment>>> list_environments(Context& context, const Call& call, PageRequest page);
 Task<Result<Environment>> read_environment(Context& context, const Call& call, std::string name);
 Task<Result<PutResult<Environment>>> put_environment(Context& context, const Call& call, EnvironmentChange change);
+struct EnvironmentCopy : contract::CopiedEnvironment {
+  bool repeated = false;
+};
+// Creates the environment with the published configs of another one, in one commit. Refused unless the caller may see
+// all of them, also the secret ones.
+Task<Result<EnvironmentCopy>> copy_environment(Context& context, const Call& call, contract::EnvironmentToCopy wanted);
 Task<Result<CommitResult>> delete_environment(Context& context, const Call& call,
                                               std::string name);  // conflict if it is not empty
 
@@ -30,7 +37,12 @@ Task<Result<CommitResult>> delete_environment(Context& context, const Call& call
 Task<Result<Page<Application>>> list_applications(Context& context, const Call& call, PageRequest page);
 Task<Result<Application>> read_application(Context& context, const Call& call, std::string name);
 Task<Result<PutResult<Application>>> put_application(Context& context, const Call& call, ApplicationChange change);
-Task<Result<CommitResult>> delete_application(Context& context, const Call& call, std::string name);
+struct ApplicationDeletion : contract::DeletedApplication {
+  bool repeated = false;
+};
+// The rules of the environments apply to its configs. With Call::dry_run, the result is the preview.
+Task<Result<ApplicationDeletion>> delete_application(Context& context, const Call& call,
+                                                     contract::ApplicationToDelete wanted);
 
 // Empty environment or application: any.
 Task<Result<Page<Cluster>>> list_clusters(Context& context, const Call& call, std::string environment,

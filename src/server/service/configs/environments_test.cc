@@ -98,7 +98,7 @@ TEST_F(EnvironmentsTest, KeepsOmittedFieldsOfAnApplication) {
   EXPECT_EQ(changed.item.owner, "ann");
   EXPECT_EQ(changed.item.description, "d");
   EXPECT_EQ(node.context().directory->departments()->at("shop"), "sales");
-  EXPECT_TRUE(node.run(delete_application(node.context(), node.admin(), "shop")));
+  EXPECT_TRUE(node.run(delete_application(node.context(), node.admin(), {"shop"})));
   EXPECT_EQ(node.run(read_application(node.context(), node.admin(), "shop")).error().code, Code::not_found);
 }
 
@@ -128,7 +128,7 @@ TEST_F(EnvironmentsTest, CreatesListsAndDeletesClusters) {
 TEST_F(EnvironmentsTest, RejectsDeletionOfInvalidNames) {
   for (const char* bad : {"\xff", "", "..", "a\nb"}) {
     EXPECT_EQ(node.run(delete_environment(node.context(), node.admin(), bad)).error().code, Code::invalid_argument);
-    EXPECT_EQ(node.run(delete_application(node.context(), node.admin(), bad)).error().code, Code::invalid_argument);
+    EXPECT_EQ(node.run(delete_application(node.context(), node.admin(), {bad})).error().code, Code::invalid_argument);
     for (const ClusterName& name : {ClusterName{bad, "a", "b"}, {"dev", bad, "b"}, {"dev", "a", bad}})
       EXPECT_EQ(node.run(delete_cluster(node.context(), node.admin(), name)).error().code, Code::invalid_argument);
   }
@@ -234,7 +234,7 @@ TEST_F(EnvironmentsTest, HidesTheHistoryOfADeletedApplicationFromOtherDepartment
   for (const char* other : {"payroll", "ledge", "dev", "default", "a"})
     EXPECT_FALSE(node.queries().has_releases(other).value()) << other;
   for (const char* name : {"ledger", "payroll"}) {
-    ASSERT_TRUE(node.run(delete_application(node.context(), node.admin(), name)));
+    ASSERT_TRUE(node.run(delete_application(node.context(), node.admin(), {name})));
     const auto refused = put_in_sales(name);
     ASSERT_FALSE(refused) << name;
     EXPECT_EQ(refused.error().code, Code::permission_denied);

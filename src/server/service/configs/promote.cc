@@ -176,19 +176,19 @@ Task<Result<Promotion>> plan_promotion(Context& context, const Call& call, const
            return look_up_target(queries, from, request.to);
          }));
   CO_TRY(auto jobs, jobs_for(context, call, from, request));
-  const std::vector<std::string> patterns = patterns_for(known.keys, application);
   Promotion promotion;
   promotion.revision = context.view.revision();
   CO_TRYV(
       co_await on_worker(context, call, Work::parse, [&, keyring = context.keyring](const Deadline& until) -> Result<> {
         const state::Queries queries = context.queries.until(until);
-        PromotionPlanner planner(request, patterns, keyring.get(), context.limits, until);
+        PromotionPlanner planner(request, keyring.get(), context.limits, until);
         for (auto& [key, job] : jobs) {
           if (const auto draft = known.drafts.find(key); draft != known.drafts.end()) {
             job.draft = draft->second;
             job.is_own_draft = draft->second.author == call.caller->name;
           }
           if (job.is_own_draft && job.source) TRYV(read_own_draft(queries, keyring.get(), job));
+          planner.use_patterns(patterns_for(known.keys, job.key.application));
           TRYV(planner.plan(job, promotion));
         }
         TRYV(planner.check_all_found());

@@ -24,10 +24,11 @@ bool is_missing(const std::set<std::string_view>& missing, std::string_view key)
          std::ranges::any_of(list_indexes(key), [&](std::size_t at) { return missing.contains(key.substr(0, at)); });
 }
 
-// "host" for "redis.yaml:host" and "default/redis.yaml:host", if this is that config. Other texts are returned as they
+// "host" for "[[shop/]default/]redis.yaml:host", if this is that config. Other texts are returned as they
 // are.
 std::string key_within(const ConfigKey& config, const std::string& text) {
-  for (const std::string& prefix : {config.name + ":", config.cluster + "/" + config.name + ":"})
+  for (const std::string& prefix : {config.name + ":", config.cluster + "/" + config.name + ":",
+                                    config.application + "/" + config.cluster + "/" + config.name + ":"})
     if (text.starts_with(prefix)) return text.substr(prefix.size());
   return text;
 }
@@ -168,7 +169,9 @@ PromotionRules PromotionPlanner::rules_for(const PromotionJob& job, bool is_secr
                        .keep = patterns_within(job.key, request_.keep),
                        .take = patterns_within(job.key, request_.take),
                        .chosen = chosen_,
-                       .values = request_.values};
+                       .values = request_.values,
+                       .from = job.from.environment,
+                       .to = job.key.environment};
   if (hides_values) rules.is_locked = sealing::has_sealed_values;
   for (const auto& [name, value] : request_.values)
     if (std::string key = key_within(job.key, name); key != name) rules.values.insert_or_assign(std::move(key), value);

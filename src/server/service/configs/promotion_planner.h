@@ -25,11 +25,12 @@ Result<> read_own_draft(const state::Queries& queries, const sealing::Keyring* k
 // Blocks; any thread. The arguments must outlive it.
 class PromotionPlanner {
  public:
-  // `patterns`: of environment-specific keys.
-  PromotionPlanner(const PromotionRequest& request, const std::vector<std::string>& patterns,
-                   const sealing::Keyring* keyring, const Limits& limits, const Deadline& until)
-      : request_(request), stays_(patterns), chosen_(request.keys), keyring_(keyring), limits_(limits), until_(until) {}
+  PromotionPlanner(const PromotionRequest& request, const sealing::Keyring* keyring, const Limits& limits,
+                   const Deadline& until)
+      : request_(request), chosen_(request.keys), keyring_(keyring), limits_(limits), until_(until) {}
 
+  // Sets the patterns of environment-specific keys for the following jobs: each application has its own.
+  void use_patterns(const std::vector<std::string>& patterns) { stays_ = PropertyPatterns(patterns); }
   // Adds the config to the promotion. Returns timeout after the deadline.
   Result<> plan(const PromotionJob& job, Promotion& promotion);
   // Must be called after all jobs. Returns not_found if no config has a key or a value of the request.

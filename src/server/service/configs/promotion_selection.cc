@@ -22,23 +22,26 @@ ErrorValue either_of(std::span<const std::string> names) {
 
 constexpr std::size_t kPageOfPromotion = 1000;
 
-std::vector<view::PackedPtr> published_below(const Context& context, const PlaceToPromote& place,
-                                             const std::string& prefix, const std::vector<std::string>& names) {
-  std::vector<view::PackedPtr> found;
-  std::string after;
-  for (;;) {
-    const auto page = context.view.list(prefix, after, kPageOfPromotion);
-    if (page.empty()) return found;
-    after = page.back()->key();
-    for (const view::PackedPtr& each : page) {
-      if (!place.parts.name.empty() && each->key() != prefix) continue;
-      if (!names.empty() && std::ranges::find(names, parts_of(each->key()).name) == names.end()) continue;
-      found.push_back(each);
-    }
-  }
+std::vector<view::PackedPtr> selected_below(const Context& context, const PlaceToPromote& place,
+                                            const std::string& prefix, const std::vector<std::string>& names) {
+  std::vector<view::PackedPtr> found = published_below(context, prefix);
+  std::erase_if(found, [&](const view::PackedPtr& each) {
+    return (!place.parts.name.empty() && each->key() != prefix) ||
+           (!names.empty() && std::ranges::find(names, parts_of(each->key()).name) == names.end());
+  });
+  return found;
 }
 
 }  // namespace
+
+std::vector<view::PackedPtr> published_below(const Context& context, const std::string& prefix) {
+  std::vector<view::PackedPtr> found;
+  for (;;) {
+    const auto page = context.view.list(prefix, found.empty() ? "" : found.back()->key(), kPageOfPromotion);
+    if (page.empty()) return found;
+    found.insert(found.end(), page.begin(), page.end());
+  }
+}
 
 Result<PlaceToPromote> parse_promoted(const std::string& place, const Limits& limits) {
   PlaceToPromote parsed;
@@ -48,13 +51,12 @@ Result<PlaceToPromote> parse_promoted(const std::string& place, const Limits& li
     parsed.prefix = place;
     return parsed;
   }
-  if (parts.size() < 2) {
-    return fail(errors::InvalidPromotionSource{.place = place});
+  parsed.parts.environment = place.substr(0, place.find('/'));
+  TRYV(check_name(parsed.parts.environment, "environment", limits.name));
+  if (parts.size() >= 2) {
+    parsed.parts.application = parts[1];
+    TRYV(check_name(parts[1], "application", limits.name));
   }
-  parsed.parts.environment = parts[0];
-  parsed.parts.application = parts[1];
-  TRYV(check_name(parts[0], "environment", limits.name));
-  TRYV(check_name(parts[1], "application", limits.name));
   if (parts.size() == 3) {
     parsed.parts.cluster = parts[2];
     TRYV(check_name(parts[2], "cluster", limits.name));
@@ -73,7 +75,7 @@ Result<KnownOfTarget> look_up_target(const state::Queries& queries, const PlaceT
     if (std::ranges::find(environments, name, &Environment::name) == environments.end())
       return fail(errors::UnknownEnvironment{.name = name});
   }
-  TRYV(queries.application(from.parts.application));
+  if (!from.parts.application.empty()) TRYV(queries.application(from.parts.application));
   KnownOfTarget known;
   TRY(known.keys, queries.environment_keys());
   const state::ConfigFilter filter{.environment = to,
@@ -104,11 +106,11 @@ Result<std::map<std::string, PromotionJob>> jobs_for(const Context& context, con
     job.from.environment = from.parts.environment;
     return job;
   };
-  for (const view::PackedPtr& each : published_below(context, from, from.prefix, request.configs))
+  for (const view::PackedPtr& each : selected_below(context, from, from.prefix, request.configs))
     job_of(each).source = each;
   const bool has_sources = !jobs.empty();
   for (const view::PackedPtr& each :
-       published_below(context, from, key_in_environment(request.to, from.prefix), request.configs)) {
+       selected_below(context, from, key_in_environment(request.to, from.prefix), request.configs)) {
     PromotionJob& job = job_of(each);
     job.target = each;
   }

@@ -28,14 +28,17 @@ struct PromotionJob {
   bool is_secret_in_target() const { return policy.secret || (draft && draft->secret); }
 };
 
-// "staging/shop", "staging/shop/default" or a config key.
+// "staging", "staging/shop", "staging/shop/default" or a config key.
 struct PlaceToPromote {
-  ConfigKey parts;     // empty cluster: all clusters; empty name: all configs
+  ConfigKey parts;     // empty application, cluster or name: all
   std::string prefix;  // prefix of the keys
 };
 Result<PlaceToPromote> parse_promoted(const std::string& place, const Limits& limits);
 // The key in the other environment.
 std::string key_in_environment(const std::string& environment, std::string_view key);
+
+// The published configs whose keys begin with `prefix`, by key.
+std::vector<view::PackedPtr> published_below(const Context& context, const std::string& prefix);
 
 // Data of both environments from the state.
 struct KnownOfTarget {

@@ -50,10 +50,11 @@ Task<> add_rollout_facts(Context& context, const Call& call, log::Command& comma
     command.mutable_delete_config()->set_has_no_instances(!unused.empty());
     co_return;
   }
-  log::PublishConfigs* const publishing = command.has_publish_configs() ? command.mutable_publish_configs()
-                                          : command.has_publish_change_request()
-                                              ? command.mutable_publish_change_request()->mutable_configs()
-                                              : nullptr;
+  log::PublishConfigs* const publishing =
+      command.has_publish_configs()                ? command.mutable_publish_configs()
+      : command.delete_application().has_configs() ? command.mutable_delete_application()->mutable_configs()
+      : command.has_publish_change_request()       ? command.mutable_publish_change_request()->mutable_configs()
+                                                   : nullptr;
   if (publishing == nullptr || publishing->action() == AuditAction::config_rollback) co_return;
   std::vector<std::string> keys;
   std::vector<log::PublishConfigs::One*> changed;

@@ -81,7 +81,7 @@ Result<> plan(ApplyContext& context, const log::PublishConfigs& what, const log:
       planned.unchanged = true;
       return {};
     }
-    TRYV(require_environment(context, release.key.environment));
+    if (!context.command.has_put_environment()) TRYV(require_environment(context, release.key.environment));
   }
   if (one.has_expected()) TRYV(check_expected(context, one.expected(), key, planned.before));
   if (one.remove()) {

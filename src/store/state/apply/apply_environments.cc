@@ -1,4 +1,6 @@
 // Environments, applications and clusters: their columns, and the commands that change them.
+#include <set>
+
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -8,11 +10,14 @@
 #include "model/weakened_rules.h"
 #include "store/state/apply/apply_context.h"
 #include "store/state/apply/change_rules.h"
+#include "store/state/apply/dependents.h"
+#include "store/state/apply/draft_rows.h"
 #include "store/state/apply/environment_change.h"
 #include "store/state/apply/environment_rows.h"
 #include "store/state/apply/errors.h"
 #include "store/state/apply/freezes.h"
 #include "store/state/apply/json_text.h"
+#include "store/state/change_requests/change_request_rows.h"
 #include "store/state/errors.h"
 #include "store/state/refusal.h"
 #include "store/state/sqlite/columns.h"
@@ -230,6 +235,48 @@ Result<> check_cluster_change_allowed(ApplyContext& context, const std::string& 
   return allowed;
 }
 
+// Applies the part of a command that changes configs. Call it after all other checks, and before all other writes.
+Result<> apply_configs_of_command(ApplyContext& context, const log::PublishConfigs& configs) {
+  const AuditAction action = context.action();
+  const std::string target = context.target();
+  const bool created = context.outcome.created();
+  Result<> done = configs.configs().empty() ? Result<>() : apply(context, configs);
+  context.set_action(action, target);
+  context.outcome.set_created(created);
+  return done;
+}
+
+// Checks that the command deletes all that the application has, and only what its caller has seen.
+Result<> check_application_deletion(ApplyContext& context, const log::DeleteApplication& what) {
+  ConfigCount held;
+  for (const std::string& environment : environments(context.db)) {
+    const ConfigCount here = count_below(context.db, fmt::format("{}/{}/", environment, what.name()));
+    held.configs += here.configs;
+    held.drafts += here.drafts;
+  }
+  if (!what.has_configs()) {
+    if (auto empty = require_empty(held, errors::NamedApplication{.name = what.name()}); !empty)
+      return fail(std::move(empty).error().with_advice(errors::DeleteWithConfigsAdvice{}));
+  }
+  for (const StoredChangeRequest& request : find_open_requests(context.db)) {
+    for (const log::ChangeItem& item : request.body.items()) {
+      if (item.key().application() == what.name())
+        return fail(errors::ApplicationHasChangeRequest{.number = request.number, .name = what.name()});
+    }
+  }
+  const Revision newest = list_dependents_of_application(context, what.name());
+  std::set<std::string> removed;
+  for (const log::PublishConfigs::One& one : what.configs().configs())
+    removed.insert(key_of(one.key()).to_string());
+  if (what.has_previewed() && newest > what.previewed())
+    return fail(errors::ApplicationChangedSincePreview{.name = what.name()});
+  for (const log::Dependent& each : context.outcome.dependents()) {
+    if (each.kind() == "config" && !removed.contains(each.name()))
+      return context.refuse_outdated(errors::ApplicationHasNewConfig{.key = each.name()});
+  }
+  return {};
+}
+
 }  // namespace
 
 std::vector<Environment> all_environments(Database& db) {
@@ -338,6 +385,7 @@ Result<> apply(ApplyContext& context, const log::PutEnvironment& what) {
     context.audit_unchanged();
     return {};
   }
+  TRYV(apply_configs_of_command(context, what.configs()));
   save_record<kEnvironmentTable>(context, after);
   context.cursor.change_rules = read_change_rules(context.db);
   const Environment earlier = before.value_or(Environment{});
@@ -398,13 +446,12 @@ Result<> apply(ApplyContext& context, const log::DeleteApplication& what) {
   context.set_action(AuditAction::application_delete, what.name());
   const auto before = find_application(context.db, what.name());
   if (!before) return fail(errors::NoApplicationToDelete{.name = what.name()});
-  ConfigCount held;
-  for (const std::string& environment : environments(context.db)) {
-    const ConfigCount here = count_below(context.db, fmt::format("{}/{}/", environment, what.name()));
-    held.configs += here.configs;
-    held.drafts += here.drafts;
+  TRYV(check_application_deletion(context, what));
+  TRYV(apply_configs_of_command(context, what.configs()));
+  for (const log::Dependent& each : context.outcome.dependents()) {
+    if (each.kind() != "draft") continue;
+    if (const auto draft = find_draft(context.db, each.name())) discard(context, *draft);
   }
-  TRYV(require_empty(held, errors::NamedApplication{.name = what.name()}));
   context.db.run("DELETE FROM application WHERE name = ?", what.name());
   context.db.run("DELETE FROM cluster WHERE application = ?", what.name());
   context.db.run("DELETE FROM imported WHERE instr(key, ?) = instr(key, '/')", "/" + what.name() + "/");

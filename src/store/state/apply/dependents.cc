@@ -157,6 +157,48 @@ void list_dependents_of_grant(ApplyContext& context, const std::string& user, co
   list_dependents(context, user, {.includes = is_lost, .lacked = lacked, .schedules = "paused"});
 }
 
+Revision list_dependents_of_application(ApplyContext& context, const std::string& application) {
+  Revision newest = 0;
+  // The columns: name, scope, effect, revision.
+  const auto list = [&](std::string_view kind, Rows rows) {
+    while (rows.next()) {
+      list_dependent(context, kind, rows.text(0), rows.text(1), rows.view(2));
+      newest = std::max<Revision>(newest, rows.number(3));
+    }
+  };
+  Database& db = context.db;
+#define CC_KEY_OF_APPLICATION "key >= e.name || '/' || ?1 || '/' AND key < e.name || '/' || ?1 || '0'"
+  list("config",
+       db.query("SELECT key, e.name, 'ended', r.revision FROM environment e CROSS JOIN config c CROSS JOIN "
+                "release r ON r.id = c.release WHERE " CC_KEY_OF_APPLICATION " AND NOT c.deleted ORDER BY key",
+                application));
+  list("draft", db.query("SELECT key, e.name, 'ended', d.revision FROM environment e CROSS JOIN draft d "
+                         "WHERE " CC_KEY_OF_APPLICATION " ORDER BY key",
+                         application));
+  list("gray_release", db.query("SELECT g.name, key, 'ended', g.content_revision FROM environment e CROSS JOIN "
+                                "gray_release g WHERE " CC_KEY_OF_APPLICATION " ORDER BY key, g.name",
+                                application));
+#undef CC_KEY_OF_APPLICATION
+  list("access_key", db.query("SELECT id, iif(environment = '', '*', environment) || '/' || ?1, 'ended', revision FROM "
+                              "access_key WHERE revoked = 0 AND instr(char(10) || applications || char(10), "
+                              "char(10) || ?1 || char(10)) > 0 ORDER BY id",
+                              application));
+  list("role", db.query("SELECT g.user || ': ' || role, iif(environment = '', '*', environment) || '/' || ?1, 'ended', "
+                        "u.revision FROM role_grant g JOIN user u ON u.name = g.user WHERE application = ?1 "
+                        "ORDER BY 1, 2",
+                        application));
+  list("subscription", db.query("SELECT name, iif(environment = '', '*', environment) || '/' || ?1, 'ended', made FROM "
+                                "subscription WHERE application = ?1 AND until = 0 ORDER BY name",
+                                application));
+  list("schema", db.query("SELECT pattern, '', 'kept', 0 FROM json_schema WHERE instr(pattern, '/' || ?1 || '/') = "
+                          "instr(pattern, '/') ORDER BY pattern",
+                          application));
+  list("mapping", db.query("SELECT kind || '/' || name, '', 'kept', 0 FROM name_mapping WHERE kind = 'nacos-group' AND "
+                           "target = ? ORDER BY name",
+                           application));
+  return newest;
+}
+
 void end_dependents_of_user(ApplyContext& context, const std::string& user, UserEnd end) {
   const bool is_deleted = end == UserEnd::deleted;
   for (const AccessKey& key : find_keys_created_by(context, user)) {

@@ -28,6 +28,8 @@ enum class UserEnd { disabled, deleted };
 void list_dependents_of_user(ApplyContext& context, const std::string& user, UserEnd end);
 void list_dependents_of_key(ApplyContext& context, const std::string& id);
 void list_dependents_of_grant(ApplyContext& context, const std::string& user, const Grant& revoked);
+// Returns the revision of the newest change of those that end with the application.
+Revision list_dependents_of_application(ApplyContext& context, const std::string& application);
 
 // Call these after the audit record of the change was written.
 void end_dependents_of_user(ApplyContext& context, const std::string& user, UserEnd end);

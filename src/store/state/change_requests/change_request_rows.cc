@@ -51,15 +51,6 @@ StoredChangeRequest read_stored(const Rows& rows) {
 }
 
 // All change requests that are not closed, without contents.
-std::vector<StoredChangeRequest> find_open_requests(Database& database) {
-  std::vector<StoredChangeRequest> open;
-  Rows rows = database.query("SELECT " CC_CHANGE_REQUEST_COLUMNS
-                             " FROM change_request WHERE status IN ('open', 'sent_back') ORDER BY number");
-  while (rows.next())
-    open.push_back(read_stored(rows));
-  return open;
-}
-
 void store_new_events(Database& database, StoredChangeRequest& request) {
   for (const log::ChangeRequest::Event& event : request.body.events()) {
     // Reviews are always possible: if the list is full, the oldest event is removed that is neither the first one nor a
@@ -133,7 +124,16 @@ void write_change_request(Database& database, StoredChangeRequest& request) {
   database.run("INSERT OR REPLACE INTO change_request VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)", request.number,
                request.environment, request.status, request.author, request.created, request.updated, request.revision,
                request.due, Blob{request.body.SerializeAsString()});
-  if (request.is_closed()) database.run("DELETE FROM change_content WHERE request = ?", request.number);
+  // The releases have them.
+  if (request.status == "published") database.run("DELETE FROM change_content WHERE request = ?", request.number);
+  if (request.status != "withdrawn") return;
+  // For each author. Otherwise opening and withdrawing would bypass the limit of open change requests.
+  constexpr std::uint64_t kMaxWithdrawnBytes = 64u << 20;
+  database.run(
+      "DELETE FROM change_content WHERE request IN (SELECT request FROM (SELECT c.request, sum(length(c.content)) "
+      "OVER (ORDER BY r.updated DESC, r.number DESC) AS total FROM change_content c CROSS JOIN change_request r "
+      "ON r.number = c.request WHERE r.author = ? AND r.status = 'withdrawn') WHERE total > ?)",
+      request.author, kMaxWithdrawnBytes);
 }
 
 std::uint64_t proposed_size(Database& database, std::uint64_t number, const std::string& key) {
@@ -211,6 +211,15 @@ void release_user_name(ApplyContext& context, const std::string& user) {
     release_name_in_comments(context.db, request.number, user, released);
     if (release_name_in(request, user, released)) write_without_contents(context.db, request);
   }
+}
+
+std::vector<StoredChangeRequest> find_open_requests(Database& database) {
+  std::vector<StoredChangeRequest> open;
+  Rows rows = database.query("SELECT " CC_CHANGE_REQUEST_COLUMNS
+                             " FROM change_request WHERE status IN ('open', 'sent_back') ORDER BY number");
+  while (rows.next())
+    open.push_back(read_stored(rows));
+  return open;
 }
 
 std::vector<StoredChangeRequest> find_scheduled_by(Database& database, const std::string& actor) {

@@ -64,6 +64,8 @@ void note_promoted(ApplyContext& context, const std::vector<GrayRelease>& promot
 // Replaces the name of a deleted user in drafts, contents, comments, access keys, subscriptions, gray steps and
 // scheduled publishes, so that a later user with the same name does not get them. Removes the user's approvals.
 void release_user_name(ApplyContext& context, const std::string& user);
+// Those that are not closed, by number, without contents.
+std::vector<StoredChangeRequest> find_open_requests(Database& database);
 // The open change requests whose publish the actor has scheduled, without contents.
 std::vector<StoredChangeRequest> find_scheduled_by(Database& database, const std::string& actor);
 // `why`: for their events and audit records.

@@ -1,5 +1,5 @@
 import { useState, type FormEvent } from "react";
-import { ActionIcon, Button, ColorSwatch, Group, Menu, Skeleton, Switch, Text, TextInput } from "@mantine/core";
+import { ActionIcon, Button, ColorSwatch, Group, Menu, NativeSelect, Skeleton, Switch, Text, TextInput } from "@mantine/core";
 import { useMutation, useQuery } from "@tanstack/react-query";
 import { IconArrowDown, IconArrowUp, IconTrash } from "@tabler/icons-react";
 
@@ -12,6 +12,7 @@ import { Failure } from "../../../components/Failure";
 import { notifyFailed } from "../../../components/notify";
 import { useTexts } from "../../../i18n";
 import { change } from "./change";
+import { Copy } from "./Copy";
 import { Freezes } from "./Freezes";
 import { RequiredSteps } from "./RequiredSteps";
 import { Approvals, RefusedWarnings } from "./Rules";
@@ -141,13 +142,17 @@ function Move({ environments, at }: { environments: Environment[]; at: number })
   );
 }
 
-function Add() {
+function Add({ environments }: { environments: Environment[] }) {
   const t = useTexts(texts);
   const [name, setName] = useState("");
+  const [from, setFrom] = useState("");
+  const [isCopying, setCopying] = useState(false);
   const add = useMutation({ mutationFn: () => change(name.trim(), {}), onSuccess: () => setName("") });
   const submit = (event: FormEvent) => {
     event.preventDefault();
-    if (name.trim()) add.mutate();
+    if (!name.trim()) return;
+    if (from) setCopying(true);
+    else add.mutate();
   };
   return (
     <form onSubmit={submit}>
@@ -159,11 +164,13 @@ function Add() {
           spellCheck={false}
           w={240}
         />
+        <NativeSelect label={t("copy_of")} value={from} onChange={(event) => setFrom(event.currentTarget.value)} data={[{ value: "", label: "–" }, ...environments.map((one) => one.name)]} />
         <Button type="submit" variant="default" loading={add.isPending} disabled={!name.trim()}>
           {t("add")}
         </Button>
       </Group>
       {add.error && <Failure error={add.error} />}
+      {isCopying && <Copy name={name.trim()} from={from} close={() => setCopying(false)} done={() => { setCopying(false); setName(""); }} />}
     </form>
   );
 }
@@ -210,7 +217,7 @@ export default function Environments() {
         {t("advice")}
       </Text>
       <DataTable label={t("title")} columns={columns} rows={environments} id={(one) => one.name} />
-      <Add />
+      <Add environments={environments} />
     </>
   );
 }

@@ -35,9 +35,18 @@ Task<Result<Reply<Removed>>> delete_environment(Context& context, const Call& ca
   co_return Reply{Removed{which.name, done.revision}, head_of(done)};
 }
 
-Task<Result<Reply<Removed>>> delete_application(Context& context, const Call& call, contract::ApplicationName which) {
-  CO_TRY(const auto done, co_await service::delete_application(context, call, which.name));
-  co_return Reply{Removed{which.name, done.revision}, head_of(done)};
+Task<Result<Reply<contract::CopiedEnvironment>>> copy_environment(Context& context, Call& call,
+                                                                  contract::EnvironmentToCopy wanted) {
+  call.dry_run = wanted.dry_run;
+  CO_TRY(const auto done, co_await service::copy_environment(context, call, std::move(wanted)));
+  co_return Reply<contract::CopiedEnvironment>{done, {.repeated = done.repeated}};
+}
+
+Task<Result<Reply<contract::DeletedApplication>>> delete_application(Context& context, const Call& call,
+                                                                     contract::ApplicationToDelete wanted) {
+  CO_TRY(const auto done, co_await service::delete_application(context, call, wanted));
+  co_return Reply<contract::DeletedApplication>{done,
+                                                {.repeated = done.repeated, .also_after_dry_run = wanted.with_configs}};
 }
 
 Task<Result<Reply<contract::RemovedCluster>>> delete_cluster(Context& context, const Call& call,
@@ -53,6 +62,7 @@ void add_place_routes(Routes& routes) {
   routes.serve(contract::kListEnvironments, list_environments);
   routes.serve(contract::kReadEnvironment, read_environment);
   routes.serve(contract::kPutEnvironment, put_environment);
+  routes.serve(contract::kCopyEnvironment, copy_environment);
   routes.serve(contract::kDeleteEnvironment, delete_environment);
   routes.serve(contract::kListApplications, service::list_applications);
   routes.serve(contract::kReadApplication, [](Context& context, const Call& call, contract::ApplicationName which) {

@@ -1,0 +1,96 @@
+import { useState } from "react";
+import { Alert, Button, Group, List, Modal, Skeleton, Stack, Text, TextInput } from "@mantine/core";
+import { useMutation, useQuery } from "@tanstack/react-query";
+import { useNavigate } from "@tanstack/react-router";
+
+import { api, ask } from "../../api/client";
+import { useDependentText } from "../../components/dependents";
+import { Failure } from "../../components/Failure";
+import { defineTexts, useTexts } from "../../i18n";
+
+const texts = defineTexts("delete_application", {
+  en: {
+    title: "Delete the application {{app}}",
+    advice: "The history is kept. A rollback can bring back the configs, but nothing else.",
+    in_use_one: "{{count}} instance would lose {{key}}",
+    in_use_other: "{{count}} instances would lose {{key}}",
+    may_have_more: "There may be more instances: a node has not answered, or has just started.",
+    confirm: "Type the name of the application",
+    cancel: "Cancel",
+    delete: "Delete",
+  },
+  zh: {
+    title: "删除应用 {{app}}",
+    advice: "历史会保留。回滚可以恢复配置，但不能恢复其他内容。",
+    in_use_other: "{{count}} 个实例将失去 {{key}}",
+    may_have_more: "可能还有更多实例：有节点未响应，或刚刚启动。",
+    confirm: "请输入应用名称",
+    cancel: "取消",
+    delete: "删除",
+  },
+});
+
+// Shows all that goes with the application. The server refuses the deletion if there is more by then.
+export default function DeleteApplication({ app, close }: { app: string; close: () => void }) {
+  const t = useTexts(texts);
+  const textOf = useDependentText();
+  const navigate = useNavigate();
+  const [typed, setTyped] = useState("");
+  const send = (query: { dry_run?: boolean; previewed?: number }) =>
+    ask(api.DELETE("/v1/applications/{app}", { params: { path: { app }, query: { with_configs: true, ...query } } }));
+  const preview = useQuery({
+    queryKey: ["delete-application", app],
+    queryFn: () => send({ dry_run: true }),
+    meta: { live: false },
+    gcTime: 0,
+    retry: false,
+  });
+  const remove = useMutation({
+    mutationFn: (previewed: number) => send({ previewed }),
+    onSuccess: () => navigate({ to: "/apps" }),
+    onError: () => preview.refetch(),
+  });
+  const shown = preview.error ? undefined : preview.data;
+  const error = preview.error ?? remove.error;
+  const warnings = [
+    ...(shown?.in_use ?? []).map(({ key, instances }) => t("in_use", { key, count: instances })),
+    ...(shown?.may_have_more_instances ? [t("may_have_more")] : []),
+  ];
+  return (
+    <Modal opened onClose={close} title={t("title", { app })} size="lg">
+      <Stack gap="md" style={{ overflowWrap: "anywhere" }}>
+        {preview.isLoading && <Skeleton h={120} />}
+        {warnings.length > 0 && (
+          <Alert color="yellow" style={{ whiteSpace: "pre-line" }}>
+            {warnings.join("\n")}
+          </Alert>
+        )}
+        {shown?.dependents && (
+          <List size="sm" mah={280} style={{ overflow: "auto" }} tabIndex={0} aria-label={t("title", { app })}>
+            {shown.dependents.map(textOf).map((line) => (
+              <List.Item key={line}>{line}</List.Item>
+            ))}
+          </List>
+        )}
+        <Text size="sm" c="dimmed">
+          {t("advice")}
+        </Text>
+        {error && <Failure error={error} />}
+        <TextInput label={t("confirm")} value={typed} onChange={(event) => setTyped(event.currentTarget.value)} />
+        <Group justify="end">
+          <Button variant="default" onClick={close}>
+            {t("cancel")}
+          </Button>
+          <Button
+            color="red"
+            disabled={!shown || typed !== app}
+            loading={remove.isPending}
+            onClick={() => shown && remove.mutate(shown.revision)}
+          >
+            {t("delete")}
+          </Button>
+        </Group>
+      </Stack>
+    </Modal>
+  );
+}

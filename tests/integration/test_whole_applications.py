@@ -1,0 +1,107 @@
+"""Promotes and copies whole environments, and deletes applications with their configs."""
+
+import pytest
+
+from client import config, draft
+
+
+@pytest.fixture
+def source(admin, app):
+    """An environment that no other test uses."""
+    admin.put(f"/v1/environments/from-{app}", {}, expect=201)
+    return f"from-{app}"
+
+
+def delete(client, app, expect=200, headers=None, **query):
+    query = {"with_configs": "true", **query}
+    return client.delete(f"/v1/applications/{app}", query=query, headers=headers, expect=expect).json()
+
+
+def test_environment_is_promoted_in_one_revision_with_the_patterns_of_each_application(admin, cli, app, source):
+    for name in (app, f"{app}-b"):
+        admin.publish(f"{source}/{name}/default/a.yaml", b"pool: 2\nttl: 2\n")
+        admin.publish(f"prod/{name}/default/a.yaml", b"pool: 1\nttl: 1\n")
+    admin.put("/v1/environment-keys", {"application": app, "patterns": ["pool"]}, expect=200)
+    assert f"{app}-b/default/a.yaml" in cli("promote", source, "prod", "--keep", f"{app}-b/default/a.yaml:ttl").stdout
+    assert admin.get(draft(f"prod/{app}/default/a.yaml")).body == b"pool: 1\nttl: 2\n"
+    assert admin.get(draft(f"prod/{app}-b/default/a.yaml")).body == b"pool: 2\nttl: 1\n"
+    assert len({one["revision"] for one in admin.items("/v1/drafts", environment="prod")}) == 1
+
+
+def test_role_for_one_application_does_not_promote_an_environment(admin, make_user, app, source):
+    admin.publish(f"{source}/{app}/default/a.yaml", b"a: 1\n")
+    make_user("developer", application=app).post("/v1/promote", {"from": source, "to": "prod"}, expect=403)
+
+
+def test_copy_has_all_configs_in_one_revision_and_keeps_secrets(admin, cli, app, source):
+    sealed = admin.post(f"/v1/seal/{source}/{app}", b"horse", expect=200).json()["sealed"]
+    admin.publish(f"{source}/{app}/default/a.yaml", f"password: {sealed}\n".encode())
+    admin.publish(f"{source}/{app}/east/b.yaml", b"token: battery\n", secret="true")
+    assert f"{app}/{app}/east/b.yaml" in cli("env", "add", app, "--from", source, "--dry-run").stdout
+    admin.get(f"/v1/environments/{app}", expect=404)
+
+    cli("env", "add", app, "--from", source, "--approvals", "1")
+    copies = admin.items("/v1/configs", environment=app)
+    assert [one["secret"] for one in copies] == [False, True] and copies[0]["revision"] == copies[1]["revision"]
+    assert b"horse" in admin.get(config(f"{app}/{app}/default/a.yaml")).body
+    assert admin.get(config(f"{app}/{app}/east/b.yaml")).body == b"token: battery\n"
+    admin.publish(f"{app}/{app}/default/a.yaml", b"a: 1\n", expect=403, force="true")
+    admin.post(f"/v1/environments/{app}", {"from": source}, expect=409)
+
+
+def test_copy_is_refused_if_the_source_has_changed_since_the_preview(admin, app, source):
+    admin.publish(f"{source}/{app}/default/a.yaml", b"a: 1\n")
+    preview = admin.post(f"/v1/environments/{app}", {"from": source, "dry_run": True}, expect=200).json()
+    admin.publish(f"{source}/{app}/default/b.yaml", b"a: 1\n")
+    admin.post(f"/v1/environments/{app}", {"from": source, "previewed": preview["revision"]}, expect=412)
+    admin.get(f"/v1/environments/{app}", expect=404)
+
+
+def test_deletion_does_what_its_preview_names_and_a_rollback_brings_the_configs_back(admin, cli, make_user, app, key):
+    admin.publish(key, b"a: 1\n")
+    admin.publish(f"dev/{app}-b/default/a.yaml", b"a: 1\n")
+    admin.put(draft(f"prod/{app}/default/b.yaml"), b"a: 2\n", expect=200)
+    user = make_user("viewer", application=app)
+    admin.get(config(key), headers={"X-Config-Instance": "pod-1"}, expect=200)
+    preview = delete(admin, app, dry_run="true")
+    assert [(one["kind"], one["name"]) for one in preview["dependents"]] == [
+        ("config", key),
+        ("draft", f"prod/{app}/default/b.yaml"),
+        ("role", f"{user.name}: viewer"),
+    ]
+    assert f"1 instance would lose {key}" in cli("app", "delete", app, "--with-configs", "--dry-run").stdout
+
+    done = delete(admin, app, previewed=preview["revision"])
+    assert (done["dependents"], done["revision"]) == (preview["dependents"], preview["revision"] + 1)
+    admin.get(config(key), expect=404)
+    assert admin.items("/v1/drafts", application=app) == []
+    admin.get(config(f"dev/{app}-b/default/a.yaml"), expect=200)
+    cli("rollback", "--revision", str(done["revision"]), "--yes")
+    assert admin.get(config(key)).body == b"a: 1\n"
+
+
+def test_deletion_is_refused_if_there_is_more_than_in_the_preview(admin, app, key):
+    admin.publish(key, b"a: 1\n")
+    preview = delete(admin, app, dry_run="true")
+    admin.put(draft(key), b"a: 2\n", expect=200)
+    delete(admin, app, expect=412, previewed=preview["revision"])
+    admin.get(config(key), expect=200)
+
+
+@pytest.mark.parametrize("rule", [{"approvals": 1}, {"steps": {}}])
+def test_rule_of_one_environment_refuses_the_whole_deletion_except_in_an_emergency(admin, app, key, source, rule):
+    protected = f"{source}/{app}/default/a.yaml"
+    for each in (key, protected):
+        admin.publish(each, b"a: 1\n")
+    admin.get(config(protected), headers={"X-Config-Instance": "pod-1"}, expect=200)
+    admin.put(f"/v1/environments/{source}", rule, expect=200)
+    delete(admin, app, expect=403)
+    admin.get(config(key), expect=200)
+    delete(admin, app, headers={"X-Config-Emergency": "closed"})
+    admin.get(config(protected), expect=404)
+
+
+def test_open_change_request_prevents_the_deletion(admin, app, key):
+    admin.publish(key, b"a: 1\n")
+    admin.post("/v1/change-requests", {"title": "t", "configs": [{"key": key, "content": "a: 2\n"}]}, expect=201)
+    assert "change request" in delete(admin, app, expect=412)["error"]["message"]
