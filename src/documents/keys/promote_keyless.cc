@@ -98,7 +98,8 @@ class KeylessText {
         }
       }
       for (std::size_t i = 0; here.size() == there.size() && i < here.size(); ++i) {
-        here[i]->stays = there[i]->stays = here[i]->stays || there[i]->stays;
+        here[i]->stays = there[i]->stays = here[i]->stays || there[i]->stays ||
+                                           rules_.differs_by_environment(key, here[i]->all.value, there[i]->all.value);
         partner_[here[i]] = there[i];
         partner_[there[i]] = here[i];
       }

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "documents/keys/copy_keys.h"
 #include "documents/keys/errors.h"
@@ -17,17 +18,49 @@ namespace {
 
 constexpr std::size_t kNoDocument = static_cast<std::size_t>(-1);
 
-// For each document of `from`, the document of `there` for the same profiles.
+// The profiles of a document, and the kind and name of a manifest.
+std::string identity_of_document(const FlatDocument& document) {
+  std::string kind, name;
+  for (const FlatKey& one : document.keys) {
+    if (one.key == "kind") kind = one.value;
+    if (one.key == "metadata.name") name = one.value;
+  }
+  return fmt::format("{}\n{}\n{}", fmt::join(document.on_profile, ","), kind, name);
+}
+
+// For each document of `from`, that of `there` with the same identity; among several, the one with most of its keys.
 std::vector<std::size_t> same_documents(const FlatDocuments& from, const FlatDocuments& there) {
   if (from.size() == 1 && there.size() == 1) return {0};
-  std::vector<std::size_t> same;
-  std::vector<bool> taken(there.size());
-  for (const FlatDocument& each : from) {
-    std::size_t found = kNoDocument;
-    for (std::size_t i = 0; found == kNoDocument && i < there.size(); ++i)
-      if (!taken[i] && there[i].on_profile == each.on_profile) found = i;
-    if (found != kNoDocument) taken[found] = true;
-    same.push_back(found);
+  constexpr std::size_t kMaxCandidates = 16;  // for each key, so that the time is linear
+  struct Group {
+    std::set<std::size_t> unpaired;
+    std::map<std::string_view, std::vector<std::size_t>> with_key;
+  };
+  std::map<std::string, Group> groups;
+  for (std::size_t i = 0; i < there.size(); ++i) {
+    Group& group = groups[identity_of_document(there[i])];
+    group.unpaired.insert(i);
+    for (const FlatKey& one : there[i].keys)
+      if (auto& owners = group.with_key[one.key]; owners.size() < kMaxCandidates) owners.push_back(i);
+  }
+  std::vector<Group*> group_of;
+  std::multimap<std::size_t, std::pair<std::size_t, std::size_t>, std::greater<>> by_common_keys;
+  for (std::size_t i = 0; i < from.size(); ++i) {
+    group_of.push_back(&groups[identity_of_document(from[i])]);
+    std::map<std::size_t, std::size_t> common;
+    for (const FlatKey& one : from[i].keys)
+      for (const std::size_t other : group_of[i]->with_key[one.key])
+        ++common[other];
+    for (const auto& [other, count] : common)
+      by_common_keys.emplace(count, std::pair(i, other));
+  }
+  std::vector<std::size_t> same(from.size(), kNoDocument);
+  for (const auto& [count, pair] : by_common_keys)
+    if (same[pair.first] == kNoDocument && group_of[pair.first]->unpaired.erase(pair.second) != 0)
+      same[pair.first] = pair.second;
+  for (std::size_t i = 0; i < from.size(); ++i) {
+    std::set<std::size_t>& rest = group_of[i]->unpaired;
+    if (same[i] == kNoDocument && !rest.empty()) same[i] = rest.extract(rest.begin()).value();
   }
   return same;
 }
@@ -45,15 +78,21 @@ ValuesByKey values_by_key(const FlatKeys& keys) {
   return values;
 }
 
+// The key itself, or the values in its list.
+ValuesByKey parts_of(const ValuesByKey& values, const std::string& key) {
+  if (const auto own = values.find(key); own != values.end()) return {*own};
+  ValuesByKey parts;
+  const std::string list = key + "[";
+  for (auto at = values.lower_bound(list); at != values.end() && at->first.starts_with(list); ++at)
+    if (find_list_index(at->first, key.size()) == key.size()) parts.insert(*at);
+  return parts;
+}
+
 // The value of a key, or the values of a list with commas between them.
 std::optional<std::string> value_in(const ValuesByKey& values, const std::string& key) {
-  if (const auto own = values.find(key); own != values.end()) return std::string(own->second);
   std::optional<std::string> items;
-  const std::string list = key + "[";
-  for (auto at = values.lower_bound(list); at != values.end() && at->first.starts_with(list); ++at) {
-    if (find_list_index(at->first, key.size()) != key.size()) continue;
-    (items ? items->append(", ") : items.emplace()).append(at->second);
-  }
+  for (const auto& [unused, value] : parts_of(values, key))
+    (items ? items->append(", ") : items.emplace()).append(value);
   return items;
 }
 
@@ -76,25 +115,127 @@ std::string without_list_indexes(std::string_view key) {
   return out.append(key);
 }
 
-// Selects the environment-specific keys of two documents. A key that is one in either of them is one in both, and in
-// all items of its list: "db" and "db.prod.example.com" are both hosts. The documents must outlive the result.
-SelectedKeys::Rule specific_in_either(const ValuesByKey& here, const ValuesByKey& there, const PromotionRules& rules) {
-  std::set<std::string> names;
-  for (const ValuesByKey* values : {&here, &there}) {
-    for (const auto& [key, value] : *values) {
-      const std::string name = name_for_judging(*values, std::string(key));
-      if (rules.stays(name, value) || rules.keep.select(key) || rules.specific.select(key))
-        names.insert(without_list_indexes(name));
+// Decides which keys of two documents are environment-specific. The arguments must outlive it.
+class SpecificKeys {
+ public:
+  SpecificKeys(const ValuesByKey& here, const ValuesByKey& there, const PromotionRules& rules)
+      : here_(here), there_(there), rules_(rules) {
+    std::set<std::string> names, taken_rules;
+    for (const ValuesByKey* values : {&here, &there}) {
+      for (const auto& [key, value] : *values) {
+        const std::string_view rule = rule_around(key);
+        if (rule.empty()) {
+          if (may_be_specific(*values, key, value)) names.insert(name_of(*values, key));
+        } else if (keeps_rule(rule, key, value)) {
+          names.insert(name_of(*values, key));
+          if (rules.takes(rule, value) || rules.takes(key, value)) taken_rules.insert(name_of(*values, key));
+          if (rules.is_locked && rules.is_locked(value)) locked_rules_.insert(name_of(*values, key));
+        }
+      }
+    }
+    for (const std::string& rule : taken_rules)
+      if (!locked_rules_.contains(rule)) names.erase(rule);
+    for (const ValuesByKey* values : {&here, &there}) {
+      for (const auto& [key, value] : *values)
+        if (names.contains(name_of(*values, key))) candidates_.emplace(key, value);
     }
   }
-  std::set<std::pair<std::string_view, std::string_view>> selected;
-  for (const ValuesByKey* values : {&here, &there}) {
-    for (const auto& [key, value] : *values)
-      if (names.contains(without_list_indexes(name_for_judging(*values, std::string(key)))))
-        selected.emplace(key, value);
+
+  // Whether the key may be specific in some item of its list. Such keys do not identify items.
+  bool is_candidate(std::string_view key, std::string_view value) const { return candidates_.contains({key, value}); }
+
+  // Judges a candidate and its counterpart; "" if one side lacks it. "db" is a host if the other side has
+  // "db.example.com".
+  bool is_specific(const std::string& in_source, const std::string& in_target) const {
+    if (!rule_around(in_source.empty() ? in_target : in_source).empty()) return true;
+    const ValuesByKey own = parts_of(here_, in_source), theirs = parts_of(there_, in_target);
+    for (const auto& [key, value] : theirs)
+      if (stays(there_, key, value)) return true;
+    return std::ranges::any_of(own, [&](const auto& part) {
+      const auto other = theirs.find(in_target + std::string(part.first.substr(in_source.size())));
+      return stays(here_, part.first, part.second) ||
+             rules_.differs_by_environment(part.first, part.second,
+                                           other == theirs.end() ? std::nullopt : std::optional(other->second));
+    });
   }
-  return [selected = std::move(selected)](std::string_view key, std::string_view value) {
-    return selected.contains({key, value});
+
+  // For two lists of arguments, such as [--db=a.example.com, --threads=4]: the keys of the specific items in the source
+  // and in the target. Empty if these are other lists, or if the items do not correspond to each other.
+  std::vector<std::pair<std::string, std::string>> specific_arguments(const std::string& in_source,
+                                                                      const std::string& in_target) const {
+    const auto own = arguments_in(here_, in_source), theirs = arguments_in(there_, in_target);
+    std::vector<std::pair<std::string, std::string>> pairs;
+    std::set<std::string_view> names;
+    for (const Arguments* side : {&own, &theirs})
+      for (const auto& [name, unused] : *side)
+        names.insert(name);
+    for (const std::string_view name : names) {
+      const auto one = own.find(name), other = theirs.find(name);
+      const std::string key = one == own.end() ? "" : one->second, from = other == theirs.end() ? "" : other->second;
+      if (!is_specific(key, from)) continue;
+      if (key.empty() || from.empty()) return {};
+      pairs.emplace_back(key, from);
+    }
+    return pairs;
+  }
+
+ private:
+  using Arguments = std::map<std::string_view, std::string>;  // the key for each name
+
+  // Empty unless each item has the form NAME=VALUE or -NAME, with a name of its own.
+  static Arguments arguments_in(const ValuesByKey& values, const std::string& list) {
+    Arguments arguments;
+    for (const auto& [key, value] : parts_of(values, list)) {
+      const bool is_argument = key.size() > list.size() && key.find(']', list.size()) == key.size() - 1 &&
+                               (value.starts_with('-') || value.contains('='));
+      if (!is_argument || !arguments.emplace(value.substr(0, value.find('=')), key).second) return {};
+    }
+    return arguments;
+  }
+
+  // The same for all items of a list, and for all parts of a rule.
+  static std::string name_of(const ValuesByKey& values, std::string_view key) {
+    const std::string_view rule = rule_around(key);
+    return without_list_indexes(rule.empty() ? name_for_judging(values, std::string(key)) : std::string(rule));
+  }
+
+  bool stays(const ValuesByKey& values, std::string_view key, std::string_view value) const {
+    return rules_.stays(name_for_judging(values, std::string(key)), value) || rules_.keep.select(key) ||
+           rules_.specific.select(key);
+  }
+
+  bool may_be_specific(const ValuesByKey& values, std::string_view key, std::string_view value) const {
+    if (stays(values, key, value)) return true;
+    if (&values != &here_) return false;
+    const auto other = there_.find(key);
+    return rules_.differs_by_environment(key, value, std::nullopt) ||
+           (other != there_.end() && rules_.differs_by_environment(key, value, other->second));
+  }
+
+  // An address in a rule says who is affected, so it is no reason to keep the rule.
+  bool keeps_rule(std::string_view rule, std::string_view key, std::string_view value) const {
+    return rules_.keep.select(rule) || rules_.keep.select(key) || rules_.specific.select(rule) ||
+           rules_.specific.select(key) ||
+           (rules_.stays(key, value) && (rules_.is_secret || (rules_.is_locked && rules_.is_locked(value)) ||
+                                         kind_of_value(key, value) == ValueKind::secret));
+  }
+
+  const ValuesByKey &here_, &there_;
+  const PromotionRules& rules_;
+  std::set<std::string> locked_rules_;
+  std::set<std::pair<std::string_view, std::string_view>> candidates_;
+};
+
+// Whether the patterns select the key, or another part of its rule in one of the documents.
+std::function<bool(std::string_view)> with_whole_rules(const PropertyPatterns& patterns, const FlatKeys& one,
+                                                       const FlatKeys& other) {
+  std::set<std::string, std::less<>> rules;
+  for (const FlatKeys* keys : {&one, &other})
+    for (const FlatKey& each : *keys)
+      if (const std::string_view rule = rule_around(each.key); !rule.empty() && patterns.select(each.key))
+        rules.emplace(rule);
+  return [&patterns, rules = std::move(rules)](std::string_view key) {
+    return patterns.select(key) || rules.contains(rule_around(key));
   };
 }
 
@@ -127,20 +268,26 @@ class MergedText {
   }
 
  private:
-  bool is_chosen(std::string_view key) const { return rules_.chosen.empty() || rules_.chosen.select(key); }
-
   void add_document(std::size_t document, const FlatKeys& source, std::size_t same, const FlatKeys& target) {
     const ValuesByKey here = values_by_key(source), there = values_by_key(target);
-    const SelectedKeys::Rule stays = specific_in_either(here, there, rules_);
+    const auto selects = with_whole_rules(rules_.chosen, source, target);
+    const auto is_chosen = [&](std::string_view key) { return rules_.chosen.empty() || selects(key); };
+    const SpecificKeys specific(here, there, rules_);
+    const auto stays = [&](std::string_view key, std::string_view value) { return specific.is_candidate(key, value); };
+    std::set<std::string_view> rules_of_target;
+    for (const FlatKey& one : target)
+      rules_of_target.insert(rule_around(one.key));
     const SelectedKeys own(source, stays), theirs(target, stays);
     for (const FlatKeys* keys : {&source, &target}) {
       for (const FlatKey& one : *keys)
-        if (rules_.keep.select(one.key)) out_.named.push_back(one.key);
+        for (const std::string_view key : {std::string_view(one.key), rule_around(one.key)})
+          if (!key.empty() && rules_.keep.select(key)) out_.named.emplace_back(key);
     }
     for (const SelectedKeys::Unit& unit : own.units()) {
       if (!is_chosen(unit.key) || take_value(document, unit.key, here, there)) continue;
       const std::string value = value_in(here, unit.key).value_or("");
-      if (rules_.takes(unit.key, value)) continue;
+      const std::string_view rule = rule_around(unit.key);
+      if (rule.empty() && rules_.takes(unit.key, value)) continue;
       const SelectedKeys::Unit* const other = theirs.find(unit.place);
       std::optional<std::string> kept;
       if (other != nullptr) {
@@ -148,19 +295,27 @@ class MergedText {
       } else if (unit.item == 0 && value_in(there, unit.key)) {
         kept = unit.key;
       }
-      const std::string name = unit.key + suffix_of(document);
-      if (kept || rules_.keep.select(unit.key)) {
-        copied_.push_back({.document = document, .key = unit.key, .from_document = kept ? same : 0, .from = kept});
-        out_.add_kept(name, kept ? value_in(there, *kept) : std::nullopt, value);
+      if (!specific.is_specific(unit.key, kept.value_or(""))) continue;
+      const auto keep = [&](const std::string& key, const std::optional<std::string>& from) {
+        copied_.push_back({.document = document, .key = key, .from_document = from ? same : 0, .from = from});
+        out_.add_kept(key + suffix_of(document), from ? value_in(there, *from) : std::nullopt, value_in(here, key));
+      };
+      const bool is_named = rules_.keep.select(unit.key) || (!rule.empty() && rules_.keep.select(rule));
+      const auto arguments = specific.specific_arguments(unit.key, kept.value_or(""));
+      if (!arguments.empty() && !is_named && rule.empty() && !rules_.is_secret && !rules_.specific.select(unit.key)) {
+        for (const auto& [key, from] : arguments)
+          if (!rules_.takes(key, here.at(key))) keep(key, from);
+      } else if (kept || is_named || (!rule.empty() && rules_of_target.contains(rule))) {
+        keep(unit.key, kept);
       } else if (!is_placeholder_value(value)) {
-        out_.add_missing(name, value);
+        out_.add_missing(unit.key + suffix_of(document), value);
       }
     }
     for (const SelectedKeys::Unit& unit : theirs.units()) {
       const std::string key = own.find(unit.place) != nullptr ? "" : own.key_of(unit);
-      if (key.empty() || !is_chosen(key)) continue;
+      if (key.empty() || !is_chosen(key) || !specific.is_specific("", unit.key)) continue;
       const auto value = rules_.values.find(key + suffix_of(document));
-      if (value == rules_.values.end() && rules_.takes(key, "")) continue;
+      if (value == rules_.values.end() && rule_around(key).empty() && rules_.takes(key, "")) continue;
       if (value == rules_.values.end() || value->second)
         copied_.push_back({.document = document, .key = key, .from_document = same, .from = unit.key});
       if (!take_value(document, key, here, there))
@@ -221,13 +376,14 @@ Result<std::string> with_chosen_keys(Format format, std::string_view merged, std
   TRY(const FlatDocuments from, flatten(format, merged));
   TRY(const FlatDocuments there, flatten(format, into));
   const std::vector<std::size_t> same = same_documents(from, there);
-  const auto rule = [&](std::string_view key, std::string_view) { return chosen.select(key); };
   std::vector<CopiedKey> copied;
   for (std::size_t i = 0; i < from.size(); ++i) {
     const bool is_first = there.empty() && i == 0;
     const std::size_t document = is_first ? 0 : same[i];
-    const SelectedKeys wanted(from[i].keys, rule);
-    const SelectedKeys now(document == kNoDocument || is_first ? FlatKeys() : there[document].keys, rule);
+    const FlatKeys old = document == kNoDocument || is_first ? FlatKeys() : there[document].keys;
+    const auto selects = with_whole_rules(chosen, from[i].keys, old);
+    const auto rule = [&](std::string_view key, std::string_view) { return selects(key); };
+    const SelectedKeys wanted(from[i].keys, rule), now(old, rule);
     for (const SelectedKeys::Unit& unit : wanted.units()) {
       const SelectedKeys::Unit* const other = now.find(unit.place);
       std::string key = other != nullptr ? other->key : now.key_of(unit);
@@ -249,6 +405,13 @@ bool PromotionRules::stays(std::string_view key, std::string_view value) const {
   if (is_locked && is_locked(value)) return true;
   if (const auto decided = specific.decide(key)) return *decided;
   return is_secret || kind_of_value(key, value) != ValueKind::ordinary;
+}
+
+bool PromotionRules::differs_by_environment(std::string_view key, std::string_view in_source,
+                                            std::optional<std::string_view> in_target) const {
+  if (specific.decide(key) || is_old_profile_key(key) || in_source == in_target) return false;
+  if (in_target && have_other_addresses(in_source, *in_target)) return true;
+  return names_environment(key, in_source, from) && (!in_target || names_environment(key, *in_target, to));
 }
 
 bool PromotionRules::takes(std::string_view key, std::string_view value) const {

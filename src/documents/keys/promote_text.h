@@ -34,8 +34,13 @@ struct PromotionRules {
   std::map<std::string, std::optional<std::string>, std::less<>> values{};
   // Converts such a value to the text that replaces `old`, for example if `old` is encrypted.
   std::function<std::string(std::string_view old, std::string value)> write_value{};
+  std::string from{}, to{};  // the names of the environments
 
+  // Whether the value is environment-specific by itself.
   bool stays(std::string_view key, std::string_view value) const;
+  // Whether the two values of a key show that it is. `in_target`: nothing if the target lacks the key.
+  bool differs_by_environment(std::string_view key, std::string_view in_source,
+                              std::optional<std::string_view> in_target) const;
   bool takes(std::string_view key, std::string_view value) const;
 };
 
@@ -61,7 +66,8 @@ struct PromotedText {
 // not exist there.
 //
 // Two list items correspond to each other if their members `id`, `name` or `key` are equal, or otherwise if
-// everything except environment-specific keys is equal. The values of XML and text are those of text_values.h; a key
+// everything except environment-specific keys is equal. Each item is judged by itself, and a rule (rule_around()) is
+// taken or kept as a whole. The values of XML and text are those of text_values.h; a key
 // file or a secret text is one value, whose key is `name`.
 //
 // requires: both texts pass check_format(). invalid_argument if the result cannot be written: see copy_keys().

@@ -1,5 +1,6 @@
 #include "documents/keys/promote_text.h"
 
+#include <algorithm>
 #include <random>
 
 #include <fmt/format.h>
@@ -125,6 +126,45 @@ TEST(PromoteText, TreatsTextWithoutKeysAsOneValue) {
   EXPECT_THAT(result("tls.pem", std::nullopt).missing, ElementsAre("tls.pem"));
 }
 
+std::string to_prod(std::string_view source, std::string_view target, PromotionRules by = {}) {
+  by.from = "staging";
+  by.to = "prod";
+  return promoted(Format::yaml, source, target, by).content;
+}
+
+TEST(PromoteText, JudgesEachItemByItself) {
+  EXPECT_EQ(to_prod("l:\n- id: a\n  to: s.example.com\n- id: b\n  to: new\n",
+                    "l:\n- id: a\n  to: p.example.com\n- id: b\n  to: old\n"),
+            "l:\n- id: a\n  to: p.example.com\n- id: b\n  to: new\n");
+  EXPECT_EQ(to_prod("args:\n- --threads=8\n- --db=s.example.com\n", "args:\n- --db=p.example.com\n- --threads=4\n"),
+            "args:\n- --threads=8\n- --db=p.example.com\n");
+}
+
+TEST(PromoteText, KeepsATextOnlyIfItsAddressesDiffer) {
+  EXPECT_EQ(to_prod("e: up of a.example.com > 2\n", "e: up of a.example.com > 1\n"), "e: up of a.example.com > 2\n");
+  EXPECT_EQ(to_prod("e: up of s.example.com > 2\n", "e: up of p.example.com > 1\n"), "e: up of p.example.com > 1\n");
+}
+
+TEST(PromoteText, KeepsWhatNamesTheEnvironment) {
+  EXPECT_EQ(to_prod("topic: orders-staging\nproduction: false\narea: staging\n",
+                    "topic: orders-prod\nproduction: true\narea: loading\n"),
+            "topic: orders-prod\nproduction: true\narea: staging\n");
+}
+
+TEST(PromoteText, TakesOrKeepsARuleAsAWhole) {
+  constexpr auto kSource = "targeting:\n  who: [blocked@example.com]\n  then: 1\n  only: 1\n";
+  constexpr auto kTarget = "targeting:\n  who: [tester@example.com]\n  then: 2\n";
+  const PropertyPatterns part(std::vector<std::string>{"targeting.then"});
+  EXPECT_EQ(to_prod(kSource, kTarget), kSource);
+  EXPECT_EQ(to_prod(kSource, kTarget, {.keep = part}), kTarget);
+  EXPECT_EQ(to_prod(kSource, kTarget, {.chosen = part}), kSource);
+}
+
+TEST(PromoteText, MatchesDocumentsWithoutProfilesByTheirKeys) {
+  EXPECT_EQ(to_prod("a: 1\n---\nnew: 1\n---\ndb.host: s\n", "a: 1\n---\ndb.host: p\n"),
+            "a: 1\n---\nnew: 1\n---\ndb.host: p\n");
+}
+
 // A copy of the key for each of its indexes would take gigabytes.
 TEST(PromoteText, AcceptsAKeyWithManyListIndexes) {
   std::string line = "a";
@@ -208,6 +248,11 @@ bool holds(Format format, const std::string& source, const std::string& target) 
   }
   for (const auto& [key, value] : from)
     EXPECT_TRUE(stays.select(key) || now.contains(key)) << key;
+  for (const auto& [key, value] : now) {
+    if (const auto in_source = from.find(key); in_source != from.end() && in_source->second == value) continue;
+    const auto shows = [&](const ChangedKey& row) { return key == row.key || key.starts_with(row.key + "["); };
+    EXPECT_TRUE(std::ranges::any_of(result->kept_values, shows)) << key << " is kept, but not shown";
+  }
   if (!result->missing.empty()) return true;
   const auto again = promote_text(format, "a", source, result->content, by);
   EXPECT_TRUE(again && again->content == result->content) << "doing it again changes nothing";

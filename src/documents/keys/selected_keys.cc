@@ -12,7 +12,7 @@
 namespace cc {
 namespace {
 
-constexpr std::array<std::string_view, 3> kNamesOfItems{".id", ".name", ".key"};
+constexpr std::array<std::string_view, 4> kNamesOfItems{".id", ".name", ".key", ".alert"};
 
 // The position after the bracket of the index that begins there.
 std::size_t end_of_index(std::string_view key, std::size_t begin) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <initializer_list>
+#include <set>
 
 #include "base/text/text.h"
 
@@ -52,7 +53,13 @@ constexpr std::string_view kWordsBeforeAddressName = "container cluster region h
 constexpr std::string_view kMapsOfAddresses = "connectionstrings hosts urls addresses serviceurl";
 // The ports on which the application itself listens are the same in all environments.
 constexpr std::string_view kWordsBeforeOwnPort =
-    "server management app application service http https grpc listen web container target metrics debug health";
+    "server management app application service http https grpc listen web container target metrics debug health "
+    "metric admin bind listener exporter probe actuator";
+// Links to documents are the same in all environments.
+constexpr std::string_view kWordsOfLinks = "runbook doc docs documentation license";
+// As switches, these select the real or the test system of another service.
+constexpr std::string_view kWordsOfStages = "production prod sandbox staging testmode livemode";
+constexpr std::string_view kNamesOfRules = "targeting conditions constraints strategies";
 
 // --- parts of values ---
 
@@ -66,7 +73,7 @@ constexpr std::string_view kSchemesWithoutHost = "classpath file lb forward";
 // URLs that are names of schemas and licenses.
 constexpr std::string_view kHostsOfStandards =
     "www.w3.org json-schema.org json.schemastore.org www.apache.org opensource.org schemas.microsoft.com "
-    "schemas.xmlsoap.org www.springframework.org java.sun.com";
+    "schemas.xmlsoap.org www.springframework.org java.sun.com flagd.dev";
 constexpr std::string_view kBeginningsOfTokens =
     "AKIA LTAI AIza eyJ sk_live_ sk_test_ ghp_ glpat- xoxb- $2a$ $2b$ $2y$";
 constexpr std::string_view kMarksOfEncryption = "SEALED( ENC( ENC[ {cipher}";
@@ -173,9 +180,20 @@ bool is_encrypted_value(std::string_view value) {
   return any_part(kMarksOfEncryption, " ", [&](std::string_view mark) { return value.contains(mark); });
 }
 
+// All interfaces of the own host: "0.0.0.0", "[::]:8080", "http://0.0.0.0:80", ":8080".
+bool is_listen_address(std::string_view text) {
+  if (const std::size_t slashes = text.find("://"); slashes != std::string_view::npos) text.remove_prefix(slashes + 3);
+  const auto is_any_host = [](std::string_view host) { return is_word_in(host, "0.0.0.0 :: [::]"); };
+  const std::size_t colon = text.rfind(':');
+  if (is_any_host(text)) return true;
+  if (colon == std::string_view::npos || !is_all_digits(text.substr(colon + 1))) return false;
+  return colon == 0 || is_any_host(text.substr(0, colon)) || is_word_in(text.substr(0, colon), "* +");
+}
+
 // One word of a value.
 ValueKind kind_of_part(std::string_view part) {
   constexpr std::size_t kShortestToken = 20;
+  if (is_listen_address(part)) return ValueKind::ordinary;
   if (is_uuid_value(part)) return ValueKind::account;
   const auto begins = [&](std::string_view beginning) { return part.starts_with(beginning); };
   if (looks_generated(part, kShortestToken) ||
@@ -306,6 +324,41 @@ ValueKind kind_by_content(std::string_view value) {
   return kind;
 }
 
+// A sentence, an expression or an embedded file: it has several words that are no options, pairs or addresses.
+bool is_running_text(std::string_view value) {
+  if (!value.contains('\n') && value.contains(';') && value.contains('=')) return false;  // a connection string
+  std::size_t words = 0, plain = 0;
+  bool follows_option = false;
+  any_part(value, " \t\r\n", [&](std::string_view word) {
+    if (words++ == 0 && kind_of_part(word.substr(0, word.find(','))) != ValueKind::ordinary) return true;
+    const bool is_option = word.size() > 1 && word.starts_with('-');
+    const bool is_pair = word.contains('=') && is_any_letter(word.front());
+    if (!is_option && !follows_option && !is_pair && !word.ends_with(',') &&
+        kind_by_content(word) == ValueKind::ordinary)
+      ++plain;
+    follows_option = is_option && !word.contains('=');
+    return words >= 3 && plain >= 2;
+  });
+  return words >= 3 && plain >= 2;
+}
+
+bool is_link_to_document(std::string_view key, std::string_view value) {
+  if (!value.starts_with("https://")) return false;
+  const KeyEnding ending = ending_of_key(key);
+  return is_word_in(ending.last, "url link") && is_word_in(ending.before, kWordsOfLinks) && !key.ends_with(".url");
+}
+
+std::set<std::string_view> addresses_in(std::string_view text) {
+  std::set<std::string_view> addresses;
+  any_part(text, kBetweenParts, [&](std::string_view part) {
+    part.remove_prefix(part.find('=') + 1);
+    if (part.ends_with('.')) part.remove_suffix(1);
+    if (kind_of_part(part) != ValueKind::ordinary) addresses.insert(part);
+    return false;
+  });
+  return addresses;
+}
+
 }  // namespace
 
 ValueKind kind_of_value(std::string_view key, std::string_view value) {
@@ -326,8 +379,45 @@ ValueKind kind_of_value(std::string_view key, std::string_view value) {
       is_word_in(ending_of_key(key).last, "version image tag commit revision checksum digest sha md"))
     return kind;
   const ValueKind content = kind_by_content(value);
+  if (content != ValueKind::secret &&
+      (is_listen_address(value) || is_running_text(value) || is_link_to_document(key, value)))
+    return ValueKind::ordinary;
   // Ids are generated, too.
   return kind != ValueKind::ordinary && looks_generated(value, 0) ? kind : std::max(kind, content);
+}
+
+bool names_environment(std::string_view key, std::string_view value, std::string_view environment) {
+  if (environment.empty()) return false;
+  if (is_word_in(value, kSwitchValues)) {
+    const std::vector<std::string> words = words_of_key(key.substr(key.rfind('.') + 1));
+    return !words.empty() && (is_word_in(words.back(), kWordsOfStages) ||
+                              (words.size() > 1 && is_word_in(words[words.size() - 2] + words.back(), kWordsOfStages)));
+  }
+  if (value.contains(' ') || value.contains('\n') || value.starts_with("/dev/")) return false;
+  const std::vector<std::string> name = words_of_key(environment), words = words_of_key(value);
+  if (name.empty()) return false;
+  if (name.size() == 1 && is_word_in(name.front(), "prod production"))
+    return std::ranges::any_of(words, [](const std::string& word) { return is_word_in(word, "prod production"); });
+  return !std::ranges::search(words, name).empty();
+}
+
+bool have_other_addresses(std::string_view one, std::string_view other) {
+  if (one == other || !is_running_text(one) || !is_running_text(other)) return false;
+  const auto first = addresses_in(one), second = addresses_in(other);
+  return !std::ranges::includes(first, second) && !std::ranges::includes(second, first);
+}
+
+std::string_view rule_around(std::string_view key) {
+  bool is_evaluator = false;  // flagd names its shared rules below "$evaluators"
+  std::string_view rule;
+  any_part(key, ".[", [&](std::string_view name) {
+    if (is_evaluator || is_word_in(name, kNamesOfRules)) rule = {key.data(), name.data() + name.size()};
+    is_evaluator = name == "$evaluators";
+    return !rule.empty();
+  });
+  // Elsewhere than in flags, these words also name maps of ordinary settings.
+  const bool is_of_flag = key.starts_with("flags") || key.starts_with("features") || key.starts_with("$evaluators");
+  return is_of_flag || rule.ends_with("targeting") ? rule : std::string_view();
 }
 
 bool is_plain_secret(std::string_view key, std::string_view value) {

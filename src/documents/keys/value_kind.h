@@ -19,6 +19,18 @@ enum class ValueKind {
 // is not ordinary.
 ValueKind kind_of_value(std::string_view key, std::string_view value);
 
+// Whether the value says which environment it is for: it is a name with the word `environment`, such as
+// "orders-staging", or a switch such as `production: false`.
+bool names_environment(std::string_view key, std::string_view value, std::string_view environment);
+
+// Whether both texts contain addresses, but not the same ones. A sentence, an expression or an embedded file is an
+// ordinary value until this is true.
+bool have_other_addresses(std::string_view one, std::string_view other);
+
+// The rule that contains the key, or "": "flags.a.targeting" for "flags.a.targeting.if[1]". The parts of a rule have a
+// meaning only together.
+std::string_view rule_around(std::string_view key);
+
 // Whether the value is a secret that can be read there: it is not empty, not encrypted and no placeholder.
 bool is_plain_secret(std::string_view key, std::string_view value);
 

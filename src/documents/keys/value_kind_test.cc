@@ -65,6 +65,16 @@ TEST(KindOfValue, LeavesOtherValuesOrdinary) {
                                            {"logging.level.com.example.user", "debug"}});
 }
 
+TEST(KindOfValue, ListenAddressesAndTextsThatContainAnAddressAreOrdinary) {
+  expect_kind_of_all(ValueKind::ordinary, {{"server.host", "0.0.0.0"},
+                                           {"addr", "[::]:8080"},
+                                           {"expr", "up{instance=\"shop.example.com\"} == 0"},
+                                           {"dumpUrl", "The dump is at {0}"},
+                                           {"runbook_url", "https://runbooks.example.com/disk"}});
+  expect_kind_of_all(ValueKind::address, {{"a", "10.0.0.1:80 backup down"}, {"a", "--host db.example.com -p 1 -n 2"}});
+  expect_kind_of_all(ValueKind::secret, {{"a", "connect to redis://:pw@cache at once"}});
+}
+
 TEST(PlainSecret, IsNeitherEncryptedNorAPlaceholder) {
   EXPECT_TRUE(is_plain_secret("db.password", "hunter2"));
   for (const char* value : {"", "${DB_PASSWORD}", "SEALED(x)", "{cipher}x"})
