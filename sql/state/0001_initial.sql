@@ -25,6 +25,13 @@ CREATE TABLE timeline (
 ) STRICT;
 INSERT INTO timeline VALUES (1, '', 0);
 
+-- The restores that have published configs again. The history before each is complete up to its backup.
+CREATE TABLE restore (
+  revision INTEGER PRIMARY KEY,
+  backup_revision INTEGER NOT NULL,
+  backup_time INTEGER NOT NULL
+) STRICT;
+
 -- A clock that is equal on all nodes (src/store/state/cluster_clock.h): the newest revision and audit record at some times.
 CREATE TABLE elapsed (
   ms INTEGER PRIMARY KEY,
@@ -137,6 +144,7 @@ CREATE TABLE release (
   warnings TEXT NOT NULL DEFAULT '',          -- JSON: the warnings when it was published
   change_request INTEGER NOT NULL DEFAULT 0,  -- change_request.number; 0: none
   emergency TEXT NOT NULL DEFAULT '',         -- the reason of an emergency change
+  source TEXT NOT NULL DEFAULT '',            -- JSON: repository, commit and run; '': not from a pipeline
   content BLOB NOT NULL                       -- empty if `compressed_content` has it; last, so that lists skip it
 ) STRICT;
 CREATE INDEX release_of_config ON release (config, version);
@@ -185,6 +193,12 @@ CREATE TABLE imported (
   sha256 TEXT NOT NULL        -- release.sha256, which outlives the release
 ) STRICT, WITHOUT ROWID;
 
+-- Configs that a pipeline has found equal to its files: src/store/state/apply/pipeline_marks.h.
+CREATE TABLE pipeline_mark (
+  key TEXT PRIMARY KEY,
+  revision INTEGER NOT NULL  -- the files have all that people did to the config until then
+) STRICT, WITHOUT ROWID;
+
 CREATE TABLE draft (
   key TEXT PRIMARY KEY,
   format TEXT NOT NULL,
@@ -229,6 +243,16 @@ CREATE TABLE name_mapping (
   PRIMARY KEY (kind, name)
 ) STRICT, WITHOUT ROWID;
 
+-- The latest changes of name_mapping. A target is '' if there is no mapping.
+CREATE TABLE mapping_change (
+  id INTEGER PRIMARY KEY,
+  revision INTEGER NOT NULL,
+  time INTEGER NOT NULL,
+  kind TEXT NOT NULL,
+  name TEXT NOT NULL,
+  old_target TEXT NOT NULL
+) STRICT;
+
 -- === Change requests and gray releases ===
 
 -- Configs of one environment that are reviewed and published together.
@@ -255,7 +279,7 @@ CREATE TABLE change_event (
   PRIMARY KEY (request, sequence)
 ) STRICT;
 
--- The proposed contents of change requests that are not closed. A deletion has no row.
+-- The proposed contents of change requests that are not published. A deletion has no row.
 CREATE TABLE change_content (
   request INTEGER NOT NULL,  -- change_request.number
   key TEXT NOT NULL,
@@ -294,7 +318,44 @@ CREATE TABLE gray_release (
   draft INTEGER NOT NULL DEFAULT 0,           -- of a rollout: the revision of the draft that its promotion discards
   warnings TEXT NOT NULL DEFAULT '',          -- of a rollout: for its release
   migration INTEGER NOT NULL DEFAULT 0,       -- of a rollout: its release is noted in the table `imported`
+  source TEXT NOT NULL DEFAULT '',            -- as in release
   PRIMARY KEY (key, name)
+) STRICT;
+
+-- The history of gray releases: src/store/state/gray/gray_periods.h. A row has one content and one rule.
+CREATE TABLE gray_period (
+  key TEXT NOT NULL,
+  name TEXT NOT NULL,
+  revision INTEGER NOT NULL,  -- that began the period
+  time INTEGER NOT NULL,
+  begun INTEGER NOT NULL,     -- gray_release.number
+  content INTEGER NOT NULL,   -- gray_content.revision
+  rule TEXT NOT NULL,
+  ended INTEGER NOT NULL,     -- a revision; 0: it lasts
+  ended_time INTEGER NOT NULL,
+  ended_how TEXT NOT NULL,    -- an action of the audit log
+  ended_by TEXT NOT NULL,
+  PRIMARY KEY (key, revision, name)
+) STRICT, WITHOUT ROWID;
+CREATE INDEX gray_period_by_end ON gray_period (key, ended);
+
+-- Each content that a gray release has had. It stays as long as one of its periods.
+CREATE TABLE gray_content (
+  key TEXT NOT NULL,
+  revision INTEGER NOT NULL,  -- gray_release.content_revision
+  name TEXT NOT NULL,
+  base_version INTEGER NOT NULL,
+  format TEXT NOT NULL,
+  secret INTEGER NOT NULL,
+  md5 TEXT NOT NULL,
+  sha256 TEXT NOT NULL,
+  author TEXT NOT NULL,
+  comment TEXT NOT NULL,
+  time INTEGER NOT NULL,
+  change_request INTEGER NOT NULL,
+  size INTEGER NOT NULL,
+  content BLOB NOT NULL,
+  PRIMARY KEY (key, revision)
 ) STRICT;
 
 -- Which instances got which content since when. For configs that have had a gray release since their latest release.

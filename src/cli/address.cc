@@ -13,6 +13,7 @@ namespace cc::cli {
 namespace {
 
 bool is_version(std::string_view text) {
+  if (text.starts_with('@')) return parse_uint(text.substr(1), "a revision").has_value();  // of a gray release
   return text == "draft" || text == "published" || parse_uint(text, "").value_or(0) > 0;
 }
 

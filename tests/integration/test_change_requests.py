@@ -354,6 +354,8 @@ def test_remains_open_with_a_reason_if_it_cannot_be_published_at_its_time(admin,
     admin.put(config(guarded), b"a: 7\n", headers={"X-Config-Emergency": "hotfix"}, expect=200)
     clock.set(3601)
     assert "published release" in wait_failed(admin, request)
+    [failed] = admin.items("/v1/audit", action="change_request.fail", target=f"{ENVIRONMENT}/{request['number']}")
+    assert "published release" in failed["after"]["reason"], "notifications send this member"
     now = read(admin, request)
     assert now["status"] == "open" and "publish_at" not in now
     assert admin.read(guarded).body == b"a: 7\n"

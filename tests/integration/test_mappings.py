@@ -129,6 +129,21 @@ def test_approvals_apply_if_clients_would_read_other_configs(cli, admin, app, ki
     admin.put(f"/v1/environments/{app}", {"approvals": 0}, expect=200)
 
 
+def test_asks_before_instances_lose_a_config(cli, admin, client, app, group):
+    admin.publish(f"dev/{app}/default/a", "here")
+    assert "warning" not in cli("app", "mapping", "set", "nacos-group", group, app).stderr
+    listened = {"Listening-Configs": f"a\x02{group}\x02\x01"}
+    client.post("/nacos/v1/cs/configs/listener", query={"accessToken": client.token, **listened}, expect=200)
+    assert read_as_nacos(client, group, "a") == "here"
+    wait_until(lambda: admin.items("/v1/instances", key=f"dev/{app}/default/a"), "the instance is known")
+
+    told = cli("app", "mapping", "set", "nacos-group", group, app + "x", expect=2).stderr
+    assert f"instances that may lose dev/{app}/default/a: 1" in told and "--yes" in told
+    assert read_as_nacos(client, group, "a") == "here"
+    assert "warning" in cli("app", "mapping", "set", "nacos-group", group, app + "x", "--yes").stderr
+    assert read_as_nacos(client, group, "a") is None
+
+
 def test_labels_of_spring(cli, admin, client, app):
     def read(label):
         answer = client.get(f"/spring/dev/{app}/default/{label}", expect=(200, 404))

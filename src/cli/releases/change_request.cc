@@ -207,7 +207,8 @@ std::string config_text(const ShownConfig& config) {
   const std::string others = changes_besides_text(config);
   text += others;
   if (config.masked) return text + hidden_diff(key);
-  if (config.diff && !config.diff->empty()) return text + printed_diff(*config.diff);
+  if (!config.diff) return text + translated("{}: the contents are no longer kept\n", key);
+  if (!config.diff->empty()) return text + printed_diff(*config.diff);
   return others.empty() ? text + translated("{}: no difference\n", key) : text;
 }
 

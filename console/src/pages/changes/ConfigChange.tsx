@@ -27,7 +27,7 @@ function useSides({ request, config }: Props): { sides?: { before: string; after
   const isWanted = request.status === "published" && !config.masked;
   const before = useQuery({ ...releaseQuery(parseKey(key), base), enabled: isWanted && base > 0 });
   const after = useQuery({ ...releaseQuery(parseKey(key), version), enabled: isWanted && version > 0 });
-  if (config.masked || request.status === "withdrawn") return {};
+  if (config.masked || (request.status === "withdrawn" && config.content === undefined)) return {};
   if (!isWanted) return { sides: { before: config.published_content ?? "", after: config.content ?? "" } };
   const isThere = (base === 0 || before.data) && (version === 0 || after.data);
   if (!isThere) return { error: before.error ?? after.error };
@@ -41,9 +41,9 @@ type ChangedProps = Props &
 function Changed({ request, config, sides, error, ...comments }: ChangedProps) {
   const t = useTexts(texts);
   if (config.masked) return <Alert py="xs">{t("masked")}</Alert>;
-  if (request.status === "withdrawn") return <Text size="sm">{t("not_kept")}</Text>;
+  if (request.status === "withdrawn" && !sides) return <Text size="sm">{t("not_kept")}</Text>;
   if (!sides) return error ? <Failure error={error} /> : <Skeleton h={80} />;
-  const live = request.status === "published" ? config.base_version : config.published_version;
+  const live = isClosed(request) ? config.base_version : config.published_version;
   return (
     <Difference
       {...sides}

@@ -67,7 +67,7 @@ export const texts = defineTexts("change-requests", {
     live: "Release {{version}}",
     nothing: "Nothing published",
     proposed: "Proposed",
-    not_kept: "The contents of withdrawn requests are not kept.",
+    not_kept: "The contents are no longer kept.",
     text_of: "Text of {{key}}",
 
     line: "Line {{line}}",
@@ -199,7 +199,7 @@ export const texts = defineTexts("change-requests", {
     live: "版本 {{version}}",
     nothing: "尚未发布",
     proposed: "申请的内容",
-    not_kept: "已撤回的申请不保留内容。",
+    not_kept: "内容已不再保留。",
     text_of: "{{key}} 的文本",
 
     line: "第 {{line}} 行",

@@ -248,6 +248,39 @@ Result<std::pair<ReleasePtr, ReleasePtr>> releases_around(const HistorySource& s
   return std::pair(std::move(before), std::move(after));
 }
 
+// Adds what a withdrawn change request has proposed, and the releases on which it was based, as far as both are kept.
+// The other arguments are those of put_published_changes(). Blocks.
+void put_withdrawn_changes(const Call& call, const HistorySource& source, const sealing::Keyring* keyring,
+                           const ChangeRequest& request, const std::vector<bool>& secret, std::uint64_t room,
+                           contract::ChangeRequestWithContent& shown, std::set<std::string>& revealed) {
+  for (std::size_t i = 0; i < shown.configs.size(); ++i) {
+    const ProposedConfig& proposed = request.configs[i];
+    const std::string name = proposed.key.to_string();
+    if (room == 0 || (!proposed.remove && proposed.content.empty())) continue;
+    ReleasePtr base = std::make_shared<const Release>();
+    if (proposed.base_version != 0) {
+      auto found = source.release(proposed.key, proposed.base_version);
+      if (!found && found.error().code != Code::not_found) room = 0;  // the archive is down: do not wait for it again
+      if (!found) continue;
+      base = std::move(found->value);
+    }
+    contract::ShownConfig& config = shown.configs[i];
+    if (secret[i] || base->secret) {
+      config.masked = !may_reveal(*call.caller, proposed.key);
+      if (config.masked) continue;
+      revealed.insert(name);
+    }
+    std::string content = open_text(keyring, name, proposed.content).value_or("");
+    room -= std::min<std::uint64_t>(room, base->content.size() + content.size());
+    config.diff =
+        unified_diff(base->content, content,
+                     base->version != 0 ? fmt::format("{} (release {})", name, base->version) : "(nothing published)",
+                     proposed.remove ? "(deleted)" : name);
+    config.content = std::move(content);
+    config.published_content = base->content;
+  }
+}
+
 // Adds the differences and the summary of a published change request, as far as the history has them, and up to `room`
 // bytes of contents. Adds the configs whose differences need `reveal` to `revealed`. Blocks.
 void put_published_changes(const Call& call, const HistorySource& source, const std::vector<bool>& secret,
@@ -421,12 +454,17 @@ Task<Result<contract::ChangeRequestWithContent>> read_change_request_with_conten
         open_comments(keyring.get(), request.events);
         return {};
       }));
-  if (request.status == "published") {
-    CO_TRYV(co_await query_history(context, call, Work::parse,
-                                   [&, room = context.limits.transfer](const HistorySource& source) -> Result<> {
-                                     put_published_changes(call, source, secret, room, shown, revealed);
-                                     return {};
-                                   }));
+  if (request.is_closed()) {
+    const auto put_changes = [&, keyring = context.keyring,
+                              room = context.limits.transfer](const HistorySource& source) -> Result<> {
+      if (request.status == "published") {
+        put_published_changes(call, source, secret, room, shown, revealed);
+      } else {
+        put_withdrawn_changes(call, source, keyring.get(), request, secret, room, shown, revealed);
+      }
+      return {};
+    };
+    CO_TRYV(co_await query_history(context, call, Work::parse, put_changes));
   }
   for (const std::string& key : revealed)
     record_reveal(context, call, key);

@@ -38,6 +38,9 @@ Result<Shown> look_at(const Call& call, const HistorySource& source, const Confi
     TRY(auto found, source.release(key, side.version));
     release = std::move(found.value);
   }
+  if (side.kind == Side::Kind::gray) {
+    TRY(release, source.gray_content(key, side.revision));
+  }
   if (!release || release->deleted) return Shown{};
   const bool secret = release->secret || (published && published->secret);
   return Shown{.content = release->content, .secret = secret, .masked = secret && !may_reveal(*call.caller, key)};
@@ -48,9 +51,8 @@ Task<Result<>> check_schemas_of(Context& context, const Call& call, ContentPolic
   if (policy.schemas.empty()) co_return Result<>();
   policy.secret = policy.secret || release.secret;
   policy.hidden = policy.secret && !may_reveal(*call.caller, release.key);
-  const ErrorValue name = errors::VersionOfConfig{.version = release.version, .name = release.key.name};
   co_return co_await on_worker(context, call, Work::parse, [&](const Deadline& until) {
-    return check_schemas(policy, release.format, release.content, name, until);
+    return check_schemas_of_rollback(policy, release, until);
   });
 }
 
@@ -66,6 +68,11 @@ void mask(Sides& sides, bool before, bool after, bool same) {
 Result<Side> Side::parse(std::string_view text) {
   if (text == "draft") return Side{.kind = Kind::draft};
   if (text == "published") return Side{.kind = Kind::published};
+  if (text.starts_with('@')) {
+    const auto revision = parse_uint(text.substr(1), "a revision");
+    if (!revision || !std::in_range<std::int64_t>(*revision)) return fail(errors::InvalidDiffSide{.text = text});
+    return Side{.kind = Kind::gray, .revision = *revision};
+  }
   const auto version = parse_uint(text, "a release");
   if (!version || *version == 0) {
     return fail(errors::InvalidDiffSide{.text = text});
@@ -81,6 +88,8 @@ std::string Side::to_string() const {
       return "published";
     case Kind::version:
       return fmt::format("{}", version);
+    case Kind::gray:
+      return fmt::format("@{}", revision);
   }
   std::unreachable();
 }
@@ -117,6 +126,17 @@ Task<Result<Sides>> contents(Context& context, const Call& call, const ConfigKey
          }));
   if (secret) record_reveal(context, call, key.to_string());
   co_return sides;
+}
+
+Result<> check_schemas_of_rollback(const ContentPolicy& policy, const Release& release, const Deadline& until) {
+  auto checked = check_schemas(policy, release.format, release.content,
+                               errors::VersionOfConfig{.version = release.version, .name = release.key.name}, until);
+  if (checked || checked.error().code == Code::timeout) return checked;
+  std::vector<std::string> patterns;
+  patterns.reserve(policy.schemas.size());
+  for (const state::Schema* schema : policy.schemas)
+    patterns.push_back(schema->pattern);
+  return fail(std::move(checked).error().with_advice(errors::RollbackAgainstSchema{.patterns = patterns}));
 }
 
 Task<Result<Change>> roll_back(Context& context, const Call& call, const ConfigKey& key, Version to,

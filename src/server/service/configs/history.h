@@ -8,6 +8,7 @@
 #include "base/async/task.h"
 #include "base/result.h"
 #include "model/types.h"
+#include "server/service/checks/lint_and_schema_policy.h"
 #include "server/service/configs/configs.h"
 #include "server/service/configs/expected_revision.h"
 #include "server/service/context.h"
@@ -20,11 +21,12 @@ Task<Result<Answer<Page<ReleaseInfo>>>> history(Context& context, const Call& ca
 
 // One side of a comparison.
 struct Side {
-  enum class Kind { draft, published, version } kind = Kind::published;
+  enum class Kind { draft, published, version, gray } kind = Kind::published;
   Version version = 0;
+  Revision revision = 0;  // in which a gray release got its content
 
   bool operator==(const Side&) const = default;
-  static Result<Side> parse(std::string_view text);  // "draft", "published", "12"
+  static Result<Side> parse(std::string_view text);  // "draft", "published", "12", "@42"
   std::string to_string() const;
 };
 
@@ -39,5 +41,8 @@ Task<Result<Sides>> contents(Context& context, const Call& call, const ConfigKey
 // Makes a new release with the content of an earlier one.
 Task<Result<Change>> roll_back(Context& context, const Call& call, const ConfigKey& key, Version to,
                                std::string comment, std::optional<Expected> expected);
+
+// Checks a release that will be published again. The error names the schemas, and the way out. Blocks.
+Result<> check_schemas_of_rollback(const ContentPolicy& policy, const Release& release, const Deadline& until);
 
 }  // namespace cc::service

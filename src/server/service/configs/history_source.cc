@@ -6,18 +6,24 @@
 
 namespace cc::service {
 
-bool was_published_at(const ReleaseInfo& release, const contract::Moment& at) {
-  if (const auto* const until = std::get_if<Revision>(&at)) return release.revision <= *until;
-  if (const auto* const until = std::get_if<Wall>(&at)) return release.time <= *until;
+bool was_made_at(Revision revision, Wall time, const contract::Moment& at) {
+  if (const auto* const until = std::get_if<Revision>(&at)) return revision <= *until;
+  if (const auto* const until = std::get_if<Wall>(&at)) return time <= *until;
   return true;
+}
+
+bool was_published_at(const ReleaseInfo& release, const contract::Moment& at) {
+  return was_made_at(release.revision, release.time, at);
 }
 
 Result<Version> HistorySource::version_at(const ConfigKey& key, const contract::Moment& at, Restores restores) const {
   std::optional<ReleaseInfo> later;  // the oldest release after `at` so far
-  // Between a release and a restore, only the revision of that release is certain.
+  // What happened between a backup and its restore is unknown.
   const auto check_restore = [&](const ReleaseInfo* then) -> Result<> {
     if (restores == Restores::ignore || !later || later->author != "restore") return {};
     if (then != nullptr && at == contract::Moment(then->revision)) return {};
+    TRY(const auto backup, here_.restored_backup(later->revision));
+    if (!was_made_at(backup.revision + 1, backup.time + std::chrono::seconds(1), at) && backup.revision != 0) return {};
     return fail(errors::HistoryLostByRestore{.key = key.to_string(), .revision = later->revision});
   };
   for (PageRequest page{.limit = 4, .cursor = {}};; page.limit = PageRequest::kMaxItems) {
@@ -49,6 +55,12 @@ Result<Answer<ReleasePtr>> HistorySource::release(const ConfigKey& key, Version 
                                       : archive::from_here(here_.release(key, version)));
   TRY(found.value, sealing::open_release(keyring_, std::move(found.value)));
   return found;
+}
+
+Result<ReleasePtr> HistorySource::gray_content(const ConfigKey& key, Revision revision) const {
+  TRY(ReleasePtr found, here_.gray_content(key, revision));
+  if (!found) return fail(errors::GrayContentNotFound{.key = key.to_string(), .revision = revision});
+  return sealing::open_release(keyring_, std::move(found));
 }
 
 Result<Draft> HistorySource::draft(const ConfigKey& key) const {

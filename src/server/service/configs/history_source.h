@@ -15,7 +15,9 @@ namespace cc::service {
 
 using archive::Answer;
 
-// Whether the release or tombstone was made by then.
+// Whether the commit with this revision and time was made by then.
+bool was_made_at(Revision revision, Wall time, const contract::Moment& at);
+// The same for a release or tombstone.
 bool was_published_at(const ReleaseInfo& release, const contract::Moment& at);
 
 class HistorySource {
@@ -36,8 +38,11 @@ class HistorySource {
   Result<Version> version_at(const ConfigKey& key, const contract::Moment& at,
                              Restores restores = Restores::ignore) const;
 
+  // The content that a gray release got in this revision. not_found if there is none, or if it is no longer kept.
+  Result<ReleasePtr> gray_content(const ConfigKey& key, Revision revision) const;
   Result<Draft> draft(const ConfigKey& key) const;
 
+  const state::Queries& here() const { return here_; }
   const Deadline& until() const { return until_; }
 
  private:

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 #include <ranges>
+#include <set>
 #include <utility>
 
 #include "base/text/text.h"
@@ -117,6 +118,7 @@ void summarize_keys(const Release& before, const Release& after, bool is_secret,
     const bool is_encrypted =
         sealing::has_sealed_values(key.left.value_or("")) || sealing::has_sealed_values(key.right.value_or(""));
     key.key = printable(key.key, kLongestSummaryText);
+    key.item = sealing::has_sealed_values(key.item) ? "" : printable(key.item, kLongestSummaryText);
     for (std::optional<std::string>* value : {&key.left, &key.right}) {
       if (*value) *value = is_encrypted ? std::string(kMask) : printable(**value, kLongestSummaryText);
     }
@@ -131,11 +133,14 @@ Task<Result<Page<contract::RecentChange>>> list_recent_changes(Context& context,
                               query.application));
   if (query.page.limit <= PageRequest::kMaxItems) query.page.limit = std::min(query.page.limit, kMaxRecentChanges);
   const Work work = query.author.empty() && !query.until ? Work::query : Work::scan;  // these two have no index
+  std::set<Revision> of_ended_gray;  // no instance can have these
   const auto read = [&, keyring = context.keyring](const state::Queries& queries) -> Result<Shown> {
     TRY(const auto found, queries.recent_changes(change_filter(*call.caller, query), query.page));
     Shown shown{.items = {}, .next = found.next};
-    for (const state::ChangeOfRevision& change : found.items)
+    for (const state::ChangeOfRevision& change : found.items) {
       shown.items.push_back(shown_change(*call.caller, keyring.get(), change));
+      if (!change.has_releases && !change.gray_runs) of_ended_gray.insert(change.revision);
+    }
     return shown;
   };
   CO_TRY(Shown page, co_await query_state(context, call, work, read));
@@ -147,8 +152,9 @@ Task<Result<Page<contract::RecentChange>>> list_recent_changes(Context& context,
   // The list is needed most when nodes are in trouble, so it neither waits long for them nor fails.
   const Call brief = with_short_deadline(context, call);
   if (const auto counts = co_await count_instances(context, brief, std::move(keys))) {
-    for (contract::RecentChange& change : page.items)
-      add_instances_with_change(*counts, change);
+    for (contract::RecentChange& change : page.items) {
+      if (!of_ended_gray.contains(change.revision)) add_instances_with_change(*counts, change);
+    }
   }
   co_return page;
 }

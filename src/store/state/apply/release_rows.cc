@@ -10,6 +10,7 @@
 #include "base/crypto/crypto.h"
 #include "store/state/apply/change_log.h"
 #include "store/state/apply/json_text.h"
+#include "store/state/gray/gray_periods.h"
 #include "store/state/gray/gray_rows.h"
 
 namespace cc::state {
@@ -112,15 +113,19 @@ void read_all_releases(Database& db, const std::function<bool(const Release&)>& 
 
 void delete_old_release(Database& db, std::uint64_t id) {
   Revision revision = 0;
-  if (Rows rows = db.query(
-          "SELECT r.revision FROM release r JOIN config c ON c.number = r.config WHERE r.id = ? AND c.release <> r.id",
-          id);
-      rows.next())
+  std::string key;
+  if (Rows rows = db.query("SELECT r.revision, c.key FROM release r JOIN config c ON c.number = r.config "
+                           "WHERE r.id = ? AND c.release <> r.id",
+                           id);
+      rows.next()) {
     revision = rows.number(0);
+    key = rows.text(1);
+  }
   if (revision == 0) return;
   delete_compressed_content(db, id);
   db.run("DELETE FROM release WHERE id = ?", id);
   forget_change_of_release(db, id, revision);
+  forget_gray_periods(db, key, revision + 1);
 }
 
 Release release_of(const log::Key& key) {

@@ -287,6 +287,10 @@ void forget_old_requests(ApplyContext& context, std::uint64_t newest) {
       "DELETE FROM change_event WHERE request <= ? AND NOT EXISTS "
       "(SELECT 1 FROM change_request WHERE number = change_event.request)",
       newest - kKeptRequests);
+  context.db.run(
+      "DELETE FROM change_content WHERE request <= ? AND NOT EXISTS "
+      "(SELECT 1 FROM change_request WHERE number = change_content.request)",
+      newest - kKeptRequests);
 }
 
 void close_request(StoredChangeRequest& request, std::string_view status) {
@@ -606,6 +610,7 @@ Result<> apply(ApplyContext& context, const log::ScheduleChangeRequest& what) {
   boost::json::object after{{"title", request.body.title()}};
   if (!when.empty()) after["publish_at"] = when;
   if (!what.failure().empty()) after["why"] = what.failure();
+  if (!what.public_failure().empty()) after["reason"] = what.public_failure();
   finish(context, request, action, "", event_details(request, std::move(after)));
   return {};
 }

@@ -9,6 +9,7 @@
 #include "store/state/apply/conflicts.h"
 #include "store/state/gray/errors.h"
 #include "store/state/gray/gray_commands.h"
+#include "store/state/gray/gray_periods.h"
 #include "store/state/gray/gray_rows.h"
 #include "store/state/gray/rollout.h"
 
@@ -197,6 +198,7 @@ void store_gray_release(ApplyContext& context, PlannedGrayRelease& planned) {
   } else {
     write_without_content(context, gray);
   }
+  note_gray_period(context, gray);
   context.outcome.set_created(starts);
   log_gray_change(context, starts ? AuditAction::gray_start : AuditAction::gray_change, gray, gray.comment);
   tell_of_gray_releases(context, gray.key, planned.content != nullptr);

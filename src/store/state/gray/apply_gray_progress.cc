@@ -14,6 +14,7 @@
 #include "store/state/gray/errors.h"
 #include "store/state/gray/gray_change_request.h"
 #include "store/state/gray/gray_commands.h"
+#include "store/state/gray/gray_periods.h"
 #include "store/state/gray/gray_rows.h"
 #include "store/state/gray/rollout.h"
 
@@ -53,10 +54,6 @@ Result<PlannedPromotion> plan_promotion(ApplyContext& context, const log::EndGra
   return PlannedPromotion{.gray = gray, .current = std::move(of.current), .release = std::move(release)};
 }
 
-void delete_gray_release(ApplyContext& context, const GrayRelease& gray) {
-  context.db.run("DELETE FROM gray_release WHERE key = ? AND name = ?", gray.key, gray.name);
-}
-
 boost::json::object describe_end(const log::EndGrayRelease& what) {
   boost::json::object after{{"name", what.name()}};
   if (!what.reason().empty()) after["reason"] = what.reason();
@@ -68,7 +65,7 @@ void promote(ApplyContext& context, const log::EndGrayRelease& what, PlannedProm
   take_approvals(context, gray);
   if (start_of_rollout(gray.name) && !what.reason().empty()) context.on_behalf_of = gray.started_by;
   const bool is_migration = complete_rollout(context, gray, planned.release);
-  delete_gray_release(context, gray);
+  delete_gray_release(context, gray, GrayEnd::promoted);
   planned.release.draft_author = gray.author == context.author() ? "" : gray.author;
   add_release(context, planned.current, std::move(planned.release), {}, gray.content_id);
   if (is_migration) note_imported(context, gray.key);
@@ -83,7 +80,7 @@ void promote(ApplyContext& context, const log::EndGrayRelease& what, PlannedProm
 void abandon(ApplyContext& context, const log::EndGrayRelease& what, const GrayRelease& gray) {
   boost::json::object after = describe_end(what);
   if (!what.comment().empty()) after["comment"] = what.comment();
-  delete_gray_release(context, gray);
+  delete_gray_release(context, gray, GrayEnd::abandoned);
   tell_of_gray_releases(context, gray.key);
   log_gray_change(context, AuditAction::gray_abandon, gray, what.comment().empty() ? what.reason() : what.comment());
   context.audit_change(AuditAction::gray_abandon, gray.key, state::describe(gray), json_text(after));
@@ -212,6 +209,7 @@ Result<> apply(ApplyContext& context, const log::StepGrayRelease& what) {
     if (!what.hold()) take_approvals(context, member);
     changed.revision = context.revision();
     write_without_content(context, changed);
+    note_gray_period(context, changed);
     tell_of_gray_releases(context, member.key);
     if (!what.has_members()) log_gray_change(context, AuditAction::gray_change, changed, changed.comment);
     context.audit_change(AuditAction::gray_change, member.key, describe(member), describe(changed));

@@ -12,6 +12,7 @@
 #include "store/state/apply/release_rows.h"
 #include "store/state/change_requests/approvals.h"
 #include "store/state/gray/errors.h"
+#include "store/state/gray/gray_periods.h"
 
 namespace cc::state {
 namespace {
@@ -100,7 +101,7 @@ Revision end_reviewed_releases(ApplyContext& context, const Release& release) {
     if (is_same) promoted = each.content_id;
     context.audit_change(is_same ? AuditAction::gray_promote : AuditAction::gray_abandon, release.key_text,
                          state::describe(each), R"({"reason":"the change request was published"})");
-    context.db.run("DELETE FROM gray_release WHERE key = ? AND name = ?", each.key, each.name);
+    delete_gray_release(context, each, is_same ? GrayEnd::promoted : GrayEnd::abandoned);
   }
   return promoted;
 }
@@ -222,9 +223,10 @@ std::shared_ptr<const GrayReleases> gray_releases_after(ApplyContext& context, c
   if (context.reviewed && !release.deleted && promoted == 0) promoted = end_reviewed_releases(context, release);
   const auto left = find_gray_releases(context.db, key);
   if (release.deleted) {
-    for (const GrayRelease& each : left)
+    for (const GrayRelease& each : left) {
       context.audit_change(AuditAction::gray_abandon, key, describe(each), R"({"reason":"the config was deleted"})");
-    context.db.run("DELETE FROM gray_release WHERE key = ?", key);
+      delete_gray_release(context, each, GrayEnd::abandoned);
+    }
   }
   if (release.deleted || (left.empty() && promoted == 0)) {  // all instances get this
     forget_history(context, key);
@@ -246,8 +248,11 @@ std::shared_ptr<const GrayReleases> gray_releases_after(ApplyContext& context, c
 
 void end_gray_releases_of(ApplyContext& context, const std::string& key, std::uint64_t change_request) {
   if (!context.cursor.gray.contains(key)) return;
-  if (context.db.run("DELETE FROM gray_release WHERE key = ? AND change_request = ?", key, change_request) != 0)
-    tell_of_gray_releases(context, key);
+  auto ending = find_gray_releases(context.db, key);
+  std::erase_if(ending, [&](const GrayRelease& each) { return each.change_request != change_request; });
+  for (const GrayRelease& each : ending)
+    delete_gray_release(context, each, GrayEnd::abandoned);
+  if (!ending.empty()) tell_of_gray_releases(context, key);
 }
 
 void tell_of_gray_releases_anew(ApplyContext& context) {

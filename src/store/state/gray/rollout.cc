@@ -9,6 +9,7 @@
 #include "store/state/change_requests/approvals.h"
 #include "store/state/gray/errors.h"
 #include "store/state/gray/gray_change_request.h"
+#include "store/state/gray/gray_periods.h"
 #include "store/state/gray/share_by_hand.h"
 
 namespace cc::state {
@@ -117,12 +118,13 @@ Result<> RolloutGate::plan_one(PlannedRelease& planned) {
   // Also if it is unchanged: the rollout would replace the content that the caller wants.
   if (running && has_rule) return join(planned, *running);
   if (!planned.unchanged) TRYV(check_change_allowed(context_, environment));
+  if (!planned.unchanged && context_.cursor.gray.contains(key)) released_.insert(key);
   // Jobs that synchronize by other protocols write the published content again and again.
-  if (running && !(planned.unchanged && commit_.by_other_protocol)) {
-    if (!planned.unchanged) released_.insert(key);
-    if (std::ranges::find(replaced_, running->name, &GrayRelease::name) != replaced_.end()) return {};
-    for (GrayRelease& member : find_gray_members(context_.db, running->name, running->rule.group))
-      replaced_.push_back(std::move(member));
+  if (running && !(planned.unchanged && commit_.by_other_protocol)) replace(*running);
+  if (!planned.abandons.empty()) {
+    for (const GrayRelease& gray : find_gray_releases(context_.db, key)) {
+      if (std::ranges::count(planned.abandons, gray.begun) != 0) replace(gray);
+    }
   }
   if (!has_rule || planned.unchanged) return {};
   planned.at_once = why_at_once(planned);
@@ -139,6 +141,13 @@ Result<> RolloutGate::plan_one(PlannedRelease& planned) {
   planned.rolls_out = true;
   to_start_.push_back(&planned);
   return {};
+}
+
+void RolloutGate::replace(const GrayRelease& gray) {
+  const auto is_it = [&](const GrayRelease& each) { return each.key == gray.key && each.name == gray.name; };
+  if (std::ranges::any_of(replaced_, is_it)) return;
+  for (GrayRelease& member : find_gray_group(context_.db, gray.key, gray.name).members)
+    replaced_.push_back(std::move(member));
 }
 
 Result<> RolloutGate::join(PlannedRelease& planned, const GrayRelease& running) {
@@ -202,9 +211,11 @@ void RolloutGate::begin() {
                     planned.draft ? planned.draft->revision : Revision{0}, planned.release.warnings, commit_.migration,
                     planned.release.key_text, started_[i].release.name);
   }
+  std::set<std::string> told = released_;
+  for (const GrayRelease& gray : replaced_)
+    delete_gray_release(context_, gray, GrayEnd::abandoned);
   for (const GrayRelease& gray : replaced_) {
-    context_.db.run("DELETE FROM gray_release WHERE key = ? AND name = ?", gray.key, gray.name);
-    if (!released_.contains(gray.key)) tell_of_gray_releases(context_, gray.key);
+    if (told.insert(gray.key).second) tell_of_gray_releases(context_, gray.key);
   }
 }
 
@@ -229,7 +240,7 @@ void abandon_rollout_of(ApplyContext& context, const StoredChangeRequest& reques
     if (!running || running->change_request != request.number) continue;
     const std::vector<GrayRelease> members = find_gray_members(context.db, running->name, running->rule.group);
     for (const GrayRelease& gray : members) {
-      context.db.run("DELETE FROM gray_release WHERE key = ? AND name = ?", gray.key, gray.name);
+      delete_gray_release(context, gray, GrayEnd::abandoned);
       tell_of_gray_releases(context, gray.key);
       record_abandoned_rollout(context, gray, reason);
     }

@@ -33,6 +33,8 @@ namespace cc::state {
 class Database;
 struct ChangeFilter;
 struct ChangeOfRevision;
+struct GrayPeriod;
+struct MappingChange;
 struct PublishedContent;
 
 struct ConfigFilter {
@@ -44,6 +46,7 @@ struct ConfigFilter {
     content,  // in its content
     keys,     // in the keys of its document, such as server.port; case-insensitive
     all,      // in all of these; case-insensitive
+    passwords,  // no text is searched, but passwords in clear text; matches have no text
   } in = In::names;
   // Decrypts the content of a secret config for a user who may see it; nullopt: only the name is searched. Not set: the
   // stored bytes are searched.
@@ -98,6 +101,8 @@ class Queries {
   // config never existed.
   Result<Page<ReleaseInfo>> history(const ConfigKey& key, const PageRequest& page, std::uint64_t newer_than = 0) const;
   Result<ReleasePtr> release(const ConfigKey& key, Version version) const;
+  // See apply/pipeline_marks.h; 0 if there is none.
+  Result<Revision> pipeline_mark(const std::string& key) const;
   // All changes of configs in one commit.
   Result<std::vector<ConfigChange>> changes_in(Revision revision) const;
   // Their number, also of those that were deleted since; only in the environment and application of `prefix`.
@@ -131,8 +136,22 @@ class Queries {
   // commit.
   Result<std::vector<GrayRelease>> all_gray_releases() const;
 
+  // See gray/gray_periods.h. Of the running and the ended gray releases of the config, oldest first.
+  Result<std::vector<GrayPeriod>> gray_periods(const std::string& key) const;
+  // `revision`: GrayPeriod::content. Null if there is none, or if it is no longer kept.
+  Result<ReleasePtr> gray_content(const ConfigKey& key, Revision revision) const;
+
   // With its visible configs. not_found if there are none, or if it has ended and is no longer in the recent changes.
   Result<RolloutStatus> rollout(const std::string& name, const Visible& visible) const;
+
+  // See apply/mapping_rows.h. The latest kMaxMappings, oldest first.
+  Result<std::vector<MappingChange>> mapping_changes() const;
+  // What the restore with this revision has restored; zeros if it is none.
+  struct RestoredBackup {
+    Revision revision = 0;
+    Wall time{};
+  };
+  Result<RestoredBackup> restored_backup(Revision restore) const;
 
   Result<std::vector<Environment>> environments() const;
   Result<Page<Application>> applications(const PageRequest& page,

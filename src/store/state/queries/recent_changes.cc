@@ -5,6 +5,7 @@
 #include <map>
 
 #include "store/state/apply/release_rows.h"
+#include "store/state/gray/gray_periods.h"
 #include "store/state/queries/page.h"
 #include "store/state/queries/queries_impl.h"
 
@@ -114,6 +115,11 @@ class ChangeLogReader {
         add_releases(rows.number(8), rows.number(9), change);
       } else {
         change.configs.push_back(gray_config(rows.text(10), change));
+        change.gray_runs = change.gray_runs || db_.query(
+                                                      "SELECT 1 FROM gray_release WHERE key = ? AND name = ? "
+                                                      "AND number <= ?",
+                                                      rows.text(10), change.gray_name, change.revision)
+                                                   .next();
       }
     }
   }
@@ -191,23 +197,20 @@ class ChangeLogReader {
     }
   }
 
-  // Its content is known only while the gray release has it.
+  // With contents only if the gray release got one in this revision.
   ChangedConfig gray_config(std::string key, const ChangeOfRevision& change) {
     ChangedConfig config{.key = std::move(key)};
     Rows rows = db_.query(
-        "SELECT base.id, base.version, base.size + g.size, g.secret OR base.secret OR newest.secret, g.format, "
-        "g.content FROM gray_release g CROSS JOIN config c ON c.key = g.key CROSS JOIN release newest "
+        "SELECT base.id, base.version, base.size + g.size, g.secret OR base.secret OR newest.secret "
+        "FROM gray_content g CROSS JOIN config c ON c.key = g.key CROSS JOIN release newest "
         "ON newest.id = c.release CROSS JOIN release base ON base.config = c.number AND base.version = g.base_version "
-        "AND base.deleted = 0 WHERE g.key = ? AND g.name = ? AND g.content_revision = ?",
+        "AND base.deleted = 0 WHERE g.key = ? AND g.name = ? AND g.revision = ?",
         config.key, change.gray_name, change.revision);
     if (!rows.next() || !take_room(rows.number(2))) return config;
     config.version_before = config.version_after = rows.number(1);
     config.secret = rows.flag(3);
     config.before = release_with_id(rows.number(0), config.key);
-    auto after = std::make_shared<Release>(*config.before);
-    after->format = parse_format(rows.view(4)).value_or(Format::text);
-    after->content = rows.text(5);
-    config.after = std::move(after);
+    config.after = find_gray_content(db_, config.key, change.revision);
     return config;
   }
 

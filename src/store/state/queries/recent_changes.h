@@ -62,6 +62,7 @@ struct ChangeOfRevision {
   std::uint64_t change_request = 0;
   std::uint32_t gray_share = 0;
   bool has_releases = false;       // false: it has only changed gray releases
+  bool gray_runs = false;          // that gray release has not ended
   std::set<std::string> places{};  // "prod/shop"
   std::uint64_t config_count = 0;
   std::vector<ChangedConfig> configs{};      // the first ones

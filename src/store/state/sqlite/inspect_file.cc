@@ -73,12 +73,12 @@ Result<bool> drop_unused_keyring(const Path& file) {
         database.query("SELECT 1 FROM draft WHERE lower(hex(substr(content, 1, ?1))) = ?2 LIMIT 1", size, magic)
             .next() ||
         database.query("SELECT 1 FROM change_content LIMIT 1").next() ||
-        database.query("SELECT 1 FROM gray_release WHERE lower(hex(substr(content, 1, ?1))) = ?2 LIMIT 1", size, magic)
+        database.query("SELECT 1 FROM gray_content WHERE lower(hex(substr(content, 1, ?1))) = ?2 LIMIT 1", size, magic)
             .next() ||
         database.query("SELECT 1 FROM subscription LIMIT 1").next() ||  // its address is always encrypted
         database.query("SELECT 1 FROM gray_release WHERE steps GLOB '*\"sealed_guard\":\"[^\"]*' LIMIT 1").next() ||
         // Single encrypted values: store/sealing/sealed_values_in_text.h.
-        database.query("SELECT 1 FROM gray_release WHERE instr(content, CAST('SEALED(' AS BLOB)) > 0 LIMIT 1").next();
+        database.query("SELECT 1 FROM gray_content WHERE instr(content, CAST('SEALED(' AS BLOB)) > 0 LIMIT 1").next();
     read_all_releases(database, [&](const Release& release) {
       used = used || is_sealed(release.content) || release.content.contains("SEALED(");
       return !used;
