@@ -4,11 +4,11 @@
 #include <utility>
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include "documents/keys/copy_keys.h"
 #include "documents/keys/errors.h"
 #include "documents/keys/flat_keys.h"
+#include "documents/keys/pairing.h"
 #include "documents/keys/promote_keyless.h"
 #include "documents/keys/selected_keys.h"
 #include "documents/keys/value_kind.h"
@@ -18,50 +18,13 @@ namespace {
 
 constexpr std::size_t kNoDocument = static_cast<std::size_t>(-1);
 
-// The profiles of a document, and the kind and name of a manifest.
-std::string identity_of_document(const FlatDocument& document) {
-  std::string kind, name;
-  for (const FlatKey& one : document.keys) {
-    if (one.key == "kind") kind = one.value;
-    if (one.key == "metadata.name") name = one.value;
-  }
-  return fmt::format("{}\n{}\n{}", fmt::join(document.on_profile, ","), kind, name);
-}
-
-// For each document of `from`, that of `there` with the same identity; among several, the one with most of its keys.
-std::vector<std::size_t> same_documents(const FlatDocuments& from, const FlatDocuments& there) {
-  if (from.size() == 1 && there.size() == 1) return {0};
-  constexpr std::size_t kMaxCandidates = 16;  // for each key, so that the time is linear
-  struct Group {
-    std::set<std::size_t> unpaired;
-    std::map<std::string_view, std::vector<std::size_t>> with_key;
-  };
-  std::map<std::string, Group> groups;
-  for (std::size_t i = 0; i < there.size(); ++i) {
-    Group& group = groups[identity_of_document(there[i])];
-    group.unpaired.insert(i);
-    for (const FlatKey& one : there[i].keys)
-      if (auto& owners = group.with_key[one.key]; owners.size() < kMaxCandidates) owners.push_back(i);
-  }
-  std::vector<Group*> group_of;
-  std::multimap<std::size_t, std::pair<std::size_t, std::size_t>, std::greater<>> by_common_keys;
-  for (std::size_t i = 0; i < from.size(); ++i) {
-    group_of.push_back(&groups[identity_of_document(from[i])]);
-    std::map<std::size_t, std::size_t> common;
-    for (const FlatKey& one : from[i].keys)
-      for (const std::size_t other : group_of[i]->with_key[one.key])
-        ++common[other];
-    for (const auto& [other, count] : common)
-      by_common_keys.emplace(count, std::pair(i, other));
-  }
-  std::vector<std::size_t> same(from.size(), kNoDocument);
-  for (const auto& [count, pair] : by_common_keys)
-    if (same[pair.first] == kNoDocument && group_of[pair.first]->unpaired.erase(pair.second) != 0)
-      same[pair.first] = pair.second;
-  for (std::size_t i = 0; i < from.size(); ++i) {
-    std::set<std::size_t>& rest = group_of[i]->unpaired;
-    if (same[i] == kNoDocument && !rest.empty()) same[i] = rest.extract(rest.begin()).value();
-  }
+// For each document of `from`, the same one of `there`.
+std::vector<std::size_t> same_documents(const FlatDocuments& from, const FlatDocuments& there, const Deadline& until) {
+  const Pairing pairing(there, from, {}, until);
+  std::vector<std::size_t> same;
+  same.reserve(from.size());
+  for (std::size_t i = 0; i < from.size(); ++i)
+    same.push_back(pairing.other_document(Pairing::after, i).value_or(kNoDocument));
   return same;
 }
 
@@ -104,15 +67,6 @@ std::string name_for_judging(const ValuesByKey& values, const std::string& key) 
     if (const auto name = values.find(item + member); name != values.end())
       return item + std::string(name->second.substr(0, 200));
   return key;
-}
-
-std::string without_list_indexes(std::string_view key) {
-  std::string out;
-  for (std::size_t at = 0; (at = find_list_index(key)) != std::string_view::npos;) {
-    out += key.substr(0, at);
-    key.remove_prefix(key.find(']', at) + 1);
-  }
-  return out.append(key);
 }
 
 // Decides which keys of two documents are environment-specific. The arguments must outlive it.
@@ -253,7 +207,7 @@ class MergedText {
   Result<PromotedText> merge(std::string_view source, std::string_view target) {
     TRY(const FlatDocuments from, flatten(format_, source));
     TRY(const FlatDocuments there, flatten(format_, target));
-    const std::vector<std::size_t> same = same_documents(from, there);
+    const std::vector<std::size_t> same = same_documents(from, there, until_);
     for (std::size_t i = 0; i < from.size(); ++i)
       add_document(i, from[i].keys, same[i], same[i] == kNoDocument ? FlatKeys() : there[same[i]].keys);
     for (std::size_t i = 0; i < there.size(); ++i) {
@@ -375,7 +329,7 @@ Result<std::string> with_chosen_keys(Format format, std::string_view merged, std
                                      const PropertyPatterns& chosen, const Deadline& until) {
   TRY(const FlatDocuments from, flatten(format, merged));
   TRY(const FlatDocuments there, flatten(format, into));
-  const std::vector<std::size_t> same = same_documents(from, there);
+  const std::vector<std::size_t> same = same_documents(from, there, until);
   std::vector<CopiedKey> copied;
   for (std::size_t i = 0; i < from.size(); ++i) {
     const bool is_first = there.empty() && i == 0;

@@ -49,8 +49,9 @@ std::optional<std::string> without_secret(const PromotedConfig& config, std::str
 std::vector<contract::PromotedKey> without_secrets(const PromotedConfig& config, const std::vector<ChangedKey>& keys) {
   std::vector<contract::PromotedKey> shown;
   shown.reserve(keys.size());
-  for (const auto& [key, before, after] : keys)
-    shown.push_back({key, without_secret(config, key, before), without_secret(config, key, after)});
+  for (const ChangedKey& each : keys)
+    shown.push_back(
+        {each.key, without_secret(config, each.key, each.before), without_secret(config, each.key, each.after)});
   return shown;
 }
 
@@ -273,13 +274,22 @@ void PromotionPlanner::compare_with_target(const ReleasePtr& target, const Plann
     config.result = Promoted::unchanged;
     return;
   } else {
-    auto keys = compare_keys(target->format, target->content, planned.format, planned.content, planned.secret);
+    // The lines of a key file are not shown. It has one row already, like a secret text.
+    const bool has_lines = !has_flat_keys(planned.format);
+    const bool is_key_file = has_lines && (is_credential_file(planned.key.name, planned.content) ||
+                                           is_credential_file(planned.key.name, target->content));
+    auto keys = is_key_file ? std::nullopt
+                            : compare_keys(target->format, target->content, planned.format, planned.content,
+                                           planned.secret, until_);
+    if (keys) config.keys.clear();
     config.result = keys && !keys->empty() ? Promoted::keys : Promoted::text;
     const std::set<std::string_view> missing(config.missing.begin(), config.missing.end());
     for (ComparedKey& one : std::move(keys).value_or(std::vector<ComparedKey>())) {
       if (is_missing(missing, one.key)) continue;
-      for (std::optional<std::string>* value : {&one.left, &one.right})
+      for (std::optional<std::string>* value : {&one.left, &one.right}) {
         if (*value && sealing::has_sealed_values(**value)) *value = kMask;
+        if (has_lines) *value = without_secret(config, one.key, *value);
+      }
       config.keys.push_back({std::move(one.key), std::move(one.left), std::move(one.right)});
     }
   }
