@@ -354,6 +354,7 @@ CREATE TABLE gray_content (
   time INTEGER NOT NULL,
   change_request INTEGER NOT NULL,
   size INTEGER NOT NULL,
+  source TEXT NOT NULL,
   content BLOB NOT NULL,
   PRIMARY KEY (key, revision)
 ) STRICT;

@@ -4,10 +4,11 @@ import { emergencyHeader } from "./rules";
 
 // What one revision has changed; with `force` also configs that were changed again. Or all of a place, such as prod/shop,
 // back to a revision or a time. Or one config back to a release.
-export type Target =
+export type Target = (
   | { revision: number; place?: string | undefined; force?: boolean }
   | { place: string; to: string }
-  | { place: string; version: number };
+  | { place: string; version: number }
+) & { keep_passwords?: boolean };
 
 export type Preview = Schemas["RollbackPreview"];
 
@@ -20,7 +21,7 @@ export const previewQuery = (target: Target) => ({
   meta: { live: false },
 });
 
-export const rollBack = (target: Target, { revision }: Preview, comment: string, emergency?: string) =>
+export const rollBack = (target: Target, { revision }: Pick<Preview, "revision">, comment: string, emergency?: string) =>
   ask(
     api.POST("/v1/rollback", {
       params: { query: { ...target, previewed: revision, comment: comment || undefined } },
@@ -28,8 +29,12 @@ export const rollBack = (target: Target, { revision }: Preview, comment: string,
     }),
   );
 
-// Without a preview. The node refuses it if one of the configs has changed since.
-export const rollBackNow = (target: Target) => ask(api.POST("/v1/rollback", { params: { query: target } }));
+// Without showing the preview. Fails if one of the configs has changed since, or if an old password would come back.
+export async function rollBackNow(target: Target) {
+  const preview = await previewQuery(target).queryFn();
+  if (preview.old_passwords) throw new Error("the user must decide about old passwords");
+  return rollBack(target, preview, "");
+}
 
 export const proposeRollback = (target: Target, { revision }: Pick<Preview, "revision">, title: string) =>
   ask(

@@ -1,10 +1,10 @@
 import { TextInput, type TextInputProps } from "@mantine/core";
 
 // The browser's field knows local times without a zone.
-const toField = (time: string | undefined) => {
+const toField = (time: string | undefined, withSeconds: boolean) => {
   const at = new Date(time ?? "");
   if (Number.isNaN(at.getTime())) return "";
-  return new Date(at.getTime() - at.getTimezoneOffset() * 60_000).toISOString().slice(0, 16);
+  return new Date(at.getTime() - at.getTimezoneOffset() * 60_000).toISOString().slice(0, withSeconds ? 19 : 16);
 };
 
 const fromField = (value: string) => {
@@ -24,7 +24,7 @@ export function TimeInput({ value, onChange, ...rest }: Props) {
     <TextInput
       {...rest}
       type="datetime-local"
-      value={toField(value)}
+      value={toField(value, rest.step === 1)}
       onChange={(event) => onChange(fromField(event.currentTarget.value))}
     />
   );

@@ -22,7 +22,8 @@ export default function BackToTime({ close, ...first }: Props) {
   const [kind, setKind] = useState<"time" | "revision">("time");
   const [time, setTime] = useState<string | undefined>(() => `${minutesAgo(60).slice(0, 16)}:00Z`);
   const [revision, setRevision] = useState("");
-  const to = kind === "time" ? time : revision;
+  // Without a fraction, it includes its whole second, as the history shows it.
+  const to = kind === "time" ? time?.replace(".000Z", "Z") : revision;
   const [settled] = useDebouncedValue(to, 300); // a preview of an environment is work for the node
   const place = environment && (application ? `${environment}/${application}` : environment);
   return (
@@ -47,7 +48,7 @@ export default function BackToTime({ close, ...first }: Props) {
             ]}
           />
           {kind === "time" ? (
-            <TimeInput aria-label={t("by_time")} value={time} onChange={setTime} />
+            <TimeInput aria-label={t("by_time")} step={1} value={time} onChange={setTime} />
           ) : (
             <TextInput
               aria-label={t("by_revision")}

@@ -12,6 +12,7 @@ import { notifyDone } from "../components/notify";
 import { useWays } from "../components/useWays";
 import { useTexts } from "../i18n";
 import { Changes } from "./Changes";
+import { OldPasswords } from "./OldPasswords";
 import { texts } from "./texts";
 
 interface Props {
@@ -42,7 +43,8 @@ export function RollBackForm({ target: wanted, title, close }: Props) {
   const client = useQueryClient();
   const navigate = useNavigate();
   const [force, setForce] = useState(false);
-  const target = force ? { ...wanted, force } : wanted;
+  const [keep, setKeep] = useState(false);
+  const target = { ...wanted, ...(force && { force }), ...(keep && { keep_passwords: true }) };
   const {
     data: preview,
     error,
@@ -54,7 +56,9 @@ export function RollBackForm({ target: wanted, title, close }: Props) {
   });
   const configs = preview?.configs ?? [];
   const { places, mayPublish, mayEdit } = useRights(configs);
-  const { way, choose, notes, others } = useWays(places, mayPublish, mayEdit);
+  // Ending a gray release needs no approval.
+  const released = configs.some((one) => one.left_version !== one.right_version) || !mayPublish ? places : [];
+  const { way, choose, notes, others } = useWays(released, mayPublish, mayEdit);
   const [typed, setTyped] = useState<string>();
   const line = typed ?? (way === "request" ? title : "");
 
@@ -73,15 +77,38 @@ export function RollBackForm({ target: wanted, title, close }: Props) {
     onError: (failure) => isConflict(failure) && refetch(),
   });
 
-  if (error) return <Failure error={error} retry={() => void refetch()} />;
+  const passwords = <OldPasswords preview={preview} keep={keep} setKeep={setKeep} />;
+  if (error) {
+    return (
+      <Stack gap="sm">
+        <Failure error={error} retry={() => void refetch()} />
+        {passwords}
+      </Stack>
+    );
+  }
   if (!preview) return <Loader m="md" />;
-  if (preview.config_count === 0) return <Text size="sm">{t("nothing")}</Text>;
+  const notUndone = preview.not_undone && (
+    <Alert color="yellow" title={t("not_undone")} py="xs">
+      {preview.not_undone.map((note, index) => (
+        <div key={index}>{messageOf(note)}</div>
+      ))}
+    </Alert>
+  );
+  if (preview.config_count === 0) {
+    return (
+      <Stack gap="sm">
+        {notUndone ?? <Text size="sm">{t("nothing")}</Text>}
+        {passwords}
+      </Stack>
+    );
+  }
 
   const { refusal } = preview;
   const isChangedAgain =
     "revision" in target && (force || refusal?.code === "conflict" || configs.some((one) => one.changed_since));
   const deleted = places.filter(({ isDeleted }) => isDeleted).length;
   const grays = [...new Set(configs.flatMap((config) => config.gray_releases ?? []))];
+  const ended = [...new Set(preview.abandons?.map(({ name }) => name))].join(", ");
   const isReady = !isFetching && (force || !isChangedAgain) && (way === "publish" || line.trim() !== "");
   const submit = (event: FormEvent) => {
     event.preventDefault();
@@ -107,6 +134,13 @@ export function RollBackForm({ target: wanted, title, close }: Props) {
       {deleted > 0 && (
         <Alert color="red" py="xs">
           {t("deletes", { count: deleted })}
+        </Alert>
+      )}
+      {passwords}
+      {notUndone}
+      {ended && (
+        <Alert color="violet" role="status" py="xs">
+          {t(way === "request" ? "request_leaves_gray" : "abandons", { names: ended })}
         </Alert>
       )}
       {grays.length > 0 && (

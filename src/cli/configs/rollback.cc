@@ -23,6 +23,7 @@
 #include "cli/translated.h"
 #include "contract/configs/releases.h"
 #include "contract/gray/gray.h"
+#include "model/rollout.h"
 
 namespace cc::cli {
 namespace {
@@ -32,17 +33,43 @@ struct RollbackOptions {
   ChangeRequestOption change_request;
   std::uint64_t version = 0, revision = 0;
   std::optional<std::uint64_t> if_match;
-  bool force = false, abandon_gray = false;
+  bool force = false, abandon_gray = false, keep_passwords = false;
 };
+
+bool is_yes_answer(const Result<std::string>& answer) {
+  return answer && (equal_ignoring_case(trim(*answer), "y") || equal_ignoring_case(trim(*answer), "yes"));
+}
+
+std::string warning_lines(const std::vector<Error>& warnings) {
+  std::string text;
+  for (const Error& each : warnings)
+    text += translated("warning: {}\n", escape_lines_for_terminal(translated_error(each)));
+  return text;
+}
+
+// Warns before a rollback puts old passwords back. Returns whether the user wants to keep the current ones.
+Result<bool> wants_current_passwords(Session& session, const contract::RollbackPreview& preview) {
+  if (preview.old_passwords.empty()) return false;
+  fmt::print(stderr, "{}", warning_lines(preview.old_passwords));
+  if (session.yes || session.dry_run) {
+    fmt::print(stderr, "{}", translated("to keep the current passwords: --keep-passwords\n"));
+    return false;
+  }
+  if (!input_is_terminal()) {
+    return wrong_usage(translated(
+        "nothing was changed: add --keep-passwords to keep the current passwords, or --yes to put the old ones back"));
+  }
+  TRY(const std::string answer, ask(translated("Keep the current passwords? [Y/n] "), false));
+  return !equal_ignoring_case(trim(answer), "n") && !equal_ignoring_case(trim(answer), "no");
+}
 
 bool agrees_to_abandon(const Session& session, const RollbackOptions& options, const std::string& key,
                        const std::string& name) {
   if (options.abandon_gray) return true;
   if (!input_is_terminal() || session.output != Output::table) return false;
-  const auto answer = ask(
+  return is_yes_answer(ask(
       translated("{} is rolled back, but not for the instances of the gray release {}. Abandon it? [y/N] ", key, name),
-      false);
-  return answer && (equal_ignoring_case(trim(*answer), "y") || equal_ignoring_case(trim(*answer), "yes"));
+      false));
 }
 
 // Offers to end the gray releases that keep a rollback from instances. `release` and its `json`: from the response to
@@ -79,12 +106,12 @@ Result<> roll_back_config(Session& session, const RollbackOptions& options) {
     return print_planned_release(session, what, key, old);
   }
   TRY(auto release, session.call(contract::kRollBackConfig, wanted));
-  if (!rollout.empty() && release.unchanged) session.notice.clear();  // the result names the rollout
+  const std::string gray = options.abandon_gray ? fmt::format("{}", fmt::join(release.gray_releases, ", ")) : "";
   const Result<> abandoned = abandon_gray_releases(session, options, release, release.json);
-  if (!rollout.empty() && release.unchanged) {
+  if (const std::string ended = rollout.empty() ? gray : rollout; !ended.empty() && release.unchanged && abandoned) {
     print_warnings(session, {static_cast<const contract::Published&>(release)});
     TRYV(session.print(release.json, [&] {
-      return translated("abandoned {}: {} stays at release {}\n", rollout, release.key, release.version);
+      return translated("abandoned {}: {} stays at release {}\n", ended, release.key, release.version);
     }));
     return abandoned;
   }
@@ -135,6 +162,10 @@ Result<> print_rollback(Session& session, const RollbackOptions& options, client
 
 Result<> roll_back_revision(Session& session, const RollbackOptions& options) {
   TRY(const auto changed, session.call(contract::kReadRevision, {options.revision}));
+  if (changed.changes.empty() && !changed.gray_contents.empty()) {
+    const GrayContentInfo& gray = changed.gray_contents.front();
+    return fail(Code::not_found, translated("revision {} has only changed a gray release; to end it: config-center gray abandon {} {}", options.revision, gray.key, gray.name));
+  }
   if (!options.force) TRYV(check_unchanged_since(session, changed));
   const contract::RevisionToRollBack wanted{
       .revision = options.revision, .comment = options.message, .force = options.force};
@@ -161,7 +192,17 @@ std::string preview_text(const contract::RollbackPreview& preview) {
     text += config_summary_text(config);
   if (const std::uint64_t more = preview.config_count - preview.configs.size(); more != 0)
     text += "  " + translated_plural(more, "and {} other config", "and {} other configs", more) + '\n';
-  return text;
+  return text + warning_lines(preview.not_undone);
+}
+
+// The output of --dry-run. For programs it has all of the preview.
+Result<> print_previewed(Session& session, const client::Received<contract::RollbackPreview>& preview,
+                         const std::string& what, const std::string& before = {}) {
+  boost::json::object shown{{"dry_run", true}, {"would", what}};
+  for (const char* name : {"configs", "abandons", "not_undone", "old_passwords"}) {
+    if (const auto* value = preview.json.as_object().if_contains(name)) shown[name] = *value;
+  }
+  return session.print(shown, [&] { return before + translated("would {}; nothing was changed\n", what); });
 }
 
 Result<> request_rollback(Session& session, const RollbackOptions& options, const contract::RollbackTarget& target,
@@ -171,50 +212,94 @@ Result<> request_rollback(Session& session, const RollbackOptions& options, cons
                                          .title = options.change_request.title,
                                          .description = options.message,
                                          .reviewers = options.change_request.reviewers};
+  for (const contract::GrayToAbandon& gray : preview.abandons) {
+    if (!start_of_rollout(gray.name)) session.warn_of_gray_release(gray.key, gray.name);
+  }
   if (session.dry_run) {
     TRYV(session.check_change(client::request_of(contract::kOpenRollbackRequest, wanted)));
     const std::string what = translated_plural(preview.config_count, "open a change request for {} config",
                                                "open a change request for {} configs", preview.config_count);
-    return session.print({{"dry_run", true}, {"would", what}, {"configs", preview.json.at("configs")}},
-                         [&] { return preview_text(preview) + translated("would {}; nothing was changed\n", what); });
+    return print_previewed(session, preview, what, preview_text(preview));
   }
   TRY(const auto request, session.call(contract::kOpenRollbackRequest, wanted));
   return session.print(request.json,
                        [&] { return preview_text(preview) + translated("opened {}\n", summary_of(request)); });
 }
 
-// Rolls back exactly what the preview shows.
-Result<> roll_back_with_preview(Session& session, const RollbackOptions& options) {
-  contract::RollbackTarget target{
-      .place = options.key, .revision = options.revision, .version = options.version, .force = options.force};
+Result<contract::RollbackTarget> target_of(const RollbackOptions& options) {
+  contract::RollbackTarget target{.place = options.key,
+                                  .revision = options.revision,
+                                  .version = options.version,
+                                  .force = options.force && options.version == 0,
+                                  .keep_passwords = options.keep_passwords};
   if (target.place.ends_with('/')) target.place.pop_back();
   if (!options.to.empty()) {
     TRY(target.to, parse_revision_or_time(options.to, SystemClock().wall()));
   }
-  TRY(const auto preview, session.call(contract::kPreviewRollback, target));
+  return target;
+}
+
+// Rolls back exactly what the preview shows.
+Result<> roll_back_with_preview(Session& session, const RollbackOptions& options) {
+  TRY(contract::RollbackTarget target, target_of(options));
+  TRY(auto preview, session.call(contract::kPreviewRollback, target));
+  TRY(const bool keeps, wants_current_passwords(session, preview));
+  if (keeps) {
+    target.keep_passwords = true;
+    TRY(preview, session.call(contract::kPreviewRollback, target));
+  }
+  // After the preview, which guards against later changes.
+  if (options.if_match) {
+    TRY(const ConfigKey key, parse_key(options.key));
+    TRY(const auto history, session.call(contract::kReadHistory, {.key = key, .page = {.limit = 1}}));
+    if (history.items.empty() || history.items.front().revision != *options.if_match)
+      return fail(Code::conflict, translated("nothing was rolled back: {} has changed meanwhile", options.key));
+  }
+  if (preview.config_count == 0 && !preview.not_undone.empty()) {
+    return fail(Code::conflict,
+                translated("nothing was rolled back, but instances do not read what they read then:\n{}",
+                           trim(warning_lines(preview.not_undone))));
+  }
   if (preview.config_count == 0) {
     return session.print({{"revision", preview.revision}, {"published", boost::json::array()}},
                          [] { return translated("nothing to roll back: the configs are already as they were\n"); });
   }
+  if (session.output != Output::table) fmt::print(stderr, "{}", warning_lines(preview.not_undone));
   if (options.change_request.is_given()) return request_rollback(session, options, target, preview);
   const contract::Rollback wanted{.target = target, .previewed = preview.revision, .comment = options.message};
+  const std::string place = target.place.empty() ? translated("revision {}", target.revision) : target.place;
   const std::string what = translated_plural(preview.config_count, "roll back {} config in {}",
-                                             "roll back {} configs in {}", preview.config_count, target.place);
-  if (session.output == Output::table) TRYV(write_output(preview_text(preview)));
-  if (session.dry_run || !session.yes) TRYV(session.check_change(client::request_of(contract::kRollBack, wanted)));
-  if (session.dry_run) {
-    return session.print({{"dry_run", true}, {"would", what}, {"configs", preview.json.at("configs")}},
-                         [&] { return translated("would {}; nothing was changed\n", what); });
+                                             "roll back {} configs in {}", preview.config_count, place);
+  if (session.output == Output::table) {
+    std::string text;
+    for (const contract::GrayToAbandon& gray : preview.abandons)
+      text += translated("  {}  abandons the gray release {}\n", gray.key, gray.name);
+    TRYV(write_output(text + preview_text(preview)));
   }
-  TRYV(session.confirm(what));
-  session.notice.clear();  // of the check; the rollback warns again
+  // The preview knows of no emergency.
+  if (session.dry_run || (preview.refusal && session.emergency.empty()))
+    TRYV(session.check_change(client::request_of(contract::kRollBack, wanted)));
+  if (session.dry_run) return print_previewed(session, preview, what);
+  if (options.version == 0) TRYV(session.confirm(what));
   TRY(auto commit, session.call(contract::kRollBack, wanted));
   return print_rollback(session, options, commit,
-                        translated("rolled back {} with revision {}\n", target.place, commit.revision));
+                        translated("rolled back {} with revision {}\n", place, commit.revision));
+}
+
+// For the forms that show no preview: whether the current passwords must be kept, which only the preview can do.
+Result<bool> keeps_passwords(Session& session, const RollbackOptions& options) {
+  if (options.keep_passwords) return true;
+  TRY(const contract::RollbackTarget target, target_of(options));
+  const auto preview = session.call(contract::kPreviewRollback, target);
+  if (preview) return wants_current_passwords(session, *preview);
+  const Code code = preview.error().code;
+  // The rollback gets these too, and explains them better.
+  if (code == Code::not_found || code == Code::permission_denied || code == Code::invalid_argument) return false;
+  return fail(preview.error());
 }
 
 // For a config without a version: selects the one before the published one, or the last one of a deleted config.
-// During a rollout, that is the change to undo, so it selects the published one.
+// If a rollout or a newer gray release runs, that is the change to undo, so it selects the published one.
 Result<RollbackOptions> with_previous_version(Session& session, RollbackOptions options) {
   TRY(const ConfigKey key, parse_key(options.key));
   // Between two versions there can be a deletion.
@@ -222,11 +307,22 @@ Result<RollbackOptions> with_previous_version(Session& session, RollbackOptions 
   const auto& all = history.items;
   // After the history, so that a promotion between the two requests is a conflict.
   TRY(const std::string rollout, running_rollout(session, key));
-  const auto previous = std::find_if(all.begin() + (all.empty() || !rollout.empty() ? 0 : 1), all.end(),
+  TRY(const auto grays, session.call(contract::kListGrayReleases, {.key = key.to_string()}));
+  const auto newer = std::ranges::find_if(grays.items, [&](const contract::ShownGrayRelease& each) {
+    return !all.empty() && each.started > all.front().time;
+  });
+  const bool undoes_gray = !rollout.empty() || newer != grays.items.end();
+  if (undoes_gray && rollout.empty() && !options.abandon_gray) {
+    return fail(Code::conflict,
+                translated("the latest change of {} is the gray release {}. To end it, add --abandon-gray; to roll "
+                           "back the published release, add the number of an earlier one",
+                           options.key, newer->name));
+  }
+  const auto previous = std::find_if(all.begin() + (all.empty() || undoes_gray ? 0 : 1), all.end(),
                                      [](const ReleaseInfo& each) { return !each.deleted; });
   if (previous == all.end()) return fail(Code::conflict, translated("{} has no earlier release", options.key));
   // Two people who react to one incident must not publish the bad version again.
-  if (const ReleaseInfo& newest = all.front(); newest.rolled_back_from && rollout.empty()) {
+  if (const ReleaseInfo& newest = all.front(); newest.rolled_back_from && !undoes_gray) {
     return fail(Code::conflict,
                 translated("{0} has already rolled {1} back to release {2}. To go to another release, add its number; "
                            "to list them: config-center history {1}",
@@ -254,9 +350,12 @@ Result<> roll_back(Session& session, RollbackOptions options) {
         translated("give a config, or --revision N to revert all changes of revision N, or a place and --to"));
   if (!one && options.if_match)
     return wrong_usage(translated("--if-match requires a single config; --revision checks all of its configs"));
-  if (options.change_request.is_given()) return roll_back_with_preview(session, options);
-  if (one) return roll_back_config(session, options);
-  return options.key.empty() ? roll_back_revision(session, options) : roll_back_with_preview(session, options);
+  if (options.change_request.is_given() || (!one && !options.key.empty()))
+    return roll_back_with_preview(session, options);
+  if (one) TRYV(parse_key(options.key));
+  TRY(options.keep_passwords, keeps_passwords(session, options));
+  if (!options.keep_passwords) return one ? roll_back_config(session, options) : roll_back_revision(session, options);
+  return roll_back_with_preview(session, options);
 }
 
 }  // namespace
@@ -281,6 +380,8 @@ void add_rollback(CLI::App& root, Session& session) {
   command->add_flag("--force", options->force, "With --revision: also configs that have changed since");
   command->add_flag("--abandon-gray", options->abandon_gray,
                     "Also end the gray releases of these configs, so that all instances get the rollback");
+  command->add_flag("--keep-passwords", options->keep_passwords,
+                    "Keep the current passwords and encrypted values, and roll back the rest");
   command->add_option("-m,--message", options->message, "Reason, for the history")->type_name("TEXT");
   add_if_match(*command, options->if_match, "Only if the config still has this revision");
   add_emergency(*command, session);

@@ -82,6 +82,14 @@ bool lacks_zone(std::string_view text) {
   return written && written->zone.empty();
 }
 
+// How much later the last millisecond is that a table shows as this time. Tables have seconds, or their fraction.
+std::optional<std::chrono::milliseconds> rest_of_shown_time(std::string_view given) {
+  const std::string text = with_joined_clocks(trim(given));
+  if (!written_time(text) || text.size() <= kToMinutes || text[kToDay] != 'T' || text[kToMinutes] != ':')
+    return std::nullopt;
+  return std::chrono::milliseconds(text.contains('.') ? 0 : 999);
+}
+
 // "UTC", "Asia/Shanghai", also with a typing mistake. Not "CI/CD".
 bool is_zone_name(std::string_view word) {
   static constexpr std::string_view kAreas[] = {"Africa",    "America", "Antarctica", "Arctic", "Asia",    "Atlantic",
@@ -156,7 +164,7 @@ Result<Wall> parse_time_option(std::string_view text, Wall now, Relative relativ
 Result<std::string> parse_revision_or_time(std::string_view text, Wall now) {
   if (parse_uint(text, "revision")) return std::string(text);
   TRY(const Wall time, parse_time_option(text, now, Relative::before_now));
-  return format_time(time);
+  return format_time(time + rest_of_shown_time(text).value_or(std::chrono::milliseconds(0)));
 }
 
 void add_period_options(CLI::App& command, PeriodOptions& options) {
@@ -172,6 +180,7 @@ Result<Period> parse_period(const PeriodOptions& options, Wall now) {
   }
   if (!options.until.empty()) {
     TRY(period.until, parse_time_option(options.until, now, Relative::before_now));
+    if (const auto rest = rest_of_shown_time(options.until)) *period.until += *rest + std::chrono::milliseconds(1);
   }
   if (period.since && period.until && *period.until <= *period.since) {
     return wrong_usage(translated("the period is empty: it begins at {} and ends at {}", time_text(*period.since),

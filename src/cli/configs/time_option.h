@@ -23,7 +23,8 @@ enum class Relative { before_now, after_now };
 // "30m".
 Result<Wall> parse_time_option(std::string_view text, Wall now, Relative relative);
 
-// Parses a revision or a past time. Returns it in the form for the API.
+// Parses a revision or a past time. Returns it in the form for the API. A time with seconds includes its whole
+// second, here and in --until, so that a time from a table selects its row.
 Result<std::string> parse_revision_or_time(std::string_view text, Wall now);
 
 // --since and --until, also accepted as --from and --to.

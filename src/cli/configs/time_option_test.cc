@@ -49,6 +49,15 @@ TEST(TimeOption, CountsADurationFromNow) {
   EXPECT_EQ(utc("7d", Relative::after_now), "2026-01-17T12:00:00.000Z");
 }
 
+TEST(TimeOption, ATimeFromATableIncludesItsRow) {
+  EXPECT_EQ(parse_revision_or_time("2026-01-10 11:00:05Z", kNoon).value(), "2026-01-10T11:00:05.999Z");
+  EXPECT_EQ(parse_revision_or_time("2026-01-10T11:00:05.120Z", kNoon).value(), "2026-01-10T11:00:05.120Z");
+  EXPECT_EQ(parse_revision_or_time("2026-01-10T11:00Z", kNoon).value(), "2026-01-10T11:00:00.000Z");
+  const Period second = parse_period({.since = "2026-01-10 12:00:00Z", .until = "2026-01-10 12:00:00Z"}, kNoon).value();
+  EXPECT_EQ(second.since, kNoon);
+  EXPECT_EQ(second.until, kNoon + std::chrono::seconds(1));
+}
+
 TEST(TimeOption, RefusesAPeriodThatEndsBeforeItBegins) {
   EXPECT_TRUE(parse_period({.since = "2h", .until = "1h"}, kNoon));
   EXPECT_FALSE(parse_period({.since = "1h", .until = "2h"}, kNoon));

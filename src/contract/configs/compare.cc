@@ -22,7 +22,7 @@ Result<Moment> parse_moment(std::string_view text) {
     return revision;
   }
   TRY(const Wall time, parse_time(text));
-  return time;
+  return text.contains('.') ? time : time + std::chrono::milliseconds(999);
 }
 
 const Type& type_of(Of<Moment>) {
@@ -40,7 +40,9 @@ Record describe(Of<ComparedPlaces> of) {
   return record(
       of, {}, flat<&ComparedPlaces::left>(kLeft), flat<&ComparedPlaces::right>(kRight),
       in_query<&ComparedPlaces::ignore_environment_keys>(
-          "ignore_environment_keys", "Leaves out the values that a promotion from left to right would keep", "true")
+          "ignore_environment_keys",
+          "Lists the values that a promotion from left to right would keep in environment_specific, not in configs",
+          "true")
           .schema(R"({"default": false})"));
 }
 
@@ -68,8 +70,13 @@ const Type& type_of(Of<Difference>) {
 
 Record describe(Of<ComparedKey> of) {
   using T = ComparedKey;
-  return record(of, {}, member<&T::key>("key"), member<&T::left>("left", "Absent: the key does not exist there"),
-                member<&T::right>("right"));
+  return record(of, {},
+                member<&T::key>("key", "List items have their index on the right; removed ones that on the left"),
+                member<&T::left>(
+                    "left", "Absent: the key does not exist there. A text that looks like another type is in quotes"),
+                member<&T::right>("right"),
+                member<&T::item>("item", "The id or name of the list item or document around the key").if_set(),
+                member<&T::moved>("moved", "A list item or document has moved; left and right are its keys").if_set());
 }
 
 Record describe(Of<ComparedConfig> of) {
@@ -79,7 +86,8 @@ Record describe(Of<ComparedConfig> of) {
       member<&T::difference>(
           "difference",
           "left_only, right_only: the config exists in only one place. keys: see keys. text: the same keys and values "
-          "in a different text. other: contents without keys. hidden: a secret config that the caller may not see."),
+          "in a different text. other: contents that are not compared, such as a secret text. hidden: a secret config "
+          "that the caller may not see."),
       member<&T::left>("left_version").schema(kFromOne), member<&T::right>("right_version").schema(kFromOne),
       member<&T::keys>("keys"));
 }
@@ -90,8 +98,9 @@ Record describe(Of<Comparison> of) {
                     "right_version": 7, "keys": [{"key": "server.port", "left": "8080", "right": "80"}]}]})"},
                 member<&Comparison::equal>("equal", "The number of equal configs"),
                 member<&Comparison::configs>("configs", "The configs that differ, by name"),
-                member<&Comparison::ignored_keys>(
-                    "ignored_keys", "The number of different environment-specific keys that were left out")
+                member<&Comparison::environment_specific>("environment_specific",
+                                                          "With ignore_environment_keys: the values that differ, but "
+                                                          "are not counted as differences. Passwords are masked")
                     .if_set());
 }
 

@@ -13,6 +13,7 @@ namespace cc::contract {
 
 using Moment = std::variant<std::monostate, Revision, Wall>;  // now; after that revision; at that time
 // Digits are a revision, other texts a time.
+// A time without a fraction includes its whole second, as tables show it.
 Result<Moment> parse_moment(std::string_view text);
 const Type& type_of(Of<Moment>);
 
@@ -32,7 +33,7 @@ enum class Difference {
   right_only,
   keys,    // in `keys`
   text,    // same keys and values, but another order, comments or layout
-  other,   // formats differ, or the format has no keys
+  other,   // secret XML or text, or contents that were not compared
   hidden,  // the caller may not see the content, and therefore not whether it differs
 };
 std::string_view to_string(Difference difference) noexcept;
@@ -41,6 +42,8 @@ const Type& type_of(Of<Difference>);
 struct ComparedKey {
   std::string key;
   std::optional<std::string> left, right;  // values; kMask for secret configs; absent if there is no such key
+  std::string item{};                      // see ChangedKey::item_name
+  bool moved = false;                      // `left` and `right` are the keys of a list item or a document
 };
 Record describe(Of<ComparedKey>);
 
@@ -55,7 +58,7 @@ Record describe(Of<ComparedConfig>);
 struct Comparison {
   std::uint64_t equal = 0;
   std::vector<ComparedConfig> configs;
-  std::uint64_t ignored_keys = 0;
+  std::vector<ComparedConfig> environment_specific{};
 };
 Record describe(Of<Comparison>);
 
@@ -65,7 +68,8 @@ inline constexpr Operation<ComparedPlaces, Comparison> kCompare{
      .tag = "Configs",
      .summary = "Compare two environments, applications, clusters or configs, now or at an earlier time",
      .description =
-         "If both contents have keys, these are compared: their order, comments and layout are ignored. Values of "
+         "Keys are compared with their types; their order, comments and layout are ignored. List items and documents "
+         "are paired by their identity. XML and text are compared by lines. Values of "
          "secret configs are masked; without permission to see them, the response does not show whether they differ.",
      .accepts = kConsistency,
      .successes = {{{200, "The differences"}}},

@@ -18,7 +18,13 @@ Record describe(Of<RollbackTarget> of) {
       in_query<&T::to>("to", "Make the place as it was after this revision, or at this time",
                        R"("2026-01-02T03:04:05Z")"),
       in_query<&T::version>("version", "If the place is a config: go back to this release", "2"),
-      in_query<&T::force>("force", "With revision: also configs that have changed since", "false"));
+      in_query<&T::force>("force", "With revision: also configs that have changed since", "false"),
+      in_query<&T::keep_passwords>("keep_passwords", "Keep the current values of passwords and encrypted values",
+                                   "false"));
+}
+
+Record describe(Of<GrayToAbandon> of) {
+  return record(of, {}, member<&GrayToAbandon::key>("key"), member<&GrayToAbandon::name>("name"));
 }
 
 Record describe(Of<RollbackPreview> of) {
@@ -29,7 +35,10 @@ Record describe(Of<RollbackPreview> of) {
                 member<&T::revision>("revision", "The value of previewed for the rollback"),
                 member<&T::config_count>("config_count", "The number of configs that would change"),
                 member<&T::configs>("configs", "The first 1000, with 50 keys each"),
-                member<&T::refusal>("refusal", "The error that the rollback would get now"));
+                member<&T::refusal>("refusal", "The error that the rollback would get now"),
+                member<&T::abandons>("abandons", "The gray releases that it ends").if_set(),
+                member<&T::not_undone>("not_undone", "What stays different for instances, and what to do").if_set(),
+                member<&T::old_passwords>("old_passwords", "The passwords that get an earlier value").if_set());
 }
 
 Record describe(Of<Rollback> of) {

@@ -18,14 +18,22 @@ struct RollbackTarget {
   std::string to{};  // for parse_moment()
   Version version = 0;
   bool force = false;
+  bool keep_passwords = false;
 };
 Record describe(Of<RollbackTarget>);
+
+struct GrayToAbandon {
+  std::string key{}, name{};
+};
+Record describe(Of<GrayToAbandon>);
 
 struct RollbackPreview {
   Revision revision = 0;
   std::uint64_t config_count = 0;
   std::vector<ConfigSummary> configs{};
   std::optional<Error> refusal{};
+  std::vector<GrayToAbandon> abandons{};
+  std::vector<Error> not_undone{}, old_passwords{};
 };
 Record describe(Of<RollbackPreview>);
 
@@ -60,7 +68,8 @@ inline constexpr Operation<Rollback, Committed> kRollBack{
      .id = "rollBack",
      .tag = "Releases",
      .summary = "Roll back a revision, or go back to a time, in one commit",
-     .description = "Configs that were created since are deleted, and deleted ones are published again.",
+     .description = "Configs that were created since are deleted, and deleted ones are published again. Going back to "
+                    "a time abandons the gray releases that have begun since.",
      .accepts = kChange | kEmergency,
      .successes = {{{200, "All configs were rolled back"}}},
      .further_errors = {404, 408, 412, 413}}};

@@ -11,6 +11,7 @@
 #include "server/service/configs/command_conversion.h"
 #include "server/service/configs/errors.h"
 #include "server/service/configs/history_source.h"
+#include "server/service/on_worker.h"
 #include "server/service/propose.h"
 #include "server/service/secrets/content_encryption.h"
 #include "server/service/secrets/secret_visibility.h"
@@ -106,9 +107,24 @@ Task<Result<Answer<Page<ReleaseInfo>>>> history(Context& context, const Call& ca
   co_return found;
 }
 
+Task<Result<std::vector<GrayContentInfo>>> gray_history(Context& context, const Call& call, const ConfigKey& key) {
+  CO_TRYV(authorize(context, call, Permission::read, AuditAction::config_history, key));
+  co_return co_await query_state(context, call, Work::query,
+                                 [&](const state::Queries& queries) { return queries.gray_contents(key); });
+}
+
+Task<Result<ReleasePtr>> read_gray_content(Context& context, const Call& call, const ConfigKey& key, Revision revision) {
+  CO_TRYV(authorize(context, call, Permission::read_draft, AuditAction::config_read, key));
+  CO_TRY(ReleasePtr found, co_await query_history(context, call, Work::query, [&](const HistorySource& source) {
+           return source.gray_content(key, revision);
+         }));
+  co_return show(context, call, with_sealed_values(std::move(found)));
+}
+
 Task<Result<Sides>> contents(Context& context, const Call& call, const ConfigKey& key, Side before, Side after) {
   CO_TRYV(authorize(context, call, Permission::read, AuditAction::config_diff, key));
-  if (before.kind == Side::Kind::draft || after.kind == Side::Kind::draft) {
+  const auto is_unpublished = [](Side side) { return side.kind == Side::Kind::draft || side.kind == Side::Kind::gray; };
+  if (is_unpublished(before) || is_unpublished(after)) {
     CO_TRYV(authorize(context, call, Permission::read_draft, AuditAction::config_diff, key));
   }
   const ReleasePtr published = context.view.find(key.to_string());

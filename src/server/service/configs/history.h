@@ -4,6 +4,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "base/async/task.h"
 #include "base/result.h"
@@ -18,6 +19,11 @@ namespace cc::service {
 
 Task<Result<Answer<Page<ReleaseInfo>>>> history(Context& context, const Call& call, const ConfigKey& key,
                                                 PageRequest page);
+
+// The contents that the gray releases of a config have had, newest first.
+Task<Result<std::vector<GrayContentInfo>>> gray_history(Context& context, const Call& call, const ConfigKey& key);
+// The content that a gray release got in this revision. Like a running one, it requires the permission to read drafts.
+Task<Result<ReleasePtr>> read_gray_content(Context& context, const Call& call, const ConfigKey& key, Revision revision);
 
 // One side of a comparison.
 struct Side {

@@ -1,7 +1,10 @@
 #include "server/service/configs/rollback.h"
 
 #include <algorithm>
+#include <iterator>
 #include <limits>
+#include <map>
+#include <set>
 #include <utility>
 
 #include <boost/json.hpp>
@@ -15,19 +18,23 @@
 #include "server/service/configs/command_conversion.h"
 #include "server/service/configs/compare.h"
 #include "server/service/configs/errors.h"
+#include "server/service/configs/history.h"
 #include "server/service/configs/history_source.h"
+#include "server/service/configs/old_passwords.h"
 #include "server/service/configs/recent_changes.h"
 #include "server/service/propose.h"
 #include "server/service/secrets/content_encryption.h"
 #include "server/service/secrets/secret_visibility.h"
+#include "store/state/apply/mapping_rows.h"
 #include "store/state/errors.h"
+#include "store/state/gray/gray_periods.h"
 
 namespace cc::service {
 namespace {
 
 using contract::RollbackTarget;
 
-constexpr std::size_t kPreviewedConfigs = 1000, kPreviewedKeys = 50;
+constexpr std::size_t kPreviewedConfigs = 1000, kPreviewedKeys = 50, kPreviewedNotes = 100;
 constexpr std::size_t kLargestPreviewed = 512u << 10, kPreviewedBytes = 8u << 20;  // of contents that are parsed
 
 // One config of a rollback.
@@ -36,15 +43,16 @@ struct Reversal {
   ReleasePtr then;        // null: it did not exist
   Revision expected = 0;  // of the config; 0: it must not exist
   bool changed_since = false;
-  ReleasePtr rollout{};  // the content of a running rollout that is undone, also if `then` is the published release
+  std::vector<GrayRelease> abandons{};  // also if `then` is the published release
 
+  bool keeps_release() const { return then && then->version == now->version; }
   bool is_secret() const { return now->secret || (then && then->secret); }
   bool is_hidden_from(const identity::Caller& caller) const { return is_secret() && !may_reveal(caller, now->key); }
+  bool changes_for(const identity::Caller& caller) const { return !abandons.empty() || changes_release_for(caller); }
   // Hidden contents are not compared: the result would confirm a guess.
-  bool changes_for(const identity::Caller& caller) const {
-    if (rollout) return true;
+  bool changes_release_for(const identity::Caller& caller) const {
     if (!then || now->deleted) return then || !now->deleted;
-    if (then->version == now->version) return false;
+    if (keeps_release()) return false;
     return is_hidden_from(caller) || then->content != now->content || then->format != now->format;
   }
 };
@@ -52,6 +60,8 @@ struct Reversal {
 struct RollbackPlan {
   Revision revision = 0;  // of the view from which it was made
   std::vector<Reversal> configs{};
+  std::vector<GrayRelease> running{};  // the gray releases of all configs
+  std::vector<Error> not_undone{};
 };
 
 bool names_config(const RollbackTarget& target) {
@@ -74,13 +84,56 @@ std::vector<view::PackedPtr> newest_release_of(const Context& context, const std
   return found;
 }
 
-// The content of the rollout of the config, if it runs and has begun after `at`; otherwise null.
-ReleasePtr rollout_since(const Release& published, const contract::Moment& at) {
-  if (!published.gray) return nullptr;
-  for (const ReleasePtr& content : published.gray->contents()) {
-    if (start_of_rollout(content->gray_name) && !was_published_at(*content, at)) return content;
+Result<std::vector<GrayRelease>> running_gray_releases(const state::Queries& queries) {
+  return queries.gray_releases("", true, {});
+}
+
+// requires: `running` is sorted by key
+auto gray_releases_of(const std::vector<GrayRelease>& running, const std::string& key) {
+  return std::ranges::equal_range(running, key, {}, &GrayRelease::key);
+}
+
+bool ends_together(const GrayRelease& one, const GrayRelease& other) {
+  return one.name == other.name && one.rule.group == other.rule.group && (one.rule.group != 0 || one.key == other.key);
+}
+
+bool has_permission_for(const identity::Caller& caller, Permission permission, std::string_view key) {
+  const KeyParts place = parts_of(key);
+  return caller.may(permission, place.environment, place.application);
+}
+
+// A group that was started by hand needs the permission for all its configs. Any rollback ends a rollout.
+bool may_end_group(const identity::Caller& caller, const std::vector<GrayRelease>& running, const GrayRelease& gray) {
+  return gray.rule.group == 0 || start_of_rollout(gray.name) ||
+         std::ranges::all_of(running, [&](const GrayRelease& each) {
+           return each.key == gray.key || !ends_together(gray, each) ||
+                  has_permission_for(caller, Permission::publish, each.key);
+         });
+}
+
+// Selects the gray releases of the config that have begun after `at`, and names the others that differ from then.
+Result<> plan_gray_releases(const identity::Caller& caller, const state::Queries& queries, const contract::Moment& at,
+                            Reversal& reversal, RollbackPlan& plan) {
+  const std::string& key = reversal.now->key_text;
+  TRY(auto periods, queries.gray_periods(key));
+  std::erase_if(periods, [&](const state::GrayPeriod& each) {
+    return !was_made_at(each.revision, each.time, at) ||
+           (each.ended != 0 && was_made_at(each.ended, each.ended_time, at));
+  });
+  for (const GrayRelease& gray : gray_releases_of(plan.running, key)) {
+    if (!was_made_at(gray.begun, gray.started, at) && may_end_group(caller, plan.running, gray)) {
+      reversal.abandons.push_back(gray);
+      continue;
+    }
+    const auto then = std::ranges::find(periods, gray.begun, &state::GrayPeriod::begun);
+    if (then == periods.end() || then->content != gray.content_revision || then->rule != gray.rule)
+      plan.not_undone.push_back(errors::RollbackLeavesChangedGray{.name = gray.name, .key = key});
+    if (then != periods.end()) periods.erase(then);
   }
-  return nullptr;
+  for (const state::GrayPeriod& ended : periods)
+    plan.not_undone.push_back(
+        errors::RollbackLeavesEndedGray{.name = ended.name, .key = key, .revision = ended.content});
+  return {};
 }
 
 Result<> add_reversal(const Limits& limits, Reversal reversal, std::uint64_t& bytes, RollbackPlan& plan) {
@@ -118,7 +171,7 @@ Result<> require_readable(Context& context, const Call& call, Revision revision,
 Task<Result<RollbackPlan>> plan_for_revision(Context& context, const Call& call, const RollbackTarget& target) {
   const std::string prefix = rollback_prefix(target);
   std::vector<state::ConfigChange> changes;
-  std::vector<GrayRelease> rolling_out;  // the part of the revision that has no releases yet
+  std::vector<GrayRelease> running;
   bool is_complete = false;
   CO_TRYV(co_await query_state(context, call, Work::query, [&](const state::Queries& queries) -> Result<> {
     TRY(changes, queries.changes_in(target.revision));
@@ -131,28 +184,26 @@ Task<Result<RollbackPlan>> plan_for_revision(Context& context, const Call& call,
     });
     is_complete = changes.size() >= made;
     std::erase_if(changes, [&](const auto& change) { return !is_in_place(target, change.after.key_text); });
-    TRY(rolling_out, queries.all_gray_releases());
-    std::erase_if(rolling_out, [&](const GrayRelease& gray) {
-      const KeyParts parts = parts_of(gray.key);
-      return start_of_rollout(gray.name) != target.revision || !is_in_place(target, gray.key) ||
-             !call.caller->may(Permission::read, parts.environment, parts.application);
-    });
+    TRY(running, running_gray_releases(queries));
     return {};
   }));
   CO_TRYV(require_readable(context, call, target.revision, changes));
   if (!is_complete) co_return fail(errors::RevisionNotKept{.revision = target.revision});
   CO_TRYV(co_await await_consistency(context, call.session, call.deadline, {.min_revision = target.revision}));
-  RollbackPlan plan{.revision = context.view.revision()};
+  RollbackPlan plan{.revision = context.view.revision(), .running = std::move(running)};
   std::vector<view::PackedPtr> newest;
   for (const state::ConfigChange& change : changes) {
     const auto found = newest_release_of(context, change.after.key_text);
     if (found.empty()) co_return fail(errors::ConfigNotFound{.key = change.after.key_text});
     newest.push_back(found.front());
   }
-  for (const GrayRelease& gray : rolling_out) {
-    const ReleasePtr now = context.view.find(gray.key);
-    if (ReleasePtr rollout = now && now->gray ? now->gray->find(gray.name) : nullptr)
-      plan.configs.push_back({.now = now, .then = now, .expected = now->revision, .rollout = std::move(rollout)});
+  // The part of the revision that has no releases yet.
+  for (const GrayRelease& gray : plan.running) {
+    if (start_of_rollout(gray.name) != target.revision || !is_in_place(target, gray.key) ||
+        !has_permission_for(*call.caller, Permission::read, gray.key))
+      continue;
+    if (const ReleasePtr now = context.view.find(gray.key))
+      plan.configs.push_back({.now = now, .then = now, .expected = now->revision, .abandons = {gray}});
   }
   CO_TRYV(co_await query_history(context, call, Work::query, [&](const HistorySource& source) -> Result<> {
     std::uint64_t bytes = 0;
@@ -175,41 +226,146 @@ Task<Result<RollbackPlan>> plan_for_revision(Context& context, const Call& call,
   co_return plan;
 }
 
+// With tombstones.
+std::vector<view::PackedPtr> newest_releases_in(const Context& context, const RollbackTarget& target) {
+  if (names_config(target)) return newest_release_of(context, target.place);
+  return context.view.list(rollback_prefix(target), "", std::numeric_limits<std::size_t>::max(),
+                           view::Tombstones::include);
+}
+
+// Takes the configs back to `at`, or to `version` unless that is 0.
+Result<> plan_configs(const identity::Caller& caller, const Limits& limits, const HistorySource& source,
+                      const std::vector<view::PackedPtr>& newest, const contract::Moment& at, Version version,
+                      RollbackPlan& plan) {
+  std::uint64_t bytes = 0;
+  for (const view::PackedPtr& packed : newest) {
+    if (source.until().passed()) return fail(errors::CompareTimeout{});
+    const ReleasePtr now = packed->unpack();
+    Reversal reversal{.now = now, .then = now, .expected = now->deleted ? 0 : now->revision};
+    if (version != 0) {
+      TRY(reversal.then, release_or_none(source, now->key, version));
+      for (const GrayRelease& gray : gray_releases_of(plan.running, now->key_text)) {
+        if (start_of_rollout(gray.name)) reversal.abandons.push_back(gray);
+      }
+    } else {
+      TRYV(plan_gray_releases(caller, source.here(), at, reversal, plan));
+      if (!was_published_at(*now, at)) {
+        TRY(const Version then, source.version_at(now->key, at, HistorySource::Restores::refuse));
+        TRY(reversal.then, release_or_none(source, now->key, then));
+      } else if (now->deleted) {
+        continue;
+      }
+    }
+    if (reversal.changes_for(caller)) TRYV(add_reversal(limits, std::move(reversal), bytes, plan));
+  }
+  return {};
+}
+
+// The other places whose configs the instances of this one get: the default cluster, and the shared application.
+std::vector<std::string> places_also_read(const Context& context, const RollbackTarget& target) {
+  const std::string prefix = rollback_prefix(target);
+  const KeyParts place = parts_of(prefix);
+  if (place.application.empty() || names_config(target)) return {};
+  const std::string environment = std::string(place.environment) + '/';
+  const std::string& shared = context.directory->policy().shared_application;
+  std::vector<std::string> places;
+  if (!place.cluster.empty() && place.cluster != "default")
+    places.push_back(environment + std::string(place.application) + "/default");
+  if (!shared.empty() && place.application != shared) places.push_back(environment + shared);
+  return places;
+}
+
+// Whether a mapping with this target leads clients to one of the configs.
+bool maps_to_any(MappingKind kind, std::string_view target, const std::vector<view::PackedPtr>& configs) {
+  return std::ranges::any_of(configs, [&](const view::PackedPtr& config) {
+    const KeyParts parts = parts_of(config->key());
+    switch (kind) {
+      case MappingKind::nacos_namespace:
+        return target == parts.environment;
+      case MappingKind::nacos_group:
+        return target == parts.application;
+      case MappingKind::nacos_data_id:
+        return target == parts.name;
+      case MappingKind::spring_label:
+        return target == parts.cluster || (is_default_branch(target) && parts.cluster == "default");
+      case MappingKind::consul_datacenter:
+        break;
+    }
+    return true;
+  });
+}
+
+// Mappings are for all environments, so a rollback of one leaves them.
+Result<> name_changed_mappings(const identity::Caller& caller, const HistorySource& source, const NameMappings& now,
+                               const std::vector<view::PackedPtr>& configs, const contract::Moment& at,
+                               RollbackPlan& plan) {
+  TRY(const auto changes, source.here().mapping_changes());
+  const KeyParts place = parts_of(configs.front()->key());
+  std::set<std::pair<MappingKind, std::string>> seen;
+  for (const state::MappingChange& change : changes) {
+    if (source.until().passed()) return fail(errors::CompareTimeout{});
+    const auto& [kind, name, target] = change.before;
+    if (was_made_at(change.revision, change.time, at) || !seen.emplace(kind, name).second) continue;
+    const std::string before = target.empty() ? name : target, after = now.target_of(kind, name);
+    if (before == after || !(maps_to_any(kind, before, configs) || maps_to_any(kind, after, configs))) continue;
+    if (target.empty()) {
+      plan.not_undone.push_back(errors::RollbackLeavesNewMapping{.kind = to_string(kind), .name = name});
+      continue;
+    }
+    const bool is_visible =
+        caller.may(Permission::read, kind == MappingKind::nacos_namespace ? target : place.environment,
+                   kind == MappingKind::nacos_group ? target : place.application);
+    plan.not_undone.push_back(errors::RollbackLeavesChangedMapping{
+        .kind = to_string(kind), .name = name, .target = is_visible ? std::string_view(target) : kMask});
+  }
+  return {};
+}
+
 Task<Result<RollbackPlan>> plan_for_place(Context& context, const Call& call, const RollbackTarget& target) {
   contract::Moment at;
   if (target.version == 0) {
     CO_TRY(at, contract::parse_moment(target.to));
-    const auto* const revision = std::get_if<Revision>(&at);
-    if (revision != nullptr ? *revision > context.view.revision() : std::get<Wall>(at) > context.clock.wall())
+    // The current second is not in the future, although its end is.
+    if (was_made_at(context.view.revision() + 1, context.clock.wall() + std::chrono::seconds(1), at))
       co_return fail(errors::RollbackToFuture{.to = target.to});
   }
   RollbackPlan plan{.revision = context.view.revision()};
-  const auto newest = names_config(target)
-                          ? newest_release_of(context, target.place)
-                          : context.view.list(rollback_prefix(target), "", std::numeric_limits<std::size_t>::max(),
-                                              view::Tombstones::include);
+  const auto newest = newest_releases_in(context, target);
   if (newest.empty()) co_return fail(errors::RollbackPlaceEmpty{.place = target.place});
+  const bool names_rest = call.dry_run && target.version == 0;
+  std::map<std::string, std::vector<view::PackedPtr>> also_read;
+  if (names_rest) {
+    for (const std::string& place : places_also_read(context, target))
+      also_read[place] = newest_releases_in(context, {.place = place});
+  }
+  const auto mappings = context.mappings;
   CO_TRYV(co_await query_history(context, call, Work::scan, [&](const HistorySource& source) -> Result<> {
-    std::uint64_t bytes = 0;
-    for (const view::PackedPtr& packed : newest) {
-      if (source.until().passed()) return fail(errors::CompareTimeout{});
-      const ReleasePtr now = packed->unpack();
-      Version version = target.version;
-      ReleasePtr rollout = rollout_since(*now, version == 0 ? at : contract::Moment(now->revision));
-      if (version == 0) {
-        if (!rollout && was_published_at(*now, at)) continue;
-        TRY(version, source.version_at(now->key, at, HistorySource::Restores::refuse));
-      }
-      TRY(ReleasePtr then, release_or_none(source, now->key, version));
-      Reversal reversal{.now = now,
-                        .then = std::move(then),
-                        .expected = now->deleted ? 0 : now->revision,
-                        .rollout = std::move(rollout)};
-      if (reversal.changes_for(*call.caller)) TRYV(add_reversal(context.limits, std::move(reversal), bytes, plan));
+    const identity::Caller& caller = *call.caller;
+    TRY(plan.running, running_gray_releases(source.here()));
+    TRYV(plan_configs(caller, context.limits, source, newest, at, target.version, plan));
+    for (const auto& [place, configs] : also_read) {
+      RollbackPlan other{.running = plan.running};
+      // If that fails, it is not known to be the same.
+      const bool is_known = plan_configs(caller, context.limits, source, configs, at, 0, other).has_value();
+      if (!is_known || !other.configs.empty() || !other.not_undone.empty())
+        plan.not_undone.push_back(errors::RollbackLeavesOtherPlace{.place = place, .to = target.to});
     }
-    return {};
+    // The name of a mapping could be that of a secret config.
+    if (!names_rest || caller.kind == identity::Caller::Kind::anonymous) return {};
+    return name_changed_mappings(caller, source, *mappings, newest, at, plan);
   }));
   co_return plan;
+}
+
+Task<Result<>> keep_passwords_in(Context& context, const Call& call, RollbackPlan& plan) {
+  co_return co_await on_worker(context, call, Work::parse, [&](const Deadline& until) -> Result<> {
+    for (Reversal& reversal : plan.configs) {
+      if (until.passed()) return fail(errors::CompareTimeout{});
+      if (!reversal.then || reversal.now->deleted || reversal.keeps_release()) continue;
+      TRY(reversal.then, with_current_passwords(reversal.now, reversal.then, until));
+    }
+    return {};
+  });
 }
 
 Task<Result<RollbackPlan>> plan_rollback(Context& context, const Call& call, const RollbackTarget& target,
@@ -229,8 +385,10 @@ Task<Result<RollbackPlan>> plan_rollback(Context& context, const Call& call, con
   }
   if (previewed)
     CO_TRYV(co_await await_consistency(context, call.session, call.deadline, {.min_revision = *previewed}));
-  if (target.revision != 0) co_return co_await plan_for_revision(context, call, target);
-  co_return co_await plan_for_place(context, call, target);
+  CO_TRY(RollbackPlan plan,
+         co_await (target.revision != 0 ? plan_for_revision : plan_for_place)(context, call, target));
+  if (target.keep_passwords) CO_TRYV(co_await keep_passwords_in(context, call, plan));
+  co_return plan;
 }
 
 Result<log::PublishConfigs::One> command_for_reversal(const Reversal& reversal, ContentPolicy policy,
@@ -239,14 +397,19 @@ Result<log::PublishConfigs::One> command_for_reversal(const Reversal& reversal, 
   log::PublishConfigs::One one;
   put(key, *one.mutable_key());
   put(Expected(reversal.expected), *one.mutable_expected());
+  for (const GrayRelease& gray : reversal.abandons)
+    one.add_abandon_gray(gray.begun);
   if (!reversal.then) {
     one.set_remove(true);
     return one;
   }
   const Release& release = *reversal.then;
   one.set_format(std::string(to_string(release.format)));
-  TRYV(check_schemas(policy, release.format, release.content,
-                     errors::VersionOfConfig{.version = release.version, .name = key.name}, until));
+  if (reversal.keeps_release()) {
+    one.set_same_as(reversal.now->revision);
+  } else {
+    TRYV(check_schemas_of_rollback(policy, release, until));
+  }
   put_content(keyring, key, policy.secret, release.content,
               {.md5 = release.md5, .sha256 = release.sha256, .schemas = policy.newest_schema()}, one);
   // A config that has become secret stays secret.
@@ -274,6 +437,10 @@ Task<Result<log::Outcome>> propose_rollback(Context& context, const Call& call, 
     const ConfigKey& key = reversal.now->key;
     CO_TRYV(authorize(context, call, reversal.then ? Permission::publish : Permission::remove,
                       AuditAction::config_rollback, key));
+    for (const GrayRelease& gray : reversal.abandons) {
+      if (gray.begun > wanted.previewed.value_or(gray.begun))
+        co_return fail(errors::RollbackPreviewOutdated{.key = gray.key});
+    }
     policies.push_back(content_policy(context, key, reversal.is_secret()));
     policies.back().hidden = reversal.is_hidden_from(*call.caller);
     if (target.revision != 0 && wanted.previewed) require_unchanged(reversal.now->key_text, false);
@@ -287,6 +454,10 @@ Task<Result<log::Outcome>> propose_rollback(Context& context, const Call& call, 
         return {};
       }));
   skip_unchanged(context, call, publishing);
+  // A release is equal to itself, which tells nothing of a hidden content.
+  for (log::PublishConfigs::One& one : *publishing.mutable_configs()) {
+    if (one.same_as() != 0) one.set_always(false);
+  }
   auto outcome = co_await propose(context, call, std::move(command));
   const bool force_helps = !target.force && std::ranges::any_of(plan.configs, &Reversal::changed_since);
   if (!outcome && outcome.error().code == Code::conflict && force_helps)
@@ -294,22 +465,79 @@ Task<Result<log::Outcome>> propose_rollback(Context& context, const Call& call, 
   co_return outcome;
 }
 
+// The content that the preview shows as undone: that of a gray release if the published one stays.
+ReleasePtr undone_by(const identity::Caller& caller, const Reversal& reversal) {
+  if (reversal.changes_release_for(caller) || !reversal.now->gray) return reversal.now;
+  const ReleasePtr gray = reversal.now->gray->find(reversal.abandons.front().name);
+  return gray ? gray : reversal.now;
+}
+
 void summarize_plan(const identity::Caller& caller, const RollbackPlan& plan, contract::RollbackPreview& preview) {
   std::size_t room = kPreviewedBytes;
   for (const Reversal& reversal : plan.configs) {
-    if (!reversal.changes_for(caller) || ++preview.config_count > kPreviewedConfigs) continue;
+    if (!reversal.changes_for(caller)) continue;
     const Release& now = *reversal.now;
-    const bool is_hidden = reversal.is_hidden_from(caller);
-    contract::ConfigSummary& summary = preview.configs.emplace_back(summary_of_versions(
-        now.key_text, now.deleted ? 0 : now.version, reversal.then ? reversal.then->version : 0, is_hidden));
+    const ReleasePtr undone = undone_by(caller, reversal);
+    const bool is_hidden = (reversal.is_secret() || undone->secret) && !may_reveal(caller, now.key);
+    contract::ConfigSummary summary = summary_of_versions(now.key_text, now.deleted ? 0 : now.version,
+                                                          reversal.then ? reversal.then->version : 0, is_hidden);
     summary.changed_since = reversal.changed_since;
-    if (is_hidden || now.deleted || !reversal.then) continue;
-    const Release& undone = reversal.rollout && reversal.then->version == now.version ? *reversal.rollout : now;
-    const std::size_t bytes = undone.content.size() + reversal.then->content.size();
-    if (bytes > std::min(kLargestPreviewed, room)) continue;
-    room -= bytes;
-    summarize_keys(undone, *reversal.then, reversal.is_secret(), kPreviewedKeys, summary);
+    const bool is_listed = ++preview.config_count <= kPreviewedConfigs;
+    if (!is_hidden && !now.deleted && reversal.then) {
+      const std::size_t bytes = undone->content.size() + reversal.then->content.size();
+      if (bytes <= std::min(kLargestPreviewed, room)) {
+        room -= bytes;
+        if (is_listed)
+          summarize_keys(*undone, *reversal.then, reversal.is_secret() || undone->secret, kPreviewedKeys, summary);
+        if (!reversal.keeps_release())
+          std::ranges::move(warnings_of_old_passwords(now, *reversal.then), std::back_inserter(preview.old_passwords));
+      } else if (!reversal.keeps_release()) {
+        preview.not_undone.push_back(errors::RollbackPasswordsNotCompared{.key = now.key_text});
+      }
+    }
+    if (is_listed) preview.configs.push_back(std::move(summary));
   }
+}
+
+// With the other members of their groups, as far as the caller may read them.
+std::vector<contract::GrayToAbandon> gray_releases_ended_by(const identity::Caller& caller, const RollbackPlan& plan) {
+  std::set<std::pair<std::string, std::string>> alone;
+  std::set<std::pair<std::uint64_t, std::string>> groups;
+  for (const Reversal& reversal : plan.configs) {
+    for (const GrayRelease& gray : gray_releases_of(plan.running, reversal.now->key_text)) {
+      const bool is_selected = std::ranges::count(reversal.abandons, gray.begun, &GrayRelease::begun) != 0;
+      const bool with_group = is_selected || start_of_rollout(gray.name);
+      if (with_group || !reversal.then) alone.emplace(gray.key, gray.name);
+      if (with_group && gray.rule.group != 0) groups.emplace(gray.rule.group, gray.name);
+    }
+  }
+  std::vector<contract::GrayToAbandon> ended;
+  for (const GrayRelease& gray : plan.running) {
+    if ((alone.contains({gray.key, gray.name}) || groups.contains({gray.rule.group, gray.name})) &&
+        has_permission_for(caller, Permission::read, gray.key))
+      ended.push_back({.key = gray.key, .name = gray.name});
+  }
+  return ended;
+}
+
+Result<> name_deleted_applications(const state::Queries& queries, RollbackPlan& plan) {
+  std::set<std::string> names;
+  for (const Reversal& reversal : plan.configs) {
+    const std::string& name = reversal.now->key.application;
+    if (!reversal.now->deleted || !reversal.then || !names.insert(name).second) continue;
+    auto found = queries.application(name);
+    if (found) continue;
+    if (found.error().code != Code::not_found) return fail(std::move(found).error());
+    plan.not_undone.push_back(errors::RollbackLeavesDeletedApplication{.name = name});
+  }
+  return {};
+}
+
+void limit_notes(std::vector<Error>& notes) {
+  if (notes.size() <= kPreviewedNotes) return;
+  const std::size_t more = notes.size() - kPreviewedNotes;
+  notes.resize(kPreviewedNotes);
+  notes.push_back(errors::RollbackLeavesMore{.count = more});
 }
 
 }  // namespace
@@ -317,14 +545,25 @@ void summarize_plan(const identity::Caller& caller, const RollbackPlan& plan, co
 Task<Result<contract::RollbackPreview>> preview_rollback(Context& context, const Call& call, RollbackTarget target) {
   Call dry = call;
   dry.dry_run = true;
-  CO_TRY(const RollbackPlan plan, co_await plan_rollback(context, dry, target, std::nullopt));
-  contract::RollbackPreview preview{.revision = plan.revision};
+  CO_TRYV(authorize_somewhere(context, dry, Permission::read, AuditAction::config_rollback));
+  // A node that is behind would find nothing to roll back.
+  CO_TRYV(co_await await_consistency(context, call.session, call.deadline, {.strong = true}));
+  CO_TRY(RollbackPlan plan, co_await plan_rollback(context, dry, target, std::nullopt));
+  CO_TRYV(co_await query_state(context, call, Work::query, [&](const state::Queries& queries) {
+    return name_deleted_applications(queries, plan);
+  }));
+  contract::RollbackPreview preview{.revision = plan.revision, .not_undone = std::move(plan.not_undone)};
   CO_TRYV(co_await on_worker(context, call, Work::parse, [&](const Deadline&) -> Result<> {
     summarize_plan(*call.caller, plan, preview);
+    preview.abandons = gray_releases_ended_by(*call.caller, plan);
     return {};
   }));
+  limit_notes(preview.not_undone);
+  limit_notes(preview.old_passwords);
   for (contract::ConfigSummary& config : preview.configs) {
     if (config.right) config.gray_releases = gray_release_names(context, config.name);
+    for (const auto& ended : std::ranges::equal_range(preview.abandons, config.name, {}, &contract::GrayToAbandon::key))
+      std::erase(config.gray_releases, ended.name);
   }
   const contract::Rollback wanted{.target = std::move(target)};
   if (auto outcome = co_await propose_rollback(context, dry, wanted, plan); !outcome)
@@ -356,7 +595,9 @@ Task<Result<ChangeRequestDone>> open_rollback_request(Context& context, const Ca
   ChangeRequestChange change{.title = std::move(wanted.title), .description = std::move(wanted.description)};
   if (!wanted.reviewers.empty()) change.reviewers = std::move(wanted.reviewers);
   for (const Reversal& reversal : plan.configs) {
-    if (!reversal.changes_for(*call.caller)) continue;
+    // Publishing a change request ends only rollouts.
+    const auto is_rollout = [](const GrayRelease& gray) { return start_of_rollout(gray.name).has_value(); };
+    if (!reversal.changes_release_for(*call.caller) && std::ranges::none_of(reversal.abandons, is_rollout)) continue;
     const ReleasePtr& then = reversal.then;
     if (reversal.now->revision > wanted.previewed.value_or(plan.revision))
       co_return fail(errors::RollbackPreviewOutdated{.key = reversal.now->key_text});
@@ -371,6 +612,7 @@ Task<Result<ChangeRequestDone>> open_rollback_request(Context& context, const Ca
     config.format = then->format;
     if (then->secret) config.secret = true;
   }
+  if (change.configs.empty() && !plan.configs.empty()) co_return fail(errors::RollbackNeedsNoRequest{});
   co_return co_await put_change_request(context, call, std::move(change));
 }
 

@@ -12,6 +12,7 @@
 #include "store/state/apply/conflicts.h"
 #include "store/state/apply/draft_rows.h"
 #include "store/state/apply/errors.h"
+#include "store/state/apply/pipeline_marks.h"
 #include "store/state/apply/release_rows.h"
 #include "store/state/errors.h"
 #include "store/state/gray/gray_rows.h"
@@ -74,8 +75,10 @@ Result<> plan(ApplyContext& context, const log::PublishConfigs& what, const log:
   Release& release = planned.release;
   release.comment = what.comment();
   const std::string& key = release.key_text;
+  TRYV(check_pipeline_is_current(context, key));
   planned.before = find_latest_release(context, key);
   planned.has_no_instances = one.has_no_instances();
+  planned.abandons.assign(one.abandon_gray().begin(), one.abandon_gray().end());
   if (!published(planned.before)) {
     if (one.remove()) {
       planned.unchanged = true;
@@ -154,6 +157,7 @@ bool is_rollback(const log::PublishConfigs& what) {
 void write_planned(ApplyContext& context, AuditAction action, PlannedRelease& planned) {
   if (planned.unchanged) {
     if (published(planned.before)) add_unchanged(context, planned.release.key_text, *planned.before);
+    mark_as_equal(context, planned.release.key_text);
     if (planned.draft) discard(context, *planned.draft);
     return;
   }
@@ -163,6 +167,7 @@ void write_planned(ApplyContext& context, AuditAction action, PlannedRelease& pl
     context.outcome.set_created(true);
   }
   if (planned.draft) context.db.run("DELETE FROM draft WHERE key = ?", planned.release.key_text);
+  planned.release.source = context.source_of(planned.release.key_text);
   const bool deleted = planned.release.deleted;
   add_release(context, planned.before, std::move(planned.release), planned.flags);
   if (!planned.at_once.empty())

@@ -22,6 +22,13 @@ std::string describe_mapping(const std::optional<std::string>& target) {
   return target ? json_text({{"target", *target}}) : "";
 }
 
+void note_mapping_change(ApplyContext& context, const std::string& kind, const std::string& name,
+                         const std::string& old_target) {
+  context.db.run("INSERT INTO mapping_change VALUES (NULL, ?, ?, ?, ?, ?)", context.revision(),
+                 milliseconds(context.now()), kind, name, old_target);
+  context.db.run("DELETE FROM mapping_change WHERE id <= (SELECT max(id) FROM mapping_change) - ?", kMaxMappings);
+}
+
 // Whether a name with this target leads clients to a published config of the environment.
 bool leads_to_configs(Database& database, MappingKind kind, const std::string& target, const std::string& environment) {
   if (kind == MappingKind::consul_datacenter) return false;  // all data centers have the same keys
@@ -88,6 +95,7 @@ Result<> apply(ApplyContext& context, const log::PutMapping& what) {
     return fail(errors::TooManyMappings{.limit = kMaxMappings});
   TRYV(check_rules_for_mapping(context, kind, before.value_or(what.name()), what.target()));
   store_mapping(context, what);
+  note_mapping_change(context, what.kind(), what.name(), before.value_or(""));
   context.outcome.set_created(!before);
   context.audit_change(describe_mapping(before), describe_mapping(what.target()));
   return {};
@@ -100,6 +108,7 @@ Result<> apply(ApplyContext& context, const log::DeleteMapping& what) {
   if (!before) return fail(errors::MappingNotFound{.kind = what.kind(), .name = what.name()});
   TRYV(check_rules_for_mapping(context, kind, *before, what.name()));
   context.db.run("DELETE FROM name_mapping WHERE kind = ? AND name = ?", what.kind(), what.name());
+  note_mapping_change(context, what.kind(), what.name(), *before);
   context.cursor.changes.mappings = true;
   context.audit_change(describe_mapping(before), "");
   return {};

@@ -7,6 +7,12 @@ namespace cc::state {
 
 class Database;
 
+struct MappingChange {
+  Revision revision = 0;
+  Wall time{};
+  Mapping before{};  // its target is empty if there was none
+};
+
 NameMappings load_mappings(Database& database);
 
 }  // namespace cc::state

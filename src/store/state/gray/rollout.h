@@ -27,8 +27,9 @@ struct PlannedRelease {
   std::optional<Draft> draft{};          // the published draft, without content
   std::optional<std::uint64_t> flags{};  // absent: unchanged
   bool unchanged = false;
-  bool has_same_text = false;     // as `before`, even if it is encrypted in another way
-  bool has_no_instances = false;  // by a whole list
+  bool has_same_text = false;        // as `before`, even if it is encrypted in another way
+  bool has_no_instances = false;     // by a whole list
+  std::vector<Revision> abandons{};  // log::PublishConfigs::One::abandon_gray
 
   // Set by RolloutGate::plan().
   bool rolls_out = false;      // it gets no release now
@@ -61,6 +62,7 @@ class RolloutGate {
   // The steps that the change of this config needs, unless it is harmless; null: none.
   const RequiredSteps* steps_for(const ConfigKey& key) const;
   Result<> plan_one(PlannedRelease& planned);
+  void replace(const GrayRelease& gray);
   Result<> join(PlannedRelease& planned, const GrayRelease& running);
   Result<> plan_start();
 
@@ -71,7 +73,7 @@ class RolloutGate {
   std::vector<PlannedGrayRelease> started_;         // likewise
   std::optional<GrayRelease> joined_;               // a running rollout that has contents of the commit
   std::vector<GrayRelease> replaced_;               // all members of their groups
-  std::set<std::string> released_;                  // the configs with a rollout that get a release now
+  std::set<std::string> released_;                  // the configs with gray releases that get a release now
 };
 
 // Abandons the rollout that has contents of the change request, if there is one, and adds the event to the stored

@@ -16,6 +16,7 @@
 #include "documents/keys/text_search.h"
 #include "model/audit_filter.h"
 #include "model/gray.h"
+#include "model/gray_content_info.h"
 #include "model/page.h"
 #include "model/roles.h"
 #include "model/subscription.h"
@@ -42,10 +43,10 @@ struct ConfigFilter {
   std::string prefix;                             // prefix of the name
   std::string text;                               // text to search; "" is any
   enum class In : unsigned char {
-    names,    // in the key of the config
-    content,  // in its content
-    keys,     // in the keys of its document, such as server.port; case-insensitive
-    all,      // in all of these; case-insensitive
+    names,      // in the key of the config
+    content,    // in its content
+    keys,       // in the keys of its document, such as server.port; case-insensitive
+    all,        // in all of these; case-insensitive
     passwords,  // no text is searched, but passwords in clear text; matches have no text
   } in = In::names;
   // Decrypts the content of a secret config for a user who may see it; nullopt: only the name is searched. Not set: the
@@ -140,6 +141,9 @@ class Queries {
   Result<std::vector<GrayPeriod>> gray_periods(const std::string& key) const;
   // `revision`: GrayPeriod::content. Null if there is none, or if it is no longer kept.
   Result<ReleasePtr> gray_content(const ConfigKey& key, Revision revision) const;
+  // The contents that the gray releases of a config have had, newest first; and those of one revision, by key.
+  Result<std::vector<GrayContentInfo>> gray_contents(const ConfigKey& key) const;
+  Result<std::vector<GrayContentInfo>> gray_contents_in(Revision revision) const;
 
   // With its visible configs. not_found if there are none, or if it has ended and is no longer in the recent changes.
   Result<RolloutStatus> rollout(const std::string& name, const Visible& visible) const;

@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "store/state/apply/apply_cursor.h"
+#include "store/state/apply/mapping_rows.h"
 #include "store/state/cluster_clock.h"
 #include "store/state/queries/queries_impl.h"
 
@@ -66,6 +67,25 @@ Result<Queries::Forgettable> Queries::forgettable(const Keep& keep, Wall now, st
       if (lived) found.keys.push_back(rows.text(0));
     }
     return found;
+  });
+}
+
+Result<std::vector<MappingChange>> Queries::mapping_changes() const {
+  return query([&](Database& db) -> Result<std::vector<MappingChange>> {
+    std::vector<MappingChange> all;
+    for (Rows rows = db.query("SELECT revision, time, kind, name, old_target FROM mapping_change ORDER BY id");
+         rows.next();) {
+      TRY(const MappingKind kind, parse_mapping_kind(rows.view(2)));
+      all.push_back({rows.number(0), rows.time(1), {.kind = kind, .name = rows.text(3), .target = rows.text(4)}});
+    }
+    return all;
+  });
+}
+
+Result<Queries::RestoredBackup> Queries::restored_backup(Revision restore) const {
+  return query([&](Database& db) -> Result<RestoredBackup> {
+    Rows rows = db.query("SELECT backup_revision, backup_time FROM restore WHERE revision = ?", restore);
+    return rows.next() ? RestoredBackup{rows.number(0), rows.time(1)} : RestoredBackup{};
   });
 }
 

@@ -183,6 +183,7 @@ Result<> restore(Database& database, ApplyCursor& cursor, const RestoreOptions& 
   context.set_action(AuditAction::cluster_restore, how.what);
   const std::string comment = "restored: " + how.what;
   restore_configs(context, since, comment);
+  database.run("REPLACE INTO restore VALUES (?, ?, ?)", context.revision(), since.from, milliseconds(how.made));
   tell_of_gray_releases_anew(context);
   database.run("UPDATE user SET token_epoch = ?", context.revision());
   // One of them may be the reason for the restore.

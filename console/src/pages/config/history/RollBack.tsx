@@ -1,12 +1,15 @@
 import { useState } from "react";
 import { Alert, Anchor, Button, Group, Stack, TextInput, Title } from "@mantine/core";
+import { useQuery } from "@tanstack/react-query";
 
 import { isConflict } from "../../../api/errors";
-import type { ConfigKey } from "../../../api/keys";
+import { formatKey, type ConfigKey } from "../../../api/keys";
 import { useMay } from "../../../api/rights";
+import { previewQuery } from "../../../api/rollback";
 import { Failure } from "../../../components/Failure";
 import { useWays } from "../../../components/useWays";
 import { useTexts } from "../../../i18n";
+import { OldPasswords } from "../../../rollback/OldPasswords";
 import type { Release } from "../data";
 import { texts as configTexts } from "../texts";
 import { useHiddenByGray, useRollout } from "../useHiddenByGray";
@@ -40,15 +43,18 @@ export function RollBack({ configKey, live, target, close }: Props) {
   const [comment, setComment] = useState("");
   const [busy, setBusy] = useState(false);
   const [error, setError] = useState<unknown>();
+  const [keep, setKeep] = useState(false);
+  const query = previewQuery({ place: formatKey(configKey), version: target.version });
+  const preview = useQuery({ ...query, queryKey: [...query.queryKey, live.revision], retry: false });
   const isNoted = way === "publish" || comment.trim() !== "";
 
   const act = async () => {
     setBusy(true);
     setError(undefined);
     try {
-      if (way === "request") return await propose(target.version, comment, live);
-      if (way === "emergency") await rollBack(target.version, "", live, comment);
-      else await rollBack(target.version, comment, live);
+      if (way === "request") return await propose(target.version, comment, live, keep);
+      if (way === "emergency") await rollBack(target.version, "", live, comment, keep);
+      else await rollBack(target.version, comment, live, undefined, keep);
       close();
     } catch (refusal) {
       if (isConflict(refusal)) await askAgain();
@@ -73,6 +79,7 @@ export function RollBack({ configKey, live, target, close }: Props) {
           ))}
         </Alert>
       )}
+      <OldPasswords preview={preview.data} keep={keep} setKeep={setKeep} />
       {rollout && (
         <Alert color="violet" role="status" py="xs">
           {t("abandons", { rollout })}
@@ -109,7 +116,7 @@ export function RollBack({ configKey, live, target, close }: Props) {
           color={way === "emergency" ? "red" : undefined}
           onClick={() => void act()}
           loading={busy}
-          disabled={live.revision !== seen || !isNoted}
+          disabled={live.revision !== seen || !isNoted || preview.isPending}
         >
           {way === "request" ? inGeneral("open_request") : now}
         </Button>

@@ -2,7 +2,7 @@ import { useQueryClient } from "@tanstack/react-query";
 import { useNavigate } from "@tanstack/react-router";
 
 import { formatKey, type ConfigKey } from "../../../api/keys";
-import { proposeRollback } from "../../../api/rollback";
+import { proposeRollback, rollBack as rollBackTarget } from "../../../api/rollback";
 import { notifyDone, notifyFailed } from "../../../components/notify";
 import { useTexts } from "../../../i18n";
 import { deleteConfig, rollBack } from "../changes";
@@ -31,11 +31,18 @@ export function useRollBack(key: ConfigKey) {
 
   return {
     askAgain,
-    propose: async (version: number, title: string, live: Release) => {
-      const { number } = await proposeRollback({ place: formatKey(key), version }, live, title);
+    propose: async (version: number, title: string, live: Release, keep = false) => {
+      const target = { place: formatKey(key), version, ...(keep && { keep_passwords: true }) };
+      const { number } = await proposeRollback(target, live, title);
       await navigate({ to: "/changes/$number", params: { number: String(number) } });
     },
-    rollBack: async (version: number, comment: string, live: Release, emergency?: string) => {
+    rollBack: async (version: number, comment: string, live: Release, emergency?: string, keep = false) => {
+      if (keep) {
+        const target = { place: formatKey(key), version, keep_passwords: true };
+        await rollBackTarget(target, live, comment, emergency);
+        await askAgain();
+        return notifyDone(t("kept_passwords", { version }));
+      }
       const seen = { revision: live.revision, exists: !live.deleted };
       const done = await rollBack(key, version, comment, seen, emergency);
       await askAgain();

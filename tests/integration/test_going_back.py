@@ -1,0 +1,192 @@
+"""A rollback to a time undoes each difference in what instances read, or names it."""
+
+import random
+
+import pytest
+
+from client import config, log_in, releases
+from node import Node, free_port
+
+LABELS = ("", "blue", "green")
+
+
+@pytest.fixture(scope="module")
+def node(tmp_path_factory):
+    node = Node(
+        tmp_path_factory.mktemp("shared"),
+        protocols_nacos_grpc_port=free_port(),
+        security_anonymous_read="true",
+    ).start()
+    yield node
+    node.stop()
+    node.check_log()
+
+
+def put_gray(admin, key, name, content):
+    body = {"content": content, "labels": [name], "force": True}
+    return admin.put("/v1/gray/" + key, body, query={"gray": name}, expect=(200, 201)).json()
+
+
+def running(admin, key):
+    return [each["name"] for each in admin.items("/v1/gray", key=key)]
+
+
+def preview(admin, **target):
+    return admin.get("/v1/rollback", query=target, expect=200).json()
+
+
+def reasons(seen):
+    return [each["reason"].removeprefix("rollback_leaves_") for each in seen.get("not_undone", [])]
+
+
+def test_abandons_the_gray_releases_that_have_begun_since_in_the_same_revision(admin, cli, app):
+    place = f"prod/{app}"
+    same, changed = f"{place}/default/same.yaml", f"{place}/default/changed.yaml"
+    admin.publish(same, b"a: 1\n", secret="true")
+    admin.publish(changed, b"a: 1\n")
+    then = put_gray(admin, changed, "old", "a: 7\n")["revision"]
+    admin.publish(changed, b"a: 2\n")
+    put_gray(admin, changed, "blue", "a: 3\n")
+    seen = preview(admin, place=place, to=then)
+    put_gray(admin, same, "green", "a: 4\n")
+    admin.post("/v1/rollback", query={"place": place, "to": then, "previewed": seen["revision"]}, expect=412)
+
+    shown = cli("rollback", place, "--to", then, "--yes").stdout
+    assert "abandons the gray release blue" in shown and "abandons the gray release green" in shown
+    assert (running(admin, same), running(admin, changed)) == ([], ["old"])
+    assert len(admin.items(releases(same))) == 1 and admin.read(changed).body == b"a: 1\n"
+    assert "nothing to roll back" in cli("rollback", place, "--to", then).stdout
+
+
+def test_fails_if_it_can_only_name_differences(admin, cli, app):
+    environment = "env-" + app
+    admin.put(f"/v1/environments/{environment}", {}, expect=201)
+    place = f"{environment}/{app}"
+    key = f"{place}/default/a.yaml"
+    admin.publish(key, b"a: 1\n")
+    put_gray(admin, key, "blue", "a: 2\n")
+    then = put_gray(admin, key, "green", "a: 3\n")["revision"]
+    put_gray(admin, key, "blue", "a: 4\n")
+    admin.delete("/v1/gray/" + key, query={"gray": "green"}, expect=200)
+    admin.publish(f"{environment}/application/default/application.yaml", b"b: 1\n")
+    admin.put(f"/v1/mappings/nacos-group/G{app}", {"target": app}, expect=201)
+    admin.put(f"/v1/mappings/nacos-group/unrelated{app}", {"target": "application"}, expect=201)
+
+    seen = preview(admin, place=place, to=then)
+    assert reasons(seen) == ["changed_gray", "ended_gray", "other_place", "new_mapping"]
+    told = cli("rollback", place, "--to", then, "--yes", expect=1).stderr
+    commands = [line.split("config-center ")[-1].split() for line in told.splitlines() if ": config-center " in line]
+    for command in commands[-2:]:
+        cli(*command, "--yes")
+    assert reasons(preview(admin, place=place, to=then)) == ["changed_gray", "ended_gray"]
+
+
+def test_a_plain_rollback_does_not_pass_over_a_newer_gray_release(admin, cli, key):
+    for text in (b"a: 1\n", b"a: 2\n"):
+        admin.publish(key, text)
+    put_gray(admin, key, "blue", "a: 3\n")
+    assert "gray release blue" in cli("rollback", key, expect=1).stderr
+    assert "abandoned blue" in cli("rollback", key, "--abandon-gray").stdout
+    assert (running(admin, key), admin.read(key).body) == ([], b"a: 2\n")
+
+
+def test_warns_of_old_passwords_and_keeps_the_current_ones(admin, cli, make_user, app):
+    key = f"dev/{app}/default/a.yaml"
+    sealed = admin.post(f"/v1/seal/dev/{app}", b"the-new-one", expect=200).json()["sealed"]
+    admin.publish(key, b"pool: 5\npassword: the-old-one\napi-token: first-token\n")
+    admin.publish(key, f"pool: 1\npassword: {sealed}\napi-token: second-token\n".encode())
+    told = cli("rollback", key, expect=2).stderr
+    assert "encrypted value of password with an earlier one in clear text" in told and "value of api-token" in told
+    assert "the-old-one" not in told and len(admin.items(releases(key))) == 2
+    cli("rollback", key, "--keep-passwords")
+    assert cli("get", key, "--sealed").stdout == f"pool: 5\npassword: {sealed}\napi-token: second-token\n"
+
+    admin.publish(key, b"password: a-guess\n", secret="true", force="true")
+    assert "old_passwords" not in preview(make_user("publisher"), place=key, version=1)
+
+
+def test_says_what_a_deleted_application_has_lost_and_which_schema_refuses(admin, app):
+    key = f"dev/{app}/default/a.yaml"
+    then = admin.publish(key, b"a: 1\n")["revision"]
+    admin.delete(config(key), expect=200)
+    admin.delete(f"/v1/applications/{app}", expect=200)
+    admin.put(f"/v1/schemas/*/{app}/*/a.yaml", {"required": ["b"]}, expect=201)
+    seen = preview(admin, place=f"dev/{app}", to=then)
+    assert reasons(seen) == ["deleted_application"]
+    assert f"delete the schema */{app}/*/a.yaml" in seen["refusal"]["message"]
+
+
+def test_goes_back_to_the_revision_of_a_restored_backup(make_node, command, tmp_path):
+    node = make_node()
+    admin = log_in(node)
+    key = "dev/shop/default/a.yaml"
+    admin.publish(key, b"a: 1\n")
+    last = admin.publish("dev/pay/default/a.yaml", b"a: 1\n")["revision"]
+    node.stop()
+    backup = command.json("backup", "create", tmp_path, "--data-dir", node.data)["file"]
+    command("backup", "restore", backup, "--data-dir", node.data, "--replace", "--yes")
+    admin = log_in(node.start())
+    admin.publish(key, b"a: 2\n")
+    admin.get("/v1/rollback", query={"place": "dev/shop", "to": last + 1000}, expect=404)
+    admin.post("/v1/rollback", query={"place": "dev/shop", "to": last}, expect=200)
+    assert admin.read(key).body == b"a: 1\n"
+
+
+@pytest.mark.parametrize("seed", range(12))
+def test_instances_read_what_they_read_then_unless_the_preview_names_it(node, admin, app, seed):
+    chance, place = random.Random(seed), f"prod/{app}"
+    names = ("application.properties", "other.properties")
+    anyone = type(admin)(node, checked=False)
+
+    def change(number):
+        key, label = f"{place}/default/{chance.choice(names)}", chance.choice(LABELS[1:])
+        what = chance.choice(("publish", "publish", "gray", "gray", "gray", "abandon", "promote", "delete", "map"))
+        text = f"a={number}\n"
+        # Refusals, such as the end of a gray release that does not run, change nothing.
+        if what == "publish":
+            admin.publish(key, text.encode())
+        elif what == "gray":
+            admin.put("/v1/gray/" + key, {"content": text, "labels": [label]}, query={"gray": label})
+        elif what == "delete":
+            admin.delete(config(key))
+        elif what == "map":
+            admin.put(f"/v1/mappings/nacos-group/G{app}", {"target": chance.choice((app, "application"))})
+        else:
+            (admin.post if what == "promote" else admin.delete)("/v1/gray/" + key, query={"gray": label})
+
+    def read_all():
+        """By what the preview would have to name, and by request."""
+        found = {}
+        for name in names:
+            for label in LABELS:
+                headers = {"X-Config-Labels": label} if label else {}
+                key, nacos = f"{place}/default/{name}", f"/nacos/v1/cs/configs?tenant=prod&dataId={name}&group="
+                for causes, path in (
+                    ((key,), config(key)),
+                    ((key,), f"/v1/kv/{key}?raw"),
+                    ((key,), f"/apollo/prod/configfiles/json/{app}/default/{name}?label={label}"),
+                    ((place,), f"/spring/prod/{app}-default.properties"),
+                    ((key,), nacos + app),
+                    ((key, f"G{app}"), f"{nacos}G{app}"),
+                ):
+                    answer = anyone.get(path, headers=headers)
+                    found[causes, path, label] = answer.body if answer.status == 200 else None
+        return found
+
+    for name in names:
+        admin.publish(f"{place}/default/{name}", b"a=first\n")
+    unread = {path for (_, path, _), body in read_all().items() if b"first" not in (body or b"")}
+    assert all(f"G{app}" in path for path in unread), "each protocol reads the configs"
+    for number in range(chance.randrange(6)):
+        change(number)
+    then, before = admin.publish(f"dev/{app}/default/mark.txt", b"x")["revision"], read_all()
+    for number in range(10, 10 + chance.randrange(2, 10)):
+        change(number)
+
+    seen = preview(admin, place=place, to=then)
+    admin.post("/v1/rollback", query={"place": place, "to": then, "previewed": seen["revision"]}, expect=200)
+    named = " ".join(each["message"] for each in seen.get("not_undone", []))
+    for (causes, path, label), body in read_all().items():
+        if body != before[causes, path, label]:
+            # An instance without a label is in no gray release.
+            assert any(cause in named for cause in (causes if label else causes[1:])), (path, label, named)
