@@ -45,6 +45,30 @@ def test_compares_keys_and_ignores_their_order(admin, cli, places):
     assert only["name"] == "" and len(only["keys"]) == 2
 
 
+def test_shows_types_and_list_items(admin, cli, app):
+    left, right = f"staging/{app}", f"prod/{app}"
+    admin.publish(f"{left}/default/a.yaml", b"n: '7'\nl: [{id: a, n: 1}, {id: b}, {id: c}]\n")
+    admin.publish(f"{right}/default/a.yaml", b"n: 7\nl: [{id: c}, {id: new}, {id: a, n: 2}, {id: b}]\n")
+    assert compare(admin, left, right)[0]["default/a.yaml"]["keys"] == [
+        {"key": "l[0]", "left": "l[2]", "right": "l[0]", "item": "c", "moved": True},
+        {"key": "l[1]", "right": "{id: new}", "item": "new"},
+        {"key": "l[2].n", "left": "1", "right": "2", "item": "a"},
+        {"key": "n", "left": '"7"', "right": "7"},
+    ]
+    assert "l[0] (c), moved" in cli("diff", left, right).stdout
+
+
+def test_lists_environment_specific_values_without_passwords(admin, cli, app):
+    for env in ("staging", "prod"):
+        text = f"host: {env}.example.com\npassword: horse-{env}\nenv: [{{name: DB_PASSWORD, value: horse-{env}}}]\n"
+        admin.publish(f"{env}/{app}/default/a.yaml", text.encode())
+        admin.publish(f"{env}/{app}/default/db-password.txt", f"horse-{env}\n".encode())
+        admin.publish(f"{env}/{app}/default/a.env", f"DB_PASSWORD=horse-{env}\n".encode())
+    shown = cli("diff", f"staging/{app}", f"prod/{app}", "--exit-code").stdout
+    assert "prod.example.com" in shown and "no other differences" in shown
+    assert shown.count("***") == 8 and "horse" not in shown
+
+
 def test_compares_a_place_with_its_earlier_state(admin, cli, app, places):
     test = places[0]
     then = admin.publish(f"{test}/default/same.txt", b"y\n")["revision"]

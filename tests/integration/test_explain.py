@@ -200,6 +200,12 @@ def test_blame_follows_values_and_compares_other_lines_as_text(admin, cli, place
     assert blame(admin, f"{place}/notes.txt") == [2, 1, 3]
 
 
+def test_blame_follows_list_items(admin, place, key):
+    for content in ("- id: a\n  n: 1\n- id: b\n  n: '1'\n", "- id: c\n  n: 1\n- id: a\n  n: 1\n- id: b\n  n: 1\n"):
+        admin.publish(key, ("l:\n" + content).encode())
+    assert blame(admin, key) == [1, 2, 2, 1, 1, 1, 2]
+
+
 def test_deleted_history_is_said_and_not_guessed(make_node):
     admin, key = log_in(make_node(history_releases=2)), "dev/shop/default/application.yaml"
     for number in range(1, 6):

@@ -12,6 +12,7 @@ const texts = defineTexts("key-changes", {
     hidden: "Secret config",
     other: "No comparison by keys",
     absent: "(none)",
+    moved: "moved",
     more: "and more keys",
   },
   zh: {
@@ -21,6 +22,7 @@ const texts = defineTexts("key-changes", {
     hidden: "机密配置",
     other: "无法按配置项比较",
     absent: "（无）",
+    moved: "已移动",
     more: "还有更多配置项",
   },
 });
@@ -41,9 +43,9 @@ export function KeyChanges({ configs, most = Infinity }: { configs: readonly Cha
           {t(kind)}
         </Text>
       ))}
-      {keys.slice(0, most).map(([id, { key, left, right }]) => (
+      {keys.slice(0, most).map(([id, { key, left, right, item, moved }]) => (
         <li key={id} className="mono">
-          {key} <del className={classes.before}>{show(left)}</del> → <ins className={classes.after}>{show(right)}</ins>
+          {key}{item && ` (${item})`}{moved && ` ${t("moved")}`} <del className={classes.before}>{show(left)}</del> → <ins className={classes.after}>{show(right)}</ins>
         </li>
       ))}
       {hasMore && (

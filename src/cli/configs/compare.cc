@@ -30,7 +30,7 @@ void add_rows(Table& table, const contract::ComparedConfig& config) {
   using contract::Difference;
   if (config.difference == Difference::keys) {
     for (const contract::ComparedKey& key : config.keys)
-      table.add({config.name, key.key, key.left.value_or("-"), key.right.value_or("-")});
+      table.add({config.name, compared_key_text(key), key.left.value_or("-"), key.right.value_or("-")});
     return;
   }
   const std::string what = config.difference == Difference::text     ? translated("(same keys, other text)")
@@ -87,6 +87,11 @@ Result<contract::ComparedPlace> place_at(const std::string& place, const std::st
 
 }  // namespace
 
+std::string compared_key_text(const contract::ComparedKey& key) {
+  const std::string text = key.item.empty() ? key.key : key.key + " (" + key.item + ")";
+  return key.moved ? translated("{}, moved", text) : text;
+}
+
 Result<bool> compare_places(Session& session, DiffOptions options) {
   options.left = place(options.left);
   options.right = options.right.empty() ? options.left : place(options.right);
@@ -106,16 +111,21 @@ Result<bool> compare_places(Session& session, DiffOptions options) {
     const auto title = [](const std::string& name, const std::string& at) {
       return at.empty() ? name : translated("{} at {}", name, at);
     };
-    Table table({translated("CONFIG"), translated("KEY"), title(options.left, options.left_at),
-                 title(options.right, options.right_at)});
-    for (const contract::ComparedConfig& config : configs)
-      add_rows(table, config);
+    const auto text_of = [&](const std::vector<contract::ComparedConfig>& all) {
+      Table table({translated("CONFIG"), translated("KEY"), title(options.left, options.left_at),
+                   title(options.right, options.right_at)});
+      for (const contract::ComparedConfig& config : all)
+        add_rows(table, config);
+      return table_text(table);
+    };
+    const auto& specific = found.environment_specific;
     const std::string ignored =
-        found.ignored_keys == 0
-            ? ""
-            : translated("environment-specific keys left out: {}; --all shows them\n", found.ignored_keys);
-    if (configs.empty()) return ignored + translated("no differences; {} equal\n", found.equal);
-    return table_text(table) + diffs + ignored +
+        specific.empty() ? ""
+                         : translated("environment-specific values that differ; --all counts them as differences:\n") +
+                               text_of(specific) + '\n';
+    if (configs.empty() && specific.empty()) return translated("no differences; {} equal\n", found.equal);
+    if (configs.empty()) return ignored + translated("no other differences; {} equal\n", found.equal);
+    return ignored + text_of(configs) + diffs +
            translated_plural(configs.size(), "{} config differs, {} equal\n", "{} configs differ, {} equal\n",
                              configs.size(), found.equal);
   }));

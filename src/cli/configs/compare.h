@@ -5,6 +5,7 @@
 
 #include "base/result.h"
 #include "cli/session.h"
+#include "contract/configs/compare.h"
 
 namespace cc::cli {
 
@@ -14,6 +15,9 @@ struct DiffOptions {
   bool all = false, text = false, exit_code = false;
   ReadConsistency read_consistency;
 };
+
+// The key of a row, with the name of its list item: "routes[2].uri (cart)".
+std::string compared_key_text(const contract::ComparedKey& key);
 
 // Prints the differences, and returns whether there are any.
 Result<bool> compare_places(Session& session, DiffOptions options);

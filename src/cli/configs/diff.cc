@@ -146,7 +146,8 @@ void add_diff(CLI::App& root, Session& session) {
       ->type_name("PLACE");
   command
       ->add_option("right", options->right,
-                   "A second place. Or, for a config, A..B: each a release, draft or published; A alone: compared with "
+                   "A second place. Or, for a config, A..B: each a release, draft, published, or @REVISION of a gray "
+                   "release; A alone: compared with "
                    "published; default: published..draft")
       ->type_name("PLACE|A..B");
   command->add_option("--left-at", options->left_at, "Compare the first part at this revision or time")
@@ -156,7 +157,7 @@ void add_diff(CLI::App& root, Session& session) {
   command->add_option("-f,--file", options->file, "Compare the published content with this file; - is standard input")
       ->excludes("--left-at", "--right-at")
       ->type_name("FILE");
-  command->add_flag("--all", options->all, "Also compare environment-specific keys, such as addresses and passwords");
+  command->add_flag("--all", options->all, "Count environment-specific values as differences, and show passwords");
   command->add_flag("--text", options->text, "Also show the differences of the texts");
   command->add_flag("--exit-code", options->exit_code, "Exit status 1 if there are differences");
   add_consistency_options(*command, options->read_consistency);

@@ -7,6 +7,7 @@
 
 #include "base/text/text.h"
 #include "cli/clients/known_instances.h"
+#include "cli/configs/compare.h"
 #include "cli/configs/key_summary_text.h"
 #include "cli/releases/open_change_request.h"
 #include "cli/translated.h"
@@ -156,7 +157,8 @@ std::string config_summary_text(const contract::ConfigSummary& config) {
   using contract::Difference;
   std::vector<std::string> lines;
   for (const contract::ComparedKey& key : config.keys)
-    lines.push_back(key_change_text({.key = key.key, .before = key.left, .after = key.right, .configs = 1}));
+    lines.push_back(
+        key_change_text({.key = compared_key_text(key), .before = key.left, .after = key.right, .configs = 1}));
   if (const std::uint64_t more = config.more_keys; more != 0)
     lines.push_back(translated_plural(more, "and {} other key", "and {} other keys", more));
   if (config.difference == Difference::right_only) lines.push_back(translated("created"));

@@ -1,50 +1,258 @@
 #include "documents/keys/changed_keys.h"
 
 #include <algorithm>
+#include <cstdint>
+#include <cstring>
+#include <iterator>
 #include <map>
+#include <set>
+#include <utility>
 
 #include <fmt/format.h>
 
-#include "documents/keys/flat_keys.h"
+#include "base/text/text.h"
+#include "documents/diff/diff.h"
+#include "documents/keys/pairing.h"
+#include "documents/keys/text_values.h"
+#include "documents/keys/value_kind.h"
 
 namespace cc {
 namespace {
 
-// Keys of all documents after the first get the number of the document.
-std::map<std::string, std::string> keys_with_documents(const FlatDocuments& documents) {
-  std::map<std::string, std::string> keys;
-  for (std::size_t i = 0; i < documents.size(); ++i) {
-    const std::string document = i == 0 ? "" : fmt::format(" (document {})", i + 1);
-    for (const FlatKey& each : documents[i].keys)
-      keys.insert_or_assign(each.key + document, each.value);
-    for (const std::string& profile : documents[i].on_profile)
-      keys.insert_or_assign("spring.config.activate.on-profile" + document, profile);
+using RowKind = ChangedKey::Kind;
+
+std::string key_of_item(std::string_view key, std::size_t document) {
+  return key.empty() ? fmt::format("(document {})", document + 1) : std::string(key) + document_suffix(document);
+}
+
+std::string shown_item(Format format, std::string_view key, const FlatKeys& parts) {
+  if (!key.empty() && parts.size() == 1 && parts[0].key == key) return shown_value(format, parts[0]);
+  std::string text;
+  for (const FlatKey& each : parts) {
+    const std::string_view member = std::string_view(each.key).substr(key.size());
+    text.append(text.empty() ? "{" : ", ").append(member.substr(member.starts_with('.') ? 1 : 0));
+    text.append(": ").append(shown_value(format, each));
   }
-  return keys;
+  return text + "}";
+}
+
+class KeyRows {
+ public:
+  KeyRows(Format old_format, Format new_format, const Pairing& pairing)
+      : formats_{old_format, new_format}, pairing_(pairing) {}
+
+  // The new side must be added first.
+  void add(Pairing::Side side, std::size_t document, const FlatDocument& values) {
+    std::map<std::string_view, ChangedKey> unpaired;
+    for (const FlatKeys* keys : {&values.keys, &values.empty_maps}) {
+      for (const FlatKey& value : *keys) {
+        const std::vector<const Pairing::Item*> around = pairing_.items_around(side, document, value.key);
+        ChangedKey row;
+        for (const Pairing::Item* item : around) {
+          if (!item->name.empty()) row.item_name = item->name.substr(0, kLongestItemName);
+          if (side == Pairing::after && item->moved && moved_.insert(item).second) add_moved(document, *item, row);
+        }
+        const FlatKey* const other = pairing_.other_value(side, document, value.key);
+        if (side == Pairing::after && other == nullptr) added_.emplace(document, value.key);
+        if (!around.back()->other) {
+          unpaired.try_emplace(around.back()->key, std::move(row)).first->second.parts.push_back(value);
+        } else if (side == Pairing::after ? other == nullptr || !is_same_value(formats_[0], *other, formats_[1], value)
+                                          : other == nullptr && !was_filled(document, value)) {
+          row.key = value.key + document_suffix(document);
+          (side == Pairing::after ? row.after : row.before) = shown_value(formats_[side], value);
+          if (other != nullptr) row.before = shown_value(formats_[0], *other);
+          rows_.push_back(std::move(row));
+        }
+      }
+    }
+    for (auto& [key, row] : unpaired) {
+      row.key = key_of_item(key, document);
+      row.kind = RowKind::item;
+      (side == Pairing::after ? row.after : row.before) = shown_item(formats_[side], key, row.parts);
+      rows_.push_back(std::move(row));
+    }
+  }
+
+  // Numbers are sorted by their value, and of two rows with one key the removed one is first.
+  std::vector<ChangedKey> sorted() && {
+    std::ranges::sort(rows_, [](const ChangedKey& a, const ChangedKey& b) {
+      const int order = ::strverscmp(a.key.c_str(), b.key.c_str());
+      return order != 0 ? order < 0 : std::pair(a.after.has_value(), a.kind) < std::pair(b.after.has_value(), b.kind);
+    });
+    return std::move(rows_);
+  }
+
+ private:
+  static constexpr std::size_t kLongestItemName = 200;  // each row has a copy
+
+  void add_moved(std::size_t document, const Pairing::Item& item, ChangedKey row) {
+    row.after = row.key = key_of_item(item.key, document);
+    row.before = key_of_item(item.other_key, *pairing_.other_document(Pairing::after, document));
+    row.kind = RowKind::moved;
+    rows_.push_back(std::move(row));
+  }
+
+  // Whether an old [] or {} has got members, whose rows say all.
+  bool was_filled(std::size_t document, const FlatKey& value) const {
+    if (value.type != ValueType::empty_list && value.type != ValueType::empty_map) return false;
+    const std::string inside =
+        *pairing_.other_key(Pairing::before, document, value.key) + (value.type == ValueType::empty_list ? '[' : '.');
+    const std::size_t other = *pairing_.other_document(Pairing::before, document);
+    const auto found = added_.lower_bound({other, inside});
+    return found != added_.end() && found->first == other && found->second.starts_with(inside);
+  }
+
+  const Format formats_[2];
+  const Pairing& pairing_;
+  std::set<const Pairing::Item*> moved_;
+  std::set<std::pair<std::size_t, std::string_view>> added_;  // document and key
+  std::vector<ChangedKey> rows_;
+};
+
+// The lines of XML or text, with the values in them. In XML, indentation and empty lines are layout.
+class TextLines {
+ public:
+  struct Line {
+    std::size_t number = 0;
+    std::string_view text;
+    std::string frame{};  // the text with a newline in the place of each value
+    FlatKeys values{};
+    FlatKeys continued{};  // the beginning of a value of several lines to which it belongs
+  };
+
+  TextLines(Format format, std::string_view content) {
+    for (TextValue& value : values_in_text(format, content))
+      if (value.value.data() != nullptr) values_.emplace(value.value.data(), std::move(value));
+    for (std::size_t number = 1; !content.empty(); ++number) {
+      std::string_view line = content.substr(0, content.find('\n'));
+      content.remove_prefix(std::min(line.size() + 1, content.size()));
+      if (line.ends_with('\r')) line.remove_suffix(1);
+      if (format == Format::xml && (line = trim(line)).empty()) continue;
+      lines_.emplace_back(number, line);
+      text_.append(line).push_back('\n');
+    }
+  }
+
+  const std::string& text() const { return text_; }
+
+  // `index`: of a line of text(), from 1.
+  Line line(std::size_t index) const {
+    constexpr std::size_t kLongestCopy = 200;
+    Line line{.number = lines_[index - 1].first, .text = lines_[index - 1].second};
+    const char *from = line.text.data(), *const end = from + line.text.size();
+    auto at = values_.lower_bound(from);
+    for (at = at == values_.begin() ? at : std::prev(at); at != values_.end() && at->first <= end; ++at) {
+      const TextValue& found = at->second;
+      const char* const value_end = at->first + found.value.size();
+      if (value_end < from) continue;
+      const std::string key = found.name == kUnnamedLine ? fmt::format("line {}", line.number)
+                                                         : found.scope + found.name.substr(0, kLongestCopy);
+      if (at->first < from || value_end > end) {
+        line.continued.push_back({key, std::string(found.value.substr(0, kLongestCopy))});
+      } else {
+        line.frame.append(std::exchange(from, value_end), at->first).push_back('\n');
+        line.values.push_back({key, std::string(found.value)});
+      }
+    }
+    line.frame.append(from, end);
+    return line;
+  }
+
+ private:
+  std::map<const char*, TextValue> values_;
+  std::vector<std::pair<std::size_t, std::string_view>> lines_;
+  std::string text_;
+};
+
+ChangedKey row_of_line(TextLines::Line line, std::optional<std::string> ChangedKey::* side) {
+  ChangedKey row{.kind = RowKind::item, .parts = std::move(line.values), .line = line.number};
+  row.parts.insert(row.parts.end(), line.continued.begin(), line.continued.end());
+  row.key = row.parts.size() == 1 ? row.parts[0].key : fmt::format("line {}", line.number);
+  row.*side = line.text;
+  return row;
+}
+
+// A removed and an added line at one place that differ only in values give a row for each such value.
+std::vector<ChangedKey> changed_lines(const TextLines& before, const TextLines& after) {
+  std::vector<ChangedKey> rows;
+  std::map<std::size_t, TextLines::Line> removed;  // since the last equal line, and not yet in `rows`
+  std::set<std::pair<std::string, std::size_t>> by_frame;
+  const auto add_removed_before = [&](std::size_t end) {
+    while (!removed.empty() && removed.begin()->first < end) {
+      auto first = removed.extract(removed.begin());
+      by_frame.erase({first.mapped().frame, first.key()});
+      rows.push_back(row_of_line(std::move(first.mapped()), &ChangedKey::before));
+    }
+  };
+  diff_lines(before.text(), after.text(), [&](const DiffLine& each) {
+    if (each.kind == DiffLine::Kind::same) return add_removed_before(SIZE_MAX);
+    if (each.kind == DiffLine::Kind::removed) {
+      by_frame.emplace((removed[each.old_line] = before.line(each.old_line)).frame, each.old_line);
+      return;
+    }
+    TextLines::Line line = after.line(each.new_line);
+    const auto same = by_frame.lower_bound({line.frame, 0});
+    if (same == by_frame.end() || same->first != line.frame)
+      return rows.push_back(row_of_line(std::move(line), &ChangedKey::after));
+    const std::size_t index = by_frame.extract(same).value().second;
+    add_removed_before(index);
+    const FlatKeys old = std::move(removed.extract(index).mapped().values);
+    for (std::size_t i = 0; i < old.size(); ++i) {
+      const FlatKey& now = line.values[i];
+      if (old[i].value != now.value)
+        rows.push_back({.key = now.key, .before = old[i].value, .after = now.value, .line = line.number});
+    }
+  });
+  add_removed_before(SIZE_MAX);
+  return rows;
+}
+
+// nullopt if the content has no keys, or too many. An empty content is one empty document.
+std::optional<FlatDocuments> documents_to_compare(Format format, std::string_view content) {
+  if (content.empty()) return FlatDocuments(1);
+  if (!has_flat_keys(format)) return std::nullopt;
+  auto documents = flatten(format, content);
+  if (!documents) return std::nullopt;
+  return documents->empty() ? FlatDocuments(1) : *std::move(documents);
 }
 
 }  // namespace
 
 std::optional<std::vector<ChangedKey>> changed_keys(Format old_format, std::string_view before, Format new_format,
-                                                    std::string_view after) {
-  if (!has_flat_keys(old_format) || !has_flat_keys(new_format)) return std::nullopt;
-  const auto old_documents = flatten(old_format, before), new_documents = flatten(new_format, after);
-  if (!old_documents || !new_documents) return std::nullopt;
-  const auto old_keys = keys_with_documents(*old_documents), new_keys = keys_with_documents(*new_documents);
-  std::vector<ChangedKey> changed;
-  for (const auto& [key, value] : old_keys) {
-    const auto other = new_keys.find(key);
-    if (other == new_keys.end()) {
-      changed.push_back({.key = key, .before = value, .after = {}});
-    } else if (other->second != value) {
-      changed.push_back({.key = key, .before = value, .after = other->second});
-    }
-  }
-  for (const auto& [key, value] : new_keys) {
-    if (!old_keys.contains(key)) changed.push_back({.key = key, .before = {}, .after = value});
-  }
-  std::ranges::sort(changed, {}, &ChangedKey::key);
-  return changed;
+                                                    std::string_view after, const Deadline& until) {
+  const auto old_documents = documents_to_compare(old_format, before);
+  const auto new_documents = documents_to_compare(new_format, after);
+  if (until.passed()) return std::nullopt;
+  if (!old_documents || !new_documents)
+    return changed_lines(TextLines(old_format, before), TextLines(new_format, after));
+  const Pairing pairing(*old_documents, *new_documents, {}, until);
+  if (until.passed()) return std::nullopt;
+  KeyRows rows(old_format, new_format, pairing);
+  for (std::size_t i = 0; i < new_documents->size(); ++i)
+    rows.add(Pairing::after, i, (*new_documents)[i]);
+  for (std::size_t i = 0; i < old_documents->size(); ++i)
+    rows.add(Pairing::before, i, (*old_documents)[i]);
+  return std::move(rows).sorted();
+}
+
+bool is_same_value(Format old_format, const FlatKey& before, Format new_format, const FlatKey& after) {
+  return before.value == after.value &&
+         (before.type == after.type || old_format == Format::properties || new_format == Format::properties);
+}
+
+std::string shown_value(Format format, const FlatKey& value) {
+  if (value.type == ValueType::null) return "null";
+  if (value.type == ValueType::empty_list) return "[]";
+  if (value.type == ValueType::empty_map) return "{}";
+  const std::string& text = value.value;
+  if (value.type != ValueType::text || format == Format::properties) return text;
+  const bool is_number = text.find_first_not_of("0123456789-.E") == std::string::npos &&
+                         std::ranges::count(text, '.') < 2 && text.find('-', 1) >= text.find('E');
+  return is_number || text.starts_with('"') || is_word_in(text, "true false null [] {}") ? '"' + text + '"' : text;
+}
+
+std::string document_suffix(std::size_t document) {
+  return document == 0 ? "" : fmt::format(" (document {})", document + 1);
 }
 
 }  // namespace cc

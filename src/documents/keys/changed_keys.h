@@ -1,22 +1,50 @@
-// The keys in which two contents differ, as Spring Boot reads them (documents/keys/flat_keys.h).
+// The comparison of two contents by key. Compare, previews, reviews, messages and summaries all show its rows.
 #pragma once
 
+#include <cstddef>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "base/async/deadline.h"
+#include "documents/keys/flat_keys.h"
 #include "model/types.h"
 
 namespace cc {
 
+// One row. Items and documents have the numbers of the new content; only what was removed has those of the old one.
+// So a removed row can have the same key as another row.
 struct ChangedKey {
-  std::string key{};  // with the number of the document if it is not the first: "a.b (document 2)"
+  enum class Kind {
+    value,  // `before` and `after` are as shown_value() writes them
+    item,   // a new or removed list item, document or line, as a whole: "{id: cart, path: /cart}"
+    moved,  // a list item or document has another place among the others; `before` and `after` are its keys
+  };
+
+  // The flat key, with document_suffix(): "a.b (document 2)". A whole document is "(document 2)". In XML and text, the
+  // key of text_values.h, or "line 7".
+  std::string key{};
   std::optional<std::string> before{}, after{};  // nullopt if the key does not exist
+  Kind kind = Kind::value;
+  FlatKeys parts{};         // of an item or a document: its values, with their flat keys. Judge secrets by these
+  std::string item_name{};  // what identifies the list item or document around a value, such as its id. It is a value
+  std::size_t line = 0;     // only in XML and text, from 1
 };
 
-// Sorted by key. Returns nullopt if one of the contents has no keys, or too many. requires: both pass check_format()
+// All differences of values and types, sorted by key; list items and documents are paired by pairing.h. Types do not
+// count if one side is properties. XML and text are compared by lines, in their order. Empty if the contents are equal,
+// or differ only in layout, comments of keyed formats, or the notation of a value.
+//
+// Returns nullopt if `until` passes. Takes near-linear time. requires: both are empty or pass check_format()
 std::optional<std::vector<ChangedKey>> changed_keys(Format old_format, std::string_view before, Format new_format,
-                                                    std::string_view after);
+                                                    std::string_view after, const Deadline& until = {});
+
+// Whether changed_keys() has no row for two values.
+bool is_same_value(Format old_format, const FlatKey& before, Format new_format, const FlatKey& after);
+// A value so that its type shows: null, [], {}, and quotes around a text that looks like another type, such as "7".
+std::string shown_value(Format format, const FlatKey& value);
+// "" for the first document, which has the index 0, then " (document 2)".
+std::string document_suffix(std::size_t document);
 
 }  // namespace cc

@@ -68,6 +68,7 @@ class Flattener {
     if (size_ > kLargestFlatKeys) return fail(too_many_flat_keys());
     return std::exchange(keys_, {});
   }
+  FlatKeys take_empty_maps() { return std::exchange(empty_maps_, {}); }
 
  private:
   void add_items(const TreeNode& node) {
@@ -100,12 +101,14 @@ class Flattener {
       // The parser puts a missing value at the next token.
       if (places_ != nullptr)
         places_->push_back(node.kind == TreeKind::null && key != nullptr ? key->place : node.place);
+    } else {
+      empty_maps_.push_back({path_, "", ValueType::empty_map});
     }
   }
 
   std::string path_;
   std::size_t size_ = 0;
-  FlatKeys keys_;
+  FlatKeys keys_, empty_maps_;
   std::vector<std::size_t>* places_ = nullptr;
 };
 
@@ -263,6 +266,7 @@ Result<FlatDocuments> flatten_documents(Format format, std::string_view content,
     if (!tree || tree->kind == TreeKind::null) continue;
     TRY(FlatKeys keys, flattener.flatten(*tree, wanted_places));
     documents.push_back(document_of(std::move(keys), std::exchange(places, {})));
+    documents.back().empty_maps = flattener.take_empty_maps();
   }
   return documents;
 }

@@ -48,6 +48,7 @@ struct FlatDocument {
   FlatKeys directives{};
   // Only from flatten_with_lines(): for each of `keys` the line of its value, from 1. Only \n ends a line.
   std::vector<std::size_t> lines{};
+  FlatKeys empty_maps{};  // each `{}` that has no key; only comparisons need them
 };
 using FlatDocuments = std::vector<FlatDocument>;
 

@@ -46,7 +46,8 @@ class TreeBuilder : public YAML::EventHandler {
   void OnScalar(const YAML::Mark& mark, const std::string& tag, YAML::anchor_t anchor,
                 const std::string& parsed_text) override {
     const std::string text = scalar_text(parsed_text);
-    const bool merges = tag == "?" && text == "<<" && !open_.empty() && open_.back().is_key_next();
+    const bool merges = text == "<<" && (tag == "?" || tag == std::string(kYamlTag) + "merge") && !open_.empty() &&
+                        open_.back().is_key_next();
     if (merges) open_.back().merge = true;
     add(anchor, tag == "?" ? read_plain_(text, place_of(mark)) : tagged_node(tag, text, place_of(mark)));
   }

@@ -31,12 +31,7 @@ void KeySummarizer::add(Format old_format, std::string_view before, Format new_f
     add_other();
     return;
   }
-  // In this format, "" is a valid content without keys.
-  const auto format_of = [](Format format, std::string_view content) {
-    return content.empty() ? Format::properties : format;
-  };
-  auto changes = changed_keys(format_of(old_format, before), before, format_of(new_format, after), after)
-                     .value_or(std::vector<ChangedKey>());
+  auto changes = changed_keys(old_format, before, new_format, after).value_or(std::vector<ChangedKey>());
   bytes_ += before.size() + after.size() + bytes_of_changes(changes);
   if (changes.empty() || bytes_ > kMaxSummarizedBytes) {
     add_other();

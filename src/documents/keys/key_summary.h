@@ -17,8 +17,8 @@ namespace cc {
 // Its time and memory are limited: it compares contents of up to 256 KiB, and 4 MiB in all. Blocks.
 class KeySummarizer {
  public:
-  // The change of one config; "" for a content that does not exist. It counts as another config if it has no keys, the
-  // same keys, or is too large. requires: both contents pass check_format()
+  // The change of one config; "" for a content that does not exist. It counts as another config if it has the same
+  // keys and values, or is too large. requires: both contents pass check_format()
   void add(Format old_format, std::string_view before, Format new_format, std::string_view after);
   // A config whose contents are secret or unknown.
   void add_other() { ++other_configs_; }

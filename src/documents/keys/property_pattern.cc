@@ -98,10 +98,18 @@ std::size_t find_list_index(std::string_view key, std::size_t from) noexcept {
   return std::string_view::npos;
 }
 
+std::string without_list_indexes(std::string_view key) {
+  std::string out;
+  for (std::size_t at = 0; (at = find_list_index(key)) != std::string_view::npos;) {
+    out += key.substr(0, at);
+    key.remove_prefix(key.find(']', at) + 1);
+  }
+  return out.append(key);
+}
+
 std::vector<std::size_t> list_indexes(std::string_view key) {
-  constexpr std::size_t kMaxIndexes = 10;
   std::vector<std::size_t> found;
-  for (std::size_t at = find_list_index(key); at != std::string_view::npos && found.size() < kMaxIndexes;
+  for (std::size_t at = find_list_index(key); at != std::string_view::npos && found.size() < kMaxListIndexes;
        at = find_list_index(key, at + 1))
     found.push_back(at);
   return found;

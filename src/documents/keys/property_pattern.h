@@ -43,6 +43,9 @@ Result<> check_key_patterns(std::span<const std::string> patterns);
 std::size_t find_list_index(std::string_view key, std::size_t from = 0) noexcept;
 // The positions of the first list indexes: {5, 8} in "hosts[0][1].name". At most ten, because callers copy the text
 // before each of them; the others belong to the last list.
+constexpr std::size_t kMaxListIndexes = 10;
 std::vector<std::size_t> list_indexes(std::string_view key);
+// "hosts.name" for "hosts[0].name".
+std::string without_list_indexes(std::string_view key);
 
 }  // namespace cc

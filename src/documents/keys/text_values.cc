@@ -44,7 +44,7 @@ TextValue value_of_line(std::string_view line) {
   const bool has_sign = sign.starts_with('=') || sign.starts_with(',') || sign.starts_with(": ") ||
                         (sign.starts_with(':') && after.size() < rest.size() - name.size());
   if (name.empty() || (!has_sign && sign.size() == after.size()) || kind_of_value("", name) != ValueKind::ordinary)
-    return {.scope = {}, .name = "(line)", .written = line, .value = line, .entry = {}};
+    return {.scope = {}, .name = std::string(kUnnamedLine), .written = line, .value = line, .entry = {}};
   const std::string_view written = has_sign ? after_any(sign.substr(sign.starts_with("=>") ? 2 : 1), " \t") : sign;
   return {.scope = {}, .name = std::string(name), .written = written, .value = bare_value(written), .entry = {}};
 }

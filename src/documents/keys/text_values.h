@@ -1,4 +1,4 @@
-// For promote_text.cc: the values in a text without flat keys, found by their notation. In XML these are attributes and
+// The values in a text without flat keys, found by their notation. In XML these are attributes and
 // the texts of elements. In other texts they are lines such as `NAME=VALUE`, `name: value` and `name value;`.
 #pragma once
 
@@ -9,6 +9,9 @@
 #include "model/types.h"
 
 namespace cc {
+
+// The name of a line that is all value.
+inline constexpr std::string_view kUnnamedLine = "(line)";
 
 struct TextValue {
   std::string scope;         // the elements, blocks or section around it: "server.location /api."

@@ -112,6 +112,7 @@ void YamlTagLint::node(const YamlNode& node) {
     return;
   }
   const std::string_view name = node.tag.substr(kCore.size());
+  if (name == "merge" && node.is_key && node.text == "<<") return;  // as yq writes a merge key
   static constexpr std::array<std::string_view, 7> known = {"str", "int", "float", "bool", "null", "map", "seq"};
   if (std::ranges::find(known, name) == known.end()) return problems_.add(kRareTag, node.offset);
   const bool is_collection = node.kind == YamlNode::Kind::list || node.kind == YamlNode::Kind::map;

@@ -26,11 +26,28 @@ bool is_bare_line(const std::optional<std::string>& value) {
   return !value || value->empty() || *value == "=";
 }
 
+// The value of a row without the marks of its type; see shown_value().
+std::string_view without_type(std::string_view value) {
+  if (value == "null" || value == "[]" || value == "{}") return {};
+  return value.size() > 1 && value.starts_with('"') && value.ends_with('"') ? value.substr(1, value.size() - 2) : value;
+}
+
 ChangedKey harmless_part_of(ChangedKey key, bool of_properties) {
   const bool is_text = of_properties && is_bare_line(key.before) && is_bare_line(key.after);
   std::string name = is_text ? std::string(kHiddenValue) : harmless_key(key.key);
-  const auto may_show = [&](const std::optional<std::string>& value) { return !value || is_harmless(key.key, *value); };
-  if (name != key.key || !may_show(key.before) || !may_show(key.after)) hide_values(key);
+  // In XML and text, any word can look like a key.
+  if (key.line != 0) name = "line " + std::to_string(key.line);
+  const auto may_show = [&](const std::optional<std::string>& value) {
+    if (!value) return true;
+    if (key.kind == ChangedKey::Kind::moved) return harmless_key(*value) == *value;
+    if (key.kind == ChangedKey::Kind::value) return is_harmless(key.key, without_type(*value));
+    return std::ranges::all_of(key.parts, [](const FlatKey& part) {
+      return harmless_key(part.key) == part.key && is_harmless(part.key, part.value);
+    });
+  };
+  if (key.line != 0 || name != key.key || !may_show(key.before) || !may_show(key.after)) hide_values(key);
+  key.parts = {};
+  key.item_name = {};
   key.key = std::move(name);
   if (key.before) key.before = printable(*key.before);
   if (key.after) key.after = printable(*key.after);

@@ -67,8 +67,7 @@ std::string member_line(const json::object& details, std::string_view member, La
     text += ":" + value_text(*line, language);
   if (member == "waits_for" && text == "guard")
     text = chinese ? "检查服务的有效响应" : "a valid response from its guard";
-  if (member == "waits_for" && text == "checks")
-    text = chinese ? "下一步通过检查，原因见控制台" : "its next step to be allowed; the console has the reason";
+  if (member == "waits_for" && text == "checks") text = chinese ? "下一步通过检查" : "its next step to be allowed";
   return text.empty() ? text : labelled(member, text, language);
 }
 
@@ -129,6 +128,7 @@ Lines failure_lines(const AuditRecord& record, Language language) {
 
 std::string key_line(const ChangedKey& key) {
   const std::string name = on_one_line(key.key);
+  if (key.kind == ChangedKey::Kind::moved) return fmt::format("{} → {}", *key.before, name);
   if (!key.before) return fmt::format("+ {}: {}", name, key.after.value_or(""));
   if (!key.after) return fmt::format("- {}: {}", name, *key.before);
   if (*key.before == *key.after) return fmt::format("{}: {}", name, *key.after);

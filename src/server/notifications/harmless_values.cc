@@ -121,11 +121,12 @@ bool is_plain_name(std::string_view name) {
 
 // " (document 2)", which changed_keys() appends; otherwise "".
 std::string_view document_of_key(std::string_view key) {
-  constexpr std::string_view kBegin = " (document ";
+  constexpr std::string_view kBegin = "(document ";
   const std::size_t at = key.rfind(kBegin);
   if (at == std::string_view::npos || !key.ends_with(')')) return {};
   const std::string_view number = key.substr(at + kBegin.size(), key.size() - at - kBegin.size() - 1);
-  return consists_of(number, kDecimalDigits) ? key.substr(at) : std::string_view();
+  return consists_of(number, kDecimalDigits) ? key.substr(at > 0 && key[at - 1] == ' ' ? at - 1 : at)
+                                             : std::string_view();
 }
 
 }  // namespace

@@ -1,10 +1,11 @@
 import { useMemo, useState } from "react";
-import { Badge, Button, Group, Text, UnstyledButton } from "@mantine/core";
+import { Badge, Button, Group, Stack, Text, UnstyledButton } from "@mantine/core";
 import { IconChevronDown, IconChevronRight, IconPencil } from "@tabler/icons-react";
 
 import type { Schemas } from "../../api/client";
 import { formatKey } from "../../api/keys";
 import { DataTable, type Column } from "../../components/DataTable";
+import { KeyChanges } from "../../components/KeyChanges";
 import { Time } from "../../components/Time";
 import { useTexts } from "../../i18n";
 import classes from "./Compare.module.css";
@@ -104,11 +105,7 @@ export function Configs({ from, to, rows, drafts, opened, open }: Props) {
       id: "state",
       title: t("difference"),
       width: 170,
-      cell: (row) => (
-        <Badge color={colors[row.state]} title={row.keys?.slice(0, 20).join("\n")}>
-          {stateOf(row)}
-        </Badge>
-      ),
+      cell: (row) => <Badge color={colors[row.state]}>{stateOf(row)}</Badge>,
     },
     { id: "from", title: left, width: 225, wide: true, cell: (row) => released(row.from) },
     { id: "to", title: right, width: 225, wide: true, cell: (row) => released(row.to) },
@@ -127,13 +124,15 @@ export function Configs({ from, to, rows, drafts, opened, open }: Props) {
           fade={isSame}
           details={(row) =>
             row.name === opened && row.state !== "unreadable" ? (
-              <Pair
+              <Stack gap="xs">
+{!!row.keys?.length && <KeyChanges configs={[{ difference: "keys", keys: row.keys }]} most={50} />}
+<Pair
                 key={`${formatPlace(from)} ${formatPlace(to)}`} // "Undo" is about the draft of this side only
                 fromKey={keyIn(from, row.name)}
                 toKey={keyIn(to, row.name)}
                 from={row.from}
                 to={row.to}
-              />
+              /></Stack>
             ) : null
           }
         />

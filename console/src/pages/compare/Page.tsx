@@ -7,6 +7,7 @@ import { IconArrowsDiff, IconArrowUpRight, IconEqual, IconSearch } from "@tabler
 import { comparisonQuery } from "../../api/comparison";
 import { rolesQuery, useMay } from "../../api/rights";
 import { Failure } from "../../components/Failure";
+import { KeyChanges } from "../../components/KeyChanges";
 import { AnchorLink } from "../../components/links";
 import { Page as Frame } from "../../components/Page";
 import { useTexts } from "../../i18n";
@@ -86,8 +87,9 @@ function Comparison({ from, to }: { from: Place; to: Place }) {
     return <EmptyState mt="xl" icon={<IconArrowsDiff size={36} stroke={1.5} />} title={t("no_configs")} />;
   const different = rows.filter((row) => !isSame(row) && row.state !== "hidden" && row.state !== "unreadable");
   const text = typed.trim().toLowerCase();
-  const found = rows.filter(({ name, keys = [] }) => [name, ...keys].some((one) => one.toLowerCase().includes(text)));
-  const ignored = comparison.data?.ignored_keys ?? 0;
+  const found = rows.filter(({ name, keys = [] }) => [name, ...keys.map(({ key }) => key)].some((one) => one.toLowerCase().includes(text)));
+  const specific = comparison.data?.environment_specific ?? [];
+  const ignored = specific.reduce((sum, { keys }) => sum + keys.length, 0);
   return (
     <>
       <Group mb="sm" gap="sm">
@@ -121,11 +123,19 @@ function Comparison({ from, to }: { from: Place; to: Place }) {
         <EmptyState
           my="xl"
           icon={<IconEqual size={36} stroke={1.5} />}
-          title={t("no_differences")}
+          title={t(ignored > 0 ? "only_specific" : "no_differences")}
           description={t("compared", { count: rows.length })}
         />
       )}
       <Configs from={from} to={to} rows={found} drafts={drafts} opened={opened} open={(open) => show({ open })} />
+      {specific.map((config) => (
+        <section key={config.name} aria-label={t("specific", { name: config.name })}>
+          <Text size="sm" fw={500} mt="md">
+            {t("specific", { name: config.name })}
+          </Text>
+          <KeyChanges configs={[config]} most={50} />
+        </section>
+      ))}
     </>
   );
 }

@@ -10,7 +10,7 @@ export interface Row {
   to?: Config | undefined;
   // "equivalent": only comments, the order or environment-specific keys differ
   state: "differs" | "only_from" | "only_to" | "unreadable" | "hidden" | "equivalent" | "same";
-  keys?: string[]; // those that differ
+  keys?: Compared["keys"]; // those that differ
 }
 
 export const configsQuery = (place: Place) => ({
@@ -70,7 +70,7 @@ export function match(
         from: config,
         to: other,
         state: stateOf(config, other, found),
-        keys: found?.keys.map(({ key }) => key),
+        keys: found?.keys,
       };
     }
     return { name, from: config, state: mayRead(to.env, to.app ?? config.application) ? "only_from" : "unreadable" };

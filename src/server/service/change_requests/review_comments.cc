@@ -4,11 +4,12 @@
 #include <map>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include <fmt/format.h>
 
 #include "base/text/text.h"
-#include "documents/diff/diff.h"
+#include "documents/keys/same_lines.h"
 #include "server/service/change_requests/errors.h"
 #include "server/service/on_worker.h"
 #include "server/service/secrets/content_encryption.h"
@@ -55,16 +56,14 @@ Result<std::string> quote_line(const std::string& key, std::string_view content,
 
 using CommentsByLine = std::multimap<std::size_t, std::uint32_t>;  // their ids
 
-void follow_lines(const CommentsByLine& comments, std::string_view before, std::string_view after,
+void follow_lines(const CommentsByLine& comments, const std::vector<std::size_t>& new_lines,
                   log::PutChangeRequest& into) {
-  diff_lines(before, after, [&](const DiffLine& line) {
-    if (line.kind != DiffLine::Kind::same) return;
-    for (auto [at, end] = comments.equal_range(line.old_line); at != end; ++at) {
-      auto& moved = *into.add_moved();
-      moved.set_id(at->second);
-      moved.set_line(static_cast<std::uint32_t>(line.new_line));
-    }
-  });
+  for (const auto& [line, id] : comments) {
+    if (line >= new_lines.size() || new_lines[line] == 0) continue;
+    auto& moved = *into.add_moved();
+    moved.set_id(id);
+    moved.set_line(static_cast<std::uint32_t>(new_lines[line]));
+  }
 }
 
 }  // namespace
@@ -134,7 +133,9 @@ Task<Result<>> put_moved_comments(Context& context, const Call& call, const Chan
           if (item.keep() || item.remove() || !comments.contains(key) || !replaced.contains(key)) continue;
           const auto before = open_text(keyring.get(), key, replaced.at(key)->content),
                      after = open_text(keyring.get(), key, item.content());
-          if (before && after) follow_lines(comments.at(key), *before, *after, into);
+          const auto format = parse_format(item.format());
+          if (before && after && format)
+            follow_lines(comments.at(key), same_lines(replaced.at(key)->format, *before, *format, *after), into);
         }
         return {};
       });

@@ -3,14 +3,14 @@
 #include <algorithm>
 #include <cstdint>
 #include <functional>
-#include <map>
 #include <ranges>
 #include <string_view>
 #include <utility>
 #include <vector>
 
-#include "base/crypto/crypto.h"
 #include "documents/diff/diff.h"
+#include "documents/keys/changed_keys.h"
+#include "documents/keys/pairing.h"
 #include "server/service/authorization.h"
 #include "server/service/configs/errors.h"
 #include "server/service/configs/history_source.h"
@@ -30,7 +30,8 @@ LastChange last_change_of(const ReleaseInfo& release) {
           .comment = release.comment,
           .change_request = release.change_request,
           .emergency = release.emergency,
-          .rolled_back_from = release.rolled_back_from};
+          .rolled_back_from = release.rolled_back_from,
+          .source = release.source};
 }
 
 LastChange unchanged_since(const LastChange& oldest, const char* why) {
@@ -130,68 +131,61 @@ class HistoryWalker {
   std::size_t work_ = 0;
 };
 
-// The values of a release, under names that stay the same when documents are added or moved.
-class ValuesByName {
+// Follows values back through the releases, also if their list items or documents move.
+class ValueTracker {
  public:
-  struct Name {
-    std::uint64_t condition = 0;  // hash of the profiles for which the document applies
-    std::string_view key;
-    std::size_t later = 0;  // number of later documents with the same condition and key
-  };
   struct Value {
-    Name name;
-    std::size_t document = 0, index = 0;
-    std::string_view text;
+    std::size_t document = 0;
+    FlatKey flat;
+    std::size_t line = 0;  // in the newest release, from 0
   };
 
-  // `documents` must outlive it.
-  explicit ValuesByName(const FlatDocuments& documents) {
-    for (std::size_t number = documents.size(); number-- > 0;) {
-      const FlatDocument& document = documents[number];
-      std::string profiles = document.never ? "never\n" : "\n";
-      for (const std::string& expression : document.on_profile)
-        profiles.append(expression).append(",");
-      const std::uint64_t condition = hash64(profiles);
-      for (std::size_t index = 0; index < document.keys.size(); ++index) {
-        const FlatKey& one = document.keys[index];
-        std::vector<std::string_view>& texts = texts_[{condition, one.key}];
-        all_.push_back(
-            {.name = {condition, one.key, texts.size()}, .document = number, .index = index, .text = one.value});
-        texts.emplace_back(one.value);
+  ValueTracker(FlatConfig newest, std::vector<Value> values) : config_(std::move(newest)), values_(std::move(values)) {}
+
+  // Calls `changed` for each value that `older` lacks or has in another form, and follows only the others. If none is
+  // left, it stays at the newer release.
+  void go_back(const FlatConfig& older, const std::function<void(const Value&, const FlatKey* before)>& changed) {
+    const Pairing pairing(older.documents, config_.documents);
+    std::vector<Value> unchanged;
+    for (const Value& value : values_) {
+      const FlatKey* const before = pairing.other_value(Pairing::after, value.document, value.flat.key);
+      if (before != nullptr && is_same_value(older.release->format, *before, config_.release->format, value.flat)) {
+        unchanged.push_back({*pairing.other_document(Pairing::after, value.document), *before, value.line});
+      } else {
+        changed(value, before);
       }
     }
-  }
-
-  const std::vector<Value>& all() const { return all_; }
-  std::optional<std::string_view> find(const Name& name) const {
-    const auto found = texts_.find({name.condition, name.key});
-    if (found == texts_.end() || name.later >= found->second.size()) return std::nullopt;
-    return found->second[name.later];
+    if (unchanged.empty()) return;
+    values_ = std::move(unchanged);
+    config_ = older;
   }
 
  private:
-  std::vector<Value> all_;
-  std::map<std::pair<std::uint64_t, std::string_view>, std::vector<std::string_view>> texts_;
+  FlatConfig config_;
+  std::vector<Value> values_;
 };
 
 // --- one key ---
 
-Result<KeyHistory> history_of_value(HistoryWalker& walker, ReleasePtr from, LastChange change,
-                                    const ValuesByName::Value& value) {
+// `value` must be at a release with the content of `from`. It ends at the release that has changed it.
+Result<KeyHistory> history_of_value(HistoryWalker& walker, ReleasePtr from, LastChange change, ValueTracker& value) {
   KeyHistory found;
   TRYV(walker.walk(std::move(from), std::move(change), [&](const LastChange& made, const FlatConfig* older) {
-    const auto before = older != nullptr ? ValuesByName(older->documents).find(value.name) : std::nullopt;
-    if (before == value.text) return true;
     found.changed = made;
-    if (before && !older->release->secret) found.previous = std::string(*before);
-    return false;
+    if (older == nullptr) return false;
+    bool is_unchanged = true;
+    value.go_back(*older, [&](const ValueTracker::Value&, const FlatKey* before) {
+      is_unchanged = false;
+      if (before != nullptr && !older->release->secret) found.previous = before->value;
+    });
+    return is_unchanged;
   }));
   return found;
 }
 
 // Follows rollbacks to the change that they have restored.
 Result<LastChange> origin_of_value(HistoryWalker& walker, const HistorySource& source, const ConfigKey& key,
-                                   LastChange change, const ValuesByName::Value& value) {
+                                   LastChange change, ValueTracker& value) {
   while (change.rolled_back_from) {
     const auto restored = source.release(key, *change.rolled_back_from);
     if (!restored && restored.error().code == Code::not_found)
@@ -219,20 +213,23 @@ Result<LastChange> last_change_of_gray(const state::Queries& queries, const Rele
 // Assigns each line of a release to a change, while a HistoryWalker goes back.
 class LineBlamer {
  public:
-  // `documents`: of the release, with lines. They must outlive it.
-  LineBlamer(ReleasePtr release, const FlatDocuments& documents) : newer_(std::move(release)) {
+  // `config` must have lines.
+  explicit LineBlamer(const FlatConfig& config) : newer_(config.release), by_value_({}, {}) {
     const std::string& content = newer_->content;
     const auto ends = static_cast<std::size_t>(std::ranges::count(content, '\n'));
     open_ = ends + (content.empty() || content.ends_with('\n') ? 0 : 1);
     change_of_line_.assign(open_, kNone);
     std::vector<std::size_t> values_in_line(open_);
-    const ValuesByName values(documents);
-    for (const ValuesByName::Value& value : values.all()) {
-      const std::size_t line = std::min(documents[value.document].lines[value.index], open_) - 1;
-      ++values_in_line[line];
-      by_value_.emplace_back(line, value);
+    std::vector<ValueTracker::Value> values;
+    for (std::size_t number = 0; const FlatDocument& document : config.documents) {
+      for (std::size_t i = 0; i < document.keys.size(); ++i) {
+        values.push_back({number, document.keys[i], std::min(document.lines[i], open_) - 1});
+        ++values_in_line[values.back().line];
+      }
+      ++number;
     }
-    std::erase_if(by_value_, [&](const auto& each) { return values_in_line[each.first] != 1; });
+    std::erase_if(values, [&](const auto& each) { return values_in_line[each.line] != 1; });
+    by_value_ = ValueTracker(config, std::move(values));
     for (std::size_t line = 0; line < open_; ++line)
       by_text_.push_back(values_in_line[line] == 1 ? kNone : line);
   }
@@ -241,7 +238,9 @@ class LineBlamer {
   bool visit(const LastChange& change, const FlatConfig* older) {
     const std::size_t open_before = open_;
     if (older != nullptr) {
-      compare_values(*older);
+      by_value_.go_back(*older, [&](const ValueTracker::Value& value, const FlatKey*) {
+        if (change_of_line_[value.line] == kNone) assign(value.line);
+      });
       compare_text(*older->release);
       newer_ = older->release;
     } else {
@@ -270,13 +269,6 @@ class LineBlamer {
     --open_;
   }
 
-  void compare_values(const FlatConfig& older) {
-    const ValuesByName before(older.documents);
-    for (const auto& [line, value] : by_value_) {
-      if (change_of_line_[line] == kNone && before.find(value.name) != value.text) assign(line);
-    }
-  }
-
   void compare_text(const Release& older) {
     std::vector<std::size_t> in_older;
     diff_lines(older.content, newer_->content, [&](const DiffLine& each) {
@@ -291,11 +283,11 @@ class LineBlamer {
   }
 
   // Lines are those of the blamed release, from 0.
-  ReleasePtr newer_;                                                   // the oldest content so far
-  std::vector<std::size_t> by_text_;                                   // for each of its lines: the line, or kNone
-  std::vector<std::pair<std::size_t, ValuesByName::Value>> by_value_;  // the lines with exactly one value
-  std::vector<std::size_t> change_of_line_;                            // index in changes_, or kNone
-  std::size_t open_ = 0;                                               // number of lines without a change
+  ReleasePtr newer_;                         // the oldest content so far
+  std::vector<std::size_t> by_text_;         // for each of its lines: the line, or kNone
+  ValueTracker by_value_;                    // the lines with exactly one value
+  std::vector<std::size_t> change_of_line_;  // index in changes_, or kNone
+  std::size_t open_ = 0;                     // number of lines without a change
   std::vector<LastChange> changes_;
 };
 
@@ -317,8 +309,8 @@ Task<Result<contract::Blame>> blame_config(Context& context, const Call& call, c
   const WalkRules rules = walk_rules(context, call, key);
   co_return co_await query_history(
       context, call, Work::scan, [&](const HistorySource& source) -> Result<contract::Blame> {
-        TRY(const FlatDocuments documents, flatten_with_lines(release->format, release->content));
-        LineBlamer blamer(release, documents);
+        TRY(FlatDocuments documents, flatten_with_lines(release->format, release->content));
+        LineBlamer blamer({.release = release, .documents = std::move(documents)});
         TRYV(HistoryWalker(source, rules)
                  .walk(release, last_change_of(*release), std::bind_front(&LineBlamer::visit, &blamer)));
         return std::move(blamer).result(release->version);
@@ -330,18 +322,16 @@ Task<Result<KeyHistory>> blame_key(Context& context, const Call& call, const Fla
   const Release& release = *config.release;
   const WalkRules rules = walk_rules(context, call, release.key);
   co_return co_await query_history(context, call, Work::scan, [&](const HistorySource& source) -> Result<KeyHistory> {
-    const ValuesByName values(config.documents);
-    const auto value = std::ranges::find_if(values.all(), [&](const ValuesByName::Value& each) {
-      return each.document == document && each.name.key == key;
-    });
+    const FlatKeys& keys = config.documents[document].keys;
+    ValueTracker value(config, {{document, *std::ranges::find(keys, key, &FlatKey::key)}});
     LastChange change = last_change_of(release);
     if (!release.gray_name.empty()) {
       TRY(change, last_change_of_gray(context.queries.until(source.until()), release));
     }
     HistoryWalker walker(source, rules);
-    TRY(KeyHistory found, history_of_value(walker, config.release, std::move(change), *value));
+    TRY(KeyHistory found, history_of_value(walker, config.release, std::move(change), value));
     if (found.changed.rolled_back_from) {
-      TRY(found.origin, origin_of_value(walker, source, release.key, found.changed, *value));
+      TRY(found.origin, origin_of_value(walker, source, release.key, found.changed, value));
     }
     return found;
   });

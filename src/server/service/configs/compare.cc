@@ -7,6 +7,7 @@
 
 #include "documents/keys/changed_keys.h"
 #include "documents/keys/promote_text.h"
+#include "documents/keys/value_kind.h"
 #include "server/service/authorization.h"
 #include "server/service/configs/environment_keys.h"
 #include "server/service/configs/errors.h"
@@ -84,7 +85,7 @@ Result<Standing> standing_at(const HistorySource& source, const Standing& now, c
 
 // nullopt if both are equal, or neither exists.
 std::optional<ComparedConfig> compare_configs(const ReleasePtr& left, const ReleasePtr& right, bool is_secret,
-                                              bool is_hidden) {
+                                              bool is_hidden, const Deadline& until) {
   if (!left && !right) return std::nullopt;
   ComparedConfig compared{.name = {}};
   if (left) compared.left = left->version;
@@ -95,24 +96,58 @@ std::optional<ComparedConfig> compare_configs(const ReleasePtr& left, const Rele
     compared.difference = Difference::hidden;
   } else if (left->content == right->content && left->format == right->format) {
     return std::nullopt;
-  } else if (auto keys = compare_keys(left->format, left->content, right->format, right->content, is_secret)) {
+  } else if (auto keys = compare_keys(left->format, left->content, right->format, right->content, is_secret, until)) {
     compared.difference = keys->empty() ? Difference::text : Difference::keys;
     compared.keys = *std::move(keys);
   }
   return compared;
 }
 
-// The left release as a promotion would write it to the right. Adds the number of values that this changes to
-// `ignored`. If it cannot be promoted, it is compared as it is.
+ComparedKey compared_key(ChangedKey row, bool is_masked) {
+  const auto value = [&](std::optional<std::string>& text) {
+    return text && is_masked ? std::optional(std::string(kMask)) : std::move(text);
+  };
+  return {.key = std::move(row.key),
+          .left = value(row.before),
+          .right = value(row.after),
+          .item = is_masked ? "" : std::move(row.item_name),
+          .moved = row.kind == ChangedKey::Kind::moved};
+}
+
+// The values of `left` that `promoted` replaces. They are listed unasked, also in the log of a pipeline, so passwords
+// are masked.
+std::vector<ComparedKey> specific_keys(const Release& left, std::string_view promoted, bool is_secret,
+                                       const Deadline& until) {
+  if (!has_flat_keys(left.format) && (is_secret || is_credential_file(left.key.name, left.content)))
+    return {compared_key({.key = left.key.name, .before = "", .after = ""}, true)};
+  const auto is_password = [](const FlatKey& one) { return kind_of_value(one.key, one.value) == ValueKind::secret; };
+  std::vector<ComparedKey> keys;
+  for (ChangedKey& row :
+       changed_keys(left.format, left.content, left.format, promoted, until).value_or(std::vector<ChangedKey>())) {
+    // In {name: DB_PASSWORD, value: x}, the name of the item says what the value is.
+    const std::string name = row.key.substr(0, row.key.rfind(" (document "));
+    for (const std::string& key : {name, row.item_name})
+      row.parts.insert(row.parts.end(), {{key, row.before.value_or("")}, {key, row.after.value_or("")}});
+    const bool is_masked = is_secret || std::ranges::any_of(row.parts, is_password);
+    row.item_name.clear();
+    keys.push_back(compared_key(std::move(row), is_masked));
+  }
+  return keys;
+}
+
+// The left release as a promotion would write it to the right. `specific` gets the values that this changes. If it
+// cannot be promoted, it is compared as it is.
 ReleasePtr with_values_of_right(const ReleasePtr& left, const ReleasePtr& right,
                                 const std::vector<EnvironmentKeys>& keys, const Deadline& until,
-                                std::uint64_t& ignored) {
+                                std::vector<ComparedKey>& specific) {
   if (!left || !right || left->format != right->format || left->content == right->content) return left;
   const PromotionRules rules{.specific = PropertyPatterns(patterns_for(keys, right->key.application)),
-                             .is_secret = left->secret || right->secret};
+                             .is_secret = left->secret || right->secret,
+                             .from = left->key.environment,
+                             .to = right->key.environment};
   auto promoted = promote_text(left->format, right->key.name, left->content, right->content, rules, until);
-  if (!promoted || promoted->kept_values.empty()) return left;
-  ignored += promoted->kept_values.size();
+  if (!promoted || promoted->content == left->content) return left;
+  specific = specific_keys(*left, promoted->content, rules.is_secret, until);
   auto copy = std::make_shared<Release>(*left);
   copy->content = std::move(promoted->content);
   return copy;
@@ -138,11 +173,12 @@ Result<Comparison> compare_all(const HistorySource& source, const Configs& left,
     if (right_now != nullptr) {
       TRY(after, standing_at(source, *right_now, right_at));
     }
+    ComparedConfig specific{.name = name, .difference = Difference::keys, .left = {}, .right = {}};
     if (keys && !before.is_hidden && !after.is_hidden)
-      before.release =
-          with_values_of_right(before.release, after.release, *keys, source.until(), comparison.ignored_keys);
+      before.release = with_values_of_right(before.release, after.release, *keys, source.until(), specific.keys);
+    if (!specific.keys.empty()) comparison.environment_specific.push_back(std::move(specific));
     auto compared = compare_configs(before.release, after.release, before.is_secret || after.is_secret,
-                                    before.is_hidden || after.is_hidden);
+                                    before.is_hidden || after.is_hidden, source.until());
     if (!compared) {
       comparison.equal += before.release ? 1 : 0;
       continue;
@@ -150,6 +186,7 @@ Result<Comparison> compare_all(const HistorySource& source, const Configs& left,
     compared->name = name;
     comparison.configs.push_back(*std::move(compared));
   }
+  if (source.until().passed()) return fail(errors::CompareTimeout{});
   return comparison;
 }
 
@@ -191,15 +228,14 @@ Result<> check_place(const std::string& place, const Limits& limits) {
 }
 
 std::optional<std::vector<ComparedKey>> compare_keys(Format left_format, std::string_view left, Format right_format,
-                                                     std::string_view right, bool is_secret) {
-  const auto changed = changed_keys(left_format, left, right_format, right);
+                                                     std::string_view right, bool is_secret, const Deadline& until) {
+  // The key of a line is a part of its text.
+  if (is_secret && !(has_flat_keys(left_format) && has_flat_keys(right_format))) return std::nullopt;
+  auto changed = changed_keys(left_format, left, right_format, right, until);
   if (!changed) return std::nullopt;
-  const auto value = [&](const std::optional<std::string>& text) {
-    return text && is_secret ? std::optional(std::string(kMask)) : text;
-  };
   std::vector<ComparedKey> compared;
-  for (const ChangedKey& each : *changed)
-    compared.push_back({.key = each.key, .left = value(each.before), .right = value(each.after)});
+  for (ChangedKey& each : *changed)
+    compared.push_back(compared_key(std::move(each), is_secret));
   return compared;
 }
 

@@ -5,6 +5,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/async/deadline.h"
 #include "base/async/task.h"
 #include "base/result.h"
 #include "contract/configs/compare.h"
@@ -21,9 +22,10 @@ using contract::Comparison;
 // invalid_argument unless it is environment[/application[/cluster[/name]]].
 Result<> check_place(const std::string& place, const Limits& limits);
 
-// The keys with different values, sorted; nullopt for contents without keys. Secret values are kMask.
+// The rows of changed_keys(). Secret values are kMask. nullopt for secret XML and text, and if `until` passes.
 std::optional<std::vector<ComparedKey>> compare_keys(Format left_format, std::string_view left, Format right_format,
-                                                     std::string_view right, bool is_secret);
+                                                     std::string_view right, bool is_secret,
+                                                     const Deadline& until = {});
 
 // Compares the configs that the caller may read. not_found if an environment or application does not exist, or if
 // a cluster or config exists in neither of the places; invalid_argument if the places are of different types.

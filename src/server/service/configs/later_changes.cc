@@ -7,11 +7,17 @@
 
 #include "documents/keys/changed_keys.h"
 #include "documents/keys/flat_keys.h"
+#include "documents/keys/property_pattern.h"
 
 namespace cc::service {
 namespace {
 
-// The last release that changed each key. The first release of a config changes nothing.
+// A name that stays when list items move. Items without an identity share it.
+std::string lasting_name(const ChangedKey& row) {
+  return without_list_indexes(row.key) + '\n' + row.item_name;
+}
+
+// The last release that changed each key, by its lasting_name(). The first release of a config changes nothing.
 std::map<std::string, ReleaseInfo> last_changes_of_keys(const HistorySource& history, ReleasePtr newer, bool reveals,
                                                         Revision after, std::uint64_t& budget) {
   constexpr int kMaxReleases = 20;
@@ -21,9 +27,10 @@ std::map<std::string, ReleaseInfo> last_changes_of_keys(const HistorySource& his
     budget -= newer->content.size();
     const auto older = history.release(newer->key, newer->version - 1);
     if (!older || (older->value->secret && !reveals)) break;
-    const auto keys = changed_keys(older->value->format, older->value->content, newer->format, newer->content);
+    const auto keys =
+        changed_keys(older->value->format, older->value->content, newer->format, newer->content, history.until());
     for (const ChangedKey& each : keys.value_or(std::vector<ChangedKey>()))
-      changes.try_emplace(each.key, static_cast<const ReleaseInfo&>(*newer));
+      changes.try_emplace(lasting_name(each), static_cast<const ReleaseInfo&>(*newer));
     newer = older->value;
   }
   return changes;
@@ -53,12 +60,19 @@ void mark_later_changes(const HistorySource& history, const PromotionJob& job, P
   for (const auto& [key, release] : there)
     oldest = std::min(oldest, release.revision);
   const auto here = last_changes_of_keys(history, source, job.reveals_source, oldest, budget);
-  for (contract::PromotedKey& each : config.keys) {
-    const auto in_target = there.find(each.key), in_source = here.find(each.key);
+  if (there.empty()) return;
+  std::map<std::string, const ReleaseInfo*> later;
+  for (const ChangedKey& row :
+       changed_keys(target->format, target->content, source->format, source->content, history.until())
+           .value_or(std::vector<ChangedKey>())) {
+    const auto in_target = there.find(lasting_name(row)), in_source = here.find(lasting_name(row));
     if (in_target != there.end() &&
         (in_source == here.end() || in_source->second.revision < in_target->second.revision))
-      each.changed_in_target = change_in_target(in_target->second);
+      later.emplace(row.key, &in_target->second);
   }
+  for (contract::PromotedKey& each : config.keys)
+    if (const auto found = later.find(each.key); found != later.end())
+      each.changed_in_target = change_in_target(*found->second);
 }
 
 }  // namespace cc::service

@@ -133,7 +133,7 @@ Task<Result<Page<contract::RecentChange>>> list_recent_changes(Context& context,
                               query.application));
   if (query.page.limit <= PageRequest::kMaxItems) query.page.limit = std::min(query.page.limit, kMaxRecentChanges);
   const Work work = query.author.empty() && !query.until ? Work::query : Work::scan;  // these two have no index
-  std::set<Revision> of_ended_gray;  // no instance can have these
+  std::set<Revision> of_ended_gray;                                                   // no instance can have these
   const auto read = [&, keyring = context.keyring](const state::Queries& queries) -> Result<Shown> {
     TRY(const auto found, queries.recent_changes(change_filter(*call.caller, query), query.page));
     Shown shown{.items = {}, .next = found.next};

@@ -1,0 +1,62 @@
+// Which document, list item and flat key of one content is which of another.
+//
+// Items of a list are paired if they are equal, else if they have the same identity, else if they are similar. The
+// identity of an item is a member such as id, name or key; of a text such as --port=80, the part before the "="; of a
+// document, its profiles, kind and metadata.name. Different identities are never paired, unless each content is one
+// document.
+#pragma once
+
+#include <array>
+#include <cstddef>
+#include <functional>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <unordered_map>
+#include <vector>
+
+#include "base/async/deadline.h"
+#include "documents/keys/flat_keys.h"
+
+namespace cc {
+
+// Refers to the documents, which must outlive it. Its functions take a document or key of `side`.
+class Pairing {
+ public:
+  enum Side { before, after };
+  // Values that say nothing about which item it is, such as environment-specific ones. It gets elements of
+  // FlatDocument::keys, of both sides, each once.
+  using Ignored = std::function<bool(const FlatKey&)>;
+  // A list item, or a document.
+  struct Item {
+    std::string_view key{};              // "routes[2]"; "" for a document
+    std::string_view name{};             // the value that identifies it; "" if it has none
+    std::optional<std::size_t> other{};  // its index on the other side
+    std::string_view other_key{};        // "routes[3]"
+    bool moved = false;                  // only for the fewest items that explain the new order
+  };
+
+  // Takes near-linear time. Once `until` has passed, the remaining lists are paired by position: check it afterwards.
+  Pairing(const FlatDocuments& old_documents, const FlatDocuments& new_documents, const Ignored& ignored = {},
+          const Deadline& until = {});
+
+  // The index of the same document on the other side.
+  std::optional<std::size_t> other_document(Side side, std::size_t document) const;
+  // The name that a key, a list or an item has on the other side, whether it exists there or not: "routes[3].uri" for
+  // "routes[2].uri". nullopt if the other side lacks its list item or its document.
+  std::optional<std::string> other_key(Side side, std::size_t document, std::string_view key) const;
+  // The value of that key on the other side; null if there is none.
+  const FlatKey* other_value(Side side, std::size_t document, std::string_view key) const;
+  // The document, then the list items that contain the key, or are it. Ends with the first that the other side lacks.
+  std::vector<const Item*> items_around(Side side, std::size_t document, std::string_view key) const;
+
+ private:
+  class Builder;
+  struct Document {
+    std::unordered_map<std::string_view, Item> items;
+    std::unordered_map<std::string_view, const FlatKey*> values;
+  };
+  std::array<std::vector<Document>, 2> documents_;  // by side
+};
+
+}  // namespace cc

@@ -1,0 +1,80 @@
+#include "documents/keys/same_lines.h"
+
+#include <algorithm>
+#include <map>
+#include <string>
+#include <utility>
+
+#include "base/text/text.h"
+#include "documents/diff/diff.h"
+#include "documents/keys/flat_keys.h"
+#include "documents/keys/key_positions.h"
+#include "documents/keys/pairing.h"
+#include "documents/keys/text_values.h"
+
+namespace cc {
+namespace {
+
+// A content with the last key of each line.
+struct KeyedLines {
+  using Key = std::pair<std::size_t, std::string>;  // with its document
+
+  KeyedLines(Format format, std::string_view content)
+      : documents(flatten_with_lines(format, content).value_or(FlatDocuments())) {
+    for (const std::string_view line : split(content, '\n'))
+      lines.push_back(line);
+    keys.resize(lines.size() + 1);
+    if (!has_flat_keys(format)) {
+      for (const TextValue& value : values_in_text(format, content)) {
+        const auto next = std::ranges::upper_bound(lines, value.written.data(), {}, &std::string_view::data);
+        keys[static_cast<std::size_t>(next - lines.begin())].second = value.scope + value.name;
+      }
+    }
+    if (documents.empty()) return;
+    std::map<std::size_t, std::size_t> by_last_line;
+    for (std::size_t i = 0; i < documents.size(); ++i)
+      if (!documents[i].lines.empty()) by_last_line.emplace(std::ranges::max(documents[i].lines), i);
+    each_key(format, content, [&](const KeyPosition& at) {
+      const auto document = by_last_line.lower_bound(at.line);
+      if (document == by_last_line.end() || at.line >= keys.size() || at.path.size() > kLongestKey) return;
+      // flatten() gives a name to a document that is a list.
+      const bool is_list = at.path.starts_with('[') && documents[document->second].keys[0].key.starts_with("document[");
+      keys[at.line] = {document->second, (is_list ? "document" : "") + std::string(at.path)};
+    });
+  }
+
+  static constexpr std::size_t kLongestKey = 500;  // each line has a copy; those with a longer key count as text
+
+  FlatDocuments documents;
+  std::vector<std::string_view> lines{};  // from 0
+  std::vector<Key> keys{};                // from 1; "" for a line without a key
+};
+
+}  // namespace
+
+std::vector<std::size_t> same_lines(Format old_format, std::string_view before, Format new_format,
+                                    std::string_view after) {
+  const KeyedLines old(old_format, before), now(new_format, after);
+  std::vector<std::size_t> same(old.keys.size());
+  diff_lines(before, after, [&](const DiffLine& line) {
+    if (line.kind == DiffLine::Kind::same && old.keys.at(line.old_line).second == now.keys.at(line.new_line).second)
+      same[line.old_line] = line.new_line;
+  });
+  if (old.documents.empty()) return same;
+  std::map<KeyedLines::Key, std::size_t> line_of;
+  for (std::size_t line = 1; line < now.keys.size(); ++line)
+    line_of[now.keys[line]] = line;
+  const Pairing pairing(old.documents, now.documents);
+  for (std::size_t line = 1; line < old.keys.size(); ++line) {
+    const auto& [document, key] = old.keys[line];
+    if (key.empty()) continue;
+    const auto other = pairing.other_key(Pairing::before, document, key);
+    const auto found =
+        other ? line_of.find({*pairing.other_document(Pairing::before, document), *other}) : line_of.end();
+    const bool is_kept = found != line_of.end() && trim(old.lines[line - 1]) == trim(now.lines[found->second - 1]);
+    same[line] = is_kept ? found->second : 0;
+  }
+  return same;
+}
+
+}  // namespace cc
