@@ -427,6 +427,45 @@ def test_single_keys_of_single_configs_are_taken_or_kept(admin, cli, app):
     assert "no config has a key" in cli("promote", f"staging/{app}", "prod", "--keep", "pol", expect=1).stderr
 
 
+def test_rows_lead_to_the_result_and_kept_values_from_there_to_the_source(admin, app):
+    source = "routes:\n- {id: new, n: 1}\n- {id: a, host: s, n: 2}\n"
+    path = publish_both(admin, app, "a.yaml", source, "routes:\n- {id: a, host: p, n: 1}\n")
+    [planned] = promote(admin, app, dry_run=True)["configs"]
+    assert planned["keys"] == [
+        {"key": "routes[0]", "after": "{id: new, n: 1}", "item": "new"},
+        {"key": "routes[1].n", "before": "1", "after": "2", "item": "a"},
+    ]
+    assert planned["kept_values"] == [{"key": "routes[1].host", "before": "p", "after": "s", "item": "a"}]
+    promote(admin, app)
+    assert admin.get(path, expect=200).text == source.replace("host: s", "host: p")
+    [planned] = promote(admin, app, dry_run=True, keep=["routes"])["configs"]
+    assert [one["key"] for one in planned["kept_values"]] == ["routes[0]", "routes[1].host", "routes[1].n"]
+
+
+def test_rows_show_no_password(admin, app):
+    additions = {
+        "a.yaml": ("env:\n- name: A\n", "- {name: DB_PASSWORD, value: hunter2}\n- {name: B, token: hunter2}\n"),
+        ".env": ("A=1\n", "DB_PASSWORD=hunter2\n# OLD_PASSWORD=hunter2\nredis://user:hunter2@cache\n"),
+        "a.xml": ("<a>\n", '<db user="u" password="hunter2"/>\n<!-- <password>hunter2</password> -->\n'),
+    }
+    for name, (common, added) in additions.items():
+        end = "</a>\n" if name == "a.xml" else ""
+        publish_both(admin, app, name, common + added + end, common + end)
+    for choice in ({"take": ["*"]}, {"keep": ["*"]}, {}):
+        planned = promote(admin, app, dry_run=True, **choice)
+        assert all(one["keys"] or one["kept_values"] for one in planned["configs"])
+        assert "hunter2" not in str(planned)
+
+
+@pytest.mark.parametrize("changed", [0, 1], ids=["source", "target"])
+def test_outdated_preview_is_refused(admin, app, keys, changed):
+    fingerprint = promote(admin, app, dry_run=True)["fingerprint"]
+    admin.publish(keys[changed], (SOURCE, TARGET)[changed] + b"unseen: 1\n")
+    assert "after the preview" in promote(admin, app, expect=412, fingerprint=fingerprint)["error"]["message"]
+    admin.get(draft(keys[1]), expect=404)
+    assert promote(admin, app, fingerprint=promote(admin, app, dry_run=True)["fingerprint"])["saved"]
+
+
 def test_names_keys_that_were_changed_in_the_target_after_the_source(admin, cli, app):
     publish_both(admin, app, "a.yaml", "pool: 1\nttl: 1\n", "pool: 1\nttl: 1\n")
     admin.publish(f"prod/{app}/default/a.yaml", b"pool: 50\nttl: 50\n")
@@ -443,7 +482,7 @@ def test_comparison_leaves_out_what_a_promotion_keeps(admin, cli, app):
     for name, text in TEXTS.items():
         publish_both(admin, app, name, text.format("staging", 5), text.format("prod", 5))
     places = (f"staging/{app}", f"prod/{app}")
-    assert f"no differences; {len(TEXTS)} equal" in cli("diff", *places, "--exit-code").stdout
+    assert f"no other differences; {len(TEXTS)} equal" in cli("diff", *places, "--exit-code").stdout
     assert len(cli.json("diff", *places, "--all")["configs"]) == len(TEXTS)
     publish_both(admin, app, "b.yaml", "host: s\npool: 2\nmail.host: s\n", "host: p\npool: 1\n")
     [different] = cli.json("diff", *places)["configs"]

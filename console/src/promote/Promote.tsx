@@ -79,9 +79,13 @@ export default function Promote({ app, cluster, configs, from: givenFrom, to: gi
       if (answer === true) take.push(id.replace(/ \(document \d+\)$/, ""));
       else values[id] = answer || null;
     }
-    const done = await ask(api.POST("/v1/promote", { body: { ...body, take, values, force: isForced, ...more } }));
-    void client.invalidateQueries({ predicate: (query) => query.meta?.["live"] !== false });
-    return done;
+    const fingerprint = plan.data?.fingerprint;
+    try {
+      return await ask(api.POST("/v1/promote", { body: { ...body, take, values, fingerprint, force: isForced, ...more } }));
+    } finally {
+      // After a refusal too: the preview may be outdated.
+      void client.invalidateQueries({ predicate: (query) => query.meta?.["live"] !== false });
+    }
   };
   const save = useMutation({
     mutationFn: () => promote({}),
@@ -91,7 +95,9 @@ export default function Promote({ app, cluster, configs, from: givenFrom, to: gi
       const show = () =>
         only
           ? navigate({ to: "/apps/$app/$env/$cluster/$", params: linkTo(parseKey(only.key)) })
-          : app ? navigate({ to: "/apps/$app", params: { app }, search: { only: "drafts" } }) : navigate({ to: "/compare", search: { from: from ?? undefined, to: to ?? undefined } });
+          : app
+            ? navigate({ to: "/apps/$app", params: { app }, search: { only: "drafts" } })
+            : navigate({ to: "/compare", search: { from: from ?? undefined, to: to ?? undefined } });
       notifyDone(t("saved", { count: drafts.length, environment: to ?? "" }), {
         label: t("show"),
         act: () => void show(),
@@ -160,7 +166,9 @@ export default function Promote({ app, cluster, configs, from: givenFrom, to: gi
               choose={(key, isPromoted) =>
                 setChoices(choose(choices, keyOfConfig(config.key, patternOf(key)), isPromoted))
               }
-              alwaysKeep={patterns.mayChange(parseKey(config.key).app) ? (key) => alwaysKeep(config.key, key) : undefined}
+              alwaysKeep={
+                patterns.mayChange(parseKey(config.key).app) ? (key) => alwaysKeep(config.key, key) : undefined
+              }
             />
           ))}
         {from && to && missing.length > 0 && (
@@ -206,7 +214,10 @@ export default function Promote({ app, cluster, configs, from: givenFrom, to: gi
                 variant="default"
                 disabled={!isReady}
                 onClick={() =>
-                  setReview({ title: t("request_title", { app: app || t("all_applications"), from: from ?? "", to: to ?? "" }), description: "" })
+                  setReview({
+                    title: t("request_title", { app: app || t("all_applications"), from: from ?? "", to: to ?? "" }),
+                    description: "",
+                  })
                 }
               >
                 {t("request")}

@@ -6,6 +6,7 @@ import { parseKey } from "../api/keys";
 import { useUser } from "../api/session";
 import { Time } from "../components/Time";
 import { useTexts } from "../i18n";
+import { hasPattern } from "./choices";
 import classes from "./Promote.module.css";
 import { texts } from "./texts";
 
@@ -40,7 +41,7 @@ export function PromotedConfig({ config, showsApplication, from, to, choose, alw
   const rows = [
     ...config.keys.map((row) => ({ ...row, isPromoted: true })),
     ...(config.kept_values ?? []).map((row) => ({ ...row, isPromoted: false })),
-  ].sort((a, b) => a.key.localeCompare(b.key));
+  ].sort((a, b) => a.key.localeCompare(b.key, "en", { numeric: true }));
   return (
     <section aria-label={name}>
       <Group gap="xs">
@@ -60,23 +61,26 @@ export function PromotedConfig({ config, showsApplication, from, to, choose, alw
           <span>{t("value_in", { environment: from })}</span>
         </Text>
       )}
-      {rows.map(({ key, before, after, isPromoted, changed_in_target: change }) => (
-        <div key={key} role="group" aria-label={key} className={classes.row}>
+      {rows.map(({ key, before, after, item, moved, isPromoted, changed_in_target: change }, index) => (
+        // A removed and a new item can have the same key.
+        <div key={rows[index - 1]?.key === key ? index : key} role="group" aria-label={key} className={classes.row}>
           <Checkbox
             size="xs"
             mt={2}
             checked={isPromoted}
+            disabled={!hasPattern(key)}
             onChange={() => choose(key, !isPromoted)}
             aria-label={t("take", { key })}
           />
           <div className={classes.key}>
-            <div className="mono">{key}</div>
+            <div className="mono">{key}{item && ` (${item})`}</div>
+            {moved && (<Text span size="xs" c="dimmed" mr="xs">{t("moved")}</Text>)}
             {!isPromoted && (
               <Text span size="xs" c="dimmed" mr="xs">
                 {t("kept", { environment: to })}
               </Text>
             )}
-            {isPromoted && alwaysKeep && (
+            {isPromoted && alwaysKeep && hasPattern(key) && (
               <Anchor component="button" size="xs" onClick={() => alwaysKeep(key)}>
                 {t("always_keep")}
               </Anchor>

@@ -15,6 +15,9 @@ export function keyOfConfig(config: string, key: string) {
 // Patterns apply to all documents of a config, and to a list of values as a whole.
 export const patternOf = (key: string) => key.replace(/ \(document \d+\)$/, "").replace(/(\[\d+\])+$/, "");
 
+// No pattern selects a whole document, or a line of a text.
+export const hasPattern = (key: string) => !/^(\(document \d+\)|line \d+)$/.test(key);
+
 // Takes back the opposite choice if there is one.
 export function choose({ take, keep }: Choices, pattern: string, isPromoted: boolean): Choices {
   const isOther = (one: string) => !`${one}[`.startsWith(`${pattern}[`) && !pattern.startsWith(`${one}[`);

@@ -10,6 +10,7 @@
 
 #include "base/text/text.h"
 #include "cli/commands.h"
+#include "cli/configs/compare.h"
 #include "cli/configs/release_output.h"
 #include "cli/configs/warnings_output.h"
 #include "cli/releases/change_request_option.h"
@@ -91,6 +92,10 @@ std::string target_application(const PromoteOptions& options) {
   return options.to + "/" + (application.empty() ? "*" : application);
 }
 
+std::string promoted_key_text(const contract::PromotedKey& row) {
+  return compared_key_text({.key = row.key, .left = {}, .right = {}, .item = row.item, .moved = row.moved});
+}
+
 struct Counts {
   std::size_t changed = 0, unchanged = 0, deleted = 0;
 };
@@ -115,7 +120,7 @@ Counts add_promoted(Table& table, const std::vector<PromotedConfig>& configs, co
     } else {
       ++counts.changed;
       for (const contract::PromotedKey& key : config.keys)
-        table.add({name, key.key, key.before.value_or("-"), key.after.value_or("-")});
+        table.add({name, promoted_key_text(key), key.before.value_or("-"), key.after.value_or("-")});
       if (result != Promoted::keys) {
         table.add({name, result == Promoted::created ? translated("(new)") : translated("(other text)"), now,
                    translated("release {} of {}", cell(config.from_version), config.from.environment)});
@@ -130,7 +135,7 @@ std::string kept_text(const PromoteOptions& options, const std::vector<PromotedC
   for (const PromotedConfig& config : configs) {
     for (const contract::PromotedKey& kept : config.kept_values) {
       out += translated("unchanged in {}: {}: {} = {} ({} has {})\n", options.to, name_in_source(options, config),
-                        visible(kept.key), visible(kept.before.value_or("-")), config.from.environment,
+                        visible(promoted_key_text(kept)), visible(kept.before.value_or("-")), config.from.environment,
                         visible(kept.after.value_or("-")));
     }
   }
@@ -298,6 +303,7 @@ Result<> promote(Session& session, PromoteOptions options) {
     }
     if (asks && !session.dry_run) TRYV(ask_for_missing(planned, body.values));
     body.dry_run = session.dry_run;
+    body.fingerprint = planned.fingerprint;
   }
   if (proposes) return promote_for_review(session, options, std::move(body), planned);
   if (session.dry_run) return {};

@@ -59,6 +59,8 @@ Record describe(Of<PromotionRequest> of) {
           .if_set()
           .schema(R"({"additionalProperties": {"type": ["string", "null"]}})"),
       member<&T::dry_run>("dry_run", "Only show the changes").if_set(),
+      member<&T::fingerprint>("fingerprint", "That of a dry run: refuse the promotion if that preview is outdated")
+          .if_set(),
       member<&T::force>("force", "Also replace drafts of other users").if_set(),
       member<&T::with_diff>("diff", "Also return the differences of the texts").if_set(),
       member<&T::change_request>("change_request",
@@ -98,6 +100,8 @@ Record describe(Of<ChangeInTarget> of) {
 Record describe(Of<PromotedKey> of) {
   using T = PromotedKey;
   return record(of, {}, member<&T::key>("key"), member<&T::before>("before"), member<&T::after>("after"),
+                member<&T::item>("item", "The name of the list item or document around the key").if_set(),
+                member<&T::moved>("moved", "`before` and `after` are the places of a list item or document").if_set(),
                 member<&T::changed_in_target>("changed_in_target",
                                               "The key was changed in the target after its last change in the source"));
 }
@@ -114,17 +118,16 @@ Record describe(Of<PromotedConfig> of) {
       member<&T::from>("from"),
       member<&T::result>(
           "result",
-          "new: the config does not exist in the target. keys: values differ. text: the same keys and values, or a "
-          "text without keys. hidden: a secret config that is not promoted, because the caller lacks the permission "
+          "new: the config does not exist in the target. keys: values differ. text: only comments or layout "
+          "differ. hidden: a secret config that is not promoted, because the caller lacks the permission "
           "`reveal`. target_only: the source has no such config; it is not changed."),
       member<&T::secret>("secret"), member<&T::from_version>("from_version").schema(kFromOne),
       member<&T::version>("version", "The published release in the target; absent: none").schema(kFromOne),
-      member<&T::keys>(
-          "keys",
-          "The keys whose values differ from those published in the target; values of secret configs are masked"),
+      member<&T::keys>("keys", "The keys whose values differ from those published in the target; secrets are masked"),
       member<&T::kept>("kept", "Environment-specific keys, which keep their values"), hidden<&T::missing>(),
       member<&T::kept_values>(
-          "kept_values", "The kept keys that differ. before: in the target. after: in the source. Secrets are masked")
+          "kept_values",
+          "Where the result differs from the source. before: in the target. after: in the source. Secrets are masked")
           .if_set(),
       member<&T::changed_in_target>("changed_in_target",
                                     "Only for XML and text: the target was changed after the source"),
@@ -140,19 +143,22 @@ Record describe(Of<MissingValue> of) {
 
 Record describe(Of<Promotion> of) {
   using T = Promotion;
-  return record(of, {.name = "Promotion", .example = R"({"saved": true, "revision": 57, "missing": [], "configs": [
+  return record(
+      of, {.name = "Promotion", .example = R"({"saved": true, "revision": 57, "missing": [], "configs": [
          {"key": "prod/order-service/default/application.yaml",
           "from": "staging/order-service/default/application.yaml", "result": "keys", "secret": false,
           "from_version": 7, "version": 3, "keys": [{"key": "server.port", "before": "80", "after": "8080"}],
           "kept": ["spring.datasource.url"]}]})"},
-                member<&T::saved>("saved", "Whether drafts were saved"),
-                member<&T::revision>("revision", "The revision of the commit; the latest one if nothing was saved"),
-                member<&T::missing>("missing", "Environment-specific keys that have no value in the target"),
-                member<&T::configs>("configs"),
-                member<&T::refusal>("refused",
-                                    "Only of a dry run: the error that the promotion itself would get, because values "
-                                    "are missing or another user has a draft"),
-                member<&T::change_request>("change_request"));
+      member<&T::saved>("saved", "Whether drafts were saved"),
+      member<&T::revision>("revision", "The revision of the commit; the latest one if nothing was saved"),
+      member<&T::missing>("missing", "Environment-specific keys that have no value in the target"),
+      member<&T::configs>("configs"),
+      member<&T::fingerprint>("fingerprint", "Changes with the releases of both environments and with the patterns")
+          .if_set(),
+      member<&T::refusal>("refused",
+                          "Only of a dry run: the error that the promotion itself would get, because values "
+                          "are missing or another user has a draft"),
+      member<&T::change_request>("change_request"));
 }
 
 }  // namespace cc::contract

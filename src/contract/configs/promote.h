@@ -30,13 +30,14 @@ struct PromotionRequest {
   bool dry_run = false;  // the service follows Call::dry_run
   bool force = false, with_diff = false;
   std::optional<ChangeRequestOfPromotion> change_request{};
+  std::string fingerprint{};
 };
 Record describe(Of<PromotionRequest>);
 
 enum class Promoted {
   created,
   keys,  // in `keys`
-  text,  // the same keys and values, or content without keys
+  text,  // the same keys and values, but other comments or layout
   unchanged,
   hidden,       // secret, and the caller may not see it: it is not promoted
   target_only,  // only the target has this config: it stays unchanged
@@ -56,6 +57,8 @@ Record describe(Of<ChangeInTarget>);
 struct PromotedKey {
   std::string key;
   std::optional<std::string> before, after;  // absent: there is no such key
+  std::string item{};                        // these two as in ComparedKey
+  bool moved = false;
   std::optional<ChangeInTarget> changed_in_target{};
 };
 Record describe(Of<PromotedKey>);
@@ -99,6 +102,7 @@ struct Promotion {
   std::vector<PromotedConfig> configs{};  // by key in the target
   std::optional<Error> refusal{};
   std::optional<ShownChangeRequest> change_request{};
+  std::string fingerprint{};
 };
 Record describe(Of<Promotion>);
 
@@ -112,7 +116,7 @@ inline constexpr Operation<PromotionRequest, Promotion> kPromote{
                     "`/v1/environment-keys`) keep the values of the "
                     "target. If the target has no value for one, it must be given: 400 with `details.missing`, as in "
                     "the response of a dry run. All drafts are saved in one commit, or none. 412 if another user has a "
-                    "draft there, unless `force` is set.",
+                    "draft there, unless `force` is set, and if `fingerprint` is outdated.",
      .accepts = kIdempotencyKey,
      .successes = {{{200, "The changes that were made, or would be made"}}},
      .further_errors = {404, 412}}};

@@ -175,6 +175,8 @@ Result<std::string> copy_in_tree(const KeyEditor& editor, Format format, std::st
       edit = editor.remove(now, now.keys[at]);
     } else if (const KeyText* const with = find_source(*one)) {
       edit = editor.add(now, one->document, one->key, source, *with);
+    } else {
+      continue;  // an alias repeats it; the caller checks that it does so in the result too
     }
     if (!edit) return cannot_be_changed(one->key);
     content = with_edits(content, {*std::move(edit)});
@@ -263,6 +265,26 @@ Result<std::string> remove_key(Format format, std::string_view content, const st
   return changed;
 }
 
+RepeatedKeys repeated_keys(Format format, std::string_view content) {
+  if (format != Format::yaml || !content.contains('&') || !content.contains('*')) return {};
+  if (content.starts_with(kByteOrderMark)) content.remove_prefix(kByteOrderMark.size());
+  const FlatDocuments documents = flatten_with_lines(format, content).value_or(FlatDocuments());
+  const OutlinedText text{std::string(content), editor_of(format).outline(content)};
+  RepeatedKeys repeated;
+  for (std::size_t document = 0; document < documents.size(); ++document) {
+    std::map<std::pair<std::size_t, std::string_view>, std::string_view> written;  // keys, by line and value
+    for (std::size_t i = 0; i < documents[document].keys.size(); ++i) {
+      const FlatKey& one = documents[document].keys[i];
+      const auto [first, is_new] = written.try_emplace({documents[document].lines[i], one.value}, one.key);
+      if (is_new) continue;
+      const std::size_t at = text.find(document, one.key);
+      if (at == KeyText::kNone || (text.keys[at].value && text.raw(*text.keys[at].value).starts_with('*')))
+        repeated.emplace(std::pair(document, one.key), first->second);
+    }
+  }
+  return repeated;
+}
+
 Result<std::string> set_key(Format format, std::string_view content, std::size_t document, const std::string& key,
                             std::string_view value) {
   const std::string_view text = content.starts_with(kByteOrderMark) ? content.substr(kByteOrderMark.size()) : content;
@@ -281,8 +303,15 @@ Result<std::string> set_key(Format format, std::string_view content, std::size_t
   } else {
     TRY(notation, notation_of(format, key, old.value ? outlined.raw(*old.value) : "", value));
   }
-  const CopiedKey copied{.document = document, .key = key, .from = "v"};
-  return copy_keys(format, content, document_with(format, notation), {&copied, 1});
+  const std::string from = document_with(format, notation);
+  std::vector<CopiedKey> copied{{.document = document, .key = key, .from = "v"}};
+  TRY(const std::string changed, copy_in_tree(editor_of(format), format, text, from, copied, {}));
+  for (const auto& [repeat, original] : repeated_keys(format, text))
+    if (repeat.first == document && original == key)
+      copied.push_back({.document = document, .key = repeat.second, .from = "v"});
+  TRY(KeysOfDocuments wanted, wanted_keys(format, text, from, copied));
+  TRYV(check_keys(format, changed, std::move(wanted)));
+  return std::string(content.substr(0, content.size() - text.size())) + changed;
 }
 
 }  // namespace cc

@@ -3,10 +3,12 @@
 #pragma once
 
 #include <cstddef>
+#include <map>
 #include <optional>
 #include <span>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "base/async/deadline.h"
 #include "base/result.h"
@@ -36,8 +38,13 @@ Result<std::string> copy_keys(Format format, std::string_view into, std::string_
 // invalid_argument if several documents have it, and in the cases above. requires: `content` passes check_format()
 Result<std::string> remove_key(Format format, std::string_view content, const std::string& key);
 
+// By document and key: the key whose value it repeats through an alias of YAML. requires: as remove_key()
+using RepeatedKeys = std::map<std::pair<std::size_t, std::string>, std::string>;
+RepeatedKeys repeated_keys(Format format, std::string_view content);
+
 // Sets the existing `key` to `value`. For a list of strings or numbers, `value` contains the new items, separated by
-// commas. Returns invalid_argument for other lists, and in the cases above.
+// commas. Keys that repeat a single value change with it. Returns invalid_argument for other lists, and in the cases
+// above.
 Result<std::string> set_key(Format format, std::string_view content, std::size_t document, const std::string& key,
                             std::string_view value);
 

@@ -125,13 +125,13 @@ class KeylessText {
         if (rules_.write_value && text == *given->second) text = rules_.write_value(old, text);
       edits_.push_back({run.all.written, written_value(format_, run.all, text)});
     } else if (rules_.takes(run.key, value)) {
-      if (before != value) out_.replaced.push_back({run.key, before, value});
+      return;
     } else if (other != nullptr) {
       edits_.push_back({run.all.written, std::string(other->all.written)});
-      out_.add_kept(run.key, before, value);
+      out_.kept.push_back(run.key);
     } else if (rules_.keep.select(run.key)) {
       edits_.push_back({run.all.entry, ""});
-      out_.add_kept(run.key, std::nullopt, value);
+      out_.kept.push_back(run.key);
     } else if (!is_placeholder_value(value)) {
       out_.add_missing(run.key, value);
     }
@@ -149,14 +149,11 @@ class KeylessText {
       }
       if (!run.stays) continue;
       const auto anchor = anchors.find(run.all.scope);
-      if (anchor == anchors.end() || replaced_.contains(&run) || rules_.takes(run.key, run.all.value)) {
-        out_.replaced.push_back({run.key, std::string(run.all.value), std::nullopt});
-        continue;
-      }
+      if (anchor == anchors.end() || replaced_.contains(&run) || rules_.takes(run.key, run.all.value)) continue;
       const std::string_view before = anchor->second->all.entry, entry = run.all.entry;
       const bool lacks_line_end = format_ != Format::xml && !entry.starts_with('\n') && !entry.starts_with('\r');
       edits_.push_back({before.substr(before.size()), (lacks_line_end ? "\n" : "") + std::string(entry)});
-      out_.add_kept(run.key, std::string(run.all.value), std::nullopt);
+      out_.kept.push_back(run.key);
     }
   }
 
@@ -187,15 +184,12 @@ PromotedText promote_keyless(Format format, std::string_view name, std::string_v
       rules.is_secret || is_credential_file(name, source) || (target && is_credential_file(name, *target));
   if (whole.named.empty() && !rules.specific.decide(name).value_or(is_credential))
     return KeylessText(format, source, target.value_or(""), rules).merge();
-  const std::string hidden(kWholeText);
-  if (rules.takes(name, source)) {
-    if (target && *target != source) whole.replaced.push_back({key, hidden, hidden});
-  } else if (target) {
+  if (rules.takes(name, source)) return whole;
+  if (target) {
     whole.content = *target;
     whole.kept.push_back(key);
-    if (*target != source) whole.kept_values.push_back({key, hidden, hidden});
   } else if (whole.named.empty()) {
-    whole.add_missing(key, hidden);
+    whole.add_missing(key, std::string(kWholeText));
   } else {
     whole.is_left_out = true;
   }

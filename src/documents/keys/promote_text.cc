@@ -3,33 +3,38 @@
 #include <algorithm>
 #include <utility>
 
-#include <fmt/format.h>
-
+#include "documents/keys/changed_keys.h"
 #include "documents/keys/copy_keys.h"
 #include "documents/keys/errors.h"
 #include "documents/keys/flat_keys.h"
 #include "documents/keys/pairing.h"
 #include "documents/keys/promote_keyless.h"
-#include "documents/keys/selected_keys.h"
 #include "documents/keys/value_kind.h"
 
 namespace cc {
 namespace {
 
-constexpr std::size_t kNoDocument = static_cast<std::size_t>(-1);
-
-// For each document of `from`, the same one of `there`.
-std::vector<std::size_t> same_documents(const FlatDocuments& from, const FlatDocuments& there, const Deadline& until) {
-  const Pairing pairing(there, from, {}, until);
-  std::vector<std::size_t> same;
-  same.reserve(from.size());
-  for (std::size_t i = 0; i < from.size(); ++i)
-    same.push_back(pairing.other_document(Pairing::after, i).value_or(kNoDocument));
-  return same;
-}
-
-std::string suffix_of(std::size_t document) {
-  return document == 0 ? "" : fmt::format(" (document {})", document + 1);
+// The selected keys, as they are copied. A list is one key if all of it is selected, or if its items are plain values.
+std::vector<std::string> keys_to_copy(const FlatKeys& keys, const Pairing::Ignored& is_selected) {
+  std::set<std::string_view> mixed_lists, seen;
+  std::vector<std::string_view> selected;
+  for (const FlatKey& one : keys) {
+    if (is_selected(one)) {
+      selected.push_back(one.key);
+    } else {
+      for (const std::size_t at : list_indexes(one.key))
+        mixed_lists.emplace(one.key.data(), at);
+    }
+  }
+  std::vector<std::string> copied;
+  for (std::string_view key : selected) {
+    for (const std::size_t at : list_indexes(key)) {
+      if (at < key.size() && (!mixed_lists.contains(key.substr(0, at)) || without_list_indexes(key.substr(at)).empty()))
+        key = key.substr(0, at);
+    }
+    if (seen.insert(key).second) copied.emplace_back(key);
+  }
+  return copied;
 }
 
 using ValuesByKey = std::map<std::string_view, std::string_view>;
@@ -104,10 +109,10 @@ class SpecificKeys {
     if (!rule_around(in_source.empty() ? in_target : in_source).empty()) return true;
     const ValuesByKey own = parts_of(here_, in_source), theirs = parts_of(there_, in_target);
     for (const auto& [key, value] : theirs)
-      if (stays(there_, key, value)) return true;
+      if (stays(there_, key, value, in_source.empty() ? in_target : in_source)) return true;
     return std::ranges::any_of(own, [&](const auto& part) {
       const auto other = theirs.find(in_target + std::string(part.first.substr(in_source.size())));
-      return stays(here_, part.first, part.second) ||
+      return stays(here_, part.first, part.second, part.first) ||
              rules_.differs_by_environment(part.first, part.second,
                                            other == theirs.end() ? std::nullopt : std::optional(other->second));
     });
@@ -153,13 +158,14 @@ class SpecificKeys {
     return without_list_indexes(rule.empty() ? name_for_judging(values, std::string(key)) : std::string(rule));
   }
 
-  bool stays(const ValuesByKey& values, std::string_view key, std::string_view value) const {
-    return rules_.stays(name_for_judging(values, std::string(key)), value) || rules_.keep.select(key) ||
+  // `shown`: the name of the key in a preview, where list items have the indexes of the source.
+  bool stays(const ValuesByKey& values, std::string_view key, std::string_view value, std::string_view shown) const {
+    return rules_.stays(name_for_judging(values, std::string(key)), value) || rules_.keep.select(shown) ||
            rules_.specific.select(key);
   }
 
   bool may_be_specific(const ValuesByKey& values, std::string_view key, std::string_view value) const {
-    if (stays(values, key, value)) return true;
+    if (stays(values, key, value, key)) return true;
     if (&values != &here_) return false;
     const auto other = there_.find(key);
     return rules_.differs_by_environment(key, value, std::nullopt) ||
@@ -193,6 +199,15 @@ std::function<bool(std::string_view)> with_whole_rules(const PropertyPatterns& p
   };
 }
 
+// The name of a document may contain that of its environment.
+Pairing pair_documents(const FlatDocuments& target, const FlatDocuments& source, const PromotionRules& rules,
+                       const Deadline& until) {
+  const auto names_one = [&](const FlatKey& one) {
+    return names_environment(one.key, one.value, rules.from) || names_environment(one.key, one.value, rules.to);
+  };
+  return {target, source, names_one, until};
+}
+
 struct NewValue {
   std::size_t document = 0;
   std::string key, value;
@@ -207,12 +222,16 @@ class MergedText {
   Result<PromotedText> merge(std::string_view source, std::string_view target) {
     TRY(const FlatDocuments from, flatten(format_, source));
     TRY(const FlatDocuments there, flatten(format_, target));
-    const std::vector<std::size_t> same = same_documents(from, there, until_);
-    for (std::size_t i = 0; i < from.size(); ++i)
-      add_document(i, from[i].keys, same[i], same[i] == kNoDocument ? FlatKeys() : there[same[i]].keys);
-    for (std::size_t i = 0; i < there.size(); ++i) {
-      if (std::ranges::find(same, i) == same.end()) TRYV(check_lost_document(there[i]));
+    const Pairing documents = pair_documents(there, from, rules_, until_);
+    repeated_ = repeated_keys(format_, source);
+    for (std::size_t i = 0; i < from.size(); ++i) {
+      const auto same = documents.other_document(Pairing::after, i);
+      add_document(i, {from[i]}, same.value_or(0), {same ? there[*same] : FlatDocument()});
     }
+    for (std::size_t i = 0; i < there.size(); ++i) {
+      if (!documents.other_document(Pairing::before, i)) TRYV(check_lost_document(there[i]));
+    }
+    if (until_.passed()) return fail(errors::CopyingKeysTimedOut{});
     TRY(out_.content, copy_keys(format_, source, target, copied_, until_));
     for (const NewValue& one : values_) {
       if (until_.passed()) return fail(errors::WritingValuesTimedOut{});
@@ -222,62 +241,69 @@ class MergedText {
   }
 
  private:
-  void add_document(std::size_t document, const FlatKeys& source, std::size_t same, const FlatKeys& target) {
+  // `own` and `theirs` have one document each.
+  void add_document(std::size_t document, const FlatDocuments& own, std::size_t same, const FlatDocuments& theirs) {
+    const FlatKeys &source = own.front().keys, &target = theirs.front().keys;
     const ValuesByKey here = values_by_key(source), there = values_by_key(target);
     const auto selects = with_whole_rules(rules_.chosen, source, target);
     const auto is_chosen = [&](std::string_view key) { return rules_.chosen.empty() || selects(key); };
     const SpecificKeys specific(here, there, rules_);
-    const auto stays = [&](std::string_view key, std::string_view value) { return specific.is_candidate(key, value); };
+    const auto stays = [&](const FlatKey& one) { return specific.is_candidate(one.key, one.value); };
     std::set<std::string_view> rules_of_target;
     for (const FlatKey& one : target)
       rules_of_target.insert(rule_around(one.key));
-    const SelectedKeys own(source, stays), theirs(target, stays);
+    const Pairing pairing(theirs, own, stays, until_);
     for (const FlatKeys* keys : {&source, &target}) {
       for (const FlatKey& one : *keys)
         for (const std::string_view key : {std::string_view(one.key), rule_around(one.key)})
           if (!key.empty() && rules_.keep.select(key)) out_.named.emplace_back(key);
     }
-    for (const SelectedKeys::Unit& unit : own.units()) {
-      if (!is_chosen(unit.key) || take_value(document, unit.key, here, there)) continue;
-      const std::string value = value_in(here, unit.key).value_or("");
-      const std::string_view rule = rule_around(unit.key);
-      if (rule.empty() && rules_.takes(unit.key, value)) continue;
-      const SelectedKeys::Unit* const other = theirs.find(unit.place);
-      std::optional<std::string> kept;
-      if (other != nullptr) {
-        kept = other->key;
-      } else if (unit.item == 0 && value_in(there, unit.key)) {
-        kept = unit.key;
+    std::set<std::string, std::less<>> settled;  // keys of the target
+    std::set<std::string> decided;               // keys of the source about which the user decides
+    for (const std::string& key : keys_to_copy(source, stays)) {
+      std::optional<std::string> kept = pairing.other_key(Pairing::after, 0, key);
+      if (kept && !value_in(there, *kept)) kept.reset();
+      if (kept) settled.insert(*kept);
+      if (!is_chosen(key)) continue;
+      const std::string value = value_in(here, key).value_or("");
+      const std::string_view rule = rule_around(key);
+      if (take_value(document, key, here, there) || (rule.empty() && rules_.takes(key, value))) {
+        decided.insert(key);
+        continue;
       }
-      if (!specific.is_specific(unit.key, kept.value_or(""))) continue;
-      const auto keep = [&](const std::string& key, const std::optional<std::string>& from) {
-        copied_.push_back({.document = document, .key = key, .from_document = from ? same : 0, .from = from});
-        out_.add_kept(key + suffix_of(document), from ? value_in(there, *from) : std::nullopt, value_in(here, key));
+      if (!specific.is_specific(key, kept.value_or(""))) continue;
+      const auto keep = [&](const std::string& name, const std::optional<std::string>& from) {
+        copied_.push_back({.document = document, .key = name, .from_document = from ? same : 0, .from = from});
+        out_.kept.push_back(name + document_suffix(document));
       };
-      const bool is_named = rules_.keep.select(unit.key) || (!rule.empty() && rules_.keep.select(rule));
-      const auto arguments = specific.specific_arguments(unit.key, kept.value_or(""));
-      if (!arguments.empty() && !is_named && rule.empty() && !rules_.is_secret && !rules_.specific.select(unit.key)) {
-        for (const auto& [key, from] : arguments)
-          if (!rules_.takes(key, here.at(key))) keep(key, from);
+      const bool is_named = rules_.keep.select(key) || (!rule.empty() && rules_.keep.select(rule));
+      const auto arguments = specific.specific_arguments(key, kept.value_or(""));
+      const auto anchor = repeated_.find({document, key});
+      if (!arguments.empty() && !is_named && rule.empty() && !rules_.is_secret && !rules_.specific.select(key)) {
+        for (const auto& [argument, from] : arguments)
+          if (!rules_.takes(argument, here.at(argument))) keep(argument, from);
       } else if (kept || is_named || (!rule.empty() && rules_of_target.contains(rule))) {
-        keep(unit.key, kept);
-      } else if (!is_placeholder_value(value)) {
-        out_.add_missing(unit.key + suffix_of(document), value);
+        keep(key, kept);
+      } else if (!is_placeholder_value(value) && (anchor == repeated_.end() || !decided.contains(anchor->second))) {
+        const bool is_secret = kind_of_value(name_for_judging(here, key), value) == ValueKind::secret;
+        out_.add_missing(key + document_suffix(document), is_secret ? std::string(kWholeText) : value);
+        decided.insert(key);
       }
     }
-    for (const SelectedKeys::Unit& unit : theirs.units()) {
-      const std::string key = own.find(unit.place) != nullptr ? "" : own.key_of(unit);
-      if (key.empty() || !is_chosen(key) || !specific.is_specific("", unit.key)) continue;
-      const auto value = rules_.values.find(key + suffix_of(document));
+    for (const std::string& from : keys_to_copy(target, stays)) {
+      const std::string key = pairing.other_key(Pairing::before, 0, from).value_or("");
+      const auto is_settled = [&](std::size_t end) { return settled.contains(from.substr(0, end)); };
+      if (key.empty() || value_in(here, key) || std::ranges::any_of(list_indexes(from), is_settled)) continue;
+      if (!is_chosen(key) || !specific.is_specific("", from)) continue;
+      const auto value = rules_.values.find(key + document_suffix(document));
       if (value == rules_.values.end() && rule_around(key).empty() && rules_.takes(key, "")) continue;
       if (value == rules_.values.end() || value->second)
-        copied_.push_back({.document = document, .key = key, .from_document = same, .from = unit.key});
-      if (!take_value(document, key, here, there))
-        out_.add_kept(key + suffix_of(document), value_in(there, unit.key), std::nullopt);
+        copied_.push_back({.document = document, .key = key, .from_document = same, .from = from});
+      if (!take_value(document, key, here, there)) out_.kept.push_back(key + document_suffix(document));
     }
     // The user may also give values for other keys.
     for (const auto& [name, unused] : rules_.values) {
-      const std::string suffix = suffix_of(document);
+      const std::string suffix = document_suffix(document);
       if (out_.given.contains(name) || !name.ends_with(suffix)) continue;
       const std::string key = name.substr(0, name.size() - suffix.size());
       if (is_chosen(key) && value_in(here, key)) take_value(document, key, here, there);
@@ -286,7 +312,7 @@ class MergedText {
 
   // Uses the value that the user gave for this key. Returns false if there is none.
   bool take_value(std::size_t document, const std::string& key, const ValuesByKey& here, const ValuesByKey& there) {
-    const std::string name = key + suffix_of(document);
+    const std::string name = key + document_suffix(document);
     const auto given = rules_.values.find(name);
     if (given == rules_.values.end()) return false;
     out_.given.insert(name);
@@ -320,36 +346,37 @@ class MergedText {
   const PromotionRules& rules_;
   const Deadline& until_;
   PromotedText out_{};
+  RepeatedKeys repeated_;  // of the source
   std::vector<CopiedKey> copied_;
   std::vector<NewValue> values_;
 };
 
 // Copies the selected keys of `merged` into the text of the target.
 Result<std::string> with_chosen_keys(Format format, std::string_view merged, std::string_view into,
-                                     const PropertyPatterns& chosen, const Deadline& until) {
+                                     const PromotionRules& rules, const Deadline& until) {
   TRY(const FlatDocuments from, flatten(format, merged));
   TRY(const FlatDocuments there, flatten(format, into));
-  const std::vector<std::size_t> same = same_documents(from, there, until);
+  const Pairing documents = pair_documents(there, from, rules, until);
   std::vector<CopiedKey> copied;
   for (std::size_t i = 0; i < from.size(); ++i) {
-    const bool is_first = there.empty() && i == 0;
-    const std::size_t document = is_first ? 0 : same[i];
-    const FlatKeys old = document == kNoDocument || is_first ? FlatKeys() : there[document].keys;
-    const auto selects = with_whole_rules(chosen, from[i].keys, old);
-    const auto rule = [&](std::string_view key, std::string_view) { return selects(key); };
-    const SelectedKeys wanted(from[i].keys, rule), now(old, rule);
-    for (const SelectedKeys::Unit& unit : wanted.units()) {
-      const SelectedKeys::Unit* const other = now.find(unit.place);
-      std::string key = other != nullptr ? other->key : now.key_of(unit);
-      if (document == kNoDocument) return fail(errors::TargetLacksDocument{.key = unit.key});
-      if (key.empty()) return fail(errors::TargetLacksListItem{.key = unit.key});
-      copied.push_back({.document = document, .key = std::move(key), .from_document = i, .from = unit.key});
+    const auto same = documents.other_document(Pairing::after, i);
+    const FlatDocuments own{from[i]}, old{same ? there[*same] : FlatDocument()};
+    const auto selects = with_whole_rules(rules.chosen, from[i].keys, old.front().keys);
+    const auto is_chosen = [&](const FlatKey& one) { return selects(one.key); };
+    const Pairing pairing(old, own, is_chosen, until);
+    for (const std::string& key : keys_to_copy(from[i].keys, is_chosen)) {
+      const auto other = pairing.other_key(Pairing::after, 0, key);
+      if (!same && (i > 0 || !there.empty())) return fail(errors::TargetLacksDocument{.key = key});
+      if (!other) return fail(errors::TargetLacksListItem{.key = key});
+      copied.push_back({.document = same.value_or(0), .key = *other, .from_document = i, .from = key});
     }
-    for (const SelectedKeys::Unit& unit : now.units()) {
-      if (wanted.find(unit.place) == nullptr && !wanted.key_of(unit).empty())
-        copied.push_back({.document = document, .key = unit.key, .from = {}});
+    const ValuesByKey here = values_by_key(from[i].keys);
+    for (const std::string& key : keys_to_copy(old.front().keys, is_chosen)) {
+      const auto other = pairing.other_key(Pairing::before, 0, key);
+      if (other && !value_in(here, *other)) copied.push_back({.document = same.value_or(0), .key = key, .from = {}});
     }
   }
+  if (until.passed()) return fail(errors::CopyingKeysTimedOut{});
   return copy_keys(format, into, merged, copied, until);
 }
 
@@ -372,12 +399,6 @@ bool PromotionRules::takes(std::string_view key, std::string_view value) const {
   return take.select(key) && !(is_locked && is_locked(value));
 }
 
-void PromotedText::add_kept(const std::string& key, std::optional<std::string> in_target,
-                            std::optional<std::string> in_source) {
-  kept.push_back(key);
-  if (in_target != in_source) kept_values.push_back({key, std::move(in_target), std::move(in_source)});
-}
-
 void PromotedText::add_missing(std::string key, std::string in_source) {
   missing.push_back(std::move(key));
   missing_values.push_back(std::move(in_source));
@@ -393,7 +414,7 @@ Result<PromotedText> promote_text(Format format, std::string_view name, std::str
   const std::string_view nothing = format == Format::json ? "{}" : "";
   TRY(PromotedText merged, MergedText(format, rules, until).merge(source, target.value_or(nothing)));
   if (rules.chosen.empty()) return merged;
-  TRY(merged.content, with_chosen_keys(format, merged.content, target.value_or(nothing), rules.chosen, until));
+  TRY(merged.content, with_chosen_keys(format, merged.content, target.value_or(nothing), rules, until));
   return merged;
 }
 

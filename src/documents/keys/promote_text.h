@@ -11,13 +11,12 @@
 
 #include "base/async/deadline.h"
 #include "base/result.h"
-#include "documents/keys/changed_keys.h"
 #include "documents/keys/property_pattern.h"
 #include "model/types.h"
 
 namespace cc {
 
-// Stands for the content of a config that is one value.
+// Stands for a value that is not shown: a secret, or the content of a config that is one value.
 inline constexpr std::string_view kWholeText = "…";
 
 // The target keeps the values of environment-specific keys.
@@ -49,15 +48,12 @@ struct PromotedText {
   // Keys have the names that flatten() returns. In documents after the first, they include the number: "server.port
   // (document 2)".
   std::vector<std::string> kept{};            // environment-specific keys that keep their value in the target
-  std::vector<ChangedKey> kept_values{};      // those that differ; before: in the target, after: in the source
   std::vector<std::string> missing{};         // missing in the target: `content` has the source's values
   std::vector<std::string> missing_values{};  // these values
   std::set<std::string> given{};              // the keys of `values` that were used
   std::vector<std::string> named{};           // the keys that `keep` selects
-  std::vector<ChangedKey> replaced{};         // only of XML and text: environment-specific values that are not kept
   bool is_left_out = false;                   // the config is one value, and the user has omitted it
 
-  void add_kept(const std::string& key, std::optional<std::string> in_target, std::optional<std::string> in_source);
   void add_missing(std::string key, std::string in_source);
 };
 
@@ -65,10 +61,9 @@ struct PromotedText {
 // keys, it is the target's text in which these keys are set, added or removed. `target`: nothing if the config does
 // not exist there.
 //
-// Two list items correspond to each other if their members `id`, `name` or `key` are equal, or otherwise if
-// everything except environment-specific keys is equal. Each item is judged by itself, and a rule (rule_around()) is
-// taken or kept as a whole. The values of XML and text are those of text_values.h; a key
-// file or a secret text is one value, whose key is `name`.
+// List items and documents are paired by pairing.h, without their environment-specific values. Each item is judged by
+// itself, and a rule (rule_around()) is taken or kept as a whole. The values of XML and text are those of
+// text_values.h; a key file or a secret text is one value, whose key is `name`.
 //
 // requires: both texts pass check_format(). invalid_argument if the result cannot be written: see copy_keys().
 Result<PromotedText> promote_text(Format format, std::string_view name, std::string_view source,

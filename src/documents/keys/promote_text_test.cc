@@ -165,6 +165,26 @@ TEST(PromoteText, MatchesDocumentsWithoutProfilesByTheirKeys) {
             "a: 1\n---\nnew: 1\n---\ndb.host: p\n");
 }
 
+TEST(PromoteText, MatchesDocumentsWhoseNamesContainTheEnvironment) {
+  constexpr auto kTarget = "kind: A\nmetadata.name: a-prod\nhost: p\n---\nkind: B\nmetadata.name: b-prod\n";
+  EXPECT_EQ(to_prod("kind: A\nmetadata.name: a-staging\nhost: s\n---\nkind: B\nmetadata.name: b-staging\n", kTarget),
+            kTarget);
+}
+
+TEST(PromoteText, KeepsOnlyTheItemThatHasThisIndexInTheSource) {
+  EXPECT_EQ(to_prod("l:\n- {id: b, n: 2}\n- {id: a, n: 2}\n", "l:\n- {id: a, n: 1}\n- {id: b, n: 1}\n",
+                    {.keep = PropertyPatterns(std::vector<std::string>{"l[0].n"})}),
+            "l:\n- {id: b, n: 1}\n- {id: a, n: 2}\n");
+}
+
+TEST(PromoteText, AsksOnceForAnAddressThatAliasesRepeat) {
+  const auto with = [](std::string_view host) { return fmt::format("a: &a\n  host: {}\nb:\n  <<: *a\nc: *a\n", host); };
+  EXPECT_THAT(promoted(Format::yaml, with("s"), std::nullopt, {}).missing, ElementsAre("a.host"));
+  EXPECT_EQ(to_prod(with("s"), "", {.values = {{"a.host", "p"}}}), with("p"));
+  EXPECT_EQ(to_prod(with("s"), with("p")), with("p"));
+  EXPECT_EQ(to_prod("host: &h s\nb.host: *h\n", "", {.values = {{"host", "p"}}}), "host: &h p\nb.host: *h\n");
+}
+
 // A copy of the key for each of its indexes would take gigabytes.
 TEST(PromoteText, AcceptsAKeyWithManyListIndexes) {
   std::string line = "a";
@@ -248,11 +268,6 @@ bool holds(Format format, const std::string& source, const std::string& target) 
   }
   for (const auto& [key, value] : from)
     EXPECT_TRUE(stays.select(key) || now.contains(key)) << key;
-  for (const auto& [key, value] : now) {
-    if (const auto in_source = from.find(key); in_source != from.end() && in_source->second == value) continue;
-    const auto shows = [&](const ChangedKey& row) { return key == row.key || key.starts_with(row.key + "["); };
-    EXPECT_TRUE(std::ranges::any_of(result->kept_values, shows)) << key << " is kept, but not shown";
-  }
   if (!result->missing.empty()) return true;
   const auto again = promote_text(format, "a", source, result->content, by);
   EXPECT_TRUE(again && again->content == result->content) << "doing it again changes nothing";

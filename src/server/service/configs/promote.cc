@@ -4,6 +4,8 @@
 #include <utility>
 
 #include <boost/json.hpp>
+#include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "base/crypto/crypto.h"
 #include "base/text/text.h"
@@ -53,6 +55,17 @@ log::Command command_for(const Context& context, const PromotionRequest& request
     one.set_secret(each.secret);
   }
   return command;
+}
+
+// Of the releases and patterns that a promotion is computed from. Contents are left out, because they may be secret.
+std::string fingerprint_of(const Promotion& promotion, const std::vector<EnvironmentKeys>& keys) {
+  std::string inputs;
+  for (const PromotedConfig& config : promotion.configs) {
+    inputs += fmt::format("{} {} {} {}\n{}\n", config.key.to_string(), config.from_version.value_or(0),
+                          config.version.value_or(0), config.result == Promoted::hidden,
+                          fmt::join(patterns_for(keys, config.key.application), "\n"));
+  }
+  return md5_hex(inputs);
 }
 
 Result<> check_complete(const Promotion& promotion, const PromotionRequest& request) {
@@ -191,6 +204,9 @@ Task<Result<Promotion>> plan_promotion(Context& context, const Call& call, const
           planner.use_patterns(patterns_for(known.keys, job.key.application));
           TRYV(planner.plan(job, promotion));
         }
+        promotion.fingerprint = fingerprint_of(promotion, known.keys);
+        if (!request.fingerprint.empty() && request.fingerprint != promotion.fingerprint)
+          return fail(errors::PromotionPreviewOutdated{});
         TRYV(planner.check_all_found());
         const HistorySource history(queries, nullptr, keyring.get(), until);
         std::uint64_t budget = context.limits.transfer;

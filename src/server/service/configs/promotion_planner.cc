@@ -8,6 +8,7 @@
 
 #include "documents/diff/diff.h"
 #include "documents/formats/format.h"
+#include "documents/keys/changed_keys.h"
 #include "documents/keys/flat_keys.h"
 #include "documents/keys/value_kind.h"
 #include "server/service/checks/content_check.h"
@@ -18,10 +19,16 @@
 namespace cc::service {
 namespace {
 
-// Also true for the items of a missing list, because their place contains the value of the source.
-bool is_missing(const std::set<std::string_view>& missing, std::string_view key) {
-  return missing.contains(key) ||
-         std::ranges::any_of(list_indexes(key), [&](std::size_t at) { return missing.contains(key.substr(0, at)); });
+// Whether the key, or a list that contains it, is one of `keys`.
+bool is_among(const std::set<std::string>& keys, const std::string& key) {
+  const std::string document = key.substr(std::min(key.rfind(" (document "), key.size()));
+  return keys.contains(key) || std::ranges::any_of(list_indexes(key), [&](std::size_t at) {
+           return keys.contains(key.substr(0, at) + document);
+         });
+}
+
+std::string without_document(const std::string& key) {
+  return key.substr(0, key.rfind(" (document "));
 }
 
 // "host" for "[[shop/]default/]redis.yaml:host", if this is that config. Other texts are returned as they
@@ -39,20 +46,63 @@ PropertyPatterns patterns_within(const ConfigKey& config, std::vector<std::strin
   return PropertyPatterns(patterns);
 }
 
-// The output of a promotion often goes to the log of a pipeline.
-std::optional<std::string> without_secret(const PromotedConfig& config, std::string_view key,
-                                          const std::optional<std::string>& value) {
-  if (!value || (!config.secret && kind_of_value(key, *value) != ValueKind::secret)) return value;
-  return std::string(kMask);
+bool is_secret_value(std::string_view key, std::string_view value) {
+  return sealing::has_sealed_values(value) || kind_of_value(key, value) == ValueKind::secret;
 }
 
-std::vector<contract::PromotedKey> without_secrets(const PromotedConfig& config, const std::vector<ChangedKey>& keys) {
-  std::vector<contract::PromotedKey> shown;
-  shown.reserve(keys.size());
-  for (const ChangedKey& each : keys)
-    shown.push_back(
-        {each.key, without_secret(config, each.key, each.before), without_secret(config, each.key, each.after)});
-  return shown;
+// A value of the row, without secrets: the output of a promotion often goes to the log of a pipeline.
+std::string masked_value(const ChangedKey& row, std::string text) {
+  // In {name: DB_PASSWORD, value: x}, the name of the item says what the value is.
+  const auto is_secret = [&](const FlatKey& one) {
+    const auto name = one.key.ends_with("].value")
+                          ? std::ranges::find(row.parts, one.key.substr(0, one.key.rfind('.')) + ".name", &FlatKey::key)
+                          : row.parts.end();
+    return is_secret_value(one.key, one.value) ||
+           (one.key.ends_with("].value") &&
+            is_secret_value(name == row.parts.end() ? row.item_name : name->value, one.value));
+  };
+  if (row.kind == ChangedKey::Kind::moved) return text;
+  if (row.kind == ChangedKey::Kind::value)
+    return is_secret({without_document(row.key), text}) ? std::string(kMask) : text;
+  constexpr std::size_t kMaxParts = 200;  // the time is quadratic
+  if (row.parts.size() > kMaxParts) return fmt::format("{{{}}}", kWholeText);
+  // A line without values, such as a comment, can be an old setting.
+  const auto names_secret = [](const std::string& word) { return is_secret_value(word, "x"); };
+  if (row.parts.empty() && (is_secret_value("", text) || std::ranges::any_of(words_of_key(text), names_secret)))
+    return std::string(kMask);
+  for (const FlatKey& part : row.parts) {
+    if (part.value.empty() || !is_secret(part)) continue;
+    if (!text.contains(part.value)) return std::string(kMask);
+    for (std::size_t at = 0; (at = text.find(part.value, at)) != std::string::npos; at += kMask.size())
+      text.replace(at, part.value.size(), kMask);
+  }
+  return text;
+}
+
+// The rows of changed_keys(), without secrets. A secret text and a key file are one value, as is any text with
+// `is_one_value`.
+Result<std::vector<contract::PromotedKey>> promoted_rows(const PromotedConfig& config, Format old_format,
+                                                         std::string_view before, Format new_format,
+                                                         std::string_view after, bool is_one_value,
+                                                         const Deadline& until) {
+  std::vector<contract::PromotedKey> rows;
+  if (before == after && old_format == new_format) return rows;
+  const std::string& name = config.key.name;
+  if (!(has_flat_keys(old_format) && has_flat_keys(new_format)) &&
+      (is_one_value || config.secret || is_credential_file(name, before) || is_credential_file(name, after))) {
+    rows.push_back({name, std::string(kMask), std::string(kMask)});
+    return rows;
+  }
+  auto changed = changed_keys(old_format, before, new_format, after, until);
+  if (!changed) return fail(errors::PromotionTimeout{});
+  for (ChangedKey& row : *changed) {
+    const bool moved = row.kind == ChangedKey::Kind::moved;
+    for (std::optional<std::string>* value : {&row.before, &row.after})
+      if (*value) *value = config.secret && !moved ? std::string(kMask) : masked_value(row, **value);
+    if (config.secret || is_secret_value("", row.item_name)) row.item_name.clear();
+    rows.push_back({.key = row.key, .before = row.before, .after = row.after, .item = row.item_name, .moved = moved});
+  }
+  return rows;
 }
 
 }  // namespace
@@ -100,7 +150,7 @@ Result<> PromotionPlanner::plan(const PromotionJob& job, Promotion& promotion) {
   if (!chosen_.empty() && !has_chosen(*source, target)) return {};
   auto planned = plan_text(job, *source, target, hides_values, config, promotion);
   if (!planned) return fail(std::move(planned).error().with_context(job.key.to_string()));
-  if (*planned) compare_with_target(target, **planned, config);
+  if (*planned) TRYV(compare_with_target(target, **planned, config));
   if (config.result != Promoted::unchanged && config.missing.empty())
     promotion.contents.push_back(**std::move(planned));
   promotion.configs.push_back(std::move(config));
@@ -211,10 +261,18 @@ Result<std::optional<PlannedContent>> PromotionPlanner::plan_text(const Promotio
   if (promoted.is_left_out) return std::nullopt;
   for (std::size_t i = 0; i < promoted.missing.size(); ++i) {
     const std::string& key = promoted.missing[i];
-    promotion.missing.push_back({job.key.to_string(), key, *without_secret(config, key, promoted.missing_values[i])});
+    const std::string& value = promoted.missing_values[i];
+    const bool is_secret = config.secret || value == kWholeText || is_secret_value(key, value);
+    promotion.missing.push_back({job.key.to_string(), key, is_secret ? std::string(kMask) : value});
   }
-  config.keys = without_secrets(config, promoted.replaced);
-  config.kept_values = without_secrets(config, promoted.kept_values);
+  if (there.content) {
+    const bool is_one_value = promoted.kept == std::vector{job.key.name} || promoted.given.contains(job.key.name);
+    TRY(config.kept_values,
+        promoted_rows(config, source.format, promoted.content, source.format, content, is_one_value, until_));
+    std::erase_if(config.kept_values, [&](const contract::PromotedKey& row) {
+      return is_among(promoted.given, row.key) || (!chosen_.empty() && !chosen_.select(without_document(row.key)));
+    });
+  }
   config.kept = std::move(promoted.kept);
   config.missing = std::move(promoted.missing);
   TRYV(check_size(limits_, promoted.content, job.key.name));
@@ -265,39 +323,28 @@ Result<> PromotionPlanner::check_other_format(const Release& source, const Targe
       .target = to_string(there.format), .source = to_string(source.format), .key = stays});
 }
 
-void PromotionPlanner::compare_with_target(const ReleasePtr& target, const PlannedContent& planned,
-                                           PromotedConfig& config) const {
+Result<> PromotionPlanner::compare_with_target(const ReleasePtr& target, const PlannedContent& planned,
+                                               PromotedConfig& config) const {
   if (!target) {
     config.result = Promoted::created;
   } else if (target->content == planned.content && target->format == planned.format &&
              target->secret == planned.secret) {
     config.result = Promoted::unchanged;
-    return;
+    return {};
   } else {
-    // The lines of a key file are not shown. It has one row already, like a secret text.
-    const bool has_lines = !has_flat_keys(planned.format);
-    const bool is_key_file = has_lines && (is_credential_file(planned.key.name, planned.content) ||
-                                           is_credential_file(planned.key.name, target->content));
-    auto keys = is_key_file ? std::nullopt
-                            : compare_keys(target->format, target->content, planned.format, planned.content,
-                                           planned.secret, until_);
-    if (keys) config.keys.clear();
-    config.result = keys && !keys->empty() ? Promoted::keys : Promoted::text;
-    const std::set<std::string_view> missing(config.missing.begin(), config.missing.end());
-    for (ComparedKey& one : std::move(keys).value_or(std::vector<ComparedKey>())) {
-      if (is_missing(missing, one.key)) continue;
-      for (std::optional<std::string>* value : {&one.left, &one.right}) {
-        if (*value && sealing::has_sealed_values(**value)) *value = kMask;
-        if (has_lines) *value = without_secret(config, one.key, *value);
-      }
-      config.keys.push_back({std::move(one.key), std::move(one.left), std::move(one.right)});
-    }
+    TRY(config.keys,
+        promoted_rows(config, target->format, target->content, planned.format, planned.content, false, until_));
+    config.result = config.keys.empty() ? Promoted::text : Promoted::keys;
+    // In the place of a missing value, the content has that of the source.
+    const std::set<std::string> missing(config.missing.begin(), config.missing.end());
+    std::erase_if(config.keys, [&](const contract::PromotedKey& row) { return is_among(missing, row.key); });
   }
-  if (!request_.with_diff || planned.secret || !config.missing.empty()) return;
+  if (!request_.with_diff || planned.secret || !config.missing.empty()) return {};
   config.diff = unified_diff(
       target ? std::string_view(target->content) : "", planned.content,
       target ? fmt::format("{} (release {})", target->key_text, target->version) : std::string("(nothing published)"),
       planned.key.to_string());
+  return {};
 }
 
 }  // namespace cc::service

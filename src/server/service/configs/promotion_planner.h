@@ -55,7 +55,7 @@ class PromotionPlanner {
   void note_used(const ConfigKey& key, const PromotedText& promoted);
   // With different formats, no content of the target can be kept.
   Result<> check_other_format(const Release& source, const TargetText& there, const PromotionRules& rules) const;
-  void compare_with_target(const ReleasePtr& target, const PlannedContent& planned, PromotedConfig& config) const;
+  Result<> compare_with_target(const ReleasePtr& target, const PlannedContent& planned, PromotedConfig& config) const;
 
   const PromotionRequest& request_;
   PropertyPatterns stays_, chosen_;
