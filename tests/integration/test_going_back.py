@@ -14,6 +14,7 @@ LABELS = ("", "blue", "green")
 def node(tmp_path_factory):
     node = Node(
         tmp_path_factory.mktemp("shared"),
+        protocols_nacos="true",
         protocols_nacos_grpc_port=free_port(),
         security_anonymous_read="true",
     ).start()
@@ -99,7 +100,7 @@ def test_warns_of_old_passwords_and_keeps_the_current_ones(admin, cli, make_user
     assert "encrypted value of password with an earlier one in clear text" in told and "value of api-token" in told
     assert "the-old-one" not in told and len(admin.items(releases(key))) == 2
     cli("rollback", key, "--keep-passwords")
-    assert cli("get", key, "--sealed").stdout == f"pool: 5\npassword: {sealed}\napi-token: second-token\n"
+    assert cli("get", key, "--encrypted").stdout == f"pool: 5\npassword: {sealed}\napi-token: second-token\n"
 
     admin.publish(key, b"password: a-guess\n", secret="true", force="true")
     assert "old_passwords" not in preview(make_user("publisher"), place=key, version=1)
@@ -176,7 +177,7 @@ def test_instances_read_what_they_read_then_unless_the_preview_names_it(node, ad
     for name in names:
         admin.publish(f"{place}/default/{name}", b"a=first\n")
     unread = {path for (_, path, _), body in read_all().items() if b"first" not in (body or b"")}
-    assert all(f"G{app}" in path for path in unread), "each protocol reads the configs"
+    assert all(f"G{app}" in path for path in unread), unread
     for number in range(chance.randrange(6)):
         change(number)
     then, before = admin.publish(f"dev/{app}/default/mark.txt", b"x")["revision"], read_all()

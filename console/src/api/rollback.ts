@@ -21,7 +21,12 @@ export const previewQuery = (target: Target) => ({
   meta: { live: false },
 });
 
-export const rollBack = (target: Target, { revision }: Pick<Preview, "revision">, comment: string, emergency?: string) =>
+export const rollBack = (
+  target: Target,
+  { revision }: Pick<Preview, "revision">,
+  comment: string,
+  emergency?: string,
+) =>
   ask(
     api.POST("/v1/rollback", {
       params: { query: { ...target, previewed: revision, comment: comment || undefined } },

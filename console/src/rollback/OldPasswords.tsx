@@ -17,7 +17,9 @@ export function OldPasswords({ preview, keep, setKeep }: Props) {
   if (!keep && !preview?.old_passwords) return null;
   return (
     <Alert color="orange" py="xs">
-      {preview?.old_passwords?.map((warning, index) => <div key={index}>{messageOf(warning)}</div>)}
+      {preview?.old_passwords?.map((warning, index) => (
+        <div key={index}>{messageOf(warning)}</div>
+      ))}
       <Checkbox mt={6} label={t("keep_passwords")} checked={keep} onChange={() => setKeep(!keep)} />
     </Alert>
   );

@@ -164,7 +164,9 @@ Result<> roll_back_revision(Session& session, const RollbackOptions& options) {
   TRY(const auto changed, session.call(contract::kReadRevision, {options.revision}));
   if (changed.changes.empty() && !changed.gray_contents.empty()) {
     const GrayContentInfo& gray = changed.gray_contents.front();
-    return fail(Code::not_found, translated("revision {} has only changed a gray release; to end it: config-center gray abandon {} {}", options.revision, gray.key, gray.name));
+    return fail(Code::not_found,
+                translated("revision {} has only changed a gray release; to end it: config-center gray abandon {} {}",
+                           options.revision, gray.key, gray.name));
   }
   if (!options.force) TRYV(check_unchanged_since(session, changed));
   const contract::RevisionToRollBack wanted{

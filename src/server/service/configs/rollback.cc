@@ -45,7 +45,7 @@ struct Reversal {
   bool changed_since = false;
   std::vector<GrayRelease> abandons{};  // also if `then` is the published release
 
-  bool keeps_release() const { return then && then->version == now->version; }
+  bool keeps_release() const { return then && !now->deleted && then->version == now->version; }
   bool is_secret() const { return now->secret || (then && then->secret); }
   bool is_hidden_from(const identity::Caller& caller) const { return is_secret() && !may_reveal(caller, now->key); }
   bool changes_for(const identity::Caller& caller) const { return !abandons.empty() || changes_release_for(caller); }
