@@ -21,14 +21,32 @@ def test_content_of_an_abandoned_gray_release_stays(admin, cli, app, key):
     admin.get(releases(key), query={"diff": f"1..@{revision + 1}"}, expect=404)
 
 
+def test_gray_content_is_in_the_history_of_its_config_and_revision(admin, cli, make_user, key):
+    admin.publish(key, b"a: 1\n")
+    revision = abandoned_gray(admin, key, "a: 1234\n")
+    admin.publish(key, b"a: 2\n")
+    second, first = admin.items(releases(key))
+    [gray] = first["gray_contents"]
+    assert (gray["name"], gray["revision"], gray["status"]) == ("canary", revision, "abandoned")
+    assert "gray_contents" not in second
+    assert admin.get(f"/v1/revisions/{revision}", expect=200).json()["gray_contents"] == [gray]
+    row = cli("history", key).stdout.splitlines()[2]
+    assert row.startswith(f"@{revision} ") and "gray release canary abandoned" in row
+    assert cli("get", key, "--gray", f"@{revision}").stdout == "a: 1234\n"
+    viewer = make_user("viewer")
+    viewer.get("/v1/configs/" + key, query={"gray": f"@{revision}"}, expect=403)
+    viewer.get(releases(key), query={"diff": f"1..@{revision}"}, expect=403)
+
+
 def test_gray_content_is_hidden_when_its_config_becomes_secret(admin, make_user, app, key):
     admin.publish(key, b"a: 1\n")
     revision = abandoned_gray(admin, key, "a: hunter2\n")
-    admin.publish(key, b"a: 2\n", query={"secret": "true"})
-    viewer, query = make_user("viewer"), {"diff": f"1..@{revision}"}
+    admin.publish(key, b"a: 2\n", secret="true")
+    developer, query = make_user("developer"), {"diff": f"1..@{revision}"}
     assert "hunter2" in admin.get(releases(key), query=query, expect=200).text
-    assert "hunter2" not in viewer.get(releases(key), query=query, expect=200).text
-    assert "hunter2" not in viewer.get("/v1/changes", query={"application": app}, expect=200).text
+    assert "hunter2" not in developer.get(releases(key), query=query, expect=200).text
+    assert "hunter2" not in developer.get("/v1/configs/" + key, query={"gray": f"@{revision}"}, expect=200).text
+    assert "hunter2" not in developer.get("/v1/changes", query={"application": app}, expect=200).text
 
 
 def test_withdrawn_request_shows_what_it_proposed_against_its_base(admin, cli, make_user, key):
@@ -41,5 +59,5 @@ def test_withdrawn_request_shows_what_it_proposed_against_its_base(admin, cli, m
     path = f"/v1/change-requests/{number}"
     developer = make_user("developer")
     assert "hunter2" in developer.get(path, expect=200).text
-    admin.publish(key, b"a: 3\n", query={"secret": "true"})
+    admin.publish(key, b"a: 3\n", secret="true")
     assert "hunter2" not in developer.get(path, expect=200).text

@@ -46,7 +46,7 @@ export const grayQuery = (key: ConfigKey) => ({
 });
 
 // Its text; what is encrypted in it stays so.
-export const grayTextQuery = ({ key, name, revision }: Gray) => ({
+export const grayTextQuery = ({ key, name, revision }: Pick<Gray, "key" | "name" | "revision">) => ({
   queryKey: ["gray", key, name, revision],
   queryFn: () =>
     ask(

@@ -159,7 +159,9 @@ void add_get(CLI::App& root, Session& session) {
   CLI::Option* version = command->add_option("--release", options->version, "This release instead of the published one")
                              ->check(positive())
                              ->type_name("N");
-  command->add_option("--gray", options->gray, "This gray release; main: the release for all instances")
+  command
+      ->add_option("--gray", options->gray,
+                   "This gray release; main: the release for all instances; @REVISION: a content from the history")
       ->excludes(version)
       ->type_name("NAME");
   command->add_option("--if-none-match", options->if_none_match, "Print nothing if the config still has this revision")

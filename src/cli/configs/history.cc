@@ -6,6 +6,7 @@
 #include "base/text/text.h"
 #include "cli/address.h"
 #include "cli/commands.h"
+#include "cli/configs/git_source.h"
 #include "cli/configs/recent_changes.h"
 #include "cli/configs/time_option.h"
 #include "cli/session.h"
@@ -35,11 +36,21 @@ std::string release_warnings_text(const ReleaseInfo& release) {
 // The comment, after how the release was made.
 std::string release_comment(const ReleaseInfo& release) {
   std::string comment = release.comment;
+  if (const std::string source = source_text(release.source); !source.empty())
+    comment += (comment.empty() ? "(" : " (") + source + ")";
   if (release.rolled_back_from) comment = translated("(back to {}) {}", *release.rolled_back_from, comment);
   if (!release.draft_author.empty()) comment = translated("(draft by {}) {}", release.draft_author, comment);
   if (release.change_request != 0) comment = translated("(change request {}) {}", release.change_request, comment);
   if (!release.emergency.empty()) comment = translated("(emergency: {}) {}", release.emergency, comment);
   return comment;
+}
+
+std::string gray_content_comment(const GrayContentInfo& gray) {
+  const std::string mark = gray.status == "promoted"    ? translated("gray release {} promoted", gray.name)
+                           : gray.status == "abandoned" ? translated("gray release {} abandoned", gray.name)
+                           : gray.status == "replaced"  ? translated("earlier content of gray release {}", gray.name)
+                                                        : translated("gray release {} is running", gray.name);
+  return "(" + mark + ") " + gray.comment;
 }
 
 Result<> history_of_config(Session& session, const HistoryOptions& options) {
@@ -53,7 +64,13 @@ Result<> history_of_config(Session& session, const HistoryOptions& options) {
     std::vector<std::string> header = columns({"RELEASE", "REVISION", "TIME", "AUTHOR", "SIZE", "MD5", "COMMENT"});
     if (any_warnings) header.push_back(translated("WARNINGS"));
     Table table(header);
-    for (const ReleaseInfo& each : releases) {
+    for (const contract::HistoryEntry& each : releases) {
+      for (const GrayContentInfo& gray : each.gray_contents) {
+        std::vector<std::string> row =
+            cells("@" + cell(gray.revision), gray.revision, gray.time, gray.author, "", "", gray_content_comment(gray));
+        row.resize(header.size());
+        table.add(std::move(row));
+      }
       std::vector<std::string> row =
           cells(each.deleted ? translated("deleted") : cell(each.version), each.revision, each.time, each.author,
                 each.deleted ? "" : format_size(each.size), each.md5, release_comment(each));

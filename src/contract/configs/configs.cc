@@ -82,17 +82,20 @@ Record describe(Of<ConfigSearch> of) {
           "Where to search for q. Default: in the addresses of configs. content: in the content. keys: in the keys of "
           "the document, "
           "nested ones with their full name (server.port). all: in all of these, and server.port=80 also as a key with "
-          "its value. keys and all ignore case.",
+          "its value. keys and all ignore case. passwords: ignores q, and finds passwords in clear text, without their "
+          "values.",
           R"("content")")
-          .schema(R"({"enum": ["content", "keys", "all"]})"),
+          .schema(R"({"enum": ["content", "keys", "all", "passwords"]})"),
       flat<&T::page>());
 }
 
 Record describe(Of<TextMatch> of) {
   using T = TextMatch;
-  return record(of, {.name = "Match"}, member<&T::line>("line").schema(kFromOne),
-                member<&T::text>("text", "The line, at most 200 characters of it; absent for secret configs").if_set(),
-                member<&T::key>("key", "The key in the document, if the line has only one").if_set());
+  return record(
+      of, {.name = "Match"}, member<&T::line>("line").schema(kFromOne),
+      member<&T::text>("text", "The line, at most 200 characters of it; absent for secret configs and passwords")
+          .if_set(),
+      member<&T::key>("key", "The key in the document, if the line has only one").if_set());
 }
 
 Record describe(Of<Config> of) {
@@ -122,7 +125,8 @@ Record describe(Of<ConfigToRead> of) {
                 in_query<&T::version>("version", "This release instead of the latest", "3").schema(kFromOne),
                 in_query<&T::gray>("gray",
                                    "The content of this gray release, which requires permission to read drafts; main: "
-                                   "the content published for all instances",
+                                   "the content published for all instances; @42: the content that a gray release got "
+                                   "in this revision, also after its end",
                                    R"("main")"),
                 in_query<&T::after>("after", "Respond when there is a newer revision than this", "42"),
                 in_query<&T::wait>(

@@ -2,6 +2,8 @@
 
 #include <boost/json.hpp>
 
+#include "contract/configs/release_source.h"
+
 namespace cc::contract {
 namespace {
 
@@ -23,7 +25,10 @@ auto revision_in_path() {
 
 template <auto pointer>
 auto diff_in_query() {
-  return in_query<pointer>("diff", "Two of: a release, draft, published; in the form A..B", R"("2..draft")")
+  return in_query<pointer>("diff",
+                           "Two of: a release, draft, published, @REVISION for the content that a gray release got "
+                           "then; in the form A..B",
+                           R"("2..draft")")
       .schema(R"({"pattern": "^.+\\.\\..+$"})");
 }
 
@@ -65,15 +70,33 @@ Record describe(Of<ReleaseInfo> of) {
       member<&T::change_request>("change_request", "The change request with which it was published.")
           .if_set()
           .schema(kFromOne),
+      source_member<&T::source>(),
       member<&T::emergency>("emergency", "The reason for publishing without approvals or during a freeze time")
           .if_set());
 }
 
+Record describe(Of<GrayContentInfo> of) {
+  using T = GrayContentInfo;
+  return record(
+      of, {.name = "GrayContent", .description = "A content that a gray release has had. Read it with gray=@REVISION"},
+      member<&T::key>("key", "The address of the config"), member<&T::name>("name", "The name of the gray release"),
+      member<&T::revision>("revision", "The revision in which the gray release got it"),
+      member<&T::base_version>("base_version", "The release on which it is based"), member<&T::time>("time"),
+      member<&T::author>("author"), member<&T::comment>("comment"),
+      member<&T::status>("status", "replaced: the gray release got another content")
+          .schema(R"({"enum": ["running", "replaced", "promoted", "abandoned"]})"));
+}
+
 Record describe(Of<HistoryEntry> of) {
-  return record(of, {.name = "Release", .description = "An entry of the history: a release without its content"},
-                base<ReleaseInfo>(of),
-                member<&HistoryEntry::version_before>(
-                    "version_before", "In the changes of a revision: the previously published release; 0: none"));
+  return record(
+      of, {.name = "Release", .description = "An entry of the history: a release without its content"},
+      base<ReleaseInfo>(of),
+      member<&HistoryEntry::version_before>("version_before",
+                                            "In the changes of a revision: the previously published release; 0: none"),
+      member<&HistoryEntry::gray_contents>(
+          "gray_contents",
+          "In the history of a config: the contents of gray releases that are based on this release, latest first")
+          .if_set());
 }
 
 Record describe(Of<ReleaseWithContent> of) {
@@ -93,8 +116,8 @@ Record describe(Of<ComparedLine> of) {
 Record describe(Of<ComparedLines> of) {
   using T = ComparedLines;
   return record(of, {.name = "Diff", .description = "The differences, line by line"},
-                member<&T::from>("from", "A release, draft or published"),
-                member<&T::to>("to", "A release, draft or published"), member<&T::equal>("equal"),
+                member<&T::from>("from", "A release, draft, published or @REVISION"),
+                member<&T::to>("to", "A release, draft, published or @REVISION"), member<&T::equal>("equal"),
                 member<&T::lines>("lines"));
 }
 
@@ -140,13 +163,15 @@ Record describe(Of<OfRevision> of) {
 }
 
 Record describe(Of<RevisionChanges> of) {
-  return record(of, {.name = "RevisionChanges", .example = R"({"revision": 42, "changes": [
+  return record(
+      of, {.name = "RevisionChanges", .example = R"({"revision": 42, "changes": [
                    {"key": "prod/order-service/default/application.yaml", "version": 3, "revision": 42,
                     "deleted": false, "format": "yaml", "secret": false, "size": 20,
                     "md5": "65d12ed8d6d0dd9c1bd63adbeafcd5ab",
                     "sha256": "c0b9dc8a9b2d8b9d3c0cd0b9d7d7a2c70f6d1f8a47ad6b9e2f27f8a8f0f2b0c3", "author": "zhang",
                     "comment": "raise pool size", "time": "2026-01-02T03:04:05.678Z", "version_before": 2}]})"},
-                member<&RevisionChanges::revision>("revision"), member<&RevisionChanges::changes>("changes"));
+      member<&RevisionChanges::revision>("revision"), member<&RevisionChanges::changes>("changes"),
+      member<&RevisionChanges::gray_contents>("gray_contents", "The contents that gray releases got").if_set());
 }
 
 Record describe(Of<RevisionToRollBack> of) {

@@ -8,6 +8,7 @@
 
 #include "contract/common.h"
 #include "contract/configs/published.h"
+#include "model/gray_content_info.h"
 
 namespace cc::contract {
 
@@ -21,8 +22,11 @@ std::vector<ReleaseWarning> warnings_of(const ReleaseInfo& release);
 // The members of a release in all responses.
 Record describe(Of<ReleaseInfo>);
 
+Record describe(Of<GrayContentInfo>);
+
 struct HistoryEntry : ReleaseInfo {
-  std::optional<Version> version_before{};  // only in the changes of a revision
+  std::optional<Version> version_before{};       // only in the changes of a revision
+  std::vector<GrayContentInfo> gray_contents{};  // only in the history of a config
 };
 Record describe(Of<HistoryEntry>);
 
@@ -81,6 +85,7 @@ Record describe(Of<OfRevision>);
 struct RevisionChanges {
   Revision revision = 0;
   std::vector<HistoryEntry> changes;
+  std::vector<GrayContentInfo> gray_contents{};
 };
 Record describe(Of<RevisionChanges>);
 

@@ -88,6 +88,29 @@ TEST(Forms, SayThatAReleaseHasFailedAndHowToRollItBack) {
               ElementsAre(HasSubstr("证据不充分"), HasSubstr("rollback --revision 42")));
 }
 
+TEST(Forms, SayWhyInEachMessageAboutAFailure) {
+  const std::string why = "prod is frozen";
+  const std::vector<std::pair<std::string, json::object>> failures{
+      {"release.fail", {{"version", 7}, {"revision", 42}, {"reason", why}}},
+      {"gray.change", {{"held", true}, {"held_because", why}, {"problem", "hunter2"}}},
+      {"gray.wait", {{"waits_for", "checks"}, {"reason", why}}},
+      {"gray.abandon", {{"reason", why}}},
+      {"change_request.fail", {{"why", "hunter2"}, {"reason", why}}},
+      {"change_request.unschedule", {{"why", why}}},
+      {"change_request.send_back", {{"text", why}}},
+      {"change_request.gray_hold", {{"text", why}}},
+      {"change_request.gray_abandon", {{"text", why}}}};
+  for (const auto& [action, after] : failures) {
+    for (const Language language : {Language::english, Language::chinese}) {
+      EXPECT_THAT(slack_body(text_of_leader(action, after, language), language),
+                  AllOf(HasSubstr(why), Not(HasSubstr("hunter2"))))
+          << action;
+    }
+  }
+  EXPECT_THAT(text_of_leader("gray.wait", {{"waits_for", "guard"}}, Language::english).entries.at(0).details,
+              ElementsAre("waits for: a valid response from its guard"));
+}
+
 TEST(Forms, MakeNoLinkOrMentionOfTheNameOfAnInstance) {
   const std::string why = "<!channel> [login](https://evil.example)\n# shop-1 refused it";
   for (const Text& text :

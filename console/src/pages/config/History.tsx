@@ -10,6 +10,7 @@ import { Failure } from "../../components/Failure";
 import { useTexts } from "../../i18n";
 import type { Release } from "./data";
 import { choose, historyQuery } from "./history/data";
+import { GrayContent } from "./history/GrayContent";
 import classes from "./history/History.module.css";
 import { Releases } from "./history/Releases";
 import { RollBack } from "./history/RollBack";
@@ -17,6 +18,7 @@ import { texts } from "./history/texts";
 import { Versions } from "./history/Versions";
 
 const route = getRouteApi("/apps/$app/$env/$cluster/$");
+const height = "max(240px, calc(100vh - 430px))";
 
 // All versions, what each has changed, and the way back. `revision` and `base` in the address are the two compared;
 // without `base` it is the one before.
@@ -36,7 +38,11 @@ export function History({ configKey }: { configKey: ConfigKey }) {
   const isLoaded = (wanted: number | undefined) =>
     wanted === undefined || releases.some((one) => one.revision === wanted);
   const chosen = choose(releases, revision, base);
-  const needsMore = !isLoaded(revision) || !isLoaded(base) || chosen?.after === releases.at(-1);
+  const gray = isLoaded(revision)
+    ? undefined
+    : releases.flatMap((one) => one.gray_contents ?? []).find((one) => one.revision === revision);
+  const grayBase = gray && releases.find((one) => one.gray_contents?.includes(gray));
+  const needsMore = (!gray && !isLoaded(revision)) || !isLoaded(base) || chosen?.after === releases.at(-1);
   useEffect(() => {
     if (needsMore && hasNextPage && !isFetching) more();
   }, [needsMore, hasNextPage, isFetching, more]);
@@ -55,7 +61,7 @@ export function History({ configKey }: { configKey: ConfigKey }) {
       />
     );
 
-  const ticked = [revision, base].filter((one) => one !== undefined);
+  const ticked = (gray ? [] : [revision, base]).filter((one) => one !== undefined);
   const show = (next: { revision?: number | undefined; base?: number | undefined }) => {
     setTarget(undefined);
     void navigate({ search: (now) => ({ ...now, revision: next.revision, base: next.base }), replace: true });
@@ -77,7 +83,8 @@ export function History({ configKey }: { configKey: ConfigKey }) {
       <Box>
         <Versions
           releases={releases}
-          chosen={chosen}
+          chosen={gray ? undefined : chosen}
+ shownGray={gray}
           ticked={ticked}
           open={(release) => show({ revision: release.revision })}
           tick={tick}
@@ -89,6 +96,10 @@ export function History({ configKey }: { configKey: ConfigKey }) {
       </Box>
       {target ? (
         <RollBack configKey={configKey} live={live} target={target} close={() => setTarget(undefined)} />
+      ) : gray && grayBase ? (
+        <Box miw={0}>
+          <GrayContent configKey={configKey} gray={gray} base={grayBase} height={height} />
+        </Box>
       ) : (
         <Box miw={0}>
           {canRollBack && (
@@ -107,7 +118,7 @@ export function History({ configKey }: { configKey: ConfigKey }) {
             configKey={configKey}
             before={chosen.before}
             after={chosen.after}
-            height="max(240px, calc(100vh - 430px))"
+            height={height}
           />
         </Box>
       )}

@@ -10,6 +10,7 @@
 #include "base/crypto/crypto.h"
 #include "server/node/leader/wait_for_log.h"
 #include "server/node/logger.h"
+#include "server/service/checks/public_reason.h"
 #include "server/service/configs/command_conversion.h"
 #include "store/state/apply/errors.h"
 
@@ -177,7 +178,7 @@ bool GrayStepper::is_held_up(const GrayRelease& release, const GrayFleet& fleet,
   if (waited < std::max(three_steps, kLongPatience) && unexcused < std::max(three_steps, kPatience))
     return obstacle.has_value();
   // Not the refusal itself, which can quote a value: messages carry the reason for a pause.
-  const std::string why = is_refused ? "its next step is refused: try gray promote --dry-run to see why"
+  const std::string why = is_refused ? "its next step is refused: " + watched.public_step_problem
                           : obstacle ? obstacle->text
                                      : "the guard does not respond";
   static_cast<void>(step(release, {.hold = true, .problem = why}));
@@ -191,7 +192,8 @@ void GrayStepper::store_problem(const GrayRelease& release, Watched& watched) {
                                                    : watched.fleet_problem;
   if (release.problem == problem) return;
   const bool is_news = !cause.empty() && !watched.reported.contains(cause);
-  const auto stored = step(release, {.wait = true, .problem = problem, .waits_for = is_news ? cause : ""});
+  const std::string told = cause == "checks" ? "checks: " + watched.public_step_problem : cause;
+  const auto stored = step(release, {.wait = true, .problem = problem, .waits_for = is_news ? told : ""});
   if (stored && is_news) watched.reported.insert(cause);
 }
 
@@ -244,6 +246,7 @@ void GrayStepper::take_step(const GrayRelease& release, Watched& watched, const 
     watched.step_problem.clear();
   } else if (is_refusal(done.error())) {
     watched.step_problem = done.error().message;
+    watched.public_step_problem = service::public_reason(done.error());
     watched.is_frozen = done.error().is<errors::EnvironmentFrozen>();
     watched.tried = of_.clock.now();
   }

@@ -64,6 +64,7 @@ class GrayStepper {
     bool is_frozen = false;         // `step_problem` is a freeze time, which ends by itself
     bool is_good = false;           // the last response of the guard
     std::string guard_problem{}, step_problem{}, fleet_problem{};
+    std::string public_step_problem{};  // `step_problem` without values of the config
     std::set<std::string> reported{};  // values of Step::waits_for: a guard that comes and goes is reported once a step
   };
   // A request to a guard.

@@ -11,6 +11,7 @@
 #include "server/service/change_requests/errors.h"
 #include "server/service/change_requests/review_comments.h"
 #include "server/service/checks/content_check.h"
+#include "server/service/checks/public_reason.h"
 #include "server/service/cluster/read_consistency.h"
 #include "server/service/configs/command_conversion.h"
 #include "server/service/configs/configs.h"
@@ -142,15 +143,6 @@ Task<Result<>> publish_as_scheduled(Context& context, Call call, const ChangeReq
   co_return Result<>{};
 }
 
-// The reason for people who may not read the configs. The checks of contents can quote values.
-std::string without_values(const Error& why) {
-  const bool is_about_rules = why.code == Code::conflict || why.code == Code::permission_denied ||
-                              why.code == Code::unauthenticated || why.code == Code::not_found;
-  if (is_about_rules) return why.message;
-  return "a content has not passed its checks (" + std::string(why.reason.empty() ? to_string(why.code) : why.reason) +
-         "); the change request has the details";
-}
-
 }  // namespace
 
 Task<Result<Change>> publish_change_request(Context& context, const Call& call, ChangeRequestToPublish wanted) {
@@ -197,7 +189,7 @@ Task<Result<>> publish_due_change_request(Context& context, state::DueChangeRequ
   log::ScheduleChangeRequest& what = *command.mutable_schedule_change_request();
   what.set_number(due.number);
   what.set_failure(why.message);
-  what.set_public_failure(without_values(why));
+  what.set_public_failure(public_reason(why));
   CO_TRYV(co_await propose(context, system, std::move(command)));
   co_return Result<>{};
 }

@@ -113,7 +113,8 @@ Task<Result<std::vector<GrayContentInfo>>> gray_history(Context& context, const 
                                  [&](const state::Queries& queries) { return queries.gray_contents(key); });
 }
 
-Task<Result<ReleasePtr>> read_gray_content(Context& context, const Call& call, const ConfigKey& key, Revision revision) {
+Task<Result<ReleasePtr>> read_gray_content(Context& context, const Call& call, const ConfigKey& key,
+                                           Revision revision) {
   CO_TRYV(authorize(context, call, Permission::read_draft, AuditAction::config_read, key));
   CO_TRY(ReleasePtr found, co_await query_history(context, call, Work::query, [&](const HistorySource& source) {
            return source.gray_content(key, revision);

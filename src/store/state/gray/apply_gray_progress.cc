@@ -46,6 +46,7 @@ Result<PlannedPromotion> plan_promotion(ApplyContext& context, const log::EndGra
   release.secret = gray.secret || of.current.secret;
   release.md5 = gray.md5;
   release.sha256 = gray.sha256;
+  release.source = gray.source;
   if (Rows rows = context.db.query("SELECT content FROM gray_release WHERE key = ? AND name = ?", gray.key, gray.name);
       rows.next())
     release.content = rows.text(0);
@@ -86,11 +87,13 @@ void abandon(ApplyContext& context, const log::EndGrayRelease& what, const GrayR
   context.audit_change(AuditAction::gray_abandon, gray.key, state::describe(gray), json_text(after));
 }
 
-// Without the problem, which can quote a value of the config.
+// Without the problem, which can quote a value of the config. `cause`: "guard", or "checks: " and a public reason.
 void audit_waiting(ApplyContext& context, const GrayRelease& gray, const std::string& cause) {
-  context.audit_change(
-      AuditAction::gray_wait, gray.key, "",
-      json_text({{"name", gray.name}, {"percent", percent_text(gray.rule.share())}, {"waits_for", cause}}));
+  const std::size_t colon = cause.find(": ");
+  boost::json::object after{
+      {"name", gray.name}, {"percent", percent_text(gray.rule.share())}, {"waits_for", cause.substr(0, colon)}};
+  if (colon != std::string::npos) after["reason"] = cause.substr(colon + 2);
+  context.audit_change(AuditAction::gray_wait, gray.key, "", json_text(after));
 }
 
 // Refuses a step that a user could not take either. The leader tries again, and each refusal would write an audit

@@ -40,6 +40,31 @@ void limit_gray_contents(ApplyContext& context, const std::string& key) {
   if (oldest != 0) forget_gray_periods(context.db, key, oldest + 1);
 }
 
+// Selects the columns that gray_contents_of() reads. The last period of a content says how it has ended.
+#define CC_GRAY_CONTENT_INFO                                                                                          \
+  "SELECT g.key, g.name, g.revision, g.base_version, g.time, g.author, g.comment, (SELECT ended_how FROM "            \
+  "gray_period p WHERE p.key = g.key AND p.content = g.revision ORDER BY p.revision DESC LIMIT 1) FROM gray_content " \
+  "g "
+
+std::vector<GrayContentInfo> gray_contents_of(Rows rows) {
+  std::vector<GrayContentInfo> found;
+  while (rows.next()) {
+    const std::string_view end = rows.view(7);
+    found.push_back({.key = rows.text(0),
+                     .name = rows.text(1),
+                     .revision = rows.number(2),
+                     .base_version = rows.number(3),
+                     .time = rows.time(4),
+                     .author = rows.text(5),
+                     .comment = rows.text(6),
+                     .status = end.empty()                        ? "running"
+                               : end == AuditAction::gray_promote ? "promoted"
+                               : end == AuditAction::gray_abandon ? "abandoned"
+                                                                  : "replaced"});
+  }
+  return found;
+}
+
 }  // namespace
 
 void note_gray_period(ApplyContext& context, const GrayRelease& gray) {
@@ -58,7 +83,7 @@ void note_gray_period(ApplyContext& context, const GrayRelease& gray) {
   if (!has_new_content) return;
   context.db.run(
       "REPLACE INTO gray_content SELECT key, content_revision, name, base_version, format, secret, md5, sha256, "
-      "author, comment, ?, change_request, size, content FROM gray_release WHERE key = ? AND name = ?",
+      "author, comment, ?, change_request, size, source, content FROM gray_release WHERE key = ? AND name = ?",
       milliseconds(context.now()), gray.key, gray.name);
   limit_gray_contents(context, gray.key);
 }
@@ -70,7 +95,7 @@ void delete_gray_release(ApplyContext& context, const GrayRelease& gray, GrayEnd
 
 ReleasePtr find_gray_content(Database& db, const std::string& key, Revision revision) {
   Rows rows = db.query(
-      "SELECT name, base_version, format, secret, md5, sha256, author, comment, time, change_request, content "
+      "SELECT name, base_version, format, secret, md5, sha256, author, comment, time, change_request, content, source "
       "FROM gray_content WHERE key = ? AND revision = ?",
       key, revision);
   if (!rows.next()) return nullptr;
@@ -90,6 +115,7 @@ ReleasePtr find_gray_content(Database& db, const std::string& key, Revision revi
   release->time = rows.time(8);
   release->change_request = rows.number(9);
   release->content = rows.view(10);
+  release->source = rows.text(11);
   release->size = release->content.size();
   if (sha256_hex(release->content) != release->sha256) {
     throw SQLite::Exception(
@@ -114,5 +140,21 @@ Result<std::vector<GrayPeriod>> Queries::gray_periods(const std::string& key) co
 Result<ReleasePtr> Queries::gray_content(const ConfigKey& key, Revision revision) const {
   return query([&](Database& db) -> Result<ReleasePtr> { return find_gray_content(db, key.to_string(), revision); });
 }
+
+Result<std::vector<GrayContentInfo>> Queries::gray_contents(const ConfigKey& key) const {
+  return query([&](Database& db) -> Result<std::vector<GrayContentInfo>> {
+    return gray_contents_of(db.query(CC_GRAY_CONTENT_INFO "WHERE g.key = ? ORDER BY g.revision DESC", key.to_string()));
+  });
+}
+
+Result<std::vector<GrayContentInfo>> Queries::gray_contents_in(Revision revision) const {
+  return query([&](Database& db) -> Result<std::vector<GrayContentInfo>> {
+    return gray_contents_of(db.query(CC_GRAY_CONTENT_INFO
+                                     "WHERE g.revision = ?1 AND g.key IN (SELECT gray_key FROM change_log "
+                                     "WHERE revision = ?1) ORDER BY g.key",
+                                     revision));
+  });
+}
+#undef CC_GRAY_CONTENT_INFO
 
 }  // namespace cc::state

@@ -2,10 +2,11 @@ import { useEffect } from "react";
 import { Badge, Box, Checkbox, Group, Loader, Text, UnstyledButton } from "@mantine/core";
 import { useIntersection } from "@mantine/hooks";
 
+import { Source } from "../../../components/Source";
 import { Time } from "../../../components/Time";
 import { useTexts } from "../../../i18n";
 import type { Release } from "../data";
-import type { Chosen } from "./data";
+import type { Chosen, PastGray } from "./data";
 import classes from "./History.module.css";
 import { texts } from "./texts";
 
@@ -13,7 +14,8 @@ interface Props {
   releases: readonly Release[];
   chosen: Chosen | undefined;
   ticked: readonly number[]; // revisions
-  open: (release: Release) => void;
+  shownGray: PastGray | undefined;
+  open: (entry: Release | PastGray) => void;
   tick: (release: Release) => void;
   more: (() => void) | undefined; // loads older ones
 }
@@ -70,6 +72,11 @@ function Version({ release, isLive }: { release: Release; isLive: boolean }) {
         {release.draft_author && ` · ${t("draft_by", { author: release.draft_author })}`}
         {release.change_request !== undefined && ` · ${t("by_request", { number: release.change_request })}`}
       </Text>
+      {release.source && (
+        <Text size="xs" c="dimmed">
+          <Source source={release.source} plain />
+        </Text>
+      )}
       {release.comment && (
         <Text size="sm" lineClamp={2} className={classes.comment} title={release.comment}>
           {release.comment}
@@ -84,14 +91,42 @@ function Version({ release, isLive }: { release: Release; isLive: boolean }) {
   );
 }
 
-export function Versions({ releases, chosen, ticked, open, tick, more }: Props) {
+function GrayEntry({ gray, isShown, open }: { gray: PastGray; isShown: boolean; open: () => void }) {
+  const t = useTexts(texts);
+  return (
+    <li className={classes.version} data-shown={isShown || undefined}>
+      <UnstyledButton className={classes.open} pl={26} onClick={open} aria-current={isShown || undefined}>
+        <Group gap={6}>
+          <Text size="sm">{t("gray", { name: gray.name })}</Text>
+          <Badge size="sm" color="gray">
+            {t(`gray_${gray.status}`)}
+          </Badge>
+        </Group>
+        <Text size="xs" c="dimmed">
+          {gray.author} · <Time at={gray.time} />
+        </Text>
+        {gray.comment && (
+          <Text size="sm" lineClamp={2} className={classes.comment} title={gray.comment}>
+            {gray.comment}
+          </Text>
+        )}
+      </UnstyledButton>
+    </li>
+  );
+}
+
+export function Versions({ releases, chosen, shownGray, ticked, open, tick, more }: Props) {
   const t = useTexts(texts);
   return (
     <ul className={classes.list} aria-label={t("versions")}>
-      {releases.map((release, index) => {
+      {releases.flatMap((release, index) => {
         const name = release.deleted ? t("deletion") : t("version", { version: release.version });
         const isShown = release === chosen?.after || release === chosen?.before;
-        return (
+        const grays = (release.gray_contents ?? []).map((gray) => (
+          <GrayEntry key={`@${gray.revision}`} gray={gray} isShown={gray === shownGray} open={() => open(gray)} />
+        ));
+        return [
+          ...grays,
           <li key={release.revision} className={classes.version} data-shown={isShown || undefined}>
             <Checkbox
               size="xs"
@@ -107,8 +142,8 @@ export function Versions({ releases, chosen, ticked, open, tick, more }: Props) 
             >
               <Version release={release} isLive={index === 0 && !release.deleted} />
             </UnstyledButton>
-          </li>
-        );
+          </li>,
+        ];
       })}
       {more && <More load={more} />}
     </ul>

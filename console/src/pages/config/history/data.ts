@@ -13,6 +13,8 @@ export const historyQuery = (key: ConfigKey) => ({
   getNextPageParam: (last: Schemas["ReleasePage"]) => last.next,
 });
 
+export type PastGray = Schemas["GrayContent"];
+
 export interface Chosen {
   before?: Release | undefined; // absent: there was nothing
   after: Release;

@@ -12,6 +12,7 @@
 #include "server/api/native/long_poll.h"
 #include "server/api/native/responses.h"
 #include "server/api/native/routes.h"
+#include "server/service/configs/history.h"
 #include "server/service/gray/gray.h"
 #include "server/service/secrets/seal_value.h"
 #include "server/service/secrets/secret_visibility.h"
@@ -68,8 +69,13 @@ Task<Result<http::Response>> read_as_asked(service::Context& context, service::C
 Task<Result<http::Response>> read_gray(service::Context& context, service::Call call, http::Request& request) {
   CO_TRYV(only_query_of_read(request, {"gray"}));
   CO_TRY(const ConfigKey key, key_of(request));
-  CO_TRY(ReleasePtr release,
-         service::read_gray_release(context, call, key, request.query("gray").value_or(""), wanted_values(request)));
+  const std::string name(request.query("gray").value_or(""));
+  if (name.starts_with('@')) {
+    CO_TRY(const service::Side side, service::Side::parse(name));
+    CO_TRY(ReleasePtr content, co_await service::read_gray_content(context, call, key, side.revision));
+    co_return content_answer(request, std::move(content));
+  }
+  CO_TRY(ReleasePtr release, service::read_gray_release(context, call, key, name, wanted_values(request)));
   co_return newest_answer(request, key.to_string(), std::move(release));
 }
 
@@ -226,6 +232,7 @@ Result<state::ConfigFilter::In> search_in(std::string_view word) {
   if (word == "content") return In::content;
   if (word == "keys") return In::keys;
   if (word == "all") return In::all;
+  if (word == "passwords") return In::passwords;
   return fail(errors::SearchPlaceInvalid{.value = word});
 }
 

@@ -129,8 +129,14 @@ Task<Result<http::Response>> history_page(service::Context& context, const servi
                                           PageRequest page) {
   CO_TRY(auto found, co_await service::history(context, call, key, std::move(page)));
   Page<contract::HistoryEntry> entries{.next = std::move(found.value.next)};
-  for (ReleaseInfo& each : found.value.items)
-    entries.items.push_back({std::move(each)});
+  CO_TRY(const auto gray_contents, co_await service::gray_history(context, call, key));
+  for (ReleaseInfo& each : found.value.items) {
+    contract::HistoryEntry entry{std::move(each)};
+    for (const GrayContentInfo& gray : gray_contents) {
+      if (!entry.deleted && gray.base_version == entry.version) entry.gray_contents.push_back(gray);
+    }
+    entries.items.push_back(std::move(entry));
+  }
   http::Response response = json_response(200, contract::to_json(entries));
   mark_source(found.source, response);
   co_return response;

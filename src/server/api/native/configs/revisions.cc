@@ -15,15 +15,6 @@
 namespace cc::api::native {
 namespace {
 
-Task<Result<contract::RevisionChanges>> get_revision(service::Context& context, const service::Call& call,
-                                                     contract::OfRevision which) {
-  CO_TRY(const auto changes, co_await service::read_revision(context, call, which.revision));
-  contract::RevisionChanges shown{.revision = which.revision, .changes = {}};
-  for (const state::ConfigChange& change : changes)
-    shown.changes.push_back({change.after, change.before});
-  co_return shown;
-}
-
 Task<Result<Reply<contract::Committed>>> roll_back(service::Context& context, const service::Call& call,
                                                    contract::RevisionToRollBack wanted) {
   CO_TRY(const service::Change change, co_await service::roll_back_revision(context, call, std::move(wanted)));
@@ -100,7 +91,7 @@ Task<http::Response> watch_revisions(service::Context& context, http::Request& r
 
 void add_revision_routes(Routes& routes) {
   routes.serve_by_hand(contract::kWatchRevisions, std::bind_front(watch_revisions, std::ref(routes.context())));
-  routes.serve(contract::kReadRevision, get_revision);
+  routes.serve(contract::kReadRevision, service::describe_revision);
   routes.serve(contract::kRollBackRevision, roll_back);
   routes.serve(contract::kListRecentChanges, service::list_recent_changes);
   routes.serve(contract::kPreviewRollback, service::preview_rollback);
