@@ -71,12 +71,22 @@ export default function App() {
       name={app}
       above={[{ label: t("applications"), to: "/apps" }]}
       note={note}
-      actions={tab === "configs" && <><ConfigActions app={app} matrix={matrix} />
-        {may("manage_applications", { environment: "", application: app }) && (
-          <ActionIcon aria-label={t("delete")} title={t("delete")} onClick={() => setDeleting(true)}><IconTrash size={16} /></ActionIcon>
-        )}</>}
+      actions={
+        tab === "configs" && (
+          <>
+            <ConfigActions app={app} matrix={matrix} />
+            {may("manage_applications", { environment: "", application: app }) && (
+              <ActionIcon aria-label={t("delete")} title={t("delete")} onClick={() => setDeleting(true)}>
+                <IconTrash size={16} />
+              </ActionIcon>
+            )}
+          </>
+        )
+      }
     >
-      <Suspense fallback={null}>{isDeleting && <DeleteApplication app={app} close={() => setDeleting(false)} />}</Suspense>
+      <Suspense fallback={null}>
+        {isDeleting && <DeleteApplication app={app} close={() => setDeleting(false)} />}
+      </Suspense>
       <Tabs
         value={tab}
         onChange={(value) =>

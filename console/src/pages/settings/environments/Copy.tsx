@@ -37,13 +37,16 @@ export function Copy({ name, from, close, done }: Props) {
     <Modal opened onClose={close} title={title} size="lg">
       <Stack gap="md" style={{ overflowWrap: "anywhere" }}>
         <Alert color="yellow" style={{ whiteSpace: "pre-line" }}>
-          {[t("copy_advice", { from }), ...(shown?.with_gray_releases ?? []).map((key) => t("copy_gray", { key }))].join(
-            "\n",
-          )}
+          {[
+            t("copy_advice", { from }),
+            ...(shown?.with_gray_releases ?? []).map((key) => t("copy_gray", { key })),
+          ].join("\n")}
         </Alert>
         {preview.isLoading && <Skeleton h={120} />}
         <List size="sm" className="mono" mah={280} style={{ overflow: "auto" }} tabIndex={0} aria-label={title}>
-          {shown?.configs.map((key) => <List.Item key={key}>{key}</List.Item>)}
+          {shown?.configs.map((key) => (
+            <List.Item key={key}>{key}</List.Item>
+          ))}
         </List>
         {error && <Failure error={error} />}
         <Group justify="end">

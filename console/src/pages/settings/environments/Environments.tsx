@@ -1,5 +1,16 @@
 import { useState, type FormEvent } from "react";
-import { ActionIcon, Button, ColorSwatch, Group, Menu, NativeSelect, Skeleton, Switch, Text, TextInput } from "@mantine/core";
+import {
+  ActionIcon,
+  Button,
+  ColorSwatch,
+  Group,
+  Menu,
+  NativeSelect,
+  Skeleton,
+  Switch,
+  Text,
+  TextInput,
+} from "@mantine/core";
 import { useMutation, useQuery } from "@tanstack/react-query";
 import { IconArrowDown, IconArrowUp, IconTrash } from "@tabler/icons-react";
 
@@ -164,13 +175,28 @@ function Add({ environments }: { environments: Environment[] }) {
           spellCheck={false}
           w={240}
         />
-        <NativeSelect label={t("copy_of")} value={from} onChange={(event) => setFrom(event.currentTarget.value)} data={[{ value: "", label: "–" }, ...environments.map((one) => one.name)]} />
+        <NativeSelect
+          label={t("copy_of")}
+          value={from}
+          onChange={(event) => setFrom(event.currentTarget.value)}
+          data={[{ value: "", label: "–" }, ...environments.map((one) => one.name)]}
+        />
         <Button type="submit" variant="default" loading={add.isPending} disabled={!name.trim()}>
           {t("add")}
         </Button>
       </Group>
       {add.error && <Failure error={add.error} />}
-      {isCopying && <Copy name={name.trim()} from={from} close={() => setCopying(false)} done={() => { setCopying(false); setName(""); }} />}
+      {isCopying && (
+        <Copy
+          name={name.trim()}
+          from={from}
+          close={() => setCopying(false)}
+          done={() => {
+            setCopying(false);
+            setName("");
+          }}
+        />
+      )}
     </form>
   );
 }

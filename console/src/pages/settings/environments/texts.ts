@@ -56,7 +56,8 @@ export const texts = defineTexts("settings.environments", {
     new_name: "New environment",
     copy_of: "As a copy of",
     copy_title: "Create {{name}} as a copy of {{from}}",
-    copy_advice: "The copies have the addresses and passwords of {{from}}. Drafts, rules, roles and access keys are not copied.",
+    copy_advice:
+      "The copies have the addresses and passwords of {{from}}. Drafts, rules, roles and access keys are not copied.",
     copy_gray: "The gray releases of {{key}} are not copied.",
     copy: "Copy and publish",
     add: "Add",
