@@ -21,6 +21,7 @@ const config = "/apps/shop/prod/default/application.yaml";
 
 export const fullPages = [
   ...emptyPages,
+  "/passwords",
   "/search?q=port",
   "/search?q=nowhere",
   "/apps/shop",

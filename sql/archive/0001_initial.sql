@@ -70,6 +70,7 @@ CREATE TABLE release (
   warnings text NOT NULL DEFAULT '',         -- JSON: the warnings when it was published
   change_request bigint NOT NULL DEFAULT 0,  -- its number; 0: none
   emergency text NOT NULL DEFAULT '',        -- the reason of an emergency change
+  source text NOT NULL DEFAULT '',           -- JSON: repository, commit and run; '': not from a pipeline
   content bytea NOT NULL                     -- convert_from(content, 'UTF8') shows it as text
 );
 CREATE INDEX release_of_config ON release (key, id);

@@ -24,6 +24,7 @@
 #include "contract/gray/rollouts.h"
 #include "contract/identity/login.h"
 #include "model/errors.h"
+#include "model/release_source.h"
 #include "server/identity/errors.h"
 #include "server/identity/token.h"
 
@@ -282,6 +283,7 @@ Result<http::ClientResponse> Session::send(http::ClientRequest request) {
   if (change && request.target != contract::kCheckConfig.path)
     request.headers.emplace_back("Idempotency-Key", next_idempotency_key());
   if (change && !emergency.empty()) request.headers.emplace_back("X-Config-Emergency", percent_encode(emergency));
+  if (change && !pipeline.empty()) request.headers.emplace_back(kPipelineHeader, pipeline);
   const Mono began = mono_now();
   const auto has_failed = [&](const Answer& answer) {
     return is_server_unavailable(answer) || (has_timed_out(answer) && (!change || mono_now() - began < kRetryWithin));

@@ -57,6 +57,7 @@ class Session {
   bool no_wait = false;  // --no-wait: do not wait for a rollout
 
   std::string emergency;  // --emergency: the reason for ignoring approvals and freeze times
+  std::string pipeline;   // the header X-Config-Pipeline of changes; empty: none
 
   std::string notice;  // printed to standard error after the command
   void add_notice(std::string_view line) { notice.append(notice.empty() ? "" : "\n").append(line); }

@@ -39,7 +39,7 @@ json::array parameters_of(const OperationInfo& operation, json::object& named) {
   for (const auto& [accepted, name] :
        {std::pair(kConsistency, "consistency"), std::pair(kConsistency, "minRevision"),
         std::pair(kDryRun, "dryRunOfChange"), std::pair(kIdempotencyKey, "idempotencyKey"),
-        std::pair(kEmergency, "emergency")}) {
+        std::pair(kEmergency, "emergency"), std::pair(kPipeline, "pipeline")}) {
     if ((operation.accepts & accepted) != 0) all.push_back(reference_to("parameters", name));
   }
   all.push_back(reference_to("parameters", "requestId"));

@@ -28,6 +28,7 @@ enum Accepts : unsigned {
   kDryRun = 1U << 1,          // ?dry_run=true only checks the change: 204, or its error
   kIdempotencyKey = 1U << 2,  // the header Idempotency-Key
   kEmergency = 1U << 3,       // the header X-Config-Emergency
+  kPipeline = 1U << 4,        // the header X-Config-Pipeline
   kChange = kDryRun | kIdempotencyKey,
 };
 

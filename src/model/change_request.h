@@ -27,6 +27,7 @@ struct ProposedConfig {
   bool hidden = false;  // the content requires the permission reveal. Set by services if it was removed for the caller
   Revision draft = 0;   // the revision of the draft with this content; 0: none
   Version rolled_back_from = 0;  // the version that had this content, or that a removal undoes; 0: no rollback
+  std::string source{};          // as in ReleaseInfo
 };
 
 struct ReviewEvent {

@@ -268,6 +268,7 @@ struct GrayRelease {
   std::string problem{};                     // why the next step is blocked
   std::uint64_t change_request = 0;          // with its contents and approvals; 0 if there is none
   Revision reviewed = 0;                     // ChangeRequest::revision of these contents
+  std::string source{};                      // of its content, as in ReleaseInfo
   std::vector<std::string> together_with{};  // the other configs whose gray releases change together with this one
 };
 

@@ -88,6 +88,7 @@ struct ReleaseInfo {
   std::string warnings{};      // accepted at the publication: a JSON array of {"code","line","column"}; "" for none
   std::uint64_t change_request = 0;  // the change request that published it; 0 if there is none
   std::string emergency{};  // the reason for bypassing approvals and freeze times; "" if it was not an emergency
+  std::string source{};     // the pipeline that wrote it (model/release_source.h); "" if there is none
   bool operator==(const ReleaseInfo&) const = default;
 };
 

@@ -57,6 +57,20 @@ def refusal(node, token):
     return answer.error[1]
 
 
+def test_a_release_has_the_source_that_the_token_of_the_job_names(node, admin, issuer, app, key):
+    claims = {**GITHUB, "sub": f"repo:acme/{app}:ref:refs/heads/main", "repository": "acme/shop", "sha": "4ed1a48"}
+    create_key(admin, app, {"sub": claims["sub"]}, environment="dev", role="publisher")
+    Client(node, issuer.token(**claims)).publish(key, "a: 1\n", headers={"X-Config-Pipeline": "commit=bad"})
+    repository = f"{issuer.url}/acme/shop"
+    assert admin.items(f"/v1/releases/{key}")[0]["source"] == {
+        "repository": repository,
+        "commit": "4ed1a48",
+        "run": f"{repository}/actions/runs/4711",
+        "user": "li",
+        "verified": True,
+    }
+
+
 def test_a_pod_has_the_rights_of_its_key(node, admin, issuer, app, key):
     rule = {"kubernetes.io/namespace": app, "kubernetes.io/serviceaccount/name": ["web", "worker"]}
     made = create_key(admin, app, rule, environment="dev")

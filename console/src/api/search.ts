@@ -77,14 +77,14 @@ function rank({ to, path, text }: Hit, words: readonly string[]) {
 // Of one config, the node names so many lines at most.
 export const mostLines = 20;
 
-async function findWord(q: string | undefined, places: Places, most: number, signal: AbortSignal) {
+async function findWord(q: string | undefined, places: Places & { in?: "passwords" }, most: number, signal: AbortSignal) {
   const configs: Schemas["Config"][] = [];
   let cursor: string | undefined;
   do {
     const query = {
       ...places,
       q,
-      in: q === undefined ? undefined : ("all" as const),
+      in: q === undefined ? places.in : ("all" as const),
       cursor,
       limit: Math.min(most, 1000),
     };
@@ -93,6 +93,12 @@ async function findWord(q: string | undefined, places: Places, most: number, sig
     cursor = page.next;
   } while (cursor && configs.length < most);
   return { q, configs, isCut: Boolean(cursor) };
+}
+
+// The lines with passwords in clear text, without their texts. `most`: configs.
+export async function findPasswords(places: Places, most: number, signal: AbortSignal) {
+  const { configs, isCut } = await findWord(undefined, { ...places, in: "passwords" }, most, signal);
+  return { hits: configs.flatMap(hitsOf), isCut };
 }
 
 // The hits that have all words, the best first. Each word is asked for, because only the node can say where one stands.

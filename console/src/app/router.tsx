@@ -84,6 +84,13 @@ const searchRoute = createRoute({
   component: lazyRouteComponent(() => import("../pages/search/Page")),
 });
 
+const passwordsRoute = createRoute({
+  getParentRoute: () => rootRoute,
+  path: "/passwords",
+  validateSearch: parameters({ environment: text, application: text }),
+  component: lazyRouteComponent(() => import("../pages/search/Passwords")),
+});
+
 const grayRoute = createRoute({
   getParentRoute: () => rootRoute,
   path: "/gray",
@@ -143,6 +150,7 @@ export const router = createRouter({
     changeRoute,
     compareRoute,
     searchRoute,
+    passwordsRoute,
     grayRoute,
     instancesRoute,
     auditRoute,

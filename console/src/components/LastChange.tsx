@@ -3,6 +3,7 @@ import { Fragment, type ReactNode } from "react";
 import type { Schemas } from "../api/client";
 import { defineTexts, useTexts } from "../i18n";
 import { AnchorLink } from "./links";
+import { Source } from "./Source";
 import { Time } from "./Time";
 
 export type Change = Schemas["LastChange"];
@@ -60,6 +61,7 @@ export function LastChange({ change }: { change: Change }) {
       </AnchorLink>
     ),
     change.draft_author && t("published_by", { name: change.author ?? "" }),
+    change.source && <Source key="source" source={change.source} />,
     change.emergency && t("emergency", { reason: change.emergency }),
     change.comment && `“${change.comment}”`,
   ];

@@ -53,6 +53,9 @@ export function Preview({ result, files, application }: Props) {
     const { app, cluster, name } = parseKey(key);
     return files[application ? `${cluster}/${name}` : `${app}/${cluster}/${name}`];
   };
+  const passwords = result.published.flatMap(({ key, plain_secrets: found = [] }) =>
+    found.map(({ line }) => `${nameOf(key)}:${line}`),
+  );
   return (
     <section aria-label={t("preview")}>
       <Group gap="xs" mb="xs">
@@ -127,6 +130,11 @@ export function Preview({ result, files, application }: Props) {
             </Table.Tbody>
           </Table>
         </ScrollArea.Autosize>
+      )}
+      {passwords.length > 0 && (
+        <Text size="sm" mt="xs" lineClamp={4}>
+          {t("passwords", { count: passwords.length, places: passwords.slice(0, 10).join(", ") })}
+        </Text>
       )}
       {result.left_out.length > 0 && (
         <Text size="xs" c="dimmed" mt="xs">

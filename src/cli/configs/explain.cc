@@ -9,6 +9,7 @@
 #include "base/text/text.h"
 #include "cli/address.h"
 #include "cli/commands.h"
+#include "cli/configs/git_source.h"
 #include "cli/option_checks.h"
 #include "cli/session.h"
 #include "cli/table_output.h"
@@ -42,6 +43,7 @@ std::string last_change_text(const LastChange& change) {
   if (change.rolled_back_from) parts.push_back(translated("rollback to release {}", *change.rolled_back_from));
   if (change.change_request != 0) parts.push_back(translated("change request {}", change.change_request));
   if (!change.draft_author.empty()) parts.push_back(translated("published by {}", change.author));
+  if (const std::string source = source_text(change.source); !source.empty()) parts.push_back(source);
   if (!change.emergency.empty()) parts.push_back(translated("emergency: {}", change.emergency));
   return visible(list_text(parts) + (change.comment.empty() ? "" : ": " + change.comment));
 }

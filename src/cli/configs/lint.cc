@@ -24,7 +24,7 @@ namespace json = boost::json;
 struct LintOptions {
   std::vector<std::string> files, readers;
   std::string format, schema;
-  bool sarif = false, strict = false, fix = false;
+  bool sarif = false, strict = false, fix = false, allow_passwords = false;
 };
 
 struct LintedFile {
@@ -91,6 +91,10 @@ Result<LintedFile> lint_file(const LintOptions& options, const std::string& name
   }
   if (schema != nullptr)
     check_schema(*schema, format, content, options.readers.empty() ? lint::Readers() : chosen, file.problems);
+  if (!options.allow_passwords) {
+    for (lint::Problem& problem : lint::check_passwords(format, content))
+      file.problems.push_back(std::move(problem));
+  }
   file.verdict = lint::verdict_of(file.problems);
   return file;
 }
@@ -163,6 +167,7 @@ void add_lint(CLI::App& root, Session& session) {
   command->add_option("--schema", options->schema, "JSON Schema to validate the files with")->type_name("FILE");
   command->add_flag("--sarif", options->sarif, "Print a SARIF report, for GitHub and editors");
   command->add_flag("--strict", options->strict, "Exit status 1 also for warnings");
+  command->add_flag("--allow-passwords", options->allow_passwords, "Do not warn of passwords in clear text");
   command->add_flag("--fix", options->fix, "Fix problems that have only one possible correction");
   command->footer(examples({
       "config-center lint application.yaml",

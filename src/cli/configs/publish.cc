@@ -6,6 +6,7 @@
 #include "cli/configs/config_name_patterns.h"
 #include "cli/configs/confirm_new_application.h"
 #include "cli/configs/content_option.h"
+#include "cli/configs/git_source.h"
 #include "cli/configs/release_output.h"
 #include "cli/configs/warnings_output.h"
 #include "cli/option_checks.h"
@@ -98,6 +99,7 @@ Result<> publish_config(Session& session, const PublishOptions& options) {
     config.from = contract::kFromDraft;
   } else {
     TRY(config.content, read_content(options.file, options.empty));
+    if (runs_in_ci()) session.pipeline = to_header({.source = source_of_files(options.file), .force = options.force});
   }
   TRYV(confirm_new_application(session, key));
 
@@ -128,10 +130,11 @@ void add_publish(CLI::App& root, Session& session) {
   command->add_flag("--from-draft", options->from_draft, "Publish the draft");
   command->add_flag(
       "--force", options->force,
-      "Publish even if the content is unchanged, or if the config has a newer release than the draft is based on");
+      "Publish even if the content is unchanged, if the config has a newer release than the draft is based on, or if "
+      "a pipeline undoes what people did");
   add_no_wait(*command, session);
   add_emergency(*command, session);
-  add_change_request(*command, options->change_request)->excludes("--force");
+  add_change_request(*command, options->change_request);
   add_yes(*command, session);
   add_dry_run(*command, session);
   command->footer(examples({

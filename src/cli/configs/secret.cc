@@ -1,10 +1,12 @@
 #include <CLI/CLI.hpp>
 
+#include "base/text/table.h"
 #include "cli/address.h"
 #include "cli/commands.h"
 #include "cli/configs/config_name_patterns.h"
 #include "cli/configs/content_option.h"
 #include "cli/session.h"
+#include "cli/table_output.h"
 #include "cli/terminal.h"
 #include "cli/translated.h"
 #include "cli/typed_names.h"
@@ -44,6 +46,33 @@ Result<> unseal(Session& session, const UnsealOptions& options) {
   return session.print(answer.json, [&] { return for_output(answer.value + "\n"); });
 }
 
+struct FindSecretsOptions {
+  std::string where;
+  ListOptions page;
+};
+
+Result<> find_secrets(Session& session, const FindSecretsOptions& options) {
+  TRY(const Where where, parse_where(options.where));
+  TRY(const auto configs, session.list(contract::kListConfigs, {.where = where, .in = "passwords"}, options.page));
+  Table table(columns({"CONFIG", "LINE", "KEY"}));
+  for (const contract::Config& config : configs) {
+    for (const TextMatch& match : config.matches)
+      table.add(cells(config.key, match.line, match.key));
+  }
+  return session.print_table(configs.json, table, translated("no passwords in clear text were found"));
+}
+
+void add_find_secrets(CLI::App& group, Session& session) {
+  auto options = std::make_shared<FindSecretsOptions>();
+  CLI::App* command =
+      add_command(group, "find", "List the passwords in clear text in published configs, without values");
+  command->add_option("where", options->where, "environment[/application[/cluster[/prefix of the name]]]; default: all")
+      ->type_name("WHERE");
+  add_page_options(*command, options->page);
+  command->footer(examples({"config-center secret find prod"}));
+  on_run(*command, session, [options, &session] { return find_secrets(session, *options); });
+}
+
 void add_encrypt(CLI::App& group, Session& session) {
   auto options = std::make_shared<SealOptions>();
   CLI::App* command = add_command(
@@ -77,10 +106,12 @@ void add_decrypt(CLI::App& group, Session& session) {
 }  // namespace
 
 void add_secret(CLI::App& root, Session& session) {
-  CLI::App* group = add_command(root, "secret", "Encrypt and decrypt single values")->require_subcommand(1);
+  CLI::App* group = add_command(root, "secret", "Encrypt and decrypt single values, and find passwords in clear text")
+                        ->require_subcommand(1);
   group->footer(examples({"config-center secret encrypt dev/shop"}));
   add_encrypt(*group, session);
   add_decrypt(*group, session);
+  add_find_secrets(*group, session);
 }
 
 }  // namespace cc::cli

@@ -151,6 +151,12 @@ Result<> check_request(Session& session, const ProposedRequest& planned) {
 
 Result<> print_request(Session& session, const ProposedRequest& planned,
                        const client::Received<contract::ShownChangeRequest>& request) {
+  if (request.status == "sent_back") {
+    session.add_notice(
+        translated("change request {0} stays sent back, because its contents are the same; to see why: "
+                   "config-center change show {0}",
+                   request.number));
+  }
   return session.print(request.json, [&] {
     return planned.number == 0 ? translated("opened {}\n", summary_of(request))
                                : translated("updated {}\n", summary_of(request));

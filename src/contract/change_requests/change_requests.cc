@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "contract/change_requests/errors.h"
+#include "contract/configs/release_source.h"
 #include "contract/configs/wanted_format.h"
 
 namespace cc::contract {
@@ -24,7 +25,8 @@ Result<ProposedConfig> proposed_config(ListedConfig listed) {
                         .base_version = listed.base_version,
                         .version = listed.version,
                         .hidden = listed.masked,
-                        .draft = listed.draft};
+                        .draft = listed.draft,
+                        .source = std::move(listed.source)};
 }
 
 Record table_of_change_request(const FieldOf<ChangeRequest>& configs) {
@@ -109,7 +111,7 @@ Record describe(Of<ListedConfig> of) {
       of, {.name = "ProposedConfig", .description = "The proposed change of a config"},
       member<&T::key>("key", "environment/application/cluster/name"),
       member<&T::base_version>("base_version", "The published release when the content was written; 0: none"),
-      member<&T::author>("author", "The author of the content"),
+      member<&T::author>("author", "The author of the content"), source_member<&T::source>(),
       member<&T::remove>("delete", "true: the config is deleted").if_set(), member<&T::format>("format"),
       member<&T::secret>("secret", "Whether the config becomes secret or stops being secret. Absent: unchanged"),
       member<&T::masked>("masked", "true: the content is secret, and the caller has no permission to see it").if_set(),
@@ -130,7 +132,8 @@ ListedConfig listed_config(const ProposedConfig& config) {
           .secret = config.secret,
           .masked = config.hidden,
           .version = config.version,
-          .draft = config.draft};
+          .draft = config.draft,
+          .source = config.source};
 }
 
 const Type& type_of(Of<ProposedConfig>) {

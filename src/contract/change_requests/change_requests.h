@@ -27,6 +27,7 @@ struct ListedConfig {
   bool masked = false;
   Version version = 0;
   Revision draft = 0;
+  std::string source{};
 };
 Record describe(Of<ListedConfig>);
 ListedConfig listed_config(const ProposedConfig& config);
@@ -159,7 +160,7 @@ inline constexpr Operation<NewChangeRequest, ShownChangeRequest> kOpenChangeRequ
      .tag = "Change requests",
      .summary = "Open a change request",
      .description = "The contents are validated as for publishing. Requires permission to edit drafts there.",
-     .accepts = kChange,
+     .accepts = kChange | kPipeline,
      .successes = {{{201, "The change request is open; nothing is published"}}},
      .further_errors = {404, 412}}};
 
@@ -179,7 +180,7 @@ inline constexpr Operation<ChangeRequestUpdate, ShownChangeRequest> kUpdateChang
      .tag = "Change requests",
      .summary = "Update a change request, or request another review",
      .description = "{} changes nothing and requests another review.",
-     .accepts = kChange,
+     .accepts = kChange | kPipeline,
      .successes = {{{200, "The change request; if it was sent back, it is open again"}}},
      .further_errors = {404, 412}}};
 

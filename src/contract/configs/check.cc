@@ -13,6 +13,14 @@ Record describe(Of<ContentToCheck> of) {
       member<&T::format>("format", "Default: that of the config, otherwise that of its name").as(wanted_format_type()));
 }
 
+std::vector<PlainSecret> plain_secrets_of(const std::vector<TextMatch>& found) {
+  std::vector<PlainSecret> all;
+  all.reserve(found.size());
+  for (const TextMatch& each : found)
+    all.push_back({.key = each.key, .line = each.line});
+  return all;
+}
+
 Record describe(Of<PlainSecret> of) {
   return record(of, {.name = "PlainSecret"}, member<&PlainSecret::key>("key"),
                 member<&PlainSecret::line>("line").schema(kFromOne));

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "contract/configs/published.h"
+#include "documents/keys/text_search.h"
 
 namespace cc::contract {
 
@@ -21,6 +22,7 @@ struct PlainSecret {
   std::uint64_t line = 0;
 };
 Record describe(Of<PlainSecret>);
+std::vector<PlainSecret> plain_secrets_of(const std::vector<TextMatch>& found);
 
 struct Checked {
   Format format = Format::text;  // in which it would be published

@@ -152,7 +152,7 @@ inline constexpr Operation<ConfigToPublish, Published> kPublishConfig{
      .summary = "Publish a config",
      .description = "Creates the application and the cluster if they do not exist; the environment must exist. The "
                     "response is sent when every thread of the node serves the new content.",
-     .accepts = kChange | kEmergency,
+     .accepts = kChange | kPipeline | kEmergency,
      .body = R"({"description":
          "The content; it is stored unchanged. Empty with from=draft. Other content types are accepted, too.",
        "required": false, "content": {"application/octet-stream": {"schema": {"type": "string", "format": "binary"},
@@ -202,7 +202,7 @@ inline constexpr Operation<ConfigWrites, Committed> kWriteConfigs{
      .id = "writeConfigs",
      .tag = "Configs",
      .summary = "Publish and delete several configs in one commit, or none",
-     .accepts = kChange | kEmergency,
+     .accepts = kChange | kPipeline | kEmergency,
      .successes = {{{200, "All changes were made in one commit; unchanged configs were skipped"}, kRollingOut}},
      .further_errors = {404, 412}}};
 

@@ -2,6 +2,7 @@
 
 #include "contract/configs/errors.h"
 #include "contract/configs/published.h"
+#include "contract/configs/release_source.h"
 
 namespace cc::contract {
 namespace {
@@ -35,7 +36,7 @@ Record describe(Of<LastChange> of) {
       member<&T::comment>("comment").if_set(), member<&T::change_request>("change_request").if_set(),
       member<&T::emergency>("emergency", "The reason, if it was published as an emergency").if_set(),
       member<&T::rolled_back_from>("rolled_back_from", "For a rollback: the release whose content was published again"),
-      member<&T::gray>("gray", "The running gray release that made the change").if_set());
+      source_member<&T::source>(), member<&T::gray>("gray", "The running gray release that made the change").if_set());
 }
 
 Record describe(Of<KeyToExplain> of) {

@@ -22,6 +22,7 @@ struct LastChange {
   std::uint64_t change_request = 0;
   std::string emergency{};
   std::optional<Version> rolled_back_from{};
+  std::string source{};  // as in ReleaseInfo
   std::string gray{};
 };
 Record describe(Of<LastChange>);

@@ -41,7 +41,9 @@ Record describe(Of<ImportedConfig> of) {
                                 "this release. Absent if there are none")
           .if_set(),
       member<&T::unchanged>("unchanged", "Whether the config was skipped because it is unchanged"),
-      member<&T::format>("format").schema(R"({"$ref": "#/components/schemas/Format"})"), at_once_member<&T::at_once>());
+      member<&T::format>("format").schema(R"({"$ref": "#/components/schemas/Format"})"), at_once_member<&T::at_once>(),
+      member<&T::plain_secrets>("plain_secrets", "The first passwords in clear text; absent if none was found")
+          .if_set());
 }
 
 Record describe(Of<Imported> of) {

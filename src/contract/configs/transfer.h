@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "contract/configs/check.h"
 #include "contract/configs/published.h"
 #include "contract/places/environments.h"
 
@@ -45,6 +46,7 @@ struct ImportedConfig {
   bool unchanged = false;
   std::string format;
   std::string at_once{};
+  std::vector<PlainSecret> plain_secrets{};
 };
 Record describe(Of<ImportedConfig>);
 
@@ -107,7 +109,7 @@ inline constexpr Operation<EnvironmentImport, Imported> kImportEnvironment{
      .description =
          "The body is a zip with <application>/<cluster>/<name>, and optionally with the file .config-center.json of "
          "an export, which contains formats, revisions and which configs are secret; or an export of Nacos or Apollo.",
-     .accepts = kIdempotencyKey | kEmergency,
+     .accepts = kIdempotencyKey | kEmergency | kPipeline,
      .body = kZipBody,
      .successes = {kAllImported, kRollingOut},
      .further_errors = {404, 412}}};
@@ -121,7 +123,7 @@ inline constexpr Operation<ApplicationImport, Imported> kImportApplication{
      .description =
          "The body is a zip with <cluster>/<name>, and optionally with the file .config-center.json of an export, "
          "which contains formats, revisions and which configs are secret; or an export of Nacos or Apollo.",
-     .accepts = kIdempotencyKey | kEmergency,
+     .accepts = kIdempotencyKey | kEmergency | kPipeline,
      .body = kZipBody,
      .successes = {kAllImported, kRollingOut},
      .further_errors = {404, 412}}};

@@ -3,6 +3,7 @@
 #include <boost/json.hpp>
 
 #include "base/text/text.h"
+#include "contract/configs/release_source.h"
 #include "contract/configs/wanted_format.h"
 #include "contract/errors.h"
 #include "contract/gray/errors.h"
@@ -221,7 +222,7 @@ Record describe(Of<GrayRelease> of) {
                     .if_set(),
                 member<&T::problem>("problem", "Why it makes no progress").if_set(), hidden<&T::steps>(),
                 hidden<&T::steps_by>(), hidden<&T::due>(), hidden<&T::begun>(), hidden<&T::content_revision>(),
-                hidden<&T::content_id>(), hidden<&T::reviewed>());
+                hidden<&T::content_id>(), hidden<&T::reviewed>(), source_member<&T::source>());
 }
 
 Record describe(Of<ShownGrayRelease> of) {

@@ -7,6 +7,8 @@
 #include "base/text/text.h"
 #include "documents/formats/errors.h"
 #include "documents/formats/format.h"
+#include "documents/keys/plain_secrets.h"
+#include "documents/lint/errors.h"
 #include "documents/lint/format_rules.h"
 
 namespace cc::lint {
@@ -47,6 +49,28 @@ Problem problem_of(const Error& error) {
   problem.message = std::move(cause.message);
   problem.phrase = Phrase{.reason = cause.reason, .values = std::move(cause.values)};
   return problem;
+}
+
+// What Git leaves in place of a content. Properties and text would accept it, and other formats give no useful error.
+// This is no part of check_format(), which contents that were published must pass.
+std::optional<Problem> leftover_of_git(std::string_view content) {
+  const auto problem = [](std::size_t offset, const Phrase& why) {
+    return Problem{.severity = Severity::error,
+                   .code = kSyntax,
+                   .offset = offset,
+                   .message = sentence_of(why, ErrorLanguage::english),
+                   .phrase = why};
+  };
+  if (content.starts_with("version https://git-lfs.github.com/spec/")) return problem(0, errors::GitLfsPointer{});
+  for (const std::string_view marker : {"<<<<<<<", ">>>>>>>"}) {
+    for (std::size_t at = content.find(marker); at != std::string_view::npos; at = content.find(marker, at + 1)) {
+      const std::size_t end = at + marker.size();
+      if ((at == 0 || content[at - 1] == '\n') &&
+          (end == content.size() || std::string_view(" \r\n").contains(content[end])))
+        return problem(at, errors::GitConflictMarker{});
+    }
+  }
+  return std::nullopt;
 }
 
 Result<> lint_format(Format format, Problems& problems) {
@@ -158,6 +182,11 @@ void find_lines(std::string_view content, std::vector<Problem>& problems) {
 
 std::vector<Problem> check(Format format, std::string_view content, const Readers& readers) {
   const std::size_t mark = content.starts_with(kFirstMark) ? kFirstMark.size() : 0;
+  if (auto leftover = leftover_of_git(content.substr(mark))) {
+    std::vector<Problem> only{*std::move(leftover)};
+    find_lines(content.substr(mark), only);
+    return only;
+  }
   Problems problems(content.substr(mark), readers_of(format, readers));
   if (auto checked = lint_format(format, problems); !checked) return {problem_of(checked.error())};
   std::vector<Problem> found = problems.take();
@@ -174,6 +203,20 @@ std::vector<Problem> check(Format format, std::string_view content, const Reader
     first.add(is_yaml ? kYamlMark : kByteOrderMarkRule, 0, Replacement{0, mark, ""});
     std::vector<Problem> begin = first.take();
     found.insert(found.begin(), std::make_move_iterator(begin.begin()), std::make_move_iterator(begin.end()));
+  }
+  return found;
+}
+
+std::vector<Problem> check_passwords(Format format, std::string_view content) {
+  std::vector<Problem> found;
+  if (!check_format(format, content)) return found;
+  for (const TextMatch& match : plain_secrets_in(format, content)) {
+    const Phrase why =
+        match.key.empty() ? Phrase(errors::PlainPassword{}) : errors::PlainPasswordOfKey{.key = match.key};
+    found.push_back({.code = "plain-password",
+                     .message = sentence_of(why, ErrorLanguage::english),
+                     .line = match.line,
+                     .phrase = why});
   }
   return found;
 }

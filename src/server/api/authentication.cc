@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "base/text/text.h"
+#include "model/release_source.h"
 #include "server/api/errors.h"
 #include "server/api/request_fingerprint.h"
 #include "server/identity/allowed_hosts.h"
@@ -65,6 +66,7 @@ Result<service::Call> known_call(service::Context& context, const http::Request&
   if (!is_read(request)) {
     TRY(call.idempotency_key, idempotency_key_of(request));
     TRY(call.emergency, emergency_of(request));
+    if (const auto run = request.header(kPipelineHeader); !run.empty()) call.pipeline = parse_pipeline_header(run);
   }
   const Wall now = context.clock.wall();
   auto session = open_session(context, request, authorization, now);

@@ -27,6 +27,7 @@ struct Caller {
   bool reveals_what_it_reads = false;  // AccessKey::secrets, unless it is delegated: then it has grants of secrets
   std::string workload{};              // the pod or job whose token stands for the access key: Workload::description
   std::string shared_application{};    // setting security.shared_application, for messages
+  std::string source{};                // Workload::source
 
   // Whether the caller has the permission there. Empty environment or application: not for a specific one.
   bool may(Permission permission, std::string_view environment = {}, std::string_view application = {}) const;

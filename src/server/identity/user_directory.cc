@@ -122,6 +122,7 @@ Result<CallerPtr> UserDirectory::caller_of_workload(const Workload& workload, st
   Caller caller = caller_of(key);
   caller.expires = std::min(workload.expires, key.expires.value_or(workload.expires));
   caller.workload = workload.description;
+  caller.source = workload.source;
   return std::make_shared<const Caller>(std::move(caller));
 }
 

@@ -8,6 +8,7 @@
 
 #include "base/crypto/crypto.h"
 #include "base/text/text.h"
+#include "model/release_source.h"
 #include "server/identity/address.h"
 #include "server/identity/errors.h"
 
@@ -52,6 +53,30 @@ std::string describe_workload(std::string issuer, const WorkloadClaims& claims) 
   return issuer;
 }
 
+// Tokens of GitLab come from its own host, and those of GitHub from token.actions.HOST or HOST/_services/token.
+std::string source_of_job(const WorkloadClaims& claims) {
+  const auto claim = [&](std::string_view name) {
+    const auto at = claims.find(name);
+    return at == claims.end() ? std::string() : at->second;
+  };
+  const bool is_gitlab = claims.contains("project_path");
+  if (!is_gitlab && !claims.contains("repository")) return "";
+  std::string site = claim("iss");
+  site = site.substr(0, site.find("/_services/token"));
+  if (constexpr std::string_view kOfGitHub = "https://token.actions."; site.starts_with(kOfGitHub)) {
+    const std::string host = site.substr(kOfGitHub.size(), site.find('/', kOfGitHub.size()) - kOfGitHub.size());
+    site = "https://" + (host == "githubusercontent.com" ? "github.com" : host);
+  }
+  const std::string repository = site + "/" + claim(is_gitlab ? "project_path" : "repository");
+  const std::string run = claim(is_gitlab ? "job_id" : "run_id");
+  return source_as_text(
+      cleaned({.repository = repository,
+               .commit = claim("sha"),
+               .run = run.empty() ? "" : repository + (is_gitlab ? "/-/jobs/" : "/actions/runs/") + run,
+               .user = claim(is_gitlab ? "user_login" : "actor"),
+               .verified = true}));
+}
+
 Result<Wall> required_time(const json::object& claims, std::string_view name) {
   if (const auto time = time_member(claims, name)) return *time;
   return refuse_workload(errors::IdTokenLacksClaim{.claim = name});
@@ -74,11 +99,12 @@ Result<WorkloadPtr> read_workload(const json::object& claims, const std::string&
   TRY(workload.expires, required_time(claims, "exp"));
   TRY(workload.not_before, required_time(claims, "nbf"));
   workload.description = describe_workload(issuer, workload.claims);
+  workload.source = source_of_job(workload.claims);
   return std::make_shared<const Workload>(std::move(workload));
 }
 
 std::size_t bytes_of_workload(const Workload& workload) {
-  std::size_t bytes = sizeof workload + workload.description.size();
+  std::size_t bytes = sizeof workload + workload.description.size() + workload.source.size();
   for (const auto& [name, value] : workload.claims)
     bytes += kBytesOfAClaim + name.size() + value.size();
   return bytes;

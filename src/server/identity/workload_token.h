@@ -36,6 +36,7 @@ struct Workload {
   std::string issuer;  // its name
   WorkloadClaims claims;
   std::string description;  // for audit records: the issuer and the claims that name the pod or job; printable
+  std::string source{};     // of the job of a pipeline, as in ReleaseInfo; "" for other workloads
   Wall not_before{}, expires{};
   std::shared_ptr<const IssuerKey> signed_with;
 

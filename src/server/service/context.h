@@ -15,6 +15,7 @@
 #include "base/result.h"
 #include "model/gray.h"
 #include "model/name_mappings.h"
+#include "model/release_source.h"
 #include "model/types.h"
 #include "server/identity/lockout.h"
 #include "server/identity/user_directory.h"
@@ -78,7 +79,8 @@ struct Call {
   std::string emergency{};      // the reason to publish despite missing approvals or a freeze time; empty: no emergency
   InstanceIdentity instance{};  // by which gray releases select the release for a read
   bool dry_run = false;         // changes are only checked: see server/service/propose.h
-  std::optional<Current> current{};  // without it, the call cannot make a change
+  std::optional<Current> current{};       // without it, the call cannot make a change
+  std::optional<PipelineRun> pipeline{};  // the contents come from files: configs/pipeline_check.h
 };
 
 // The settings that services need. They do not change while the node runs.

@@ -10,6 +10,7 @@
 #include "server/service/await_log.h"
 #include "server/service/change_requests/emergency.h"
 #include "server/service/cluster/read_consistency.h"
+#include "server/service/configs/pipeline_check.h"
 #include "server/service/errors.h"
 #include "server/service/gray/rollouts.h"
 #include "server/service/on_worker.h"
@@ -73,6 +74,8 @@ Task<Result<log::Outcome>> propose(Context& context, const Call& call, log::Comm
     co_return fail(errors::ExpiredBeforeProposal{});
   }
   if (!call.emergency.empty()) CO_TRYV(put_emergency(context, call, command));
+  if (call.pipeline || !call.caller->source.empty()) command.set_source(source_of(call));
+  if (call.pipeline && !call.pipeline->force) CO_TRYV(co_await check_pipeline(context, call, command));
   if (call.emergency.empty() && !context.directory->content_rules().with_steps.empty())
     co_await add_rollout_facts(context, call, command);
   command.set_request_id(call.request_id);

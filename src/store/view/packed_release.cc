@@ -24,7 +24,7 @@ constexpr std::size_t kLargestPackedSecret = 4096;
 constexpr std::size_t kMaxHashedAgain = 512;
 constexpr std::size_t kMd5Size = 16, kSha256Size = 32;
 
-static_assert(boost::pfr::tuple_size_v<ReleaseInfo> == 17,
+static_assert(boost::pfr::tuple_size_v<ReleaseInfo> == 18,
               "store the new member in pack_texts() or pack_details(), and read it in unpack_texts()");
 
 // requires: lower-case hex
@@ -38,18 +38,20 @@ std::string from_hex(std::string_view hex) {
 
 // Comes before the texts whose sizes it has.
 struct PackedDetails {
-  std::uint64_t change_request, draft_author_size, warnings_size, emergency_size;
+  std::uint64_t change_request, draft_author_size, warnings_size, emergency_size, source_size;
 };
 
 bool has_details(const ReleaseInfo& info) {
-  return info.change_request != 0 || !info.draft_author.empty() || !info.warnings.empty() || !info.emergency.empty();
+  return info.change_request != 0 || !info.draft_author.empty() || !info.warnings.empty() || !info.emergency.empty() ||
+         !info.source.empty();
 }
 
 std::string pack_details(const ReleaseInfo& info) {
   if (!has_details(info)) return "";
-  const PackedDetails head{info.change_request, info.draft_author.size(), info.warnings.size(), info.emergency.size()};
+  const PackedDetails head{info.change_request, info.draft_author.size(), info.warnings.size(), info.emergency.size(),
+                           info.source.size()};
   return std::string(reinterpret_cast<const char*>(&head), sizeof head) + info.draft_author + info.warnings +
-         info.emergency;
+         info.emergency + info.source;
 }
 
 // A release that is not shown as it was published, such as a masked one, has no checksums or its own entity tag.
@@ -223,6 +225,7 @@ void PackedRelease::unpack_texts(Release& release) const {
     release.draft_author = next(head.draft_author_size);
     release.warnings = next(head.warnings_size);
     release.emergency = next(head.emergency_size);
+    release.source = next(head.source_size);
   }
   release.etag = fmt::format(FMT_COMPILE("\"{}\""), revision_);
   release.time = small.time;

@@ -15,6 +15,7 @@ import { EnvironmentBadge } from "../../components/EnvironmentBadge";
 import { Failure } from "../../components/Failure";
 import { notifyFailed } from "../../components/notify";
 import { Page as Frame } from "../../components/Page";
+import { Source } from "../../components/Source";
 import { exactTime, Time } from "../../components/Time";
 import { useTexts } from "../../i18n";
 import { Actions } from "./Actions";
@@ -42,6 +43,7 @@ function Opened({ request }: { request: OpenedRequest }) {
   const [shown, setShown] = useState<ReadonlySet<string>>(new Set()); // the configs whose differences are drawn
   const noteShown = (key: string) => setShown((all) => (all.has(key) ? all : new Set(all).add(key)));
   const sentBack = request.status === "sent_back" && request.events.findLast(({ what }) => what === "send_back");
+  const sources = new Map(request.configs.flatMap(({ source }) => (source ? [[source.commit, source] as const] : [])));
   const { title, publish_at: at } = request;
   return (
     <Frame
@@ -56,6 +58,9 @@ function Opened({ request }: { request: OpenedRequest }) {
           <span>
             {t("opened_by", { name: request.author })} · <Time at={request.created} />
           </span>
+          {[...sources].map(([commit = "", source]) => (
+            <Source key={commit} source={source} />
+          ))}
         </Group>
       }
       actions={!edited && <Actions request={request} rights={rights} edit={() => setEdited(request)} />}

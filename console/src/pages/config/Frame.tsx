@@ -5,6 +5,7 @@ import { IconLock } from "@tabler/icons-react";
 import type { ConfigKey } from "../../api/keys";
 import { useApplicationLabel } from "../../components/ApplicationName";
 import { Page } from "../../components/Page";
+import { Source } from "../../components/Source";
 import { Time } from "../../components/Time";
 import { useTexts } from "../../i18n";
 import type { Release } from "./data";
@@ -29,6 +30,7 @@ function Facts({ configKey, newest }: { configKey: ConfigKey; newest: Release | 
         {newest.deleted ? t("deleted") : t("version", { version: newest.version })} · {newest.author} ·{" "}
         <Time at={newest.time} />
       </span>
+      {newest.source && <Source source={newest.source} />}
       {newest.emergency !== undefined && <Badge color="red">{t("was_emergency")}</Badge>}
       {newest.rolled_back_from !== undefined && (
         <Badge color="gray">{t("was_rollback", { version: newest.rolled_back_from })}</Badge>

@@ -33,7 +33,7 @@ export function saveHits(hits: readonly Hit[]) {
   saveFile("search.csv", "text/csv;charset=utf-8", csvText([head, ...rows]));
 }
 
-export function Results({ hits, words }: { hits: readonly Hit[]; words: string[] }) {
+export function Results({ hits, words, noValues }: { hits: readonly Hit[]; words: string[]; noValues?: boolean }) {
   const t = useTexts(texts);
   const marked = (text: string) => (
     <Highlight span inherit highlight={words.flatMap((word) => word.split("="))} title={text}>
@@ -111,6 +111,6 @@ export function Results({ hits, words }: { hits: readonly Hit[]; words: string[]
   ];
   const rows = useMemo(() => [...hits].sort((a, b) => Number(isParent(a)) - Number(isParent(b))), [hits]);
   return (
-    <DataTable label={t("results")} columns={columns} rows={rows} id={(hit) => `${formatKey(hit.to)} ${hit.line}`} />
+    <DataTable label={t("results")} columns={noValues ? columns.slice(0, -1) : columns} rows={rows} id={(hit) => `${formatKey(hit.to)} ${hit.line} ${hit.path}`} />
   );
 }

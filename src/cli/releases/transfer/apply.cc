@@ -14,6 +14,7 @@
 #include "cli/address.h"
 #include "cli/commands.h"
 #include "cli/configs/confirm_new_application.h"
+#include "cli/configs/git_source.h"
 #include "cli/configs/release_output.h"
 #include "cli/configs/warnings_output.h"
 #include "cli/releases/open_change_request.h"
@@ -116,6 +117,23 @@ Result<std::string> differences(Session& session, const contract::Imported& outc
 const std::string* source_of(const contract::ImportedConfig& config, const std::string& where, const Sources& sources) {
   const auto source = sources.find(config.key.substr(where.size() + 1));
   return source != sources.end() ? &source->second : nullptr;
+}
+
+void tell_of_plain_secrets(const contract::Imported& outcome, const std::string& where) {
+  constexpr std::size_t kMaxPlaces = 10;
+  std::size_t count = 0;
+  std::string places;
+  for (const contract::ImportedConfig& config : outcome.published) {
+    for (const contract::PlainSecret& each : config.plain_secrets) {
+      if (++count <= kMaxPlaces) places += fmt::format("  {}:{} {}\n", config.key, each.line, visible(each.key));
+    }
+  }
+  if (count == 0) return;
+  fmt::print(stderr, "{}{}",
+             translated_plural(count, "warning: {} password in clear text; to list all: config-center secret find {}\n",
+                               "warning: {} passwords in clear text; to list all: config-center secret find {}\n",
+                               count, where),
+             places);
 }
 
 // Names the configs that were not imported as they are.
@@ -309,6 +327,7 @@ Result<> import_configs(Session& session, ImportOptions options) {
   std::optional<Betas> betas;
   ThirdPartySource source;
   if (options.source.kind.empty()) {
+    session.pipeline = to_header({.source = source_of_files(options.from), .force = options.force});
     TRYV(renew_revisions(session, options.from));
     TRY(tree, read_tree(options, import_target_of(session, where)));
     tell_what_was_read(tree);
@@ -344,6 +363,7 @@ Result<> import_configs(Session& session, ImportOptions options) {
                                  ? send_by_application(session, options, where.environment, std::move(tree))
                                  : send_tree(session, options, where.environment, where.application, std::move(tree)));
   tell_exceptions(outcome);
+  tell_of_plain_secrets(outcome, options.where);
   ProposedRequest request;
   if (proposes) {
     TRY(Proposal proposal, proposal_of(options, outcome, contents, secrets));
@@ -422,8 +442,9 @@ void add_apply(CLI::App& root, Session& session) {
   command->add_flag("--hidden", options->selection.hidden, "Include hidden files; exported ones are always included");
   command->add_option("--format", options->formats, "Format of files whose names match; may be repeated")
       ->type_name("'*.tmpl=text'");
-  command->add_flag("--force", options->force,
-                    "Also overwrite changes since the export, and replace content with empty files");
+  command->add_flag(
+      "--force", options->force,
+      "Also overwrite rollbacks and changes by hand or since the export, and replace content with empty files");
   command->add_flag("--prune", options->prune,
                     "Delete configs that are not in the folder or zip; asks for confirmation");
   command->add_flag("--draft", options->drafts, "Save drafts instead of publishing");

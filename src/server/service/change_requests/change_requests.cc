@@ -171,6 +171,23 @@ Task<Result<>> put_items(Context& context, const Call& call, const std::vector<W
   co_return Result<>{};
 }
 
+// After a rotation of the encryption key, an equal content has other bytes. It keeps the stored ones, because the state
+// compares these. `there`: with its contents. Blocks.
+void keep_equal_contents(const sealing::Keyring* keyring, const ChangeRequest& there, log::PutChangeRequest& what) {
+  for (log::ChangeItem& item : *what.mutable_items()) {
+    const log::Key& key = item.key();
+    const auto old =
+        std::ranges::find(there.configs, ConfigKey{key.environment(), key.application(), key.cluster(), key.name()},
+                          &ProposedConfig::key);
+    if (old == there.configs.end() || old->content.empty() || old->content == item.content()) continue;
+    const std::string name = old->key.to_string();
+    if (item.content().empty() || open_text(keyring, name, old->content) != open_text(keyring, name, item.content()))
+      continue;
+    item.set_content(old->content);
+    item.set_md5(md5_hex(old->content));
+  }
+}
+
 ChangeRequestDone done_of(const log::Outcome& outcome) {
   return {.number = parse_uint(outcome.id(), "number").value_or(0), .repeated = outcome.repeated_request()};
 }
@@ -343,8 +360,10 @@ Task<Result<ChangeRequestDone>> put_change_request(Context& context, const Call&
     co_return fail(errors::ChangeRequestNothingToKeep{});
   if (change.reviewers) CO_TRYV(check_reviewer_names(*change.reviewers));
   ChangeRequest there;
+  const bool was_rotated = !is_new && context.keyring && context.keyring->size() > 1;
   if (!is_new) {
-    CO_TRY(there, co_await find_request(context, call, change.number));
+    const state::Visible with_content = was_rotated ? visible_to(call, Permission::edit_draft) : no_content;
+    CO_TRY(there, co_await find_request(context, call, change.number, with_content));
     CO_TRYV(authorize_all(context, call, Permission::edit_draft, action, there));
   }
   const std::uint64_t kept = kept_size(change.configs, there);
@@ -358,6 +377,13 @@ Task<Result<ChangeRequestDone>> put_change_request(Context& context, const Call&
     if (change.description) what.set_description(*change.description);
     if (change.expected) put(*change.expected, *what.mutable_expected());
     CO_TRYV(co_await put_items(context, call, change.configs, kept, what));
+    if (was_rotated) {
+      CO_TRYV(
+          co_await on_worker(context, call, Work::parse, [&, keyring = context.keyring](const Deadline&) -> Result<> {
+            keep_equal_contents(keyring.get(), there, what);
+            return {};
+          }));
+    }
     if (change.reviewers)
       what.mutable_reviewers()->mutable_names()->Assign(change.reviewers->begin(), change.reviewers->end());
     CO_TRYV(co_await put_moved_comments(context, call, there, what));

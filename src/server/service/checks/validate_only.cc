@@ -8,8 +8,7 @@
 #include "base/error_json.h"
 #include "documents/formats/errors.h"
 #include "documents/formats/format.h"
-#include "documents/keys/flat_keys.h"
-#include "documents/keys/value_kind.h"
+#include "documents/keys/plain_secrets.h"
 #include "server/service/authorization.h"
 #include "server/service/checks/content_check.h"
 #include "server/service/checks/errors.h"
@@ -38,19 +37,6 @@ std::vector<contract::Problem> all_problems(const ContentPolicy& policy, Format 
   return problems;
 }
 
-std::vector<contract::PlainSecret> plain_secrets_in(Format format, std::string_view content) {
-  constexpr std::size_t kMaxPlainSecrets = 100;
-  std::vector<contract::PlainSecret> found;
-  if (!has_flat_keys(format) || !check_format(format, content)) return found;
-  for (const FlatDocument& document : flatten_with_lines(format, content).value_or(FlatDocuments())) {
-    for (std::size_t i = 0; i < document.keys.size() && found.size() < kMaxPlainSecrets; ++i) {
-      const FlatKey& one = document.keys[i];
-      if (is_plain_secret(one.key, one.value)) found.push_back({.key = one.key, .line = document.lines[i]});
-    }
-  }
-  return found;
-}
-
 // If the config exists, its environment exists, too.
 Task<Result<bool>> has_place(Context& context, const Call& call, const ConfigKey& key) {
   if (context.view.look_up(key.to_string()) != nullptr) co_return true;
@@ -74,7 +60,8 @@ Task<Result<contract::Checked>> check_config(Context& context, const Call& call,
   const bool is_encrypted = is_secret(context, key);
   const auto find = [&](const Deadline& until) -> Result<std::vector<contract::Problem>> {
     std::vector<contract::Problem> problems = all_problems(policy, checked.format, wanted.content, until);
-    if (!is_encrypted) checked.plain_secrets = plain_secrets_in(checked.format, wanted.content);
+    if (!is_encrypted && check_format(checked.format, wanted.content))
+      checked.plain_secrets = contract::plain_secrets_of(plain_secrets_in(checked.format, wanted.content));
     TRYV(check_in_time(until));
     return problems;
   };

@@ -14,6 +14,7 @@
 #include "documents/formats/format.h"
 #include "documents/import/export_manifest.h"
 #include "documents/import/third_party_export.h"
+#include "documents/keys/plain_secrets.h"
 #include "server/service/authorization.h"
 #include "server/service/checks/content_check.h"
 #include "server/service/cluster/read_consistency.h"
@@ -294,6 +295,17 @@ Result<> check_all(const Limits& limits, const sealing::Keyring* keyring, const 
   return {};
 }
 
+// In the first megabytes only, so that a hint does not make a large import fail at its deadline. requires: check_all()
+void find_plain_secrets(const std::vector<File>& files, Imported& imported) {
+  std::size_t room = 16u << 20;
+  for (const File& file : files) {
+    if (file.removed || file.is_secret() || file.content.size() > room) continue;
+    room -= file.content.size();
+    if (const auto found = plain_secrets_in(file.format, file.content); !found.empty())
+      imported.plain_secrets.emplace(file.key.to_string(), contract::plain_secrets_of(found));
+  }
+}
+
 Result<std::vector<ZipEntry>> unpack(const Limits& limits, std::string_view zip) {
   auto entries = read_zip(zip, limits.transfer);
   if (entries) return entries;
@@ -412,6 +424,9 @@ Task<> forecast_rules(Context& context, const Call& call, Import& import, std::v
 
 Task<Result<Imported>> import_configs(Context& context, const Call& request, Import import) {
   Call call = request;
+  if (!call.pipeline && call.caller->kind == identity::Caller::Kind::access_key) call.pipeline.emplace();
+  if (call.pipeline && import.force) call.pipeline->force = true;
+  if (import.migration) call.pipeline.reset();  // it has its own comparison
   const std::string prefix = prefix_of(import.environment, import.application);
   CO_TRYV(check_name(import.environment, "environment"));
   if (!import.application.empty()) CO_TRYV(check_name(import.application, "application"));
@@ -484,6 +499,7 @@ Task<Result<Imported>> import_configs(Context& context, const Call& request, Imp
         TRYV(check_all(context.limits, keyring.get(), *call.caller, import.force, files, faults, until));
         TRYV(faults.verdict<errors::ImportFilesInvalid>(files.size()));
         if (!import.force) losses = check_losses(*call.caller, files);
+        find_plain_secrets(files, imported);
         return {};
       }));
   if (!losses && (call.dry_run || losses.error().code != Code::conflict)) co_return fail(std::move(losses).error());

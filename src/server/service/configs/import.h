@@ -1,6 +1,7 @@
 // Imports a whole environment or application from a zip.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -24,6 +25,7 @@ struct Imported : Change {
   // For a dry run: the reason why the import would be refused, by the caller's permissions or by the rules of the
   // environment. A user who may only edit drafts, or needs approvals, can open a change request with the result.
   std::optional<Error> refusal{};
+  std::map<std::string, std::vector<contract::PlainSecret>> plain_secrets{};  // by the key of the config
 };
 
 // Imports everything in one commit or nothing, including the removals in kManifestFile. With Call::dry_run it only

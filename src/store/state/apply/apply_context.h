@@ -21,10 +21,11 @@ namespace cc::state {
 // The change request by which configs are published.
 struct ReviewedChange {
   std::uint64_t number = 0;
-  Revision contents = 0;                       // StoredChangeRequest::revision
-  std::uint32_t approvals = 0;                 // number of valid approvals
-  bool hidden = false;                         // some contents are hidden from users without the permission reveal
-  std::map<std::string, std::string> authors;  // authors of the contents, by key
+  Revision contents = 0;                         // StoredChangeRequest::revision
+  std::uint32_t approvals = 0;                   // number of valid approvals
+  bool hidden = false;                           // some contents are hidden from users without the permission reveal
+  std::map<std::string, std::string> authors;    // authors of the contents, by key
+  std::map<std::string, std::string> sources{};  // ReleaseInfo::source of the contents, by key
 };
 
 // A row of the table change_log, without the values of its command.
@@ -58,6 +59,10 @@ class ApplyContext {
 
   // Who the history names for the releases of this command.
   const std::string& author() const { return on_behalf_of.empty() ? command.actor() : on_behalf_of; }
+  // ReleaseInfo::source for a content of this command.
+  const std::string& source_of(const std::string& key) const {
+    return reviewed && reviewed->sources.contains(key) ? reviewed->sources.at(key) : command.source();
+  }
 
   Wall now() const { return wall(command.time_ms()); }
   // Whether the group has raised the version of its commands to this one (command_version.h). Until then, commands

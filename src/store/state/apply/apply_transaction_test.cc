@@ -50,6 +50,21 @@ TEST_F(ApplyTransaction, RejectsChangesBasedOnAnOlderRead) {
   EXPECT_THAT(run(after_reading("dev/shop/default/b", false, revision() - 1)), IsRefused(Code::conflict));
 }
 
+TEST_F(ApplyTransaction, RefusesAPipelineIfPeopleHaveActedSinceItsCheck) {
+  const std::string key = "dev/shop/default/a";
+  const auto of_pipeline = [&](const std::string& content, Revision checked) {
+    log::Command command = commands.publish(key, content, "text");
+    command.set_source("{}");
+    command.set_pipeline_checked(checked);
+    return command;
+  };
+  const Revision checked = revision();
+  done(of_pipeline("2", checked));
+  done(of_pipeline("3", checked));
+  done(commands.roll_back(key, 2));
+  EXPECT_THAT(run(of_pipeline("3", checked)), IsRefused(Code::conflict));
+}
+
 TEST_F(ApplyTransaction, KeepsFlagsAndTheFirstRevisionUntilADeletion) {
   const std::string key = "dev/shop/default/a";
   const Revision first = release(key)->revision;

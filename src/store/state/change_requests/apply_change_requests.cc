@@ -13,6 +13,7 @@
 #include "store/state/apply/conflicts.h"
 #include "store/state/apply/draft_rows.h"
 #include "store/state/apply/json_text.h"
+#include "store/state/apply/pipeline_marks.h"
 #include "store/state/apply/release_rows.h"
 #include "store/state/change_requests/approvals.h"
 #include "store/state/change_requests/change_request_rows.h"
@@ -99,6 +100,8 @@ Result<> plan_item(ApplyContext& context, const std::string& environment, log::C
   if (item.remove() && !published(current)) return fail(errors::ConfigNotFound{.key = key});
   if (item.has_expected()) TRYV(check_expected(context, item.expected(), key, current));
   item.set_author(context.command.actor());
+  TRYV(check_pipeline_is_current(context, key));
+  item.set_source(context.command.source());
   item.set_hidden(!item.remove() && (item.secret() || (current && current->secret)));
   if (item.draft() != 0) {
     const auto draft = find_draft(context.db, key);
@@ -115,18 +118,18 @@ Result<> plan_item(ApplyContext& context, const std::string& environment, log::C
   return {};
 }
 
-// Whether both contents look the same to reviewers, as far as the user of the command may know.
+// Whether both contents are equal, as far as the user of the command may know.
 bool is_same(const ApplyContext& context, const log::ChangeItem& a, const log::ChangeItem& b) {
   const ConfigKey key = key_of(a.key());
   const bool equal = a.remove() == b.remove() && a.format() == b.format() && a.md5() == b.md5() &&
-                     a.has_secret() == b.has_secret() && a.secret() == b.secret() &&
-                     a.base_revision() == b.base_revision() && key == key_of(b.key());
+                     a.has_secret() == b.has_secret() && a.secret() == b.secret() && key == key_of(b.key());
   return equal && ((!a.hidden() && !b.hidden()) || may_compare(context, key, a.author(), b.author()));
 }
 
 // Whether the change request already has this item. A kept one is a copy, see kept_item().
 bool is_unchanged(const ApplyContext& context, const log::ChangeItem& item, const log::ChangeItem& before) {
-  return item.keep() ? key_of(item.key()) == key_of(before.key()) : is_same(context, item, before);
+  return item.keep() ? key_of(item.key()) == key_of(before.key())
+                     : item.base_revision() == before.base_revision() && is_same(context, item, before);
 }
 
 // A copy of the change request's item for this config. Its content stays where it is.
@@ -197,6 +200,16 @@ bool has_items(const ApplyContext& context, const StoredChangeRequest& request,
   });
 }
 
+// An update asks for another review, unless it only brings the contents that were sent back, as each run of a pipeline
+// does.
+bool stays_sent_back(const ApplyContext& context, const StoredChangeRequest& request,
+                     const std::vector<log::ChangeItem>& items) {
+  return request.status == kSentBack &&
+         std::ranges::equal(items, request.body.items(), [&](const log::ChangeItem& item, const log::ChangeItem& old) {
+           return is_same(context, item, old);
+         });
+}
+
 // The items of a change request, by the keys of their configs.
 std::map<std::string, const log::ChangeItem*> items_by_key(const log::ChangeRequest& body) {
   std::map<std::string, const log::ChangeItem*> items;
@@ -219,6 +232,7 @@ void plan_items(ApplyContext& context, const std::vector<log::ChangeItem>& items
     const auto old = old_items.find(key_of(item.key()).to_string());
     if (old != old_items.end() && is_unchanged(context, wanted, *old->second)) {
       item.set_author(old->second->author());
+      item.set_source(old->second->source());
       if (item.draft() == 0) item.set_draft(old->second->draft());
     } else {
       add_author(context, request, item.author());
@@ -492,7 +506,7 @@ Result<> apply(ApplyContext& context, const log::PutChangeRequest& what) {
   } else {
     put_drafts(request, items);
   }
-  request.status = kOpen;  // also if it was sent back: an update requests a new review
+  request.status = stays_sent_back(context, before, items) ? kSentBack : kOpen;
   add_update_events(context, what, before, request);
   finish(context, request, is_new ? AuditAction::change_request_open : AuditAction::change_request_update,
          is_new ? "" : describe(before), describe(request));

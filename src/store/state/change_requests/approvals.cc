@@ -92,7 +92,9 @@ ReviewedChange review_of(ApplyContext& context, const StoredChangeRequest& reque
                           .authors = {}};
   for (const log::ChangeItem& item : request.body.items()) {
     reviewed.hidden = reviewed.hidden || item.hidden();
-    reviewed.authors.emplace(key_of(item.key()).to_string(), item.author());
+    const std::string key = key_of(item.key()).to_string();
+    reviewed.authors.emplace(key, item.author());
+    reviewed.sources.emplace(key, item.source());
   }
   return reviewed;
 }

@@ -30,7 +30,8 @@ ProposedConfig config_of(const log::ChangeItem& item) {
                         .version = item.version(),
                         .hidden = item.hidden(),
                         .draft = item.draft(),
-                        .rolled_back_from = item.rolled_back_from()};
+                        .rolled_back_from = item.rolled_back_from(),
+                        .source = item.source()};
   if (item.has_secret()) config.secret = item.secret();
   return config;
 }

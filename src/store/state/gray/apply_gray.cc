@@ -168,6 +168,7 @@ Result<PlannedGrayRelease> plan_gray_release(ApplyContext& context, const log::P
   if (content != nullptr) {
     TRYV(take_content(context, *content, of, gray));
     gray.author = context.command.actor();
+    gray.source = context.source_of(of.key);
     gray.change_request = context.reviewed ? context.reviewed->number : 0;
     gray.reviewed = context.reviewed ? context.reviewed->contents : 0;
     if (context.reviewed) {

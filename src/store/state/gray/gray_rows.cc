@@ -68,6 +68,7 @@ ReleasePtr content_of(Database& database, const GrayRelease& gray, const Release
   release->etag = fmt::format("\"{}\"", gray.content_revision);
   release->author = gray.author;
   release->comment = gray.comment;
+  release->source = gray.source;
   release->time = gray.started;
   release->created = published.created;
   release->flags = published.flags;

@@ -33,7 +33,8 @@ inline constexpr auto kGrayTable = table_of<GrayRelease, 1>(
     column("comment", &GrayRelease::comment), column("started", &GrayRelease::started),
     column("size", &GrayRelease::size), column("change_request", &GrayRelease::change_request),
     column("reviewed", &GrayRelease::reviewed), column("content_id", &GrayRelease::content_id),
-    column("steps_by", &GrayRelease::steps_by), column("started_by", &GrayRelease::started_by));
+    column("steps_by", &GrayRelease::steps_by), column("started_by", &GrayRelease::started_by),
+    column("source", &GrayRelease::source));
 
 // The gray releases of a config, in the order in which their rules are checked.
 std::vector<GrayRelease> find_gray_releases(Database& database, const std::string& key);

@@ -3,6 +3,7 @@
 #include <limits>
 
 #include "base/crypto/crypto.h"
+#include "documents/keys/plain_secrets.h"
 #include "model/errors.h"
 #include "model/sealed.h"
 #include "store/state/apply/draft_rows.h"
@@ -44,6 +45,10 @@ class ContentSearch {
   // Returns whether the config matches, and the matching lines. `content` must pass check_format().
   bool find(std::string_view key, Format format, std::string_view content, std::vector<TextMatch>& matches) {
     using In = ConfigFilter::In;
+    if (filter_.in == In::passwords) {
+      matches = plain_secrets_in(format, content);
+      return !matches.empty();
+    }
     if (filter_.text.empty()) return true;
     if (filter_.in != In::keys) matches = search_.lines(content);
     if (!matches.empty()) add_keys_of_lines(matches, format, content);
@@ -129,7 +134,7 @@ Result<Page<FoundConfig>> Queries::configs(const ConfigFilter& filter, const Pag
                                : select_rows<kReleaseTable, "WHERE id = ?">(db, keys.number(1));
       if (!row.next()) return true;
       FoundConfig config{read_info(row, std::string(key))};
-      if (config.secret && filter.without_secrets) return true;
+      if (config.secret && (filter.without_secrets || filter.in == ConfigFilter::In::passwords)) return true;
       const ReleasePtr stored = reads_content ? read_release(db, row, key) : nullptr;
       if (stored && config.secret && filter.open) {
         const auto content = filter.open(key, stored->content);

@@ -57,6 +57,8 @@ contract::Imported shown_import(const service::Imported& done, bool is_migration
                                .unchanged = one.unchanged,
                                .format = one.format,
                                .at_once = one.at_once});
+    if (const auto found = done.plain_secrets.find(one.key); found != done.plain_secrets.end())
+      shown.published.back().plain_secrets = found->second;
   }
   return shown;
 }

@@ -1,0 +1,19 @@
+// Finds passwords, tokens and private keys that anybody who reads a config can read.
+#pragma once
+
+#include <cstddef>
+#include <string_view>
+#include <vector>
+
+#include "documents/keys/text_search.h"
+#include "model/types.h"
+
+namespace cc {
+
+inline constexpr std::size_t kMaxPlainSecrets = 100;  // per document
+
+// The first ones, by line, each with its key if it has one, and never with its text. This is a guess by the names of
+// keys and the look of values. Takes linear time. requires: `content` passes check_format()
+std::vector<TextMatch> plain_secrets_in(Format format, std::string_view content);
+
+}  // namespace cc

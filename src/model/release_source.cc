@@ -1,0 +1,90 @@
+#include "model/release_source.h"
+
+#include <algorithm>
+#include <utility>
+
+#include <boost/json.hpp>
+#include <fmt/format.h>
+
+#include "base/text/text.h"
+
+namespace cc {
+namespace {
+
+constexpr std::size_t kLongestSourceUrl = 300, kLongestSourceUser = 100, kLongestCommit = 64;
+
+// Keeps the host and the path, and the scheme if it is that of the web.
+std::string without_credentials(std::string_view url) {
+  url = trim(url);
+  const std::size_t slashes = url.find("://");
+  const bool has_scheme = slashes != std::string_view::npos;
+  const std::string_view scheme = url.starts_with("https://")  ? "https://"
+                                  : url.starts_with("http://") ? "http://"
+                                                               : "";
+  if (has_scheme) url.remove_prefix(slashes + 3);
+  // A password can contain each separator. If the sign is in a query instead, what follows it can be a token.
+  const std::size_t at = url.rfind('@'), query = url.find_first_of("?#");
+  if (at != std::string_view::npos && query < at) return "";
+  url = url.substr(0, query).substr(at + 1);
+  return url.empty() ? "" : printable(fmt::format("{}{}", scheme, url), kLongestSourceUrl);
+}
+
+}  // namespace
+
+ReleaseSource cleaned(ReleaseSource source) {
+  source.repository = without_credentials(source.repository);
+  if (source.repository.ends_with('/')) source.repository.pop_back();
+  if (source.repository.ends_with(".git")) source.repository.resize(source.repository.size() - 4);
+  if (source.commit.size() > kLongestCommit || source.commit.find_first_not_of("0123456789abcdef") != std::string::npos)
+    source.commit.clear();
+  source.run = without_credentials(source.run);
+  source.user = printable(source.user, kLongestSourceUser);
+  return source;
+}
+
+std::string source_as_text(const ReleaseSource& source) {
+  boost::json::object members;
+  for (const auto& [name, value] : {std::pair("repository", &source.repository), std::pair("commit", &source.commit),
+                                    std::pair("run", &source.run), std::pair("user", &source.user)}) {
+    if (!value->empty()) members[name] = *value;
+  }
+  if (source.verified) members["verified"] = true;
+  return boost::json::serialize(members);
+}
+
+ReleaseSource source_in_text(const std::string& text) {
+  boost::system::error_code error;
+  const boost::json::value parsed = boost::json::parse(text, error);
+  if (!parsed.is_object()) return {};
+  const auto member = [&](std::string_view name) {
+    const boost::json::value* const value = parsed.get_object().if_contains(name);
+    return value != nullptr && value->is_string() ? std::string(value->get_string()) : "";
+  };
+  return {.repository = member("repository"),
+          .commit = member("commit"),
+          .run = member("run"),
+          .user = member("user"),
+          .verified = parsed.get_object().contains("verified")};
+}
+
+std::string to_header(const PipelineRun& run) {
+  const ReleaseSource source = cleaned(run.source);
+  return fmt::format("repository={}&commit={}&run={}&force={}", percent_encode(source.repository), source.commit,
+                     percent_encode(source.run), run.force);
+}
+
+PipelineRun parse_pipeline_header(std::string_view text) {
+  PipelineRun run;
+  for (const std::string_view part : split(text, '&')) {
+    const std::string_view name = part.substr(0, part.find('='));
+    const std::string value = percent_decode(part.substr(std::min(part.size(), name.size() + 1))).value_or("");
+    if (name == "repository") run.source.repository = value;
+    if (name == "commit") run.source.commit = value;
+    if (name == "run") run.source.run = value;
+    if (name == "force") run.force = value == "true";
+  }
+  run.source = cleaned(std::move(run.source));
+  return run;
+}
+
+}  // namespace cc

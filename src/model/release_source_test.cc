@@ -1,0 +1,24 @@
+#include "model/release_source.h"
+
+#include <gtest/gtest.h>
+
+namespace cc {
+namespace {
+
+TEST(ReleaseSource, HasNoCredentialsAndOnlySchemesOfTheWeb) {
+  for (const auto& [remote, shown] :
+       {std::pair("https://li:pa/ss@word@git.example/a/b.git", "https://git.example/a/b"),
+        std::pair("https://git.example/a/b?token=secret", "https://git.example/a/b"),
+        std::pair("https://git.example/a?user=li@secret", ""), std::pair("git@git.example:a/b.git", "git.example:a/b"),
+        std::pair("ssh://li:secret@git.example/a/b", "git.example/a/b")})
+    EXPECT_EQ(cleaned({.repository = remote}).repository, shown);
+}
+
+TEST(ReleaseSource, CannotBeStatedAsVerified) {
+  const PipelineRun run = parse_pipeline_header("commit=4ed1a48&verified=true&user=li&run=%zz&force");
+  EXPECT_EQ(run.source, ReleaseSource{.commit = "4ed1a48"});
+  EXPECT_FALSE(run.force);
+}
+
+}  // namespace
+}  // namespace cc

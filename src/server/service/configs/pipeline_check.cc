@@ -1,0 +1,269 @@
+#include "server/service/configs/pipeline_check.h"
+
+#include <algorithm>
+#include <optional>
+#include <set>
+#include <tuple>
+#include <utility>
+#include <vector>
+
+#include <boost/json.hpp>
+
+#include "base/error_json.h"
+#include "base/text/text.h"
+#include "documents/keys/changed_keys.h"
+#include "model/audit_action.h"
+#include "model/release_source.h"
+#include "model/rollout.h"
+#include "server/service/configs/errors.h"
+#include "server/service/configs/history_source.h"
+#include "server/service/secrets/content_encryption.h"
+#include "server/service/secrets/secret_visibility.h"
+#include "store/proto/command.pb.h"
+#include "store/state/gray/gray_periods.h"
+
+namespace cc::service {
+namespace {
+
+// Of each config. The pipeline's own last release is compared in addition.
+constexpr std::size_t kMaxReplacedContents = 20, kMaxReleasesSincePipeline = 200;
+constexpr std::size_t kMaxListedStops = 100, kQuotedOfReason = 80;
+
+// What the command does to an existing or deleted config.
+struct PipelineFile {
+  ReleasePtr current;
+  bool remove = false;
+  Format format = Format::text;
+  std::string_view stored;  // the content in the command, possibly encrypted
+};
+
+// A content that is no longer served, because people or the leader have intervened.
+struct ReplacedContent {
+  ReleasePtr content;  // null: the config was deleted then
+  Error what;          // who did what
+  bool by_hand = false;
+};
+
+enum class EffectKind : unsigned char { comes, is_replaced, is_removed };
+
+// One effect of a change on a value. Its place has no numbers of items, documents and lines, which other changes move.
+struct ValueEffect {
+  EffectKind kind;
+  std::string place, item, value;
+  std::string key;  // for messages
+  bool operator<(const ValueEffect& other) const {
+    return std::tie(kind, place, item, value) < std::tie(other.kind, other.place, other.item, other.value);
+  }
+};
+using ValueEffects = std::set<ValueEffect>;
+
+std::string without_positions(std::string_view key) {
+  if (key.starts_with("line ")) return "";
+  std::string place;
+  for (const char c : trim(key.substr(0, key.find("(document ")))) {
+    if (c < '0' || c > '9' || !place.ends_with('[')) place += c;
+  }
+  return place;
+}
+
+// `content`: nullopt for a deletion.
+Result<ValueEffects> effects_on(const Release& current, Format format, std::optional<std::string_view> content,
+                                const Deadline& until) {
+  ValueEffects effects;
+  if (current.deleted == content.has_value())
+    effects.insert({content ? EffectKind::comes : EffectKind::is_removed, "/", "", "", ""});
+  if (current.deleted) return effects;
+  const auto rows =
+      changed_keys(current.format, current.content, content ? format : current.format, content.value_or(""), until);
+  if (!rows) return fail(errors::PipelineCheckTimeout{});
+  for (const ChangedKey& row : *rows) {
+    const auto add = [&](EffectKind kind, std::string_view key, std::string_view value) {
+      if (key.starts_with("line ") && trim(value).empty()) return;
+      effects.insert({kind, without_positions(key), row.item_name, std::string(trim(value)), std::string(key)});
+    };
+    const EffectKind goes = row.after ? EffectKind::is_replaced : EffectKind::is_removed;
+    for (const FlatKey& part : row.parts)
+      add(row.after ? EffectKind::comes : goes, part.key, part.value);
+    if (row.before) add(goes, row.key, *row.before);
+    if (row.after) add(EffectKind::comes, row.key, *row.after);
+  }
+  return effects;
+}
+
+// `back`: the effects of going back to a replaced content. `keeps_newer`: a value that has replaced it must stay, too.
+std::optional<std::string> undone_key(const ValueEffects& wanted, const ValueEffects& back, bool keeps_newer) {
+  for (ValueEffect effect : wanted) {
+    if ((keeps_newer || effect.kind != EffectKind::is_replaced) && back.contains(effect)) return effect.key;
+    if (!keeps_newer || effect.kind == EffectKind::comes) continue;
+    effect.kind = effect.kind == EffectKind::is_removed ? EffectKind::is_replaced : EffectKind::is_removed;
+    if (back.contains(effect)) return effect.key;
+  }
+  return std::nullopt;
+}
+
+Error intervention_of(const ReleaseInfo& release) {
+  const std::string time = format_time(release.time);
+  Error what = errors::PipelineChangedByHand{.author = release.author, .time = time, .version = release.version};
+  if (release.deleted) what = errors::ImportConfigDeleted{.author = release.author, .time = time};
+  if (release.rolled_back_from) what = errors::PipelineRolledBack{.author = release.author, .time = time};
+  const std::string& why = release.emergency.empty() ? release.comment : release.emergency;
+  if (why.empty()) return what;
+  return std::move(what).with_advice(errors::ImportReleaseComment{.comment = printable(why, kQuotedOfReason)});
+}
+
+class PipelineCheck {
+ public:
+  // `is_reviewed`: people will see the differences before they are published.
+  PipelineCheck(const Call& call, const HistorySource& history, const state::Queries& here,
+                const sealing::Keyring* keyring, bool is_reviewed)
+      : caller_(*call.caller),
+        history_(history),
+        here_(here),
+        keyring_(keyring),
+        is_pipeline_(!source_of(call).empty()),
+        is_reviewed_(is_reviewed) {}
+
+  // What the file would undo; nullopt: nothing.
+  Result<std::optional<Error>> undone_by(const PipelineFile& file) const {
+    const Release& current = *file.current;
+    std::optional<std::string> content;
+    if (!file.remove) content = open_text(keyring_, current.key_text, file.stored).value_or("");
+    const bool is_equal = current.deleted ? !content : content == current.content;
+    if (is_equal && !is_hidden(current)) return std::nullopt;
+    TRY(const Interventions since, interventions(current));
+    if (since.replaced.empty()) return std::nullopt;
+    TRY(const ValueEffects wanted, effects_on(current, file.format, content, history_.until()));
+    bool keeps_newer = since.has_base && !is_reviewed_;
+    for (const auto& [old, what, by_hand] : since.replaced) {
+      const bool hidden = is_hidden(current) || (old && is_hidden(*old));
+      // The caller knows only the secret contents that it wrote itself.
+      if (hidden && old && (old->draft_author.empty() ? old->author : old->draft_author) != caller_.name) {
+        if (!old->source.empty()) return std::optional<Error>(Error(what).with_advice(errors::PipelineCannotCompare{}));
+        continue;
+      }
+      keeps_newer = keeps_newer && by_hand && !hidden;
+      TRY(const ValueEffects back,
+          effects_on(current, old ? old->format : current.format,
+                     old ? std::optional<std::string_view>(old->content) : std::nullopt, history_.until()));
+      const auto key = undone_key(wanted, back, keeps_newer);
+      if (!key) continue;
+      if (hidden || key->empty()) return std::optional<Error>(what);
+      return std::optional<Error>(Error(what).with_advice(errors::PipelineUndoesKey{.key = *key}));
+    }
+    return std::nullopt;
+  }
+
+ private:
+  struct Interventions {
+    std::vector<ReplacedContent> replaced;  // releases from the newest to the oldest, then rollouts
+    bool has_base = false;                  // it is known when the pipeline last had the config
+  };
+
+  bool is_hidden(const Release& release) const { return release.secret && !may_reveal(caller_, release.key); }
+
+  Result<Interventions> interventions(const Release& current) const {
+    TRY(const Revision mark, here_.pipeline_mark(current.key_text));
+    // A user who applies files without Git cannot tell own changes from those of others. Only rollbacks count then.
+    const auto is_base = [&](const ReleaseInfo& release) {
+      return release.revision <= mark || (!release.rolled_back_from && (!is_pipeline_ || !release.source.empty()));
+    };
+    std::vector<ReleaseInfo> releases{current};
+    if (!is_base(current)) {
+      TRY(const auto page, history_.history(current.key, {.limit = kMaxReleasesSincePipeline, .cursor = {}}));
+      for (const ReleaseInfo& each : page.value.items) {
+        if (each.revision < current.revision && !is_base(releases.back())) releases.push_back(each);
+      }
+    }
+    Interventions found{.replaced = {}, .has_base = is_base(releases.back())};
+    for (std::size_t i = 1; i < releases.size(); ++i) {
+      if (i > kMaxReplacedContents && !(found.has_base && i + 1 == releases.size())) continue;
+      ReleasePtr old;
+      if (!releases[i].deleted) {
+        TRY(const auto release, history_.release(current.key, releases[i].version));
+        old = release.value;
+      }
+      found.replaced.push_back({old, intervention_of(releases[i - 1]), !releases[i - 1].rolled_back_from});
+    }
+    TRYV(add_stopped(current, std::max(mark, found.has_base ? releases.back().revision : 0), found.replaced));
+    return found;
+  }
+
+  // The contents of rollouts that were abandoned after a revision, and of other gray releases that the leader stopped.
+  Result<> add_stopped(const Release& current, Revision after, std::vector<ReplacedContent>& replaced) const {
+    TRY(const auto periods, here_.gray_periods(current.key_text));
+    std::size_t count = 0;
+    for (auto each = periods.rbegin(); each != periods.rend() && count < kMaxReplacedContents; ++each) {
+      if (each->ended <= after || each->ended_how != AuditAction::gray_abandon) continue;
+      if (!start_of_rollout(each->name) && each->ended_by != "system") continue;
+      ++count;
+      TRY(ReleasePtr content, history_.gray_content(current.key, each->content));
+      if (content->change_request != 0 && each->ended_by == caller_.name) continue;  // it has updated its own request
+      replaced.push_back({std::move(content),
+                          errors::PipelineRolloutStopped{
+                              .name = each->name, .author = each->ended_by, .time = format_time(each->ended_time)}});
+    }
+    return {};
+  }
+
+  const identity::Caller& caller_;
+  const HistorySource& history_;
+  const state::Queries& here_;
+  const sealing::Keyring* keyring_;
+  const bool is_pipeline_, is_reviewed_;
+};
+
+std::vector<PipelineFile> pipeline_files(const Context& context, const log::Command& command) {
+  std::vector<PipelineFile> files;
+  const auto add = [&](const auto& one) {
+    const log::Key& key = one.key();
+    ReleasePtr current =
+        context.view.find(ConfigKey{key.environment(), key.application(), key.cluster(), key.name()}.to_string());
+    if (!current || one.rolled_back_from() != 0) return;
+    files.push_back(
+        {std::move(current), one.remove(), parse_format(one.format()).value_or(Format::text), one.content()});
+  };
+  for (const log::PublishConfigs::One& one : command.publish_configs().configs()) {
+    if (!one.from_draft()) add(one);
+  }
+  for (const log::ChangeItem& item : command.put_change_request().items()) {
+    if (!item.keep()) add(item);
+  }
+  return files;
+}
+
+}  // namespace
+
+std::string source_of(const Call& call) {
+  if (!call.caller->source.empty() || !call.pipeline) return call.caller->source;
+  const ReleaseSource& stated = call.pipeline->source;
+  const bool is_by_hand = stated.commit.empty() && call.caller->kind != identity::Caller::Kind::access_key;
+  return is_by_hand ? "" : source_as_text(stated);
+}
+
+Task<Result<>> check_pipeline(Context& context, const Call& call, log::Command& command) {
+  if (!command.has_publish_configs() && !command.has_put_change_request()) co_return Result<>{};
+  command.set_pipeline_checked(context.view.revision());
+  const std::vector<PipelineFile> files = pipeline_files(context, command);
+  if (files.empty()) co_return Result<>{};
+  co_return co_await query_history(
+      context, call, Work::parse, [&, keyring = context.keyring](const HistorySource& history) -> Result<> {
+        const state::Queries here = context.queries.until(history.until());
+        const PipelineCheck check(call, history, here, keyring.get(), command.has_put_change_request());
+        std::size_t count = 0;
+        Error first;
+        boost::json::array listed;
+        for (const PipelineFile& file : files) {
+          TRY(const std::optional<Error> undone, check.undone_by(file));
+          if (!undone || ++count > kMaxListedStops) continue;
+          if (count == 1) first = Error(*undone).with_context(file.current->key_text);
+          boost::json::object stop = problem_json(*undone);
+          stop["name"] = file.current->key_text;
+          listed.push_back(std::move(stop));
+        }
+        if (count == 0) return {};
+        return fail(errors::PipelineUndoesChanges{.count = count, .first = first},
+                    boost::json::serialize(boost::json::object{{"count", count}, {"errors", listed}}));
+      });
+}
+
+}  // namespace cc::service

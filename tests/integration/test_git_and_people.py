@@ -1,0 +1,182 @@
+"""A pipeline and people change the same configs: docs/users/pipelines.md."""
+
+import json
+import subprocess
+
+import pytest
+
+from change_requests import REQUESTS, publish, read, review
+from client import Client, config, log_in
+from command import Command
+
+COMMIT = "4ed1a48" + "0" * 33
+GITLAB = {"CI_PROJECT_URL": "https://git.example/acme/configs", "CI_COMMIT_SHA": COMMIT, "CI_JOB_URL": "https://ci/7"}
+SOURCE = {"repository": "https://git.example/acme/configs", "commit": COMMIT, "run": "https://ci/7"}
+
+
+class Pipeline:
+    """One config in an environment of its own, in the folder of a job that has an access key."""
+
+    def __init__(self, node, admin, environment, tmp_path, name="a.yaml"):
+        self.admin, self.environment = admin, environment
+        admin.put(f"/v1/environments/{environment}", {}, expect=201)
+        made = admin.post("/v1/keys", {"environment": environment, "role": "publisher"}, expect=201).json()
+        self.cli = Command(tmp_path / "runner", node, CONFIG_CENTER_TOKEN=made["key"], **GITLAB)
+        self.folder = tmp_path / environment
+        (self.folder / "shop/default").mkdir(parents=True)
+        self.use(name)
+
+    def use(self, name):
+        self.key, self.file = f"{self.environment}/shop/default/{name}", self.folder / "shop/default" / name
+
+    def apply(self, content, *options, expect=0):
+        self.file.write_text(content)
+        return self.cli("apply", self.folder, *options, expect=expect).stderr
+
+    def rules(self, **rules):
+        self.admin.put(f"/v1/environments/{self.environment}", rules, expect=200)
+
+    def newest(self):
+        return self.admin.items(f"/v1/releases/{self.key}")[0]
+
+    def request(self):
+        return self.admin.items(REQUESTS, environment=self.environment)[0]
+
+
+@pytest.fixture
+def job(node, admin, app, tmp_path):
+    return Pipeline(node, admin, app, tmp_path)
+
+
+@pytest.mark.parametrize(
+    "name, good, bad, still_bad, corrected",
+    [
+        ("a.yaml", "pool: 20\n", "pool: 0\n", "# new\n{b: 2, pool: 0}\n", "pool: 10\nb: 2\n"),
+        ("a.json", '[{"id":"a","n":2}]', '[{"id":"a","n":0}]', '[{"id":"b"},{"id":"a","n":0}]', '[{"id":"a","n":1}]'),
+        ("a.properties", "a=1\n", "a=1\ndebug=true\n", "debug = true\na=2\n", "a=2\n"),
+        ("a.xml", '<a n="2"/>', '<a n="0"/>', '<!-- new -->\n<a  n="0"/>', '<a n="1"/>'),
+        ("a.txt", "allow a\nend\n", "end\n", "# new\nend\n", "allow a\nallow b\nend\n"),
+    ],
+)
+def test_what_was_rolled_back_does_not_come_back(job, cli, name, good, bad, still_bad, corrected):
+    job.use(name)
+    job.apply(good)
+    job.apply(bad)
+    cli("rollback", job.key, "--emergency", "the shop is down")
+    said = job.apply(bad, expect=1)
+    assert all(part in said for part in (job.key, "admin rolled it back", "the shop is down", "--force"))
+    assert "rolled it back" in job.apply(still_bad, expect=1)
+    job.apply(corrected)
+    job.apply(bad)
+
+
+def test_each_way_of_a_pipeline_stops_until_it_is_forced(job, cli):
+    job.apply("pool: 20\n")
+    job.apply("pool: 0\n")
+    cli("rollback", job.key)
+    for options in (["--dry-run"], ["--change-request", "Release"]):
+        assert "rolled it back" in job.apply("pool: 0\n", *options, expect=1)
+    assert "rolled it back" in job.cli("publish", job.key, "--file", job.file, expect=1).stderr
+    assert "rolled it back" in cli("apply", job.folder, expect=1).stderr
+    job.apply("pool: 0\n", "--change-request", "Release", "--force")
+    job.apply("pool: 0\n", "--force")
+    assert job.admin.read(job.key).body == b"pool: 0\n"
+
+
+def test_a_change_by_hand_holds_until_git_has_it(job, admin):
+    admin.publish(job.key, "pool: 20\n")
+    job.apply("pool: 20\n")
+    admin.publish(job.key, "pool: 50\n")
+    for outdated in ("pool: 20\n", "pool: 30\n", "b: 1\n"):
+        said = job.apply(outdated, expect=1)
+        assert "admin changed it by hand" in said and '"pool"' in said
+    job.apply("pool: 50\n")
+    job.apply("pool: 20\n")
+    admin.delete(config(job.key), expect=200)
+    assert "admin deleted it" in job.apply("pool: 20\n", expect=1)
+
+
+def test_a_secret_config_stops_only_at_what_the_pipeline_wrote(job, cli, admin):
+    admin.publish(job.key, "pin: 1111\n", secret="true")
+    for content in ("pin: 2222\n", "pin: 2222\n", "pin: 3333\n"):
+        job.apply(content)
+    cli("rollback", job.key, "--yes")
+    said = job.apply("pin: 3333\nb: 1\n", expect=1)
+    assert "rolled it back" in said and "pin" not in said
+    job.apply("pin: 2222\n")
+    admin.publish(job.key, "pin: 4444\n")
+    admin.publish(job.key, "pin: 5555\n")
+    job.apply("pin: 2222\n", "--dry-run", expect=1)
+    for guess in ("4444", "5555", "6666"):
+        job.apply(f"pin: {guess}\n", "--dry-run")
+
+
+def test_a_stopped_rollout_does_not_start_again_and_a_finished_one_has_its_source(job, node, admin):
+    job.apply("pool: 20\n")
+    made = admin.post("/v1/keys", {"application": "shop", "environment": job.environment}, expect=201).json()
+    Client(node, made["key"], checked=False).get(config(job.key), headers={"X-Config-Instance": "a"}, expect=200)
+    job.rules(steps={"percents": [50, 100], "every": "1h"})
+    job.apply("pool: 0\n", "--no-wait")
+    [rollout] = admin.get("/v1/gray", query={"key": job.key}).json()["items"]
+    assert rollout["source"] == SOURCE
+    admin.delete(f"/v1/gray/{job.key}", query={"gray": rollout["name"]}, expect=200)
+    assert "was stopped by admin" in job.apply("pool: 0\nb: 1\n", "--no-wait", expect=1)
+    job.rules(steps={"percents": [100], "every": "1s"})
+    job.apply("pool: 10\n")
+    assert (job.newest()["version"], job.newest()["source"]) == (2, SOURCE)
+
+
+def test_a_request_stays_sent_back_and_its_release_has_the_source(make_node, tmp_path):
+    node = make_node(security_encryption_key="an encryption key that is long enough")
+    admin = log_in(node)
+    cli = Command(tmp_path / "home", node, CONFIG_CENTER_TOKEN=admin.token)
+    job = Pipeline(node, admin, "live", tmp_path)
+    admin.publish(job.key, "pool: 20\n", secret="true")
+    job.apply("pool: 0\n", "--change-request", "Release")
+    review(admin, job.request(), "send_back", text="0 stops the shop")
+    cli("cluster", "encryption", "rotate", "--yes")
+    assert "stays sent back" in job.apply("pool: 0\n", "--change-request", "Release")
+    assert job.request()["status"] == "sent_back"
+    job.apply("pool: 10\n", "--change-request", "Release")
+    assert read(admin, job.request())["configs"][0]["source"] == SOURCE
+    publish(admin, job.request())
+    assert job.newest()["source"] == SOURCE
+    for command in ("history", "explain"):
+        assert "from Git: git.example/acme/configs@4ed1a48" in cli(command, job.key).stdout
+
+
+def test_the_source_comes_from_git_without_credentials(job, cli):
+    def git(*words):
+        user = ["-c", "user.name=li", "-c", "user.email=li@example.com"]
+        return subprocess.check_output(["git", "-C", job.folder, *user, *words], text=True).strip()
+
+    job.file.write_text("a: 1\n")
+    git("init", "-q")
+    git("remote", "add", "origin", "https://li:hunter/2@git.example/acme/configs.git")
+    git("add", ".")
+    git("commit", "-qm", "First")
+    cli("apply", job.folder)
+    assert job.newest()["source"] == {"repository": SOURCE["repository"], "commit": git("rev-parse", "HEAD")}
+    job.file.write_text("a: 2\n")
+    cli("apply", job.folder)
+    assert "source" not in job.newest(), "the commit has another content"
+
+
+@pytest.mark.parametrize("name", ["a.properties", "a.txt", "a.yaml"])
+def test_leftovers_of_git_are_refused(job, name):
+    job.use(name)
+    assert "merge conflict" in job.apply("<<<<<<< HEAD\na=1\n=======\na=2\n>>>>>>> main\n", expect=1)
+    assert "Git LFS" in job.apply("version https://git-lfs.github.com/spec/v1\noid sha256:4d7a\nsize 1\n", expect=1)
+
+
+def test_passwords_in_clear_text_are_named_without_their_values(job, cli, admin, make_user):
+    said = job.apply("db:\n  password: hunter2\n")
+    assert "1 password in clear text" in said and f"{job.key}:2 db.password" in said
+    linted = cli("lint", "--strict", "-o", "json", job.file, expect=1).stdout
+    assert [(each["code"], each["line"]) for each in json.loads(linted)["problems"]] == [("plain-password", 2)]
+    cli("lint", "--strict", "--allow-passwords", job.file)
+    admin.publish(job.key.replace("a.yaml", "b.yaml"), "password: hunter2\n", secret="true")
+    found = cli.json("secret", "find", job.environment)
+    assert [(each["key"], each["matches"]) for each in found] == [(job.key, [{"line": 2, "key": "db.password"}])]
+    assert "hunter2" not in said + linted + cli("secret", "find").stdout
+    assert make_user("viewer", environment="dev").items("/v1/configs", **{"in": "passwords"}) == []
