@@ -45,7 +45,10 @@ export function KeyChanges({ configs, most = Infinity }: { configs: readonly Cha
       ))}
       {keys.slice(0, most).map(([id, { key, left, right, item, moved }]) => (
         <li key={id} className="mono">
-          {key}{item && ` (${item})`}{moved && ` ${t("moved")}`} <del className={classes.before}>{show(left)}</del> → <ins className={classes.after}>{show(right)}</ins>
+          {key}
+          {item && ` (${item})`}
+          {moved && ` ${t("moved")}`} <del className={classes.before}>{show(left)}</del> →{" "}
+          <ins className={classes.after}>{show(right)}</ins>
         </li>
       ))}
       {hasMore && (

@@ -125,14 +125,15 @@ export function Configs({ from, to, rows, drafts, opened, open }: Props) {
           details={(row) =>
             row.name === opened && row.state !== "unreadable" ? (
               <Stack gap="xs">
-{!!row.keys?.length && <KeyChanges configs={[{ difference: "keys", keys: row.keys }]} most={50} />}
-<Pair
-                key={`${formatPlace(from)} ${formatPlace(to)}`} // "Undo" is about the draft of this side only
-                fromKey={keyIn(from, row.name)}
-                toKey={keyIn(to, row.name)}
-                from={row.from}
-                to={row.to}
-              /></Stack>
+                {!!row.keys?.length && <KeyChanges configs={[{ difference: "keys", keys: row.keys }]} most={50} />}
+                <Pair
+                  key={`${formatPlace(from)} ${formatPlace(to)}`} // "Undo" is about the draft of this side only
+                  fromKey={keyIn(from, row.name)}
+                  toKey={keyIn(to, row.name)}
+                  from={row.from}
+                  to={row.to}
+                />
+              </Stack>
             ) : null
           }
         />

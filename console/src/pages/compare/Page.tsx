@@ -87,7 +87,9 @@ function Comparison({ from, to }: { from: Place; to: Place }) {
     return <EmptyState mt="xl" icon={<IconArrowsDiff size={36} stroke={1.5} />} title={t("no_configs")} />;
   const different = rows.filter((row) => !isSame(row) && row.state !== "hidden" && row.state !== "unreadable");
   const text = typed.trim().toLowerCase();
-  const found = rows.filter(({ name, keys = [] }) => [name, ...keys.map(({ key }) => key)].some((one) => one.toLowerCase().includes(text)));
+  const found = rows.filter(({ name, keys = [] }) =>
+    [name, ...keys.map(({ key }) => key)].some((one) => one.toLowerCase().includes(text)),
+  );
   const specific = comparison.data?.environment_specific ?? [];
   const ignored = specific.reduce((sum, { keys }) => sum + keys.length, 0);
   return (
