@@ -155,6 +155,10 @@ std::string blame_text(const contract::Blame& blame, std::string_view content) {
     }
   }
   std::string out = table_text(table);
+  for (const LastChange& change : blame.changes) {
+    if (const std::string source = source_text(change.source); !source.empty())
+      out += changed_release_name(change.version, change.gray) + ": " + visible(source) + "\n";
+  }
   if (!blame.changes.empty() && !blame.changes.back().unknown.empty())
     out += "\n?: " + last_change_text(blame.changes.back()) + "\n";
   return out;
