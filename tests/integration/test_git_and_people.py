@@ -111,6 +111,42 @@ def test_a_secret_config_stops_only_at_what_the_pipeline_wrote(job, cli, admin):
         job.apply(f"pin: {guess}\n", "--dry-run")
 
 
+@pytest.mark.parametrize("guess", ["1111", "9999"])
+def test_a_rollback_to_a_secret_of_others_confirms_no_guess(job, admin, guess):
+    admin.publish(job.key, "pin: 1111\n", secret="true")
+    job.apply(f"pin: {guess}\n")
+    job.cli("rollback", job.key)
+    assert "cannot be compared" in job.apply(f"pin: {guess}\n", "--dry-run", expect=1)
+
+
+def test_the_author_of_a_rollback_does_not_know_its_secret(job, admin):
+    admin.publish(job.key, "pin: 1111\n", secret="true")
+    admin.publish(job.key, "pin: 2222\n")
+    job.cli("rollback", job.key)
+    admin.publish(job.key, "pin: 3333\n")
+    for guess in ("9999", "1111"):
+        job.apply(f"pin: {guess}\n", "--dry-run")
+
+
+def test_a_restore_does_not_forget_a_stopped_rollout(make_node, command, tmp_path):
+    node = make_node()
+    admin = log_in(node)
+    job = Pipeline(node, admin, "live", tmp_path)
+    job.apply("pool: 20\n")
+    made = admin.post("/v1/keys", {"application": "shop", "environment": "live"}, expect=201).json()
+    Client(node, made["key"], checked=False).get(config(job.key), headers={"X-Config-Instance": "a"}, expect=200)
+    job.rules(steps={"percents": [50, 100], "every": "1h"})
+    job.apply("pool: 0\n", "--no-wait")
+    [rollout] = admin.items("/v1/gray", key=job.key)
+    admin.delete(f"/v1/gray/{job.key}", query={"gray": rollout["name"]}, expect=200)
+    node.stop()
+    backup = command.json("backup", "create", tmp_path, "--data-dir", node.data)["file"]
+    command("backup", "restore", backup, "--data-dir", node.data, "--replace", "--yes")
+    node.start()
+    assert "was stopped by admin" in job.apply("pool: 0\n", "--no-wait", expect=1)
+    job.apply("pool: 10\n", "--no-wait")
+
+
 def test_a_stopped_rollout_does_not_start_again_and_a_finished_one_has_its_source(job, node, admin):
     job.apply("pool: 20\n")
     made = admin.post("/v1/keys", {"application": "shop", "environment": job.environment}, expect=201).json()

@@ -106,6 +106,36 @@ def test_warns_of_old_passwords_and_keeps_the_current_ones(admin, cli, make_user
     assert "old_passwords" not in preview(make_user("publisher"), place=key, version=1)
 
 
+@pytest.mark.parametrize("guess", ["the-real-one", "another-one"])
+def test_keeping_the_passwords_confirms_no_guess(admin, make_user, key, guess):
+    admin.publish(key, b"password: the-real-one\n", secret="true")
+    publisher = make_user("publisher")
+    publisher.publish(key, f'{{"password": "{guess}"}}'.encode(), format="json")
+    query = {"place": key, "version": 1, "keep_passwords": "true"}
+    publisher.get("/v1/rollback", query=query, expect=403)
+    admin.get("/v1/rollback", query=query, expect=200 if guess == "the-real-one" else 412)
+
+
+def test_a_revision_that_has_started_a_gray_release_is_undone(admin, cli, key):
+    admin.publish(key, b"a: 1\n")
+    put_gray(admin, key, "blue", "a: 2\n")
+    started = put_gray(admin, key, "green", "a: 3\n")["revision"]
+    assert "abandons the gray release green" in cli("rollback", "--revision", started, "--yes").stdout
+    assert running(admin, key) == ["blue"] and len(admin.items(releases(key))) == 1
+
+    changed = put_gray(admin, key, "blue", "a: 4\n")["revision"]
+    assert "gray abandon" in cli("rollback", "--revision", changed, "--yes", expect=1).stderr
+    assert running(admin, key) == ["blue"]
+
+
+def test_a_revision_names_what_does_not_come_back(admin, cli, app, key):
+    admin.publish(key, b"a: 1\n")
+    put_gray(admin, key, "blue", "a: 2\n")
+    deleted = admin.delete(f"/v1/applications/{app}", query={"with_configs": "true"}, expect=200).json()["revision"]
+    told = cli("rollback", "--revision", deleted).stderr
+    assert "gray release blue" in told and "only its configs come back" in told
+
+
 def test_says_what_a_deleted_application_has_lost_and_which_schema_refuses(admin, app):
     key = f"dev/{app}/default/a.yaml"
     then = admin.publish(key, b"a: 1\n")["revision"]

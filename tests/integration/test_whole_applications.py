@@ -4,6 +4,8 @@ import pytest
 
 from client import config, draft
 
+FREEZE = {"from": "2020-01-01T00:00:00Z", "until": "2099-01-01T00:00:00Z"}
+
 
 @pytest.fixture
 def source(admin, app):
@@ -57,6 +59,34 @@ def test_copy_is_refused_if_the_source_has_changed_since_the_preview(admin, app,
     admin.get(f"/v1/environments/{app}", expect=404)
 
 
+def test_copy_has_the_published_contents_also_of_a_frozen_source_and_names_gray_releases(admin, app, source):
+    key = f"{source}/{app}/default/a.yaml"
+    admin.publish(key, b"a: 1\n")
+    admin.put("/v1/gray/" + key, {"content": "a: 2\n", "percent": 100}, query={"gray": "canary"}, expect=201)
+    admin.put(f"/v1/environments/{source}", {"freezes": [FREEZE]}, expect=200)
+    copy = admin.post(f"/v1/environments/{app}", {"from": source}, expect=200).json()
+    assert copy["with_gray_releases"] == [key]
+    assert admin.get(config(f"{app}/{app}/default/a.yaml"), headers={"X-Config-Instance": "pod-1"}).body == b"a: 1\n"
+
+
+def test_secret_of_an_environment_is_not_promoted_without_reveal(admin, make_user, app, source):
+    admin.publish(f"{source}/{app}/default/a.yaml", b"token: battery\n", secret="true")
+    user = make_user("publisher", environment=source)
+    admin.put(f"/v1/environments/to-{app}", {}, expect=201)
+    admin.post(f"/v1/users/{user.name}/grants", {"role": "admin", "environment": f"to-{app}"}, expect=200)
+    told = user.post("/v1/promote", {"from": source, "to": f"to-{app}"}).text
+    assert "a.yaml" in told and "battery" not in told
+    assert admin.items("/v1/drafts", environment=f"to-{app}") == []
+
+
+def test_deletion_names_and_ends_gray_releases(admin, app, key):
+    admin.publish(key, b"a: 1\n")
+    admin.put("/v1/gray/" + key, {"content": "a: 2\n", "percent": 100}, query={"gray": "canary"}, expect=201)
+    assert ("gray_release", "canary") in [(one["kind"], one["name"]) for one in delete(admin, app)["dependents"]]
+    assert admin.items("/v1/gray", key=key) == []
+    admin.get(config(key), headers={"X-Config-Instance": "pod-1"}, expect=404)
+
+
 def test_deletion_does_what_its_preview_names_and_a_rollback_brings_the_configs_back(admin, cli, make_user, app, key):
     admin.publish(key, b"a: 1\n")
     admin.publish(f"dev/{app}-b/default/a.yaml", b"a: 1\n")
@@ -88,7 +118,7 @@ def test_deletion_is_refused_if_there_is_more_than_in_the_preview(admin, app, ke
     admin.get(config(key), expect=200)
 
 
-@pytest.mark.parametrize("rule", [{"approvals": 1}, {"steps": {}}])
+@pytest.mark.parametrize("rule", [{"approvals": 1}, {"steps": {}}, {"freezes": [FREEZE]}])
 def test_rule_of_one_environment_refuses_the_whole_deletion_except_in_an_emergency(admin, app, key, source, rule):
     protected = f"{source}/{app}/default/a.yaml"
     for each in (key, protected):

@@ -160,9 +160,13 @@ Result<> print_rollback(Session& session, const RollbackOptions& options, client
   return abandoned;
 }
 
+Result<> roll_back_with_preview(Session& session, const RollbackOptions& options);
+
 Result<> roll_back_revision(Session& session, const RollbackOptions& options) {
   TRY(const auto changed, session.call(contract::kReadRevision, {options.revision}));
   if (changed.changes.empty() && !changed.gray_contents.empty()) {
+    // It is not found if the gray release had begun before, or has changed or ended since.
+    if (auto done = roll_back_with_preview(session, options); done || done.error().code != Code::not_found) return done;
     const GrayContentInfo& gray = changed.gray_contents.front();
     return fail(Code::not_found,
                 translated("revision {} has only changed a gray release; to end it: config-center gray abandon {} {}",
@@ -289,11 +293,16 @@ Result<> roll_back_with_preview(Session& session, const RollbackOptions& options
 }
 
 // For the forms that show no preview: whether the current passwords must be kept, which only the preview can do.
+// If not, prints what the rollback cannot undo.
 Result<bool> keeps_passwords(Session& session, const RollbackOptions& options) {
   if (options.keep_passwords) return true;
   TRY(const contract::RollbackTarget target, target_of(options));
   const auto preview = session.call(contract::kPreviewRollback, target);
-  if (preview) return wants_current_passwords(session, *preview);
+  if (preview) {
+    TRY(const bool keeps, wants_current_passwords(session, *preview));
+    if (!keeps) fmt::print(stderr, "{}", warning_lines(preview->not_undone));
+    return keeps;
+  }
   const Code code = preview.error().code;
   // The rollback gets these too, and explains them better.
   if (code == Code::not_found || code == Code::permission_denied || code == Code::invalid_argument) return false;

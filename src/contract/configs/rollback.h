@@ -60,7 +60,7 @@ inline constexpr Operation<RollbackTarget, RollbackPreview> kPreviewRollback{
      .description = "404 if a part of the history that it needs is no longer kept.",
      .accepts = kConsistency,
      .successes = {{{200, "The changes, and whether the rollback would be refused"}}},
-     .further_errors = {404}}};
+     .further_errors = {404, 412}}};
 
 inline constexpr Operation<Rollback, Committed> kRollBack{
     {.method = Method::post,

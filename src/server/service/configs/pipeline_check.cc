@@ -132,18 +132,23 @@ class PipelineCheck {
     if (is_equal && !is_hidden(current)) return std::nullopt;
     TRY(const Interventions since, interventions(current));
     if (since.replaced.empty()) return std::nullopt;
-    TRY(const ValueEffects wanted, effects_on(current, file.format, content, history_.until()));
+    // A comparison with a hidden content of others confirms a guess, if the caller can have the guess replaced by it.
+    ReleasePtr known = file.current;
+    if (is_hidden(current) && !current.deleted) {
+      TRY(known, own_content_of(current.key, since.latest));
+    }
+    const Release& now = known ? *known : current;
+    TRY(const ValueEffects wanted, effects_on(now, file.format, content, history_.until()));
     bool keeps_newer = since.has_base && !is_reviewed_;
     for (const auto& [old, what, by_hand] : since.replaced) {
       const bool hidden = is_hidden(current) || (old && is_hidden(*old));
-      // The caller knows only the secret contents that it wrote itself.
-      if (hidden && old && (old->draft_author.empty() ? old->author : old->draft_author) != caller_.name) {
-        if (!old->source.empty()) return std::optional<Error>(Error(what).with_advice(errors::PipelineCannotCompare{}));
-        continue;
-      }
+      const bool is_unknown = hidden && old && !is_own(*old);
+      if (is_unknown && (old->source.empty() || old->rolled_back_from)) continue;
+      if (is_unknown || (old && !known && (!by_hand || since.latest.rolled_back_from)))
+        return std::optional<Error>(Error(what).with_advice(errors::PipelineCannotCompare{}));
       keeps_newer = keeps_newer && by_hand && !hidden;
       TRY(const ValueEffects back,
-          effects_on(current, old ? old->format : current.format,
+          effects_on(now, old ? old->format : now.format,
                      old ? std::optional<std::string_view>(old->content) : std::nullopt, history_.until()));
       const auto key = undone_key(wanted, back, keeps_newer);
       if (!key) continue;
@@ -157,9 +162,29 @@ class PipelineCheck {
   struct Interventions {
     std::vector<ReplacedContent> replaced;  // releases from the newest to the oldest, then rollouts
     bool has_base = false;                  // it is known when the pipeline last had the config
+    ReleaseInfo latest{};                   // the newest release that is not the copy of a restore
   };
 
   bool is_hidden(const Release& release) const { return release.secret && !may_reveal(caller_, release.key); }
+
+  // The caller knows only the secret contents that it wrote itself. The author of a rollback has written nothing.
+  bool is_own(const ReleaseInfo& release) const {
+    return !release.rolled_back_from &&
+           (release.draft_author.empty() ? release.author : release.draft_author) == caller_.name;
+  }
+
+  // The release itself, or the one that it has rolled back to; null unless the caller wrote that.
+  Result<ReleasePtr> own_content_of(const ConfigKey& key, const ReleaseInfo& release) const {
+    Version version = release.version;
+    for (std::size_t i = 0; i < kMaxReplacedContents; ++i) {
+      const auto found = history_.release(key, version);
+      if (!found && found.error().code == Code::not_found) break;
+      if (!found) return fail(found.error());
+      if (!found->value->rolled_back_from) return is_own(*found->value) ? found->value : ReleasePtr();
+      version = *found->value->rolled_back_from;
+    }
+    return ReleasePtr();
+  }
 
   Result<Interventions> interventions(const Release& current) const {
     TRY(const Revision mark, here_.pipeline_mark(current.key_text));
@@ -167,14 +192,21 @@ class PipelineCheck {
     const auto is_base = [&](const ReleaseInfo& release) {
       return release.revision <= mark || (!release.rolled_back_from && (!is_pipeline_ || !release.source.empty()));
     };
-    std::vector<ReleaseInfo> releases{current};
-    if (!is_base(current)) {
+    // A restore publishes each config again, which is neither a run of the pipeline nor a change by hand.
+    const auto is_copy = [&](const ReleaseInfo& release) {
+      return release.author == "restore" && release.revision > mark;
+    };
+    std::vector<ReleaseInfo> releases;
+    if (!is_copy(current)) releases.push_back(current);
+    if (releases.empty() || !is_base(current)) {
       TRY(const auto page, history_.history(current.key, {.limit = kMaxReleasesSincePipeline, .cursor = {}}));
       for (const ReleaseInfo& each : page.value.items) {
-        if (each.revision < current.revision && !is_base(releases.back())) releases.push_back(each);
+        if (each.revision < current.revision && !is_copy(each) && (releases.empty() || !is_base(releases.back())))
+          releases.push_back(each);
       }
     }
-    Interventions found{.replaced = {}, .has_base = is_base(releases.back())};
+    if (releases.empty()) releases.push_back(current);
+    Interventions found{.replaced = {}, .has_base = is_base(releases.back()), .latest = releases.front()};
     for (std::size_t i = 1; i < releases.size(); ++i) {
       if (i > kMaxReplacedContents && !(found.has_base && i + 1 == releases.size())) continue;
       ReleasePtr old;

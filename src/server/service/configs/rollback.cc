@@ -168,6 +168,27 @@ Result<> require_readable(Context& context, const Call& call, Revision revision,
   return fail(errors::RevisionHasHiddenConfigs{.revision = revision});
 }
 
+// Whether the revision has started the gray release. A later content is only undone with `force`.
+bool is_undone_with_revision(const identity::Caller& caller, const RollbackTarget& target,
+                             const std::vector<GrayRelease>& running, const GrayRelease& gray) {
+  if (!is_in_place(target, gray.key) || !has_permission_for(caller, Permission::read, gray.key)) return false;
+  if (const auto start = start_of_rollout(gray.name)) return *start == target.revision;
+  return gray.begun == target.revision && (target.force || gray.content_revision == target.revision) &&
+         may_end_group(caller, running, gray);
+}
+
+// A rollback does not start them again.
+Result<> name_gray_releases_abandoned_in(const state::Queries& queries, const state::ConfigChange& change,
+                                         RollbackPlan& plan) {
+  TRY(const auto periods, queries.gray_periods(change.after.key_text));
+  for (const state::GrayPeriod& each : periods) {
+    if (each.ended != change.after.revision || each.ended_how != AuditAction::gray_abandon) continue;
+    plan.not_undone.push_back(
+        errors::RollbackLeavesEndedGray{.name = each.name, .key = each.key, .revision = each.content});
+  }
+  return {};
+}
+
 Task<Result<RollbackPlan>> plan_for_revision(Context& context, const Call& call, const RollbackTarget& target) {
   const std::string prefix = rollback_prefix(target);
   std::vector<state::ConfigChange> changes;
@@ -187,7 +208,11 @@ Task<Result<RollbackPlan>> plan_for_revision(Context& context, const Call& call,
     TRY(running, running_gray_releases(queries));
     return {};
   }));
-  CO_TRYV(require_readable(context, call, target.revision, changes));
+  std::vector<GrayRelease> started;
+  for (const GrayRelease& gray : running) {
+    if (is_undone_with_revision(*call.caller, target, running, gray)) started.push_back(gray);
+  }
+  if (!changes.empty() || started.empty()) CO_TRYV(require_readable(context, call, target.revision, changes));
   if (!is_complete) co_return fail(errors::RevisionNotKept{.revision = target.revision});
   CO_TRYV(co_await await_consistency(context, call.session, call.deadline, {.min_revision = target.revision}));
   RollbackPlan plan{.revision = context.view.revision(), .running = std::move(running)};
@@ -198,10 +223,7 @@ Task<Result<RollbackPlan>> plan_for_revision(Context& context, const Call& call,
     newest.push_back(found.front());
   }
   // The part of the revision that has no releases yet.
-  for (const GrayRelease& gray : plan.running) {
-    if (start_of_rollout(gray.name) != target.revision || !is_in_place(target, gray.key) ||
-        !has_permission_for(*call.caller, Permission::read, gray.key))
-      continue;
+  for (const GrayRelease& gray : started) {
     if (const ReleasePtr now = context.view.find(gray.key))
       plan.configs.push_back({.now = now, .then = now, .expected = now->revision, .abandons = {gray}});
   }
@@ -219,6 +241,7 @@ Task<Result<RollbackPlan>> plan_for_revision(Context& context, const Call& call,
       const ReleaseInfo& replaced = target.force ? static_cast<const ReleaseInfo&>(*reversal.now) : after;
       reversal.expected = replaced.deleted ? 0 : replaced.revision;
       reversal.changed_since = reversal.now->revision != target.revision;
+      if (call.dry_run) TRYV(name_gray_releases_abandoned_in(source.here(), changes[i], plan));
       TRYV(add_reversal(context.limits, std::move(reversal), bytes, plan));
     }
     return {};
@@ -358,10 +381,18 @@ Task<Result<RollbackPlan>> plan_for_place(Context& context, const Call& call, co
 }
 
 Task<Result<>> keep_passwords_in(Context& context, const Call& call, RollbackPlan& plan) {
+  const auto replaces_content = [](const Reversal& reversal) {
+    return reversal.then && !reversal.now->deleted && !reversal.keeps_release();
+  };
+  // Whether the passwords can be kept depends on whether they differ, which would confirm a guess.
+  for (const Reversal& reversal : plan.configs) {
+    if (replaces_content(reversal) && reversal.is_hidden_from(*call.caller))
+      CO_TRYV(authorize(context, call, Permission::reveal, AuditAction::config_rollback, reversal.now->key));
+  }
   co_return co_await on_worker(context, call, Work::parse, [&](const Deadline& until) -> Result<> {
     for (Reversal& reversal : plan.configs) {
       if (until.passed()) return fail(errors::CompareTimeout{});
-      if (!reversal.then || reversal.now->deleted || reversal.keeps_release()) continue;
+      if (!replaces_content(reversal)) continue;
       TRY(reversal.then, with_current_passwords(reversal.now, reversal.then, until));
     }
     return {};
