@@ -69,6 +69,20 @@ def test_lists_environment_specific_values_without_passwords(admin, cli, app):
     assert shown.count("***") == 8 and "horse" not in shown
 
 
+def test_masks_a_password_that_one_environment_lacks(admin, cli, app):
+    admin.publish(f"staging/{app}/default/a.yaml", b"a: 1\npassword: horse\n")
+    admin.publish(f"prod/{app}/default/a.yaml", b"a: 1\n")
+    shown = cli("diff", f"staging/{app}", f"prod/{app}").stdout
+    assert "***" in shown and "horse" not in shown
+
+
+def test_shows_the_differing_lines_of_a_long_value(admin, cli, app):
+    for env, limit in (("staging", 5), ("prod", 9)):
+        admin.publish(f"{env}/{app}/default/a.yaml", f"expr: |\n  first\n  above {limit}\n  last\n".encode())
+    shown = cli("diff", f"staging/{app}", f"prod/{app}").stdout
+    assert "…above 5…" in shown and "…above 9…" in shown and "first" not in shown
+
+
 def test_compares_a_place_with_its_earlier_state(admin, cli, app, places):
     test = places[0]
     then = admin.publish(f"{test}/default/same.txt", b"y\n")["revision"]

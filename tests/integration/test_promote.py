@@ -457,6 +457,20 @@ def test_rows_show_no_password(admin, app):
         assert "hunter2" not in str(planned)
 
 
+def test_preview_shows_all_of_a_large_new_document(admin, app):
+    document = "".join(f"setting{n}: {n}\n" for n in range(300))
+    publish_both(admin, app, "a.yaml", "a: 1\n---\n" + document, "a: 1\n")
+    [row] = promote(admin, app, dry_run=True)["configs"][0]["keys"]
+    assert "setting299: 299" in row["after"]
+
+
+def test_choices_can_name_a_document(admin, app):
+    source, target = "a: 2\nhost: s\n---\nkind: B\na: 2\nhost: s\n", "a: 1\nhost: p\n---\nkind: B\na: 1\nhost: p\n"
+    publish_both(admin, app, "a.yaml", source, target)
+    [planned] = promote(admin, app, dry_run=True, keep=["a (document 2)"], take=["host (document 2)"])["configs"]
+    assert [row["key"] for row in planned["keys"]] == ["a", "host (document 2)"]
+
+
 @pytest.mark.parametrize("changed", [0, 1], ids=["source", "target"])
 def test_outdated_preview_is_refused(admin, app, keys, changed):
     fingerprint = promote(admin, app, dry_run=True)["fingerprint"]

@@ -1,7 +1,12 @@
 #include "cli/configs/compare.h"
 
-#include <boost/json.hpp>
+#include <algorithm>
+#include <span>
 
+#include <boost/json.hpp>
+#include <fmt/ranges.h>
+
+#include "base/text/text.h"
 #include "cli/address.h"
 #include "cli/configs/release_output.h"
 #include "cli/configs/time_option.h"
@@ -29,8 +34,10 @@ std::string version_cell(std::optional<Version> version) {
 void add_rows(Table& table, const contract::ComparedConfig& config) {
   using contract::Difference;
   if (config.difference == Difference::keys) {
-    for (const contract::ComparedKey& key : config.keys)
-      table.add({config.name, compared_key_text(key), key.left.value_or("-"), key.right.value_or("-")});
+    for (const contract::ComparedKey& key : config.keys) {
+      const auto [left, right] = compared_values_text(key.left, key.right);
+      table.add({config.name, compared_key_text(key), left, right});
+    }
     return;
   }
   const std::string what = config.difference == Difference::text     ? translated("(same keys, other text)")
@@ -90,6 +97,24 @@ Result<contract::ComparedPlace> place_at(const std::string& place, const std::st
 std::string compared_key_text(const contract::ComparedKey& key) {
   const std::string text = key.item.empty() ? key.key : key.key + " (" + key.item + ")";
   return key.moved ? translated("{}, moved", text) : text;
+}
+
+std::pair<std::string, std::string> compared_values_text(const std::optional<std::string>& left,
+                                                         const std::optional<std::string>& right) {
+  if (!left || !right || !left->contains('\n') || !right->contains('\n'))
+    return {left.value_or("-"), right.value_or("-")};
+  const std::vector<std::string_view> one = split(*left, '\n'), other = split(*right, '\n');
+  const std::size_t fewest = std::min(one.size(), other.size());
+  std::size_t first = 0, last = 0;
+  while (first < fewest && one[first] == other[first])
+    ++first;
+  while (first + last < fewest && one[one.size() - 1 - last] == other[other.size() - 1 - last])
+    ++last;
+  const auto text = [&](std::span<const std::string_view> lines) {
+    const auto differing = lines.subspan(first, lines.size() - first - last);
+    return fmt::format("{}{}{}", first > 0 ? "…" : "", fmt::join(differing, "\n"), last > 0 ? "…" : "");
+  };
+  return {text(one), text(other)};
 }
 
 Result<bool> compare_places(Session& session, DiffOptions options) {

@@ -1,7 +1,9 @@
 // The part of `diff` that compares two places, or one place at two times, key by key.
 #pragma once
 
+#include <optional>
 #include <string>
+#include <utility>
 
 #include "base/result.h"
 #include "cli/session.h"
@@ -18,6 +20,10 @@ struct DiffOptions {
 
 // The key of a row, with the name of its list item: "routes[2].uri (cart)".
 std::string compared_key_text(const contract::ComparedKey& key);
+
+// The two values of a row. Of texts with several lines, "…" stands for the equal lines at the beginning and the end.
+std::pair<std::string, std::string> compared_values_text(const std::optional<std::string>& left,
+                                                         const std::optional<std::string>& right);
 
 // Prints the differences, and returns whether there are any.
 Result<bool> compare_places(Session& session, DiffOptions options);

@@ -119,8 +119,10 @@ Counts add_promoted(Table& table, const std::vector<PromotedConfig>& configs, co
            now, prune ? "-" : now});
     } else {
       ++counts.changed;
-      for (const contract::PromotedKey& key : config.keys)
-        table.add({name, promoted_key_text(key), key.before.value_or("-"), key.after.value_or("-")});
+      for (const contract::PromotedKey& key : config.keys) {
+        const auto [before, after] = compared_values_text(key.before, key.after);
+        table.add({name, promoted_key_text(key), before, after});
+      }
       if (result != Promoted::keys) {
         table.add({name, result == Promoted::created ? translated("(new)") : translated("(other text)"), now,
                    translated("release {} of {}", cell(config.from_version), config.from.environment)});
@@ -134,9 +136,10 @@ std::string kept_text(const PromoteOptions& options, const std::vector<PromotedC
   std::string out;
   for (const PromotedConfig& config : configs) {
     for (const contract::PromotedKey& kept : config.kept_values) {
-      out += translated("unchanged in {}: {}: {} = {} ({} has {})\n", options.to, name_in_source(options, config),
-                        visible(promoted_key_text(kept)), visible(kept.before.value_or("-")), config.from.environment,
-                        visible(kept.after.value_or("-")));
+      const auto [in_target, in_source] = compared_values_text(kept.before, kept.after);
+      out +=
+          translated("unchanged in {}: {}: {} = {} ({} has {})\n", options.to, name_in_source(options, config),
+                     visible(promoted_key_text(kept)), visible(in_target), config.from.environment, visible(in_source));
     }
   }
   return out;

@@ -1,6 +1,7 @@
 #include "documents/keys/changed_keys.h"
 
 #include <algorithm>
+#include <array>
 #include <cstdint>
 #include <cstring>
 #include <iterator>
@@ -25,6 +26,12 @@ std::string key_of_item(std::string_view key, std::size_t document) {
   return key.empty() ? fmt::format("(document {})", document + 1) : std::string(key) + document_suffix(document);
 }
 
+// An empty value and a mere placeholder give nothing away.
+bool needs_mask(std::string_view key, std::string_view value) {
+  return !value.empty() && !(is_placeholder_value(value) && value.find('}') == value.size() - 1) &&
+         kind_of_value(key, value) == ValueKind::secret;
+}
+
 std::string shown_item(Format format, std::string_view key, const FlatKeys& parts) {
   if (!key.empty() && parts.size() == 1 && parts[0].key == key) return shown_value(format, parts[0]);
   std::string text;
@@ -38,8 +45,15 @@ std::string shown_item(Format format, std::string_view key, const FlatKeys& part
 
 class KeyRows {
  public:
-  KeyRows(Format old_format, Format new_format, const Pairing& pairing)
-      : formats_{old_format, new_format}, pairing_(pairing) {}
+  KeyRows(Format old_format, Format new_format, const Pairing& pairing, std::string_view mask)
+      : formats_{old_format, new_format}, pairing_(pairing), mask_(mask) {}
+
+  // Must be called for both sides before add(). The documents must outlive this object.
+  void read(Pairing::Side side, const FlatDocuments& documents) {
+    if (mask_.empty()) return;
+    for (const FlatDocument& each : documents)
+      values_[side].push_back(values_by_key(each.keys));
+  }
 
   // The new side must be added first.
   void add(Pairing::Side side, std::size_t document, const FlatDocument& values) {
@@ -49,18 +63,23 @@ class KeyRows {
         const std::vector<const Pairing::Item*> around = pairing_.items_around(side, document, value.key);
         ChangedKey row;
         for (const Pairing::Item* item : around) {
-          if (!item->name.empty()) row.item_name = item->name.substr(0, kLongestItemName);
+          if (!item->name.empty()) row.item_name = shown_name(side, document, *item, value);
           if (side == Pairing::after && item->moved && moved_.insert(item).second) add_moved(document, *item, row);
         }
         const FlatKey* const other = pairing_.other_value(side, document, value.key);
         if (side == Pairing::after && other == nullptr) added_.emplace(document, value.key);
         if (!around.back()->other) {
-          unpaired.try_emplace(around.back()->key, std::move(row)).first->second.parts.push_back(value);
+          unpaired.try_emplace(around.back()->key, std::move(row))
+              .first->second.parts.push_back(masked(side, document, value));
         } else if (side == Pairing::after ? other == nullptr || !is_same_value(formats_[0], *other, formats_[1], value)
                                           : other == nullptr && !was_filled(document, value)) {
           row.key = value.key + document_suffix(document);
-          (side == Pairing::after ? row.after : row.before) = shown_value(formats_[side], value);
-          if (other != nullptr) row.before = shown_value(formats_[0], *other);
+          (side == Pairing::after ? row.after : row.before) =
+              shown_value(formats_[side], masked(side, document, value));
+          if (other != nullptr) {
+            const std::size_t old_document = *pairing_.other_document(side, document);
+            row.before = shown_value(formats_[0], masked(Pairing::before, old_document, *other));
+          }
           rows_.push_back(std::move(row));
         }
       }
@@ -85,6 +104,23 @@ class KeyRows {
  private:
   static constexpr std::size_t kLongestItemName = 200;  // each row has a copy
 
+  bool hides(Pairing::Side side, std::size_t document, const FlatKey& value) const {
+    return !mask_.empty() && needs_mask(name_for_judging(values_[side][document], value.key), value.value);
+  }
+
+  FlatKey masked(Pairing::Side side, std::size_t document, const FlatKey& value) const {
+    return hides(side, document, value) ? FlatKey{value.key, std::string(mask_)} : value;
+  }
+
+  // The name can be a password, or the part of one before its "=".
+  std::string_view shown_name(Pairing::Side side, std::size_t document, const Pairing::Item& item,
+                              const FlatKey& value) const {
+    const std::string_view name = item.name.substr(0, kLongestItemName);
+    if (mask_.empty() || name.starts_with('-')) return name;
+    const bool is_hidden = needs_mask("key", name) || (value.value.starts_with(name) && hides(side, document, value));
+    return is_hidden ? std::string_view() : name;
+  }
+
   void add_moved(std::size_t document, const Pairing::Item& item, ChangedKey row) {
     row.after = row.key = key_of_item(item.key, document);
     row.before = key_of_item(item.other_key, *pairing_.other_document(Pairing::after, document));
@@ -104,6 +140,8 @@ class KeyRows {
 
   const Format formats_[2];
   const Pairing& pairing_;
+  const std::string_view mask_;
+  std::array<std::vector<ValuesByKey>, 2> values_;  // by side and document; only with a mask
   std::set<const Pairing::Item*> moved_;
   std::set<std::pair<std::size_t, std::string_view>> added_;  // document and key
   std::vector<ChangedKey> rows_;
@@ -164,16 +202,37 @@ class TextLines {
   std::string text_;
 };
 
-ChangedKey row_of_line(TextLines::Line line, std::optional<std::string> ChangedKey::* side) {
+std::string masked_in_line(const FlatKey& value, std::string_view mask) {
+  return !mask.empty() && needs_mask(value.key, value.value) ? std::string(mask) : value.value;
+}
+
+// Quotes show the blanks at its end.
+std::string shown_line(const TextLines::Line& line, std::string_view mask) {
+  const auto is_secret = [](const FlatKey& one) { return needs_mask(one.key, one.value); };
+  // A line without values, such as a comment, can be an old setting.
+  const auto names_password = [](const std::string& word) { return needs_mask(word, "x"); };
+  if (!mask.empty() && (std::ranges::any_of(line.continued, is_secret) ||
+                        (line.values.empty() &&
+                         (needs_mask("", line.text) || std::ranges::any_of(words_of_key(line.text), names_password)))))
+    return std::string(mask);
+  std::string text;
+  auto value = line.values.begin();
+  for (const char c : line.frame)
+    text += c == '\n' ? masked_in_line(*value++, mask) : std::string(1, c);
+  return text.ends_with(' ') || text.ends_with('\t') ? '"' + text + '"' : text;
+}
+
+ChangedKey row_of_line(TextLines::Line line, std::optional<std::string> ChangedKey::* side, std::string_view mask) {
+  std::string text = shown_line(line, mask);
   ChangedKey row{.kind = RowKind::item, .parts = std::move(line.values), .line = line.number};
   row.parts.insert(row.parts.end(), line.continued.begin(), line.continued.end());
   row.key = row.parts.size() == 1 ? row.parts[0].key : fmt::format("line {}", line.number);
-  row.*side = line.text;
+  row.*side = std::move(text);
   return row;
 }
 
 // A removed and an added line at one place that differ only in values give a row for each such value.
-std::vector<ChangedKey> changed_lines(const TextLines& before, const TextLines& after) {
+std::vector<ChangedKey> changed_lines(const TextLines& before, const TextLines& after, std::string_view mask) {
   std::vector<ChangedKey> rows;
   std::map<std::size_t, TextLines::Line> removed;  // since the last equal line, and not yet in `rows`
   std::set<std::pair<std::string, std::size_t>> by_frame;
@@ -181,7 +240,7 @@ std::vector<ChangedKey> changed_lines(const TextLines& before, const TextLines& 
     while (!removed.empty() && removed.begin()->first < end) {
       auto first = removed.extract(removed.begin());
       by_frame.erase({first.mapped().frame, first.key()});
-      rows.push_back(row_of_line(std::move(first.mapped()), &ChangedKey::before));
+      rows.push_back(row_of_line(std::move(first.mapped()), &ChangedKey::before, mask));
     }
   };
   diff_lines(before.text(), after.text(), [&](const DiffLine& each) {
@@ -193,14 +252,18 @@ std::vector<ChangedKey> changed_lines(const TextLines& before, const TextLines& 
     TextLines::Line line = after.line(each.new_line);
     const auto same = by_frame.lower_bound({line.frame, 0});
     if (same == by_frame.end() || same->first != line.frame)
-      return rows.push_back(row_of_line(std::move(line), &ChangedKey::after));
+      return rows.push_back(row_of_line(std::move(line), &ChangedKey::after, mask));
     const std::size_t index = by_frame.extract(same).value().second;
     add_removed_before(index);
     const FlatKeys old = std::move(removed.extract(index).mapped().values);
     for (std::size_t i = 0; i < old.size(); ++i) {
       const FlatKey& now = line.values[i];
-      if (old[i].value != now.value)
-        rows.push_back({.key = now.key, .before = old[i].value, .after = now.value, .line = line.number});
+      if (old[i].value != now.value) {
+        rows.push_back({.key = now.key,
+                        .before = masked_in_line(old[i], mask),
+                        .after = masked_in_line(now, mask),
+                        .line = line.number});
+      }
     }
   });
   add_removed_before(SIZE_MAX);
@@ -219,15 +282,18 @@ std::optional<FlatDocuments> documents_to_compare(Format format, std::string_vie
 }  // namespace
 
 std::optional<std::vector<ChangedKey>> changed_keys(Format old_format, std::string_view before, Format new_format,
-                                                    std::string_view after, const Deadline& until) {
+                                                    std::string_view after, const Deadline& until,
+                                                    std::string_view mask) {
   const auto old_documents = documents_to_compare(old_format, before);
   const auto new_documents = documents_to_compare(new_format, after);
   if (until.passed()) return std::nullopt;
   if (!old_documents || !new_documents)
-    return changed_lines(TextLines(old_format, before), TextLines(new_format, after));
+    return changed_lines(TextLines(old_format, before), TextLines(new_format, after), mask);
   const Pairing pairing(*old_documents, *new_documents, {}, until);
   if (until.passed()) return std::nullopt;
-  KeyRows rows(old_format, new_format, pairing);
+  KeyRows rows(old_format, new_format, pairing, mask);
+  rows.read(Pairing::before, *old_documents);
+  rows.read(Pairing::after, *new_documents);
   for (std::size_t i = 0; i < new_documents->size(); ++i)
     rows.add(Pairing::after, i, (*new_documents)[i]);
   for (std::size_t i = 0; i < old_documents->size(); ++i)

@@ -36,9 +36,12 @@ struct ChangedKey {
 // count if one side is properties. XML and text are compared by lines, in their order. Empty if the contents are equal,
 // or differ only in layout, comments of keyed formats, or the notation of a value.
 //
+// With a `mask`, it stands for each value that looks like a password, for rows that go to the log of a pipeline.
+//
 // Returns nullopt if `until` passes. Takes near-linear time. requires: both are empty or pass check_format()
 std::optional<std::vector<ChangedKey>> changed_keys(Format old_format, std::string_view before, Format new_format,
-                                                    std::string_view after, const Deadline& until = {});
+                                                    std::string_view after, const Deadline& until = {},
+                                                    std::string_view mask = {});
 
 // Whether changed_keys() has no row for two values.
 bool is_same_value(Format old_format, const FlatKey& before, Format new_format, const FlatKey& after);

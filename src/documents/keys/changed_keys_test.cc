@@ -20,9 +20,10 @@ namespace {
 
 using RowTexts = std::vector<std::string>;
 
-RowTexts row_texts(std::string_view before, std::string_view after, Format format = Format::yaml) {
+RowTexts row_texts(std::string_view before, std::string_view after, Format format = Format::yaml,
+                   std::string_view mask = {}) {
   RowTexts texts;
-  const auto rows = changed_keys(format, before, format, after);
+  const auto rows = changed_keys(format, before, format, after, {}, mask);
   for (const ChangedKey& row : *rows)
     texts.push_back(fmt::format("{}: {} > {}", row.key, row.before.value_or("-"), row.after.value_or("-")));
   return texts;
@@ -82,6 +83,29 @@ TEST(ChangedKeysTest, NameTheValuesOfXmlAndText) {
   EXPECT_EQ(row_texts("<a>\n<db host='x' pool='1'/>\n</a>", "<a>\n<db host='x' pool='2'/>\n<b/>\n</a>", Format::xml),
             (RowTexts{"a.db.@pool: 1 > 2", "line 3: - > <b/>"}));
   EXPECT_EQ(row_texts("A=1\nB=2\n", "# why\nA=1\nB=3\n", Format::text), (RowTexts{"line 1: - > # why", "B: 2 > 3"}));
+}
+
+TEST(ChangedKeysTest, ShowBlanksAtTheEndOfALine) {
+  EXPECT_EQ(row_texts("B=2\n", "B=2 \n", Format::text), (RowTexts{R"(B: - > "B=2 ")", "B: B=2 > -"}));
+}
+
+TEST(ChangedKeysTest, MaskPasswordsAndNothingElse) {
+  EXPECT_EQ(row_texts("l: []", "l: [{name: b, password: a}]", Format::yaml, "***"),
+            RowTexts{"l[0]: - > {name: b, password: ***}"});
+  EXPECT_EQ(row_texts("token: ''", "token: ${TOKEN}", Format::yaml, "***"), RowTexts{R"(token: "" > ${TOKEN})"});
+  EXPECT_EQ(row_texts("<a>\n</a>", "<a>\n<db pass='a' n='a'/>\n</a>", Format::xml, "***"),
+            RowTexts{"line 2: - > <db pass='***' n='a'/>"});
+  for (const char* text : {"args: [--password, {}]", "env: [{{value: {}, key: DB_PASSWORD}}]", "passwords: [{}==]",
+                           "{{kind: Secret, stringData: {{admin: {}}}}}", "u: jdbc:mysql://shop:{}@db/shop",
+                           "file: |\n  pool: 1\n  password: {}\n"}) {
+    const std::string after = fmt::format(fmt::runtime(text), "hunter2");
+    for (const std::string& before : {std::string(), fmt::format(fmt::runtime(text), "hunter1")}) {
+      const auto rows = changed_keys(Format::yaml, before, Format::yaml, after, {}, "***");
+      EXPECT_FALSE(rows->empty()) << after;
+      for (const ChangedKey& row : *rows)
+        EXPECT_FALSE((row.before.value_or("") + row.after.value_or("") + row.item_name).contains("hunter")) << after;
+    }
+  }
 }
 
 TEST(ChangedKeysTest, ReadAMergeKeyWithItsTag) {

@@ -288,6 +288,11 @@ Pairing::Pairing(const FlatDocuments& old_documents, const FlatDocuments& new_do
   builder.pair({builder.read(before, old_documents), builder.read(after, new_documents)}, 0);
 }
 
+bool is_name_of_item(std::string_view key) {
+  const std::size_t end = key.rfind(']');
+  return end != std::string_view::npos && std::ranges::find(kIdentities, key.substr(end + 1)) != kIdentities.end();
+}
+
 std::optional<std::size_t> Pairing::other_document(Side side, std::size_t document) const {
   return documents_[side][document].items.at("").other;
 }

@@ -59,4 +59,7 @@ class Pairing {
   std::array<std::vector<Document>, 2> documents_;  // by side
 };
 
+// Whether the flat key is a member that can identify a list item, such as "routes[2].id".
+bool is_name_of_item(std::string_view key);
+
 }  // namespace cc

@@ -14,7 +14,7 @@ namespace {
 
 // Values of such keys differ between environments like secrets, but anybody may know them.
 constexpr std::string_view kWordsOfPublicValues =
-    "ca cert certificate crt fingerprint thumbprint public publickey existing hash encrypted";
+    "ca cert certificate crt fingerprint thumbprint public publickey existing pull hash encrypted";
 // Other keys are mostly names, such as topologyKey.
 constexpr std::string_view kWordsBeforeSecretKey =
     "api access app auth secret private signing sign encryption encrypt aes jwt license master";
@@ -27,9 +27,20 @@ bool has_private_key(std::string_view text) {
 bool refers_to_secret(std::string_view value) {
   return value.find_first_not_of("*xX.") == std::string_view::npos || value.starts_with('/') ||
          value.starts_with("./") || value.starts_with("classpath:") || value.starts_with("file:") ||
-         value.starts_with("$2") || value.starts_with("$(") || (value.starts_with('<') && value.ends_with('>')) ||
+         (value.starts_with("$2") && value.find('$', 1) == 3) || value.starts_with("$(") ||
+         (value.starts_with('<') && value.ends_with('>')) ||
          (value.starts_with('$') &&
           std::ranges::all_of(value.substr(1), [](char c) { return c == '_' || c != lower(c); }));
+}
+
+std::string without_placeholders(std::string_view value) {
+  std::string rest;
+  while (!value.empty()) {
+    const std::string_view end = value.starts_with("${") ? "}" : value.starts_with("{{") ? "}}" : "";
+    if (end.empty()) rest += value.front();
+    value.remove_prefix(end.empty() ? 1 : std::min(value.find(end), value.size() - end.size()) + end.size());
+  }
+  return rest;
 }
 
 bool is_readable_secret(std::string_view key, std::string_view value) {
@@ -42,6 +53,8 @@ bool is_readable_secret(std::string_view key, std::string_view value) {
     if (value.starts_with('?')) return false;
     if (value.starts_with('-')) value.remove_prefix(1);
   }
+  // "postgres://shop:secret@${HOST}" has a password all the same.
+  if (value.contains("${") || value.contains("{{")) return is_plain_secret("", trim(without_placeholders(value)));
   if (refers_to_secret(value) || !is_plain_secret(key, value)) return false;
   const std::vector<std::string> words = words_of_key(key.substr(key.rfind('.') + 1));
   const auto is_public = [](const std::string& word) { return is_word_in(word, kWordsOfPublicValues); };
@@ -54,13 +67,10 @@ bool is_readable_secret(std::string_view key, std::string_view value) {
 
 void find_in_flat_keys(Format format, std::string_view content, std::vector<TextMatch>& found) {
   for (const FlatDocument& document : flatten_with_lines(format, content).value_or(FlatDocuments())) {
+    const ValuesByKey values = values_by_key(document.keys);
     for (std::size_t i = 0; i < document.keys.size() && found.size() < kMaxPlainSecrets; ++i) {
       const FlatKey& named = document.keys[i];
-      std::string_view key = named.key;
-      // The variables of a container: {name: DB_PASSWORD, value: …}.
-      if (i > 0 && key.ends_with("].value") && document.keys[i - 1].key.ends_with("].name"))
-        key = document.keys[i - 1].value;
-      if (is_readable_secret(key, named.value))
+      if (is_readable_secret(name_for_judging(values, named.key), named.value))
         found.push_back({.line = document.lines[i], .text = {}, .key = named.key});
     }
   }

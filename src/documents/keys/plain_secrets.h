@@ -13,7 +13,7 @@ namespace cc {
 inline constexpr std::size_t kMaxPlainSecrets = 100;  // per document
 
 // The first ones, by line, each with its key if it has one, and never with its text. This is a guess by the names of
-// keys and the look of values. Takes linear time. requires: `content` passes check_format()
+// keys and the look of values. Takes near-linear time. requires: `content` passes check_format()
 std::vector<TextMatch> plain_secrets_in(Format format, std::string_view content);
 
 }  // namespace cc

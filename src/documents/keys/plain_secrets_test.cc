@@ -23,6 +23,15 @@ TEST(PlainSecrets, AreFoundInAllFormats) {
            {Format::yaml, "a: 1\nDataSource: root:hunter2@tcp(db:3306)/shop\n"},
            {Format::yaml, "env:\n- {name: DB_PASSWORD, value: hunter2}\n"},
            {Format::yaml, "a: 1\ntls: \"-----BEGIN PRIVATE KEY-----\\nMIIE\"\n"},
+           {Format::yaml, "env:\n- {value: hunter2, name: DB_PASSWORD}\n"},
+           {Format::yaml, "a: 1\nargs: [--password, hunter2]\n"},
+           {Format::yaml, "kind: Secret\nstringData: {admin: hunter2}\n"},
+           {Format::yaml, "a: 1\nfile: \"title: {{ .Name }}\\npassword: hunter2\"\n"},
+           {Format::properties, "a=1\nb={\"db\":{\"password\":\"hunter2\"}}\n"},
+           {Format::properties, "a=1\nb=postgres://shop:hunter2@${HOST}/shop\n"},
+           {Format::properties, "a=1\nb=jdbc:mysql://${HOST}/shop?password=hunter2\n"},
+           {Format::properties, "a=1\nb=jdbc:oracle:thin:shop/hunter2@db:1521/shop\n"},
+           {Format::properties, "a=1\npassword=$2hunter2\n"},
            {Format::json, "{\n\"apiKey\": \"hunter2\"}"},
            {Format::toml, "[redis]\npass = \"hunter2\"\n"},
            {Format::xml, "<db>\n<password>hunter2</password></db>"},
@@ -38,7 +47,8 @@ TEST(PlainSecrets, AreNotPlaceholdersOrPublicValues) {
   for (const char* line : {"password=", "password=${DB_PASSWORD}", "password=${DB_PASSWORD:}", "password=$DB_PASSWORD",
                            "password=SEALED(abc)", "password=<your password>", "password=***", "tls.key=/etc/tls.key",
                            "auth.existingSecret=shop", "tls.ca=-----BEGIN CERTIFICATE-----", "Etcd.Key=user.rpc",
-                           "url=postgres://shop@db/shop", "max-tokens=4096"})
+                           "url=postgres://shop@db/shop", "max-tokens=4096", "url=postgres://shop:${PASSWORD}@db/shop",
+                           "imagePullSecrets[0]=registry", "password=$2a$10$abc"})
     EXPECT_TRUE(plain_secrets_in(Format::properties, line).empty()) << line;
 }
 

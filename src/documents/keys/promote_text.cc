@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/text/text.h"
 #include "documents/keys/changed_keys.h"
 #include "documents/keys/copy_keys.h"
 #include "documents/keys/errors.h"
@@ -37,15 +38,6 @@ std::vector<std::string> keys_to_copy(const FlatKeys& keys, const Pairing::Ignor
   return copied;
 }
 
-using ValuesByKey = std::map<std::string_view, std::string_view>;
-
-ValuesByKey values_by_key(const FlatKeys& keys) {
-  ValuesByKey values;
-  for (const FlatKey& one : keys)
-    values.emplace(one.key, one.value);
-  return values;
-}
-
 // The key itself, or the values in its list.
 ValuesByKey parts_of(const ValuesByKey& values, const std::string& key) {
   if (const auto own = values.find(key); own != values.end()) return {*own};
@@ -62,16 +54,6 @@ std::optional<std::string> value_in(const ValuesByKey& values, const std::string
   for (const auto& [unused, value] : parts_of(values, key))
     (items ? items->append(", ") : items.emplace()).append(value);
   return items;
-}
-
-// "env[0].DB_HOST" for the key "env[0].value" of the item {name: DB_HOST, value: db}; otherwise the key itself.
-std::string name_for_judging(const ValuesByKey& values, const std::string& key) {
-  if (!key.ends_with("].value")) return key;
-  const std::string item = key.substr(0, key.rfind('.') + 1);
-  for (const char* member : {"name", "key"})
-    if (const auto name = values.find(item + member); name != values.end())
-      return item + std::string(name->second.substr(0, 200));
-  return key;
 }
 
 // Decides which keys of two documents are environment-specific. The arguments must outlive it.
@@ -124,11 +106,11 @@ class SpecificKeys {
                                                                       const std::string& in_target) const {
     const auto own = arguments_in(here_, in_source), theirs = arguments_in(there_, in_target);
     std::vector<std::pair<std::string, std::string>> pairs;
-    std::set<std::string_view> names;
+    std::set<std::string> names;
     for (const Arguments* side : {&own, &theirs})
       for (const auto& [name, unused] : *side)
         names.insert(name);
-    for (const std::string_view name : names) {
+    for (const std::string& name : names) {
       const auto one = own.find(name), other = theirs.find(name);
       const std::string key = one == own.end() ? "" : one->second, from = other == theirs.end() ? "" : other->second;
       if (!is_specific(key, from)) continue;
@@ -139,15 +121,18 @@ class SpecificKeys {
   }
 
  private:
-  using Arguments = std::map<std::string_view, std::string>;  // the key for each name
+  using Arguments = std::map<std::string, std::string>;  // the key for each name
 
-  // Empty unless each item has the form NAME=VALUE or -NAME, with a name of its own.
+  // Empty unless each item has the form NAME=VALUE or -NAME, with a name of its own, or is the value after -NAME.
   static Arguments arguments_in(const ValuesByKey& values, const std::string& list) {
     Arguments arguments;
     for (const auto& [key, value] : parts_of(values, list)) {
+      const std::string_view option = value.contains('=') ? std::string_view() : option_before(values, key);
       const bool is_argument = key.size() > list.size() && key.find(']', list.size()) == key.size() - 1 &&
-                               (value.starts_with('-') || value.contains('='));
-      if (!is_argument || !arguments.emplace(value.substr(0, value.find('=')), key).second) return {};
+                               (value.starts_with('-') || value.contains('=') || !option.empty());
+      const std::string name =
+          option.empty() ? std::string(value.substr(0, value.find('='))) : std::string(option) + " ";
+      if (!is_argument || !arguments.emplace(name, key).second) return {};
     }
     return arguments;
   }
@@ -160,8 +145,9 @@ class SpecificKeys {
 
   // `shown`: the name of the key in a preview, where list items have the indexes of the source.
   bool stays(const ValuesByKey& values, std::string_view key, std::string_view value, std::string_view shown) const {
-    return rules_.stays(name_for_judging(values, std::string(key)), value) || rules_.keep.select(shown) ||
-           rules_.specific.select(key);
+    std::string name = name_for_judging(values, std::string(key));
+    if (!rules_.specific.decide(name).has_value() && rules_.specific.decide(key).has_value()) name = key;
+    return rules_.stays(name, value) || rules_.keep.select(shown) || rules_.specific.select(key);
   }
 
   bool may_be_specific(const ValuesByKey& values, std::string_view key, std::string_view value) const {
@@ -208,6 +194,32 @@ Pairing pair_documents(const FlatDocuments& target, const FlatDocuments& source,
   return {target, source, names_one, until};
 }
 
+// "orders" for "orders-staging" and for "staging-orders".
+std::string without_environment(std::string name, const PromotionRules& rules) {
+  std::ranges::transform(name, name.begin(), lower);
+  for (std::string word : {std::string("production"), rules.from, rules.to, std::string("prod")}) {
+    std::ranges::transform(word, word.begin(), lower);
+    const std::size_t at = name.rfind(word);
+    if (at == std::string::npos || !names_environment("", name, word)) continue;
+    if (word.size() < name.size()) name.erase(at == 0 ? 0 : at - 1, word.size() + 1);
+    if (name == word) name = "(environment)";
+    break;
+  }
+  return name;
+}
+
+// A copy for pairing, in which the list item "orders-staging" has the same name as "orders-prod". `members` gets the
+// keys of such names, without indexes: they identify all items of their list, although some are environment-specific.
+FlatDocuments with_neutral_names(FlatDocuments documents, const PromotionRules& rules, std::set<std::string>& members) {
+  for (FlatKey& one : documents.front().keys) {
+    if (!is_name_of_item(one.key) || rules.stays(one.key, one.value)) continue;
+    if (!names_environment("", one.value, rules.from) && !names_environment("", one.value, rules.to)) continue;
+    one.value = without_environment(one.value, rules);
+    members.insert(without_list_indexes(one.key));
+  }
+  return documents;
+}
+
 struct NewValue {
   std::size_t document = 0;
   std::string key, value;
@@ -217,7 +229,7 @@ struct NewValue {
 class MergedText {
  public:
   MergedText(Format format, const PromotionRules& rules, const Deadline& until)
-      : format_(format), rules_(rules), until_(until) {}
+      : format_(format), of_config_(rules), rules_(rules), until_(until) {}
 
   Result<PromotedText> merge(std::string_view source, std::string_view target) {
     TRY(const FlatDocuments from, flatten(format_, source));
@@ -226,9 +238,11 @@ class MergedText {
     repeated_ = repeated_keys(format_, source);
     for (std::size_t i = 0; i < from.size(); ++i) {
       const auto same = documents.other_document(Pairing::after, i);
+      use_patterns_of(i);
       add_document(i, {from[i]}, same.value_or(0), {same ? there[*same] : FlatDocument()});
     }
     for (std::size_t i = 0; i < there.size(); ++i) {
+      use_patterns_of(i);
       if (!documents.other_document(Pairing::before, i)) TRYV(check_lost_document(there[i]));
     }
     if (until_.passed()) return fail(errors::CopyingKeysTimedOut{});
@@ -241,6 +255,12 @@ class MergedText {
   }
 
  private:
+  void use_patterns_of(std::size_t document) {
+    const std::string suffix = document_suffix(document);
+    rules_.keep = of_config_.keep_in.contains(suffix) ? of_config_.keep_in.at(suffix) : of_config_.keep;
+    rules_.take = of_config_.take_in.contains(suffix) ? of_config_.take_in.at(suffix) : of_config_.take;
+  }
+
   // `own` and `theirs` have one document each.
   void add_document(std::size_t document, const FlatDocuments& own, std::size_t same, const FlatDocuments& theirs) {
     const FlatKeys &source = own.front().keys, &target = theirs.front().keys;
@@ -252,7 +272,13 @@ class MergedText {
     std::set<std::string_view> rules_of_target;
     for (const FlatKey& one : target)
       rules_of_target.insert(rule_around(one.key));
-    const Pairing pairing(theirs, own, stays, until_);
+    std::set<std::string> names;
+    const FlatDocuments old_items = with_neutral_names(theirs, rules_, names);
+    const FlatDocuments new_items = with_neutral_names(own, rules_, names);
+    const auto is_ignored = [&](const FlatKey& one) {
+      return stays(one) && !names.contains(without_list_indexes(one.key));
+    };
+    const Pairing pairing(old_items, new_items, is_ignored, until_);
     for (const FlatKeys* keys : {&source, &target}) {
       for (const FlatKey& one : *keys)
         for (const std::string_view key : {std::string_view(one.key), rule_around(one.key)})
@@ -343,7 +369,8 @@ class MergedText {
   }
 
   Format format_;
-  const PromotionRules& rules_;
+  const PromotionRules& of_config_;
+  PromotionRules rules_;  // of the current document
   const Deadline& until_;
   PromotedText out_{};
   RepeatedKeys repeated_;  // of the source

@@ -34,6 +34,8 @@ struct PromotionRules {
   // Converts such a value to the text that replaces `old`, for example if `old` is encrypted.
   std::function<std::string(std::string_view old, std::string value)> write_value{};
   std::string from{}, to{};  // the names of the environments
+  // These replace `keep` and `take` in the documents that they have, by document_suffix().
+  std::map<std::string, PropertyPatterns> keep_in{}, take_in{};
 
   // Whether the value is environment-specific by itself.
   bool stays(std::string_view key, std::string_view value) const;

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 #include <gmock/gmock.h>
 
+#include "documents/keys/changed_keys.h"
 #include "documents/keys/flat_keys.h"
 #include "documents/keys/nested_keys.h"
 #include "documents/keys/properties_text.h"
@@ -151,6 +152,24 @@ TEST(PromoteText, KeepsWhatNamesTheEnvironment) {
             "topic: orders-prod\nproduction: true\narea: staging\n");
 }
 
+TEST(PromoteText, PairsItemsByNameAlsoIfOneNamesTheEnvironment) {
+  const auto item = [](const char* name, int n, const char* host) {
+    return fmt::format("- name: {}\n  n: {}\n  host: {}\n", name, n, host);
+  };
+  EXPECT_EQ(to_prod("l:\n" + item("a", 1, "as") + item("b", 1, "bs") + item("c-staging", 2, "cs"),
+                    "l:\n" + item("c-prod", 1, "cp") + item("b", 1, "bp") + item("a", 1, "ap")),
+            "l:\n" + item("a", 1, "ap") + item("b", 1, "bp") + item("c-prod", 2, "cp"));
+}
+
+TEST(PromoteText, KeepsPasswordsThatOtherValuesName) {
+  EXPECT_EQ(to_prod("args:\n- --password\n- s\n- --n=2\n", "args:\n- --n=1\n- --password\n- p\n"),
+            "args:\n- --password\n- p\n- --n=2\n");
+  for (const char* text : {"kind: Secret\nstringData:\n  admin: {}\n", "file: \"pool: 1\\npassword: {}\"\n"}) {
+    const std::string target = fmt::format(fmt::runtime(text), "p");
+    EXPECT_EQ(to_prod(fmt::format(fmt::runtime(text), "s"), target), target);
+  }
+}
+
 TEST(PromoteText, TakesOrKeepsARuleAsAWhole) {
   constexpr auto kSource = "targeting:\n  who: [blocked@example.com]\n  then: 1\n  only: 1\n";
   constexpr auto kTarget = "targeting:\n  who: [tester@example.com]\n  then: 2\n";
@@ -250,6 +269,32 @@ std::map<std::string, std::string> flat(Format format, std::string_view content)
   return keys;
 }
 
+// Checks that the rows of a preview, and nothing else, turn `before` into `after`. No item of these lists moves.
+void expect_complete_rows(Format format, std::string_view before, std::string_view after) {
+  const auto shown_values = [&](std::string_view content) {
+    std::map<std::string, std::string> values;
+    const FlatDocuments documents = flatten(format, content).value();
+    for (const FlatDocument& document : documents)
+      for (const FlatKey& key : document.keys)
+        values.emplace(key.key, shown_value(format, key));
+    return values;
+  };
+  auto values = shown_values(before);
+  const std::vector<ChangedKey> rows = changed_keys(format, before, format, after).value();
+  for (const ChangedKey& row : rows) {
+    values.erase(row.key);
+    for (const FlatKey& part : row.parts)
+      values.erase(part.key);
+  }
+  for (const ChangedKey& row : rows) {
+    if (!row.after) continue;
+    if (row.kind == ChangedKey::Kind::value) values[row.key] = *row.after;
+    for (const FlatKey& part : row.parts)
+      values[part.key] = shown_value(format, part);
+  }
+  EXPECT_EQ(values, shown_values(after));
+}
+
 // Checks the promises of promote_text() for two valid texts. Returns false if promoting was refused.
 bool holds(Format format, const std::string& source, const std::string& target) {
   const PropertyPatterns stays(std::vector<std::string>{"*url", "*password"});
@@ -268,6 +313,8 @@ bool holds(Format format, const std::string& source, const std::string& target) 
   }
   for (const auto& [key, value] : from)
     EXPECT_TRUE(stays.select(key) || now.contains(key)) << key;
+  expect_complete_rows(format, target, result->content);  // what changes
+  expect_complete_rows(format, result->content, source);  // what is kept
   if (!result->missing.empty()) return true;
   const auto again = promote_text(format, "a", source, result->content, by);
   EXPECT_TRUE(again && again->content == result->content) << "doing it again changes nothing";

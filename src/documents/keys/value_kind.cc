@@ -199,6 +199,8 @@ ValueKind kind_of_part(std::string_view part) {
   if (looks_generated(part, kShortestToken) ||
       (part.size() >= kShortestToken && any_part(kBeginningsOfTokens, " ", begins)))
     return ValueKind::secret;
+  // jdbc:oracle:thin:USER/PASSWORD@HOST
+  if (begins("jdbc:oracle:") && part.contains('@') && part.find('/') < part.find('@')) return ValueKind::secret;
   const std::size_t slashes = part.find("://");
   const bool is_url = slashes != std::string_view::npos;
   const std::string_view rest = is_url ? part.substr(slashes + 3) : part;
@@ -206,8 +208,10 @@ ValueKind kind_of_part(std::string_view part) {
   if (const std::size_t at = authority.rfind('@'); at != std::string_view::npos) {
     const std::string_view user = authority.substr(0, at), host = rest.substr(at + 1);
     // "tcp" is from user:password@tcp(host), the notation of Go's MySQL driver.
+    const bool has_password =
+        user.contains(':') && !user.ends_with(':') && (is_url || !begins("jdbc:")) && !begins("mailto:");
     if (is_url || host == "tcp" || is_host_with_path(host))
-      return user.contains(':') && !begins("jdbc:") && !begins("mailto:") ? ValueKind::secret : ValueKind::address;
+      return has_password ? ValueKind::secret : ValueKind::address;
   }
   if (is_url) {
     std::string_view scheme = part.substr(0, slashes);
@@ -305,10 +309,33 @@ ValueKind kind_by_name(std::string_view key, std::string_view value) {
   return names_address(ending, value) ? ValueKind::address : ValueKind::ordinary;
 }
 
+// Whether an embedded file has an entry such as `password: x` or `"api_key": "x"`.
+bool has_password_entry(std::string_view text) {
+  const auto bare = [](std::string_view part) {
+    constexpr std::string_view kAround = " \t\r\"'-|>[]}";
+    part.remove_prefix(std::min(part.find_first_not_of(kAround), part.size()));
+    return part.substr(0, part.find_last_not_of(kAround) + 1);
+  };
+  if (!text.contains('\n') && !text.contains("\":")) return false;
+  return any_part(text, "\n,{", [&](std::string_view entry) {
+    const std::size_t sign = entry.find_first_of(":=");
+    // Within a line only JSON counts, and not a label as in up{secret="a"}.
+    const bool begins_line = entry.data() == text.data() || *(entry.data() - 1) == '\n';
+    if (sign == std::string_view::npos || !(begins_line || trim(entry).starts_with('"'))) return false;
+    const std::string_view name = bare(entry.substr(0, sign)), value = bare(entry.substr(sign + 1));
+    if (value.empty() || std::string_view("/#<$").contains(value.front()) || is_word_in(value, kSwitchValues) ||
+        is_word_in(value, "null ~") || !has_only_letters_digits_and(name, ".-_"))
+      return false;
+    const KeyEnding ending = ending_of_key(name);
+    return ends_with_one_of(ending.before + ending.last, kSecretEndings) ||
+           (ending.last == "token" && !is_amount(value));
+  });
+}
+
 // The highest kind of the value's words, and of the pairs in it: "Server=db;Password=x", "-Ddb.host=db".
 ValueKind kind_by_content(std::string_view value) {
   if (is_encrypted_value(value) || value.contains(kBeginOfPem) || (value.starts_with("Bearer ") && value.size() > 7) ||
-      (value.starts_with("Basic ") && looks_generated(value.substr(6), 8)))
+      (value.starts_with("Basic ") && looks_generated(value.substr(6), 8)) || has_password_entry(value))
     return ValueKind::secret;
   ValueKind kind = ValueKind::ordinary;
   any_part(value, kBetweenParts, [&](std::string_view part) {
@@ -384,6 +411,44 @@ ValueKind kind_of_value(std::string_view key, std::string_view value) {
     return ValueKind::ordinary;
   // Ids are generated, too.
   return kind != ValueKind::ordinary && looks_generated(value, 0) ? kind : std::max(kind, content);
+}
+
+ValuesByKey values_by_key(const FlatKeys& keys) {
+  ValuesByKey values;
+  for (const FlatKey& one : keys)
+    values.emplace(one.key, one.value);
+  return values;
+}
+
+std::string name_for_judging(const ValuesByKey& values, const std::string& key) {
+  constexpr std::size_t kLongestName = 200;
+  const auto value_of = [&](const std::string& wanted) {
+    const auto found = values.find(wanted);
+    return found == values.end() ? std::string_view() : found->second;
+  };
+  if (key.ends_with("].value")) {
+    const std::string item = key.substr(0, key.rfind('.') + 1);
+    for (const char* member : {"name", "key"})
+      if (const std::string_view name = value_of(item + member); !name.empty())
+        return item + std::string(name.substr(0, kLongestName));
+  }
+  if (const std::string_view option = option_before(values, key).substr(0, kLongestName);
+      !option.empty() && kind_by_name(option, value_of(key)) == ValueKind::secret)
+    return key + "." + std::string(option);
+  // An embedded file is judged by its content.
+  const bool is_data = key.starts_with("data.") || key.starts_with("stringData.");
+  return is_data && value_of("kind") == "Secret" && !trim(value_of(key)).contains('\n') ? key + "_secret" : key;
+}
+
+std::string_view option_before(const ValuesByKey& values, std::string_view key) {
+  const std::size_t at = key.rfind('[');
+  if (at == std::string_view::npos || !key.ends_with(']')) return {};
+  const std::string digits(key.substr(at + 1, key.size() - at - 2));
+  if (!is_all_digits(digits) || digits.size() > 9 || digits.starts_with('0')) return {};
+  const auto own = values.find(key);
+  const auto before = values.find(std::string(key.substr(0, at + 1)) + std::to_string(std::stoul(digits) - 1) + "]");
+  if (own == values.end() || before == values.end() || own->second.starts_with('-')) return {};
+  return before->second.starts_with('-') && !before->second.contains('=') ? before->second : std::string_view();
 }
 
 bool names_environment(std::string_view key, std::string_view value, std::string_view environment) {

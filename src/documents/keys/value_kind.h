@@ -2,9 +2,12 @@
 // docs/users/promote.md describes the rules for users. All functions take linear time.
 #pragma once
 
+#include <map>
 #include <string>
 #include <string_view>
 #include <vector>
+
+#include "documents/keys/flat_keys.h"
 
 namespace cc {
 
@@ -18,6 +21,15 @@ enum class ValueKind {
 // `key` can have any notation: "spring.datasource.url", "DB_HOST", "accessKeyId". This is a guess; in doubt, the value
 // is not ordinary.
 ValueKind kind_of_value(std::string_view key, std::string_view value);
+
+using ValuesByKey = std::map<std::string_view, std::string_view>;
+ValuesByKey values_by_key(const FlatKeys& keys);  // refers to them
+
+// The key for kind_of_value(), where other values of the document say what a value is: "env[0].DB_HOST" for the value
+// of {name: DB_HOST, value: db}. Also for x in [--password, x], and for the data of a Secret of Kubernetes.
+std::string name_for_judging(const ValuesByKey& values, const std::string& key);
+// "--host" for the key of db in the list [--host, db]; "" for other keys.
+std::string_view option_before(const ValuesByKey& values, std::string_view key);
 
 // Whether the value says which environment it is for: it is a name with the word `environment`, such as
 // "orders-staging", or a switch such as `production: false`.

@@ -69,6 +69,8 @@ TEST(KindOfValue, ListenAddressesAndTextsThatContainAnAddressAreOrdinary) {
   expect_kind_of_all(ValueKind::ordinary, {{"server.host", "0.0.0.0"},
                                            {"addr", "[::]:8080"},
                                            {"expr", "up{instance=\"shop.example.com\"} == 0"},
+                                           {"expr", "sum(\n  age{secret=\"tls\"}\n)"},
+                                           {"file", "password: ${PASSWORD}\ntoken: $TOKEN\n"},
                                            {"dumpUrl", "The dump is at {0}"},
                                            {"runbook_url", "https://runbooks.example.com/disk"}});
   expect_kind_of_all(ValueKind::address, {{"a", "10.0.0.1:80 backup down"}, {"a", "--host db.example.com -p 1 -n 2"}});

@@ -83,26 +83,6 @@ Result<Standing> standing_at(const HistorySource& source, const Standing& now, c
   return then;
 }
 
-// nullopt if both are equal, or neither exists.
-std::optional<ComparedConfig> compare_configs(const ReleasePtr& left, const ReleasePtr& right, bool is_secret,
-                                              bool is_hidden, const Deadline& until) {
-  if (!left && !right) return std::nullopt;
-  ComparedConfig compared{.name = {}};
-  if (left) compared.left = left->version;
-  if (right) compared.right = right->version;
-  if (!left || !right) {
-    compared.difference = left ? Difference::left_only : Difference::right_only;
-  } else if (is_hidden) {
-    compared.difference = Difference::hidden;
-  } else if (left->content == right->content && left->format == right->format) {
-    return std::nullopt;
-  } else if (auto keys = compare_keys(left->format, left->content, right->format, right->content, is_secret, until)) {
-    compared.difference = keys->empty() ? Difference::text : Difference::keys;
-    compared.keys = *std::move(keys);
-  }
-  return compared;
-}
-
 ComparedKey compared_key(ChangedKey row, bool is_masked) {
   const auto value = [&](std::optional<std::string>& text) {
     return text && is_masked ? std::optional(std::string(kMask)) : std::move(text);
@@ -114,25 +94,49 @@ ComparedKey compared_key(ChangedKey row, bool is_masked) {
           .moved = row.kind == ChangedKey::Kind::moved};
 }
 
+// compare_keys(), with the `mask` of changed_keys().
+std::optional<std::vector<ComparedKey>> masked_keys(Format left_format, std::string_view left, Format right_format,
+                                                    std::string_view right, bool is_secret, const Deadline& until,
+                                                    std::string_view mask) {
+  // The key of a line is a part of its text.
+  if (is_secret && !(has_flat_keys(left_format) && has_flat_keys(right_format))) return std::nullopt;
+  auto changed = changed_keys(left_format, left, right_format, right, until, mask);
+  if (!changed) return std::nullopt;
+  std::vector<ComparedKey> compared;
+  for (ChangedKey& each : *changed)
+    compared.push_back(compared_key(std::move(each), is_secret));
+  return compared;
+}
+
+// nullopt if both are equal, or neither exists.
+std::optional<ComparedConfig> compare_configs(const ReleasePtr& left, const ReleasePtr& right, bool is_secret,
+                                              bool is_hidden, const Deadline& until, std::string_view mask) {
+  if (!left && !right) return std::nullopt;
+  ComparedConfig compared{.name = {}};
+  if (left) compared.left = left->version;
+  if (right) compared.right = right->version;
+  if (!left || !right) {
+    compared.difference = left ? Difference::left_only : Difference::right_only;
+  } else if (is_hidden) {
+    compared.difference = Difference::hidden;
+  } else if (left->content == right->content && left->format == right->format) {
+    return std::nullopt;
+  } else if (auto keys =
+                 masked_keys(left->format, left->content, right->format, right->content, is_secret, until, mask)) {
+    compared.difference = keys->empty() ? Difference::text : Difference::keys;
+    compared.keys = *std::move(keys);
+  }
+  return compared;
+}
+
 // The values of `left` that `promoted` replaces. They are listed unasked, also in the log of a pipeline, so passwords
 // are masked.
 std::vector<ComparedKey> specific_keys(const Release& left, std::string_view promoted, bool is_secret,
                                        const Deadline& until) {
   if (!has_flat_keys(left.format) && (is_secret || is_credential_file(left.key.name, left.content)))
     return {compared_key({.key = left.key.name, .before = "", .after = ""}, true)};
-  const auto is_password = [](const FlatKey& one) { return kind_of_value(one.key, one.value) == ValueKind::secret; };
-  std::vector<ComparedKey> keys;
-  for (ChangedKey& row :
-       changed_keys(left.format, left.content, left.format, promoted, until).value_or(std::vector<ChangedKey>())) {
-    // In {name: DB_PASSWORD, value: x}, the name of the item says what the value is.
-    const std::string name = row.key.substr(0, row.key.rfind(" (document "));
-    for (const std::string& key : {name, row.item_name})
-      row.parts.insert(row.parts.end(), {{key, row.before.value_or("")}, {key, row.after.value_or("")}});
-    const bool is_masked = is_secret || std::ranges::any_of(row.parts, is_password);
-    row.item_name.clear();
-    keys.push_back(compared_key(std::move(row), is_masked));
-  }
-  return keys;
+  return masked_keys(left.format, left.content, left.format, promoted, is_secret, until, kMask)
+      .value_or(std::vector<ComparedKey>());
 }
 
 // The left release as a promotion would write it to the right. `specific` gets the values that this changes. If it
@@ -178,7 +182,7 @@ Result<Comparison> compare_all(const HistorySource& source, const Configs& left,
       before.release = with_values_of_right(before.release, after.release, *keys, source.until(), specific.keys);
     if (!specific.keys.empty()) comparison.environment_specific.push_back(std::move(specific));
     auto compared = compare_configs(before.release, after.release, before.is_secret || after.is_secret,
-                                    before.is_hidden || after.is_hidden, source.until());
+                                    before.is_hidden || after.is_hidden, source.until(), keys ? kMask : "");
     if (!compared) {
       comparison.equal += before.release ? 1 : 0;
       continue;
@@ -229,14 +233,7 @@ Result<> check_place(const std::string& place, const Limits& limits) {
 
 std::optional<std::vector<ComparedKey>> compare_keys(Format left_format, std::string_view left, Format right_format,
                                                      std::string_view right, bool is_secret, const Deadline& until) {
-  // The key of a line is a part of its text.
-  if (is_secret && !(has_flat_keys(left_format) && has_flat_keys(right_format))) return std::nullopt;
-  auto changed = changed_keys(left_format, left, right_format, right, until);
-  if (!changed) return std::nullopt;
-  std::vector<ComparedKey> compared;
-  for (ChangedKey& each : *changed)
-    compared.push_back(compared_key(std::move(each), is_secret));
-  return compared;
+  return masked_keys(left_format, left, right_format, right, is_secret, until, "");
 }
 
 Task<Result<Comparison>> compare(Context& context, const Call& call, contract::ComparedPlaces places) {

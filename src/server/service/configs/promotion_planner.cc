@@ -1,6 +1,7 @@
 #include "server/service/configs/promotion_planner.h"
 
 #include <algorithm>
+#include <map>
 #include <span>
 #include <utility>
 
@@ -46,37 +47,23 @@ PropertyPatterns patterns_within(const ConfigKey& config, std::vector<std::strin
   return PropertyPatterns(patterns);
 }
 
-bool is_secret_value(std::string_view key, std::string_view value) {
-  return sealing::has_sealed_values(value) || kind_of_value(key, value) == ValueKind::secret;
+// The patterns for each document that one of them names, as "db.url (document 2)" does.
+std::map<std::string, PropertyPatterns> patterns_by_document(const ConfigKey& config,
+                                                             const std::vector<std::string>& patterns) {
+  std::map<std::string, PropertyPatterns> by_document;
+  for (const std::string& one : patterns) {
+    const std::string suffix = one.substr(without_document(one).size());
+    if (suffix.empty() || by_document.contains(suffix)) continue;
+    std::vector<std::string> own = patterns;
+    for (std::string& each : own)
+      if (each.ends_with(suffix)) each = without_document(each);
+    by_document.emplace(suffix, patterns_within(config, std::move(own)));
+  }
+  return by_document;
 }
 
-// A value of the row, without secrets: the output of a promotion often goes to the log of a pipeline.
-std::string masked_value(const ChangedKey& row, std::string text) {
-  // In {name: DB_PASSWORD, value: x}, the name of the item says what the value is.
-  const auto is_secret = [&](const FlatKey& one) {
-    const auto name = one.key.ends_with("].value")
-                          ? std::ranges::find(row.parts, one.key.substr(0, one.key.rfind('.')) + ".name", &FlatKey::key)
-                          : row.parts.end();
-    return is_secret_value(one.key, one.value) ||
-           (one.key.ends_with("].value") &&
-            is_secret_value(name == row.parts.end() ? row.item_name : name->value, one.value));
-  };
-  if (row.kind == ChangedKey::Kind::moved) return text;
-  if (row.kind == ChangedKey::Kind::value)
-    return is_secret({without_document(row.key), text}) ? std::string(kMask) : text;
-  constexpr std::size_t kMaxParts = 200;  // the time is quadratic
-  if (row.parts.size() > kMaxParts) return fmt::format("{{{}}}", kWholeText);
-  // A line without values, such as a comment, can be an old setting.
-  const auto names_secret = [](const std::string& word) { return is_secret_value(word, "x"); };
-  if (row.parts.empty() && (is_secret_value("", text) || std::ranges::any_of(words_of_key(text), names_secret)))
-    return std::string(kMask);
-  for (const FlatKey& part : row.parts) {
-    if (part.value.empty() || !is_secret(part)) continue;
-    if (!text.contains(part.value)) return std::string(kMask);
-    for (std::size_t at = 0; (at = text.find(part.value, at)) != std::string::npos; at += kMask.size())
-      text.replace(at, part.value.size(), kMask);
-  }
-  return text;
+bool is_secret_value(std::string_view key, std::string_view value) {
+  return sealing::has_sealed_values(value) || kind_of_value(key, value) == ValueKind::secret;
 }
 
 // The rows of changed_keys(), without secrets. A secret text and a key file are one value, as is any text with
@@ -93,13 +80,13 @@ Result<std::vector<contract::PromotedKey>> promoted_rows(const PromotedConfig& c
     rows.push_back({name, std::string(kMask), std::string(kMask)});
     return rows;
   }
-  auto changed = changed_keys(old_format, before, new_format, after, until);
+  auto changed = changed_keys(old_format, before, new_format, after, until, kMask);
   if (!changed) return fail(errors::PromotionTimeout{});
   for (ChangedKey& row : *changed) {
     const bool moved = row.kind == ChangedKey::Kind::moved;
     for (std::optional<std::string>* value : {&row.before, &row.after})
-      if (*value) *value = config.secret && !moved ? std::string(kMask) : masked_value(row, **value);
-    if (config.secret || is_secret_value("", row.item_name)) row.item_name.clear();
+      if (*value && config.secret && !moved) *value = std::string(kMask);
+    if (config.secret) row.item_name.clear();
     rows.push_back({.key = row.key, .before = row.before, .after = row.after, .item = row.item_name, .moved = moved});
   }
   return rows;
@@ -222,7 +209,9 @@ PromotionRules PromotionPlanner::rules_for(const PromotionJob& job, bool is_secr
                        .chosen = chosen_,
                        .values = request_.values,
                        .from = job.from.environment,
-                       .to = job.key.environment};
+                       .to = job.key.environment,
+                       .keep_in = patterns_by_document(job.key, request_.keep),
+                       .take_in = patterns_by_document(job.key, request_.take)};
   if (hides_values) rules.is_locked = sealing::has_sealed_values;
   for (const auto& [name, value] : request_.values)
     if (std::string key = key_within(job.key, name); key != name) rules.values.insert_or_assign(std::move(key), value);
@@ -238,7 +227,7 @@ void PromotionPlanner::note_used(const ConfigKey& key, const PromotedText& promo
     if (promoted.given.contains(key_within(key, name))) given_.insert(name);
   for (const std::string& each : request_.keep) {
     if (kept_.contains(each)) continue;
-    const PropertyPatterns pattern = patterns_within(key, {each});
+    const PropertyPatterns pattern = patterns_within(key, {without_document(each)});
     if (std::ranges::any_of(promoted.named, [&](const std::string& named) { return pattern.select(named); }))
       kept_.insert(each);
   }
