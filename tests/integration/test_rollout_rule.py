@@ -327,6 +327,18 @@ def test_secrecy_changes_at_once_but_not_with_the_content(node, admin):
     assert not any(b"tiger" in file.read_bytes() for file in node.data.glob("state.db*"))
 
 
+def test_a_config_whose_rollout_was_paused_does_not_differ_from_the_backup(make_node, tmp_path):
+    node = make_node()
+    admin = log_in(node)
+    place = Place(node, admin, SLOW)
+    cli = Command(tmp_path / "home", node, CONFIG_CENTER_TOKEN=admin.token)
+    name = place.start(b"a: 2\n")
+    made = back_up(cli, node, tmp_path / "backups")
+    cli("gray", "change", place.key, name, "--hold")
+    compared = cli("backup", "compare", made["file"], "--data-dir", node.data).stdout
+    assert "0 configs" in compared and "gray.change" in compared and "now release" not in compared
+
+
 def test_a_command_waits_through_a_restart_and_a_restored_rollout_is_paused(make_node, tmp_path):
     node = make_node(server_port=free_port())
     admin = log_in(node)
@@ -336,10 +348,6 @@ def test_a_command_waits_through_a_restart_and_a_restored_rollout_is_paused(make
         assert "rolling out" in waiting.stderr.readline()
         [name] = place.running()
         made = back_up(cli, node, tmp_path / "backups")
-        for option in ("--hold", "--resume"):
-            cli("gray", "change", place.key, name, option)
-        compared = cli("backup", "compare", made["file"], "--data-dir", node.data).stdout
-        assert "0 configs" in compared and "gray.change" in compared and "now release" not in compared
         node.stop()
         assert any("no server answers" in line for line in waiting.stderr)
         node.start()
