@@ -77,7 +77,12 @@ function rank({ to, path, text }: Hit, words: readonly string[]) {
 // Of one config, the node names so many lines at most.
 export const mostLines = 20;
 
-async function findWord(q: string | undefined, places: Places & { in?: "passwords" }, most: number, signal: AbortSignal) {
+async function findWord(
+  q: string | undefined,
+  places: Places & { in?: "passwords" },
+  most: number,
+  signal: AbortSignal,
+) {
   const configs: Schemas["Config"][] = [];
   let cursor: string | undefined;
   do {

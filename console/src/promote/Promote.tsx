@@ -81,7 +81,9 @@ export default function Promote({ app, cluster, configs, from: givenFrom, to: gi
     }
     const fingerprint = plan.data?.fingerprint;
     try {
-      return await ask(api.POST("/v1/promote", { body: { ...body, take, values, fingerprint, force: isForced, ...more } }));
+      return await ask(
+        api.POST("/v1/promote", { body: { ...body, take, values, fingerprint, force: isForced, ...more } }),
+      );
     } finally {
       // After a refusal too: the preview may be outdated.
       void client.invalidateQueries({ predicate: (query) => query.meta?.["live"] !== false });

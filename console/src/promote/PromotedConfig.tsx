@@ -73,8 +73,15 @@ export function PromotedConfig({ config, showsApplication, from, to, choose, alw
             aria-label={t("take", { key })}
           />
           <div className={classes.key}>
-            <div className="mono">{key}{item && ` (${item})`}</div>
-            {moved && (<Text span size="xs" c="dimmed" mr="xs">{t("moved")}</Text>)}
+            <div className="mono">
+              {key}
+              {item && ` (${item})`}
+            </div>
+            {moved && (
+              <Text span size="xs" c="dimmed" mr="xs">
+                {t("moved")}
+              </Text>
+            )}
             {!isPromoted && (
               <Text span size="xs" c="dimmed" mr="xs">
                 {t("kept", { environment: to })}

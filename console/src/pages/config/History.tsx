@@ -84,7 +84,7 @@ export function History({ configKey }: { configKey: ConfigKey }) {
         <Versions
           releases={releases}
           chosen={gray ? undefined : chosen}
- shownGray={gray}
+          shownGray={gray}
           ticked={ticked}
           open={(release) => show({ revision: release.revision })}
           tick={tick}
@@ -114,12 +114,7 @@ export function History({ configKey }: { configKey: ConfigKey }) {
               </Button>
             </Group>
           )}
-          <Releases
-            configKey={configKey}
-            before={chosen.before}
-            after={chosen.after}
-            height={height}
-          />
+          <Releases configKey={configKey} before={chosen.before} after={chosen.after} height={height} />
         </Box>
       )}
     </div>

@@ -102,7 +102,15 @@ export default function SearchPage() {
   const isNarrowed = environment !== undefined || application !== undefined;
 
   return (
-    <Page title={t("title")} name={q ? `${q} – ${t("title")}` : t("title")} actions={<AnchorLink to="/passwords" size="sm">{t("passwords")}</AnchorLink>}>
+    <Page
+      title={t("title")}
+      name={q ? `${q} – ${t("title")}` : t("title")}
+      actions={
+        <AnchorLink to="/passwords" size="sm">
+          {t("passwords")}
+        </AnchorLink>
+      }
+    >
       <Group gap="sm" mb="md">
         <TextInput
           aria-label={t("search")}

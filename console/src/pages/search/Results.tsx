@@ -111,6 +111,11 @@ export function Results({ hits, words, noValues }: { hits: readonly Hit[]; words
   ];
   const rows = useMemo(() => [...hits].sort((a, b) => Number(isParent(a)) - Number(isParent(b))), [hits]);
   return (
-    <DataTable label={t("results")} columns={noValues ? columns.slice(0, -1) : columns} rows={rows} id={(hit) => `${formatKey(hit.to)} ${hit.line} ${hit.path}`} />
+    <DataTable
+      label={t("results")}
+      columns={noValues ? columns.slice(0, -1) : columns}
+      rows={rows}
+      id={(hit) => `${formatKey(hit.to)} ${hit.line} ${hit.path}`}
+    />
   );
 }
