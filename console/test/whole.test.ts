@@ -33,7 +33,8 @@ test("all applications of an environment are promoted", async () => {
 test("an application is deleted with the configs that the preview names", async () => {
   await node.publish("dev/old/default/a.yaml", "a: 1\n");
   const page = await console.open("/apps/old");
-  await page.getByRole("button", { name: "Delete the application" }).click();
+  await page.getByRole("button", { name: "More", exact: true }).click();
+  await page.getByRole("menuitem", { name: "Delete the application" }).click();
   await page.getByText("Config dev/old/default/a.yaml").waitFor();
   assert.deepEqual(await violations(page), []);
   await page.getByLabel("Type the name of the application").fill("old");

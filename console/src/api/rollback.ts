@@ -8,7 +8,7 @@ export type Target = (
   | { revision: number; place?: string | undefined; force?: boolean }
   | { place: string; to: string }
   | { place: string; version: number }
-) & { keep_passwords?: boolean };
+) & { keep_passwords?: boolean | undefined };
 
 export type Preview = Schemas["RollbackPreview"];
 
@@ -34,10 +34,10 @@ export const rollBack = (
     }),
   );
 
-// Without showing the preview. Fails if one of the configs has changed since, or if an old password would come back.
+// Without showing the preview. Fails if one of the configs has changed since, or if the preview has a warning.
 export async function rollBackNow(target: Target) {
   const preview = await previewQuery(target).queryFn();
-  if (preview.old_passwords) throw new Error("the user must decide about old passwords");
+  if (preview.old_passwords || preview.not_undone) throw new Error("the user must see the preview");
   return rollBack(target, preview, "");
 }
 

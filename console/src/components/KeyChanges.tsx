@@ -12,7 +12,7 @@ const texts = defineTexts("key-changes", {
     hidden: "Secret config",
     other: "No comparison by keys",
     absent: "(none)",
-    moved: "moved",
+    moved: "moved from {{from}}",
     more: "and more keys",
   },
   zh: {
@@ -22,7 +22,7 @@ const texts = defineTexts("key-changes", {
     hidden: "机密配置",
     other: "无法按配置项比较",
     absent: "（无）",
-    moved: "已移动",
+    moved: "已移动，原位置 {{from}}",
     more: "还有更多配置项",
   },
 });
@@ -46,9 +46,14 @@ export function KeyChanges({ configs, most = Infinity }: { configs: readonly Cha
       {keys.slice(0, most).map(([id, { key, left, right, item, moved }]) => (
         <li key={id} className="mono">
           {key}
-          {item && ` (${item})`}
-          {moved && ` ${t("moved")}`} <del className={classes.before}>{show(left)}</del> →{" "}
-          <ins className={classes.after}>{show(right)}</ins>
+          {item && ` (${item})`}{" "}
+          {moved ? (
+            t("moved", { from: left ?? "" })
+          ) : (
+            <>
+              <del className={classes.before}>{show(left)}</del> → <ins className={classes.after}>{show(right)}</ins>
+            </>
+          )}
         </li>
       ))}
       {hasMore && (

@@ -7,7 +7,7 @@ const texts = defineTexts("source", {
   en: {
     git: "from Git",
     pipeline: "from a pipeline",
-    run: "run",
+    run: "pipeline run",
     run_by: "run by {{name}}",
     verified: "From the signed token of the job",
     stated: "As stated by the client",
@@ -41,7 +41,7 @@ export function Source({ source, plain }: { source: Schemas["ReleaseSource"]; pl
   return (
     <span title={t(source.verified ? "verified" : "stated")}>
       {t(name ? "git" : "pipeline")} {name && link(commit ? `${repository}/commit/${commit}` : repository, name)}
-      {run && <>, {link(run, user ? t("run_by", { name: user }) : t("run"))}</>}
+      {run && (user || !plain) && <> · {link(run, user ? t("run_by", { name: user }) : t("run"))}</>}
     </span>
   );
 }

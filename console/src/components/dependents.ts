@@ -18,7 +18,6 @@ const texts = defineTexts("dependents", {
     role: "Role of",
     schema: "Schema",
     mapping: "Mapping",
-    stays: "{{kind}} {{name}}: is kept",
     ended: "ended",
     paused: "paused",
     kept: "still works; replace it",
@@ -38,7 +37,6 @@ const texts = defineTexts("dependents", {
     role: "角色",
     schema: "Schema",
     mapping: "映射",
-    stays: "{{kind}} {{name}}：保留",
     ended: "已终止",
     paused: "已暂停",
     kept: "仍然有效，请更换",
@@ -48,8 +46,8 @@ const texts = defineTexts("dependents", {
 // Describes a dependent of an application that is to be deleted.
 export function useDependentText() {
   const t = useTexts(texts);
-  return ({ kind, name, scope, effect }: Schemas["Dependent"]) =>
-    effect === "kept" ? t("stays", { kind: t(kind), name }) : `${t(kind)} ${name} (${scope})`;
+  return ({ kind, name, scope }: Schemas["Dependent"]) =>
+    `${t(kind)} ${name}${!scope || name.startsWith(`${scope}/`) ? "" : ` (${scope})`}`;
 }
 
 // Shows what has ended with a user or an access key, if that is more than its sessions.

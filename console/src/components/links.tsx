@@ -17,12 +17,13 @@ interface ConfigLinkProps extends Omit<AnchorProps, "size"> {
   to: ConfigKey;
   tab?: "text" | "table" | "history" | "instances" | "gray" | "schema" | undefined;
   line?: number | undefined;
+  revision?: number | undefined; // selected in the history
   children?: ReactNode;
 }
 
-export function ConfigLink({ to, tab, line, children, ...look }: ConfigLinkProps) {
+export function ConfigLink({ to, tab, line, revision, children, ...look }: ConfigLinkProps) {
   return (
-    <AnchorLink to="/apps/$app/$env/$cluster/$" params={linkTo(to)} search={{ tab, line }} inherit {...look}>
+    <AnchorLink to="/apps/$app/$env/$cluster/$" params={linkTo(to)} search={{ tab, line, revision }} inherit {...look}>
       {children ?? to.name}
     </AnchorLink>
   );

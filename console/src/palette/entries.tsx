@@ -11,6 +11,7 @@ import {
   IconKey,
   IconKeyboard,
   IconLanguage,
+  IconLockOpen,
   IconLogout,
   IconPlus,
   IconSnowflake,
@@ -112,6 +113,7 @@ function useCommands(show: (dialog: Dialog) => void): (Entry & { names: string }
     ...tabs
       .filter(({ shown }) => shown)
       .map(({ id, icon, label, target }) => command(id, icon, label, () => void navigate(target))),
+    command("plain passwords secrets", IconLockOpen, t("passwords"), () => void navigate({ to: "/passwords" })),
     command("language", IconLanguage, t("language"), () => setLanguage(language() === "zh" ? "en" : "zh")),
     command("dark light", IconSunMoon, t(other), () => setColorScheme(other)),
     command("shortcuts", IconKeyboard, t("shortcuts"), () => show("shortcuts")),

@@ -11,15 +11,15 @@ export type Answers = Record<string, string | true>;
 
 interface Props {
   missing: Schemas["Promotion"]["missing"];
+  showsApplication: boolean;
   from: string;
   to: string;
   answers: Answers;
   change: (answers: Answers) => void;
 }
 
-export function MissingValues({ missing, from, to, answers, change }: Props) {
+export function MissingValues({ missing, showsApplication, from, to, answers, change }: Props) {
   const t = useTexts(texts);
-  const hasSeveralApplications = new Set(missing.map(({ config }) => parseKey(config).app)).size > 1;
   return (
     <Alert color="yellow" title={t("missing", { environment: to })}>
       <Stack gap="sm">
@@ -30,7 +30,7 @@ export function MissingValues({ missing, from, to, answers, change }: Props) {
           return (
             <div key={id} role="group" aria-label={id} style={{ overflowWrap: "anywhere" }}>
               <TextInput
-                label={`${hasSeveralApplications ? `${parseKey(config).app} / ` : ""}${parseKey(config).name}: ${key}`}
+                label={`${showsApplication ? `${parseKey(config).app} / ` : ""}${parseKey(config).name}: ${key}`}
                 labelProps={{ className: "mono" }}
                 autoComplete="off"
                 disabled={answer === true}

@@ -174,7 +174,14 @@ export default function Promote({ app, cluster, configs, from: givenFrom, to: gi
             />
           ))}
         {from && to && missing.length > 0 && (
-          <MissingValues missing={missing} from={from} to={to} answers={answers} change={setAnswers} />
+          <MissingValues
+            missing={missing}
+            showsApplication={!app}
+            from={from}
+            to={to}
+            answers={answers}
+            change={setAnswers}
+          />
         )}
         <Patterns app={app} patterns={patterns} />
         {hasOthers && (

@@ -53,6 +53,11 @@ export function PromotedConfig({ config, showsApplication, from, to, choose, alw
         <Badge color={colors[config.result]}>{t(config.result)}</Badge>
         {config.changed_in_target && <ChangedInTarget change={config.changed_in_target} to={to} />}
       </Group>
+      {config.result === "new" && !config.diff && (
+        <Text size="sm" c="dimmed">
+          {t("copied", { from })}
+        </Text>
+      )}
       {rows.length > 0 && (
         <Text component="div" fw={600} className={classes.row} aria-hidden>
           <span />
@@ -105,7 +110,7 @@ export function PromotedConfig({ config, showsApplication, from, to, choose, alw
         </div>
       ))}
       {config.diff && (
-        <details open={config.result === "text"}>
+        <details open={config.result === "text" || (config.result === "new" && !showsApplication)}>
           <Text component="summary" size="xs" mt={6} style={{ cursor: "pointer" }}>
             {t("lines")}
           </Text>

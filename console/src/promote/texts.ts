@@ -4,10 +4,11 @@ export const texts = defineTexts("promote", {
   en: {
     title: "Promote to another environment",
     advice:
-      "Ticked keys get the value of the source. Recognised addresses, credentials and secrets are not ticked. Nothing is published yet.",
+      "Ticked keys get the value of the source. Addresses, credentials and names of the environment are not ticked. Nothing is published yet.",
     value_in: "In {{environment}}",
     kept: "Stays as in {{environment}}",
     moved: "Moved",
+    copied: "Gets the text of {{from}}, except for environment-specific values.",
     always_keep: "Always keep this key",
     changed_later: "{{author}} changed this in {{to}} after the source",
     changed_in_emergency: "{{author}} changed this in {{to}} in an emergency, after the source",
@@ -48,10 +49,11 @@ export const texts = defineTexts("promote", {
   },
   zh: {
     title: "同步到其他环境",
-    advice: "勾选的键将采用来源环境的值。识别出的地址、凭据和机密默认不勾选。此时不会发布任何内容。",
+    advice: "勾选的键将采用来源环境的值。地址、凭据和环境名称默认不勾选。此时不会发布任何内容。",
     value_in: "{{environment}} 的值",
     kept: "保持 {{environment}} 的值",
     moved: "已移动",
+    copied: "采用 {{from}} 的文本，环境专属的值除外。",
     always_keep: "始终保留此键",
     changed_later: "{{author}} 在 {{to}} 中修改过，晚于来源环境",
     changed_in_emergency: "{{author}} 在 {{to}} 中紧急修改过，晚于来源环境",

@@ -12,8 +12,8 @@ import { notifyDone } from "../components/notify";
 import { useWays } from "../components/useWays";
 import { useTexts } from "../i18n";
 import { Changes } from "./Changes";
-import { OldPasswords } from "./OldPasswords";
 import { texts } from "./texts";
+import { Warnings } from "./Warnings";
 
 interface Props {
   target: Target;
@@ -44,7 +44,7 @@ export function RollBackForm({ target: wanted, title, close }: Props) {
   const navigate = useNavigate();
   const [force, setForce] = useState(false);
   const [keep, setKeep] = useState(false);
-  const target = { ...wanted, ...(force && { force }), ...(keep && { keep_passwords: true }) };
+  const target = { ...wanted, ...(force && { force }), keep_passwords: keep || undefined };
   const {
     data: preview,
     error,
@@ -77,28 +77,21 @@ export function RollBackForm({ target: wanted, title, close }: Props) {
     onError: (failure) => isConflict(failure) && refetch(),
   });
 
-  const passwords = <OldPasswords preview={preview} keep={keep} setKeep={setKeep} />;
+  const warnings = <Warnings preview={preview} keep={keep} setKeep={setKeep} />;
   if (error) {
     return (
       <Stack gap="sm">
         <Failure error={error} retry={() => void refetch()} />
-        {passwords}
+        {warnings}
       </Stack>
     );
   }
   if (!preview) return <Loader m="md" />;
-  const notUndone = preview.not_undone && (
-    <Alert color="yellow" title={t("not_undone")} py="xs">
-      {preview.not_undone.map((note, index) => (
-        <div key={index}>{messageOf(note)}</div>
-      ))}
-    </Alert>
-  );
   if (preview.config_count === 0) {
     return (
       <Stack gap="sm">
-        {notUndone ?? <Text size="sm">{t("nothing")}</Text>}
-        {passwords}
+        <Text size="sm">{t(preview.not_undone ? "no_configs" : "nothing")}</Text>
+        {warnings}
       </Stack>
     );
   }
@@ -108,7 +101,7 @@ export function RollBackForm({ target: wanted, title, close }: Props) {
     "revision" in target && (force || refusal?.code === "conflict" || configs.some((one) => one.changed_since));
   const deleted = places.filter(({ isDeleted }) => isDeleted).length;
   const grays = [...new Set(configs.flatMap((config) => config.gray_releases ?? []))];
-  const ended = [...new Set(preview.abandons?.map(({ name }) => name))].join(", ");
+  const ended = [...new Set(preview.abandons?.map(({ name }) => name))];
   const isReady = !isFetching && (force || !isChangedAgain) && (way === "publish" || line.trim() !== "");
   const submit = (event: FormEvent) => {
     event.preventDefault();
@@ -118,6 +111,7 @@ export function RollBackForm({ target: wanted, title, close }: Props) {
     return (
       <Stack gap="sm">
         <Changes preview={preview} />
+        {warnings}
         <Alert py="xs">{t("no_right")}</Alert>
       </Stack>
     );
@@ -136,11 +130,10 @@ export function RollBackForm({ target: wanted, title, close }: Props) {
           {t("deletes", { count: deleted })}
         </Alert>
       )}
-      {passwords}
-      {notUndone}
-      {ended && (
+      {warnings}
+      {ended.length > 0 && (
         <Alert color="violet" role="status" py="xs">
-          {t(way === "request" ? "request_leaves_gray" : "abandons", { names: ended })}
+          {t("abandons", { names: ended.join(", "), count: ended.length })}
         </Alert>
       )}
       {grays.length > 0 && (

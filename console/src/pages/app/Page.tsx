@@ -1,8 +1,8 @@
-import { lazy, Suspense, useState } from "react";
-import { ActionIcon, EmptyState, Skeleton, Tabs } from "@mantine/core";
+import { lazy, Suspense } from "react";
+import { EmptyState, Skeleton, Tabs } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { getRouteApi, useNavigate } from "@tanstack/react-router";
-import { IconApps, IconTrash } from "@tabler/icons-react";
+import { IconApps } from "@tabler/icons-react";
 
 import { applicationsQuery, useMay } from "../../api/rights";
 import { SharedBadge } from "../../components/ApplicationName";
@@ -22,7 +22,6 @@ const Access = lazy(() => import("./access/Access"));
 const Keys = lazy(() => import("./keys/Keys"));
 const Explain = lazy(() => import("./explain/Explain"));
 const Connect = lazy(() => import("./connect/Connect"));
-const DeleteApplication = lazy(() => import("./DeleteApplication"));
 
 export default function App() {
   const t = useTexts(texts);
@@ -32,7 +31,6 @@ export default function App() {
   const { tab = "configs" } = route.useSearch();
   const matrix = useMatrix(app, tab === "configs");
   const applications = useQuery(applicationsQuery).data;
-  const [isDeleting, setDeleting] = useState(false);
   const about = applications?.find((one) => one.name === app);
 
   if (applications && !about) {
@@ -71,22 +69,8 @@ export default function App() {
       name={app}
       above={[{ label: t("applications"), to: "/apps" }]}
       note={note}
-      actions={
-        tab === "configs" && (
-          <>
-            <ConfigActions app={app} matrix={matrix} />
-            {may("manage_applications", { environment: "", application: app }) && (
-              <ActionIcon aria-label={t("delete")} title={t("delete")} onClick={() => setDeleting(true)}>
-                <IconTrash size={16} />
-              </ActionIcon>
-            )}
-          </>
-        )
-      }
+      actions={tab === "configs" && <ConfigActions app={app} matrix={matrix} />}
     >
-      <Suspense fallback={null}>
-        {isDeleting && <DeleteApplication app={app} close={() => setDeleting(false)} />}
-      </Suspense>
       <Tabs
         value={tab}
         onChange={(value) =>

@@ -63,6 +63,7 @@ function OtherChanges({ config }: Pick<Props, "config">) {
   const { format: after, published_format: before, secret, published_secret: wasSecret } = config;
   const notes: string[] = [];
   if (before && after && before !== after) notes.push(t("format_changes", { before, after }));
+  if (config.abandons) notes.push(t("abandons", { names: config.abandons.join(", ") }));
   if (secret === true && wasSecret === false) notes.push(t("becomes_secret"));
   if (secret === false && wasSecret === true) notes.push(t("stops_being_secret"));
   return (

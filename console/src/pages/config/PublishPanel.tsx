@@ -128,6 +128,11 @@ export function PublishPanel({
           ))}
         </Alert>
       )}
+      {newest?.source && !newest.deleted && (
+        <Alert color="yellow" role="status" py="xs">
+          {t("from_pipeline")}
+        </Alert>
+      )}
       {way !== "emergency" && origin.exists && <StepsNotice environments={[env]} />}
       <form
         ref={form}

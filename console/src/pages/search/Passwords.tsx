@@ -23,6 +23,7 @@ export default function PasswordsPage() {
     queryKey: ["passwords", environment, application],
     queryFn: ({ signal }) => findPasswords({ environment, application }, mostConfigs, signal),
     retry: false,
+    gcTime: 0, // the user comes back after encrypting one
     meta: { live: false }, // it reads all contents
   });
   return (
@@ -34,7 +35,7 @@ export default function PasswordsPage() {
       {error && <Failure error={error} retry={() => void refetch()} mb="md" />}
       {data && (
         <Text size="sm" c="dimmed" role="status" mb="xs">
-          {t("hits", { count: data.hits.length })}
+          {data.hits.length > 0 ? t("hits", { count: data.hits.length }) : t("no_passwords")}
           {data.isCut && ` · ${t("passwords_cut", { number: mostConfigs })}`}
         </Text>
       )}

@@ -91,7 +91,7 @@ export function Results({ hits, words, noValues }: { hits: readonly Hit[]; words
     {
       id: "key",
       title: t("key"),
-      wide: true,
+      wide: !noValues,
       sort: ({ path = "" }) => path,
       cell: ({ path = "" }) => <span className="mono">{marked(path)}</span>,
     },

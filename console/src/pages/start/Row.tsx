@@ -33,11 +33,16 @@ const marks = {
 
 const shownApplications = 3;
 
-function Where({ change: { places, place_count, configs, config_count, action } }: { change: Change }) {
+function Where({
+  change: { places, place_count, configs, config_count, action, revision, instances },
+}: {
+  change: Change;
+}) {
   const t = useTexts(texts);
   const shown = places.slice(0, shownApplications).map(parseKey);
   const only = config_count === 1 && configs[0] && parseKey(configs[0].name);
-  const isRunning = action === "gray.start" || action === "gray.change";
+  const isGray = action === "gray.start" || action === "gray.change";
+  const isRunning = isGray && instances !== undefined; // an ended one has none, and is only in the history
   return (
     <>
       {[...new Set(places.map((place) => parseKey(place).env))].map((env) => (
@@ -50,7 +55,11 @@ function Where({ change: { places, place_count, configs, config_count, action } 
       ))}
       {place_count > shown.length && <span>+{place_count - shown.length}</span>}
       {only ? (
-        <ConfigLink to={only} tab={isRunning ? "gray" : "history"}>
+        <ConfigLink
+          to={only}
+          tab={isRunning ? "gray" : "history"}
+          revision={isGray && !isRunning ? revision : undefined}
+        >
           {only.cluster === "default" ? only.name : `${only.cluster} / ${only.name}`}
         </ConfigLink>
       ) : (

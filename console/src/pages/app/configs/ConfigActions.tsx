@@ -9,6 +9,7 @@ import {
   IconHistory,
   IconPencil,
   IconPlus,
+  IconTrash,
   IconUpload,
 } from "@tabler/icons-react";
 import { getRouteApi } from "@tanstack/react-router";
@@ -23,6 +24,7 @@ import type { Matrix } from "./useMatrix";
 const route = getRouteApi("/apps/$app");
 
 const BackToTime = lazy(() => import("../../../rollback/BackToTime"));
+const DeleteApplication = lazy(() => import("./DeleteApplication"));
 const Import = lazy(() => import("../../../import/Import"));
 const NewConfig = lazy(() => import("./NewConfig"));
 const PublishDrafts = lazy(() => import("./PublishDrafts"));
@@ -34,11 +36,12 @@ export function ConfigActions({ app, matrix }: { app: string; matrix: Matrix }) 
   const may = useMay();
   const { cluster = "default" } = route.useSearch();
   const { environments, rows, drafts } = matrix;
-  const [dialog, setDialog] = useState<"new" | "import" | "drafts" | "back" | "promote">();
+  const [dialog, setDialog] = useState<"new" | "import" | "drafts" | "back" | "promote" | "delete">();
   const close = () => setDialog(undefined);
 
   const filled = environments.filter((environment) => rows.some((row) => row.cells[environment]?.config));
   const [from, to] = filled.slice(-2);
+  const mayDelete = may("manage_applications", { environment: "", application: app });
 
   return (
     <>
@@ -52,7 +55,7 @@ export function ConfigActions({ app, matrix }: { app: string; matrix: Matrix }) 
           {t("drafts", { count: drafts.length })}
         </Button>
       )}
-      {filled.length > 0 && (
+      {(filled.length > 0 || mayDelete) && (
         <Menu position="bottom-end">
           <Menu.Target>
             <ActionIcon variant="default" size="lg" aria-label={t("more")}>
@@ -60,7 +63,7 @@ export function ConfigActions({ app, matrix }: { app: string; matrix: Matrix }) 
             </ActionIcon>
           </Menu.Target>
           <Menu.Dropdown>
-            {environments.length > 1 && may("edit_draft", { application: app }) && (
+            {filled.length > 0 && environments.length > 1 && may("edit_draft", { application: app }) && (
               <Menu.Item leftSection={<IconArrowUpRight size={15} />} onClick={() => setDialog("promote")}>
                 {t("promote")}
               </Menu.Item>
@@ -93,6 +96,14 @@ export function ConfigActions({ app, matrix }: { app: string; matrix: Matrix }) 
                 {t("export", { environment })}
               </Menu.Item>
             ))}
+            {mayDelete && (
+              <>
+                <Menu.Divider />
+                <Menu.Item color="red" leftSection={<IconTrash size={15} />} onClick={() => setDialog("delete")}>
+                  {t("delete_application")}
+                </Menu.Item>
+              </>
+            )}
           </Menu.Dropdown>
         </Menu>
       )}
@@ -109,6 +120,7 @@ export function ConfigActions({ app, matrix }: { app: string; matrix: Matrix }) 
       <Suspense fallback={null}>
         {dialog === "new" && <NewConfig app={app} matrix={matrix} cluster={cluster} close={close} />}
         {dialog === "back" && <BackToTime application={app} close={close} />}
+        {dialog === "delete" && <DeleteApplication app={app} close={close} />}
         {dialog === "import" && <Import app={app} close={close} />}
         {dialog === "promote" && <Promote app={app} cluster={cluster} close={close} />}
         {dialog === "drafts" && <PublishDrafts items={drafts} close={close} />}

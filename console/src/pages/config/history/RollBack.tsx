@@ -1,5 +1,5 @@
 import { useState } from "react";
-import { Alert, Anchor, Button, Group, Stack, TextInput, Title } from "@mantine/core";
+import { Alert, Anchor, Button, Group, Stack, Text, TextInput, Title } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 
 import { isConflict } from "../../../api/errors";
@@ -9,7 +9,9 @@ import { previewQuery } from "../../../api/rollback";
 import { Failure } from "../../../components/Failure";
 import { useWays } from "../../../components/useWays";
 import { useTexts } from "../../../i18n";
-import { OldPasswords } from "../../../rollback/OldPasswords";
+import { Changes } from "../../../rollback/Changes";
+import { texts as rollbackTexts } from "../../../rollback/texts";
+import { Warnings } from "../../../rollback/Warnings";
 import type { Release } from "../data";
 import { texts as configTexts } from "../texts";
 import { useHiddenByGray, useRollout } from "../useHiddenByGray";
@@ -29,6 +31,7 @@ interface Props {
 export function RollBack({ configKey, live, target, close }: Props) {
   const t = useTexts(texts);
   const inGeneral = useTexts(configTexts);
+  const ofRollbacks = useTexts(rollbackTexts);
   const may = useMay();
   const { rollBack, propose, askAgain } = useRollBack(configKey);
   const { env, app } = configKey;
@@ -44,8 +47,14 @@ export function RollBack({ configKey, live, target, close }: Props) {
   const [busy, setBusy] = useState(false);
   const [error, setError] = useState<unknown>();
   const [keep, setKeep] = useState(false);
-  const query = previewQuery({ place: formatKey(configKey), version: target.version });
+  const query = previewQuery({
+    place: formatKey(configKey),
+    version: target.version,
+    keep_passwords: keep || undefined,
+  });
   const preview = useQuery({ ...query, queryKey: [...query.queryKey, live.revision], retry: false });
+  // With the current passwords, the result is not the earlier release: only the preview knows it.
+  const hasChanges = !keep || Boolean(preview.data?.config_count);
   const isNoted = way === "publish" || comment.trim() !== "";
 
   const act = async () => {
@@ -79,7 +88,7 @@ export function RollBack({ configKey, live, target, close }: Props) {
           ))}
         </Alert>
       )}
-      <OldPasswords preview={preview.data} keep={keep} setKeep={setKeep} />
+      <Warnings preview={preview.data} keep={keep} setKeep={setKeep} />
       {rollout && (
         <Alert color="violet" role="status" py="xs">
           {t("abandons", { rollout })}
@@ -99,6 +108,7 @@ export function RollBack({ configKey, live, target, close }: Props) {
         </Alert>
       )}
       {error !== undefined && <Failure error={error} />}
+      {preview.error && <Failure error={preview.error} retry={() => void preview.refetch()} />}
       <Group gap="xs" align="end">
         <TextInput
           label={label}
@@ -116,7 +126,7 @@ export function RollBack({ configKey, live, target, close }: Props) {
           color={way === "emergency" ? "red" : undefined}
           onClick={() => void act()}
           loading={busy}
-          disabled={live.revision !== seen || !isNoted || preview.isPending}
+          disabled={live.revision !== seen || !isNoted || preview.isPending || !hasChanges}
         >
           {way === "request" ? inGeneral("open_request") : now}
         </Button>
@@ -130,7 +140,12 @@ export function RollBack({ configKey, live, target, close }: Props) {
           ))}
         </Group>
       )}
-      <Releases configKey={configKey} before={live} after={target} height="max(240px, calc(100vh - 520px))" />
+      {!keep && (
+        <Releases configKey={configKey} before={live} after={target} height="max(240px, calc(100vh - 520px))" />
+      )}
+      {keep &&
+        preview.data &&
+        (hasChanges ? <Changes preview={preview.data} /> : <Text size="sm">{ofRollbacks("no_configs")}</Text>)}
     </Stack>
   );
 }

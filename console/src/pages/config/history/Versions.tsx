@@ -98,7 +98,7 @@ function GrayEntry({ gray, isShown, open }: { gray: PastGray; isShown: boolean; 
       <UnstyledButton className={classes.open} pl={26} onClick={open} aria-current={isShown || undefined}>
         <Group gap={6}>
           <Text size="sm">{t("gray", { name: gray.name })}</Text>
-          <Badge size="sm" color="gray">
+          <Badge size="sm" color={gray.status === "running" ? "violet" : "gray"}>
             {t(`gray_${gray.status}`)}
           </Badge>
         </Group>

@@ -32,7 +32,7 @@ export function useRollBack(key: ConfigKey) {
   return {
     askAgain,
     propose: async (version: number, title: string, live: Release, keep = false) => {
-      const target = { place: formatKey(key), version, ...(keep && { keep_passwords: true }) };
+      const target = { place: formatKey(key), version, keep_passwords: keep || undefined };
       const { number } = await proposeRollback(target, live, title);
       await navigate({ to: "/changes/$number", params: { number: String(number) } });
     },

@@ -3,6 +3,7 @@ import { useMutation, useQuery } from "@tanstack/react-query";
 
 import { api, ask } from "../../../api/client";
 import { Failure } from "../../../components/Failure";
+import { notifyDone } from "../../../components/notify";
 import { useTexts } from "../../../i18n";
 import { texts } from "./texts";
 
@@ -27,7 +28,10 @@ export function Copy({ name, from, close, done }: Props) {
   });
   const copy = useMutation({
     mutationFn: (previewed: number) => send({ previewed }),
-    onSuccess: done,
+    onSuccess: ({ configs }) => {
+      notifyDone(t("copied", { name, count: configs.length }));
+      done();
+    },
     onError: () => preview.refetch(),
   });
   const shown = preview.error ? undefined : preview.data;
@@ -50,8 +54,11 @@ export function Copy({ name, from, close, done }: Props) {
         </List>
         {error && <Failure error={error} />}
         <Group justify="end">
+          <Button variant="default" onClick={close}>
+            {t("copy_cancel")}
+          </Button>
           <Button disabled={!shown} loading={copy.isPending} onClick={() => shown && copy.mutate(shown.revision)}>
-            {t("copy")}
+            {t("copy", { count: shown?.configs.length ?? 0 })}
           </Button>
         </Group>
       </Stack>

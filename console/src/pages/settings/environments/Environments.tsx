@@ -179,7 +179,7 @@ function Add({ environments }: { environments: Environment[] }) {
           label={t("copy_of")}
           value={from}
           onChange={(event) => setFrom(event.currentTarget.value)}
-          data={[{ value: "", label: "–" }, ...environments.map((one) => one.name)]}
+          data={[{ value: "", label: t("copy_none") }, ...environments.map((one) => one.name)]}
         />
         <Button type="submit" variant="default" loading={add.isPending} disabled={!name.trim()}>
           {t("add")}

@@ -3,14 +3,17 @@ import { Alert, Button, Group, List, Modal, Skeleton, Stack, Text, TextInput } f
 import { useMutation, useQuery } from "@tanstack/react-query";
 import { useNavigate } from "@tanstack/react-router";
 
-import { api, ask } from "../../api/client";
-import { useDependentText } from "../../components/dependents";
-import { Failure } from "../../components/Failure";
-import { defineTexts, useTexts } from "../../i18n";
+import { api, ask } from "../../../api/client";
+import { useDependentText } from "../../../components/dependents";
+import { Failure } from "../../../components/Failure";
+import { notifyDone } from "../../../components/notify";
+import { defineTexts, useTexts } from "../../../i18n";
 
 const texts = defineTexts("delete_application", {
   en: {
     title: "Delete the application {{app}}",
+    goes_with_it: "This is deleted with it",
+    kept: "Not deleted: {{names}}",
     advice: "The history is kept. A rollback can bring back the configs, but nothing else.",
     in_use_one: "{{count}} instance would lose {{key}}",
     in_use_other: "{{count}} instances would lose {{key}}",
@@ -18,15 +21,19 @@ const texts = defineTexts("delete_application", {
     confirm: "Type the name of the application",
     cancel: "Cancel",
     delete: "Delete",
+    done: "The application {{app}} was deleted.",
   },
   zh: {
     title: "删除应用 {{app}}",
+    goes_with_it: "以下内容将一并删除",
+    kept: "不会删除：{{names}}",
     advice: "历史会保留。回滚可以恢复配置，但不能恢复其他内容。",
     in_use_other: "{{count}} 个实例将失去 {{key}}",
     may_have_more: "可能还有更多实例：有节点未响应，或刚刚启动。",
     confirm: "请输入应用名称",
     cancel: "取消",
     delete: "删除",
+    done: "已删除应用 {{app}}。",
   },
 });
 
@@ -47,11 +54,16 @@ export default function DeleteApplication({ app, close }: { app: string; close: 
   });
   const remove = useMutation({
     mutationFn: (previewed: number) => send({ previewed }),
-    onSuccess: () => navigate({ to: "/apps" }),
+    onSuccess: () => {
+      notifyDone(t("done", { app }));
+      return navigate({ to: "/apps" });
+    },
     onError: () => preview.refetch(),
   });
   const shown = preview.error ? undefined : preview.data;
   const error = preview.error ?? remove.error;
+  const deleted = shown?.dependents?.filter(({ effect }) => effect !== "kept") ?? [];
+  const kept = shown?.dependents?.filter(({ effect }) => effect === "kept") ?? [];
   const warnings = [
     ...(shown?.in_use ?? []).map(({ key, instances }) => t("in_use", { key, count: instances })),
     ...(shown?.may_have_more_instances ? [t("may_have_more")] : []),
@@ -65,13 +77,19 @@ export default function DeleteApplication({ app, close }: { app: string; close: 
             {warnings.join("\n")}
           </Alert>
         )}
-        {shown?.dependents && (
-          <List size="sm" mah={280} style={{ overflow: "auto" }} tabIndex={0} aria-label={t("title", { app })}>
-            {shown.dependents.map(textOf).map((line) => (
-              <List.Item key={line}>{line}</List.Item>
-            ))}
-          </List>
+        {deleted.length > 0 && (
+          <div>
+            <Text size="sm" fw={600} mb={4}>
+              {t("goes_with_it")}
+            </Text>
+            <List size="sm" mah={280} style={{ overflow: "auto" }} tabIndex={0} aria-label={t("goes_with_it")}>
+              {deleted.map(textOf).map((line) => (
+                <List.Item key={line}>{line}</List.Item>
+              ))}
+            </List>
+          </div>
         )}
+        {kept.length > 0 && <Text size="sm">{t("kept", { names: kept.map(textOf).join(", ") })}</Text>}
         <Text size="sm" c="dimmed">
           {t("advice")}
         </Text>

@@ -1,0 +1,81 @@
+// After an incident: what instances have had, where it came from, and the way back.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+
+import { violations } from "./axe.ts";
+import { useConsole } from "./console.ts";
+
+const console = useConsole();
+const { node } = console;
+
+const revisionOf = async (key: string, content: string) =>
+  (await node.ask<{ revision: number }>("PUT", `configs/${key}`, content)).revision;
+
+test("the content of an abandoned gray release is one click from the start page", async () => {
+  const key = "dev/cart/default/a.yaml";
+  await node.publish(key, "timeout: 3000\n");
+  await node.ask("PUT", `gray/${key}?gray=canary`, { content: "timeout: 11\n", percent: 50 });
+  await node.ask("DELETE", `gray/${key}?gray=canary`);
+  const page = await console.open("/?application=cart");
+  await page
+    .getByRole("listitem")
+    .filter({ hasText: "timeout 3000 → 11" })
+    .getByRole("link", { name: "a.yaml" })
+    .click();
+  await page.getByRole("button", { name: "Gray release canary abandoned" }).waitFor();
+  await page.locator(".cm-merge-b").getByText("timeout: 11").waitFor();
+});
+
+test("a rollback warns of an old password, and shows the result with the current one", async () => {
+  const key = "dev/pay/default/a.yaml";
+  await node.publish(key, "timeout: 3000\npassword: old-hunter2\n");
+  await node.publish(key, "timeout: 30\npassword: new-hunter3\n");
+  const page = await console.open("/apps/pay/dev/default/a.yaml");
+  await page.getByRole("button", { name: "Roll back", exact: true }).click();
+  await page.getByText("puts an earlier value of password back").waitFor();
+  await page.getByLabel("Keep the current passwords").check();
+  const changes = page.getByRole("region", { name: /^Changes \(now/ });
+  assert.deepEqual(await changes.getByText("timeout 30 → 3000").locator("..").allInnerTexts(), ["timeout 30 → 3000"]);
+  await page.getByRole("button", { name: "Roll back dev to release 1" }).click();
+  await page.getByText("with the current passwords").waitFor();
+  assert.equal(await node.ask("GET", `configs/${key}`), "timeout: 3000\npassword: new-hunter3\n");
+});
+
+test("going back abandons a newer gray release, and names the shared config that stays", async () => {
+  const key = "dev/mail/default/a.yaml";
+  const revision = await revisionOf(key, "timeout: 3000\n");
+  await node.publish("dev/application/default/application.yaml", "level: debug\n");
+  await node.ask("PUT", `gray/${key}?gray=canary`, { content: "timeout: 11\n", percent: 50 });
+  const page = await console.open("/?environment=dev&application=mail");
+  await page.getByRole("button", { name: "Back to a time" }).click();
+  const dialog = page.getByRole("dialog");
+  await dialog.getByText("Revision", { exact: true }).click();
+  await dialog.getByRole("textbox", { name: "Revision" }).fill(String(revision));
+  for (const text of ["timeout 11 → 3000", "This abandons the gray release canary.", "also read dev/application"])
+    await dialog.getByText(text).waitFor();
+  assert.deepEqual(await violations(page), []);
+  await dialog.getByRole("button", { name: "Roll back 1 config" }).click();
+  await page.getByText("1 config was rolled back").waitFor();
+  assert.deepEqual((await node.ask<{ items: unknown[] }>("GET", `gray?key=${key}`)).items, []);
+});
+
+test("a password in clear text leads to its config, which says that it comes from Git", async () => {
+  const source = { repository: "https://git.example.com/acme/configs", commit: "4ed1a48" };
+  await fetch(`${node.url}/v1/configs/dev/shop/default/a.yaml`, {
+    method: "PUT",
+    headers: {
+      Authorization: `Bearer ${await node.logIn("admin", node.password)}`,
+      "X-Config-Pipeline": new URLSearchParams(source).toString(),
+    },
+    body: "db:\n  password: hunter2222\n",
+  });
+  const page = await console.open("/passwords?application=shop", { width: 390 });
+  await page.getByText("db.password").waitFor();
+  assert.doesNotMatch(await page.getByRole("main").innerText(), /hunter/);
+  await page.getByRole("link", { name: "a.yaml:2" }).click();
+  const commit = page.getByRole("link", { name: "acme/configs@4ed1a48" });
+  assert.equal(await commit.getAttribute("href"), `${source.repository}/commit/${source.commit}`);
+  await page.locator(".cm-content").fill("db:\n  password: ${PASSWORD}\n");
+  await page.keyboard.press("Control+Enter");
+  await page.getByText("A pipeline publishes this config").waitFor();
+});
