@@ -30,11 +30,14 @@ test("all applications of an environment are promoted", async () => {
   await page.getByText("2 drafts saved in prod").waitFor();
 });
 
-test("an application is deleted with the configs that the preview names", async () => {
+test("an application is deleted with the configs that the preview names; past approvals only in an emergency", async () => {
   await node.publish("dev/old/default/a.yaml", "a: 1\n");
+  await node.ask("PUT", "environments/dev", { approvals: 1 });
   const page = await console.open("/apps/old");
   await page.getByRole("button", { name: "More", exact: true }).click();
   await page.getByRole("menuitem", { name: "Delete the application" }).click();
+  await page.getByRole("button", { name: "Delete in an emergency" }).click();
+  await page.getByLabel("Why is this an emergency?").fill("the service is closed");
   await page.getByText("Config dev/old/default/a.yaml").waitFor();
   assert.deepEqual(await violations(page), []);
   await page.getByLabel("Type the name of the application").fill("old");

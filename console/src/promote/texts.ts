@@ -4,7 +4,7 @@ export const texts = defineTexts("promote", {
   en: {
     title: "Promote to another environment",
     advice:
-      "Ticked keys get the value of the source. Addresses, credentials and names of the environment are not ticked. Nothing is published yet.",
+      "Ticked keys get the value of the source. Environment-specific keys are not ticked. Nothing is published yet.",
     value_in: "In {{environment}}",
     kept: "Stays as in {{environment}}",
     moved: "Moved",
@@ -49,7 +49,7 @@ export const texts = defineTexts("promote", {
   },
   zh: {
     title: "同步到其他环境",
-    advice: "勾选的键将采用来源环境的值。地址、凭据和环境名称默认不勾选。此时不会发布任何内容。",
+    advice: "勾选的键将采用来源环境的值。环境专属的键默认不勾选。此时不会发布任何内容。",
     value_in: "{{environment}} 的值",
     kept: "保持 {{environment}} 的值",
     moved: "已移动",

@@ -12,6 +12,9 @@ function Value({ text }: { text: string | undefined }) {
   return text === undefined ? t("no_value") : <Code>{text || '""'}</Code>;
 }
 
+// The values of a moved list item or document are its old and its new key.
+const isMove = (key: string, after: string | undefined) => after === key && /\d[\])]$/.test(key);
+
 // What changes in all configs together, and links to each of them.
 export function Summary({ request: { summary, configs, events } }: { request: OpenedRequest }) {
   const t = useTexts(texts);
@@ -31,7 +34,16 @@ export function Summary({ request: { summary, configs, events } }: { request: Op
           <Spoiler maxHeight={208} {...folding}>
             {summary.keys.map(({ key, before, after, configs: count }, index) => (
               <Text key={index} size="sm" py={2} style={{ overflowWrap: "anywhere" }}>
-                <b className="mono">{key}</b> <Value text={before} /> → <Value text={after} />{" "}
+                <b className="mono">{key}</b>{" "}
+                {isMove(key, after) ? (
+                  <>
+                    {t("moved_from")} <Value text={before} />
+                  </>
+                ) : (
+                  <>
+                    <Value text={before} /> → <Value text={after} />
+                  </>
+                )}{" "}
                 {hasMany && t("in_configs", { count })}
               </Text>
             ))}

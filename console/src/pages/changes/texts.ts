@@ -81,6 +81,7 @@ export const texts = defineTexts("change-requests", {
 
     summary: "Summary",
     no_value: "(none)",
+    moved_from: "moved from",
     in_configs_one: "in {{count}} config",
     in_configs_other: "in {{count}} configs",
     more_keys_one: "and {{count}} more key",
@@ -214,6 +215,7 @@ export const texts = defineTexts("change-requests", {
 
     summary: "摘要",
     no_value: "（无）",
+    moved_from: "已移动，原位置",
     in_configs_other: "共 {{count}} 个配置",
     more_keys_other: "另有 {{count}} 个键",
     other_configs_other: "{{count}} 个配置未包含在摘要中，请查看下方的差异。",

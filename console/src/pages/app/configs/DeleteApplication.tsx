@@ -1,9 +1,12 @@
 import { useState } from "react";
-import { Alert, Button, Group, List, Modal, Skeleton, Stack, Text, TextInput } from "@mantine/core";
+import { Alert, Anchor, Button, Group, List, Modal, Skeleton, Stack, Text, TextInput } from "@mantine/core";
 import { useMutation, useQuery } from "@tanstack/react-query";
 import { useNavigate } from "@tanstack/react-router";
 
 import { api, ask } from "../../../api/client";
+import { ApiError } from "../../../api/errors";
+import { useMay } from "../../../api/rights";
+import { emergencyHeader } from "../../../api/rules";
 import { useDependentText } from "../../../components/dependents";
 import { Failure } from "../../../components/Failure";
 import { notifyDone } from "../../../components/notify";
@@ -18,6 +21,10 @@ const texts = defineTexts("delete_application", {
     in_use_one: "{{count}} instance would lose {{key}}",
     in_use_other: "{{count}} instances would lose {{key}}",
     may_have_more: "There may be more instances: a node has not answered, or has just started.",
+    protected:
+      "An environment with its configs requires approvals or steps, or is frozen. Delete the configs there first.",
+    emergency: "Delete in an emergency",
+    emergency_reason: "Why is this an emergency?",
     confirm: "Type the name of the application",
     cancel: "Cancel",
     delete: "Delete",
@@ -30,6 +37,9 @@ const texts = defineTexts("delete_application", {
     advice: "历史会保留。回滚可以恢复配置，但不能恢复其他内容。",
     in_use_other: "{{count}} 个实例将失去 {{key}}",
     may_have_more: "可能还有更多实例：有节点未响应，或刚刚启动。",
+    protected: "其配置所在的某个环境要求审批或分批发布，或处于封网时间。请先删除该环境中的配置。",
+    emergency: "紧急删除",
+    emergency_reason: "紧急原因",
     confirm: "请输入应用名称",
     cancel: "取消",
     delete: "删除",
@@ -37,23 +47,36 @@ const texts = defineTexts("delete_application", {
   },
 });
 
+// The rules of an environment, which an emergency bypasses.
+const isRule = (error: unknown) =>
+  error instanceof ApiError &&
+  ["change_request_required", "environment_frozen", "steps_cannot_delete"].includes(error.reason ?? "");
+
 // Shows all that goes with the application. The server refuses the deletion if there is more by then.
 export default function DeleteApplication({ app, close }: { app: string; close: () => void }) {
   const t = useTexts(texts);
   const textOf = useDependentText();
+  const may = useMay();
   const navigate = useNavigate();
   const [typed, setTyped] = useState("");
-  const send = (query: { dry_run?: boolean; previewed?: number }) =>
-    ask(api.DELETE("/v1/applications/{app}", { params: { path: { app }, query: { with_configs: true, ...query } } }));
+  const [emergency, setEmergency] = useState<string>(); // its reason
+  const isEmergency = emergency !== undefined;
+  const send = (query: { dry_run?: boolean; previewed?: number }, reason: string | undefined) =>
+    ask(
+      api.DELETE("/v1/applications/{app}", {
+        params: { path: { app }, query: { with_configs: true, ...query } },
+        headers: emergencyHeader(reason),
+      }),
+    );
   const preview = useQuery({
-    queryKey: ["delete-application", app],
-    queryFn: () => send({ dry_run: true }),
+    queryKey: ["delete-application", app, isEmergency],
+    queryFn: () => send({ dry_run: true }, isEmergency ? "preview" : undefined),
     meta: { live: false },
     gcTime: 0,
     retry: false,
   });
   const remove = useMutation({
-    mutationFn: (previewed: number) => send({ previewed }),
+    mutationFn: (previewed: number) => send({ previewed }, emergency),
     onSuccess: () => {
       notifyDone(t("done", { app }));
       return navigate({ to: "/apps" });
@@ -62,6 +85,7 @@ export default function DeleteApplication({ app, close }: { app: string; close: 
   });
   const shown = preview.error ? undefined : preview.data;
   const error = preview.error ?? remove.error;
+  const isRefused = isRule(error);
   const deleted = shown?.dependents?.filter(({ effect }) => effect !== "kept") ?? [];
   const kept = shown?.dependents?.filter(({ effect }) => effect === "kept") ?? [];
   const warnings = [
@@ -93,7 +117,26 @@ export default function DeleteApplication({ app, close }: { app: string; close: 
         <Text size="sm" c="dimmed">
           {t("advice")}
         </Text>
-        {error && <Failure error={error} />}
+        {error && !isRefused && <Failure error={error} />}
+        {isRefused && !isEmergency && (
+          <Alert py="xs">
+            {t("protected")}
+            {may("emergency", { application: app }) && (
+              <Anchor component="button" size="sm" display="block" mt={4} onClick={() => setEmergency("")}>
+                {t("emergency")}
+              </Anchor>
+            )}
+          </Alert>
+        )}
+        {isEmergency && (
+          <TextInput
+            label={t("emergency_reason")}
+            required
+            maxLength={1000}
+            value={emergency}
+            onChange={(event) => setEmergency(event.currentTarget.value)}
+          />
+        )}
         <TextInput label={t("confirm")} value={typed} onChange={(event) => setTyped(event.currentTarget.value)} />
         <Group justify="end">
           <Button variant="default" onClick={close}>
@@ -101,7 +144,7 @@ export default function DeleteApplication({ app, close }: { app: string; close: 
           </Button>
           <Button
             color="red"
-            disabled={!shown || typed !== app}
+            disabled={!shown || typed !== app || emergency?.trim() === ""}
             loading={remove.isPending}
             onClick={() => shown && remove.mutate(shown.revision)}
           >
