@@ -206,6 +206,12 @@ def test_blame_follows_list_items(admin, place, key):
     assert blame(admin, key) == [1, 2, 2, 1, 1, 1, 2]
 
 
+def test_blame_sees_a_notation_a_tag_and_the_place_of_a_value(admin, key):
+    for content in ("a: 1.10\nb: !Ref x\nif:\n- x\n- z\n- w\n", "a: 1.1\nb: !Sub x\nif:\n- w\n- x\n- z\n"):
+        admin.publish(key, content.encode())
+    assert blame(admin, key) == [2, 2, 1, 2, 1, 1]
+
+
 def test_deleted_history_is_said_and_not_guessed(make_node):
     admin, key = log_in(make_node(history_releases=2)), "dev/shop/default/application.yaml"
     for number in range(1, 6):

@@ -1,5 +1,7 @@
 """config-center promote: copies configs and keys from one environment to another, as drafts."""
 
+import shlex
+
 import pytest
 
 from client import config, draft
@@ -469,6 +471,14 @@ def test_choices_can_name_a_document(admin, app):
     publish_both(admin, app, "a.yaml", source, target)
     [planned] = promote(admin, app, dry_run=True, keep=["a (document 2)"], take=["host (document 2)"])["configs"]
     assert [row["key"] for row in planned["keys"]] == ["a", "host (document 2)"]
+
+
+def test_hints_can_be_copied_into_a_shell(admin, cli, app):
+    path = publish_both(admin, app, "a.yaml", "a: 1\n---\nkind: B\nit's.host: s\n", "a: 1\n")
+    shown = cli("promote", f"staging/{app}", "prod", "--dry-run", expect=1).stdout
+    [hint] = [line[line.index("--take") : -1] for line in shown.splitlines() if line.startswith("missing value")]
+    cli("promote", f"staging/{app}", "prod", *shlex.split(hint))
+    assert "host: s" in admin.get(path, expect=200).text
 
 
 @pytest.mark.parametrize("changed", [0, 1], ids=["source", "target"])

@@ -4,6 +4,7 @@
 #include <array>
 #include <cstdint>
 #include <cstring>
+#include <functional>
 #include <iterator>
 #include <map>
 #include <set>
@@ -14,8 +15,10 @@
 #include "base/text/text.h"
 #include "documents/diff/diff.h"
 #include "documents/keys/pairing.h"
+#include "documents/keys/property_pattern.h"
 #include "documents/keys/text_values.h"
 #include "documents/keys/value_kind.h"
+#include "documents/keys/written_keys.h"
 
 namespace cc {
 namespace {
@@ -38,58 +41,23 @@ std::string shown_item(Format format, std::string_view key, const FlatKeys& part
   for (const FlatKey& each : parts) {
     const std::string_view member = std::string_view(each.key).substr(key.size());
     text.append(text.empty() ? "{" : ", ").append(member.substr(member.starts_with('.') ? 1 : 0));
-    text.append(": ").append(shown_value(format, each));
+    text.append(member.empty() ? "" : ": ").append(shown_value(format, each));
   }
   return text + "}";
 }
 
 class KeyRows {
  public:
-  KeyRows(Format old_format, Format new_format, const Pairing& pairing, std::string_view mask)
-      : formats_{old_format, new_format}, pairing_(pairing), mask_(mask) {}
-
-  // Must be called for both sides before add(). The documents must outlive this object.
-  void read(Pairing::Side side, const FlatDocuments& documents) {
-    if (mask_.empty()) return;
-    for (const FlatDocument& each : documents)
-      values_[side].push_back(values_by_key(each.keys));
-  }
-
-  // The new side must be added first.
-  void add(Pairing::Side side, std::size_t document, const FlatDocument& values) {
-    std::map<std::string_view, ChangedKey> unpaired;
-    for (const FlatKeys* keys : {&values.keys, &values.empty_maps}) {
-      for (const FlatKey& value : *keys) {
-        const std::vector<const Pairing::Item*> around = pairing_.items_around(side, document, value.key);
-        ChangedKey row;
-        for (const Pairing::Item* item : around) {
-          if (!item->name.empty()) row.item_name = shown_name(side, document, *item, value);
-          if (side == Pairing::after && item->moved && moved_.insert(item).second) add_moved(document, *item, row);
-        }
-        const FlatKey* const other = pairing_.other_value(side, document, value.key);
-        if (side == Pairing::after && other == nullptr) added_.emplace(document, value.key);
-        if (!around.back()->other) {
-          unpaired.try_emplace(around.back()->key, std::move(row))
-              .first->second.parts.push_back(masked(side, document, value));
-        } else if (side == Pairing::after ? other == nullptr || !is_same_value(formats_[0], *other, formats_[1], value)
-                                          : other == nullptr && !was_filled(document, value)) {
-          row.key = value.key + document_suffix(document);
-          (side == Pairing::after ? row.after : row.before) =
-              shown_value(formats_[side], masked(side, document, value));
-          if (other != nullptr) {
-            const std::size_t old_document = *pairing_.other_document(side, document);
-            row.before = shown_value(formats_[0], masked(Pairing::before, old_document, *other));
-          }
-          rows_.push_back(std::move(row));
-        }
-      }
-    }
-    for (auto& [key, row] : unpaired) {
-      row.key = key_of_item(key, document);
-      row.kind = RowKind::item;
-      (side == Pairing::after ? row.after : row.before) = shown_item(formats_[side], key, row.parts);
-      rows_.push_back(std::move(row));
-    }
+  // `contents` must outlive this object.
+  KeyRows(std::array<Format, 2> formats, std::array<const WrittenKeys*, 2> contents, const Pairing& pairing,
+          std::string_view mask)
+      : formats_(formats), contents_(contents), pairing_(pairing), mask_(mask) {
+    for (const Pairing::Side side : {Pairing::before, Pairing::after})
+      for (const FlatDocument& each : contents[side]->documents)
+        values_[side].push_back(mask.empty() ? ValuesByKey() : values_by_key(each.keys));
+    for (const Pairing::Side side : {Pairing::after, Pairing::before})
+      for (std::size_t i = 0; i < contents[side]->documents.size(); ++i)
+        add(side, i);
   }
 
   // Numbers are sorted by their value, and of two rows with one key the removed one is first.
@@ -103,6 +71,71 @@ class KeyRows {
 
  private:
   static constexpr std::size_t kLongestItemName = 200;  // each row has a copy
+
+  // The new side must be added first.
+  void add(Pairing::Side side, std::size_t document) {
+    const FlatDocument& values = contents_[side]->documents[document];
+    std::map<std::string_view, ChangedKey> unpaired;
+    for (const FlatKeys* keys : {&values.keys, &values.empty_maps}) {
+      for (const FlatKey& value : *keys) {
+        const std::vector<const Pairing::Item*> around = pairing_.items_around(side, document, value.key);
+        ChangedKey row{.key = value.key + document_suffix(document)};
+        for (const Pairing::Item* item : around) {
+          if (!item->name.empty()) row.item_name = shown_name(side, document, *item, value);
+          if (side == Pairing::after && item->moved && moved_.insert(item).second)
+            add_moved(document, *item, value, row);
+        }
+        const FlatKey* const other = pairing_.other_value(side, document, value.key);
+        if (side == Pairing::after && other == nullptr) added_.emplace(document, value.key);
+        if (!around.back()->other) {
+          unpaired.try_emplace(around.back()->key, std::move(row))
+              .first->second.parts.push_back(masked(side, document, value));
+        } else if (other == nullptr && (side == Pairing::after || !was_filled(document, value))) {
+          (side == Pairing::after ? row.after : row.before) = shown(side, document, value);
+          rows_.push_back(std::move(row));
+        } else if (other != nullptr && side == Pairing::after) {
+          if (keys == &values.keys && value.key.contains('*')) compare_order(*around.back(), *other, row);
+          compare(document, *other, value, row);
+        }
+      }
+    }
+    for (auto& [key, row] : unpaired) {
+      row.key = key_of_item(key, document);
+      row.kind = RowKind::item;
+      (side == Pairing::after ? row.after : row.before) = shown_item(formats_[side], key, row.parts);
+      rows_.push_back(std::move(row));
+    }
+  }
+
+  // `row` has the key and the name of the item.
+  void add_row(ChangedKey row, RowKind kind, std::string before, std::string after) {
+    row.kind = kind;
+    row.before = std::move(before);
+    row.after = std::move(after);
+    rows_.push_back(std::move(row));
+  }
+
+  void compare(std::size_t document, const FlatKey& old, const FlatKey& now, const ChangedKey& row) {
+    const std::size_t old_document = *pairing_.other_document(Pairing::after, document);
+    if (!is_same_value(formats_[0], old, formats_[1], now))
+      add_row(row, RowKind::value, shown(Pairing::before, old_document, old), shown(Pairing::after, document, now));
+    const WrittenPaths &old_paths = contents_[0]->paths[old_document], &paths = contents_[1]->paths[document];
+    const std::string& from = old_paths.contains(old.key) ? old_paths.at(old.key) : old.key;
+    const std::string& to = paths.contains(now.key) ? paths.at(now.key) : now.key;
+    if ((from == old.key) != (to == now.key) || without_list_indexes(from) != without_list_indexes(to))
+      add_row(row, RowKind::moved, from, to);
+  }
+
+  // The order of keys counts only among patterns such as /admin/**, of which readers take the first that matches.
+  void compare_order(const Pairing::Item& item, const FlatKey& old, const ChangedKey& row) {
+    const FlatKey* const previous = std::exchange(last_pattern_[&item], &old);
+    if (previous != nullptr && std::less()(&old, previous))
+      add_row(row, RowKind::moved, "before " + previous->key, "after " + previous->key);
+  }
+
+  std::string shown(Pairing::Side side, std::size_t document, const FlatKey& value) const {
+    return shown_value(formats_[side], masked(side, document, value));
+  }
 
   bool hides(Pairing::Side side, std::size_t document, const FlatKey& value) const {
     return !mask_.empty() && needs_mask(name_for_judging(values_[side][document], value.key), value.value);
@@ -121,11 +154,12 @@ class KeyRows {
     return is_hidden ? std::string_view() : name;
   }
 
-  void add_moved(std::size_t document, const Pairing::Item& item, ChangedKey row) {
-    row.after = row.key = key_of_item(item.key, document);
-    row.before = key_of_item(item.other_key, *pairing_.other_document(Pairing::after, document));
-    row.kind = RowKind::moved;
-    rows_.push_back(std::move(row));
+  void add_moved(std::size_t document, const Pairing::Item& item, const FlatKey& first, ChangedKey row) {
+    if (item.key == first.key && item.name.empty())
+      row.item_name = printable(shown(Pairing::after, document, first), kLongestItemName);
+    row.key = key_of_item(item.key, document);
+    add_row(row, RowKind::moved, key_of_item(item.other_key, *pairing_.other_document(Pairing::after, document)),
+            row.key);
   }
 
   // Whether an old [] or {} has got members, whose rows say all.
@@ -138,16 +172,45 @@ class KeyRows {
     return found != added_.end() && found->first == other && found->second.starts_with(inside);
   }
 
-  const Format formats_[2];
+  const std::array<Format, 2> formats_;
+  const std::array<const WrittenKeys*, 2> contents_;
   const Pairing& pairing_;
   const std::string_view mask_;
   std::array<std::vector<ValuesByKey>, 2> values_;  // by side and document; only with a mask
   std::set<const Pairing::Item*> moved_;
-  std::set<std::pair<std::size_t, std::string_view>> added_;  // document and key
+  std::map<const Pairing::Item*, const FlatKey*> last_pattern_;  // its value on the old side
+  std::set<std::pair<std::size_t, std::string_view>> added_;     // document and key
   std::vector<ChangedKey> rows_;
 };
 
-// The lines of XML or text, with the values in them. In XML, indentation and empty lines are layout.
+// For each byte of XML, whether a reader gets it: it is in a text, in CDATA or in the value of an attribute.
+std::vector<bool> data_of_xml(std::string_view content) {
+  const bool keeps_blanks = content.contains("xml:space");
+  std::vector<bool> is_data;
+  for (bool in_tag = false; !content.empty();) {
+    const auto past = [&](std::string_view end) {
+      return std::min(content.find(end, 1), content.size() - end.size()) + end.size();
+    };
+    std::pair<std::size_t, bool> part(1, false);  // its size, and whether it is data
+    if (content.starts_with("<!--")) {
+      part = {past("-->"), false};
+    } else if (content.starts_with("<![CDATA[") || content.starts_with("<?")) {
+      part = {past(content[1] == '?' ? "?>" : "]]>"), true};
+    } else if (in_tag && (content[0] == '"' || content[0] == '\'')) {
+      part = {past(content.substr(0, 1)), true};
+    } else if (in_tag || content[0] == '<') {
+      in_tag = content[0] != '>';
+    } else {
+      const std::string_view text = content.substr(0, content.find('<'));
+      part = {text.size(), keeps_blanks || !trim(text).empty()};
+    }
+    is_data.insert(is_data.end(), part.first, part.second);
+    content.remove_prefix(part.first);
+  }
+  return is_data;
+}
+
+// The lines of XML or text, with the values in them. In XML, blanks and empty lines between elements are layout.
 class TextLines {
  public:
   struct Line {
@@ -161,11 +224,19 @@ class TextLines {
   TextLines(Format format, std::string_view content) {
     for (TextValue& value : values_in_text(format, content))
       if (value.value.data() != nullptr) values_.emplace(value.value.data(), std::move(value));
-    for (std::size_t number = 1; !content.empty(); ++number) {
-      std::string_view line = content.substr(0, content.find('\n'));
-      content.remove_prefix(std::min(line.size() + 1, content.size()));
+    const std::vector<bool> is_data = format == Format::xml ? data_of_xml(content) : std::vector(content.size(), true);
+    const auto is_layout = [&](const char& c) {
+      return !is_data[static_cast<std::size_t>(&c - content.data())] && trim({&c, 1}).empty();
+    };
+    for (std::size_t number = 1, begin = 0, end = 0; begin < content.size(); ++number, begin = end + 1) {
+      end = std::min(content.find('\n', begin), content.size());
+      std::string_view line = content.substr(begin, end - begin);
       if (line.ends_with('\r')) line.remove_suffix(1);
-      if (format == Format::xml && (line = trim(line)).empty()) continue;
+      while (!line.empty() && is_layout(line.front()))
+        line.remove_prefix(1);
+      while (!line.empty() && is_layout(line.back()))
+        line.remove_suffix(1);
+      if (line.empty() && !is_data[begin]) continue;
       lines_.emplace_back(number, line);
       text_.append(line).push_back('\n');
     }
@@ -270,13 +341,28 @@ std::vector<ChangedKey> changed_lines(const TextLines& before, const TextLines& 
   return rows;
 }
 
+// A shell takes the CR for a part of the value, and some readers drop a last line that has no end.
+std::string line_ends_of(std::string_view text) {
+  const std::string ends = text.contains("\r\n") ? "CRLF" : "LF";
+  return text.ends_with('\n') ? ends : ends + ", none after the last line";
+}
+
 // nullopt if the content has no keys, or too many. An empty content is one empty document.
-std::optional<FlatDocuments> documents_to_compare(Format format, std::string_view content) {
-  if (content.empty()) return FlatDocuments(1);
-  if (!has_flat_keys(format)) return std::nullopt;
-  auto documents = flatten(format, content);
-  if (!documents) return std::nullopt;
-  return documents->empty() ? FlatDocuments(1) : *std::move(documents);
+std::optional<WrittenKeys> keys_to_compare(Format format, std::string_view content, bool as_written) {
+  if (!content.empty() && !has_flat_keys(format)) return std::nullopt;
+  WrittenKeys keys;
+  if (!content.empty() && as_written) {
+    auto read = flatten_as_written(format, content);
+    if (!read) return std::nullopt;
+    keys = *std::move(read);
+  } else if (!content.empty()) {
+    auto read = flatten(format, content);
+    if (!read) return std::nullopt;
+    keys.documents = *std::move(read);
+  }
+  if (keys.documents.empty()) keys.documents.emplace_back();
+  keys.paths.resize(keys.documents.size());
+  return keys;
 }
 
 }  // namespace
@@ -284,21 +370,20 @@ std::optional<FlatDocuments> documents_to_compare(Format format, std::string_vie
 std::optional<std::vector<ChangedKey>> changed_keys(Format old_format, std::string_view before, Format new_format,
                                                     std::string_view after, const Deadline& until,
                                                     std::string_view mask) {
-  const auto old_documents = documents_to_compare(old_format, before);
-  const auto new_documents = documents_to_compare(new_format, after);
+  // Only Spring Boot reads properties in the place of another format.
+  const bool as_written = (old_format == Format::properties) == (new_format == Format::properties);
+  const auto old = keys_to_compare(old_format, before, as_written),
+             now = keys_to_compare(new_format, after, as_written);
   if (until.passed()) return std::nullopt;
-  if (!old_documents || !new_documents)
-    return changed_lines(TextLines(old_format, before), TextLines(new_format, after), mask);
-  const Pairing pairing(*old_documents, *new_documents, {}, until);
+  if (!old || !now) {
+    auto rows = changed_lines(TextLines(old_format, before), TextLines(new_format, after), mask);
+    if (new_format == Format::text && !before.empty() && !after.empty() && line_ends_of(before) != line_ends_of(after))
+      rows.push_back({.key = "line ends", .before = line_ends_of(before), .after = line_ends_of(after)});
+    return rows;
+  }
+  const Pairing pairing(old->documents, now->documents, {}, until);
   if (until.passed()) return std::nullopt;
-  KeyRows rows(old_format, new_format, pairing, mask);
-  rows.read(Pairing::before, *old_documents);
-  rows.read(Pairing::after, *new_documents);
-  for (std::size_t i = 0; i < new_documents->size(); ++i)
-    rows.add(Pairing::after, i, (*new_documents)[i]);
-  for (std::size_t i = 0; i < old_documents->size(); ++i)
-    rows.add(Pairing::before, i, (*old_documents)[i]);
-  return std::move(rows).sorted();
+  return KeyRows({old_format, new_format}, {&*old, &*now}, pairing, mask).sorted();
 }
 
 bool is_same_value(Format old_format, const FlatKey& before, Format new_format, const FlatKey& after) {
@@ -312,9 +397,8 @@ std::string shown_value(Format format, const FlatKey& value) {
   if (value.type == ValueType::empty_map) return "{}";
   const std::string& text = value.value;
   if (value.type != ValueType::text || format == Format::properties) return text;
-  const bool is_number = text.find_first_not_of("0123456789-.E") == std::string::npos &&
-                         std::ranges::count(text, '.') < 2 && text.find('-', 1) >= text.find('E');
-  return is_number || text.starts_with('"') || is_word_in(text, "true false null [] {}") ? '"' + text + '"' : text;
+  const bool needs_quotes = !is_text_without_quotes(text) || text.starts_with('"') || is_word_in(text, "[] {}");
+  return needs_quotes ? '"' + text + '"' : text;
 }
 
 std::string document_suffix(std::size_t document) {

@@ -19,7 +19,7 @@ struct ChangedKey {
   enum class Kind {
     value,  // `before` and `after` are as shown_value() writes them
     item,   // a new or removed list item, document or line, as a whole: "{id: cart, path: /cart}"
-    moved,  // a list item or document has another place among the others; `before` and `after` are its keys
+    moved,  // an item, a document or a key has another place; `before` and `after` name the places
   };
 
   // The flat key, with document_suffix(): "a.b (document 2)". A whole document is "(document 2)". In XML and text, the
@@ -32,9 +32,9 @@ struct ChangedKey {
   std::size_t line = 0;     // only in XML and text, from 1
 };
 
-// All differences of values and types, sorted by key; list items and documents are paired by pairing.h. Types do not
-// count if one side is properties. XML and text are compared by lines, in their order. Empty if the contents are equal,
-// or differ only in layout, comments of keyed formats, or the notation of a value.
+// All differences of values as written_keys.h has them, sorted by key; list items and documents are paired by
+// pairing.h. Types and notations do not count if only one side is properties. XML and text are compared by lines, in
+// their order. Empty if the contents differ at most in layout, comments of keyed formats, or the order of keys.
 //
 // With a `mask`, it stands for each value that looks like a password, for rows that go to the log of a pipeline.
 //

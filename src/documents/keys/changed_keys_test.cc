@@ -36,6 +36,60 @@ TEST(ChangedKeysTest, ShowAnotherType) {
   EXPECT_TRUE(changed_keys(Format::properties, "a=7", Format::yaml, "a: 7")->empty());
 }
 
+TEST(ChangedKeysTest, ShowAnotherNotation) {
+  EXPECT_EQ(row_texts("{a: 1.10, b: 0644, c: on, d: NO, e: 2030-01-02, f: y, g: .inf}",
+                      "{a: 1.1, b: 420, c: yes, d: 'NO', e: '2030-01-02', f: 'y', g: Infinity}"),
+            (RowTexts{"a: 1.10 > 1.1", "b: 0644 > 420", "c: on > yes", R"(d: NO > "NO")",
+                      R"(e: 2030-01-02 > "2030-01-02")", R"(f: y > "y")", "g: .inf > Infinity"}));
+  EXPECT_EQ(row_texts(R"({"a": 0.10000000000000000001})", R"({"a": 0.1})", Format::json),
+            RowTexts{"a: 0.10000000000000000001 > 0.1"});
+  EXPECT_EQ(row_texts("a = 2030-01-02\nb = 07:30:00", "a = '2030-01-02'\nb = '07:30:00'", Format::toml),
+            (RowTexts{R"(a: 2030-01-02 > "2030-01-02")", R"(b: 07:30:00 > "07:30:00")"}));
+  EXPECT_EQ(changed_keys(Format::properties, "a=1.10", Format::yaml, "a: 1.10")->at(0).after, "1.1");
+}
+
+TEST(ChangedKeysTest, ShowAnotherTag) {
+  EXPECT_EQ(
+      row_texts("{a: !Ref x, b: !And [x], c: !Ref x, d: !A [], e: {f: 1}}",
+                "{a: !Sub x, b: !Or [x], c: '!Ref x', d: !B [], e: !A {f: 1}}"),
+      (RowTexts{"a: !Ref x > !Sub x", "b: !And > !Or", R"(c: !Ref x > "!Ref x")", "d: !A [] > !B []", "e: - > !A"}));
+  EXPECT_EQ(row_texts("--- !A\na: 1", "--- !B\na: 1"), RowTexts{"(tag): !A > !B"});
+  EXPECT_EQ(row_texts("a: !!seq [!!str 7]", "a: ['7']"), RowTexts{});
+}
+
+TEST(ChangedKeysTest, ShowAnotherPathWithTheSameFlatKey) {
+  EXPECT_EQ(row_texts("{a.b: 1, c: [x], d: {1.10: x}}", "{a: {b: 1}, c: {0: x}, d: {1.1: x}}"),
+            (RowTexts{R"(a.b: "a.b" > a.b)", "c[0]: c[0] > c.0", "d[1.1]: d.1.10 > d.1.1"}));
+  EXPECT_EQ(row_texts("l: [{a.b: 1}]", "l: [x, {a.b: 1}]"), RowTexts{"l[0]: - > x"});
+}
+
+TEST(ChangedKeysTest, ShowAllValuesOfARepeatedKey) {
+  EXPECT_EQ(row_texts("a=1\na=2", "a=3\na=2", Format::properties), RowTexts{"a: 1, then 2 > 3, then 2"});
+  EXPECT_EQ(row_texts("u=redis://u:hunter2@h\nu=x", "u=x", Format::properties, "***"), RowTexts{"u: *** > x"});
+}
+
+TEST(ChangedKeysTest, ShowAnotherOrderOfPatterns) {
+  EXPECT_EQ(row_texts("{/a/**: user, /**: all}", "{/**: all, /a/**: user}"), RowTexts{"/a/**: before /** > after /**"});
+}
+
+TEST(ChangedKeysTest, ShowBlanksThatAReaderOfXmlGets) {
+  for (const char* text : {"<a>\n{}x\n</a>", "<a>{}\nx</a>", "<a><![CDATA[<b>\n{}</b>]]></a>", "<a b='x\n{}y'/>",
+                           "<a>x\n{}<b/></a>", "<a xml:space='preserve'>\n{}<b/></a>"}) {
+    for (const char* blank : {" ", "\n"})
+      EXPECT_NE(row_texts(fmt::format(fmt::runtime(text), ""), fmt::format(fmt::runtime(text), blank), Format::xml),
+                RowTexts{})
+          << text;
+  }
+  EXPECT_EQ(row_texts("<a b='1'\nc='2'>\n<!-- it's\nx -->\n</a>", "<a b='1' \n  c='2'>\n <!-- it's\n x -->\n</a>",
+                      Format::xml),
+            RowTexts{});
+}
+
+TEST(ChangedKeysTest, ShowOtherLineEndsOfAText) {
+  EXPECT_EQ(row_texts("A=1\n", "A=2\r\n", Format::text), (RowTexts{"A: 1 > 2", "line ends: LF > CRLF"}));
+  EXPECT_EQ(row_texts("A=1\n", "A=1", Format::text), RowTexts{"line ends: LF > LF, none after the last line"});
+}
+
 TEST(ChangedKeysTest, IgnoreCommentsAndLayout) {
   EXPECT_EQ(row_texts("a: {b: 1, c: [x]}", "# why\na:\n  c:\n  - 'x'\n  b: 1\n"), RowTexts{});
   EXPECT_EQ(row_texts("<a>\n<b/>\n</a>", "<a>\n\n  <b/>\n</a>\n", Format::xml), RowTexts{});
@@ -67,6 +121,7 @@ TEST(ChangedKeysTest, PairItemsByIdentityOrSimilarity) {
 }
 
 TEST(ChangedKeysTest, HaveOneRowForAMove) {
+  EXPECT_EQ(changed_keys(Format::yaml, "l: [a, b, c]", Format::yaml, "l: [c, a, b]")->at(0).item_name, "c");
   EXPECT_EQ(row_texts("l: [a, b, c, d]", "l: [d, a, b, c]"), RowTexts{"l[0]: l[3] > l[0]"});
   EXPECT_EQ(row_texts("a: 1\n---\nb: 1\n---\nc: 1\n", "c: 1\n---\na: 1\n---\nb: 1\n"),
             RowTexts{"(document 1): (document 3) > (document 1)"});
@@ -134,6 +189,21 @@ TEST(SameLinesTest, StayWithTheirKeys) {
   EXPECT_EQ(same(Format::yaml, "- id: a\n  n: 1", "- id: b\n  n: 1\n- id: a\n  n: 1"), (Lines{0, 3, 4}));
   EXPECT_EQ(same(Format::yaml, "a: 1\n---\nb: 1", "b: 1\n---\na: 1"), (Lines{0, 3, 2, 1}));
   EXPECT_EQ(same(Format::text, "[a]\non=1\n", "[b]\non=1\n[a]\non=0\n").at(2), 0u);
+  EXPECT_EQ(same(Format::json, "{\n\"a\": 1\n}", "{\n\"a\": 1,\n\"b\": 1\n}").at(2), 2u);
+  EXPECT_EQ(same(Format::text, "a=1\na=2\n", "a=0\na=1\na=2\n").at(2), 3u);
+}
+
+TEST(SameLinesTest, DoNotMoveToAnEqualLineOfAnotherItemOrText) {
+  const std::pair<Format, const char*> notations[] = {{Format::yaml, "- path: {}\n  enabled: {}\n"},
+                                                      {Format::yaml, "{}: |\n  enabled: {}\n"},
+                                                      {Format::xml, "<f><path>{}</path>\n<on>{}</on></f>\n"}};
+  for (const auto& [format, notation] : notations) {
+    const auto item = [&](const char* name, bool on) { return fmt::format(fmt::runtime(notation), name, on); };
+    const auto all = [&](const std::string& items) { return format == Format::xml ? "<r>" + items + "</r>" : items; };
+    EXPECT_EQ(same_lines(format, all(item("pay", true)), format, all(item("search", true) + item("pay", false))).at(2),
+              0u)
+        << notation;
+  }
 }
 
 // --- The rows are complete: with them alone, the old document becomes the new one. ---
@@ -178,7 +248,8 @@ class SampleMaker {
   std::string name() { return std::vector<std::string>{"id", "name", "kind", "a", "b", "c"}[below(6)]; }
 
   Sample any(int depth) {
-    static const std::vector<std::string> kValues{"x", "y", "z", "7", "8", "true", "\"7\"", "\"\"", "[]", "{}", "null"};
+    static const std::vector<std::string> kValues{"x",     "xx",   "z",  "7",  "8",   "true",
+                                                  "\"7\"", "\"\"", "[]", "{}", "null"};
     const std::size_t values = format_ == Format::properties ? 6 : format_ == Format::toml ? 10 : 11;
     if (depth <= 0 || below(3) == 0) return {.value = kValues[below(values)]};
     if (below(2) == 0) return map(depth);
@@ -197,7 +268,7 @@ std::string sample_text(const Sample& sample, Format format, const std::string& 
   const bool is_flat = format == Format::properties;
   if (is_flat && !sample.value.empty()) return key + "=" + sample.value + "\n";
   if (!sample.value.empty())
-    return sample.value.size() == 1 && sample.value >= "x" ? '"' + sample.value + '"' : sample.value;
+    return sample.value.front() == 'x' || sample.value == "z" ? '"' + sample.value + '"' : sample.value;
   std::vector<std::string> parts;
   for (const Sample& item : sample.items)
     parts.push_back(sample_text(item, format, fmt::format("{}[{}]", key, parts.size())));

@@ -303,7 +303,7 @@ Result<std::string> set_key(Format format, std::string_view content, std::size_t
   } else {
     TRY(notation, notation_of(format, key, old.value ? outlined.raw(*old.value) : "", value));
   }
-  const std::string from = document_with(format, notation);
+  const std::string from = document_with(format, old.tag + notation);
   std::vector<CopiedKey> copied{{.document = document, .key = key, .from = "v"}};
   TRY(const std::string changed, copy_in_tree(editor_of(format), format, text, from, copied, {}));
   for (const auto& [repeat, original] : repeated_keys(format, text))

@@ -10,6 +10,7 @@
 #include "base/text/text.h"
 #include "documents/keys/errors.h"
 #include "documents/keys/flat_tree.h"
+#include "documents/keys/written_keys.h"
 
 namespace cc {
 namespace {
@@ -55,14 +56,20 @@ ValueType value_type_of(const TreeNode& node) {
 // Flattens the documents of one config. The limit is for all of them together.
 class Flattener {
  public:
+  // With `paths`, it works for flatten_as_written(), and adds those of each document.
+  explicit Flattener(std::vector<WrittenPaths>* paths) : paths_(paths) {}
+
   // `places`, if not null, receives the TreeNode::place of each value.
   Result<FlatKeys> flatten(const TreeNode& root, std::vector<std::size_t>* places) {
     places_ = places;
     path_.clear();
+    written_path_.clear();
+    if (paths_ != nullptr) paths_->emplace_back();
     if (root.kind == TreeKind::map) {
+      if (paths_ != nullptr && !root.written.empty()) empty_maps_.push_back({"(tag)", root.written, ValueType::number});
       add_items(root);
     } else {
-      path_ = "document";
+      written_path_ = path_ = "document";
       add(root, nullptr, false);
     }
     if (size_ > kLargestFlatKeys) return fail(too_many_flat_keys());
@@ -72,7 +79,7 @@ class Flattener {
 
  private:
   void add_items(const TreeNode& node) {
-    const std::size_t length = path_.size();
+    const std::size_t length = path_.size(), written_length = written_path_.size();
     const bool is_top = path_.find_first_not_of(' ') == std::string::npos;
     std::size_t index = 0;
     for (const auto& [key, value] : node.items) {
@@ -85,9 +92,29 @@ class Flattener {
         if (!is_top && !text.starts_with('[')) path_ += '.';
         path_ += text;
       }
+      if (paths_ != nullptr) written_path_ += key ? written_name(*key) : fmt::format("[{}]", index - 1);
       add(*value, key.get(), node.kind == TreeKind::list);
       path_.resize(length);
+      written_path_.resize(written_length);
     }
+  }
+
+  std::string written_name(const TreeNode& key) const {
+    const bool needs_quotes = key.kind == TreeKind::text && key.text.find_first_of(".[") != std::string::npos;
+    const std::string& name = key.written.empty() ? key.text : key.written;
+    return (written_path_.empty() ? "" : ".") + (needs_quotes ? '"' + name + '"' : name);
+  }
+
+  FlatKey value_of(const TreeNode& node, bool is_collection) {
+    FlatKey flat{path_, node.text, value_type_of(node)};
+    if (paths_ == nullptr) return flat;
+    size_ += written_path_.size() + node.written.size();
+    if (written_path_ != path_) paths_->back().insert_or_assign(path_, written_path_);
+    if (node.written.empty()) return flat;
+    flat.value = node.written;
+    if (is_collection && node.items.empty()) flat.value += node.kind == TreeKind::list ? " []" : " {}";
+    if (flat.type != ValueType::boolean) flat.type = ValueType::number;
+    return flat;
   }
 
   void add(const TreeNode& node, const TreeNode* key, bool in_list) {
@@ -95,25 +122,28 @@ class Flattener {
     size_ += path_.size() + node.text.size() + 1;
     const bool is_collection = node.kind == TreeKind::map || node.kind == TreeKind::list;
     if (is_collection && !node.items.empty()) {
+      if (paths_ != nullptr && !node.written.empty()) empty_maps_.push_back(value_of(node, true));
       add_items(node);
     } else if (node.kind != TreeKind::map || in_list) {
-      keys_.push_back({path_, node.text, value_type_of(node)});
+      keys_.push_back(value_of(node, is_collection));
       // The parser puts a missing value at the next token.
       if (places_ != nullptr)
         places_->push_back(node.kind == TreeKind::null && key != nullptr ? key->place : node.place);
     } else {
-      empty_maps_.push_back({path_, "", ValueType::empty_map});
+      empty_maps_.push_back(value_of(node, true));
     }
   }
 
-  std::string path_;
+  std::vector<WrittenPaths>* const paths_;
+  std::string path_, written_path_;
   std::size_t size_ = 0;
   FlatKeys keys_, empty_maps_;
   std::vector<std::size_t>* places_ = nullptr;
 };
 
 // Of equal keys the last value is kept, at the position of the first. `lines`: empty, or one for each key.
-void remove_repeated(FlatKeys& keys, std::vector<std::size_t>& lines) {
+// `joins`: all values are kept, as one text.
+void remove_repeated(FlatKeys& keys, std::vector<std::size_t>& lines, bool joins = false) {
   std::vector<std::size_t> order(keys.size());
   std::iota(order.begin(), order.end(), 0);
   std::ranges::sort(order, {}, [&](std::size_t i) { return std::pair(std::string_view(keys[i].key), i); });
@@ -124,8 +154,14 @@ void remove_repeated(FlatKeys& keys, std::vector<std::size_t>& lines) {
       first = i;
       continue;
     }
-    keys[order[first]].value = std::move(keys[order[i]].value);
-    keys[order[first]].type = keys[order[i]].type;
+    FlatKey &earlier = keys[order[first]], &later = keys[order[i]];
+    if (joins && earlier.value != later.value) {
+      earlier.value += ", then " + later.value;
+      earlier.type = ValueType::text;
+    } else {
+      earlier.value = std::move(later.value);
+      earlier.type = later.type;
+    }
     if (!lines.empty()) lines[order[first]] = lines[order[i]];
     repeated[order[i]] = any = true;
   }
@@ -156,8 +192,8 @@ bool is_directive(std::string_view key) {
          name.starts_with("spring.profiles.group.");
 }
 
-FlatDocument document_of(FlatKeys keys, std::vector<std::size_t> lines) {
-  remove_repeated(keys, lines);
+FlatDocument document_of(FlatKeys keys, std::vector<std::size_t> lines, bool as_written) {
+  remove_repeated(keys, lines, as_written);
   FlatDocument document{.keys = std::move(keys), .lines = std::move(lines)};
   std::vector<std::string> by_old_key;
   const auto add_expressions = [](std::vector<std::string>& expressions, std::string_view list) {
@@ -239,8 +275,9 @@ class ProfileExpression {
   bool broken_ = false;
 };
 
-// `with_places`: FlatDocument::lines gets the TreeNode::place of each value.
-Result<FlatDocuments> flatten_documents(Format format, std::string_view content, bool with_places) {
+// `with_places`: FlatDocument::lines gets the TreeNode::place of each value. `paths`: see Flattener.
+Result<FlatDocuments> flatten_documents(Format format, std::string_view content, bool with_places,
+                                        std::vector<WrittenPaths>* paths) {
   if (content.starts_with(kByteOrderMark)) content.remove_prefix(kByteOrderMark.size());
   FlatDocuments documents;
   std::vector<std::size_t> places;
@@ -253,7 +290,7 @@ Result<FlatDocuments> flatten_documents(Format format, std::string_view content,
       if (size > kLargestFlatKeys) return fail(too_many_flat_keys());
       const auto own = std::span(places).subspan(first, with_places ? keys.size() : 0);
       first += own.size();
-      documents.push_back(document_of(std::move(keys), {own.begin(), own.end()}));
+      documents.push_back(document_of(std::move(keys), {own.begin(), own.end()}, paths != nullptr));
     }
     return documents;
   }
@@ -261,29 +298,18 @@ Result<FlatDocuments> flatten_documents(Format format, std::string_view content,
   if (format == Format::yaml) trees = yaml_trees(content);
   if (format == Format::json) trees.push_back(json_tree(content, with_places));
   if (format == Format::toml) trees.push_back(toml_tree(content));
-  Flattener flattener;
+  Flattener flattener(paths);
   for (const TreePtr& tree : trees) {
     if (!tree || tree->kind == TreeKind::null) continue;
     TRY(FlatKeys keys, flattener.flatten(*tree, wanted_places));
-    documents.push_back(document_of(std::move(keys), std::exchange(places, {})));
+    documents.push_back(document_of(std::move(keys), std::exchange(places, {}), paths != nullptr));
     documents.back().empty_maps = flattener.take_empty_maps();
   }
   return documents;
 }
 
-}  // namespace
-
-std::string key_text(const TreeNode& key) {
-  if (key.kind == TreeKind::text) return key.text;
-  return "[" + (key.kind == TreeKind::null ? std::string("null") : java_text(key)) + "]";
-}
-
-Result<FlatDocuments> flatten(Format format, std::string_view content) {
-  return flatten_documents(format, content, false);
-}
-
-Result<FlatDocuments> flatten_with_lines(Format format, std::string_view content) {
-  TRY(FlatDocuments documents, flatten_documents(format, content, true));
+Result<FlatDocuments> documents_with_lines(Format format, std::string_view content, std::vector<WrittenPaths>* paths) {
+  TRY(FlatDocuments documents, flatten_documents(format, content, true, paths));
   if (content.starts_with(kByteOrderMark)) content.remove_prefix(kByteOrderMark.size());
   std::vector<std::size_t> starts{0};
   for (std::size_t at = content.find('\n'); at != std::string_view::npos; at = content.find('\n', at + 1))
@@ -296,6 +322,28 @@ Result<FlatDocuments> flatten_with_lines(Format format, std::string_view content
     }
   }
   return documents;
+}
+
+}  // namespace
+
+std::string key_text(const TreeNode& key) {
+  if (key.kind == TreeKind::text) return key.text;
+  return "[" + (key.kind == TreeKind::null ? std::string("null") : java_text(key)) + "]";
+}
+
+Result<FlatDocuments> flatten(Format format, std::string_view content) {
+  return flatten_documents(format, content, false, nullptr);
+}
+
+Result<FlatDocuments> flatten_with_lines(Format format, std::string_view content) {
+  return documents_with_lines(format, content, nullptr);
+}
+
+Result<WrittenKeys> flatten_as_written(Format format, std::string_view content) {
+  WrittenKeys written;
+  TRY(written.documents, documents_with_lines(format, content, &written.paths));
+  written.paths.resize(written.documents.size());
+  return written;
 }
 
 bool is_old_profile_key(std::string_view key) {

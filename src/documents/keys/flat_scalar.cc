@@ -9,6 +9,7 @@
 
 #include "base/text/text.h"
 #include "documents/keys/flat_tree.h"
+#include "documents/keys/written_keys.h"
 
 namespace cc {
 namespace {
@@ -129,6 +130,15 @@ double to_double(std::string_view text) {
   return small || text.starts_with("0.") || text.starts_with('.') ? 0.0 : std::numeric_limits<double>::infinity();
 }
 
+// A text for Spring Boot, but a date, a time, a number or a switch for other readers.
+bool has_type_for_others(std::string_view text) {
+  std::string shape(text.substr(0, 11));
+  std::ranges::replace_if(shape, [](char c) { return kDecimal.contains(c); }, '0');
+  return shape == "0000-00-00" || shape == "0000-00-00T" || shape == "0000-00-00 " || shape == "00:00:00" ||
+         shape.starts_with("00:00:00.") || shape.starts_with("0o0") || consists_of(text, kDecimal) ||
+         (text.size() == 1 && consists_of(text, "yYnN"));
+}
+
 }  // namespace
 
 std::string java_double(double value) {
@@ -187,12 +197,14 @@ std::optional<std::string> yaml_float(std::string_view text) {
   return java_double(sign * value);
 }
 
-TreePtr text_node(std::string text, std::uint64_t place) {
-  return std::make_shared<const TreeNode>(TreeNode{.kind = TreeKind::text, .text = std::move(text), .place = place});
+TreePtr text_node(std::string text, std::uint64_t place, std::string_view written) {
+  return std::make_shared<const TreeNode>(
+      TreeNode{.kind = TreeKind::text, .text = std::move(text), .place = place, .written = std::string(written)});
 }
 
-TreePtr value_node(std::string text, std::uint64_t place) {
-  return std::make_shared<const TreeNode>(TreeNode{.kind = TreeKind::value, .text = std::move(text), .place = place});
+TreePtr value_node(std::string text, std::uint64_t place, std::string_view written) {
+  return std::make_shared<const TreeNode>(
+      TreeNode{.kind = TreeKind::value, .text = std::move(text), .place = place, .written = std::string(written)});
 }
 
 TreePtr null_node(std::uint64_t place) {
@@ -205,11 +217,20 @@ TreePtr plain_node(std::string_view text, std::uint64_t place) {
   constexpr std::array<std::string_view, 9> kFalse{"no", "No", "NO", "false", "False", "FALSE", "off", "Off", "OFF"};
   const auto is_one_of = [text](const auto& words) { return std::ranges::find(words, text) != words.end(); };
   if (is_one_of(kNull)) return null_node(place);
-  if (is_one_of(kTrue)) return value_node("true", place);
-  if (is_one_of(kFalse)) return value_node("false", place);
-  if (auto number = yaml_int(text)) return value_node(*std::move(number), place);
-  if (is_float(text)) return value_node(*yaml_float(text), place);
-  return text_node(std::string(text), place);
+  if (is_one_of(kTrue)) return value_node("true", place, text);
+  if (is_one_of(kFalse)) return value_node("false", place, text);
+  if (auto number = yaml_int(text)) return value_node(*std::move(number), place, text);
+  if (is_float(text)) return value_node(*yaml_float(text), place, text);
+  return text_node(std::string(text), place, has_type_for_others(text) ? text : "");
+}
+
+bool is_text_without_quotes(std::string_view text) {
+  const TreePtr node = plain_node(text);
+  return node->kind == TreeKind::text && node->written.empty() && !text.starts_with('!');
+}
+
+std::string value_of_notation(std::string_view notation) {
+  return plain_node(notation)->text;
 }
 
 }  // namespace cc

@@ -56,9 +56,10 @@ TreePtr tree_of(const toml::node& node) {
   if (const auto* number = node.as_integer()) return value_node(std::to_string(number->get()), place);
   if (const auto* number = node.as_floating_point()) return value_node(java_double(number->get()), place);
   if (const auto* flag = node.as_boolean()) return value_node(flag->get() ? "true" : "false", place);
-  if (const auto* date = node.as_date()) return text_node(date_text(date->get()), place);
-  if (const auto* time = node.as_time()) return text_node(time_text(time->get()), place);
-  if (const auto* both = node.as_date_time()) return text_node(date_time_text(both->get()), place);
+  const auto moment = [&](const std::string& text) { return text_node(text, place, text); };
+  if (const auto* date = node.as_date()) return moment(date_text(date->get()));
+  if (const auto* time = node.as_time()) return moment(time_text(time->get()));
+  if (const auto* both = node.as_date_time()) return moment(date_time_text(both->get()));
   return null_node(place);
 }
 

@@ -25,10 +25,12 @@ struct TreeNode {
   std::string text{};
   std::vector<std::pair<TreePtr, TreePtr>> items{};  // key, value; the keys of a list are null
   std::uint64_t place = 0;                           // position in the text, for offset_of() in document_tree.h
+  // For written_keys.h. Of a scalar: its notation, if readers can disagree about it. Of a list or map: its tag.
+  std::string written{};
 };
 
-TreePtr text_node(std::string text, std::uint64_t place = 0);
-TreePtr value_node(std::string text, std::uint64_t place = 0);
+TreePtr text_node(std::string text, std::uint64_t place = 0, std::string_view written = {});
+TreePtr value_node(std::string text, std::uint64_t place = 0, std::string_view written = {});
 TreePtr null_node(std::uint64_t place = 0);
 // An unquoted scalar of YAML 1.1: a number, true, false, null or text.
 TreePtr plain_node(std::string_view text, std::uint64_t place = 0);

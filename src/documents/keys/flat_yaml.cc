@@ -19,14 +19,22 @@ std::uint64_t place_of(const YAML::Mark& mark) {
   return static_cast<std::uint64_t>(std::max(mark.pos, 0));
 }
 
-TreePtr tagged_node(std::string_view tag, const std::string& text, std::uint64_t place) {
-  if (!tag.starts_with(kYamlTag)) return text_node(text, place);
-  tag.remove_prefix(kYamlTag.size());
+// As it is written; "" for no tag, and for those that only confirm what a node is.
+std::string own_tag(const std::string& tag) {
+  if (!tag.starts_with(kYamlTag)) return tag == "?" || tag == "!" ? "" : tag;
+  const std::string name = tag.substr(kYamlTag.size());
+  return name == "str" || name == "seq" || name == "map" ? "" : "!!" + name;
+}
+
+TreePtr tagged_node(const std::string& full_tag, const std::string& text, std::uint64_t place) {
+  const std::string tag = own_tag(full_tag);
+  if (tag.empty()) return text_node(text, place);
+  if (tag == "!!bool" || tag == "!!null") return plain_node(text, place);
+  const std::string written = tag + " " + text;
   std::optional<std::string> number;
-  if (tag == "int") number = yaml_int(text);
-  if (tag == "float") number = yaml_float(text);
-  if (number) return value_node(*std::move(number), place);
-  return tag == "bool" || tag == "null" ? plain_node(text, place) : text_node(text, place);
+  if (tag == "!!int") number = yaml_int(text);
+  if (tag == "!!float") number = yaml_float(text);
+  return number ? value_node(*std::move(number), place, written) : text_node(text, place, written);
 }
 
 class TreeBuilder : public YAML::EventHandler {
@@ -55,13 +63,14 @@ class TreeBuilder : public YAML::EventHandler {
     const auto found = anchors_.find(anchor);
     add(YAML::NullAnchor, found == anchors_.end() ? std::make_shared<const TreeNode>() : found->second);
   }
-  void OnSequenceStart(const YAML::Mark& mark, const std::string&, YAML::anchor_t anchor,
+  void OnSequenceStart(const YAML::Mark& mark, const std::string& tag, YAML::anchor_t anchor,
                        YAML::EmitterStyle::value) override {
-    open_.push_back({.node = {.kind = TreeKind::list, .place = place_of(mark)}, .anchor = anchor});
+    open_.push_back(
+        {.node = {.kind = TreeKind::list, .place = place_of(mark), .written = own_tag(tag)}, .anchor = anchor});
   }
   void OnMapStart(const YAML::Mark& mark, const std::string& tag, YAML::anchor_t anchor,
                   YAML::EmitterStyle::value) override {
-    open_.push_back({.node = {.kind = TreeKind::map, .place = place_of(mark)},
+    open_.push_back({.node = {.kind = TreeKind::map, .place = place_of(mark), .written = own_tag(tag)},
                      .anchor = anchor,
                      .is_set = tag == std::string(kYamlTag) + "set"});
   }

@@ -30,7 +30,7 @@ TEST(KeySummary, GroupsEqualChangesOfAllFormats) {
 
 TEST(KeySummary, CountsTheConfigsThatItDoesNotDescribe) {
   KeySummarizer summarizer;
-  summarizer.add(Format::text, "a", Format::text, "a\n");
+  summarizer.add(Format::xml, "<a/>", Format::xml, "<a/>\n");
   summarizer.add(Format::yaml, "a: 1\n", Format::yaml, "a: 1 # one\n");
   summarizer.add(Format::yaml, "a: 1\n", Format::yaml, "a: " + std::string(300'000, 'x'));
   summarizer.add_other();

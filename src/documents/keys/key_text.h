@@ -33,6 +33,7 @@ struct KeyText {
   std::size_t begin = 0;            // position of its name
   std::size_t after_name = 0;       // in YAML, the position after the colon
   std::optional<TextSpan> value{};  // nullopt if the value cannot be replaced separately, because it has its own lines
+  std::string tag{};                // in YAML, the tag directly before `value`, with its blanks: "!Ref "
 };
 
 struct OutlinedText {

@@ -85,6 +85,11 @@ class YamlKeyTexts : public YamlVisitor {
       }
       KeyText& key = keys[around.member];
       key.value = value_of(node, key);
+      if (key.value && key.value->offset > node.offset) {
+        const std::string_view properties = content_.substr(node.offset, key.value->offset - node.offset);
+        const std::string_view last = properties.substr(trim(properties).find_last_of(" \t") + 1);
+        if (last.starts_with('!')) key.tag = last;
+      }
       if (is_collection) {
         key.kind = node.kind == YamlNode::Kind::map ? KeyText::Kind::map : KeyText::Kind::list;
         open(node, around.member, key.key);
@@ -205,7 +210,7 @@ std::string_view without_line_end(std::string_view text) {
 std::optional<std::string> value_lines(const OutlinedText& text, const KeyText& key, std::size_t column) {
   if (key.in_brackets) {
     if (!key.value) return std::nullopt;
-    return " " + std::string(text.raw(*key.value));
+    return " " + key.tag + std::string(text.raw(*key.value));
   }
   const std::string_view lines =
       std::string_view(text.content).substr(key.after_name, end_of_lines(text.content, key) - key.after_name);
@@ -233,7 +238,8 @@ std::optional<TextEdit> add_in_brackets(const OutlinedText& into, const PlaceFor
   std::string text = ", ";
   for (const KeyText* map : place.missing)
     text += name_with_colon(from, *map) + " {";
-  text += name_with_colon(from, with) + " " + value_in_brackets(from, with) + std::string(place.missing.size(), '}');
+  text += name_with_colon(from, with) + " " + with.tag + value_in_brackets(from, with) +
+          std::string(place.missing.size(), '}');
   return TextEdit{neighbour.value->offset + neighbour.value->size, 0, std::move(text)};
 }
 
@@ -248,9 +254,10 @@ class YamlKeyEditor final : public KeyEditor {
   std::optional<TextEdit> replace(const OutlinedText& into, const KeyText& old, const OutlinedText& from,
                                   const KeyText& with) const override {
     if (old.value && with.value) {
-      std::string value = old.in_brackets ? value_in_brackets(from, with) : std::string(from.raw(*with.value));
+      std::string value =
+          with.tag + (old.in_brackets ? value_in_brackets(from, with) : std::string(from.raw(*with.value)));
       if (old.value->size == 0 && !value.empty()) value.insert(0, 1, ' ');
-      return TextEdit{old.value->offset, old.value->size, std::move(value)};
+      return TextEdit{old.value->offset - old.tag.size(), old.tag.size() + old.value->size, std::move(value)};
     }
     if (old.in_brackets) return std::nullopt;
     auto lines = value_lines(from, with, column_of(into.content, old));

@@ -1,12 +1,17 @@
 #include "documents/keys/promote_keyless.h"
 
+#include <array>
+#include <cstddef>
 #include <map>
 #include <set>
+#include <string>
 #include <utility>
 #include <vector>
 
 #include <fmt/format.h>
 
+#include "documents/keys/flat_keys.h"
+#include "documents/keys/pairing.h"
 #include "documents/keys/text_values.h"
 #include "documents/keys/value_kind.h"
 
@@ -18,6 +23,7 @@ struct ValueRun {
   TextValue all;  // from the first to the last
   std::string key;
   bool stays = false;
+  const ValueRun* partner = nullptr;  // in the other text
 };
 using ValueRuns = std::vector<ValueRun>;
 
@@ -31,6 +37,7 @@ ValueRuns runs_in(Format format, std::string_view content, const PromotionRules&
     std::string key = value.scope + value.name;
     const bool stays = rules.stays(key, value.value) || rules.keep.select(key);
     if (!runs.empty() && stays && runs.back().stays && runs.back().key == key &&
+        runs.back().all.parent == value.parent &&
         runs.back().all.entry.data() + runs.back().all.entry.size() == value.entry.data()) {
       TextValue& all = runs.back().all;
       all.written = spanning(all.written, value.written);
@@ -53,11 +60,19 @@ class KeylessText {
         own_(runs_in(format, source, rules)),
         theirs_(runs_in(format, target, rules)) {}
 
-  PromotedText merge() {
-    pair_runs();
+  PromotedText merge(const Deadline& until) {
+    const std::array<FlatDocuments, 2> flat = as_flat_keys();
+    const Pairing pairing(
+        flat[Pairing::before], flat[Pairing::after],
+        [&](const FlatKey& one) { return run_of_.at(&one)->stays || rules_.names_an_environment(one.key, one.value); },
+        until);
+    for (const FlatKey& one : flat[Pairing::after].front().keys)
+      if (const FlatKey* const other = pairing.other_value(Pairing::after, 0, one.key))
+        link(*run_of_.at(&one), *run_of_.at(other));
+    number_repeated_keys();
     for (const ValueRun& run : own_)
       if (run.stays) settle(run);
-    keep_those_of_target();
+    keep_those_of_target(pairing);
     // At the same position, insertions come first.
     std::multimap<std::pair<const char*, bool>, Edit> sorted;
     for (Edit& edit : edits_) {
@@ -80,40 +95,62 @@ class KeylessText {
     std::string text;
   };
 
-  // Values of a key that occurs several times are paired in their order, but only if both texts have equally many.
-  void pair_runs() {
-    std::map<std::string, std::pair<std::vector<ValueRun*>, std::vector<ValueRun*>>> by_key;
+  // Of the target and of the source. Elements and blocks are list items, and so are values whose name is repeated.
+  std::array<FlatDocuments, 2> as_flat_keys() {
+    const std::array<ValueRuns*, 2> sides{&theirs_, &own_};
+    for (const ValueRuns* runs : sides) {
+      std::set<std::string> seen;
+      for (const ValueRun& run : *runs)
+        if (!seen.insert(run.all.parent + run.all.name).second) repeated_.insert(run.key);
+    }
+    std::array<FlatDocuments, 2> flat{FlatDocuments(1), FlatDocuments(1)};
+    for (const Pairing::Side side : {Pairing::before, Pairing::after}) {
+      std::map<std::string, std::size_t> counts;
+      FlatKeys& keys = flat[side].front().keys;
+      keys.reserve(sides[side]->size());  // run_of_ points into it
+      for (ValueRun& run : *sides[side]) {
+        std::string key = run.all.parent + run.all.name;
+        if (repeated_.contains(run.key)) key += fmt::format("[{}]", counts[key]++);
+        keys.push_back({std::move(key), std::string(run.all.value)});
+        run_of_[&keys.back()] = &run;
+        if (rules_.keep.select(run.key)) out_.named.push_back(run.key);
+      }
+    }
+    return flat;
+  }
+
+  // Of several lines with one name, an address is never the counterpart of an ordinary value.
+  void link(ValueRun& own, ValueRun& other) {
+    if (own.stays != other.stays && repeated_.contains(own.key)) return;
+    own.stays = other.stays =
+        own.stays || other.stays || rules_.differs_by_environment(own.key, own.all.value, other.all.value);
+    own.partner = &other;
+    other.partner = &own;
+  }
+
+  // So that the user can name each. If the target has more addresses of a key, and nothing else in their elements says
+  // which is which, the user has to decide about all.
+  void number_repeated_keys() {
+    std::set<std::string_view> described;
+    for (const ValueRun& run : theirs_)
+      if (!run.stays && !repeated_.contains(run.key)) described.insert(run.all.parent);
+    std::set<std::string> unclear;
+    for (const ValueRun& run : theirs_)
+      if (run.stays && run.partner == nullptr && !described.contains(run.all.parent)) unclear.insert(run.key);
+    std::map<std::string, std::vector<ValueRun*>> by_key;
     for (ValueRun& run : own_)
-      by_key[run.key].first.push_back(&run);
-    for (ValueRun& run : theirs_)
-      by_key[run.key].second.push_back(&run);
-    for (auto& [key, sides] : by_key) {
-      auto& [here, there] = sides;
-      if (rules_.keep.select(key)) out_.named.push_back(key);
-      if (here.size() > 1 || there.size() > 1) {
-        for (std::vector<ValueRun*>* side : {&here, &there}) {
-          std::erase_if(*side, [](const ValueRun* run) { return !run->stays; });
-          for (std::size_t i = 0; side->size() > 1 && i < side->size(); ++i)
-            (*side)[i]->key += fmt::format("[{}]", i);
-        }
+      if (run.stays) by_key[run.key].push_back(&run);
+    for (const auto& [key, runs] : by_key) {
+      for (std::size_t i = 0; i < runs.size(); ++i) {
+        if (runs.size() > 1) runs[i]->key += fmt::format("[{}]", i);
+        if (unclear.contains(key)) runs[i]->partner = nullptr;
       }
-      for (std::size_t i = 0; here.size() == there.size() && i < here.size(); ++i) {
-        here[i]->stays = there[i]->stays = here[i]->stays || there[i]->stays ||
-                                           rules_.differs_by_environment(key, here[i]->all.value, there[i]->all.value);
-        partner_[here[i]] = there[i];
-        partner_[there[i]] = here[i];
-      }
-      if (here.size() != there.size() && !here.empty()) replaced_.insert(there.begin(), there.end());
+      if (unclear.contains(key)) replaced_.insert(key);
     }
   }
 
-  const ValueRun* partner_of(const ValueRun& run) const {
-    const auto found = partner_.find(&run);
-    return found == partner_.end() ? nullptr : found->second;
-  }
-
   void settle(const ValueRun& run) {
-    const ValueRun* const other = partner_of(run);
+    const ValueRun* const other = run.partner;
     const std::string value(run.all.value);
     std::optional<std::string> before;
     if (other != nullptr) before = other->all.value;
@@ -138,18 +175,16 @@ class KeylessText {
   }
 
   // What only the target has is inserted after the entry that precedes it there, or else after the last of its scope.
-  void keep_those_of_target() {
+  void keep_those_of_target(const Pairing& pairing) {
     std::map<std::string, const ValueRun*> anchors;
     for (const ValueRun& run : own_)
-      anchors[run.all.scope] = &run;
+      anchors[run.all.parent] = &run;
     for (const ValueRun& run : theirs_) {
-      if (const ValueRun* const own = partner_of(run)) {
-        anchors[run.all.scope] = own;
-        continue;
-      }
-      if (!run.stays) continue;
-      const auto anchor = anchors.find(run.all.scope);
-      if (anchor == anchors.end() || replaced_.contains(&run) || rules_.takes(run.key, run.all.value)) continue;
+      if (run.partner != nullptr) anchors[run.partner->all.parent] = run.partner;
+      if (run.partner != nullptr || !run.stays) continue;
+      const auto parent = pairing.other_key(Pairing::before, 0, run.all.parent);
+      const auto anchor = parent ? anchors.find(*parent) : anchors.end();
+      if (anchor == anchors.end() || replaced_.contains(run.key) || rules_.takes(run.key, run.all.value)) continue;
       const std::string_view before = anchor->second->all.entry, entry = run.all.entry;
       const bool lacks_line_end = format_ != Format::xml && !entry.starts_with('\n') && !entry.starts_with('\r');
       edits_.push_back({before.substr(before.size()), (lacks_line_end ? "\n" : "") + std::string(entry)});
@@ -161,8 +196,9 @@ class KeylessText {
   const PromotionRules& rules_;
   std::string_view source_;
   ValueRuns own_, theirs_;
-  std::map<const ValueRun*, const ValueRun*> partner_;
-  std::set<const ValueRun*> replaced_;  // of the target: the source has another number of values for their key
+  std::map<const FlatKey*, ValueRun*> run_of_;
+  std::set<std::string> repeated_;  // keys that occur several times in one element or block
+  std::set<std::string> replaced_;  // keys whose values in the target give way to those that the user sets
   std::vector<Edit> edits_;
   PromotedText out_{};
 };
@@ -170,7 +206,8 @@ class KeylessText {
 }  // namespace
 
 PromotedText promote_keyless(Format format, std::string_view name, std::string_view source,
-                             std::optional<std::string_view> target, const PromotionRules& rules) {
+                             std::optional<std::string_view> target, const PromotionRules& rules,
+                             const Deadline& until) {
   const std::string key(name);
   PromotedText whole{.content = std::string(source)};
   if (rules.keep.matches(name)) whole.named.push_back(key);
@@ -183,7 +220,7 @@ PromotedText promote_keyless(Format format, std::string_view name, std::string_v
   const bool is_credential =
       rules.is_secret || is_credential_file(name, source) || (target && is_credential_file(name, *target));
   if (whole.named.empty() && !rules.specific.decide(name).value_or(is_credential))
-    return KeylessText(format, source, target.value_or(""), rules).merge();
+    return KeylessText(format, source, target.value_or(""), rules).merge(until);
   if (rules.takes(name, source)) return whole;
   if (target) {
     whole.content = *target;

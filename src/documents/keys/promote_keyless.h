@@ -8,8 +8,9 @@
 
 namespace cc {
 
-// See promote_text(). requires: `rules.chosen` is empty
+// See promote_text(). requires: `rules.chosen` is empty. The result is void if `until` has passed.
 PromotedText promote_keyless(Format format, std::string_view name, std::string_view source,
-                             std::optional<std::string_view> target, const PromotionRules& rules);
+                             std::optional<std::string_view> target, const PromotionRules& rules,
+                             const Deadline& until);
 
 }  // namespace cc

@@ -188,10 +188,18 @@ std::function<bool(std::string_view)> with_whole_rules(const PropertyPatterns& p
 // The name of a document may contain that of its environment.
 Pairing pair_documents(const FlatDocuments& target, const FlatDocuments& source, const PromotionRules& rules,
                        const Deadline& until) {
-  const auto names_one = [&](const FlatKey& one) {
-    return names_environment(one.key, one.value, rules.from) || names_environment(one.key, one.value, rules.to);
-  };
-  return {target, source, names_one, until};
+  return {target, source, [&](const FlatKey& one) { return rules.names_an_environment(one.key, one.value); }, until};
+}
+
+// Whether the document is only for the profile of the source environment, so that nothing in the target reads it.
+bool is_only_for_source(const FlatDocument& document, const PromotionRules& rules) {
+  return applies(document, {&rules.from, 1}) && !applies(document, {&rules.to, 1}) && !applies(document, {});
+}
+
+// A flag of flagd that has only some of its variants is invalid.
+bool is_variant_of_removed_flag(const std::string& key, const ValuesByKey& source) {
+  const std::size_t at = key.find(".variants.");
+  return key.starts_with("flags.") && at != std::string::npos && !source.contains(key.substr(0, at) + ".state");
 }
 
 // "orders" for "orders-staging" and for "staging-orders".
@@ -212,8 +220,8 @@ std::string without_environment(std::string name, const PromotionRules& rules) {
 // keys of such names, without indexes: they identify all items of their list, although some are environment-specific.
 FlatDocuments with_neutral_names(FlatDocuments documents, const PromotionRules& rules, std::set<std::string>& members) {
   for (FlatKey& one : documents.front().keys) {
-    if (!is_name_of_item(one.key) || rules.stays(one.key, one.value)) continue;
-    if (!names_environment("", one.value, rules.from) && !names_environment("", one.value, rules.to)) continue;
+    if (!is_name_of_item(one.key) || rules.stays(one.key, one.value) || !rules.names_an_environment("", one.value))
+      continue;
     one.value = without_environment(one.value, rules);
     members.insert(without_list_indexes(one.key));
   }
@@ -284,6 +292,7 @@ class MergedText {
         for (const std::string_view key : {std::string_view(one.key), rule_around(one.key)})
           if (!key.empty() && rules_.keep.select(key)) out_.named.emplace_back(key);
     }
+    const bool is_unused = is_only_for_source(target.empty() ? own.front() : theirs.front(), rules_);
     std::set<std::string, std::less<>> settled;  // keys of the target
     std::set<std::string> decided;               // keys of the source about which the user decides
     for (const std::string& key : keys_to_copy(source, stays)) {
@@ -312,6 +321,7 @@ class MergedText {
         keep(key, kept);
       } else if (!is_placeholder_value(value) && (anchor == repeated_.end() || !decided.contains(anchor->second))) {
         const bool is_secret = kind_of_value(name_for_judging(here, key), value) == ValueKind::secret;
+        if (is_unused && !is_secret && !rules_.is_secret && !(rules_.is_locked && rules_.is_locked(value))) continue;
         out_.add_missing(key + document_suffix(document), is_secret ? std::string(kWholeText) : value);
         decided.insert(key);
       }
@@ -321,6 +331,7 @@ class MergedText {
       const auto is_settled = [&](std::size_t end) { return settled.contains(from.substr(0, end)); };
       if (key.empty() || value_in(here, key) || std::ranges::any_of(list_indexes(from), is_settled)) continue;
       if (!is_chosen(key) || !specific.is_specific("", from)) continue;
+      if (is_variant_of_removed_flag(key, here) && !rules_.keep.select(key)) continue;
       const auto value = rules_.values.find(key + document_suffix(document));
       if (value == rules_.values.end() && rule_around(key).empty() && rules_.takes(key, "")) continue;
       if (value == rules_.values.end() || value->second)
@@ -418,8 +429,13 @@ bool PromotionRules::stays(std::string_view key, std::string_view value) const {
 bool PromotionRules::differs_by_environment(std::string_view key, std::string_view in_source,
                                             std::optional<std::string_view> in_target) const {
   if (specific.decide(key) || is_old_profile_key(key) || in_source == in_target) return false;
+  if (!in_target && key.starts_with("spring.config.activate.")) return false;  // it says where a document applies
   if (in_target && have_other_addresses(in_source, *in_target)) return true;
   return names_environment(key, in_source, from) && (!in_target || names_environment(key, *in_target, to));
+}
+
+bool PromotionRules::names_an_environment(std::string_view key, std::string_view value) const {
+  return names_environment(key, value, from) || names_environment(key, value, to);
 }
 
 bool PromotionRules::takes(std::string_view key, std::string_view value) const {
@@ -435,8 +451,10 @@ Result<PromotedText> promote_text(Format format, std::string_view name, std::str
                                   std::optional<std::string_view> target, const PromotionRules& rules,
                                   const Deadline& until) {
   if (!has_flat_keys(format)) {
-    if (rules.chosen.empty()) return promote_keyless(format, name, source, target, rules);
-    return fail(errors::FormatHasNoKeysToPromote{.format = to_string(format)});
+    if (!rules.chosen.empty()) return fail(errors::FormatHasNoKeysToPromote{.format = to_string(format)});
+    PromotedText promoted = promote_keyless(format, name, source, target, rules, until);
+    if (until.passed()) return fail(errors::CopyingKeysTimedOut{});
+    return promoted;
   }
   const std::string_view nothing = format == Format::json ? "{}" : "";
   TRY(PromotedText merged, MergedText(format, rules, until).merge(source, target.value_or(nothing)));

@@ -42,6 +42,7 @@ struct PromotionRules {
   // Whether the two values of a key show that it is. `in_target`: nothing if the target lacks the key.
   bool differs_by_environment(std::string_view key, std::string_view in_source,
                               std::optional<std::string_view> in_target) const;
+  bool names_an_environment(std::string_view key, std::string_view value) const;  // `from` or `to`
   bool takes(std::string_view key, std::string_view value) const;
 };
 

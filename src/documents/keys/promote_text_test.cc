@@ -190,6 +190,56 @@ TEST(PromoteText, MatchesDocumentsWhoseNamesContainTheEnvironment) {
             kTarget);
 }
 
+TEST(PromoteText, AsksOnlyForSecretsInADocumentForTheSource) {
+  const std::string source = "a: 1\n---\nspring.config.activate.on-profile: staging\ndb.host: s\n";
+  const PromotionRules by{.from = "staging", .to = "prod"};
+  EXPECT_THAT(promoted(Format::yaml, source, "a: 1\n", by).missing, IsEmpty());
+  EXPECT_THAT(promoted(Format::yaml, source + "password: s\n", "a: 1\n", by).missing,
+              ElementsAre("password (document 2)"));
+  EXPECT_THAT(
+      promoted(Format::yaml, "a: 1\n---\nspring.config.activate.on-profile: '!staging'\ndb.host: s\n", "a: 1\n", by)
+          .missing,
+      ElementsAre("db.host (document 2)"));
+}
+
+TEST(PromoteText, PairsElementsAndBlocksLikeListItems) {
+  const std::pair<Format, const char*> notations[] = {
+      {Format::xml, "<route path='/{}' url='http://{}'/>"},
+      {Format::xml, "<route><url>http://{1}</url><name>{0}</name></route>"},
+      {Format::text, "\nserver {{\n root /{};\n proxy_pass http://{};\n}}\n"}};
+  for (const auto& [format, notation] : notations) {
+    const auto text = [&](const std::vector<std::pair<std::string, std::string>>& routes) {
+      std::string all = "<r>";
+      for (const auto& [path, host] : routes)
+        all += fmt::format(fmt::runtime(notation), path, host);
+      return all + "</r>";
+    };
+    const std::string target = text({{"a", "ap"}, {"b", "bp"}, {"old", "op"}});
+    const PromotedText result = promoted(format, text({{"new", "ns"}, {"b", "bs"}, {"a", "as"}}), target, {});
+    EXPECT_EQ(result.content, text({{"new", "ns"}, {"b", "bp"}, {"a", "ap"}}));
+    EXPECT_THAT(result.missing_values, ElementsAre("http://ns"));
+  }
+}
+
+TEST(PromoteText, AsksIfTheTargetHasMoreAddressesThatNothingTellsApart) {
+  EXPECT_THAT(promoted(Format::xml, "<r><n host='s'/></r>", "<r><n host='p'/><n host='q'/></r>", {}).missing,
+              ElementsAre("r.n.@host"));
+}
+
+TEST(PromoteText, RemovesAFlagWithAllItsVariants) {
+  const auto flag = [](const char* name, const char* host) {
+    return fmt::format("  {}:\n    state: ENABLED\n    variants:\n      a: http://{}\n", name, host);
+  };
+  EXPECT_EQ(to_prod("flags:\n" + flag("b", "s"), "flags:\n" + flag("old", "p") + flag("b", "p")),
+            "flags:\n" + flag("b", "p"));
+}
+
+TEST(PromoteText, KeepsTagsWithTheirValues) {
+  EXPECT_EQ(to_prod("host: !Ref s\nv: 1.10\n", "host: !Sub p\nv: 1.1\n"), "host: !Sub p\nv: 1.10\n");
+  EXPECT_EQ(to_prod("host: s\n", "host: !Sub p\n"), "host: !Sub p\n");
+  EXPECT_EQ(to_prod("host: !Ref s\n", "host: p\n"), "host: p\n");
+}
+
 TEST(PromoteText, KeepsOnlyTheItemThatHasThisIndexInTheSource) {
   EXPECT_EQ(to_prod("l:\n- {id: b, n: 2}\n- {id: a, n: 2}\n", "l:\n- {id: a, n: 1}\n- {id: b, n: 1}\n",
                     {.keep = PropertyPatterns(std::vector<std::string>{"l[0].n"})}),

@@ -4,6 +4,9 @@
 #include <map>
 #include <string>
 #include <utility>
+#include <vector>
+
+#include <fmt/format.h>
 
 #include "base/text/text.h"
 #include "documents/diff/diff.h"
@@ -25,10 +28,8 @@ struct KeyedLines {
       lines.push_back(line);
     keys.resize(lines.size() + 1);
     if (!has_flat_keys(format)) {
-      for (const TextValue& value : values_in_text(format, content)) {
-        const auto next = std::ranges::upper_bound(lines, value.written.data(), {}, &std::string_view::data);
-        keys[static_cast<std::size_t>(next - lines.begin())].second = value.scope + value.name;
-      }
+      add_values_of_text(format, content);
+      return;
     }
     if (documents.empty()) return;
     std::map<std::size_t, std::size_t> by_last_line;
@@ -43,12 +44,29 @@ struct KeyedLines {
     });
   }
 
+  void add_values_of_text(Format format, std::string_view content) {
+    documents.assign(1, {});
+    std::map<std::string, std::size_t> counts;
+    for (const TextValue& value : values_in_text(format, content)) {
+      std::string key = value.parent + value.name.substr(0, kLongestKey);
+      if (!is_name_of_item(key)) key += fmt::format("[{}]", counts[key]++);
+      const auto next = std::ranges::upper_bound(lines, value.written.data(), {}, &std::string_view::data);
+      keys[static_cast<std::size_t>(next - lines.begin())].second = key;
+      documents[0].keys.push_back({std::move(key), std::string(value.value)});
+    }
+  }
+
   static constexpr std::size_t kLongestKey = 500;  // each line has a copy; those with a longer key count as text
 
   FlatDocuments documents;
   std::vector<std::string_view> lines{};  // from 0
   std::vector<Key> keys{};                // from 1; "" for a line without a key
 };
+
+// In JSON, a line gets a comma when a key is added after it.
+std::string_view without_comma(std::string_view line) {
+  return line.substr(0, line.size() - (line.ends_with(',') ? 1 : 0));
+}
 
 }  // namespace
 
@@ -57,22 +75,33 @@ std::vector<std::size_t> same_lines(Format old_format, std::string_view before, 
   const KeyedLines old(old_format, before), now(new_format, after);
   std::vector<std::size_t> same(old.keys.size());
   diff_lines(before, after, [&](const DiffLine& line) {
-    if (line.kind == DiffLine::Kind::same && old.keys.at(line.old_line).second == now.keys.at(line.new_line).second)
+    if (line.kind == DiffLine::Kind::same && now.keys.at(line.new_line).second.empty())
       same[line.old_line] = line.new_line;
   });
-  if (old.documents.empty()) return same;
   std::map<KeyedLines::Key, std::size_t> line_of;
-  for (std::size_t line = 1; line < now.keys.size(); ++line)
+  std::vector<std::size_t> last_with_key(now.keys.size());  // for each line
+  for (std::size_t line = 1; line < now.keys.size(); ++line) {
     line_of[now.keys[line]] = line;
-  const Pairing pairing(old.documents, now.documents);
+    last_with_key[line] = now.keys[line].second.empty() ? last_with_key[line - 1] : line;
+  }
+  // With this argument it pairs only items that are more than half equal. In doubt, a comment is outdated.
+  const Pairing pairing(old.documents, now.documents, [](const FlatKey&) { return false; });
+  std::size_t line_of_key = 0;  // in `after`, for the last key so far
+  bool in_block = false;        // a text of YAML with lines of its own, which belong to that key
   for (std::size_t line = 1; line < old.keys.size(); ++line) {
     const auto& [document, key] = old.keys[line];
-    if (key.empty()) continue;
+    const std::string_view text = trim(old.lines[line - 1]);
+    if (key.empty()) {
+      if (in_block && last_with_key[same[line]] != line_of_key) same[line] = 0;
+      continue;
+    }
     const auto other = pairing.other_key(Pairing::before, document, key);
     const auto found =
         other ? line_of.find({*pairing.other_document(Pairing::before, document), *other}) : line_of.end();
-    const bool is_kept = found != line_of.end() && trim(old.lines[line - 1]) == trim(now.lines[found->second - 1]);
-    same[line] = is_kept ? found->second : 0;
+    line_of_key = found == line_of.end() ? 0 : found->second;
+    in_block = old_format == Format::yaml && (text.contains(" |") || text.contains(" >"));
+    same[line] =
+        line_of_key != 0 && without_comma(text) == without_comma(trim(now.lines[line_of_key - 1])) ? line_of_key : 0;
   }
   return same;
 }

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <map>
+#include <utility>
 
 #include "base/text/text.h"
 #include "documents/keys/value_kind.h"
@@ -20,6 +22,28 @@ std::string_view after_any(std::string_view text, std::string_view characters) {
 std::string inner_scope(const std::string& outer, std::string_view name) {
   return name.empty() || outer.size() + name.size() > kLongestScope ? outer : outer + std::string(name) + ".";
 }
+
+// Makes TextValue::parent. Only elements with values are counted, so that the indexes have no gaps.
+class OpenBlocks {
+ public:
+  void open(std::string_view name) { names_.emplace_back(name); }
+  void close() {
+    if (!names_.empty()) names_.pop_back();
+    paths_.resize(std::min(paths_.size(), names_.size() + 1));
+  }
+  std::string path() {
+    while (paths_.size() <= names_.size()) {
+      const std::string list = paths_.back() + names_[paths_.size() - 1];
+      paths_.push_back(list.size() > 2 * kLongestScope ? paths_.back()
+                                                       : list + "[" + std::to_string(counts_[list]++) + "].");
+    }
+    return paths_.back();
+  }
+
+ private:
+  std::vector<std::string> names_, paths_{""};
+  std::map<std::string, std::size_t> counts_;
+};
 
 // Without quotes, a comment, and the punctuation at the end of a statement.
 std::string_view bare_value(std::string_view written) {
@@ -52,6 +76,7 @@ TextValue value_of_line(std::string_view line) {
 std::vector<TextValue> values_in_lines(std::string_view content) {
   std::vector<TextValue> values;
   std::vector<std::string> scopes{""};
+  OpenBlocks blocks;
   for (std::size_t begin = 0, end = 0; begin < content.size(); begin = end + 1) {
     end = std::min(content.find('\n', begin), content.size());
     if (content.substr(begin, end - begin).contains("-----BEGIN ") &&
@@ -60,16 +85,25 @@ std::vector<TextValue> values_in_lines(std::string_view content) {
     const std::string_view line = trim(content.substr(begin, end - begin));
     if (line.empty() || line.starts_with('#') || line.starts_with(';') || line.starts_with("//")) continue;
     if (line.starts_with('[') && line.ends_with(']')) {
+      for (; scopes.size() > 1; scopes.pop_back())
+        blocks.close();
       scopes.assign(1, inner_scope("", line.substr(1, line.size() - 2)));
+      blocks.close();
+      blocks.open(line.substr(1, line.size() - 2));
     } else if (line.ends_with('{') || line.ends_with('[')) {
-      const std::string_view head = after_any(line, "\"'");
-      if (scopes.size() < kLongestScope)
-        scopes.push_back(inner_scope(scopes.back(), head.substr(0, head.find_last_not_of(" \t{[:=>\"'") + 1)));
+      std::string_view head = after_any(line, "\"'");
+      head = head.substr(0, head.find_last_not_of(" \t{[:=>\"'") + 1);
+      if (scopes.size() == kLongestScope) continue;
+      scopes.push_back(inner_scope(scopes.back(), head));
+      blocks.open(head);
     } else if (line.starts_with('}') || line.starts_with(']')) {
-      if (scopes.size() > 1) scopes.pop_back();
+      if (scopes.size() == 1) continue;
+      scopes.pop_back();
+      blocks.close();
     } else {
       TextValue& value = values.emplace_back(value_of_line(line));
       value.scope = scopes.back();
+      value.parent = blocks.path();
       const std::size_t line_end = begin > 1 && content[begin - 2] == '\r' ? 2 : std::min<std::size_t>(begin, 1);
       value.entry = {content.data() + begin - line_end, line.data() + line.size()};
     }
@@ -135,8 +169,11 @@ class XmlValues {
     skip_past(">");
     element.scope = inner_scope(open_.back().scope, element.name);
     element.text = at_;
-    for (std::size_t i = element.first_value; i < values_.size(); ++i)
+    blocks_.open(element.name);
+    for (std::size_t i = element.first_value; i < values_.size(); ++i) {
       values_[i].scope = element.scope + "@";
+      values_[i].parent = blocks_.path() + "@";
+    }
     open_.back().has_children = true;
     open_.push_back(std::move(element));
     if (content_.substr(0, at_).ends_with("/>")) close(at_);
@@ -146,22 +183,25 @@ class XmlValues {
     if (open_.size() == 1) return;
     const Element element = std::move(open_.back());
     open_.pop_back();
+    blocks_.close();
     if (element.has_children) return;
     const std::string_view text = content_.substr(element.text, end_of_text - element.text);
     const std::string_view whole = content_.substr(element.begin, at_ - element.begin);
     if (end_of_text < at_) {
-      values_.push_back({open_.back().scope, element.name, text, trim(text), whole});
+      values_.push_back({open_.back().scope, element.name, text, trim(text), whole, blocks_.path()});
       // So does <name> name the element around it.
       if (open_.size() > 1 && is_word_in(element.name, "name key id") && kind_of_value("", text) == ValueKind::ordinary)
         open_.back().scope = inner_scope(open_[open_.size() - 2].scope, trim(text));
     } else if (values_.size() == element.first_value + 1 && values_.back().name == "value") {
-      values_.back() = {open_.back().scope, element.name, values_.back().written, values_.back().value, whole};
+      values_.back() = {open_.back().scope,   element.name, values_.back().written,
+                        values_.back().value, whole,        blocks_.path()};
     }
   }
 
   std::string_view content_;
   std::size_t at_ = 0;
   std::vector<Element> open_{Element{}};
+  OpenBlocks blocks_;
   std::vector<TextValue> values_;
 };
 

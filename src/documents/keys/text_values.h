@@ -19,6 +19,7 @@ struct TextValue {
   std::string_view written;  // the part of the text to replace, in a line with its quotes and comment
   std::string_view value;    // without these
   std::string_view entry;    // the whole line, attribute or element, with the line end or blanks before it
+  std::string parent{};      // like `scope`, but as a flat key that tells equal elements apart: "server[1].db[0]."
 };
 
 // In the order of the text, to which the result refers. requires: `content` passes check_format()

@@ -11,6 +11,7 @@
 #include "documents/diff/diff.h"
 #include "documents/keys/changed_keys.h"
 #include "documents/keys/pairing.h"
+#include "documents/keys/written_keys.h"
 #include "server/service/authorization.h"
 #include "server/service/configs/errors.h"
 #include "server/service/configs/history_source.h"
@@ -37,6 +38,11 @@ LastChange last_change_of(const ReleaseInfo& release) {
 LastChange unchanged_since(const LastChange& oldest, const char* why) {
   return {
       .unknown = why, .version = oldest.version, .revision = oldest.revision, .time = oldest.time, .gray = oldest.gray};
+}
+
+Result<FlatConfig> config_as_written(const ReleasePtr& release) {
+  TRY(WrittenKeys keys, flatten_as_written(release->format, release->content));
+  return FlatConfig{.release = release, .documents = std::move(keys.documents)};
 }
 
 // What a walk needs from the I/O thread.
@@ -117,13 +123,13 @@ class HistoryWalker {
   }
 
   std::optional<FlatConfig> parse(const ReleasePtr& release) {
-    auto documents = flatten(release->format, release->content);
-    if (!documents) return std::nullopt;
-    for (const FlatDocument& document : *documents) {
+    auto config = config_as_written(release);
+    if (!config) return std::nullopt;
+    for (const FlatDocument& document : config->documents) {
       for (const FlatKey& one : document.keys)
         work_ += one.key.size() + one.value.size();
     }
-    return FlatConfig{.release = release, .documents = *std::move(documents)};
+    return *std::move(config);
   }
 
   const HistorySource& source_;
@@ -148,7 +154,11 @@ class ValueTracker {
     const Pairing pairing(older.documents, config_.documents);
     std::vector<Value> unchanged;
     for (const Value& value : values_) {
-      const FlatKey* const before = pairing.other_value(Pairing::after, value.document, value.flat.key);
+      // A value that is a list item gets its meaning from its place, as the branches of a flag's rule do.
+      const Pairing::Item& item = *pairing.items_around(Pairing::after, value.document, value.flat.key).back();
+      const bool has_moved = item.moved && item.key == value.flat.key;
+      const FlatKey* const before =
+          has_moved ? nullptr : pairing.other_value(Pairing::after, value.document, value.flat.key);
       if (before != nullptr && is_same_value(older.release->format, *before, config_.release->format, value.flat)) {
         unchanged.push_back({*pairing.other_document(Pairing::after, value.document), *before, value.line});
       } else {
@@ -309,8 +319,8 @@ Task<Result<contract::Blame>> blame_config(Context& context, const Call& call, c
   const WalkRules rules = walk_rules(context, call, key);
   co_return co_await query_history(
       context, call, Work::scan, [&](const HistorySource& source) -> Result<contract::Blame> {
-        TRY(FlatDocuments documents, flatten_with_lines(release->format, release->content));
-        LineBlamer blamer({.release = release, .documents = std::move(documents)});
+        TRY(const FlatConfig config, config_as_written(release));
+        LineBlamer blamer(config);
         TRYV(HistoryWalker(source, rules)
                  .walk(release, last_change_of(*release), std::bind_front(&LineBlamer::visit, &blamer)));
         return std::move(blamer).result(release->version);
@@ -322,8 +332,9 @@ Task<Result<KeyHistory>> blame_key(Context& context, const Call& call, const Fla
   const Release& release = *config.release;
   const WalkRules rules = walk_rules(context, call, release.key);
   co_return co_await query_history(context, call, Work::scan, [&](const HistorySource& source) -> Result<KeyHistory> {
-    const FlatKeys& keys = config.documents[document].keys;
-    ValueTracker value(config, {{document, *std::ranges::find(keys, key, &FlatKey::key)}});
+    TRY(const FlatConfig written, config_as_written(config.release));
+    const FlatKeys& keys = written.documents[document].keys;
+    ValueTracker value(written, {{document, *std::ranges::find(keys, key, &FlatKey::key)}});
     LastChange change = last_change_of(release);
     if (!release.gray_name.empty()) {
       TRY(change, last_change_of_gray(context.queries.until(source.until()), release));
