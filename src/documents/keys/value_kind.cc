@@ -21,7 +21,7 @@ constexpr std::string_view kQualifierWords =
 // The lists of endings also match the end of a word: "dbpassword".
 constexpr std::string_view kSecretEndings =
     "password passwords passwd passphrase pwd secret secrets credential credentials apikey accesskey secretkey "
-    "privatekey publickey appkey authkey requirepass masterauth storepass keypass";
+    "privatekey publickey appkey authkey requirepass masterauth storepass keypass bindpw rootpw";
 constexpr std::string_view kSecretNames =
     "ca thumbprint fingerprint crt jwk jwks pass pw psw pin salt pepper sk ak cert certificate authorization";
 // Other keys are secrets: services name theirs after themselves, as in MAILER_KEY.
@@ -176,10 +176,6 @@ bool looks_generated(std::string_view text, std::size_t shortest) {
   return numbers >= 2 && (numbers + capitals) * 8 >= text.size();
 }
 
-bool is_encrypted_value(std::string_view value) {
-  return any_part(kMarksOfEncryption, " ", [&](std::string_view mark) { return value.contains(mark); });
-}
-
 // All interfaces of the own host: "0.0.0.0", "[::]:8080", "http://0.0.0.0:80", ":8080".
 bool is_listen_address(std::string_view text) {
   if (const std::size_t slashes = text.find("://"); slashes != std::string_view::npos) text.remove_prefix(slashes + 3);
@@ -316,6 +312,10 @@ bool has_password_entry(std::string_view text) {
     part.remove_prefix(std::min(part.find_first_not_of(kAround), part.size()));
     return part.substr(0, part.find_last_not_of(kAround) + 1);
   };
+  constexpr std::string_view kOfJaas = " password=\"";  // as in sasl.jaas.config of Kafka
+  if (const std::size_t at = text.find(kOfJaas);
+      at != std::string_view::npos && text.find_first_not_of("\"${", at + kOfJaas.size()) == at + kOfJaas.size())
+    return true;
   if (!text.contains('\n') && !text.contains("\":")) return false;
   return any_part(text, "\n,{", [&](std::string_view entry) {
     const std::size_t sign = entry.find_first_of(":=");
@@ -435,6 +435,11 @@ std::string name_for_judging(const ValuesByKey& values, const std::string& key) 
   if (const std::string_view option = option_before(values, key).substr(0, kLongestName);
       !option.empty() && kind_by_name(option, value_of(key)) == ValueKind::secret)
     return key + "." + std::string(option);
+  if (key.ends_with(".port") || key.ends_with(".Port")) {
+    const std::string map = key.substr(0, key.rfind('.') + 1);
+    if (is_listen_address(value_of(map + "host")) || is_listen_address(value_of(map + "Host")))
+      return map + "listen.port";
+  }
   // An embedded file is judged by its content.
   const bool is_data = key.starts_with("data.") || key.starts_with("stringData.");
   return is_data && value_of("kind") == "Secret" && !trim(value_of(key)).contains('\n') ? key + "_secret" : key;
@@ -483,6 +488,10 @@ std::string_view rule_around(std::string_view key) {
   // Elsewhere than in flags, these words also name maps of ordinary settings.
   const bool is_of_flag = key.starts_with("flags") || key.starts_with("features") || key.starts_with("$evaluators");
   return is_of_flag || rule.ends_with("targeting") ? rule : std::string_view();
+}
+
+bool is_encrypted_value(std::string_view value) {
+  return any_part(kMarksOfEncryption, " ", [&](std::string_view mark) { return value.contains(mark); });
 }
 
 bool is_plain_secret(std::string_view key, std::string_view value) {

@@ -43,6 +43,9 @@ bool have_other_addresses(std::string_view one, std::string_view other);
 // meaning only together.
 std::string_view rule_around(std::string_view key);
 
+// Whether the value has an encrypted part, such as SEALED(…) or ENC(…).
+bool is_encrypted_value(std::string_view value);
+
 // Whether the value is a secret that can be read there: it is not empty, not encrypted and no placeholder.
 bool is_plain_secret(std::string_view key, std::string_view value);
 

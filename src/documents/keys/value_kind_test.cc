@@ -77,6 +77,15 @@ TEST(KindOfValue, ListenAddressesAndTextsThatContainAnAddressAreOrdinary) {
   expect_kind_of_all(ValueKind::secret, {{"a", "connect to redis://:pw@cache at once"}});
 }
 
+TEST(KindOfValue, ThePortOfAListenAddressIsOrdinary) {
+  const auto kind_beside = [](std::string_view host) {
+    const ValuesByKey values{{"Prometheus.Host", host}, {"Prometheus.Port", "9091"}};
+    return kind_of_value(name_for_judging(values, "Prometheus.Port"), "9091");
+  };
+  EXPECT_EQ(kind_beside("0.0.0.0"), ValueKind::ordinary);
+  EXPECT_EQ(kind_beside("metrics.example.com"), ValueKind::address);
+}
+
 TEST(PlainSecret, IsNeitherEncryptedNorAPlaceholder) {
   EXPECT_TRUE(is_plain_secret("db.password", "hunter2"));
   for (const char* value : {"", "${DB_PASSWORD}", "SEALED(x)", "{cipher}x"})
