@@ -53,6 +53,7 @@ def job(node, admin, app, tmp_path):
     [
         ("a.yaml", "pool: 20\n", "pool: 0\n", "# new\n{b: 2, pool: 0}\n", "pool: 10\nb: 2\n"),
         ("a.json", '[{"id":"a","n":2}]', '[{"id":"a","n":0}]', '[{"id":"b"},{"id":"a","n":0}]', '[{"id":"a","n":1}]'),
+        ("b.yaml", "debug: false\n", "debug: True\n", "debug: true\n", "debug: false\nb: 2\n"),
         ("a.properties", "a=1\n", "a=1\ndebug=true\n", "debug = true\na=2\n", "a=2\n"),
         ("a.xml", '<a n="2"/>', '<a n="0"/>', '<!-- new -->\n<a  n="0"/>', '<a n="1"/>'),
         ("a.txt", "allow a\nend\n", "end\n", "# new\nend\n", "allow a\nallow b\nend\n"),
@@ -68,6 +69,17 @@ def test_what_was_rolled_back_does_not_come_back(job, cli, name, good, bad, stil
     assert "rolled it back" in job.apply(still_bad, expect=1)
     job.apply(corrected)
     job.apply(bad)
+
+
+def test_a_part_of_a_change_that_was_rolled_back_needs_force_and_the_error_says_so(job, cli):
+    job.apply("pool: 20\nbuild: 1\n")
+    job.apply("pool: 0\nbuild: 2\n")
+    cli("rollback", job.key)
+    assert "only a part" not in job.apply("pool: 0\nbuild: 2\n", expect=1)
+    for part in ("pool: 0\nbuild: 3\n", "pool: 10\nbuild: 2\n"):
+        assert "if it is corrected, add --force once" in job.apply(part, expect=1)
+    job.apply("pool: 10\nbuild: 2\n", "--force")
+    job.apply("pool: 10\nbuild: 2\nb: 1\n")
 
 
 def test_each_way_of_a_pipeline_stops_until_it_is_forced(job, cli):
@@ -172,13 +184,35 @@ def test_a_request_stays_sent_back_and_its_release_has_the_source(make_node, tmp
     review(admin, job.request(), "send_back", text="0 stops the shop")
     cli("cluster", "encryption", "rotate", "--yes")
     assert "stays sent back" in job.apply("pool: 0\n", "--change-request", "Release")
-    assert job.request()["status"] == "sent_back"
-    job.apply("pool: 10\n", "--change-request", "Release")
+    assert "stays sent back" in job.apply("pool: 0\n", "--change-request", "Release 2")
+    assert (job.request()["number"], job.request()["status"]) == (1, "sent_back")
+    job.apply("pool: 10\n", "--change-request", "Release 2")
     assert read(admin, job.request())["configs"][0]["source"] == SOURCE
     publish(admin, job.request())
     assert job.newest()["source"] == SOURCE
     for command in ("history", "explain"):
         assert "from Git: git.example/acme/configs@4ed1a48" in cli(command, job.key).stdout
+
+
+def test_a_run_with_another_title_and_the_same_contents_updates_its_request(job, admin):
+    job.apply("pool: 0\n", "--change-request", "Run 1")
+    review(admin, job.request(), "comment", text="why 0?")
+    job.apply("pool: 0\n", "--change-request", "Run 2")
+    job.apply("pool: 10\n", "--change-request", "Run 3")
+    assert [each["title"] for each in admin.items(REQUESTS, environment=job.environment)] == ["Run 3", "Run 2"]
+
+
+def test_contents_that_were_sent_back_stay_so_for_others_but_confirm_no_guess(admin, make_user, key):
+    configs = [{"key": key, "content": "pin: 1111\n"}, {"key": f"{key}.yaml", "content": "b: 1\n"}]
+    first = admin.post(REQUESTS, {"title": "First", "configs": configs}, expect=201).json()
+    review(admin, first, "send_back", text="no")
+    other, again = make_user("developer"), {"title": "Again", "configs": configs[::-1]}
+    same = other.post(REQUESTS, again, expect=200).json()
+    assert (same["number"], same["title"], same["status"]) == (first["number"], "First", "sent_back")
+
+    configs = [{"key": key, "content": "pin: 2222\n", "secret": True}]
+    review(admin, admin.post(REQUESTS, {"title": "Pin", "configs": configs}, expect=201).json(), "send_back", text="no")
+    other.post(REQUESTS, {"title": "A guess", "configs": configs}, expect=201)
 
 
 def test_the_source_comes_from_git_without_credentials(job, cli):
@@ -216,3 +250,12 @@ def test_passwords_in_clear_text_are_named_without_their_values(job, cli, admin,
     assert [(each["key"], each["matches"]) for each in found] == [(job.key, [{"line": 2, "key": "db.password"}])]
     assert "hunter2" not in said + linted + cli("secret", "find").stdout
     assert make_user("viewer", environment="dev").items("/v1/configs", **{"in": "passwords"}) == []
+
+
+def test_a_page_of_passwords_ends_after_a_megabyte_and_the_command_reads_on(job, cli, admin):
+    for name in ("a.yaml", "b.yaml"):
+        admin.publish(job.key.replace("a.yaml", name), "# " + "x" * 600_000 + "\na: 1\n")
+    admin.publish(job.key.replace("a.yaml", "c.yaml"), "password: hunter2\n")
+    page = admin.get("/v1/configs", query={"environment": job.environment, "in": "passwords"}, expect=200).json()
+    assert page["items"] == [] and page["next"]
+    assert "c.yaml" in cli("secret", "find", job.environment).stdout

@@ -1,6 +1,7 @@
 #include "contract/configs/promote.h"
 
 #include <algorithm>
+#include <cctype>
 #include <functional>
 #include <set>
 
@@ -20,8 +21,10 @@
 #include "cli/table_output.h"
 #include "cli/terminal.h"
 #include "cli/translated.h"
+#include "contract/gray/gray.h"
 #include "contract/places/environments.h"
 #include "documents/keys/value_kind.h"
+#include "operations/deploy/steps/shell_script.h"
 
 namespace cc::cli {
 namespace {
@@ -56,6 +59,14 @@ Result<contract::PromotionRequest> promotion_of(const PromoteOptions& options) {
   return body;
 }
 
+// The key as one word of a command that the user can copy.
+std::string key_as_argument(const std::string& key) {
+  const auto is_plain = [](char c) {
+    return std::isalnum(static_cast<unsigned char>(c)) != 0 || std::string_view("._-/@:").contains(c);
+  };
+  return std::ranges::all_of(key, is_plain) ? key : deploy::shell_word(visible(key));
+}
+
 // Asks for each missing value in the target. An empty answer is an error.
 Result<> ask_for_missing(const Promotion& planned, contract::PromotionRequest::Values& values) {
   for (const auto& [config, key, in_source] : planned.missing) {
@@ -64,7 +75,7 @@ Result<> ask_for_missing(const Promotion& planned, contract::PromotionRequest::V
     if (value.empty()) {
       return wrong_usage(translated(
           "no value for {0}; nothing was changed. To promote without it: --unset {0}. For an empty value: --set {0}=",
-          key));
+          key_as_argument(key)));
     }
     values[config.substr(config.find('/') + 1) + ":" + key] = value;
   }
@@ -150,11 +161,21 @@ void warn_of_later_changes(Session& session, const PromotedConfig& config) {
     if (!change) return;
     session.add_notice(
         translated("warning: {0} changed {1} in release {2} of {3}, after the source. To keep it: --keep {1}",
-                   change->author, visible(key), change->version, config.key.to_string()));
+                   change->author, key_as_argument(key), change->version, config.key.to_string()));
   };
   warn(config.key.name, config.changed_in_target);
   for (const contract::PromotedKey& key : config.keys)
     warn(key.key, key.changed_in_target);
+}
+
+// Only published releases are promoted, although instances of the source may run something else.
+void warn_of_gray_sources(Session& session, const PromoteOptions& options, const Promotion& promotion) {
+  const auto running = session.call(contract::kListGrayReleases, {.prefix = options.from});
+  if (!running) return;
+  for (const contract::ShownGrayRelease& gray : running->items) {
+    if (std::ranges::any_of(promotion.configs, [&](const auto& config) { return config.from.to_string() == gray.key; }))
+      session.add_notice(translated("warning: the content of {} of {} is not promoted", gray.name, gray.key));
+  }
 }
 
 // Whether the environment accepts changes only through change requests.
@@ -235,6 +256,7 @@ Result<> print_promotion(Session& session, const PromoteOptions& options,
                                     translated_error(config.problem->error)));
     }
   }
+  warn_of_gray_sources(session, options, promotion);
   const bool saved = promotion.saved, proposes = options.change_request.is_given();
   const bool needs_request = saved && !proposes && needs_change_request(session, options.to).value_or(false);
   const bool has_others = !session.dry_run && find_other_drafts(session, options, promotion);
@@ -246,9 +268,9 @@ Result<> print_promotion(Session& session, const PromoteOptions& options,
       out += printed_diff(config.diff);
     out += kept_text(options, configs);
     for (const contract::MissingValue& each : promotion.missing) {
-      const std::string key = visible(each.key);
-      out += translated("missing value in {}: {}: {} (--set {}=VALUE, or --take {})\n", options.to, each.config, key,
-                        key, key);
+      const std::string key = key_as_argument(each.key);
+      out += translated("missing value in {}: {}: {} (--set {}=VALUE, or --take {})\n", options.to, each.config,
+                        visible(each.key), key, key);
     }
     out += saved ? translated_plural(counts.changed, "{} config changed, {} unchanged",
                                      "{} configs changed, {} unchanged", counts.changed, counts.unchanged)
@@ -288,7 +310,7 @@ Result<> promote_for_review(Session& session, const PromoteOptions& options, con
   if (session.dry_run) return {};
   if (session.output == Output::table) TRYV(print_promotion(session, options, done));
   if (!done.change_request) return put_request(session, request, up_to_date);
-  return print_request(session, request, {*done.change_request, done.json.at("change_request")});
+  return print_request(session, {*done.change_request, done.json.at("change_request")});
 }
 
 Result<> promote(Session& session, PromoteOptions options) {

@@ -218,13 +218,14 @@ class TextLines {
     std::string_view text;
     std::string frame{};  // the text with a newline in the place of each value
     FlatKeys values{};
-    FlatKeys continued{};  // the beginning of a value of several lines to which it belongs
+    FlatKeys continued{};       // the beginning of a value of several lines to which it belongs
+    bool needs_quotes = false;  // to show blanks at its end, and in XML at its beginning
   };
 
-  TextLines(Format format, std::string_view content) {
+  TextLines(Format format, std::string_view content) : is_xml_(format == Format::xml) {
     for (TextValue& value : values_in_text(format, content))
       if (value.value.data() != nullptr) values_.emplace(value.value.data(), std::move(value));
-    const std::vector<bool> is_data = format == Format::xml ? data_of_xml(content) : std::vector(content.size(), true);
+    const std::vector<bool> is_data = is_xml_ ? data_of_xml(content) : std::vector(content.size(), true);
     const auto is_layout = [&](const char& c) {
       return !is_data[static_cast<std::size_t>(&c - content.data())] && trim({&c, 1}).empty();
     };
@@ -248,6 +249,7 @@ class TextLines {
   Line line(std::size_t index) const {
     constexpr std::size_t kLongestCopy = 200;
     Line line{.number = lines_[index - 1].first, .text = lines_[index - 1].second};
+    line.needs_quotes = is_xml_ ? trim(line.text) != line.text : line.text.ends_with(' ') || line.text.ends_with('\t');
     const char *from = line.text.data(), *const end = from + line.text.size();
     auto at = values_.lower_bound(from);
     for (at = at == values_.begin() ? at : std::prev(at); at != values_.end() && at->first <= end; ++at) {
@@ -268,6 +270,7 @@ class TextLines {
   }
 
  private:
+  const bool is_xml_;
   std::map<const char*, TextValue> values_;
   std::vector<std::pair<std::size_t, std::string_view>> lines_;
   std::string text_;
@@ -277,7 +280,6 @@ std::string masked_in_line(const FlatKey& value, std::string_view mask) {
   return !mask.empty() && needs_mask(value.key, value.value) ? std::string(mask) : value.value;
 }
 
-// Quotes show the blanks at its end.
 std::string shown_line(const TextLines::Line& line, std::string_view mask) {
   const auto is_secret = [](const FlatKey& one) { return needs_mask(one.key, one.value); };
   // A line without values, such as a comment, can be an old setting.
@@ -290,7 +292,7 @@ std::string shown_line(const TextLines::Line& line, std::string_view mask) {
   auto value = line.values.begin();
   for (const char c : line.frame)
     text += c == '\n' ? masked_in_line(*value++, mask) : std::string(1, c);
-  return text.ends_with(' ') || text.ends_with('\t') ? '"' + text + '"' : text;
+  return line.needs_quotes ? '"' + text + '"' : text;
 }
 
 ChangedKey row_of_line(TextLines::Line line, std::optional<std::string> ChangedKey::* side, std::string_view mask) {

@@ -140,7 +140,8 @@ TEST(ChangedKeysTest, NameTheValuesOfXmlAndText) {
   EXPECT_EQ(row_texts("A=1\nB=2\n", "# why\nA=1\nB=3\n", Format::text), (RowTexts{"line 1: - > # why", "B: 2 > 3"}));
 }
 
-TEST(ChangedKeysTest, ShowBlanksAtTheEndOfALine) {
+TEST(ChangedKeysTest, ShowBlanksAtTheEndsOfALine) {
+  EXPECT_EQ(row_texts("<a>\nx\n</a>", "<a>\n x\n</a>", Format::xml), (RowTexts{R"(a: - > " x")", "a: x > -"}));
   EXPECT_EQ(row_texts("B=2\n", "B=2 \n", Format::text), (RowTexts{R"(B: - > "B=2 ")", "B: B=2 > -"}));
 }
 

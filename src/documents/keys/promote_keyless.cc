@@ -5,6 +5,7 @@
 #include <map>
 #include <set>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -23,6 +24,7 @@ struct ValueRun {
   TextValue all;  // from the first to the last
   std::string key;
   bool stays = false;
+  bool identifies = false;            // whether it helps to pair its element
   const ValueRun* partner = nullptr;  // in the other text
 };
 using ValueRuns = std::vector<ValueRun>;
@@ -62,10 +64,8 @@ class KeylessText {
 
   PromotedText merge(const Deadline& until) {
     const std::array<FlatDocuments, 2> flat = as_flat_keys();
-    const Pairing pairing(
-        flat[Pairing::before], flat[Pairing::after],
-        [&](const FlatKey& one) { return run_of_.at(&one)->stays || rules_.names_an_environment(one.key, one.value); },
-        until);
+    const auto is_ignored = [&](const FlatKey& one) { return !run_of_.at(&one)->identifies; };
+    const Pairing pairing(flat[Pairing::before], flat[Pairing::after], is_ignored, until);
     for (const FlatKey& one : flat[Pairing::after].front().keys)
       if (const FlatKey* const other = pairing.other_value(Pairing::after, 0, one.key))
         link(*run_of_.at(&one), *run_of_.at(other));
@@ -98,10 +98,13 @@ class KeylessText {
   // Of the target and of the source. Elements and blocks are list items, and so are values whose name is repeated.
   std::array<FlatDocuments, 2> as_flat_keys() {
     const std::array<ValueRuns*, 2> sides{&theirs_, &own_};
-    for (const ValueRuns* runs : sides) {
+    std::map<std::string_view, std::array<std::multiset<std::string_view>, 2>> values;  // by key and side
+    for (const Pairing::Side side : {Pairing::before, Pairing::after}) {
       std::set<std::string> seen;
-      for (const ValueRun& run : *runs)
+      for (const ValueRun& run : *sides[side]) {
         if (!seen.insert(run.all.parent + run.all.name).second) repeated_.insert(run.key);
+        values[run.key][side].insert(run.all.value);
+      }
     }
     std::array<FlatDocuments, 2> flat{FlatDocuments(1), FlatDocuments(1)};
     for (const Pairing::Side side : {Pairing::before, Pairing::after}) {
@@ -111,7 +114,13 @@ class KeylessText {
       for (ValueRun& run : *sides[side]) {
         std::string key = run.all.parent + run.all.name;
         if (repeated_.contains(run.key)) key += fmt::format("[{}]", counts[key]++);
-        keys.push_back({std::move(key), std::string(run.all.value)});
+        // A key that each text has once identifies its element by itself. Another does if its values differ.
+        const auto& [there, here] = values.at(run.key);
+        const bool is_name = is_name_of_item(key), is_unique = !is_name && there.size() == 1 && here.size() == 1;
+        const auto varies = [](const auto& all) { return !all.empty() && *all.begin() != *all.rbegin(); };
+        run.identifies = is_unique || ((is_name || varies(there) || varies(here)) && !run.stays &&
+                                       !rules_.names_an_environment(key, run.all.value));
+        keys.push_back({std::move(key), std::string(is_unique ? "" : run.all.value)});
         run_of_[&keys.back()] = &run;
         if (rules_.keep.select(run.key)) out_.named.push_back(run.key);
       }

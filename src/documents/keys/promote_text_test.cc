@@ -221,6 +221,16 @@ TEST(PromoteText, PairsElementsAndBlocksLikeListItems) {
   }
 }
 
+TEST(PromoteText, PairsElementsAndBlocksWhoseSettingsChange) {
+  const std::pair<Format, const char*> notations[] = {
+      {Format::xml, "<r><db url='jdbc:{0}1' max='{1}'/><db url='jdbc:{0}2' max='{1}'/></r>"},
+      {Format::text, "s {{\n listen 80;\n host {0};\n}}\ns {{\n listen 443;\n host {0};\n ttl {1};\n n {1};\n}}\n"}};
+  for (const auto& [format, notation] : notations) {
+    const auto text = [&](const char* host, int n) { return fmt::format(fmt::runtime(notation), host, n); };
+    EXPECT_EQ(promoted(format, text("s", 9), text("p", 5), {}).content, text("p", 9));
+  }
+}
+
 TEST(PromoteText, AsksIfTheTargetHasMoreAddressesThatNothingTellsApart) {
   EXPECT_THAT(promoted(Format::xml, "<r><n host='s'/></r>", "<r><n host='p'/><n host='q'/></r>", {}).missing,
               ElementsAre("r.n.@host"));

@@ -1,6 +1,7 @@
 #include "server/service/configs/pipeline_check.h"
 
 #include <algorithm>
+#include <functional>
 #include <optional>
 #include <set>
 #include <tuple>
@@ -12,6 +13,7 @@
 #include "base/error_json.h"
 #include "base/text/text.h"
 #include "documents/keys/changed_keys.h"
+#include "documents/keys/written_keys.h"
 #include "model/audit_action.h"
 #include "model/release_source.h"
 #include "model/rollout.h"
@@ -76,10 +78,13 @@ Result<ValueEffects> effects_on(const Release& current, Format format, std::opti
   const auto rows =
       changed_keys(current.format, current.content, content ? format : current.format, content.value_or(""), until);
   if (!rows) return fail(errors::PipelineCheckTimeout{});
+  const bool has_notations = format == Format::yaml || format == Format::json;
   for (const ChangedKey& row : *rows) {
     const auto add = [&](EffectKind kind, std::string_view key, std::string_view value) {
       if (key.starts_with("line ") && trim(value).empty()) return;
-      effects.insert({kind, without_positions(key), row.item_name, std::string(trim(value)), std::string(key)});
+      // A formatter that writes true for yes has not corrected the value.
+      const std::string text = has_notations ? value_of_notation(trim(value)) : std::string(trim(value));
+      effects.insert({kind, without_positions(key), row.item_name, text, std::string(key)});
     };
     const EffectKind goes = row.after ? EffectKind::is_replaced : EffectKind::is_removed;
     for (const FlatKey& part : row.parts)
@@ -153,7 +158,9 @@ class PipelineCheck {
       const auto key = undone_key(wanted, back, keeps_newer);
       if (!key) continue;
       if (hidden || key->empty()) return std::optional<Error>(what);
-      return std::optional<Error>(Error(what).with_advice(errors::PipelineUndoesKey{.key = *key}));
+      Error undone = Error(what).with_advice(errors::PipelineUndoesKey{.key = *key});
+      if (by_hand || std::ranges::includes(wanted, back, std::less<>())) return std::optional<Error>(undone);
+      return std::optional<Error>(std::move(undone).with_advice(errors::PipelineHasPartOfChange{}));
     }
     return std::nullopt;
   }
