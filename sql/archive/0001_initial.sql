@@ -76,6 +76,27 @@ CREATE TABLE release (
 CREATE INDEX release_of_config ON release (key, id);
 CREATE INDEX release_by_time ON release USING brin (time);
 
+-- Each content that a gray release has had. A row is written again when the content is no longer served.
+CREATE TABLE gray_content (
+  key text NOT NULL,
+  revision bigint NOT NULL,                  -- in which the gray release got it
+  name text NOT NULL,                        -- of the gray release
+  status text NOT NULL,                      -- 'running', 'replaced', 'promoted' or 'abandoned'
+  base_version bigint NOT NULL,              -- the release on which it is based
+  format text NOT NULL,
+  secret boolean NOT NULL,
+  md5 text NOT NULL,
+  sha256 text NOT NULL,
+  author text NOT NULL,
+  comment text NOT NULL,
+  time timestamptz NOT NULL,
+  size bigint NOT NULL,
+  change_request bigint NOT NULL,
+  source text NOT NULL,
+  content bytea NOT NULL,
+  PRIMARY KEY (key, revision)
+);
+
 -- Partitions (audit_2026_11) are created as needed: old ones can be detached and dropped.
 CREATE TABLE audit (
   id bigint NOT NULL,

@@ -28,6 +28,8 @@ struct ProposedConfig {
   Revision draft = 0;   // the revision of the draft with this content; 0: none
   Version rolled_back_from = 0;  // the version that had this content, or that a removal undoes; 0: no rollback
   std::string source{};          // as in ReleaseInfo
+  // Of a rollback: the names of the gray releases that its publish ends.
+  std::vector<std::string> abandons{};
 };
 
 struct ReviewEvent {

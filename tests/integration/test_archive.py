@@ -183,7 +183,14 @@ def test_first_query_after_a_restart_of_the_database_succeeds(place, tmp_path):
 
 def test_returns_history_that_the_node_has_deleted(place):
     postgres, node, admin = place(**FORGETFUL)
-    publish(admin, *range(1, 8))
+    publish(admin, 1)
+    gray = {"query": {"gray": "canary"}, "expect": (200, 201)}
+    grays = [
+        admin.put("/v1/gray/" + KEY, {"content": f"a: {number}\n", "percent": 100}, **gray).json()["revision"]
+        for number in range(10, 15)
+    ]
+    admin.delete("/v1/gray/" + KEY, **gray)
+    publish(admin, *range(2, 8))
     admin.put("/v1/users/zhang", {"password": "password of zhang"}, expect=201)
     archived(admin)
     wait_until_forgotten(admin, 5)
@@ -203,6 +210,13 @@ def test_returns_history_that_the_node_has_deleted(place):
     assert b"-a: 1\n+a: 2" in admin.get(releases(KEY), query={"diff": "1..2"}, expect=200).body
     back = admin.post(releases(KEY), query={"rollback": 2}, expect=200).json()
     assert (back["version"], admin.read(KEY).body) == (8, b"a: 2\n")
+
+    assert admin.get(config(KEY), query={"gray": f"@{grays[0]}"}, expect=200).body == b"a: 10\n"
+    listed = admin.items(releases(KEY), limit=2)[-1]["gray_contents"]
+    assert [each["revision"] for each in listed] == grays[::-1]
+    assert [each["status"] for each in listed] == ["abandoned"] + 4 * ["replaced"]
+    postgres.sql("UPDATE config_center.gray_content SET content = 'else'")
+    admin.get(config(KEY), query={"gray": f"@{grays[0]}"}, expect=500)
 
     postgres.sql("UPDATE config_center.release SET content = 'else' WHERE version = 3")
     assert (

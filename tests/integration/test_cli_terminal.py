@@ -10,6 +10,7 @@ import subprocess
 import sys
 import textwrap
 import threading
+import time
 
 import pytest
 
@@ -414,6 +415,17 @@ def test_tables_fit_the_terminal_and_have_local_times(cli, admin, key):
     assert status == 0 and re.search(r"\d{4}-\d\d-\d\d \d\d:\d\d:\d\d ", shown) and "Z" not in shown.split("\n", 1)[1]
     assert all(len(line.rstrip()) <= 80 for line in shown.splitlines())
     assert re.search(r"T\d\d:\d\d:\d\d\.\d{3}Z", cli("history", key).stdout)
+
+
+@pytest.mark.parametrize("minutes", [-20, 20])
+def test_a_shown_time_selects_its_release_when_the_clocks_go_back(cli, admin, app, key, minutes):
+    admin.publish(key, b"a: 1\n")
+    change = time.gmtime(time.time() + 60 * minutes)
+    day = change.tm_yday - 1
+    cli.variables["TZ"] = f"WIN0SUM,{(day + 180) % 365},{day}/{change.tm_hour + 1}:{change.tm_min}"
+    _, shown = on_terminal(cli, "history", key, prompt="never", answer="")
+    [moment] = re.findall(r"\d{4}-\d\d-\d\d \d\d:\d\d:\d\d\+0\d:00", shown)
+    assert "nothing to roll back" in cli("rollback", f"dev/{app}", "--to", moment).stdout
 
 
 def test_asks_for_a_confirmation(cli, admin, key):

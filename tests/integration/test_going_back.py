@@ -5,6 +5,7 @@ import random
 import pytest
 
 from client import config, log_in, releases
+from command import Command
 from node import Node, free_port
 
 LABELS = ("", "blue", "green")
@@ -52,7 +53,9 @@ def test_abandons_the_gray_releases_that_have_begun_since_in_the_same_revision(a
     put_gray(admin, same, "green", "a: 4\n")
     admin.post("/v1/rollback", query={"place": place, "to": then, "previewed": seen["revision"]}, expect=412)
 
+    assert "green" not in cli("rollback", place, "--to", then, "--dry-run").stderr
     shown = cli("rollback", place, "--to", then, "--yes").stdout
+    assert f"rolled back {same}" not in shown
     assert "abandons the gray release blue" in shown and "abandons the gray release green" in shown
     assert (running(admin, same), running(admin, changed)) == ([], ["old"])
     assert len(admin.items(releases(same))) == 1 and admin.read(changed).body == b"a: 1\n"
@@ -106,6 +109,68 @@ def test_warns_of_old_passwords_and_keeps_the_current_ones(admin, cli, make_user
     assert "old_passwords" not in preview(make_user("publisher"), place=key, version=1)
 
 
+# The name of a config, and its content with a place for a password and for another value.
+WITH_PASSWORD = [
+    ("env.yaml", "env:\n  - name: POOL\n    value: 'OTHER'\n  - name: DB_PASSWORD\n    value: @PW\n"),
+    ("users.json", '{"users": [{"name": "li", "password": "@PW", "pool": "OTHER"}]}'),
+    ("args.yaml", "args: [--pool=OTHER, --password, @PW]\n"),
+    ("tokens.toml", 'pool = "OTHER"\npasswords = ["@PW"]\n'),
+    ("list.properties", "db[0].password=@PW\ndb[0].pool=OTHER\ndb[0].name=shop\n"),
+    ("anchor.yaml", "a: {password: &p @PW, pool: OTHER}\nb: {password: *p}\n"),
+    ("url.yaml", "url: postgres://shop:@PW@OTHER.example/shop\n"),
+    ("odbc.properties", "connection=Server=OTHER;Password=@PW\n"),
+    ("jasypt.properties", "db.login=ENC(@PW)\npool=OTHER\n"),
+    ("file.yaml", "data:\n  app.ini: |\n    pool = OTHER\n    password = @PW\n"),
+    ("beans.xml", '<b><property name="password" value="@PW&amp;"/><property name="pool" value="OTHER"/></b>'),
+    ("two.xml", "<a>\n<db><password>fixed-one</password></db>\n<db><password>@PW</password></db>\n<p>OTHER</p></a>"),
+    ("env.txt", 'POOL=OTHER\nDB_PASSWORD="@PW"\n'),
+]
+
+
+@pytest.mark.parametrize(("name", "text"), WITH_PASSWORD, ids=[name for name, _ in WITH_PASSWORD])
+def test_finds_and_keeps_a_password_wherever_it_is(admin, app, name, text):
+    def content(password, other):
+        return text.replace("@PW", password).replace("OTHER", other).encode()
+
+    key = f"dev/{app}/default/{name}"
+    for password, other in (("hunter2old", "good"), ("s3cr3tnew", "good"), ("s3cr3tnew", "fine"), ("s3cr3tnew", "bad")):
+        admin.publish(key, content(password, other))
+    assert "old_passwords" not in preview(admin, place=key, version=3)
+    [warning] = preview(admin, place=key, version=1)["old_passwords"]
+    assert "hunter2old" not in str(warning)
+    admin.post("/v1/rollback", query={"place": key, "version": 1, "keep_passwords": "true"}, expect=200)
+    assert admin.read(key).body.replace(b'"', b"") == content("s3cr3tnew", "good").replace(b'"', b"")
+
+
+def test_names_the_passwords_that_it_cannot_keep(admin, app):
+    key = f"dev/{app}/default/a.xml"
+    admin.publish(key, b"<a><password>first-old</password><password>second-old</password></a>")
+    admin.publish(key, b"<a><password>the-new-one</password></a>")
+    assert "cannot be kept" in preview(admin, place=key, version=1)["old_passwords"][0]["message"]
+    admin.post("/v1/rollback", query={"place": key, "version": 1, "keep_passwords": "true"}, expect=412)
+    admin.publish(key, b"<a/>")
+    assert preview(admin, place=key, version=2)["old_passwords"][0]["reason"] == "rollback_adds_password"
+
+
+def test_a_change_request_abandons_the_same_gray_releases(admin, cli, app):
+    place = f"prod/{app}"
+    same, changed = f"{place}/default/same.yaml", f"{place}/default/changed.yaml"
+    for key in (same, changed):
+        admin.publish(key, b"a: 1\n")
+    then = put_gray(admin, changed, "old", "a: 7\n")["revision"]
+    admin.publish(changed, b"a: 2\n")
+    put_gray(admin, changed, "blue", "a: 3\n")
+    put_gray(admin, same, "green", "a: 4\n")
+    number = cli.json("rollback", place, "--to", then, "--change-request", "back")["number"]
+    assert f"{same}: abandons the gray release green" in cli("change", "show", number).stdout
+    assert running(admin, same) == ["green"]
+    assert "cannot become one" in cli("change", "publish", number, "--gray", "try", "--percent", 5, expect=1).stderr
+
+    cli("change", "publish", number)
+    assert (running(admin, same), running(admin, changed)) == ([], ["old"])
+    assert len(admin.items(releases(same))) == 1 and admin.read(changed).body == b"a: 1\n"
+
+
 @pytest.mark.parametrize("guess", ["the-real-one", "another-one"])
 def test_keeping_the_passwords_confirms_no_guess(admin, make_user, key, guess):
     admin.publish(key, b"password: the-real-one\n", secret="true")
@@ -113,7 +178,7 @@ def test_keeping_the_passwords_confirms_no_guess(admin, make_user, key, guess):
     publisher.publish(key, f'{{"password": "{guess}"}}'.encode(), format="json")
     query = {"place": key, "version": 1, "keep_passwords": "true"}
     publisher.get("/v1/rollback", query=query, expect=403)
-    admin.get("/v1/rollback", query=query, expect=200 if guess == "the-real-one" else 412)
+    admin.get("/v1/rollback", query=query, expect=200)
 
 
 def test_a_revision_that_has_started_a_gray_release_is_undone(admin, cli, key):
@@ -151,13 +216,15 @@ def test_goes_back_to_the_revision_of_a_restored_backup(make_node, command, tmp_
     node = make_node()
     admin = log_in(node)
     key = "dev/shop/default/a.yaml"
+    admin.publish(key, b"a: 0\n")
     admin.publish(key, b"a: 1\n")
     last = admin.publish("dev/pay/default/a.yaml", b"a: 1\n")["revision"]
     node.stop()
     backup = command.json("backup", "create", tmp_path, "--data-dir", node.data)["file"]
     command("backup", "restore", backup, "--data-dir", node.data, "--replace", "--yes")
     admin = log_in(node.start())
-    admin.publish(key, b"a: 2\n")
+    Command(tmp_path / "home", node, CONFIG_CENTER_TOKEN=admin.token)("rollback", key)
+    assert admin.read(key).body == b"a: 0\n"
     admin.get("/v1/rollback", query={"place": "dev/shop", "to": last + 1000}, expect=404)
     admin.post("/v1/rollback", query={"place": "dev/shop", "to": last}, expect=200)
     assert admin.read(key).body == b"a: 1\n"

@@ -138,10 +138,49 @@ def test_asks_before_instances_lose_a_config(cli, admin, client, app, group):
     wait_until(lambda: admin.items("/v1/instances", key=f"dev/{app}/default/a"), "the instance is known")
 
     told = cli("app", "mapping", "set", "nacos-group", group, app + "x", expect=2).stderr
-    assert f"instances that may lose dev/{app}/default/a: 1" in told and "--yes" in told
+    assert f"1 instance would lose dev/{app}/default/a: 127.0.0.1" in told and "--yes" in told
     assert read_as_nacos(client, group, "a") == "here"
     assert "warning" in cli("app", "mapping", "set", "nacos-group", group, app + "x", "--yes").stderr
     assert read_as_nacos(client, group, "a") is None
+
+
+def losses(admin, method, mapping, target=None):
+    """The preview, as tuples: the config, the one that they get instead, and the instances."""
+    arguments = ({"target": target},) if target else ()
+    answer = getattr(admin, method)(f"/v1/mappings/{mapping}", *arguments, query={"dry_run": "true"}, expect=(200, 204))
+    found = answer.json().get("losses", []) if answer.body else []
+    return [(each["key"], each.get("instead"), each["instances"]) for each in found]
+
+
+def test_the_preview_names_only_the_instances_that_send_the_name(admin, client, app, group):
+    key, other = f"dev/{app}/default/a", f"dev/{app}-2/default/a"
+    for each in (key, other):
+        admin.publish(each, "here")
+    admin.put(f"/v1/mappings/nacos-group/{group}", {"target": app}, expect=201)
+    for name, sent in (("mapped", group), ("direct", app)):
+        query = {"accessToken": client.token, "group": sent, "dataId": "a"}
+        client.get("/nacos/v1/cs/configs", query=query, headers={"X-Config-Instance": name}, expect=200)
+
+    assert losses(admin, "delete", f"nacos-group/{group}") == [(key, None, ["mapped"])]
+    assert losses(admin, "put", f"nacos-group/{app}", f"{app}-2") == [(key, other, ["direct"])]
+    assert losses(admin, "put", f"nacos-group/{group}x", "nothing") == []
+    assert (key, None, ["direct", "mapped"]) in losses(admin, "put", "nacos-data-id/a", "b")
+
+
+def test_the_preview_knows_labels_and_data_centers(admin, client, app):
+    key, of_eu = f"dev/{app}/default/application.yaml", f"dev/{app}/eu/application.yaml"
+    for each in (key, of_eu):
+        admin.publish(each, "a: 1\n")
+    admin.put(f"/v1/mappings/spring-label/{app}", {"target": "default"}, expect=201)
+    for name, path in (("plain", ""), ("labelled", f"/{app}")):
+        client.get(f"/spring/dev/{app}/default{path}", headers={"X-Config-Instance": name}, expect=200)
+    for name, query in (("any", {}), ("named", {"dc": "dc1"})):
+        client.get(f"/v1/kv/{key}", query=query, headers={"X-Config-Instance": name}, expect=200)
+
+    assert losses(admin, "delete", f"spring-label/{app}") == [(key, None, ["labelled"])]
+    assert losses(admin, "put", f"spring-label/{app}", "eu") == [(key, of_eu, ["labelled"])]
+    assert losses(admin, "put", f"spring-label/{app}", "main") == []
+    assert losses(admin, "put", "consul-datacenter/eu", "local") == [(key, None, ["named"])]
 
 
 def test_labels_of_spring(cli, admin, client, app):
@@ -170,7 +209,7 @@ def test_consul_answers_only_for_its_data_centers(cli, client, app):
             refused = client.send(method, f"{target}?{parameter}=eu", b"[]", expect=500).text
             assert refused.startswith("No path to datacenter") and "mapping set consul-datacenter" in refused
 
-    cli("app", "mapping", "set", "consul-datacenter", "eu", "local")
+    cli("app", "mapping", "set", "consul-datacenter", "eu", "local", "--yes")
     assert client.get(path + "?dc=eu&raw", expect=200).text == "europe"
     client.get(path + "?dc=dc1", expect=500)
     assert client.get("/v1/catalog/datacenters", expect=200).json() == ["eu"]

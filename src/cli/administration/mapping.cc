@@ -1,18 +1,17 @@
-#include <map>
-#include <optional>
-#include <set>
+#include <algorithm>
+#include <string>
+#include <utility>
 
 #include <CLI/CLI.hpp>
+#include <boost/json.hpp>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "base/text/text.h"
+#include "base/text/table.h"
 #include "cli/commands.h"
-#include "cli/configs/release_output.h"
 #include "cli/session.h"
 #include "cli/translated.h"
 #include "cli/typed_names.h"
-#include "contract/cluster/instances.h"
 #include "contract/configs/mappings.h"
 
 namespace cc::cli {
@@ -37,75 +36,59 @@ Result<> list_mappings(Session& session) {
       translated("no mappings"));
 }
 
-// The config that the instance gets if the name that leads to `before` leads to `after`; nullopt: it is not affected.
-std::optional<ConfigKey> remapped(const contract::Instance& instance, MappingKind kind, const std::string& before,
-                                  const std::string& after) {
-  ConfigKey key = ConfigKey::of(parts_of(instance.key));
-  const bool is_label = kind == MappingKind::spring_label;
-  // Spring clients get the default cluster with each label.
-  if (!instance.protocol.starts_with(is_label ? "spring" : "nacos") || (is_label && key.cluster == "default"))
-    return {};
-  std::string& part = is_label                               ? key.cluster
-                      : kind == MappingKind::nacos_namespace ? key.environment
-                      : kind == MappingKind::nacos_group     ? key.application
-                                                             : key.name;
-  if (part != before) return {};
-  part = after;
-  return key;
+std::string losses_text(const contract::MappingPreview& preview) {
+  std::string text;
+  for (const contract::MappingLoss& each : preview.losses) {
+    const std::string names = escape_lines_for_terminal(fmt::to_string(fmt::join(each.instances, ", "))) +
+                              (each.count > each.instances.size() ? ", …" : "");
+    text += each.instead.empty() ? translated_plural(each.count, "{} instance would lose {}: {}\n",
+                                                     "{} instances would lose {}: {}\n", each.count, each.key, names)
+                                 : translated_plural(each.count, "{} instance would get {} instead of {}: {}\n",
+                                                     "{} instances would get {} instead of {}: {}\n", each.count,
+                                                     each.instead, each.key, names);
+  }
+  if (preview.may_have_more_instances)
+    text += translated("There may be more instances: a node has not answered, or has just started.\n");
+  return text;
 }
 
-// Prints the instances that have a config now, and would have none if the name led to `after`. Returns whether there
-// are any. Nodes do not remember the names that an instance has sent, so it may have used another one for that target.
-Result<bool> print_mapping_losses(Session& session, MappingKind kind, const std::string& name,
-                                  const std::string& after) {
-  constexpr std::size_t kNamedInstances = 5;
-  TRY(const auto mappings, session.call(contract::kListMappings));
-  std::string before = name;
-  for (const contract::ShownMapping& each : mappings.items) {
-    if (each.kind == to_string(kind) && each.name == name) before = each.target;
+// Shows the preview, and asks if instances would be left without a config, or if `always_ask`.
+template <class Request, class Response>
+Result<> change_mapping(Session& session, const contract::Operation<Request, Response>& operation,
+                        const Request& request, bool always_ask, const std::string& what, const std::string& done) {
+  http::ClientRequest dry_run = client::request_of(operation, request);
+  dry_run.target += "?dry_run=true";
+  TRY(const http::ClientResponse response, session.call(std::move(dry_run)));
+  contract::MappingPreview preview;
+  if (!response.body.empty()) {
+    TRY(const auto received, client::response_of(operation, response));
+    preview = received.preview;
   }
-  if (before == after || kind == MappingKind::consul_datacenter) return false;
-  std::map<std::pair<std::string, ConfigKey>, std::set<std::string>> moved;  // by the config before and after
-  contract::InstanceFilter filter{.page = {.limit = PageRequest::kMaxItems, .cursor = {}}};
-  do {
-    TRY(const auto page, session.call(contract::kListInstances, filter));
-    for (const contract::Instance& each : page.items) {
-      if (const auto key = remapped(each, kind, before, after))
-        moved[{each.key, *key}].insert(printable(each.name.empty() ? each.address : each.name, Limits{}.name));
-    }
-    filter.page.cursor = page.next;
-  } while (!filter.page.cursor.empty());
-  bool any = false;
-  for (auto& [keys, instances] : moved) {
-    TRY(const auto there, published(session, keys.second));
-    if (there) continue;
-    any = true;
-    const std::size_t count = instances.size();
-    if (count > kNamedInstances) instances.erase(std::next(instances.begin(), kNamedInstances), instances.end());
-    fmt::print(
-        stderr, "{}",
-        translated("{} does not exist; instances that may lose {}: {} ({})\n", keys.second.to_string(), keys.first,
-                   count, fmt::to_string(fmt::join(instances, ", ")) + (count > kNamedInstances ? ", …" : "")));
+  if (session.dry_run) {
+    boost::json::object shown = contract::to_json(preview).as_object();
+    shown["dry_run"] = true;
+    shown["would"] = what;
+    return session.print(shown,
+                         [&] { return losses_text(preview) + translated("would {}; nothing was changed\n", what); });
   }
-  return any;
+  fmt::print(stderr, "{}", losses_text(preview));
+  const auto gets_none = [](const contract::MappingLoss& each) { return each.instead.empty(); };
+  if (always_ask || std::ranges::any_of(preview.losses, gets_none)) TRYV(session.confirm(what));
+  return session.change(operation, request, what, done);
 }
 
 Result<> set_mapping(Session& session, const MappingOptions& options) {
   TRY(const MappingKind kind, checked_kind(options));
   if (kind == MappingKind::nacos_group) warn_of_unknown_application(session, options.target);
-  const std::string what = translated("map {} {} to {}", options.kind, options.name, options.target);
-  TRY(const bool loses, print_mapping_losses(session, kind, options.name, options.target));
-  if (loses) TRYV(session.confirm(what));
-  return session.change(contract::kPutMapping, {kind, options.name, options.target}, what,
+  return change_mapping(session, contract::kPutMapping, Mapping{kind, options.name, options.target}, false,
+                        translated("map {} {} to {}", options.kind, options.name, options.target),
                         translated("mapped {} {} to {}\n", options.kind, options.name, options.target));
 }
 
 Result<> delete_mapping(Session& session, const MappingOptions& options) {
   TRY(const MappingKind kind, checked_kind(options));
-  const std::string what = translated("delete the mapping {} {}", options.kind, options.name);
-  TRYV(print_mapping_losses(session, kind, options.name, options.name));
-  TRYV(session.confirm(what));
-  return session.change(contract::kDeleteMapping, {kind, options.name}, what,
+  return change_mapping(session, contract::kDeleteMapping, contract::MappedName{kind, options.name}, true,
+                        translated("delete the mapping {} {}", options.kind, options.name),
                         translated("deleted the mapping {} {}\n", options.kind, options.name));
 }
 

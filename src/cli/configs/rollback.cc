@@ -1,6 +1,7 @@
 #include "contract/configs/rollback.h"
 
 #include <algorithm>
+#include <span>
 
 #include <CLI/CLI.hpp>
 #include <boost/json.hpp>
@@ -23,7 +24,6 @@
 #include "cli/translated.h"
 #include "contract/configs/releases.h"
 #include "contract/gray/gray.h"
-#include "model/rollout.h"
 
 namespace cc::cli {
 namespace {
@@ -151,6 +151,7 @@ Result<> print_rollback(Session& session, const RollbackOptions& options, client
   const auto as_text = [&] {
     std::string text;
     for (const contract::Published& each : commit.published) {
+      if (each.unchanged) continue;
       text += each.deleted.value_or(false) ? translated("deleted {}\n", each.key)
                                            : translated("rolled back {}: release {}\n", each.key, each.version);
     }
@@ -194,6 +195,8 @@ Result<> roll_back_revision(Session& session, const RollbackOptions& options) {
 
 std::string preview_text(const contract::RollbackPreview& preview) {
   std::string text;
+  for (const contract::GrayToAbandon& gray : preview.abandons)
+    text += translated("  {}  abandons the gray release {}\n", gray.key, gray.name);
   for (const contract::ConfigSummary& config : preview.configs)
     text += config_summary_text(config);
   if (const std::uint64_t more = preview.config_count - preview.configs.size(); more != 0)
@@ -218,9 +221,6 @@ Result<> request_rollback(Session& session, const RollbackOptions& options, cons
                                          .title = options.change_request.title,
                                          .description = options.message,
                                          .reviewers = options.change_request.reviewers};
-  for (const contract::GrayToAbandon& gray : preview.abandons) {
-    if (!start_of_rollout(gray.name)) session.warn_of_gray_release(gray.key, gray.name);
-  }
   if (session.dry_run) {
     TRYV(session.check_change(client::request_of(contract::kOpenRollbackRequest, wanted)));
     const std::string what = translated_plural(preview.config_count, "open a change request for {} config",
@@ -249,10 +249,13 @@ Result<contract::RollbackTarget> target_of(const RollbackOptions& options) {
 Result<> roll_back_with_preview(Session& session, const RollbackOptions& options) {
   TRY(contract::RollbackTarget target, target_of(options));
   TRY(auto preview, session.call(contract::kPreviewRollback, target));
-  TRY(const bool keeps, wants_current_passwords(session, preview));
-  if (keeps) {
-    target.keep_passwords = true;
-    TRY(preview, session.call(contract::kPreviewRollback, target));
+  if (target.keep_passwords) {
+    fmt::print(stderr, "{}", warning_lines(preview.old_passwords));  // those without a current value
+  } else {
+    TRY(target.keep_passwords, wants_current_passwords(session, preview));
+    if (target.keep_passwords) {
+      TRY(preview, session.call(contract::kPreviewRollback, target));
+    }
   }
   // After the preview, which guards against later changes.
   if (options.if_match) {
@@ -276,12 +279,7 @@ Result<> roll_back_with_preview(Session& session, const RollbackOptions& options
   const std::string place = target.place.empty() ? translated("revision {}", target.revision) : target.place;
   const std::string what = translated_plural(preview.config_count, "roll back {} config in {}",
                                              "roll back {} configs in {}", preview.config_count, place);
-  if (session.output == Output::table) {
-    std::string text;
-    for (const contract::GrayToAbandon& gray : preview.abandons)
-      text += translated("  {}  abandons the gray release {}\n", gray.key, gray.name);
-    TRYV(write_output(text + preview_text(preview)));
-  }
+  if (session.output == Output::table) TRYV(write_output(preview_text(preview)));
   // The preview knows of no emergency.
   if (session.dry_run || (preview.refusal && session.emergency.empty()))
     TRYV(session.check_change(client::request_of(contract::kRollBack, wanted)));
@@ -313,9 +311,12 @@ Result<bool> keeps_passwords(Session& session, const RollbackOptions& options) {
 // If a rollout or a newer gray release runs, that is the change to undo, so it selects the published one.
 Result<RollbackOptions> with_previous_version(Session& session, RollbackOptions options) {
   TRY(const ConfigKey key, parse_key(options.key));
-  // Between two versions there can be a deletion.
-  TRY(const auto history, session.call(contract::kReadHistory, {.key = key, .page = {.limit = 3}}));
-  const auto& all = history.items;
+  // Between two versions there can be a deletion, and restores.
+  TRY(const auto history, session.call(contract::kReadHistory, {.key = key, .page = {.limit = 20}}));
+  std::span all(history.items);
+  // A restore that has published the same content again is no change to undo.
+  while (all.size() > 1 && all[0].author == "restore" && !all[1].deleted && all[0].sha256 == all[1].sha256)
+    all = all.subspan(1);
   // After the history, so that a promotion between the two requests is a conflict.
   TRY(const std::string rollout, running_rollout(session, key));
   TRY(const auto grays, session.call(contract::kListGrayReleases, {.key = key.to_string()}));
@@ -341,7 +342,7 @@ Result<RollbackOptions> with_previous_version(Session& session, RollbackOptions 
   }
   options.version = previous->version;
   // After another publish, this would no longer be the previous version.
-  if (!options.if_match && !all.front().deleted) options.if_match = all.front().revision;
+  if (!options.if_match && !all.front().deleted) options.if_match = history.items.front().revision;
   return options;
 }
 

@@ -84,7 +84,7 @@ Result<> open_change(Session& session, const ChangeOptions& options) {
   wanted.reviewers = options.reviewers;
   TRY(const auto request, session.call(contract::kOpenChangeRequest, wanted));
   session.notice = translated("to see the changes: config-center change show {}", request.number);
-  return session.print(request.json, [&] { return translated("opened {}\n", summary_of(request)); });
+  return print_request(session, request);
 }
 
 // "removed the approvals of li, wang: the contents are new\n"; "" if all approvals are still valid.
@@ -181,10 +181,12 @@ std::string changes_besides_text(const ShownConfig& config) {
   if (config.remove) return translated("{}: will be deleted\n", key);
   const std::string_view format = to_string(config.format.value_or(Format::text));
   std::string text;
+  for (const std::string& name : config.abandons)
+    text += translated("{}: abandons the gray release {}\n", key, name);
   if (!config.published_format) {
-    text = translated("{}: new config in the format {}\n", key, format);
+    text += translated("{}: new config in the format {}\n", key, format);
   } else if (config.published_format != config.format) {
-    text = translated("{}: the format changes from {} to {}\n", key, to_string(*config.published_format), format);
+    text += translated("{}: the format changes from {} to {}\n", key, to_string(*config.published_format), format);
   }
   if (!config.secret || config.secret == config.published_secret) return text;
   return text + (*config.secret ? translated("{}: becomes secret\n", key)

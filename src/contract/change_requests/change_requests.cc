@@ -26,7 +26,8 @@ Result<ProposedConfig> proposed_config(ListedConfig listed) {
                         .version = listed.version,
                         .hidden = listed.masked,
                         .draft = listed.draft,
-                        .source = std::move(listed.source)};
+                        .source = std::move(listed.source),
+                        .abandons = std::move(listed.abandons)};
 }
 
 Record table_of_change_request(const FieldOf<ChangeRequest>& configs) {
@@ -115,6 +116,7 @@ Record describe(Of<ListedConfig> of) {
       member<&T::remove>("delete", "true: the config is deleted").if_set(), member<&T::format>("format"),
       member<&T::secret>("secret", "Whether the config becomes secret or stops being secret. Absent: unchanged"),
       member<&T::masked>("masked", "true: the content is secret, and the caller has no permission to see it").if_set(),
+      member<&T::abandons>("abandons", "Of a rollback: the gray releases that its publish ends").if_set(),
       member<&T::version>("version", "The release with which it was published").if_set().schema(kFromOne),
       member<&T::draft>(
           "draft_revision",
@@ -133,7 +135,8 @@ ListedConfig listed_config(const ProposedConfig& config) {
           .masked = config.hidden,
           .version = config.version,
           .draft = config.draft,
-          .source = config.source};
+          .source = config.source,
+          .abandons = config.abandons};
 }
 
 const Type& type_of(Of<ProposedConfig>) {
@@ -242,7 +245,7 @@ Record describe(Of<WantedConfig> of) {
       member<&T::may_be_empty>("empty", "Blank content can replace other content").if_set(),
       member<&T::secret>("secret"),
       member<&T::keep>("keep", "Keep the config as it is in the change request, also if it is outdated").if_set(),
-      hidden<&T::rolled_back_from>()));
+      hidden<&T::rolled_back_from>(), hidden<&T::abandons>()));
 }
 
 Record describe(Of<NewChangeRequest> of) {

@@ -28,6 +28,7 @@ struct ListedConfig {
   Version version = 0;
   Revision draft = 0;
   std::string source{};
+  std::vector<std::string> abandons{};
 };
 Record describe(Of<ListedConfig>);
 ListedConfig listed_config(const ProposedConfig& config);
@@ -70,12 +71,13 @@ struct WantedConfig {
   bool remove = false;
   bool keep = false;  // as it is in the change request, also if it is outdated
   std::optional<std::string> content{};
-  std::optional<Format> format{};      // absent: the format of the config, otherwise by its name
-  std::optional<bool> secret{};        // absent: unchanged
-  std::optional<Revision> draft{};     // the revision of the draft with the content
-  std::optional<Revision> expected{};  // of the config; 0: it must not exist
-  bool may_be_empty = false;           // accepts blank content for a config that has content
-  Version rolled_back_from = 0;        // set by the server for a rollback
+  std::optional<Format> format{};       // absent: the format of the config, otherwise by its name
+  std::optional<bool> secret{};         // absent: unchanged
+  std::optional<Revision> draft{};      // the revision of the draft with the content
+  std::optional<Revision> expected{};   // of the config; 0: it must not exist
+  bool may_be_empty = false;            // accepts blank content for a config that has content
+  Version rolled_back_from = 0;         // set by the server for a rollback
+  std::vector<std::string> abandons{};  // likewise
 };
 Record describe(Of<WantedConfig>);
 
@@ -161,7 +163,8 @@ inline constexpr Operation<NewChangeRequest, ShownChangeRequest> kOpenChangeRequ
      .summary = "Open a change request",
      .description = "The contents are validated as for publishing. Requires permission to edit drafts there.",
      .accepts = kChange | kPipeline,
-     .successes = {{{201, "The change request is open; nothing is published"}}},
+     .successes = {{{201, "The change request is open; nothing is published"},
+                    {200, "A request with these contents was sent back, and stays so; or a pipeline has one open"}}},
      .further_errors = {404, 412}}};
 
 inline constexpr Operation<ChangeRequestNumber, ChangeRequestWithContent> kReadChangeRequest{

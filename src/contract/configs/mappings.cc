@@ -55,12 +55,28 @@ Record describe(Of<Mappings> of) {
       member<&Mappings::items>("items"));
 }
 
+Record describe(Of<MappingLoss> of) {
+  using T = MappingLoss;
+  return record(
+      of, {.name = "MappingLoss", .description = "The instances that would no longer get a config"},
+      member<&T::key>("key"), member<&T::instead>("instead", "The config that they would get. Absent: none").if_set(),
+      member<&T::count>("count"), member<&T::instances>("instances", "The names or addresses of the first five"));
+}
+
+Record describe(Of<MappingPreview> of) {
+  using T = MappingPreview;
+  return record(of, {}, member<&T::losses>("losses", "Only of a dry run").if_set(),
+                member<&T::may_have_more_instances>(
+                    "may_have_more_instances", "A node has not answered or has just started, or the list is cut off")
+                    .if_set());
+}
+
 Record describe(Of<SavedMapping> of) {
   return record(
       of,
       {.name = "SavedMapping",
        .example = R"({"kind": "nacos-group", "name": "DEFAULT_GROUP", "target": "order-service", "revision": 43})"},
-      flat<&SavedMapping::mapping>(), member<&SavedMapping::revision>("revision"));
+      flat<&SavedMapping::mapping>(), member<&SavedMapping::revision>("revision"), flat<&SavedMapping::preview>());
 }
 
 Record describe(Of<RemovedMapping> of) {
@@ -68,7 +84,7 @@ Record describe(Of<RemovedMapping> of) {
   return record(
       of, {.name = "RemovedMapping", .example = R"({"kind": "nacos-group", "name": "DEFAULT_GROUP", "revision": 44})"},
       member<&T::kind>("kind").schema(kIsMappingKind), member<&T::name>("name", kAboutMappedName),
-      member<&T::revision>("revision"));
+      member<&T::revision>("revision"), flat<&T::preview>());
 }
 
 }  // namespace cc::contract

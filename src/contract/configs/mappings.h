@@ -1,6 +1,7 @@
 // Mappings of the names that clients of other products send.
 #pragma once
 
+#include <cstdint>
 #include <string>
 #include <vector>
 
@@ -30,21 +31,39 @@ struct Mappings {
 };
 Record describe(Of<Mappings>);
 
+// The instances that would no longer get a config.
+struct MappingLoss {
+  std::string key{}, instead{};
+  std::uint64_t count = 0;
+  std::vector<std::string> instances{};
+};
+Record describe(Of<MappingLoss>);
+
+struct MappingPreview {
+  std::vector<MappingLoss> losses{};
+  bool may_have_more_instances = false;
+  bool empty() const { return losses.empty() && !may_have_more_instances; }
+};
+Record describe(Of<MappingPreview>);
+
 struct SavedMapping {
   ShownMapping mapping;
   Revision revision = 0;
+  MappingPreview preview{};
 };
 Record describe(Of<SavedMapping>);
 
 struct RemovedMapping {
   std::string kind, name;
   Revision revision = 0;
+  MappingPreview preview{};
 };
 Record describe(Of<RemovedMapping>);
 
 inline constexpr std::string_view kAboutChangingMappings =
     "Needs an administrator of all environments. If clients would get other configs of an environment that needs "
-    "approvals or is frozen, it also needs the reason of an emergency.";
+    "approvals or is frozen, it also needs the reason of an emergency. If instances would lose configs, a dry run "
+    "names them, with status 200.";
 
 inline constexpr Operation<Nothing, Mappings> kListMappings{
     {.path = "/v1/mappings",

@@ -172,6 +172,12 @@ InstanceIdentity instance_of(const http::Request& request, const identity::Calle
                                                                                     : instance_of(request);
 }
 
+std::string datacenter_of(const http::Request& request) {
+  if (!request.target.contains('?')) return {};
+  const std::string name = request.query("dc").value_or("");
+  return name.empty() ? request.query("datacenter").value_or("") : name;
+}
+
 service::Requester requester_of(const http::Request& request, const identity::Caller& caller, std::string_view protocol,
                                 InstanceIdentity who) {
   // Terraform and `consul kv get`. Other clients of other protocols are programs, also with the login of a user.
@@ -183,26 +189,32 @@ service::Requester requester_of(const http::Request& request, const identity::Ca
           .name = request.header(kInstance),
           .user_agent = request.header("User-Agent"),
           .who = std::move(who),
-          .may_be_tool = (protocol == kNativeProtocol || may_be_pipeline) && !names_an_instance(request)};
+          .may_be_tool = (protocol == kNativeProtocol || may_be_pipeline) && !names_an_instance(request),
+          .names = {.datacenter = protocol == "consul" ? datacenter_of(request) : std::string()}};
 }
 
 void record_client(service::Context& context, const http::Request& request, const service::Call& call,
-                   const Release& release, std::string_view protocol, ReadKind kind) {
-  if (service::is_read_due(context, call.session.get(), call.instance.place, release.key_text, release.revision,
-                           context.clock.wall()))
-    note_read_of_request(context, request, requester_of(request, *call.caller, protocol, call.instance), release, kind);
+                   const Release& release, std::string_view protocol, ReadKind kind, const service::SentNames& names) {
+  if (!service::is_read_due(context, call.session.get(), call.instance.place, release.key_text, release.revision,
+                            context.clock.wall()))
+    return;
+  service::Requester requester = requester_of(request, *call.caller, protocol, call.instance);
+  if (names != service::SentNames{}) requester.names = names;
+  note_read_of_request(context, request, requester, release, kind);
 }
 
 void record_client(service::Context& context, const http::Request& request, const service::Call& call,
-                   const service::SelectedSources& selected, std::string_view protocol) {
+                   const service::SelectedSources& selected, std::string_view protocol,
+                   const service::SentNames& names) {
   const service::FlatConfig* noted = nullptr;  // the documents of a config usually follow each other
   for (const service::PropertySource& source : selected.sources) {
     if (std::exchange(noted, source.config.get()) != source.config.get())
-      record_client(context, request, call, *source.config->release, protocol);
+      record_client(context, request, call, *source.config->release, protocol, ReadKind::by_header, names);
   }
   // A gray release without keys for this instance is no source, but the instance has got it.
   for (const auto& [key, release] : selected.by_caller) {
-    if (release && !release->deleted) record_client(context, request, call, *release, protocol);
+    if (release && !release->deleted)
+      record_client(context, request, call, *release, protocol, ReadKind::by_header, names);
   }
 }
 

@@ -2,6 +2,7 @@
 // protocol: "Bearer" and a token or an access key, or empty. Each protocol has its own place for a client's credential.
 #pragma once
 
+#include <string>
 #include <string_view>
 
 #include "base/async/task.h"
@@ -58,6 +59,9 @@ InstanceIdentity instance_of(const http::Request& request, const identity::Calle
 
 inline constexpr std::string_view kNativeProtocol = "config-center";  // as Instance::protocol
 
+// The data center that a request of Consul names; empty if it names none.
+std::string datacenter_of(const http::Request& request);
+
 // The sender of the request, for server/service/cluster/instance_tracking.h. It refers to `request` and `caller`.
 service::Requester requester_of(const http::Request& request, const identity::Caller& caller, std::string_view protocol,
                                 InstanceIdentity who);
@@ -69,10 +73,12 @@ enum class ReadKind : unsigned char {
 };
 // Notes that the instance of `call` gets `release`. Very cheap if the same was noted recently.
 void record_client(service::Context& context, const http::Request& request, const service::Call& call,
-                   const Release& release, std::string_view protocol, ReadKind kind = ReadKind::by_header);
+                   const Release& release, std::string_view protocol, ReadKind kind = ReadKind::by_header,
+                   const service::SentNames& names = {});
 // The same for all configs of a merged answer.
 void record_client(service::Context& context, const http::Request& request, const service::Call& call,
-                   const service::SelectedSources& selected, std::string_view protocol);
+                   const service::SelectedSources& selected, std::string_view protocol,
+                   const service::SentNames& names = {});
 
 // The header `X-Config-Values: sealed`: a caller who may see the encrypted values of a config requests them encrypted,
 // as published.

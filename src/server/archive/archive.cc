@@ -1,9 +1,12 @@
 #include "server/archive/archive.h"
 
 #include <algorithm>
+#include <functional>
 #include <limits>
 #include <mutex>
 #include <utility>
+
+#include <fmt/format.h>
 
 #include "base/crypto/crypto.h"
 #include "server/archive/differences.h"
@@ -308,6 +311,36 @@ Result<Answer<Page<AuditRecord>>> Archive::audit(const state::Queries& here, con
   return from_here(here.audit(filter, page));
 }
 
+Result<ReleasePtr> Archive::gray_content(const state::Queries& here, const ConfigKey& key, Revision revision,
+                                         const Deadline& until) {
+  TRY(ReleasePtr own, here.gray_content(key, revision));
+  if (own) return own;
+  const auto answer =
+      impl_->query<ReleasePtr>(until, [&](Connection& connection, const state::FeedPosition&) -> Result<ReleasePtr> {
+        return query_gray_content(connection, key, revision);
+      });
+  if (!answer || !answer->value) return nullptr;
+  if (sha256_hex(answer->value->content) != answer->value->sha256)
+    return fail(errors::ArchiveGrayContentDiffers{.key = key.to_string(), .revision = revision});
+  return answer->value;
+}
+
+Result<std::vector<GrayContentInfo>> Archive::gray_contents(const state::Queries& here, const ConfigKey& key,
+                                                            Version first, Version last, const Deadline& until) {
+  using Found = std::vector<GrayContentInfo>;
+  constexpr std::size_t kLimit = 1000;
+  TRY(Found found, here.gray_contents(key));
+  const auto answer =
+      impl_->query<Found>(until, [&](Connection& connection, const state::FeedPosition&) -> Result<Found> {
+        return query_gray_contents(connection, key, first, last, kLimit);
+      });
+  if (answer) found.insert(found.end(), answer->value.begin(), answer->value.end());
+  // The node has the newer status.
+  std::ranges::stable_sort(found, std::greater(), &GrayContentInfo::revision);
+  found.erase(std::ranges::unique(found, {}, &GrayContentInfo::revision).begin(), found.end());
+  return found;
+}
+
 Result<Archive::Verified> Archive::verify(const state::FeedPosition& after, const Deadline& until) {
   TRY(const std::size_t server, impl_->servers.find_primary({}));
   const Limit limit{.until = impl_->clock.now() + until.left(), .cancelled = {}};
@@ -319,7 +352,7 @@ Result<Archive::Verified> Archive::verify(const state::FeedPosition& after, cons
       return fail(errors::ArchiveRebuilding{});
     }
     const std::lock_guard lock(impl_->reading);
-    TRY(state::FeedBatch here, impl_->feed.read(after, {}, until));
+    TRY(state::FeedBatch here, impl_->feed.read(after, {.gray_contents = true}, until));
     // Data that is not archived yet is no difference.
     std::erase_if(here.releases, [&](const auto& each) { return each.id > position->at.release; });
     std::erase_if(here.audits, [&](const auto& each) { return each.id > position->at.audit; });
@@ -335,6 +368,14 @@ Result<Archive::Verified> Archive::verify(const state::FeedPosition& after, cons
         differences(here.releases, query_releases(connection, after.release, verified.until.release));
     const auto of_audits = differences(here.audits, query_audits(connection, after.audit, verified.until.audit));
     verified.differences.insert(verified.differences.end(), of_audits.begin(), of_audits.end());
+    for (const auto& [content, status] : here.gray_contents) {
+      if (content->revision > position->revision) continue;
+      const ReleasePtr there = query_gray_content(connection, content->key, content->revision);
+      if (there && there->content == content->content && there->sha256 == content->sha256) continue;
+      verified.differences.push_back(fmt::format("gray release {} of {}, revision {}: {}", content->gray_name,
+                                                 content->key_text, content->revision,
+                                                 there ? "the content differs" : "it is missing"));
+    }
     connection.commit();
     return verified;
   });
@@ -361,6 +402,7 @@ Result<> Archive::rebuild(const Deadline& until) {
     // Deletes rows of another history: this cluster will use the same numbers for other data.
     connection.run("DELETE FROM release WHERE id > $1", {last[0]});
     connection.run("DELETE FROM audit WHERE id > $1", {last[1]});
+    connection.run("DELETE FROM gray_content WHERE revision > $1", {std::to_string(newest.revision)});
     connection.commit();
     return {};
   });

@@ -18,6 +18,7 @@
 #include "base/clock.h"
 #include "base/result.h"
 #include "base/system/file.h"
+#include "model/gray_content_info.h"
 #include "model/projection_status.h"
 #include "model/types.h"
 #include "store/state/feed/projection_feed.h"
@@ -79,6 +80,11 @@ class Archive {
                                      const Deadline& until);
   Result<Answer<Page<AuditRecord>>> audit(const state::Queries& here, const AuditFilter& filter,
                                           const PageRequest& page, const Deadline& until);
+  Result<ReleasePtr> gray_content(const state::Queries& here, const ConfigKey& key, Revision revision,
+                                  const Deadline& until);
+  // From the archive: only those that are based on the releases `first` to `last`, and at most the newest 1000.
+  Result<std::vector<GrayContentInfo>> gray_contents(const state::Queries& here, const ConfigKey& key, Version first,
+                                                     Version last, const Deadline& until);
 
   // The result of comparing a part of this node's history with the archive.
   struct Verified {

@@ -15,6 +15,7 @@
 #include "base/text/text.h"
 #include "model/types.h"
 #include "server/archive/connection.h"
+#include "store/state/record_table.h"
 
 namespace cc::archive {
 
@@ -65,6 +66,16 @@ template <>
 struct Sql<Bytea> {
   static constexpr std::string_view kType = "bytea";
 };
+
+// The content of a gray release, without its key, name and status.
+inline constexpr auto kArchivedGrayContents = state::partial_table_of<ReleaseInfo>(
+    "gray_content", state::column("revision", &ReleaseInfo::revision),
+    state::column("base_version", &ReleaseInfo::version), state::column("format", &ReleaseInfo::format),
+    state::column("secret", &ReleaseInfo::secret), state::column("md5", &ReleaseInfo::md5),
+    state::column("sha256", &ReleaseInfo::sha256), state::column("author", &ReleaseInfo::author),
+    state::column("comment", &ReleaseInfo::comment), state::column("time", &ReleaseInfo::time),
+    state::column("size", &ReleaseInfo::size), state::column("change_request", &ReleaseInfo::change_request),
+    state::column("source", &ReleaseInfo::source));
 
 // The list after SELECT from which read_row() reads.
 template <class Table>

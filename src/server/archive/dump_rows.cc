@@ -19,10 +19,11 @@ namespace {
 constexpr std::uint64_t kBatchRows = 1000;
 constexpr std::uint64_t kBatchBytes = 8u << 20;
 
-// Only releases can be large.
+// Only contents can be large.
 std::uint64_t rows_to_fetch(Connection& connection, std::string_view table) {
-  if (table != "release") return kBatchRows;
-  const auto largest = connection.run("SELECT greatest(max(size), 1) FROM release")[0][0].as<std::uint64_t>();
+  if (table != "release" && table != "gray_content") return kBatchRows;
+  const auto largest =
+      connection.run(fmt::format("SELECT greatest(max(size), 1) FROM {}", table))[0][0].as<std::uint64_t>();
   return std::clamp<std::uint64_t>(kBatchBytes / largest, 1, kBatchRows);
 }
 

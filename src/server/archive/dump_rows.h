@@ -13,8 +13,8 @@
 namespace cc::archive {
 
 // The tables with data, in the order of a dump. `position` is first, as in the transactions of the writer.
-inline constexpr std::array<std::string_view, 7> kDataTables{"position", "environment", "application", "cluster",
-                                                             "config",   "release",     "audit"};
+inline constexpr std::array<std::string_view, 8> kDataTables{"position", "environment", "application",  "cluster",
+                                                             "config",   "release",     "gray_content", "audit"};
 
 // Creates the file `to`.
 Result<> write_rows(Connection& connection, const Path& to);

@@ -159,6 +159,7 @@ Result<Position> Projection::begin(Connection& connection) {
 Result<Projection::Step> Projection::write_some(std::size_t server, Position& position, const std::stop_token& stop) {
   state::FeedLimits limits = limits_;
   limits.hierarchy = !hierarchy_written_;
+  limits.gray_contents = true;
   TRY(const state::FeedBatch batch, feed_.read(position.at, limits, {}));
   newest_ = batch.newest.release;
   TRYV(check_history(position, batch));

@@ -1,5 +1,7 @@
 #include "server/archive/queries.h"
 
+#include <memory>
+
 #include <fmt/format.h>
 
 #include "server/archive/columns.h"
@@ -32,16 +34,21 @@ std::string from_hex(std::string_view text) {
   return bytes;
 }
 
+// The row has the columns of `table`, the key, and the content as hex digits.
+std::shared_ptr<Release> release_in_row(const auto& table, const pqxx::row& row) {
+  auto release = std::make_shared<Release>();
+  static_cast<ReleaseInfo&>(*release) = read_row(table, row);
+  release->key_text = row["key"].as<std::string>();
+  release->key = ConfigKey::of(parts_of(release->key_text));
+  release->etag = fmt::format("\"{}\"", release->revision);
+  release->content = from_hex(row["content"].c_str());
+  return release;
+}
+
 std::vector<state::FeedRelease> find_releases(Connection& connection, std::string_view where, const Values& values) {
   std::vector<state::FeedRelease> found;
-  for (const auto& row : connection.run(select_releases(", encode(content, 'hex') AS content", where), values)) {
-    auto release = std::make_shared<Release>();
-    static_cast<ReleaseInfo&>(*release) = info_of(row);
-    release->key = ConfigKey::of(parts_of(release->key_text));
-    release->etag = fmt::format("\"{}\"", release->revision);
-    release->content = from_hex(row["content"].c_str());
-    found.push_back({.id = row["id"].as<std::uint64_t>(), .release = std::move(release)});
-  }
+  for (const auto& row : connection.run(select_releases(", encode(content, 'hex') AS content", where), values))
+    found.push_back({.id = row["id"].as<std::uint64_t>(), .release = release_in_row(state::kReleaseTable, row)});
   return found;
 }
 
@@ -102,6 +109,40 @@ ReleasePtr query_release(Connection& connection, const ConfigKey& key, Version v
   const auto found = find_releases(connection, "key = $1 AND version = $2 AND NOT deleted",
                                    {key.to_string(), std::to_string(version)});
   return found.empty() ? nullptr : found.front().release;
+}
+
+ReleasePtr query_gray_content(Connection& connection, const ConfigKey& key, Revision revision) {
+  const pqxx::result rows = connection.run(
+      fmt::format(
+          "SELECT {}, key, name, encode(content, 'hex') AS content FROM gray_content WHERE key = $1 AND revision = $2",
+          select_list(kArchivedGrayContents)),
+      {key.to_string(), std::to_string(revision)});
+  if (rows.empty()) return nullptr;
+  auto content = release_in_row(kArchivedGrayContents, rows[0]);
+  content->gray_name = rows[0]["name"].as<std::string>();
+  return content;
+}
+
+std::vector<GrayContentInfo> query_gray_contents(Connection& connection, const ConfigKey& key, Version first,
+                                                 Version last, std::size_t limit) {
+  const std::string select = fmt::format(
+      "SELECT {}, name, status FROM gray_content WHERE key = $1 AND base_version BETWEEN $2 AND $3 "
+      "ORDER BY revision DESC LIMIT $4",
+      select_list(kArchivedGrayContents));
+  std::vector<GrayContentInfo> found;
+  for (const auto& row :
+       connection.run(select, {key.to_string(), std::to_string(first), std::to_string(last), std::to_string(limit)})) {
+    const ReleaseInfo info = read_row(kArchivedGrayContents, row);
+    found.push_back({.key = key.to_string(),
+                     .name = row["name"].as<std::string>(),
+                     .revision = info.revision,
+                     .base_version = info.version,
+                     .time = info.time,
+                     .author = info.author,
+                     .comment = info.comment,
+                     .status = row["status"].as<std::string>()});
+  }
+  return found;
 }
 
 std::vector<state::FeedRelease> query_releases(Connection& connection, std::uint64_t after, std::uint64_t until) {

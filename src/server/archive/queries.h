@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "model/gray_content_info.h"
 #include "model/types.h"
 #include "server/archive/connection.h"
 #include "store/state/feed/projection_feed.h"
@@ -26,6 +27,11 @@ std::vector<AuditRecord> query_audit(Connection& connection, const AuditFilter& 
                                      std::size_t limit);
 // Null if there is none.
 ReleasePtr query_release(Connection& connection, const ConfigKey& key, Version version);
+// The content that a gray release got in this revision; null if there is none.
+ReleasePtr query_gray_content(Connection& connection, const ConfigKey& key, Revision revision);
+// The newest `limit` contents of gray releases that are based on the releases `first` to `last`, newest first.
+std::vector<GrayContentInfo> query_gray_contents(Connection& connection, const ConfigKey& key, Version first,
+                                                 Version last, std::size_t limit);
 
 // All releases with numbers in (after, until], by number.
 std::vector<state::FeedRelease> query_releases(Connection& connection, std::uint64_t after, std::uint64_t until);

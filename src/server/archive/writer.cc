@@ -77,6 +77,19 @@ void put_configs(Connection& connection, const std::vector<state::FeedRelease>& 
        deleted.take(), release.take()});
 }
 
+void put_gray_contents(Connection& connection, const std::vector<state::FeedGrayContent>& contents) {
+  using Gray = state::FeedGrayContent;
+  BulkInsert insert("gray_content");
+  insert.add("key", contents, [](const Gray& each) { return each.content->key_text; })
+      .add_all(kArchivedGrayContents, contents, [](const Gray& each) -> const ReleaseInfo& { return *each.content; })
+      .add("name", contents, [](const Gray& each) { return each.content->gray_name; })
+      .add("status", contents, &Gray::status)
+      .add("content", contents, [](const Gray& each) { return Bytea{each.content->content}; });
+  connection.run("DELETE FROM gray_content WHERE (key, revision) IN (SELECT * FROM unnest($1::text[], $2::bigint[]))",
+                 {insert.values()[0], insert.values()[1]});
+  connection.run(insert.statement(), insert.values());
+}
+
 void insert_audits(Connection& connection, const std::vector<AuditRecord>& audits) {
   BulkInsert insert("audit");
   insert.add_all(state::kAuditTable, audits);
@@ -129,6 +142,7 @@ std::optional<Position> Writer::write(Connection& connection, const Position& fr
     remove_again(connection, "audit", batch.audits, from.written.audit, [](const auto& each) { return each.id; });
     insert_audits(connection, batch.audits);
   }
+  if (!batch.gray_contents.empty()) put_gray_contents(connection, batch.gray_contents);
   if (batch.hierarchy) put_hierarchy(connection, *batch.hierarchy);
   connection.commit();
   return to;

@@ -52,7 +52,8 @@ log::Outcome outcome_of_dry_run(const Context& context, const log::Command& comm
         fmt::format("{}/{}/{}/{}", key.environment(), key.application(), key.cluster(), key.name()));
   };
   for (const log::PublishConfigs::One& one : command.publish_configs().configs()) {
-    if (!one.remove()) add(one.key());
+    // The preview of a rollback says which gray releases end.
+    if (!one.remove() && one.abandon_gray().empty()) add(one.key());
   }
   if (command.has_roll_back_config()) add(command.roll_back_config().key());
   if (command.end_gray_release().promote()) {

@@ -13,16 +13,6 @@
 #include "server/api/consul/responses.h"
 
 namespace cc::api::consul {
-namespace {
-
-// Empty if the request names none.
-std::string datacenter_of(const http::Request& request) {
-  if (!request.target.contains('?')) return {};
-  const std::string name = request.query("dc").value_or("");
-  return name.empty() ? request.query("datacenter").value_or("") : name;
-}
-
-}  // namespace
 
 std::optional<http::Response> refuse_other_datacenter(service::Context& context, const http::Request& request) {
   const std::string name = datacenter_of(request);

@@ -132,7 +132,7 @@ class Client final : public grpc::Service {
 
   Result<service::SessionPtr> session_of(std::string_view authorization, std::string_view request);
   Task<Result<service::Call>> call_of(Credential credential, std::string_view request);
-  service::Requester requester_of(const service::Call& call) const;
+  service::Requester requester_of(const service::Call& call, const Address& address) const;
 
   Clients& all_;
   grpc::Peer& peer_;
@@ -296,9 +296,9 @@ Task<Result<std::string>> Client::query(const service::Call& call, const json::o
   if (!release) co_return fail(release.error());
   if (*release && service::is_read_due(all_.context_, this, 0, (*release)->key_text, (*release)->revision,
                                        all_.context_.clock.wall()))
-    service::note_read(all_.context_, requester_of(call), **release, true);
+    service::note_read(all_.context_, requester_of(call, address), **release, true);
   if (*release && subscriber_ && subscriber_->lacks_wait(address))
-    subscriber_->note_wait(requester_of(call), address, service::ChangeQuestion::kOutdated);
+    subscriber_->note_wait(requester_of(call, address), address, service::ChangeQuestion::kOutdated);
   // The client listens with the MD5 of this text. A node that lacks it would return the client to the older one.
   if (!service::is_all_settled(all_.context_)) co_await service::await_settled_config(all_.context_, key);
   const std::string request_id = text(request, "requestId");
@@ -371,7 +371,7 @@ Task<Result<std::string>> Client::listen(const service::Call& call, const json::
       }
       CO_TRYV(subscriber_->listen(call.session, address, key));
       const std::string theirs = text(one, "md5");
-      subscriber_->note_wait(requester_of(call), address, revision_of_md5(all_.context_, *md5, theirs));
+      subscriber_->note_wait(requester_of(call, address), address, revision_of_md5(all_.context_, *md5, theirs));
       if (*md5 == theirs) {
         subscriber_->fetched(address);
         continue;
@@ -408,12 +408,13 @@ Task<Result<std::string>> Client::fuzzy_watch(const service::Call& call, const j
   co_return done_reply(kResponse, request_id);
 }
 
-service::Requester Client::requester_of(const service::Call& call) const {
+service::Requester Client::requester_of(const service::Call& call, const Address& address) const {
   return {.caller = *call.caller,
           .protocol = kProtocol.name,
           .address = call.address,
           .user_agent = name_,
-          .who = instance_};
+          .who = instance_,
+          .names = address.names()};
 }
 
 // --- all of them ---

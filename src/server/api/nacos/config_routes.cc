@@ -35,7 +35,8 @@ Task<Result<http::Response>> get_config(Exchange& exchange) {
   CO_TRY(const ConfigKey key, exchange.key());
   call.instance = instance_of(request);  // applications log in as users
   CO_TRY(ReleasePtr release, read(context, call, key));
-  if (release) record_client(context, request, call, *release, kProtocol.name);
+  if (release)
+    record_client(context, request, call, *release, kProtocol.name, ReadKind::by_header, parameters.address().names());
   http::Response response;
   if (release && version != Version::v1 && release->content.size() > service::kLargestUnshared) {
     SharedBody body{.key = service::AnswerKey(version == Version::v2 ? "nacos v2" : "nacos v3"),

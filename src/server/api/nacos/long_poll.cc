@@ -43,7 +43,7 @@ Result<Poll> poll_of(service::Context& context, const NameMapping& names, http::
             .mappings = context.mappings};
   TRY(std::vector<ListenedConfig> all, parse_listened(listened));
   Result<> refused;
-  const service::Requester requester = requester_of(request, *call.caller, kProtocol.name, poll.instance);
+  service::Requester requester = requester_of(request, *call.caller, kProtocol.name, poll.instance);
   const auto kind = poll.wait ? service::ChangeQuestion::Kind::long_poll : service::ChangeQuestion::Kind::once;
   for (ListenedConfig& one : all) {
     const auto key = names.key_of(one.address);
@@ -56,6 +56,7 @@ Result<Poll> poll_of(service::Context& context, const NameMapping& names, http::
     }
     poll.interests.push_back({.text = key->to_string(), .prefix = false, .after = context.view.revision()});
     if (const auto md5 = md5_for(context, *call.caller, *key, poll.instance)) {
+      requester.names = one.address.names();
       poll.instance_wait.add(context, requester, poll.interests.back().text,
                              {.kind = kind, .after = revision_of_md5(context, *md5, one.md5)});
     }

@@ -5,6 +5,7 @@
 
 #include "base/result.h"
 #include "model/types.h"
+#include "server/service/cluster/instance_record.h"
 #include "server/service/context.h"
 
 namespace cc::api::nacos {
@@ -15,6 +16,8 @@ struct Address {
   std::string tenant;  // the namespace
   std::string group, data_id;
   auto operator<=>(const Address&) const = default;
+
+  service::SentNames names() const { return {.tenant = tenant, .group = group, .data_id = data_id}; }
 };
 
 // Applies the current mappings of an I/O thread (model/name_mappings.h), which may change while a request waits.

@@ -7,6 +7,7 @@
 
 #include <boost/json.hpp>
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "documents/keys/nested_keys.h"
 #include "documents/keys/properties_text.h"
@@ -15,6 +16,7 @@
 #include "server/api/spring/label.h"
 #include "server/api/spring/request.h"
 #include "server/api/spring_responses.h"
+#include "server/service/cluster/instance_record.h"
 #include "server/service/configs/config_lookup.h"
 #include "server/service/configs/property_sources.h"
 #include "server/service/response_work.h"
@@ -30,6 +32,12 @@ using service::SourcesRequest;
 
 constexpr std::string_view kPlainJson = "application/json";
 constexpr std::string_view kVersionedJson = "application/vnd.spring-cloud.config-server.v2+json";
+
+// Must be called before admit_client().
+service::SentNames names_with_label(const SourcesRequest& asked) {
+  if (asked.cluster.empty()) return {};
+  return {.label = asked.cluster, .applications = fmt::to_string(fmt::join(asked.applications, ","))};
+}
 
 // Replaces the label in `asked` by its cluster.
 Task<Result<service::Call>> admit_client(service::Context& context, const http::Request& request,
@@ -109,11 +117,12 @@ Task<Result<http::Response>> read_environment(service::Context& context, http::R
   const std::string &applications = request.captures.at(1), &profiles = request.captures.at(2);
   const std::string label = asked.cluster;
   if (service::is_slow_to_select(asked) && request.defer()) co_return http::Response();
+  const service::SentNames names = names_with_label(asked);
   CO_TRY(const service::Call call, co_await admit_client(context, request, asked));
   CO_TRY(const service::SelectedSourcesPtr found, co_await service::find_sources(context, call, asked));
   if (!service::is_all_settled(context))
     co_await service::await_settled_applications(context, asked.environment, asked.applications);
-  record_client(context, request, call, *found, kProtocol.name);
+  record_client(context, request, call, *found, kProtocol.name, names);
   SharedBody body{.key = service::AnswerKey("spring environment"),
                   .maker = call.caller->name,
                   .work = service::bytes_to_merge(*found, false),
@@ -149,11 +158,12 @@ Result<std::string> merged_file(const PropertySources& sources, std::string_view
 Task<Result<http::Response>> read_merged(service::Context& context, http::Request& request, SourcesRequest asked,
                                          std::string_view format) {
   if (service::is_slow_to_select(asked) && request.defer()) co_return http::Response();
+  const service::SentNames names = names_with_label(asked);
   CO_TRY(const service::Call call, co_await admit_client(context, request, asked));
   CO_TRY(const service::SelectedSourcesPtr found, co_await service::find_sources(context, call, asked));
   if (!service::is_all_settled(context))
     co_await service::await_settled_applications(context, asked.environment, asked.applications);
-  record_client(context, request, call, *found, kProtocol.name);
+  record_client(context, request, call, *found, kProtocol.name, names);
   CO_TRY(const bool resolves, resolves_placeholders(request));
   SharedBody body{.key = service::AnswerKey("spring merged"),
                   .maker = call.caller->name,
@@ -199,6 +209,7 @@ ReleasePtr find_file(const service::Context& context, const service::Call& call,
 Task<Result<http::Response>> read_file(service::Context& context, http::Request& request, SourcesRequest asked,
                                        std::string_view file) {
   if (service::is_slow_to_select(asked) && request.defer()) co_return http::Response();
+  const service::SentNames names = names_with_label(asked);
   CO_TRY(const service::Call call, co_await admit_client(context, request, asked));
   CO_TRY(const bool resolves, resolves_placeholders(request));
   ReleasePtr release = find_file(context, call, asked, file);
@@ -210,11 +221,11 @@ Task<Result<http::Response>> read_file(service::Context& context, http::Request&
   }
   CO_TRY(release, service::reveal(context, call, std::move(release)));
   context.reads->add(asked.environment);
-  record_client(context, request, call, *release, kProtocol.name);
+  record_client(context, request, call, *release, kProtocol.name, ReadKind::by_header, names);
   if (!resolves || request.header("Accept").starts_with("application/octet-stream") || !release->content.contains("${"))
     co_return raw_answer(release);
   CO_TRY(const service::SelectedSourcesPtr found, co_await service::find_sources(context, call, asked));
-  record_client(context, request, call, *found, kProtocol.name);
+  record_client(context, request, call, *found, kProtocol.name, names);
   SharedBody body{
       .key = service::AnswerKey("spring file"),
       .maker = call.caller->name,

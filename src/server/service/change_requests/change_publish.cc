@@ -60,6 +60,25 @@ Task<Result<ChangeRequest>> request_to_publish(Context& context, const Call& cal
   co_return request;
 }
 
+// The gray releases that the rollback of a config ends. A group ends together, so it needs the permission for each.
+Task<Result<>> put_gray_to_abandon(Context& context, const Call& call, const ProposedConfig& config,
+                                   log::PublishConfigs::One& one) {
+  const std::string key = config.key.to_string();
+  CO_TRY(const auto running, co_await query_state(context, call, Work::query, [&](const state::Queries& queries) {
+           return queries.gray_releases("", true, {});
+         }));
+  for (const GrayRelease& gray : running) {
+    if (gray.key != key || std::ranges::count(config.abandons, gray.name) == 0) continue;
+    one.add_abandon_gray(gray.begun);
+    for (const GrayRelease& member : running) {
+      if (gray.rule.group == 0 || member.rule.group != gray.rule.group || member.name != gray.name) continue;
+      CO_TRYV(authorize(context, call, Permission::publish, AuditAction::change_request_publish,
+                        ConfigKey::of(parts_of(member.key))));
+    }
+  }
+  co_return Result<>{};
+}
+
 // Creates the publish command for one config, with all checks of a normal publish.
 Task<Result<log::PublishConfigs::One>> one_of(Context& context, const Call& call, const ProposedConfig& config,
                                               Warnings& warnings) {
@@ -68,6 +87,7 @@ Task<Result<log::PublishConfigs::One>> one_of(Context& context, const Call& call
   log::PublishConfigs::One one;
   put(key, *one.mutable_key());
   one.set_rolled_back_from(config.rolled_back_from);
+  if (!config.abandons.empty()) CO_TRYV(co_await put_gray_to_abandon(context, call, config, one));
   if (config.remove) {
     one.set_remove(true);
     co_return one;
@@ -114,8 +134,10 @@ Task<Result<log::Outcome>> propose_publishing(Context& context, const Call& call
       GrayChange prepared = *gray;  // after the check of the permissions: errors show which hosts are permitted
       CO_TRYV(prepare_steps(context, GraySteps(), prepared));
       const GrayRule rule = prepared.rule.value_or(GrayRule());
-      for (const ProposedConfig& config : request.configs)
+      for (const ProposedConfig& config : request.configs) {
+        if (!config.abandons.empty()) co_return fail(errors::RollbackRequestNotForGray{.number = request.number});
         CO_TRYV(co_await check_reach(context, call, config.key, rule, last_share(prepared, {})));
+      }
       put(prepared, *what.mutable_gray());
       what.mutable_gray()->set_comment(publishing.comment());
     }

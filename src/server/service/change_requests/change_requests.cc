@@ -1,7 +1,10 @@
 #include "server/service/change_requests/change_requests.h"
 
 #include <algorithm>
+#include <functional>
+#include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <utility>
 
@@ -91,6 +94,7 @@ Task<Result<log::ChangeItem>> item_of(Context& context, const Call& call, Wanted
   put(key, *item.mutable_key());
   if (wanted.expected) put(Expected(*wanted.expected), *item.mutable_expected());
   item.set_rolled_back_from(wanted.rolled_back_from);
+  item.mutable_abandons()->Add(wanted.abandons.begin(), wanted.abandons.end());
   if (wanted.remove || wanted.keep) {
     item.set_remove(wanted.remove);
     item.set_keep(wanted.keep);
@@ -171,14 +175,61 @@ Task<Result<>> put_items(Context& context, const Call& call, const std::vector<W
   co_return Result<>{};
 }
 
+ConfigKey key_of_item(const log::ChangeItem& item) {
+  const log::Key& key = item.key();
+  return {key.environment(), key.application(), key.cluster(), key.name()};
+}
+
+// Whether `test` holds for each item and the request's config with its key, and the request has no other configs.
+bool all_pairs(const log::PutChangeRequest& what, const ChangeRequest& request,
+               const std::function<bool(const log::ChangeItem&, const ProposedConfig&)>& test) {
+  if (request.configs.size() != static_cast<std::size_t>(what.items_size())) return false;
+  std::map<ConfigKey, const ProposedConfig*> configs;
+  for (const ProposedConfig& config : request.configs)
+    configs.emplace(config.key, &config);
+  return std::ranges::all_of(what.items(), [&](const log::ChangeItem& item) {
+    const auto config = configs.extract(key_of_item(item));
+    return !config.empty() && test(item, *config.mapped());
+  });
+}
+
+// The request that put_change_request() updates in place of opening `what`, with its contents; its number is 0 if there
+// is none. `secret`: the configs that are secret now. Blocks.
+Result<ChangeRequest> find_equal_request(const state::Queries& queries, const sealing::Keyring* keyring,
+                                         const Call& call, const log::PutChangeRequest& what,
+                                         const std::set<ConfigKey>& secret) {
+  const identity::Caller& caller = *call.caller;
+  const auto is_comparable = [&](const log::ChangeItem& item, const ProposedConfig& old) {
+    // The result must not confirm a guess of a secret content.
+    const bool is_known = (!old.hidden && !secret.contains(old.key)) || may_reveal(caller, old.key) ||
+                          (old.author == caller.name && item.draft() == 0);
+    return is_known && item.remove() == old.remove && item.rolled_back_from() == 0 && old.rolled_back_from == 0 &&
+           (item.has_secret() ? std::optional(item.secret()) : std::nullopt) == old.secret &&
+           (old.remove || item.format() == to_string(old.format));
+  };
+  const auto is_equal = [&](const log::ChangeItem& item, const ProposedConfig& old) {
+    if (!is_comparable(item, old)) return false;
+    const std::string name = old.key.to_string();
+    return old.remove || open_text(keyring, name, old.content) == open_text(keyring, name, item.content());
+  };
+  const state::Visible editable = visible_to(call, Permission::edit_draft);
+  const ChangeRequestFilter filter{
+      .environment = what.items(0).key().environment(), .application = {}, .author = {}, .status = {}};
+  TRY(const auto open, queries.change_requests(filter, {.limit = PageRequest::kMaxItems, .cursor = {}}, editable));
+  for (const ChangeRequest& each : open.items) {
+    const bool is_of_pipeline = caller.kind == identity::Caller::Kind::access_key && each.author == caller.name;
+    if ((each.status != "sent_back" && !is_of_pipeline) || !all_pairs(what, each, is_comparable)) continue;
+    TRY(ChangeRequest request, queries.change_request(each.number, editable));
+    if (all_pairs(what, request, is_equal)) return request;
+  }
+  return ChangeRequest{};
+}
+
 // After a rotation of the encryption key, an equal content has other bytes. It keeps the stored ones, because the state
 // compares these. `there`: with its contents. Blocks.
 void keep_equal_contents(const sealing::Keyring* keyring, const ChangeRequest& there, log::PutChangeRequest& what) {
   for (log::ChangeItem& item : *what.mutable_items()) {
-    const log::Key& key = item.key();
-    const auto old =
-        std::ranges::find(there.configs, ConfigKey{key.environment(), key.application(), key.cluster(), key.name()},
-                          &ProposedConfig::key);
+    const auto old = std::ranges::find(there.configs, key_of_item(item), &ProposedConfig::key);
     if (old == there.configs.end() || old->content.empty() || old->content == item.content()) continue;
     const std::string name = old->key.to_string();
     if (item.content().empty() || open_text(keyring, name, old->content) != open_text(keyring, name, item.content()))
@@ -188,8 +239,19 @@ void keep_equal_contents(const sealing::Keyring* keyring, const ChangeRequest& t
   }
 }
 
+// Makes the command that would open a request an update of `there`. That of another author keeps its texts.
+void put_as_update(const Call& call, const ChangeRequest& there, log::PutChangeRequest& what) {
+  what.set_number(there.number);
+  what.mutable_expected()->set_revision(there.revision);
+  if (there.author == call.caller->name) return;
+  what.clear_title();
+  what.clear_description();
+}
+
 ChangeRequestDone done_of(const log::Outcome& outcome) {
-  return {.number = parse_uint(outcome.id(), "number").value_or(0), .repeated = outcome.repeated_request()};
+  return {.number = parse_uint(outcome.id(), "number").value_or(0),
+          .repeated = outcome.repeated_request(),
+          .created = outcome.created()};
 }
 
 // --- responses ---
@@ -360,7 +422,7 @@ Task<Result<ChangeRequestDone>> put_change_request(Context& context, const Call&
     co_return fail(errors::ChangeRequestNothingToKeep{});
   if (change.reviewers) CO_TRYV(check_reviewer_names(*change.reviewers));
   ChangeRequest there;
-  const bool was_rotated = !is_new && context.keyring && context.keyring->size() > 1;
+  const bool was_rotated = context.keyring && context.keyring->size() > 1;
   if (!is_new) {
     const state::Visible with_content = was_rotated ? visible_to(call, Permission::edit_draft) : no_content;
     CO_TRY(there, co_await find_request(context, call, change.number, with_content));
@@ -377,7 +439,17 @@ Task<Result<ChangeRequestDone>> put_change_request(Context& context, const Call&
     if (change.description) what.set_description(*change.description);
     if (change.expected) put(*change.expected, *what.mutable_expected());
     CO_TRYV(co_await put_items(context, call, change.configs, kept, what));
-    if (was_rotated) {
+    if (is_new) {
+      std::set<ConfigKey> secret;
+      for (const WantedConfig& each : change.configs)
+        if (is_secret(context, each.key)) secret.insert(each.key);
+      CO_TRY(there, co_await query_state(context, call, Work::parse,
+                                         [&, keyring = context.keyring](const state::Queries& queries) {
+                                           return find_equal_request(queries, keyring.get(), call, what, secret);
+                                         }));
+      if (there.number != 0) put_as_update(call, there, what);
+    }
+    if (was_rotated && there.number != 0) {
       CO_TRYV(
           co_await on_worker(context, call, Work::parse, [&, keyring = context.keyring](const Deadline&) -> Result<> {
             keep_equal_contents(keyring.get(), there, what);

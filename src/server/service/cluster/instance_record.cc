@@ -214,6 +214,7 @@ void describe_instance(RecordSpan records, MergedInstance& into) {
                                                      : std::string(detailed.member());
   into.client = detailed.traits->client;
   into.protocol = detailed.traits->protocol;
+  into.names = detailed.traits->names;
   into.who = detailed.who;
   into.owner = detailed.owner();
   into.is_anonymous = detailed.traits->is_anonymous;

@@ -42,6 +42,15 @@ inline bool is_same_delivery(const HeldContent& a, const HeldContent& b) {
   return a.revision == b.revision && a.id == b.id;
 }
 
+// The names in a request that a mapping can change.
+struct SentNames {
+  // Of Nacos. A record has only those with a mapping: the others are in its key.
+  std::string tenant{}, group{}, data_id{};
+  std::string label{}, applications{};  // of Spring; empty without a label
+  std::string datacenter{};             // of Consul
+  bool operator==(const SentNames&) const = default;
+};
+
 // What is equal for many instances. Records share it.
 struct ClientTraits {
   std::string protocol{}, client{}, application{};
@@ -50,6 +59,7 @@ struct ClientTraits {
   bool reads_folders = false;
   // agollo sends its address only when it reads: its waits are in the record of this address of its connection.
   std::string waits_from{};
+  SentNames names{};
   bool operator==(const ClientTraits&) const = default;
 };
 inline constexpr std::string_view kAnyFolder = "\xff";  // in place of a key; it follows all keys
@@ -123,6 +133,7 @@ struct MergedInstance : cc::Instance {
   std::uint16_t source = 0;  // of the record with its newest request
   NodeId node{};             // the node of `source`
   std::string site{};
+  SentNames names{};
   HeldContent runs{};                // an earlier content if it has refused the last one; empty: not known
   std::optional<Refusal> refusal{};  // the last one
   bool was_replaced = false;         // it is lost, but only after kReplacedAfter

@@ -7,6 +7,7 @@
 
 #include "base/system/ip_address.h"
 #include "base/text/text.h"
+#include "model/name_mappings.h"
 #include "server/service/configs/readable_configs.h"
 #include "server/service/secrets/secret_visibility.h"
 
@@ -23,7 +24,20 @@ std::string application_of_credential(const identity::Caller& caller) {
   return has_one ? caller.grants.front().scope.application : std::string();
 }
 
-InstanceSender instance_sender_of(const Requester& requester) {
+// Without those that the key has, so that the records of an instance can share their traits.
+SentNames names_to_remember(const NameMappings& mappings, SentNames names) {
+  const auto forget_unmapped = [&](MappingKind kind, std::string& name) {
+    if (mappings.target_of(kind, name) == name) name = {};
+  };
+  if (names.group.empty()) return names;
+  if (names.tenant.empty()) names.tenant = kNacosPublicNamespace;
+  forget_unmapped(MappingKind::nacos_namespace, names.tenant);
+  forget_unmapped(MappingKind::nacos_group, names.group);
+  forget_unmapped(MappingKind::nacos_data_id, names.data_id);
+  return names;
+}
+
+InstanceSender instance_sender_of(const Context& context, const Requester& requester) {
   constexpr std::size_t kLongestName = 200;
   const IpAddress& own = requester.who.address;
   const bool is_named = !requester.name.empty() && !parse_ip(requester.name);
@@ -35,7 +49,8 @@ InstanceSender instance_sender_of(const Requester& requester) {
                         .traits = {.protocol = std::string(requester.protocol),
                                    .client = std::string(requester.user_agent.substr(0, kLongestName)),
                                    .is_anonymous = requester.caller.kind == identity::Caller::Kind::anonymous,
-                                   .reads_folders = requester.reads_folders},
+                                   .reads_folders = requester.reads_folders,
+                                   .names = names_to_remember(*context.mappings, requester.names)},
                         .who = requester.who};
   sender.traits.application = application_of_credential(requester.caller);
   if (requester.waits_without_address && requester.name.empty()) {
@@ -46,13 +61,6 @@ InstanceSender instance_sender_of(const Requester& requester) {
 }
 
 // Evidence counts only from a caller who gets the content.
-bool gets_content(const identity::Caller& caller, const view::PackedRelease& release) {
-  const KeyParts place = parts_of(release.key());
-  return caller.may(Permission::read, place.environment, place.application) &&
-         (!release.secret() ||
-          (caller.kind != identity::Caller::Kind::anonymous && may_reveal(caller, ConfigKey::of(place))));
-}
-
 bool is_instance_of(const Requester& requester, const view::PackedRelease& release, bool waits) {
   if (!gets_content(requester.caller, release)) return false;
   if (!requester.may_be_tool) return true;
@@ -75,6 +83,13 @@ std::string short_reason(std::string_view reason) {
 
 }  // namespace
 
+bool gets_content(const identity::Caller& caller, const view::PackedRelease& release) {
+  const KeyParts place = parts_of(release.key());
+  return caller.may(Permission::read, place.environment, place.application) &&
+         (!release.secret() ||
+          (caller.kind != identity::Caller::Kind::anonymous && may_reveal(caller, ConfigKey::of(place))));
+}
+
 void note_read(Context& context, const Requester& requester, const Release& release, bool is_fresh) {
   const view::PackedRelease* const published = context.view.look_up(release.key_text);
   if (context.instances == nullptr || published == nullptr || !is_instance_of(requester, *published, false)) return;
@@ -86,13 +101,13 @@ void note_read(Context& context, const Requester& requester, const Release& rele
                .gray = release.gray_name,
                .is_secret = release.secret || release.with_values != nullptr || release.shows_values};
   }
-  context.instances->note_read(instance_sender_of(requester), release.key_text, content, is_fresh,
+  context.instances->note_read(instance_sender_of(context, requester), release.key_text, content, is_fresh,
                                request_moment(context));
 }
 
 void note_reads(Context& context, const Requester& requester, std::span<const std::string> keys, bool is_fresh) {
   if (context.instances == nullptr || keys.empty()) return;
-  const InstanceSender sender = instance_sender_of(requester);
+  const InstanceSender sender = instance_sender_of(context, requester);
   for (const std::string& key : keys) {
     const view::PackedRelease* const published = context.view.look_up(key);
     if (published == nullptr || published->deleted() || !is_instance_of(requester, *published, false)) continue;
@@ -156,14 +171,14 @@ void InstanceWait::add(Context& context, const Requester& requester, std::string
   const view::PackedRelease* const release = context.view.look_up(key);
   if (context.instances != nullptr && release != nullptr &&
       is_instance_of(requester, *release, question.kind != ChangeQuestion::Kind::once))
-    hold(context, instance_sender_of(requester), release, question);
+    hold(context, instance_sender_of(context, requester), release, question);
 }
 
 void InstanceWait::add(Context& context, const Requester& requester, std::span<const view::Interest> interests,
                        ChangeQuestion::Kind kind) {
   if (context.instances == nullptr || (requester.may_be_tool && requester.caller.kind == identity::Caller::Kind::user))
     return;
-  const InstanceSender sender = instance_sender_of(requester);
+  const InstanceSender sender = instance_sender_of(context, requester);
   const auto add_config = [&](std::string_view key, Revision after) {
     const view::PackedRelease* const release = context.view.look_up(key);
     if (release != nullptr && is_instance_of(requester, *release, kind != ChangeQuestion::Kind::once))
@@ -228,7 +243,7 @@ Result<> report_instance(Context& context, const Call& call, const Requester& re
     TRYV(call.caller->require(Permission::read, key.environment, key.application));
   }
   if (context.instances == nullptr) return {};
-  const InstanceSender sender = instance_sender_of(requester);
+  const InstanceSender sender = instance_sender_of(context, requester);
   const std::string reason = short_reason(report.reason);
   for (const contract::ReportedConfig& config : report.configs) {
     const view::PackedRelease* const release = context.view.look_up(config.key);

@@ -35,7 +35,11 @@ struct Requester {
   bool may_be_tool = false;
   bool reads_folders = false;          // see ClientTraits
   bool waits_without_address = false;  // see ClientTraits::waits_from
+  SentNames names{};
 };
+
+// Whether a read of the caller returns the content.
+bool gets_content(const identity::Caller& caller, const view::PackedRelease& release);
 
 // Whether note_read() is due: it need not be called more than once a second for the same arguments. `reader`: any
 // object of the credential, such as its session. `instance`: a hash of the instance.

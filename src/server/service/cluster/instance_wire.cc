@@ -25,12 +25,19 @@ class RecordDecoder {
                                                                           .is_secret = each.is_secret()}));
     }
     for (const peer::InstancesAnswer::Traits& each : in.traits()) {
+      const SentNames names{.tenant = each.tenant(),
+                            .group = each.group(),
+                            .data_id = each.data_id(),
+                            .label = each.label(),
+                            .applications = each.applications(),
+                            .datacenter = each.datacenter()};
       traits_.push_back(std::make_shared<const ClientTraits>(ClientTraits{.protocol = each.protocol(),
                                                                           .client = each.client(),
                                                                           .application = each.application(),
                                                                           .is_anonymous = each.is_anonymous(),
                                                                           .reads_folders = each.reads_folders(),
-                                                                          .waits_from = each.waits_from()}));
+                                                                          .waits_from = each.waits_from(),
+                                                                          .names = names}));
     }
   }
 
@@ -130,6 +137,12 @@ std::uint32_t RecordEncoder::number_of(const std::shared_ptr<const ClientTraits>
   out.set_is_anonymous(traits->is_anonymous);
   out.set_reads_folders(traits->reads_folders);
   out.set_waits_from(traits->waits_from);
+  out.set_tenant(traits->names.tenant);
+  out.set_group(traits->names.group);
+  out.set_data_id(traits->names.data_id);
+  out.set_label(traits->names.label);
+  out.set_applications(traits->names.applications);
+  out.set_datacenter(traits->names.datacenter);
   bytes_ += kBytesOfMessageHead + out.ByteSizeLong();
   return number = static_cast<std::uint32_t>(out_.traits_size());
 }

@@ -107,10 +107,13 @@ Task<Result<Answer<Page<ReleaseInfo>>>> history(Context& context, const Call& ca
   co_return found;
 }
 
-Task<Result<std::vector<GrayContentInfo>>> gray_history(Context& context, const Call& call, const ConfigKey& key) {
+Task<Result<std::vector<GrayContentInfo>>> gray_history(Context& context, const Call& call, const ConfigKey& key,
+                                                        const std::vector<ReleaseInfo>& releases) {
   CO_TRYV(authorize(context, call, Permission::read, AuditAction::config_history, key));
-  co_return co_await query_state(context, call, Work::query,
-                                 [&](const state::Queries& queries) { return queries.gray_contents(key); });
+  if (releases.empty()) co_return std::vector<GrayContentInfo>();
+  co_return co_await query_history(context, call, Work::query, [&](const HistorySource& source) {
+    return source.gray_contents(key, releases.back().version, releases.front().version);
+  });
 }
 
 Task<Result<ReleasePtr>> read_gray_content(Context& context, const Call& call, const ConfigKey& key,

@@ -20,8 +20,10 @@ namespace cc::service {
 Task<Result<Answer<Page<ReleaseInfo>>>> history(Context& context, const Call& call, const ConfigKey& key,
                                                 PageRequest page);
 
-// The contents that the gray releases of a config have had, newest first.
-Task<Result<std::vector<GrayContentInfo>>> gray_history(Context& context, const Call& call, const ConfigKey& key);
+// The contents that the gray releases of a config have had, newest first; at least those that are based on `releases`,
+// a page of its history.
+Task<Result<std::vector<GrayContentInfo>>> gray_history(Context& context, const Call& call, const ConfigKey& key,
+                                                        const std::vector<ReleaseInfo>& releases);
 // The content that a gray release got in this revision. Like a running one, it requires the permission to read drafts.
 Task<Result<ReleasePtr>> read_gray_content(Context& context, const Call& call, const ConfigKey& key, Revision revision);
 

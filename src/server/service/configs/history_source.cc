@@ -58,9 +58,15 @@ Result<Answer<ReleasePtr>> HistorySource::release(const ConfigKey& key, Version 
 }
 
 Result<ReleasePtr> HistorySource::gray_content(const ConfigKey& key, Revision revision) const {
-  TRY(ReleasePtr found, here_.gray_content(key, revision));
+  TRY(ReleasePtr found,
+      archive_ != nullptr ? archive_->gray_content(here_, key, revision, until_) : here_.gray_content(key, revision));
   if (!found) return fail(errors::GrayContentNotFound{.key = key.to_string(), .revision = revision});
   return sealing::open_release(keyring_, std::move(found));
+}
+
+Result<std::vector<GrayContentInfo>> HistorySource::gray_contents(const ConfigKey& key, Version first,
+                                                                  Version last) const {
+  return archive_ != nullptr ? archive_->gray_contents(here_, key, first, last, until_) : here_.gray_contents(key);
 }
 
 Result<Draft> HistorySource::draft(const ConfigKey& key) const {

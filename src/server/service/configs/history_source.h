@@ -6,6 +6,7 @@
 #pragma once
 
 #include <utility>
+#include <vector>
 
 #include "contract/configs/compare.h"
 #include "server/archive/archive.h"
@@ -40,6 +41,8 @@ class HistorySource {
 
   // The content that a gray release got in this revision. not_found if there is none, or if it is no longer kept.
   Result<ReleasePtr> gray_content(const ConfigKey& key, Revision revision) const;
+  // Newest first. At least those that are based on the releases `first` to `last`.
+  Result<std::vector<GrayContentInfo>> gray_contents(const ConfigKey& key, Version first, Version last) const;
   Result<Draft> draft(const ConfigKey& key) const;
 
   const state::Queries& here() const { return here_; }

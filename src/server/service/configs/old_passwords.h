@@ -13,7 +13,8 @@ namespace cc::service {
 // Warnings that name the keys, without values. requires: the caller may see both contents
 std::vector<Error> warnings_of_old_passwords(const Release& now, const Release& then);
 
-// `then` with the passwords of `now`. conflict if they cannot be copied one by one, as in a list or in XML.
+// `then` with the passwords of `now`. Those that `now` does not have stay. conflict if it is not known which is which,
+// or if they cannot be written there.
 Result<ReleasePtr> with_current_passwords(const ReleasePtr& now, const ReleasePtr& then, const Deadline& until);
 
 }  // namespace cc::service

@@ -626,16 +626,20 @@ Task<Result<ChangeRequestDone>> open_rollback_request(Context& context, const Ca
   ChangeRequestChange change{.title = std::move(wanted.title), .description = std::move(wanted.description)};
   if (!wanted.reviewers.empty()) change.reviewers = std::move(wanted.reviewers);
   for (const Reversal& reversal : plan.configs) {
-    // Publishing a change request ends only rollouts.
-    const auto is_rollout = [](const GrayRelease& gray) { return start_of_rollout(gray.name).has_value(); };
-    if (!reversal.changes_release_for(*call.caller) && std::ranges::none_of(reversal.abandons, is_rollout)) continue;
+    if (!reversal.changes_for(*call.caller)) continue;
     const ReleasePtr& then = reversal.then;
-    if (reversal.now->revision > wanted.previewed.value_or(plan.revision))
+    const Revision previewed = wanted.previewed.value_or(std::numeric_limits<Revision>::max());
+    const auto is_newer = [&](const GrayRelease& gray) { return gray.begun > previewed; };
+    if (reversal.now->revision > previewed || std::ranges::any_of(reversal.abandons, is_newer))
       co_return fail(errors::RollbackPreviewOutdated{.key = reversal.now->key_text});
     WantedConfig& config = change.configs.emplace_back(
         WantedConfig{.key = reversal.now->key, .remove = !then, .expected = reversal.expected, .may_be_empty = true});
     // The mark lets it pass without steps. A deletion has no earlier version, so it names the one that it undoes.
     config.rolled_back_from = then ? then->version : reversal.now->version;
+    for (const GrayRelease& gray : reversal.abandons) {
+      // Each rollback ends a rollout.
+      if (!start_of_rollout(gray.name)) config.abandons.push_back(gray.name);
+    }
     if (!then) continue;
     // The author of a change request sees its contents.
     if (reversal.is_secret()) CO_TRYV(authorize(context, call, Permission::reveal, kAction, config.key));
@@ -643,7 +647,6 @@ Task<Result<ChangeRequestDone>> open_rollback_request(Context& context, const Ca
     config.format = then->format;
     if (then->secret) config.secret = true;
   }
-  if (change.configs.empty() && !plan.configs.empty()) co_return fail(errors::RollbackNeedsNoRequest{});
   co_return co_await put_change_request(context, call, std::move(change));
 }
 

@@ -31,7 +31,8 @@ ProposedConfig config_of(const log::ChangeItem& item) {
                         .hidden = item.hidden(),
                         .draft = item.draft(),
                         .rolled_back_from = item.rolled_back_from(),
-                        .source = item.source()};
+                        .source = item.source(),
+                        .abandons = {item.abandons().begin(), item.abandons().end()}};
   if (item.has_secret()) config.secret = item.secret();
   return config;
 }

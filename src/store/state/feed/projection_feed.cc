@@ -2,11 +2,13 @@
 
 #include <algorithm>
 #include <array>
+#include <set>
 #include <utility>
 
 #include "store/state/apply/apply_cursor.h"
 #include "store/state/apply/environment_rows.h"
 #include "store/state/apply/release_rows.h"
+#include "store/state/gray/gray_periods.h"
 #include "store/state/queries/read_audit.h"
 #include "store/state/sqlite/reader_pool.h"
 
@@ -34,12 +36,21 @@ void read_releases(Database& db, FeedBatch& batch, std::uint64_t after, const Fe
   batch.until.release = std::max(after, batch.newest.release);
 }
 
+// The contents of gray releases follow the audit records of their configs, so they need no position of their own.
 void read_audits(Database& db, FeedBatch& batch, std::uint64_t after, const FeedLimits& limits) {
+  std::set<std::pair<std::string, Revision>> gray_contents;
+  std::uint64_t bytes = 0;
   Rows rows = db.query(CC_ALL_AUDITS("id > ?1") " ORDER BY id", after);
   while (rows.next()) {
-    if (batch.audits.size() == limits.audits) return;
-    batch.audits.push_back(kAuditTable.read(rows));
-    batch.until.audit = batch.audits.back().id;
+    if (batch.audits.size() == limits.audits || bytes > limits.bytes) return;
+    const AuditRecord& record = batch.audits.emplace_back(kAuditTable.read(rows));
+    batch.until.audit = record.id;
+    if (!limits.gray_contents || record.revision == 0) continue;
+    for (GrayContentInfo& each : gray_contents_around(db, record.target, record.revision)) {
+      if (!gray_contents.emplace(each.key, each.revision).second) continue;
+      batch.gray_contents.push_back({find_gray_content(db, each.key, each.revision), std::move(each.status)});
+      bytes += batch.gray_contents.back().content->content.size();
+    }
   }
   batch.until.audit = std::max(after, batch.newest.audit);
 }

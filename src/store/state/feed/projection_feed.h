@@ -32,6 +32,11 @@ struct FeedRelease {
   ReleasePtr release;  // may be a tombstone
 };
 
+struct FeedGrayContent {
+  ReleasePtr content;  // as find_gray_content() returns it
+  std::string status;  // as in GrayContentInfo
+};
+
 struct ConfigHierarchy {
   std::vector<Environment> environments;
   std::vector<Application> applications;
@@ -42,12 +47,15 @@ struct FeedLimits {
   std::size_t releases = 2000, audits = 4000;
   std::uint64_t bytes = 8 << 20;  // size of the contents; at least one release is read, whatever its size
   bool hierarchy = false;         // also returns the hierarchy if it has not changed
+  bool gray_contents = false;
 };
 
 // All data is from one committed state.
 struct FeedBatch {
   std::vector<FeedRelease> releases;
   std::vector<AuditRecord> audits;
+  // If the limits ask for them: those that have begun or ended with `audits`, each once.
+  std::vector<FeedGrayContent> gray_contents{};
   std::optional<ConfigHierarchy> hierarchy;  // complete; set if the batch may have changed it
   FeedPosition until;                        // the last position in this batch
   FeedPosition newest;                       // `after` may be greater: other history, or this node is behind

@@ -1,5 +1,6 @@
 #include "store/state/gray/gray_periods.h"
 
+#include <algorithm>
 #include <memory>
 #include <vector>
 
@@ -8,6 +9,8 @@
 
 #include "base/crypto/crypto.h"
 #include "store/state/apply/apply_context.h"
+#include "store/state/apply/apply_cursor.h"
+#include "store/state/feed/archive_progress.h"
 #include "store/state/gray/gray_rows.h"
 #include "store/state/queries/queries_impl.h"
 
@@ -125,8 +128,26 @@ ReleasePtr find_gray_content(Database& db, const std::string& key, Revision revi
   return release;
 }
 
+std::vector<GrayContentInfo> gray_contents_around(Database& db, const std::string& key, Revision revision) {
+  auto found = gray_contents_of(db.query(CC_GRAY_CONTENT_INFO
+                                         "WHERE g.key = ?1 AND g.revision IN (SELECT ?2 UNION SELECT content FROM "
+                                         "gray_period WHERE key = ?1 AND ended = ?2)",
+                                         key, revision));
+  // A new rule ends a period, too.
+  std::erase_if(found,
+                [&](const GrayContentInfo& each) { return each.revision != revision && each.status == "running"; });
+  return found;
+}
+
 void forget_gray_periods(Database& db, const std::string& key, Revision before) {
-  if (db.run("DELETE FROM gray_period WHERE key = ? AND ended BETWEEN 1 AND ?", key, before - 1) == 0) return;
+  if (!db.query("SELECT 1 FROM gray_period WHERE key = ? AND ended BETWEEN 1 AND ?", key, before - 1).next()) return;
+  if (const ArchiveProgress archived = read_archive_progress(db); archived.used) {
+    // Without such a record, the archive has all but the present command.
+    Rows missing =
+        db.query("SELECT revision FROM audit WHERE id > ? AND revision <> 0 ORDER BY id LIMIT 1", archived.audit);
+    if (missing.next()) before = std::min(before, missing.number(0));
+  }
+  db.run("DELETE FROM gray_period WHERE key = ? AND ended BETWEEN 1 AND ?", key, before - 1);
   db.run("DELETE FROM gray_content WHERE key = ?1 AND revision NOT IN (SELECT content FROM gray_period WHERE key = ?1)",
          key);
 }

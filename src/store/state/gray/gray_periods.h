@@ -3,8 +3,10 @@
 
 #include <cstdint>
 #include <string>
+#include <vector>
 
 #include "model/gray.h"
+#include "model/gray_content_info.h"
 #include "model/types.h"
 
 namespace cc::state {
@@ -41,7 +43,10 @@ void delete_gray_release(ApplyContext& context, const GrayRelease& gray, GrayEnd
 // that of the release on which it is based.
 ReleasePtr find_gray_content(Database& db, const std::string& key, Revision revision);
 
-// Deletes the contents and periods of the config that had ended before this revision.
+// The contents that gray releases of the config got in this revision, or had until it.
+std::vector<GrayContentInfo> gray_contents_around(Database& db, const std::string& key, Revision revision);
+
+// Deletes the contents and periods of the config that had ended before this revision, as far as the archive has them.
 void forget_gray_periods(Database& db, const std::string& key, Revision before);
 
 }  // namespace cc::state

@@ -129,7 +129,7 @@ Task<Result<http::Response>> history_page(service::Context& context, const servi
                                           PageRequest page) {
   CO_TRY(auto found, co_await service::history(context, call, key, std::move(page)));
   Page<contract::HistoryEntry> entries{.next = std::move(found.value.next)};
-  CO_TRY(const auto gray_contents, co_await service::gray_history(context, call, key));
+  CO_TRY(const auto gray_contents, co_await service::gray_history(context, call, key, found.value.items));
   for (ReleaseInfo& each : found.value.items) {
     contract::HistoryEntry entry{std::move(each)};
     for (const GrayContentInfo& gray : gray_contents) {
