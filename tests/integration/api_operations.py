@@ -3,6 +3,7 @@
 import json
 import pathlib
 
+from change_requests import review
 from contract import METHODS
 from node import ADMIN_PASSWORD
 from zip_files import zipped
@@ -25,7 +26,7 @@ class Operation:
         self.path, self.body, self.query, self.headers = path, body, query, headers
         self.prepare = prepare
         self.absent = absent  # a path with a missing name, or another change of the request
-        self.again = again  # for a second success: 200 after 201
+        self.again = again  # gets the body of a 201, and makes the same request return 200
 
     def kwargs(self, n, prepared=None):
         def fill(value):
@@ -219,6 +220,7 @@ DOES = {
         "/v1/change-requests",
         {"title": "x", "configs": [{"key": CONFIG, "content": "a: 3\n"}]},
         absent={"body": {"title": "x", "configs": [{"key": "nowhere/a/b/c.txt", "content": "x"}]}},
+        again=lambda admin, request: review(admin, request, "send_back", text="no"),
     ),
     ("GET", "/v1/change-requests/{number}"): Operation(
         "/v1/change-requests/{prepared}", prepare=open_change, absent="/v1/change-requests/1000000"

@@ -254,3 +254,17 @@ def test_list_says_that_it_is_filling_after_a_restart(make_node, key):
     assert "filling" not in log_in(node).get("/v1/instances", expect=200).json()
     node.restart()
     assert log_in(node).get("/v1/instances", expect=200).json()["filling"]
+
+
+def test_a_list_that_is_filling_does_not_show_that_a_rule_selects_no_instance(make_node, key):
+    def warns(name):
+        admin = log_in(node)
+        admin.get(f"/v1/configs/{key}", headers={"X-Config-Instance": "pod-1"}, expect=200)
+        rule = {"content": "a: 2\n", "labels": ["canray"], "percent": 50}
+        return "selects_no_instance" in admin.put(f"/v1/gray/{key}", rule, query={"gray": name}, expect=201).json()
+
+    node = make_node()
+    log_in(node).publish(key, b"a: 1\n")
+    assert warns("before")
+    node.restart()
+    assert not warns("after")

@@ -107,6 +107,8 @@ class Sweep:
                 first = self.admin.send(method, **operation.kwargs(n, prepared))
                 assert first.status < 300, (method, template, first)
                 if first.status == 201 and "200" in responses:
+                    if operation.again:
+                        operation.again(self.admin, first.json())
                     assert self.admin.send(method, **operation.kwargs(n, prepared)).status == 200, (method, template)
             n = self.number()
             valid = operation.kwargs(n, operation.prepare(self.admin, n))  # the following requests do not use it up
@@ -206,6 +208,8 @@ class Sweep:
         admin.publish(key, b"a: 5\n")
         for place, old in exported.items():
             admin.post(f"/v1/import/{place}", old, expect=412)
+        admin.post("/v1/environments/copy", {"from": "dev", "previewed": changed}, expect=412)
+        admin.post("/v1/environments/prod", {"from": "staging"}, expect=409)
         admin.post(f"/v1/revisions/{changed}/rollback", expect=412)
         admin.post("/v1/rollback", query={"revision": changed}, expect=412)
         admin.post("/v1/rollback/change-request", {"title": "x"}, query={"revision": changed}, expect=412)

@@ -334,9 +334,10 @@ def test_a_config_whose_rollout_was_paused_does_not_differ_from_the_backup(make_
     cli = Command(tmp_path / "home", node, CONFIG_CENTER_TOKEN=admin.token)
     name = place.start(b"a: 2\n")
     made = back_up(cli, node, tmp_path / "backups")
-    cli("gray", "change", place.key, name, "--hold")
-    compared = cli("backup", "compare", made["file"], "--data-dir", node.data).stdout
-    assert "0 configs" in compared and "gray.change" in compared and "now release" not in compared
+    for option in ("--hold", "--resume"):
+        cli("gray", "change", place.key, name, option)
+        compared = cli("backup", "compare", made["file"], "--data-dir", node.data).stdout
+        assert "0 configs" in compared and "gray.change" in compared and "now release" not in compared
 
 
 def test_a_command_waits_through_a_restart_and_a_restored_rollout_is_paused(make_node, tmp_path):

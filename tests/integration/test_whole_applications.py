@@ -3,6 +3,7 @@
 import pytest
 
 from client import config, draft
+from terminal import Terminal
 
 FREEZE = {"from": "2020-01-01T00:00:00Z", "until": "2099-01-01T00:00:00Z"}
 
@@ -40,9 +41,10 @@ def test_copy_has_all_configs_in_one_revision_and_keeps_secrets(admin, cli, app,
     admin.publish(f"{source}/{app}/default/a.yaml", f"password: {sealed}\n".encode())
     admin.publish(f"{source}/{app}/east/b.yaml", b"token: battery\n", secret="true")
     assert f"{app}/{app}/east/b.yaml" in cli("env", "add", app, "--from", source, "--dry-run").stdout
+    assert "--yes" in cli("env", "add", app, "--from", source, expect=2).stderr
     admin.get(f"/v1/environments/{app}", expect=404)
 
-    cli("env", "add", app, "--from", source, "--approvals", "1")
+    cli("env", "add", app, "--from", source, "--approvals", "1", "--yes")
     copies = admin.items("/v1/configs", environment=app)
     assert [one["secret"] for one in copies] == [False, True] and copies[0]["revision"] == copies[1]["revision"]
     assert b"horse" in admin.get(config(f"{app}/{app}/default/a.yaml")).body
@@ -57,6 +59,41 @@ def test_copy_is_refused_if_the_source_has_changed_since_the_preview(admin, app,
     admin.publish(f"{source}/{app}/default/b.yaml", b"a: 1\n")
     admin.post(f"/v1/environments/{app}", {"from": source, "previewed": preview["revision"]}, expect=412)
     admin.get(f"/v1/environments/{app}", expect=404)
+
+
+def test_the_command_copies_only_what_it_has_shown(admin, cli, app, source):
+    admin.publish(f"{source}/{app}/default/a.yaml", b"a: 1\n")
+    terminal = Terminal(cli, "env", "add", app, "--from", source)
+    assert f"{app}/{app}/default/a.yaml" in terminal.read_until(lambda shown: "Really add" in shown)
+    admin.publish(f"{source}/{app}/default/b.yaml", b"a: 1\n")
+    terminal.type("y\n")
+    terminal.read_until(lambda shown: "b.yaml" in shown)
+    assert terminal.end() == 1
+    admin.get(f"/v1/environments/{app}", expect=404)
+
+
+def test_an_administrator_of_the_source_alone_cannot_copy_it(admin, make_user, app, source):
+    admin.publish(f"{source}/{app}/default/a.yaml", b"a: 1\n")
+    user = make_user("admin", environment=source)
+    for dry_run in (True, False):
+        user.post(f"/v1/environments/{app}", {"from": source, "dry_run": dry_run}, expect=403)
+
+
+def test_copy_and_promotion_name_a_rollout_of_the_source(admin, cli, app, source):
+    key = f"{source}/{app}/default/a.yaml"
+    admin.publish(key, b"a: 1\n")
+    admin.get(config(key), headers={"X-Config-Instance": "pod-1"}, expect=200)
+    admin.put(f"/v1/environments/{source}", {"steps": {"percents": [50, 100], "every": "1h"}}, expect=200)
+    admin.publish(key, b"a: 2\n", expect=202)
+    assert f"gray releases of {key} are not copied" in cli("env", "add", app, "--from", source, "--dry-run").stdout
+    assert f"of {key} is not promoted" in cli("promote", source, "prod", "--dry-run").stderr
+
+
+def test_copy_is_refused_if_the_source_was_emptied_since_the_preview(admin, app, source):
+    admin.publish(f"{source}/{app}/default/a.yaml", b"a: 1\n")
+    preview = admin.post(f"/v1/environments/{app}", {"from": source, "dry_run": True}, expect=200).json()
+    admin.delete(config(f"{source}/{app}/default/a.yaml"), expect=200)
+    admin.post(f"/v1/environments/{app}", {"from": source, "previewed": preview["revision"]}, expect=412)
 
 
 def test_copy_has_the_published_contents_also_of_a_frozen_source_and_names_gray_releases(admin, app, source):

@@ -1,4 +1,5 @@
 #include <cstdint>
+#include <cstdio>
 #include <optional>
 
 #include <CLI/CLI.hpp>
@@ -70,21 +71,33 @@ Result<> show_environment(Session& session, const std::string& name) {
   return session.print(item.json, [&] { return to_yaml(item.json); });
 }
 
-Result<> copy_environment(Session& session, const std::string& from, const EnvironmentChange& created) {
-  TRY(const auto copy,
-      session.call(contract::kCopyEnvironment, {.created = created, .from = from, .dry_run = session.dry_run}));
+std::string copy_text(const contract::CopiedEnvironment& copy, const std::string& from) {
+  std::string text;
+  for (const std::string& key : copy.configs)
+    text += key + "\n";
   for (const std::string& key : copy.with_gray_releases)
-    session.add_notice(translated("warning: the gray releases of {} are not copied", key));
-  if (!copy.configs.empty())
-    session.add_notice(translated("warning: the copies have the addresses and passwords of {}", from));
+    text += translated("warning: the gray releases of {} are not copied", key) + "\n";
+  if (copy.configs.empty()) return text;
+  return text + translated("warning: the copies have the addresses and passwords of {}", from) + "\n";
+}
+
+Result<> copy_environment(Session& session, const std::string& from, const EnvironmentChange& created) {
+  const std::string what = translated("add the environment \"{}\" as a copy of {}", created.name, from);
+  contract::EnvironmentToCopy wanted{.created = created, .from = from};
+  if (session.dry_run || !session.yes) {
+    TRY(const auto preview,
+        session.call(contract::kCopyEnvironment, {.created = created, .from = from, .dry_run = true}));
+    if (session.dry_run) {
+      return session.print(
+          preview.json, [&] { return copy_text(preview, from) + translated("would {}; nothing was changed\n", what); });
+    }
+    fmt::print(stderr, "{}", copy_text(preview, from));
+    TRYV(session.confirm(what));
+    wanted.previewed = preview.revision;
+  }
+  TRY(const auto copy, session.call(contract::kCopyEnvironment, wanted));
   return session.print(copy.json, [&] {
-    std::string text;
-    for (const std::string& key : copy.configs)
-      text += key + "\n";
-    if (session.dry_run)
-      return text +
-             translated("would add the environment {} as a copy of {}; nothing was changed\n", created.name, from);
-    return text +
+    return (wanted.previewed ? "" : copy_text(copy, from)) +
            translated("added the environment {} as a copy of {}, revision {}\n", created.name, from, copy.revision);
   });
 }
@@ -201,6 +214,7 @@ void add_env(CLI::App& root, Session& session) {
   command = named("add", "Add an environment");
   command->add_option("--from", options->from, "Copy all published configs of this environment")->type_name("ENV");
   add_look(*command, *options);
+  add_yes(*command, session);
   add_dry_run(*command, session);
   command->footer(examples({"config-center env add qa --description \"quality assurance\"",
                             "config-center env add live --production --color red --order 4",

@@ -137,7 +137,7 @@ Result<> put_request(Session& session, const ProposedRequest& planned, const std
   TRY(const http::ClientResponse response, session.call(proposing_request(planned)));
   TRY(const auto request,
       client::response_of(contract::kOpenChangeRequest, response));  // that of an update is the same
-  return print_request(session, planned, request);
+  return print_request(session, request);
 }
 
 Result<> check_request(Session& session, const ProposedRequest& planned) {
@@ -149,8 +149,7 @@ Result<> check_request(Session& session, const ProposedRequest& planned) {
   return {};
 }
 
-Result<> print_request(Session& session, const ProposedRequest& planned,
-                       const client::Received<contract::ShownChangeRequest>& request) {
+Result<> print_request(Session& session, const client::Received<contract::ShownChangeRequest>& request) {
   if (request.status == "sent_back") {
     session.add_notice(
         translated("change request {0} stays sent back, because its contents are the same; to see why: "
@@ -158,8 +157,8 @@ Result<> print_request(Session& session, const ProposedRequest& planned,
                    request.number));
   }
   return session.print(request.json, [&] {
-    return planned.number == 0 ? translated("opened {}\n", summary_of(request))
-                               : translated("updated {}\n", summary_of(request));
+    return request.updated == request.created ? translated("opened {}\n", summary_of(request))
+                                              : translated("updated {}\n", summary_of(request));
   });
 }
 

@@ -58,7 +58,6 @@ Result<> put_request(Session& session, const ProposedRequest& planned, const std
 // For --dry-run: returns the error of put_request().
 Result<> check_request(Session& session, const ProposedRequest& planned);
 // Prints "opened change request 12 (prod): 2 configs".
-Result<> print_request(Session& session, const ProposedRequest& planned,
-                       const client::Received<contract::ShownChangeRequest>& request);
+Result<> print_request(Session& session, const client::Received<contract::ShownChangeRequest>& request);
 
 }  // namespace cc::cli

@@ -14,64 +14,129 @@ namespace {
 
 // Values of such keys differ between environments like secrets, but anybody may know them.
 constexpr std::string_view kWordsOfPublicValues =
-    "ca cert certificate crt fingerprint thumbprint public publickey existing pull hash encrypted";
+    "ca cert certificate crt fingerprint thumbprint public publickey pub known existing pull hash encrypted checksum";
+// Keys that end with these describe something, also in a map of credentials, and also if their values are generated.
+constexpr std::string_view kWordsThatDescribe = "name username user id uid ref type kind provider namespace";
 // Other keys are mostly names, such as topologyKey.
 constexpr std::string_view kWordsBeforeSecretKey =
-    "api access app auth secret private signing sign encryption encrypt aes jwt license master";
+    "api access app auth secret private signing sign encryption encrypt aes jwt license master cipher hmac mch";
+// In clientSecret, the value is the secret. In tlsSecret, it is the name of a Secret of Kubernetes with these contents.
+constexpr std::string_view kWordsBeforeSecretValue =
+    "client app api access key jwt token auth oauth cookie session signing shared hmac webhook consumer encryption";
+constexpr std::string_view kWordsBeforeSecretName =
+    "tls ssl cert certs chain keystore truststore jks config configuration env vars from existing password passwords "
+    "credential credentials";
+constexpr std::string_view kExtensionsOfNamedFiles = "json yaml yml conf txt pem crt key jks p12";
+// References of secret stores, and placeholders of tools that fill in a file; "..." stands for any text.
+constexpr std::string_view kFormsOfReferences =
+    R"(./... ../... ~/... classpath:... file:... FILE:... env:... vault:... arn:... $(... $__... #{...} ((...)) <...> @...@ )"
+    R"(%...% %(...)s __...__ @Microsoft.KeyVault(... {vault}... {env:...} {bcrypt}... {pbkdf2}... {SSHA}... $argon2...)";
 
 bool has_private_key(std::string_view text) {
   return text.contains("-----BEGIN ") && text.contains("PRIVATE KEY") && !text.contains("ENCRYPTED");
 }
 
+bool has_form_of_reference(std::string_view value) {
+  static const std::vector<std::string_view> forms = split(kFormsOfReferences, ' ');
+  return std::ranges::any_of(forms, [&](std::string_view form) {
+    const std::size_t any = form.rfind("...");
+    return value.starts_with(form.substr(0, any)) && value.ends_with(form.substr(any + 3));
+  });
+}
+
 // A path, a variable, a hash, or a text that stands in for the value.
 bool refers_to_secret(std::string_view value) {
-  return value.find_first_not_of("*xX.") == std::string_view::npos || value.starts_with('/') ||
-         value.starts_with("./") || value.starts_with("classpath:") || value.starts_with("file:") ||
-         (value.starts_with("$2") && value.find('$', 1) == 3) || value.starts_with("$(") ||
-         (value.starts_with('<') && value.ends_with('>')) ||
+  const std::string_view hash = value.substr(value.find(':') + 1);  // also after the user, as in htpasswd
+  if (value.starts_with('/')) return !is_plain_secret("", value);   // Base64 can begin like a path
+  return value.find_first_not_of("*xX.") == std::string_view::npos || value.contains("****") ||
+         is_word_in(value, "none null") || has_form_of_reference(value) ||
+         (hash.starts_with("$2") && hash.find('$', 1) == 3) ||
          (value.starts_with('$') &&
           std::ranges::all_of(value.substr(1), [](char c) { return c == '_' || c != lower(c); }));
 }
 
-std::string without_placeholders(std::string_view value) {
+// The length of the placeholder at the start of the text; 0: there is none.
+std::size_t placeholder_length(std::string_view text) {
+  const std::string_view end = text.starts_with("${") ? "}" : text.starts_with("{{") ? "}}" : "";
+  if (end.empty()) return 0;
+  std::size_t at = text.find(end);
+  const bool prints_another = end.size() == 2 && at != std::string_view::npos && text.substr(2, at - 2).contains("{{");
+  if (prints_another) at = text.find(end, at + end.size());
+  return std::min(at, text.size() - end.size()) + end.size();
+}
+
+// Without placeholders, and without the values of pairs that refer to a secret: "-Dkey=/etc/key PASSWORD=$PASSWORD".
+std::string without_references(std::string_view value) {
   std::string rest;
   while (!value.empty()) {
-    const std::string_view end = value.starts_with("${") ? "}" : value.starts_with("{{") ? "}}" : "";
-    if (end.empty()) rest += value.front();
-    value.remove_prefix(end.empty() ? 1 : std::min(value.find(end), value.size() - end.size()) + end.size());
+    if (const std::size_t length = placeholder_length(value); length != 0) {
+      value.remove_prefix(length);
+      continue;
+    }
+    rest += value.front();
+    value.remove_prefix(1);
+    if (rest.back() != '=') continue;
+    std::string_view inner = value.substr(0, value.find_first_of(" \n;&="));
+    inner = inner.substr(0, std::min(inner.find("${"), inner.find("{{")));
+    if (inner.empty() || !refers_to_secret(inner)) continue;
+    value.remove_prefix(inner.size());
+    rest += '\n';  // the next word is not the value
   }
   return rest;
 }
 
-bool is_readable_secret(std::string_view key, std::string_view value) {
-  value = trim(value);
-  if (value.contains("-----BEGIN ")) return has_private_key(value);
-  // The default of "${DB_PASSWORD:secret}" can be read, too.
-  if (const std::size_t colon = value.find(':');
-      value.starts_with("${") && colon != std::string_view::npos && value.find('}') == value.size() - 1) {
-    value = value.substr(colon + 1, value.size() - colon - 2);
-    if (value.starts_with('?')) return false;
-    if (value.starts_with('-')) value.remove_prefix(1);
-  }
-  // "postgres://shop:secret@${HOST}" has a password all the same.
-  if (value.contains("${") || value.contains("{{")) return is_plain_secret("", trim(without_placeholders(value)));
-  if (refers_to_secret(value) || !is_plain_secret(key, value)) return false;
-  const std::vector<std::string> words = words_of_key(key.substr(key.rfind('.') + 1));
-  const auto is_public = [](const std::string& word) { return is_word_in(word, kWordsOfPublicValues); };
-  if (!words.empty() && !is_word_in(words.back(), "password passphrase") && std::ranges::any_of(words, is_public))
+// Whether the value names a Secret of Kubernetes, or an entry of one: `tlsSecret: shop-tls`, `configSecret.key: main`.
+bool names_stored_secret(std::string_view key, std::string_view value) {
+  if (value.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789-._") != std::string_view::npos ||
+      key.starts_with("data.") || key.starts_with("stringData."))
     return false;
-  if (words.empty() || !is_word_in(words.back(), "key keys")) return true;
-  const std::vector<std::string> all = words_of_key(key);
-  return (all.size() > 1 && is_word_in(all[all.size() - 2], kWordsBeforeSecretKey)) || is_plain_secret("", value);
+  if (value.contains('.') && is_word_in(value.substr(value.rfind('.') + 1), kExtensionsOfNamedFiles)) return true;
+  if (key.ends_with(']')) return key.substr(0, key.rfind('[')).ends_with("secrets");
+  if (key.ends_with("tls.secret") || key.ends_with("Certs.secret")) return true;
+  if (key.ends_with(".key")) key.remove_suffix(4);
+  if (key.ends_with("privateKeySecret")) return true;
+  std::vector<std::string> words = words_of_key(key.substr(key.rfind('.') + 1));
+  if (!words.empty() && words.back() == "key") words.pop_back();
+  if (words.size() < 2 || words.back() != "secret") return false;
+  const std::string& before = words[words.size() - 2];
+  return is_word_in(before, kWordsBeforeSecretName) ||
+         (key.ends_with("Secret") && value.contains('-') && !is_word_in(before, kWordsBeforeSecretValue));
+}
+
+// A text for users, as in `login.password=Enter your password`.
+bool is_text_about_secret(const std::string& last_word, std::string_view value) {
+  constexpr unsigned char kFirstByteOfIdeographs = 0xe3;
+  return static_cast<unsigned char>(value.front()) >= kFirstByteOfIdeographs ||
+         (value.contains(' ') && !value.contains('\n') && std::ranges::count(words_of_key(value), last_word) != 0);
+}
+
+// Whether a key that looks like that of a secret has something else. requires: the value alone looks like no secret
+bool is_about_secret(std::string_view key, std::string_view value) {
+  const std::vector<std::string> words = words_of_key(key);
+  if (words.empty()) return false;
+  if (value.contains("://") || names_stored_secret(key, value) || is_text_about_secret(words.back(), value))
+    return true;
+  return is_word_in(words.back(), "key keys") &&
+         (words.size() == 1 || !is_word_in(words[words.size() - 2], kWordsBeforeSecretKey));
+}
+
+// In an ExternalSecret and in values of Helm, secretKey names an entry of the Secret that is named beside it.
+bool names_entry_of_secret(const ValuesByKey& values, std::string_view key) {
+  constexpr std::string_view kName = "secretKey";
+  if (!key.ends_with(kName)) return false;
+  const std::string parent(key.substr(0, key.size() - kName.size()));
+  return values.contains(parent + "secretName") || values.contains(parent + "remoteRef.key");
 }
 
 void find_in_flat_keys(Format format, std::string_view content, std::vector<TextMatch>& found) {
   for (const FlatDocument& document : flatten_with_lines(format, content).value_or(FlatDocuments())) {
     const ValuesByKey values = values_by_key(document.keys);
     for (std::size_t i = 0; i < document.keys.size() && found.size() < kMaxPlainSecrets; ++i) {
-      const FlatKey& named = document.keys[i];
-      if (is_readable_secret(name_for_judging(values, named.key), named.value))
-        found.push_back({.line = document.lines[i], .text = {}, .key = named.key});
+      const std::string &key = document.keys[i].key, &value = document.keys[i].value;
+      if (!is_readable_secret(name_for_judging(values, key), value) || names_entry_of_secret(values, key)) continue;
+      // A map can have tokens as its keys.
+      const bool shows_secret = is_plain_secret("", key.substr(key.rfind('.') + 1));
+      found.push_back({.line = document.lines[i], .text = {}, .key = shows_secret ? "" : key});
     }
   }
 }
@@ -97,6 +162,28 @@ void find_in_text(Format format, std::string_view content, std::vector<TextMatch
 }
 
 }  // namespace
+
+bool is_readable_secret(std::string_view key, std::string_view value) {
+  value = trim(value);
+  if (value.contains("-----BEGIN ")) return has_private_key(value);
+  // The default of "${DB_PASSWORD:secret}" can be read, too.
+  if (const std::size_t colon = value.find(':');
+      value.starts_with("${") && colon != std::string_view::npos && value.find('}') == value.size() - 1) {
+    value = value.substr(colon + 1, value.size() - colon - 2);
+    if (value.starts_with('?')) return false;
+    if (value.starts_with('-')) value.remove_prefix(1);
+  }
+  // "postgres://shop:secret@${HOST}" has a password all the same.
+  if (value.contains("${") || value.contains("{{")) return is_plain_secret("", without_references(value));
+  if (!is_plain_secret(key, value) || refers_to_secret(value)) return false;
+  const bool is_secret_alone = is_plain_secret("", without_references(value));
+  if (!is_secret_alone && (!is_plain_secret(key, without_references(value)) || is_about_secret(key, value)))
+    return false;
+  const std::vector<std::string> words = words_of_key(key.substr(key.rfind('.') + 1));
+  if (words.empty() || is_word_in(words.back(), "password passphrase") || value.contains("://")) return true;
+  const auto is_public = [](const std::string& word) { return is_word_in(word, kWordsOfPublicValues); };
+  return !is_word_in(words.back(), kWordsThatDescribe) && std::ranges::none_of(words, is_public);
+}
 
 std::vector<TextMatch> plain_secrets_in(Format format, std::string_view content) {
   std::vector<TextMatch> found;

@@ -26,12 +26,22 @@ TEST(PlainSecrets, AreFoundInAllFormats) {
            {Format::yaml, "env:\n- {value: hunter2, name: DB_PASSWORD}\n"},
            {Format::yaml, "a: 1\nargs: [--password, hunter2]\n"},
            {Format::yaml, "kind: Secret\nstringData: {admin: hunter2}\n"},
+           {Format::yaml, "kind: Secret\nstringData: {password: hunter2}\n"},
+           {Format::yaml, "aws:\n  credentials: {secret-key: hunter2}\n"},
            {Format::yaml, "a: 1\nfile: \"title: {{ .Name }}\\npassword: hunter2\"\n"},
            {Format::properties, "a=1\nb={\"db\":{\"password\":\"hunter2\"}}\n"},
            {Format::properties, "a=1\nb=postgres://shop:hunter2@${HOST}/shop\n"},
            {Format::properties, "a=1\nb=jdbc:mysql://${HOST}/shop?password=hunter2\n"},
            {Format::properties, "a=1\nb=jdbc:oracle:thin:shop/hunter2@db:1521/shop\n"},
            {Format::properties, "a=1\npassword=$2hunter2\n"},
+           {Format::properties, "a=1\njaas=PlainLoginModule required username=\"shop\" password=\"hunter2\";\n"},
+           {Format::properties, "a=1\nldap.bindpw=hunter2\n"},
+           {Format::properties, "a=1\naws.secretKey=/x9Fq2LmA7vB3nR8tYw1Zk+hunter2\n"},
+           {Format::properties, "a=1\njwt.secret=my-secret\n"},
+           {Format::properties, "a=1\ngithub.clientSecret=my-secret\n"},
+           {Format::properties, "a=1\nopts=-Dkey=/etc/key -Ddb.password=hunter2\n"},
+           {Format::properties, "a=1\nsmtp.auth=shop:hunter2\n"},
+           {Format::yaml, "tokens:\n  ghp_hunter2abcdefghijklmnop: lilei\n"},
            {Format::json, "{\n\"apiKey\": \"hunter2\"}"},
            {Format::toml, "[redis]\npass = \"hunter2\"\n"},
            {Format::xml, "<db>\n<password>hunter2</password></db>"},
@@ -50,6 +60,37 @@ TEST(PlainSecrets, AreNotPlaceholdersOrPublicValues) {
                            "url=postgres://shop@db/shop", "max-tokens=4096", "url=postgres://shop:${PASSWORD}@db/shop",
                            "imagePullSecrets[0]=registry", "password=$2a$10$abc"})
     EXPECT_TRUE(plain_secrets_in(Format::properties, line).empty()) << line;
+}
+
+TEST(PlainSecrets, AreNotNamesOfSecretsOrReferences) {
+  for (const char* line : {"tlsSecret: my-tls",
+                           R"(script: "set -e\nPGPASSWORD=$PW psql")",
+                           "configFromSecret: prometheus",
+                           "grafanaSecret: grafana-admin",
+                           "privateKeySecret: my-secret",
+                           "caCerts: {secret: ca}",
+                           "existingSecret: {key: password}",
+                           "keyPasswordSecretKey: key-password",
+                           "secretKey: thanos.yaml",
+                           "secrets: [db-password]",
+                           "data: [{secretKey: password, remoteRef: {key: shop}}]",
+                           "credentials: {username: shop}",
+                           "password: vault:shop/db#password",
+                           "password: op://shop/db/password",
+                           "password: '@db.password@'",
+                           "password: ((db-password))",
+                           "password: '%DB_PASSWORD%'",
+                           "password: '{bcrypt}$2a$10$abc'",
+                           "htpasswd: shop:$2y$10$abc",
+                           "secret: 1f7d********629e",
+                           "env: [DB_PASSWORD=$DB_PASSWORD, TLS_KEY=/etc/tls.key]",
+                           "password: Enter your password",
+                           "password: 请输入密码",
+                           "checksum/config: 4ed1a48b2c3d4e5f6a7b8c9d0e1f2a3b",
+                           "uid: 5f2b8c9d1e3a4b6c7d8e9f0a",
+                           R"(file: "a: 1\npassword: {{ print \"{{ A }}\" | quote }}")",
+                           R"(file: "[a]\nssl_key=/certs/{{ .Name }}")"})
+    EXPECT_TRUE(plain_secrets_in(Format::yaml, line).empty()) << line;
 }
 
 }  // namespace

@@ -39,6 +39,7 @@ struct ChangeRequestChange {
 struct ChangeRequestDone {
   std::uint64_t number = 0;
   bool repeated = false;  // the result of an earlier request with this ID
+  bool created = false;
 };
 
 // not_found, as for a number that does not exist, unless the caller may read all its configs. The refusal is audited.
@@ -46,7 +47,8 @@ Result<> require_visible(Context& context, const Call& call, AuditAction action,
 
 // Contents are checked with the rules for publishing. conflict if a config has changed since its draft was created.
 // Each change requests a new review; new contents remove the approvals. With Call::dry_run it only checks the change,
-// and returns no number.
+// and returns no number. In place of a new request, one with equal contents is updated if it was sent back, or if the
+// caller is an access key and has opened it: each run of a pipeline may have another title.
 Task<Result<ChangeRequestDone>> put_change_request(Context& context, const Call& call, ChangeRequestChange change);
 
 // `seen`: the revision of the reviewed contents; required for an approval.

@@ -41,7 +41,7 @@ class InstanceSurvey {
     fetch(query, [&](const std::vector<Group>& groups) {
       const std::map<std::string, Group> linked = fetch_linked(groups);
       const MergeScope scope{
-          .now = clock_.wall(), .is_incomplete = is_filling_ || !survey_.missing().empty(), .last_start = last_start_};
+          .now = clock_.wall(), .is_incomplete = gaps().may_lack_instances(), .last_start = last_start_};
       for (const Group& group : groups) {
         const auto link = linked.empty() ? linked.end() : linked.find(linked_position(group));
         auto instance =
@@ -53,7 +53,7 @@ class InstanceSurvey {
       return true;
     });
   }
-  bool is_filling() const { return is_filling_; }
+  InstanceGaps gaps() const { return {.missing_nodes = survey_.missing(), .is_filling = is_filling_}; }
   // Whether a node has sent a part of its records, and not the rest.
   bool is_cut_off() const {
     const std::vector<NodeId> missing = survey_.missing();
@@ -222,8 +222,7 @@ void prepare_for_caller(const Context& context, const identity::Caller& caller, 
 struct SurveyedCounts {
   // By key, version, gray release and Instance::content.
   std::map<std::tuple<std::string, Version, std::string, Revision>, StateCounts, std::less<>> by_content{};
-  std::vector<NodeId> missing_nodes{};
-  bool is_filling = false;
+  InstanceGaps gaps{};
 };
 
 InstanceCounts counts_after_promotions(const Context& context, SurveyedCounts surveyed) {
@@ -234,7 +233,7 @@ InstanceCounts counts_after_promotions(const Context& context, SurveyedCounts su
     follow_promotion(context, key, content, count);
     sums.try_emplace({key, count.version, count.gray}, count).first->second.states += states;
   }
-  InstanceCounts out{.missing_nodes = std::move(surveyed.missing_nodes), .is_filling = surveyed.is_filling};
+  InstanceCounts out{std::move(surveyed.gaps)};
   for (auto& [held, sum] : sums)
     out.items.push_back(std::move(sum));
   return out;
@@ -269,8 +268,7 @@ Task<Result<InstanceListing>> list_instances(Context& context, const Call& call,
                     found.items.push_back(std::move(each));
                     return true;
                   });
-    found.missing_nodes = survey.missing();
-    found.is_filling = instances.is_filling();
+    static_cast<InstanceGaps&>(found) = instances.gaps();
     return found;
   };
   CO_TRY(InstanceListing listing, co_await on_worker(context, call, Work::survey, ask_nodes));
@@ -297,8 +295,7 @@ Task<Result<InstanceCounts>> count_instances(Context& context, const Call& call,
         counts.by_content[{std::move(each.key), each.version, std::move(each.gray), each.content}].add(each.state);
       return true;
     });
-    counts.missing_nodes = survey.missing();
-    counts.is_filling = instances.is_filling();
+    counts.gaps = instances.gaps();
     return counts;
   };
   CO_TRY(SurveyedCounts surveyed, co_await on_worker(context, call, Work::survey, ask_nodes));
@@ -321,7 +318,7 @@ Task<std::set<std::string>> configs_without_instances(Context& context, const Ca
         part.erase(each.key);
         return !part.empty();
       });
-      return survey.missing().empty() && !instances.is_filling();
+      return !instances.gaps().may_lack_instances();
     };
     const Call brief = with_short_deadline(context, call);
     const Result<bool> is_whole = co_await on_worker(context, brief, Work::survey, ask_nodes);
@@ -345,7 +342,7 @@ Fleet survey_fleet(const SurveySources& sources, const std::string& key) {
     return true;
   });
   fleet.has_missing_nodes = !survey.missing().empty();
-  fleet.is_filling = instances.is_filling();
+  fleet.is_filling = instances.gaps().is_filling;
   fleet.is_cut_off = instances.is_cut_off();
   return fleet;
 }

@@ -29,6 +29,14 @@ struct Call;
 // An instance whose gray release was promoted is not notified, and appears with the published version at once. One that
 // has ended long after it got its content does not appear: it was replaced, and says nothing about that content.
 
+// Why an answer may lack instances.
+struct InstanceGaps {
+  std::vector<NodeId> missing_nodes{};  // their instances may be absent, or appear with an older content
+  bool is_filling = false;              // see Instances::start()
+
+  bool may_lack_instances() const { return is_filling || !missing_nodes.empty(); }
+};
+
 // A part of the list of instances.
 struct InstanceRange {
   std::string key;  // of one config, or a prefix
@@ -36,11 +44,9 @@ struct InstanceRange {
   std::string after{};  // InstanceListing::next of the previous page
 };
 
-struct InstanceListing {
+struct InstanceListing : InstanceGaps {
   std::vector<MergedInstance> items{};  // each is a cc::Instance; sorted by key and member_name()
   std::string next{};                   // `after` of the next page; empty: this is the last one
-  std::vector<NodeId> missing_nodes{};  // their instances may be absent, or appear with an older content
-  bool is_filling = false;              // see Instances::start()
 };
 // At most `limit` instances of the range, for the configs that the caller may read. A refusal has its reason only if
 // the caller may see the refused content. requires: limit > 0
@@ -55,10 +61,8 @@ struct InstanceCount {
   StateCounts states{};
   bool operator==(const InstanceCount&) const = default;
 };
-struct InstanceCounts {
+struct InstanceCounts : InstanceGaps {
   std::vector<InstanceCount> items{};  // sorted by key, version and gray release
-  std::vector<NodeId> missing_nodes{};
-  bool is_filling = false;
 };
 // Counts for those of the configs that the caller may read.
 Task<Result<InstanceCounts>> count_instances(Context& context, const Call& call, std::vector<std::string> keys);

@@ -118,6 +118,9 @@ TEST_F(SurveyOfThree, AConfigHasInstancesUntilAWholeListHasNotEvenLostOnes) {
   down = 2;
   EXPECT_THAT(without(), SizeIs(0));
   down = {};
+  tables[2].start(clock_of(2).wall(), true);
+  EXPECT_THAT(without(), SizeIs(0)) << "the list is still filling";
+  tables[2].start(clock_of(2).wall() - 1h, true);
 
   const InstanceSender sender{.member = "a", .owner = "key:1", .traits = {.reads_folders = true}};
   const Wall outage = clock_of(3).wall() - 2min;

@@ -8,6 +8,7 @@
 #include "base/crypto/crypto.h"
 #include "base/text/text.h"
 #include "model/environment_colors.h"
+#include "model/gray.h"
 #include "model/name_check.h"
 #include "server/service/admin_helpers.h"
 #include "server/service/authorization.h"
@@ -243,9 +244,9 @@ Task<Result<std::vector<ConfigKey>>> plan_copy(Context& context, const Call& cal
   read.set_prefix(true);
   read.set_revision(wanted.previewed.value_or(copy.revision));
   for (const ConfigToCopy& each : configs) {
-    const ConfigKey source = ConfigKey::of(parts_of(each.source->key()));
     copy.configs.push_back(each.policy.key.to_string());
-    if (!gray_release_names(context, each.source->key()).empty()) copy.with_gray_releases.push_back(source.to_string());
+    const GrayReleases* const gray = each.source->gray();
+    if (gray != nullptr && !gray->contents().empty()) copy.with_gray_releases.emplace_back(each.source->key());
   }
   std::vector<ConfigKey> revealed;
   const Result<> checked =
@@ -291,7 +292,7 @@ Task<Result<>> add_configs_in_use(Context& context, const Call& call, contract::
     if (preview.in_use.empty() || preview.in_use.back().key != each.key) preview.in_use.push_back({.key = each.key});
     preview.in_use.back().instances += each.states.total();
   }
-  preview.may_have_more_instances = counts.is_filling || !counts.missing_nodes.empty();
+  preview.may_have_more_instances = counts.may_lack_instances();
   co_return Result<>{};
 }
 

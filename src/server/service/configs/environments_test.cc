@@ -1,9 +1,13 @@
 #include "server/service/configs/environments.h"
 
+#include <memory>
+#include <utility>
+
 #include <gmock/gmock.h>
 
 #include "server/service/cluster/audit_queries.h"
 #include "server/service/cluster/status.h"
+#include "server/service/configs/configs.h"
 #include "server/service/test_node.h"
 
 namespace cc::service {
@@ -40,6 +44,23 @@ class EnvironmentsTest : public testing::Test {
 
   TestNode node;
 };
+
+TEST_F(EnvironmentsTest, ACopyOfASecretNeedsThePermissionToRevealIt) {
+  const ConfigKey key = ConfigKey::parse("dev/shop/default/a.properties").value();
+  ASSERT_TRUE(node.run(publish(node.context(), node.admin(), {.key = key, .content = "a=1\n", .secret = true})));
+  Call call = user("vera", {.role = Role::viewer, .scope = {}});
+  const auto copy_with = [&](Role role, const char* environment) {
+    identity::Caller caller = *call.caller;
+    caller.grants.push_back({.role = role, .scope = {.environment = environment, .application = {}, .department = {}}});
+    call.caller = std::make_shared<const identity::Caller>(std::move(caller));
+    return node.run(copy_environment(node.context(), call, {.created = {.name = "test"}, .from = "dev"}));
+  };
+  const auto refused = copy_with(Role::admin, "test");
+  ASSERT_FALSE(refused);
+  EXPECT_EQ(refused.error().code, Code::permission_denied);
+  EXPECT_THAT(environments(node.admin()), testing::Not(testing::Contains("test")));
+  EXPECT_TRUE(copy_with(Role::secrets, "dev"));
+}
 
 TEST_F(EnvironmentsTest, CreatesChangesReadsAndDeletesAnEnvironment) {
   const auto made = put_env(node.admin(), {.name = "test", .description = "for tests"}).value();

@@ -297,7 +297,7 @@ Result<> check_all(const Limits& limits, const sealing::Keyring* keyring, const 
 
 // In the first megabytes only, so that a hint does not make a large import fail at its deadline. requires: check_all()
 void find_plain_secrets(const std::vector<File>& files, Imported& imported) {
-  std::size_t room = 16u << 20;
+  std::size_t room = 4u << 20;
   for (const File& file : files) {
     if (file.removed || file.is_secret() || file.content.size() > room) continue;
     room -= file.content.size();

@@ -81,7 +81,7 @@ void add_instances_with_change(const InstanceCounts& counts, contract::RecentCha
   const bool is_gray = !change.gray_percent.empty();
   for (const contract::ConfigSummary& config : change.configs) {
     if (!is_gray && !config.right) continue;
-    contract::InstancesWithChange found{.incomplete = !counts.missing_nodes.empty() || counts.is_filling};
+    contract::InstancesWithChange found{.incomplete = counts.may_lack_instances()};
     for (const InstanceCount& count : std::ranges::equal_range(counts.items, config.name, {}, &InstanceCount::key)) {
       found.total += count.states.total();
       if (is_gray ? count.gray == change.gray : count.gray.empty() && count.version == config.right)

@@ -300,7 +300,7 @@ Task<bool> selects_no_instance(Context& context, const Call& call, std::vector<s
     InstanceRange range{.key = key};
     do {
       const auto page = co_await list_instances(context, brief, range, PageRequest::kMaxItems);
-      if (!page || !page->missing_nodes.empty() || page->is_filling || ++pages > kMaxPages) co_return false;
+      if (!page || page->may_lack_instances() || ++pages > kMaxPages) co_return false;
       for (const Instance& each : page->items) {
         const ReleasePtr given = context.view.find(key, each.who);
         if (given && given->gray_name == name) co_return false;

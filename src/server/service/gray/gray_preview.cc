@@ -74,7 +74,7 @@ Task<Result<contract::GrayPreview>> preview_gray_release(Context& context, const
   for (const auto& [key, of_config] : running) {
     const InstanceRange range{.key = key};
     CO_TRY(const InstanceListing listing, co_await list_instances(context, call, range, kMaxInstances));
-    if (!listing.missing_nodes.empty() || listing.is_filling || !listing.next.empty()) preview.incomplete = true;
+    if (listing.may_lack_instances() || !listing.next.empty()) preview.incomplete = true;
     const GrayMatcher own(previewed.rule, key);
     const std::vector<GrayMatcher> earlier = matchers_before(previewed, key, of_config);
     for (const auto& each : listing.items) {

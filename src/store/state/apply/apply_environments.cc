@@ -10,6 +10,7 @@
 #include "model/weakened_rules.h"
 #include "store/state/apply/apply_context.h"
 #include "store/state/apply/change_rules.h"
+#include "store/state/apply/conflicts.h"
 #include "store/state/apply/dependents.h"
 #include "store/state/apply/draft_rows.h"
 #include "store/state/apply/environment_change.h"
@@ -237,10 +238,15 @@ Result<> check_cluster_change_allowed(ApplyContext& context, const std::string& 
 
 // Applies the part of a command that changes configs. Call it after all other checks, and before all other writes.
 Result<> apply_configs_of_command(ApplyContext& context, const log::PublishConfigs& configs) {
+  if (configs.configs().empty()) {
+    for (const log::PublishConfigs::Read& read : configs.reads())
+      TRYV(check_read(context, read));
+    return {};
+  }
   const AuditAction action = context.action();
   const std::string target = context.target();
   const bool created = context.outcome.created();
-  Result<> done = configs.configs().empty() ? Result<>() : apply(context, configs);
+  Result<> done = apply(context, configs);
   context.set_action(action, target);
   context.outcome.set_created(created);
   return done;

@@ -200,22 +200,24 @@ bool has_items(const ApplyContext& context, const StoredChangeRequest& request,
   });
 }
 
-// An update asks for another review, unless it only brings the contents that were sent back, as each run of a pipeline
-// does.
-bool stays_sent_back(const ApplyContext& context, const StoredChangeRequest& request,
-                     const std::vector<log::ChangeItem>& items) {
-  return request.status == kSentBack &&
-         std::ranges::equal(items, request.body.items(), [&](const log::ChangeItem& item, const log::ChangeItem& old) {
-           return is_same(context, item, old);
-         });
-}
-
 // The items of a change request, by the keys of their configs.
 std::map<std::string, const log::ChangeItem*> items_by_key(const log::ChangeRequest& body) {
   std::map<std::string, const log::ChangeItem*> items;
   for (const log::ChangeItem& item : body.items())
     items.emplace(key_of(item.key()).to_string(), &item);
   return items;
+}
+
+// An update asks for another review, unless it only brings the contents that were sent back, as each run of a pipeline
+// does. requires: no key is twice in `items`
+bool stays_sent_back(const ApplyContext& context, const StoredChangeRequest& request,
+                     const std::vector<log::ChangeItem>& items) {
+  const auto old_items = items_by_key(request.body);
+  return request.status == kSentBack && items.size() == old_items.size() &&
+         std::ranges::all_of(items, [&](const log::ChangeItem& item) {
+           const auto old = old_items.find(key_of(item.key()).to_string());
+           return old != old_items.end() && is_same(context, item, *old->second);
+         });
 }
 
 // Sets the items, the authors and the approvals for new contents. Writes nothing. requires: each of `items` comes from

@@ -46,6 +46,7 @@ class ContentSearch {
   bool find(std::string_view key, Format format, std::string_view content, std::vector<TextMatch>& matches) {
     using In = ConfigFilter::In;
     if (filter_.in == In::passwords) {
+      searched_ += content.size() + kCostOfConfig;
       matches = plain_secrets_in(format, content);
       return !matches.empty();
     }
@@ -58,7 +59,13 @@ class ContentSearch {
     return !matches.empty() || (filter_.in == In::all && search_.is_in(key));
   }
 
+  // The search for passwords reads about a megabyte in a second. So a page ends early, and the caller asks for the
+  // next.
+  bool must_end_page() const { return searched_ >= kSearchedForPage; }
+
  private:
+  static constexpr std::size_t kSearchedForPage = 1u << 20, kCostOfConfig = 100;
+
   // Keeps the order of the lines, and one match for each.
   static void add_matches(std::vector<TextMatch>& matches, std::vector<TextMatch> more) {
     for (TextMatch& match : more) {
@@ -77,7 +84,7 @@ class ContentSearch {
 
   const ConfigFilter& filter_;
   TextSearch search_;
-  std::size_t may_read_ = 1u << 20;
+  std::size_t may_read_ = 1u << 20, searched_ = 0;
 };
 
 Result<std::uint64_t> number_of_config(Database& db, const ConfigKey& key) {
@@ -123,12 +130,18 @@ Result<Page<FoundConfig>> Queries::configs(const ConfigFilter& filter, const Pag
   return query([&](Database& db) -> Result<Page<FoundConfig>> {
     Page<FoundConfig> found;
     ContentSearch search(filter);
+    std::string last;  // the last key that the caller may read
     const auto keys_from = [&](const std::string& key) {
       return db.query("SELECT key, release FROM config WHERE key >= ? AND deleted = 0 ORDER BY key", key);
     };
     KeyRange(filter).walk(after, keys_from, [&](const Rows& keys) {
       const std::string_view key = keys.view(0);
       if (!is_visible(visible, key)) return true;
+      if (search.must_end_page()) {
+        found.next = make_cursor(kByKey, last);
+        return false;
+      }
+      last = key;
       const bool reads_content = filter.in != ConfigFilter::In::names;
       Rows row = reads_content ? select_releases<" FROM release WHERE id = ?">(db, keys.number(1))
                                : select_rows<kReleaseTable, "WHERE id = ?">(db, keys.number(1));

@@ -41,8 +41,10 @@ Task<Result<ChangedRequest>> open_request(Context& context, const Call& call, co
                                       .description = std::move(wanted.description),
                                       .configs = std::move(wanted.configs)};
   if (!wanted.reviewers.empty()) change.reviewers = std::move(wanted.reviewers);
-  co_return co_await request_after(context, call,
-                                   co_await service::put_change_request(context, call, std::move(change)));
+  CO_TRY(const service::ChangeRequestDone done, co_await service::put_change_request(context, call, std::move(change)));
+  CO_TRY(ChangedRequest reply, co_await request_after(context, call, done));
+  if (!done.created && !call.dry_run) reply.head.status = 200;
+  co_return reply;
 }
 
 Task<Result<ChangedRequest>> open_for_rollback(Context& context, const Call& call, contract::RollbackRequest wanted) {
