@@ -212,6 +212,10 @@ class Sweep:
         admin.post("/v1/environments/prod", {"from": "staging"}, expect=409)
         admin.post(f"/v1/revisions/{changed}/rollback", expect=412)
         admin.post("/v1/rollback", query={"revision": changed}, expect=412)
+        ambiguous = {"place": "dev/passwords/default/a.txt", "version": 1, "keep_passwords": "true"}
+        for text in (b"password=first-old\npassword=second-old\n", b"password=the-new-one\npool=5\n"):
+            admin.publish(ambiguous["place"], text)
+        admin.get("/v1/rollback", query=ambiguous, expect=412)
         admin.post("/v1/rollback/change-request", {"title": "x"}, query={"revision": changed}, expect=412)
         admin.post(f"/v1/releases/{key}", query={"rollback": 1}, headers={"If-Match": '"1"'}, expect=412)
         admin.delete(f"/v1/configs/{key}", expect=200)
