@@ -236,7 +236,13 @@ def test_the_source_comes_from_git_without_credentials(job, cli):
 def test_leftovers_of_git_are_refused(job, name):
     job.use(name)
     assert "merge conflict" in job.apply("<<<<<<< HEAD\na=1\n=======\na=2\n>>>>>>> main\n", expect=1)
+    assert "merge conflict" in job.apply(f"{'<' * 9} HEAD\na=1\n{'=' * 9}\na=2\n{'>' * 9} main\n", expect=1)
     assert "Git LFS" in job.apply("version https://git-lfs.github.com/spec/v1\noid sha256:4d7a\nsize 1\n", expect=1)
+
+
+def test_a_banner_is_no_merge_conflict(job):
+    job.use("banner.txt")
+    job.apply(f"{'>' * 9} Welcome\n{'=' * 20}\n")
 
 
 def test_passwords_in_clear_text_are_named_without_their_values(job, cli, admin, make_user):

@@ -427,6 +427,7 @@ def test_single_keys_of_single_configs_are_taken_or_kept(admin, cli, app):
     assert admin.get(a, expect=200).text == "host: s\npool: 2\n"
     assert admin.get(b, expect=200).text == "host: p\npool: 1\nnew: 1\n"
     assert "no config has a key" in cli("promote", f"staging/{app}", "prod", "--keep", "pol", expect=1).stderr
+    assert 'the whole list "l"' in cli("promote", f"staging/{app}", "prod", "--keep", "l[0]", expect=1).stderr
 
 
 def test_rows_lead_to_the_result_and_kept_values_from_there_to_the_source(admin, app):

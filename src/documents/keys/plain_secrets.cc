@@ -8,6 +8,7 @@
 #include "documents/keys/flat_keys.h"
 #include "documents/keys/text_values.h"
 #include "documents/keys/value_kind.h"
+#include "documents/keys/written_keys.h"
 
 namespace cc {
 namespace {
@@ -129,10 +130,13 @@ bool names_entry_of_secret(const ValuesByKey& values, std::string_view key) {
 }
 
 void find_in_flat_keys(Format format, std::string_view content, std::vector<TextMatch>& found) {
-  for (const FlatDocument& document : flatten_with_lines(format, content).value_or(FlatDocuments())) {
+  const WrittenKeys written = flatten_as_written(format, content).value_or(WrittenKeys());
+  for (const FlatDocument& document : written.documents) {
     const ValuesByKey values = values_by_key(document.keys);
     for (std::size_t i = 0; i < document.keys.size() && found.size() < kMaxPlainSecrets; ++i) {
       const std::string &key = document.keys[i].key, &value = document.keys[i].value;
+      // With a tag, such as `!secret db`, the value is the argument of a function.
+      if (document.keys[i].type != ValueType::text && value.starts_with('!')) continue;
       if (!is_readable_secret(name_for_judging(values, key), value) || names_entry_of_secret(values, key)) continue;
       // A map can have tokens as its keys.
       const bool shows_secret = is_plain_secret("", key.substr(key.rfind('.') + 1));

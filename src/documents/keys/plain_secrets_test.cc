@@ -24,6 +24,9 @@ TEST(PlainSecrets, AreFoundInAllFormats) {
            {Format::yaml, "env:\n- {name: DB_PASSWORD, value: hunter2}\n"},
            {Format::yaml, "a: 1\ntls: \"-----BEGIN PRIVATE KEY-----\\nMIIE\"\n"},
            {Format::yaml, "env:\n- {value: hunter2, name: DB_PASSWORD}\n"},
+           {Format::yaml, "a: 1\npassword: '!hunter2'\n"},
+           {Format::yaml, "a: 1\npassword: !!str hunter2\n"},
+           {Format::properties, "a=1\npassword=!hunter2\n"},
            {Format::yaml, "a: 1\nargs: [--password, hunter2]\n"},
            {Format::yaml, "kind: Secret\nstringData: {admin: hunter2}\n"},
            {Format::yaml, "kind: Secret\nstringData: {password: hunter2}\n"},
@@ -64,6 +67,7 @@ TEST(PlainSecrets, AreNotPlaceholdersOrPublicValues) {
 
 TEST(PlainSecrets, AreNotNamesOfSecretsOrReferences) {
   for (const char* line : {"tlsSecret: my-tls",
+                           "password: !secret db_password",
                            R"(script: "set -e\nPGPASSWORD=$PW psql")",
                            "configFromSecret: prometheus",
                            "grafanaSecret: grafana-admin",

@@ -1,6 +1,7 @@
 #include "documents/lint/check.h"
 
 #include <algorithm>
+#include <set>
 
 #include <boost/json.hpp>
 
@@ -62,12 +63,20 @@ std::optional<Problem> leftover_of_git(std::string_view content) {
                    .phrase = why};
   };
   if (content.starts_with("version https://git-lfs.github.com/spec/")) return problem(0, errors::GitLfsPointer{});
+  if (!content.contains("<<<<<<<") && !content.contains(">>>>>>>")) return std::nullopt;
+  std::set<std::size_t> separators;  // the lengths of the lines that have only "="
+  for (const std::string_view line : split(content, '\n')) {
+    if (trim(line).find_first_not_of('=') == std::string_view::npos) separators.insert(trim(line).size());
+  }
   for (const std::string_view marker : {"<<<<<<<", ">>>>>>>"}) {
     for (std::size_t at = content.find(marker); at != std::string_view::npos; at = content.find(marker, at + 1)) {
-      const std::size_t end = at + marker.size();
-      if ((at == 0 || content[at - 1] == '\n') &&
-          (end == content.size() || std::string_view(" \r\n").contains(content[end])))
-        return problem(at, errors::GitConflictMarker{});
+      if (at != 0 && content[at - 1] != '\n') continue;
+      const std::size_t end = std::min(content.find_first_not_of(marker.front(), at), content.size());
+      // A longer one (conflict-marker-size) can be a banner, so it counts only with its label and its separator.
+      const bool is_marker = end - at == marker.size()
+                                 ? end == content.size() || std::string_view(" \r\n").contains(content[end])
+                                 : content.substr(end).starts_with(' ') && separators.contains(end - at);
+      if (is_marker) return problem(at, errors::GitConflictMarker{});
     }
   }
   return std::nullopt;

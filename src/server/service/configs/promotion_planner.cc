@@ -155,7 +155,9 @@ Result<> PromotionPlanner::check_all_found() const {
     return fail(errors::PromotionKeyIsPrefix{.key = key, .pattern = key + ".*"});
   }
   for (const std::string& key : request_.keep) {
-    if (!kept_.contains(key) && !key.starts_with('!')) return fail(errors::PromotionKeyNotFound{.key = key});
+    if (kept_.contains(key) || key.starts_with('!')) continue;
+    if (!key.ends_with(']')) return fail(errors::PromotionKeyNotFound{.key = key});
+    return fail(errors::PromotionCannotKeepItem{.key = key, .list = key.substr(0, key.rfind('['))});
   }
   for (const auto& [key, unused] : request_.values) {
     if (!given_.contains(key)) return fail(errors::PromotionValueUnused{.key = key});
