@@ -43,7 +43,7 @@ TEST_F(ChangeRequests, ReplaceKeepAndRemoveSingleContents) {
   EXPECT_EQ(request().configs.at(0).content, "a: 3\n");
   EXPECT_EQ(request().configs.at(1).content, "a: 2\n");
   done(review("li", "withdraw"));
-  EXPECT_EQ(request().configs.at(1).size, 0u);
+  EXPECT_EQ(request().configs.at(1).content, "a: 2\n") << "a closed request shows what it proposed";
 }
 
 TEST_F(ChangeRequests, LimitWhatOneAuthorHasOpen) {
@@ -267,7 +267,12 @@ TEST_F(ChangeRequests, ApproveTheirGrayReleases) {
   done(wider);
   done(review("zhang", "send_back"));
   EXPECT_THAT(run(end_gray(kKey, true)), IsRefused(Code::permission_denied)) << "the approval was taken back";
-  done(put("li", "a: 2\n", 1));
+  log::Command again = put("li", "a: 2\n", 1);
+  done(again);
+  EXPECT_EQ(request().status, "sent_back") << "the contents are the same";
+  again = put("li", "", 1);
+  again.mutable_put_change_request()->clear_items();
+  done(again);
   done(review("zhang", "approve"));
   done(end_gray(kKey, true));
   EXPECT_EQ(release(kKey)->content, "a: 2\n");

@@ -50,7 +50,7 @@ TEST_F(MaintenanceTest, AllowsChangesMeanwhile) {
 TEST_F(MaintenanceTest, SkipsAFileWithFewUnusedPages) {
   const FileSpace before = file_space(file).value();
   EXPECT_FALSE(before.has_much_unused());
-  EXPECT_EQ(maintain_file(file, {}).value().bytes / 65536, before.bytes / 65536);
+  EXPECT_LT(maintain_file(file, {}).value().bytes - before.bytes, 65536u) << "only statistics are added";
 }
 
 }  // namespace
