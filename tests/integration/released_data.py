@@ -61,6 +61,9 @@ def add_configs(admin):
     admin.delete(config(DELETED), expect=200)
     admin.put(draft("dev/shop/default/next.toml"), "ready = false\n", expect=(200, 201))
     admin.publish(GRAY, '{"checkout": "old"}')
+    abandoned = {"content": '{"checkout": "broken"}', "labels": ["alpha"]}
+    admin.put(f"/v1/gray/{GRAY}", abandoned, query={"gray": "alpha"}, expect=(200, 201))
+    admin.delete(f"/v1/gray/{GRAY}", query={"gray": "alpha"}, expect=200)
     gray = {"content": '{"checkout": "new"}', "labels": ["beta"]}
     admin.put(f"/v1/gray/{GRAY}", gray, query={"gray": "beta"}, expect=(200, 201))
 
