@@ -11,13 +11,14 @@ export type Answers = Record<string, string | true>;
 
 interface Props {
   missing: Schemas["Promotion"]["missing"];
+  showsApplication: boolean;
   from: string;
   to: string;
   answers: Answers;
   change: (answers: Answers) => void;
 }
 
-export function MissingValues({ missing, from, to, answers, change }: Props) {
+export function MissingValues({ missing, showsApplication, from, to, answers, change }: Props) {
   const t = useTexts(texts);
   return (
     <Alert color="yellow" title={t("missing", { environment: to })}>
@@ -29,7 +30,7 @@ export function MissingValues({ missing, from, to, answers, change }: Props) {
           return (
             <div key={id} role="group" aria-label={id} style={{ overflowWrap: "anywhere" }}>
               <TextInput
-                label={`${parseKey(config).name}: ${key}`}
+                label={`${showsApplication ? `${parseKey(config).app} / ` : ""}${parseKey(config).name}: ${key}`}
                 labelProps={{ className: "mono" }}
                 autoComplete="off"
                 disabled={answer === true}

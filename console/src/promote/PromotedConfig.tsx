@@ -6,6 +6,7 @@ import { parseKey } from "../api/keys";
 import { useUser } from "../api/session";
 import { Time } from "../components/Time";
 import { useTexts } from "../i18n";
+import { hasPattern } from "./choices";
 import classes from "./Promote.module.css";
 import { texts } from "./texts";
 
@@ -25,6 +26,7 @@ function ChangedInTarget({ change, to }: { change: NonNullable<Promoted["changed
 
 interface Props {
   config: Promoted;
+  showsApplication: boolean;
   from: string;
   to: string;
   choose: (key: string, isPromoted: boolean) => void;
@@ -32,24 +34,30 @@ interface Props {
 }
 
 // One row for each key that differs. It is ticked if the target gets the value of the source.
-export function PromotedConfig({ config, from, to, choose, alwaysKeep }: Props) {
+export function PromotedConfig({ config, showsApplication, from, to, choose, alwaysKeep }: Props) {
   const t = useTexts(texts);
   const { name: user } = useUser();
-  const { cluster, name } = parseKey(config.key);
+  const { app, cluster, name } = parseKey(config.key);
   const rows = [
     ...config.keys.map((row) => ({ ...row, isPromoted: true })),
     ...(config.kept_values ?? []).map((row) => ({ ...row, isPromoted: false })),
-  ].sort((a, b) => a.key.localeCompare(b.key));
+  ].sort((a, b) => a.key.localeCompare(b.key, "en", { numeric: true }));
   return (
     <section aria-label={name}>
       <Group gap="xs">
         <Text size="sm" fw={600} className="mono" style={{ overflowWrap: "anywhere" }}>
+          {showsApplication && `${app} / `}
           {cluster !== "default" && `${cluster} / `}
           {name}
         </Text>
         <Badge color={colors[config.result]}>{t(config.result)}</Badge>
         {config.changed_in_target && <ChangedInTarget change={config.changed_in_target} to={to} />}
       </Group>
+      {config.result === "new" && !config.diff && (
+        <Text size="sm" c="dimmed">
+          {t("copied", { from })}
+        </Text>
+      )}
       {rows.length > 0 && (
         <Text component="div" fw={600} className={classes.row} aria-hidden>
           <span />
@@ -58,23 +66,33 @@ export function PromotedConfig({ config, from, to, choose, alwaysKeep }: Props) 
           <span>{t("value_in", { environment: from })}</span>
         </Text>
       )}
-      {rows.map(({ key, before, after, isPromoted, changed_in_target: change }) => (
-        <div key={key} role="group" aria-label={key} className={classes.row}>
+      {rows.map(({ key, before, after, item, moved, isPromoted, changed_in_target: change }, index) => (
+        // A removed and a new item can have the same key.
+        <div key={rows[index - 1]?.key === key ? index : key} role="group" aria-label={key} className={classes.row}>
           <Checkbox
             size="xs"
             mt={2}
             checked={isPromoted}
+            disabled={!hasPattern(key)}
             onChange={() => choose(key, !isPromoted)}
             aria-label={t("take", { key })}
           />
           <div className={classes.key}>
-            <div className="mono">{key}</div>
+            <div className="mono">
+              {key}
+              {item && ` (${item})`}
+            </div>
+            {moved && (
+              <Text span size="xs" c="dimmed" mr="xs">
+                {t("moved")}
+              </Text>
+            )}
             {!isPromoted && (
               <Text span size="xs" c="dimmed" mr="xs">
                 {t("kept", { environment: to })}
               </Text>
             )}
-            {isPromoted && alwaysKeep && (
+            {isPromoted && alwaysKeep && hasPattern(key) && (
               <Anchor component="button" size="xs" onClick={() => alwaysKeep(key)}>
                 {t("always_keep")}
               </Anchor>
@@ -92,7 +110,7 @@ export function PromotedConfig({ config, from, to, choose, alwaysKeep }: Props) 
         </div>
       ))}
       {config.diff && (
-        <details open={config.result === "text"}>
+        <details open={config.result === "text" || (config.result === "new" && !showsApplication)}>
           <Text component="summary" size="xs" mt={6} style={{ cursor: "pointer" }}>
             {t("lines")}
           </Text>

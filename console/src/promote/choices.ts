@@ -6,14 +6,17 @@ export interface Choices {
   keep: string[];
 }
 
-// The key in one config only: "default/redis.yaml:host".
+// The key in one config only: "shop/default/redis.yaml:host".
 export function keyOfConfig(config: string, key: string) {
-  const { cluster, name } = parseKey(config);
-  return `${cluster}/${name}:${key}`;
+  const { app, cluster, name } = parseKey(config);
+  return `${app}/${cluster}/${name}:${key}`;
 }
 
 // Patterns apply to all documents of a config, and to a list of values as a whole.
 export const patternOf = (key: string) => key.replace(/ \(document \d+\)$/, "").replace(/(\[\d+\])+$/, "");
+
+// No pattern selects a whole document, or a line of a text.
+export const hasPattern = (key: string) => !/^(\(document \d+\)|line \d+)$/.test(key);
 
 // Takes back the opposite choice if there is one.
 export function choose({ take, keep }: Choices, pattern: string, isPromoted: boolean): Choices {

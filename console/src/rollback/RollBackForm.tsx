@@ -13,6 +13,7 @@ import { useWays } from "../components/useWays";
 import { useTexts } from "../i18n";
 import { Changes } from "./Changes";
 import { texts } from "./texts";
+import { Warnings } from "./Warnings";
 
 interface Props {
   target: Target;
@@ -42,7 +43,8 @@ export function RollBackForm({ target: wanted, title, close }: Props) {
   const client = useQueryClient();
   const navigate = useNavigate();
   const [force, setForce] = useState(false);
-  const target = force ? { ...wanted, force } : wanted;
+  const [keep, setKeep] = useState(false);
+  const target = { ...wanted, ...(force && { force }), keep_passwords: keep || undefined };
   const {
     data: preview,
     error,
@@ -54,7 +56,9 @@ export function RollBackForm({ target: wanted, title, close }: Props) {
   });
   const configs = preview?.configs ?? [];
   const { places, mayPublish, mayEdit } = useRights(configs);
-  const { way, choose, notes, others } = useWays(places, mayPublish, mayEdit);
+  // Ending a gray release needs no approval.
+  const released = configs.some((one) => one.left_version !== one.right_version) || !mayPublish ? places : [];
+  const { way, choose, notes, others } = useWays(released, mayPublish, mayEdit);
   const [typed, setTyped] = useState<string>();
   const line = typed ?? (way === "request" ? title : "");
 
@@ -73,15 +77,31 @@ export function RollBackForm({ target: wanted, title, close }: Props) {
     onError: (failure) => isConflict(failure) && refetch(),
   });
 
-  if (error) return <Failure error={error} retry={() => void refetch()} />;
+  const warnings = <Warnings preview={preview} keep={keep} setKeep={setKeep} />;
+  if (error) {
+    return (
+      <Stack gap="sm">
+        <Failure error={error} retry={() => void refetch()} />
+        {warnings}
+      </Stack>
+    );
+  }
   if (!preview) return <Loader m="md" />;
-  if (preview.config_count === 0) return <Text size="sm">{t("nothing")}</Text>;
+  if (preview.config_count === 0) {
+    return (
+      <Stack gap="sm">
+        <Text size="sm">{t(preview.not_undone ? "no_configs" : "nothing")}</Text>
+        {warnings}
+      </Stack>
+    );
+  }
 
   const { refusal } = preview;
   const isChangedAgain =
     "revision" in target && (force || refusal?.code === "conflict" || configs.some((one) => one.changed_since));
   const deleted = places.filter(({ isDeleted }) => isDeleted).length;
   const grays = [...new Set(configs.flatMap((config) => config.gray_releases ?? []))];
+  const ended = [...new Set(preview.abandons?.map(({ name }) => name))];
   const isReady = !isFetching && (force || !isChangedAgain) && (way === "publish" || line.trim() !== "");
   const submit = (event: FormEvent) => {
     event.preventDefault();
@@ -91,6 +111,7 @@ export function RollBackForm({ target: wanted, title, close }: Props) {
     return (
       <Stack gap="sm">
         <Changes preview={preview} />
+        {warnings}
         <Alert py="xs">{t("no_right")}</Alert>
       </Stack>
     );
@@ -107,6 +128,12 @@ export function RollBackForm({ target: wanted, title, close }: Props) {
       {deleted > 0 && (
         <Alert color="red" py="xs">
           {t("deletes", { count: deleted })}
+        </Alert>
+      )}
+      {warnings}
+      {ended.length > 0 && (
+        <Alert color="violet" role="status" py="xs">
+          {t("abandons", { names: ended.join(", "), count: ended.length })}
         </Alert>
       )}
       {grays.length > 0 && (

@@ -1,4 +1,5 @@
 #include <cstdint>
+#include <cstdio>
 #include <optional>
 
 #include <CLI/CLI.hpp>
@@ -25,7 +26,7 @@ struct EnvOptions {
   EnvironmentChange change;  // with the options that need no conversion
   bool production = false, no_production = false, no_freezes = false;
   std::vector<std::string> refuse_warnings, freezes, steps, exempt;
-  std::string every;
+  std::string every, from;
 };
 
 Result<StepsChange> steps_change(const EnvOptions& options) {
@@ -70,6 +71,37 @@ Result<> show_environment(Session& session, const std::string& name) {
   return session.print(item.json, [&] { return to_yaml(item.json); });
 }
 
+std::string copy_text(const contract::CopiedEnvironment& copy, const std::string& from) {
+  std::string text;
+  for (const std::string& key : copy.configs)
+    text += key + "\n";
+  for (const std::string& key : copy.with_gray_releases)
+    text += translated("warning: the gray releases of {} are not copied", key) + "\n";
+  if (copy.configs.empty()) return text;
+  return text + translated("warning: the copies have the addresses and passwords of {}", from) + "\n";
+}
+
+Result<> copy_environment(Session& session, const std::string& from, const EnvironmentChange& created) {
+  const std::string what = translated("add the environment \"{}\" as a copy of {}", created.name, from);
+  contract::EnvironmentToCopy wanted{.created = created, .from = from};
+  if (session.dry_run || !session.yes) {
+    TRY(const auto preview,
+        session.call(contract::kCopyEnvironment, {.created = created, .from = from, .dry_run = true}));
+    if (session.dry_run) {
+      return session.print(
+          preview.json, [&] { return copy_text(preview, from) + translated("would {}; nothing was changed\n", what); });
+    }
+    fmt::print(stderr, "{}", copy_text(preview, from));
+    TRYV(session.confirm(what));
+    wanted.previewed = preview.revision;
+  }
+  TRY(const auto copy, session.call(contract::kCopyEnvironment, wanted));
+  return session.print(copy.json, [&] {
+    return (wanted.previewed ? "" : copy_text(copy, from)) +
+           translated("added the environment {} as a copy of {}, revision {}\n", created.name, from, copy.revision);
+  });
+}
+
 Result<> add_environment(Session& session, const EnvOptions& options) {
   const std::string& name = options.change.name;
   TRY(const auto there, session.find(contract::kReadEnvironment, {name}));
@@ -78,6 +110,7 @@ Result<> add_environment(Session& session, const EnvOptions& options) {
                 translated("the environment \"{0}\" already exists; to change it: config-center env set {0}", name));
   }
   TRY(const EnvironmentChange change, environment_change(options));
+  if (!options.from.empty()) return copy_environment(session, options.from, change);
   return session.change(contract::kPutEnvironment, change, translated("add the environment \"{}\"", name),
                         translated("added the environment {}\n", name));
 }
@@ -179,10 +212,13 @@ void add_env(CLI::App& root, Session& session) {
   on_run(*command, session, [&session, options] { return show_environment(session, options->change.name); });
 
   command = named("add", "Add an environment");
+  command->add_option("--from", options->from, "Copy all published configs of this environment")->type_name("ENV");
   add_look(*command, *options);
+  add_yes(*command, session);
   add_dry_run(*command, session);
   command->footer(examples({"config-center env add qa --description \"quality assurance\"",
-                            "config-center env add live --production --color red --order 4"}));
+                            "config-center env add live --production --color red --order 4",
+                            "config-center env add load-test --from staging --dry-run"}));
   on_run(*command, session, [&session, options] { return add_environment(session, *options); });
 
   command = named("set", "Change the settings of an environment");

@@ -1,8 +1,17 @@
-#include <CLI/CLI.hpp>
+#include <algorithm>
+#include <string>
+#include <utility>
 
+#include <CLI/CLI.hpp>
+#include <boost/json.hpp>
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "base/text/table.h"
 #include "cli/commands.h"
 #include "cli/session.h"
 #include "cli/translated.h"
+#include "cli/typed_names.h"
 #include "contract/configs/mappings.h"
 
 namespace cc::cli {
@@ -27,18 +36,59 @@ Result<> list_mappings(Session& session) {
       translated("no mappings"));
 }
 
+std::string losses_text(const contract::MappingPreview& preview) {
+  std::string text;
+  for (const contract::MappingLoss& each : preview.losses) {
+    const std::string names = escape_lines_for_terminal(fmt::to_string(fmt::join(each.instances, ", "))) +
+                              (each.count > each.instances.size() ? ", …" : "");
+    text += each.instead.empty() ? translated_plural(each.count, "{} instance would lose {}: {}\n",
+                                                     "{} instances would lose {}: {}\n", each.count, each.key, names)
+                                 : translated_plural(each.count, "{} instance would get {} instead of {}: {}\n",
+                                                     "{} instances would get {} instead of {}: {}\n", each.count,
+                                                     each.instead, each.key, names);
+  }
+  if (preview.may_have_more_instances)
+    text += translated("There may be more instances: a node has not answered, or has just started.\n");
+  return text;
+}
+
+// Shows the preview, and asks if instances would be left without a config, or if `always_ask`.
+template <class Request, class Response>
+Result<> change_mapping(Session& session, const contract::Operation<Request, Response>& operation,
+                        const Request& request, bool always_ask, const std::string& what, const std::string& done) {
+  http::ClientRequest dry_run = client::request_of(operation, request);
+  dry_run.target += "?dry_run=true";
+  TRY(const http::ClientResponse response, session.call(std::move(dry_run)));
+  contract::MappingPreview preview;
+  if (!response.body.empty()) {
+    TRY(const auto received, client::response_of(operation, response));
+    preview = received.preview;
+  }
+  if (session.dry_run) {
+    boost::json::object shown = contract::to_json(preview).as_object();
+    shown["dry_run"] = true;
+    shown["would"] = what;
+    return session.print(shown,
+                         [&] { return losses_text(preview) + translated("would {}; nothing was changed\n", what); });
+  }
+  fmt::print(stderr, "{}", losses_text(preview));
+  const auto gets_none = [](const contract::MappingLoss& each) { return each.instead.empty(); };
+  if (always_ask || std::ranges::any_of(preview.losses, gets_none)) TRYV(session.confirm(what));
+  return session.change(operation, request, what, done);
+}
+
 Result<> set_mapping(Session& session, const MappingOptions& options) {
   TRY(const MappingKind kind, checked_kind(options));
-  return session.change(contract::kPutMapping, {kind, options.name, options.target},
+  if (kind == MappingKind::nacos_group) warn_of_unknown_application(session, options.target);
+  return change_mapping(session, contract::kPutMapping, Mapping{kind, options.name, options.target}, false,
                         translated("map {} {} to {}", options.kind, options.name, options.target),
                         translated("mapped {} {} to {}\n", options.kind, options.name, options.target));
 }
 
 Result<> delete_mapping(Session& session, const MappingOptions& options) {
   TRY(const MappingKind kind, checked_kind(options));
-  const std::string what = translated("delete the mapping {} {}", options.kind, options.name);
-  TRYV(session.confirm(what));
-  return session.change(contract::kDeleteMapping, {kind, options.name}, what,
+  return change_mapping(session, contract::kDeleteMapping, contract::MappedName{kind, options.name}, true,
+                        translated("delete the mapping {} {}", options.kind, options.name),
                         translated("deleted the mapping {} {}\n", options.kind, options.name));
 }
 
@@ -60,6 +110,7 @@ void add_mapping(CLI::App& app, Session& session) {
     command->add_option("name", options->name, "The name that clients send")->required()->type_name("NAME");
     add_emergency(*command, session);
     add_dry_run(*command, session);
+    add_yes(*command, session);
     return command;
   };
 
@@ -79,7 +130,6 @@ void add_mapping(CLI::App& app, Session& session) {
   on_run(*command, session, [&session, options] { return set_mapping(session, *options); });
 
   command = changing("delete", "Delete a mapping, so that the name is used unchanged");
-  add_yes(*command, session);
   command->footer(examples({"config-center app mapping delete nacos-group DEFAULT_GROUP"}));
   on_run(*command, session, [&session, options] { return delete_mapping(session, *options); });
 }

@@ -1,10 +1,13 @@
 // The part of `diff` that compares two places, or one place at two times, key by key.
 #pragma once
 
+#include <optional>
 #include <string>
+#include <utility>
 
 #include "base/result.h"
 #include "cli/session.h"
+#include "contract/configs/compare.h"
 
 namespace cc::cli {
 
@@ -14,6 +17,13 @@ struct DiffOptions {
   bool all = false, text = false, exit_code = false;
   ReadConsistency read_consistency;
 };
+
+// The key of a row, with the name of its list item: "routes[2].uri (cart)".
+std::string compared_key_text(const contract::ComparedKey& key);
+
+// The two values of a row. Of texts with several lines, "…" stands for the equal lines at the beginning and the end.
+std::pair<std::string, std::string> compared_values_text(const std::optional<std::string>& left,
+                                                         const std::optional<std::string>& right);
 
 // Prints the differences, and returns whether there are any.
 Result<bool> compare_places(Session& session, DiffOptions options);

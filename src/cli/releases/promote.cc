@@ -1,6 +1,7 @@
 #include "contract/configs/promote.h"
 
 #include <algorithm>
+#include <cctype>
 #include <functional>
 #include <set>
 
@@ -10,6 +11,7 @@
 
 #include "base/text/text.h"
 #include "cli/commands.h"
+#include "cli/configs/compare.h"
 #include "cli/configs/release_output.h"
 #include "cli/configs/warnings_output.h"
 #include "cli/releases/change_request_option.h"
@@ -19,8 +21,10 @@
 #include "cli/table_output.h"
 #include "cli/terminal.h"
 #include "cli/translated.h"
+#include "contract/gray/gray.h"
 #include "contract/places/environments.h"
 #include "documents/keys/value_kind.h"
+#include "operations/deploy/steps/shell_script.h"
 
 namespace cc::cli {
 namespace {
@@ -55,6 +59,14 @@ Result<contract::PromotionRequest> promotion_of(const PromoteOptions& options) {
   return body;
 }
 
+// The key as one word of a command that the user can copy.
+std::string key_as_argument(const std::string& key) {
+  const auto is_plain = [](char c) {
+    return std::isalnum(static_cast<unsigned char>(c)) != 0 || std::string_view("._-/@:").contains(c);
+  };
+  return std::ranges::all_of(key, is_plain) ? key : deploy::shell_word(visible(key));
+}
+
 // Asks for each missing value in the target. An empty answer is an error.
 Result<> ask_for_missing(const Promotion& planned, contract::PromotionRequest::Values& values) {
   for (const auto& [config, key, in_source] : planned.missing) {
@@ -63,31 +75,47 @@ Result<> ask_for_missing(const Promotion& planned, contract::PromotionRequest::V
     if (value.empty()) {
       return wrong_usage(translated(
           "no value for {0}; nothing was changed. To promote without it: --unset {0}. For an empty value: --set {0}=",
-          key));
+          key_as_argument(key)));
     }
-    values[config.substr(config.find('/', config.find('/') + 1) + 1) + ":" + key] = value;
+    values[config.substr(config.find('/') + 1) + ":" + key] = value;
   }
   return {};
 }
 
-std::string name_in_application(const PromotedConfig& config) {
-  return config.key.cluster + "/" + config.key.name;
+// What follows the environment: "/shop/default" for "staging/shop/default", and "" for "staging".
+std::string below_environment(const PromoteOptions& options) {
+  return options.from.substr(std::min(options.from.find('/'), options.from.size()));
 }
 
-// "prod/shop" for a promotion from "staging/shop/default" to "prod".
+// Empty for a whole environment.
+std::string promoted_application(const PromoteOptions& options) {
+  const std::string below = below_environment(options);
+  return below.empty() ? "" : below.substr(1, below.find('/', 1) - 1);
+}
+
+std::string name_in_source(const PromoteOptions& options, const PromotedConfig& config) {
+  return (options.from.contains('/') ? "" : config.key.application + "/") + config.key.cluster + "/" + config.key.name;
+}
+
+// "prod/shop" for a promotion from "staging/shop/default" to "prod"; "prod/*" for one from "staging".
 std::string target_application(const PromoteOptions& options) {
-  const std::size_t slash = options.from.find('/');
-  return options.to + options.from.substr(slash, options.from.find('/', slash + 1) - slash);
+  const std::string application = promoted_application(options);
+  return options.to + "/" + (application.empty() ? "*" : application);
+}
+
+std::string promoted_key_text(const contract::PromotedKey& row) {
+  return compared_key_text({.key = row.key, .left = {}, .right = {}, .item = row.item, .moved = row.moved});
 }
 
 struct Counts {
   std::size_t changed = 0, unchanged = 0, deleted = 0;
 };
 
-Counts add_promoted(Table& table, const std::vector<PromotedConfig>& configs, bool prune) {
+Counts add_promoted(Table& table, const std::vector<PromotedConfig>& configs, const PromoteOptions& options) {
+  const bool prune = options.prune;
   Counts counts;
   for (const PromotedConfig& config : configs) {
-    const std::string name = name_in_application(config);
+    const std::string name = name_in_source(options, config);
     const Promoted result = config.result;
     const std::string now = config.version ? translated("release {}", *config.version) : "-";
     if (result == Promoted::unchanged) {
@@ -102,8 +130,10 @@ Counts add_promoted(Table& table, const std::vector<PromotedConfig>& configs, bo
            now, prune ? "-" : now});
     } else {
       ++counts.changed;
-      for (const contract::PromotedKey& key : config.keys)
-        table.add({name, key.key, key.before.value_or("-"), key.after.value_or("-")});
+      for (const contract::PromotedKey& key : config.keys) {
+        const auto [before, after] = compared_values_text(key.before, key.after);
+        table.add({name, promoted_key_text(key), before, after});
+      }
       if (result != Promoted::keys) {
         table.add({name, result == Promoted::created ? translated("(new)") : translated("(other text)"), now,
                    translated("release {} of {}", cell(config.from_version), config.from.environment)});
@@ -113,12 +143,15 @@ Counts add_promoted(Table& table, const std::vector<PromotedConfig>& configs, bo
   return counts;
 }
 
-std::string kept_text(const std::string& environment, const std::vector<PromotedConfig>& configs) {
+std::string kept_text(const PromoteOptions& options, const std::vector<PromotedConfig>& configs) {
   std::string out;
   for (const PromotedConfig& config : configs) {
-    if (!config.kept.empty())
-      out += translated("unchanged in {}: {}: {}\n", environment, name_in_application(config),
-                        visible(list_text(config.kept)));
+    for (const contract::PromotedKey& kept : config.kept_values) {
+      const auto [in_target, in_source] = compared_values_text(kept.before, kept.after);
+      out +=
+          translated("unchanged in {}: {}: {} = {} ({} has {})\n", options.to, name_in_source(options, config),
+                     visible(promoted_key_text(kept)), visible(in_target), config.from.environment, visible(in_source));
+    }
   }
   return out;
 }
@@ -128,11 +161,21 @@ void warn_of_later_changes(Session& session, const PromotedConfig& config) {
     if (!change) return;
     session.add_notice(
         translated("warning: {0} changed {1} in release {2} of {3}, after the source. To keep it: --keep {1}",
-                   change->author, visible(key), change->version, config.key.to_string()));
+                   change->author, key_as_argument(key), change->version, config.key.to_string()));
   };
   warn(config.key.name, config.changed_in_target);
   for (const contract::PromotedKey& key : config.keys)
     warn(key.key, key.changed_in_target);
+}
+
+// Only published releases are promoted, although instances of the source may run something else.
+void warn_of_gray_sources(Session& session, const PromoteOptions& options, const Promotion& promotion) {
+  const auto running = session.call(contract::kListGrayReleases, {.prefix = options.from});
+  if (!running) return;
+  for (const contract::ShownGrayRelease& gray : running->items) {
+    if (std::ranges::any_of(promotion.configs, [&](const auto& config) { return config.from.to_string() == gray.key; }))
+      session.add_notice(translated("warning: the content of {} of {} is not promoted", gray.name, gray.key));
+  }
 }
 
 // Whether the environment accepts changes only through change requests.
@@ -175,7 +218,7 @@ std::function<bool(const std::string&)> compared_by(const PromoteOptions& option
   std::set<std::string> compared, hidden;
   for (const PromotedConfig& config : promotion.configs)
     (config.result == Promoted::hidden ? hidden : compared).insert(config.key.to_string());
-  const std::string place = options.to + options.from.substr(options.from.find('/'));
+  const std::string place = options.to + below_environment(options);
   const bool is_whole = options.configs.empty() && options.keys.empty();
   return [=](const std::string& key) {
     if (hidden.contains(key)) return false;
@@ -190,7 +233,7 @@ bool find_other_drafts(Session& session, const PromoteOptions& options, const Pr
     if (config.changes()) promoted.insert(config.key.to_string());
     if (config.result == Promoted::target_only) target_only.insert(config.key.to_string());
   }
-  const std::string application = target_application(options).substr(options.to.size() + 1);
+  const std::string application = promoted_application(options);
   const auto drafts = session.list(contract::kListDrafts, {{options.to, application}});
   if (!drafts) return true;  // not known
   std::vector<Draft> others;
@@ -213,20 +256,21 @@ Result<> print_promotion(Session& session, const PromoteOptions& options,
                                     translated_error(config.problem->error)));
     }
   }
+  warn_of_gray_sources(session, options, promotion);
   const bool saved = promotion.saved, proposes = options.change_request.is_given();
   const bool needs_request = saved && !proposes && needs_change_request(session, options.to).value_or(false);
   const bool has_others = !session.dry_run && find_other_drafts(session, options, promotion);
   return session.print(promotion.json, [&] {
     Table table({translated("CONFIG"), translated("KEY"), options.to, translated("PROMOTED")});
-    const Counts counts = add_promoted(table, configs, options.prune);
+    const Counts counts = add_promoted(table, configs, options);
     std::string out = table.rows() == 0 ? "" : table_text(table);
     for (const PromotedConfig& config : configs)
       out += printed_diff(config.diff);
-    out += kept_text(options.to, configs);
+    out += kept_text(options, configs);
     for (const contract::MissingValue& each : promotion.missing) {
-      const std::string key = visible(each.key);
-      out += translated("missing value in {}: {}: {} (--set {}=VALUE, or --take {})\n", options.to, each.config, key,
-                        key, key);
+      const std::string key = key_as_argument(each.key);
+      out += translated("missing value in {}: {}: {} (--set {}=VALUE, or --take {})\n", options.to, each.config,
+                        visible(each.key), key, key);
     }
     out += saved ? translated_plural(counts.changed, "{} config changed, {} unchanged",
                                      "{} configs changed, {} unchanged", counts.changed, counts.unchanged)
@@ -266,7 +310,7 @@ Result<> promote_for_review(Session& session, const PromoteOptions& options, con
   if (session.dry_run) return {};
   if (session.output == Output::table) TRYV(print_promotion(session, options, done));
   if (!done.change_request) return put_request(session, request, up_to_date);
-  return print_request(session, request, {*done.change_request, done.json.at("change_request")});
+  return print_request(session, {*done.change_request, done.json.at("change_request")});
 }
 
 Result<> promote(Session& session, PromoteOptions options) {
@@ -284,6 +328,7 @@ Result<> promote(Session& session, PromoteOptions options) {
     }
     if (asks && !session.dry_run) TRYV(ask_for_missing(planned, body.values));
     body.dry_run = session.dry_run;
+    body.fingerprint = planned.fingerprint;
   }
   if (proposes) return promote_for_review(session, options, std::move(body), planned);
   if (session.dry_run) return {};
@@ -297,7 +342,7 @@ void add_promote(CLI::App& root, Session& session) {
   auto options = std::make_shared<PromoteOptions>();
   CLI::App* command =
       add_command(root, "promote", "Copy configs or keys from one environment to another as drafts; publishes nothing");
-  command->add_option("from", options->from, "environment/application[/cluster[/name]]")
+  command->add_option("from", options->from, "environment[/application[/cluster[/name]]]")
       ->required()
       ->type_name("CONFIG|PREFIX");
   command->add_option("to", options->to, "Target environment")->required()->type_name("ENV");
@@ -329,6 +374,7 @@ void add_promote(CLI::App& root, Session& session) {
   add_dry_run(*command, session);
   command->footer(examples({
       "config-center promote staging/shop prod --dry-run",
+      "config-center promote dev staging",
       "config-center promote staging/shop prod --set spring.datasource.url=jdbc:mysql://db/shop",
       "config-center promote staging/shop prod --config application.yaml --key server.port 'pool.*'",
       "config-center promote staging/shop/default/application.yaml prod --diff",

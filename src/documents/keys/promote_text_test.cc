@@ -1,10 +1,12 @@
 #include "documents/keys/promote_text.h"
 
+#include <algorithm>
 #include <random>
 
 #include <fmt/format.h>
 #include <gmock/gmock.h>
 
+#include "documents/keys/changed_keys.h"
 #include "documents/keys/flat_keys.h"
 #include "documents/keys/nested_keys.h"
 #include "documents/keys/properties_text.h"
@@ -125,6 +127,143 @@ TEST(PromoteText, TreatsTextWithoutKeysAsOneValue) {
   EXPECT_THAT(result("tls.pem", std::nullopt).missing, ElementsAre("tls.pem"));
 }
 
+std::string to_prod(std::string_view source, std::string_view target, PromotionRules by = {}) {
+  by.from = "staging";
+  by.to = "prod";
+  return promoted(Format::yaml, source, target, by).content;
+}
+
+TEST(PromoteText, JudgesEachItemByItself) {
+  EXPECT_EQ(to_prod("l:\n- id: a\n  to: s.example.com\n- id: b\n  to: new\n",
+                    "l:\n- id: a\n  to: p.example.com\n- id: b\n  to: old\n"),
+            "l:\n- id: a\n  to: p.example.com\n- id: b\n  to: new\n");
+  EXPECT_EQ(to_prod("args:\n- --threads=8\n- --db=s.example.com\n", "args:\n- --db=p.example.com\n- --threads=4\n"),
+            "args:\n- --threads=8\n- --db=p.example.com\n");
+}
+
+TEST(PromoteText, KeepsATextOnlyIfItsAddressesDiffer) {
+  EXPECT_EQ(to_prod("e: up of a.example.com > 2\n", "e: up of a.example.com > 1\n"), "e: up of a.example.com > 2\n");
+  EXPECT_EQ(to_prod("e: up of s.example.com > 2\n", "e: up of p.example.com > 1\n"), "e: up of p.example.com > 1\n");
+}
+
+TEST(PromoteText, KeepsWhatNamesTheEnvironment) {
+  EXPECT_EQ(to_prod("topic: orders-staging\nproduction: false\narea: staging\n",
+                    "topic: orders-prod\nproduction: true\narea: loading\n"),
+            "topic: orders-prod\nproduction: true\narea: staging\n");
+}
+
+TEST(PromoteText, PairsItemsByNameAlsoIfOneNamesTheEnvironment) {
+  const auto item = [](const char* name, int n, const char* host) {
+    return fmt::format("- name: {}\n  n: {}\n  host: {}\n", name, n, host);
+  };
+  EXPECT_EQ(to_prod("l:\n" + item("a", 1, "as") + item("b", 1, "bs") + item("c-staging", 2, "cs"),
+                    "l:\n" + item("c-prod", 1, "cp") + item("b", 1, "bp") + item("a", 1, "ap")),
+            "l:\n" + item("a", 1, "ap") + item("b", 1, "bp") + item("c-prod", 2, "cp"));
+}
+
+TEST(PromoteText, KeepsPasswordsThatOtherValuesName) {
+  EXPECT_EQ(to_prod("args:\n- --password\n- s\n- --n=2\n", "args:\n- --n=1\n- --password\n- p\n"),
+            "args:\n- --password\n- p\n- --n=2\n");
+  for (const char* text : {"kind: Secret\nstringData:\n  admin: {}\n", "file: \"pool: 1\\npassword: {}\"\n"}) {
+    const std::string target = fmt::format(fmt::runtime(text), "p");
+    EXPECT_EQ(to_prod(fmt::format(fmt::runtime(text), "s"), target), target);
+  }
+}
+
+TEST(PromoteText, TakesOrKeepsARuleAsAWhole) {
+  constexpr auto kSource = "targeting:\n  who: [blocked@example.com]\n  then: 1\n  only: 1\n";
+  constexpr auto kTarget = "targeting:\n  who: [tester@example.com]\n  then: 2\n";
+  const PropertyPatterns part(std::vector<std::string>{"targeting.then"});
+  EXPECT_EQ(to_prod(kSource, kTarget), kSource);
+  EXPECT_EQ(to_prod(kSource, kTarget, {.keep = part}), kTarget);
+  EXPECT_EQ(to_prod(kSource, kTarget, {.chosen = part}), kSource);
+}
+
+TEST(PromoteText, MatchesDocumentsWithoutProfilesByTheirKeys) {
+  EXPECT_EQ(to_prod("a: 1\n---\nnew: 1\n---\ndb.host: s\n", "a: 1\n---\ndb.host: p\n"),
+            "a: 1\n---\nnew: 1\n---\ndb.host: p\n");
+}
+
+TEST(PromoteText, MatchesDocumentsWhoseNamesContainTheEnvironment) {
+  constexpr auto kTarget = "kind: A\nmetadata.name: a-prod\nhost: p\n---\nkind: B\nmetadata.name: b-prod\n";
+  EXPECT_EQ(to_prod("kind: A\nmetadata.name: a-staging\nhost: s\n---\nkind: B\nmetadata.name: b-staging\n", kTarget),
+            kTarget);
+}
+
+TEST(PromoteText, AsksOnlyForSecretsInADocumentForTheSource) {
+  const std::string source = "a: 1\n---\nspring.config.activate.on-profile: staging\ndb.host: s\n";
+  const PromotionRules by{.from = "staging", .to = "prod"};
+  EXPECT_THAT(promoted(Format::yaml, source, "a: 1\n", by).missing, IsEmpty());
+  EXPECT_THAT(promoted(Format::yaml, source + "password: s\n", "a: 1\n", by).missing,
+              ElementsAre("password (document 2)"));
+  EXPECT_THAT(
+      promoted(Format::yaml, "a: 1\n---\nspring.config.activate.on-profile: '!staging'\ndb.host: s\n", "a: 1\n", by)
+          .missing,
+      ElementsAre("db.host (document 2)"));
+}
+
+TEST(PromoteText, PairsElementsAndBlocksLikeListItems) {
+  const std::pair<Format, const char*> notations[] = {
+      {Format::xml, "<route path='/{}' url='http://{}'/>"},
+      {Format::xml, "<route><url>http://{1}</url><name>{0}</name></route>"},
+      {Format::text, "\nserver {{\n root /{};\n proxy_pass http://{};\n}}\n"}};
+  for (const auto& [format, notation] : notations) {
+    const auto text = [&](const std::vector<std::pair<std::string, std::string>>& routes) {
+      std::string all = "<r>";
+      for (const auto& [path, host] : routes)
+        all += fmt::format(fmt::runtime(notation), path, host);
+      return all + "</r>";
+    };
+    const std::string target = text({{"a", "ap"}, {"b", "bp"}, {"old", "op"}});
+    const PromotedText result = promoted(format, text({{"new", "ns"}, {"b", "bs"}, {"a", "as"}}), target, {});
+    EXPECT_EQ(result.content, text({{"new", "ns"}, {"b", "bp"}, {"a", "ap"}}));
+    EXPECT_THAT(result.missing_values, ElementsAre("http://ns"));
+  }
+}
+
+TEST(PromoteText, PairsElementsAndBlocksWhoseSettingsChange) {
+  const std::pair<Format, const char*> notations[] = {
+      {Format::xml, "<r><db url='jdbc:{0}1' max='{1}'/><db url='jdbc:{0}2' max='{1}'/></r>"},
+      {Format::text, "s {{\n listen 80;\n host {0};\n}}\ns {{\n listen 443;\n host {0};\n ttl {1};\n n {1};\n}}\n"}};
+  for (const auto& [format, notation] : notations) {
+    const auto text = [&](const char* host, int n) { return fmt::format(fmt::runtime(notation), host, n); };
+    EXPECT_EQ(promoted(format, text("s", 9), text("p", 5), {}).content, text("p", 9));
+  }
+}
+
+TEST(PromoteText, AsksIfTheTargetHasMoreAddressesThatNothingTellsApart) {
+  EXPECT_THAT(promoted(Format::xml, "<r><n host='s'/></r>", "<r><n host='p'/><n host='q'/></r>", {}).missing,
+              ElementsAre("r.n.@host"));
+}
+
+TEST(PromoteText, RemovesAFlagWithAllItsVariants) {
+  const auto flag = [](const char* name, const char* host) {
+    return fmt::format("  {}:\n    state: ENABLED\n    variants:\n      a: http://{}\n", name, host);
+  };
+  EXPECT_EQ(to_prod("flags:\n" + flag("b", "s"), "flags:\n" + flag("old", "p") + flag("b", "p")),
+            "flags:\n" + flag("b", "p"));
+}
+
+TEST(PromoteText, KeepsTagsWithTheirValues) {
+  EXPECT_EQ(to_prod("host: !Ref s\nv: 1.10\n", "host: !Sub p\nv: 1.1\n"), "host: !Sub p\nv: 1.10\n");
+  EXPECT_EQ(to_prod("host: s\n", "host: !Sub p\n"), "host: !Sub p\n");
+  EXPECT_EQ(to_prod("host: !Ref s\n", "host: p\n"), "host: p\n");
+}
+
+TEST(PromoteText, KeepsOnlyTheItemThatHasThisIndexInTheSource) {
+  EXPECT_EQ(to_prod("l:\n- {id: b, n: 2}\n- {id: a, n: 2}\n", "l:\n- {id: a, n: 1}\n- {id: b, n: 1}\n",
+                    {.keep = PropertyPatterns(std::vector<std::string>{"l[0].n"})}),
+            "l:\n- {id: b, n: 1}\n- {id: a, n: 2}\n");
+}
+
+TEST(PromoteText, AsksOnceForAnAddressThatAliasesRepeat) {
+  const auto with = [](std::string_view host) { return fmt::format("a: &a\n  host: {}\nb:\n  <<: *a\nc: *a\n", host); };
+  EXPECT_THAT(promoted(Format::yaml, with("s"), std::nullopt, {}).missing, ElementsAre("a.host"));
+  EXPECT_EQ(to_prod(with("s"), "", {.values = {{"a.host", "p"}}}), with("p"));
+  EXPECT_EQ(to_prod(with("s"), with("p")), with("p"));
+  EXPECT_EQ(to_prod("host: &h s\nb.host: *h\n", "", {.values = {{"host", "p"}}}), "host: &h p\nb.host: *h\n");
+}
+
 // A copy of the key for each of its indexes would take gigabytes.
 TEST(PromoteText, AcceptsAKeyWithManyListIndexes) {
   std::string line = "a";
@@ -190,6 +329,32 @@ std::map<std::string, std::string> flat(Format format, std::string_view content)
   return keys;
 }
 
+// Checks that the rows of a preview, and nothing else, turn `before` into `after`. No item of these lists moves.
+void expect_complete_rows(Format format, std::string_view before, std::string_view after) {
+  const auto shown_values = [&](std::string_view content) {
+    std::map<std::string, std::string> values;
+    const FlatDocuments documents = flatten(format, content).value();
+    for (const FlatDocument& document : documents)
+      for (const FlatKey& key : document.keys)
+        values.emplace(key.key, shown_value(format, key));
+    return values;
+  };
+  auto values = shown_values(before);
+  const std::vector<ChangedKey> rows = changed_keys(format, before, format, after).value();
+  for (const ChangedKey& row : rows) {
+    values.erase(row.key);
+    for (const FlatKey& part : row.parts)
+      values.erase(part.key);
+  }
+  for (const ChangedKey& row : rows) {
+    if (!row.after) continue;
+    if (row.kind == ChangedKey::Kind::value) values[row.key] = *row.after;
+    for (const FlatKey& part : row.parts)
+      values[part.key] = shown_value(format, part);
+  }
+  EXPECT_EQ(values, shown_values(after));
+}
+
 // Checks the promises of promote_text() for two valid texts. Returns false if promoting was refused.
 bool holds(Format format, const std::string& source, const std::string& target) {
   const PropertyPatterns stays(std::vector<std::string>{"*url", "*password"});
@@ -208,6 +373,8 @@ bool holds(Format format, const std::string& source, const std::string& target) 
   }
   for (const auto& [key, value] : from)
     EXPECT_TRUE(stays.select(key) || now.contains(key)) << key;
+  expect_complete_rows(format, target, result->content);  // what changes
+  expect_complete_rows(format, result->content, source);  // what is kept
   if (!result->missing.empty()) return true;
   const auto again = promote_text(format, "a", source, result->content, by);
   EXPECT_TRUE(again && again->content == result->content) << "doing it again changes nothing";

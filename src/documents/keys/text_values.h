@@ -1,4 +1,4 @@
-// For promote_text.cc: the values in a text without flat keys, found by their notation. In XML these are attributes and
+// The values in a text without flat keys, found by their notation. In XML these are attributes and
 // the texts of elements. In other texts they are lines such as `NAME=VALUE`, `name: value` and `name value;`.
 #pragma once
 
@@ -10,12 +10,16 @@
 
 namespace cc {
 
+// The name of a line that is all value.
+inline constexpr std::string_view kUnnamedLine = "(line)";
+
 struct TextValue {
   std::string scope;         // the elements, blocks or section around it: "server.location /api."
   std::string name;          // scope + name is its key, which can occur several times
   std::string_view written;  // the part of the text to replace, in a line with its quotes and comment
   std::string_view value;    // without these
   std::string_view entry;    // the whole line, attribute or element, with the line end or blanks before it
+  std::string parent{};      // like `scope`, but as a flat key that tells equal elements apart: "server[1].db[0]."
 };
 
 // In the order of the text, to which the result refers. requires: `content` passes check_format()

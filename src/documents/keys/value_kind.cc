@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <initializer_list>
+#include <set>
 
 #include "base/text/text.h"
 
@@ -20,7 +21,7 @@ constexpr std::string_view kQualifierWords =
 // The lists of endings also match the end of a word: "dbpassword".
 constexpr std::string_view kSecretEndings =
     "password passwords passwd passphrase pwd secret secrets credential credentials apikey accesskey secretkey "
-    "privatekey publickey appkey authkey requirepass masterauth storepass keypass";
+    "privatekey publickey appkey authkey requirepass masterauth storepass keypass bindpw rootpw";
 constexpr std::string_view kSecretNames =
     "ca thumbprint fingerprint crt jwk jwks pass pw psw pin salt pepper sk ak cert certificate authorization";
 // Other keys are secrets: services name theirs after themselves, as in MAILER_KEY.
@@ -52,7 +53,13 @@ constexpr std::string_view kWordsBeforeAddressName = "container cluster region h
 constexpr std::string_view kMapsOfAddresses = "connectionstrings hosts urls addresses serviceurl";
 // The ports on which the application itself listens are the same in all environments.
 constexpr std::string_view kWordsBeforeOwnPort =
-    "server management app application service http https grpc listen web container target metrics debug health";
+    "server management app application service http https grpc listen web container target metrics debug health "
+    "metric admin bind listener exporter probe actuator";
+// Links to documents are the same in all environments.
+constexpr std::string_view kWordsOfLinks = "runbook doc docs documentation license";
+// As switches, these select the real or the test system of another service.
+constexpr std::string_view kWordsOfStages = "production prod sandbox staging testmode livemode";
+constexpr std::string_view kNamesOfRules = "targeting conditions constraints strategies";
 
 // --- parts of values ---
 
@@ -66,7 +73,7 @@ constexpr std::string_view kSchemesWithoutHost = "classpath file lb forward";
 // URLs that are names of schemas and licenses.
 constexpr std::string_view kHostsOfStandards =
     "www.w3.org json-schema.org json.schemastore.org www.apache.org opensource.org schemas.microsoft.com "
-    "schemas.xmlsoap.org www.springframework.org java.sun.com";
+    "schemas.xmlsoap.org www.springframework.org java.sun.com flagd.dev";
 constexpr std::string_view kBeginningsOfTokens =
     "AKIA LTAI AIza eyJ sk_live_ sk_test_ ghp_ glpat- xoxb- $2a$ $2b$ $2y$";
 constexpr std::string_view kMarksOfEncryption = "SEALED( ENC( ENC[ {cipher}";
@@ -169,18 +176,27 @@ bool looks_generated(std::string_view text, std::size_t shortest) {
   return numbers >= 2 && (numbers + capitals) * 8 >= text.size();
 }
 
-bool is_encrypted_value(std::string_view value) {
-  return any_part(kMarksOfEncryption, " ", [&](std::string_view mark) { return value.contains(mark); });
+// All interfaces of the own host: "0.0.0.0", "[::]:8080", "http://0.0.0.0:80", ":8080".
+bool is_listen_address(std::string_view text) {
+  if (const std::size_t slashes = text.find("://"); slashes != std::string_view::npos) text.remove_prefix(slashes + 3);
+  const auto is_any_host = [](std::string_view host) { return is_word_in(host, "0.0.0.0 :: [::]"); };
+  const std::size_t colon = text.rfind(':');
+  if (is_any_host(text)) return true;
+  if (colon == std::string_view::npos || !is_all_digits(text.substr(colon + 1))) return false;
+  return colon == 0 || is_any_host(text.substr(0, colon)) || is_word_in(text.substr(0, colon), "* +");
 }
 
 // One word of a value.
 ValueKind kind_of_part(std::string_view part) {
   constexpr std::size_t kShortestToken = 20;
+  if (is_listen_address(part)) return ValueKind::ordinary;
   if (is_uuid_value(part)) return ValueKind::account;
   const auto begins = [&](std::string_view beginning) { return part.starts_with(beginning); };
   if (looks_generated(part, kShortestToken) ||
       (part.size() >= kShortestToken && any_part(kBeginningsOfTokens, " ", begins)))
     return ValueKind::secret;
+  // jdbc:oracle:thin:USER/PASSWORD@HOST
+  if (begins("jdbc:oracle:") && part.contains('@') && part.find('/') < part.find('@')) return ValueKind::secret;
   const std::size_t slashes = part.find("://");
   const bool is_url = slashes != std::string_view::npos;
   const std::string_view rest = is_url ? part.substr(slashes + 3) : part;
@@ -188,8 +204,10 @@ ValueKind kind_of_part(std::string_view part) {
   if (const std::size_t at = authority.rfind('@'); at != std::string_view::npos) {
     const std::string_view user = authority.substr(0, at), host = rest.substr(at + 1);
     // "tcp" is from user:password@tcp(host), the notation of Go's MySQL driver.
+    const bool has_password =
+        user.contains(':') && !user.ends_with(':') && (is_url || !begins("jdbc:")) && !begins("mailto:");
     if (is_url || host == "tcp" || is_host_with_path(host))
-      return user.contains(':') && !begins("jdbc:") && !begins("mailto:") ? ValueKind::secret : ValueKind::address;
+      return has_password ? ValueKind::secret : ValueKind::address;
   }
   if (is_url) {
     std::string_view scheme = part.substr(0, slashes);
@@ -287,10 +305,37 @@ ValueKind kind_by_name(std::string_view key, std::string_view value) {
   return names_address(ending, value) ? ValueKind::address : ValueKind::ordinary;
 }
 
+// Whether an embedded file has an entry such as `password: x` or `"api_key": "x"`.
+bool has_password_entry(std::string_view text) {
+  const auto bare = [](std::string_view part) {
+    constexpr std::string_view kAround = " \t\r\"'-|>[]}";
+    part.remove_prefix(std::min(part.find_first_not_of(kAround), part.size()));
+    return part.substr(0, part.find_last_not_of(kAround) + 1);
+  };
+  constexpr std::string_view kOfJaas = " password=\"";  // as in sasl.jaas.config of Kafka
+  if (const std::size_t at = text.find(kOfJaas);
+      at != std::string_view::npos && text.find_first_not_of("\"${", at + kOfJaas.size()) == at + kOfJaas.size())
+    return true;
+  if (!text.contains('\n') && !text.contains("\":")) return false;
+  return any_part(text, "\n,{", [&](std::string_view entry) {
+    const std::size_t sign = entry.find_first_of(":=");
+    // Within a line only JSON counts, and not a label as in up{secret="a"}.
+    const bool begins_line = entry.data() == text.data() || *(entry.data() - 1) == '\n';
+    if (sign == std::string_view::npos || !(begins_line || trim(entry).starts_with('"'))) return false;
+    const std::string_view name = bare(entry.substr(0, sign)), value = bare(entry.substr(sign + 1));
+    if (value.empty() || std::string_view("/#<$").contains(value.front()) || is_word_in(value, kSwitchValues) ||
+        is_word_in(value, "null ~") || !has_only_letters_digits_and(name, ".-_"))
+      return false;
+    const KeyEnding ending = ending_of_key(name);
+    return ends_with_one_of(ending.before + ending.last, kSecretEndings) ||
+           (ending.last == "token" && !is_amount(value));
+  });
+}
+
 // The highest kind of the value's words, and of the pairs in it: "Server=db;Password=x", "-Ddb.host=db".
 ValueKind kind_by_content(std::string_view value) {
   if (is_encrypted_value(value) || value.contains(kBeginOfPem) || (value.starts_with("Bearer ") && value.size() > 7) ||
-      (value.starts_with("Basic ") && looks_generated(value.substr(6), 8)))
+      (value.starts_with("Basic ") && looks_generated(value.substr(6), 8)) || has_password_entry(value))
     return ValueKind::secret;
   ValueKind kind = ValueKind::ordinary;
   any_part(value, kBetweenParts, [&](std::string_view part) {
@@ -304,6 +349,41 @@ ValueKind kind_by_content(std::string_view value) {
     return kind == ValueKind::secret;
   });
   return kind;
+}
+
+// A sentence, an expression or an embedded file: it has several words that are no options, pairs or addresses.
+bool is_running_text(std::string_view value) {
+  if (!value.contains('\n') && value.contains(';') && value.contains('=')) return false;  // a connection string
+  std::size_t words = 0, plain = 0;
+  bool follows_option = false;
+  any_part(value, " \t\r\n", [&](std::string_view word) {
+    if (words++ == 0 && kind_of_part(word.substr(0, word.find(','))) != ValueKind::ordinary) return true;
+    const bool is_option = word.size() > 1 && word.starts_with('-');
+    const bool is_pair = word.contains('=') && is_any_letter(word.front());
+    if (!is_option && !follows_option && !is_pair && !word.ends_with(',') &&
+        kind_by_content(word) == ValueKind::ordinary)
+      ++plain;
+    follows_option = is_option && !word.contains('=');
+    return words >= 3 && plain >= 2;
+  });
+  return words >= 3 && plain >= 2;
+}
+
+bool is_link_to_document(std::string_view key, std::string_view value) {
+  if (!value.starts_with("https://")) return false;
+  const KeyEnding ending = ending_of_key(key);
+  return is_word_in(ending.last, "url link") && is_word_in(ending.before, kWordsOfLinks) && !key.ends_with(".url");
+}
+
+std::set<std::string_view> addresses_in(std::string_view text) {
+  std::set<std::string_view> addresses;
+  any_part(text, kBetweenParts, [&](std::string_view part) {
+    part.remove_prefix(part.find('=') + 1);
+    if (part.ends_with('.')) part.remove_suffix(1);
+    if (kind_of_part(part) != ValueKind::ordinary) addresses.insert(part);
+    return false;
+  });
+  return addresses;
 }
 
 }  // namespace
@@ -326,8 +406,92 @@ ValueKind kind_of_value(std::string_view key, std::string_view value) {
       is_word_in(ending_of_key(key).last, "version image tag commit revision checksum digest sha md"))
     return kind;
   const ValueKind content = kind_by_content(value);
+  if (content != ValueKind::secret &&
+      (is_listen_address(value) || is_running_text(value) || is_link_to_document(key, value)))
+    return ValueKind::ordinary;
   // Ids are generated, too.
   return kind != ValueKind::ordinary && looks_generated(value, 0) ? kind : std::max(kind, content);
+}
+
+ValuesByKey values_by_key(const FlatKeys& keys) {
+  ValuesByKey values;
+  for (const FlatKey& one : keys)
+    values.emplace(one.key, one.value);
+  return values;
+}
+
+std::string name_for_judging(const ValuesByKey& values, const std::string& key) {
+  constexpr std::size_t kLongestName = 200;
+  const auto value_of = [&](const std::string& wanted) {
+    const auto found = values.find(wanted);
+    return found == values.end() ? std::string_view() : found->second;
+  };
+  if (key.ends_with("].value")) {
+    const std::string item = key.substr(0, key.rfind('.') + 1);
+    for (const char* member : {"name", "key"})
+      if (const std::string_view name = value_of(item + member); !name.empty())
+        return item + std::string(name.substr(0, kLongestName));
+  }
+  if (const std::string_view option = option_before(values, key).substr(0, kLongestName);
+      !option.empty() && kind_by_name(option, value_of(key)) == ValueKind::secret)
+    return key + "." + std::string(option);
+  if (key.ends_with(".port") || key.ends_with(".Port")) {
+    const std::string map = key.substr(0, key.rfind('.') + 1);
+    if (is_listen_address(value_of(map + "host")) || is_listen_address(value_of(map + "Host")))
+      return map + "listen.port";
+  }
+  // An embedded file is judged by its content.
+  const bool is_data = key.starts_with("data.") || key.starts_with("stringData.");
+  return is_data && value_of("kind") == "Secret" && !trim(value_of(key)).contains('\n') ? key + "_secret" : key;
+}
+
+std::string_view option_before(const ValuesByKey& values, std::string_view key) {
+  const std::size_t at = key.rfind('[');
+  if (at == std::string_view::npos || !key.ends_with(']')) return {};
+  const std::string digits(key.substr(at + 1, key.size() - at - 2));
+  if (!is_all_digits(digits) || digits.size() > 9 || digits.starts_with('0')) return {};
+  const auto own = values.find(key);
+  const auto before = values.find(std::string(key.substr(0, at + 1)) + std::to_string(std::stoul(digits) - 1) + "]");
+  if (own == values.end() || before == values.end() || own->second.starts_with('-')) return {};
+  return before->second.starts_with('-') && !before->second.contains('=') ? before->second : std::string_view();
+}
+
+bool names_environment(std::string_view key, std::string_view value, std::string_view environment) {
+  if (environment.empty()) return false;
+  if (is_word_in(value, kSwitchValues)) {
+    const std::vector<std::string> words = words_of_key(key.substr(key.rfind('.') + 1));
+    return !words.empty() && (is_word_in(words.back(), kWordsOfStages) ||
+                              (words.size() > 1 && is_word_in(words[words.size() - 2] + words.back(), kWordsOfStages)));
+  }
+  if (value.contains(' ') || value.contains('\n') || value.starts_with("/dev/")) return false;
+  const std::vector<std::string> name = words_of_key(environment), words = words_of_key(value);
+  if (name.empty()) return false;
+  if (name.size() == 1 && is_word_in(name.front(), "prod production"))
+    return std::ranges::any_of(words, [](const std::string& word) { return is_word_in(word, "prod production"); });
+  return !std::ranges::search(words, name).empty();
+}
+
+bool have_other_addresses(std::string_view one, std::string_view other) {
+  if (one == other || !is_running_text(one) || !is_running_text(other)) return false;
+  const auto first = addresses_in(one), second = addresses_in(other);
+  return !std::ranges::includes(first, second) && !std::ranges::includes(second, first);
+}
+
+std::string_view rule_around(std::string_view key) {
+  bool is_evaluator = false;  // flagd names its shared rules below "$evaluators"
+  std::string_view rule;
+  any_part(key, ".[", [&](std::string_view name) {
+    if (is_evaluator || is_word_in(name, kNamesOfRules)) rule = {key.data(), name.data() + name.size()};
+    is_evaluator = name == "$evaluators";
+    return !rule.empty();
+  });
+  // Elsewhere than in flags, these words also name maps of ordinary settings.
+  const bool is_of_flag = key.starts_with("flags") || key.starts_with("features") || key.starts_with("$evaluators");
+  return is_of_flag || rule.ends_with("targeting") ? rule : std::string_view();
+}
+
+bool is_encrypted_value(std::string_view value) {
+  return any_part(kMarksOfEncryption, " ", [&](std::string_view mark) { return value.contains(mark); });
 }
 
 bool is_plain_secret(std::string_view key, std::string_view value) {

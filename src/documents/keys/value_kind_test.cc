@@ -65,6 +65,27 @@ TEST(KindOfValue, LeavesOtherValuesOrdinary) {
                                            {"logging.level.com.example.user", "debug"}});
 }
 
+TEST(KindOfValue, ListenAddressesAndTextsThatContainAnAddressAreOrdinary) {
+  expect_kind_of_all(ValueKind::ordinary, {{"server.host", "0.0.0.0"},
+                                           {"addr", "[::]:8080"},
+                                           {"expr", "up{instance=\"shop.example.com\"} == 0"},
+                                           {"expr", "sum(\n  age{secret=\"tls\"}\n)"},
+                                           {"file", "password: ${PASSWORD}\ntoken: $TOKEN\n"},
+                                           {"dumpUrl", "The dump is at {0}"},
+                                           {"runbook_url", "https://runbooks.example.com/disk"}});
+  expect_kind_of_all(ValueKind::address, {{"a", "10.0.0.1:80 backup down"}, {"a", "--host db.example.com -p 1 -n 2"}});
+  expect_kind_of_all(ValueKind::secret, {{"a", "connect to redis://:pw@cache at once"}});
+}
+
+TEST(KindOfValue, ThePortOfAListenAddressIsOrdinary) {
+  const auto kind_beside = [](std::string_view host) {
+    const ValuesByKey values{{"Prometheus.Host", host}, {"Prometheus.Port", "9091"}};
+    return kind_of_value(name_for_judging(values, "Prometheus.Port"), "9091");
+  };
+  EXPECT_EQ(kind_beside("0.0.0.0"), ValueKind::ordinary);
+  EXPECT_EQ(kind_beside("metrics.example.com"), ValueKind::address);
+}
+
 TEST(PlainSecret, IsNeitherEncryptedNorAPlaceholder) {
   EXPECT_TRUE(is_plain_secret("db.password", "hunter2"));
   for (const char* value : {"", "${DB_PASSWORD}", "SEALED(x)", "{cipher}x"})

@@ -10,6 +10,7 @@
 #include "server/service/await_log.h"
 #include "server/service/change_requests/emergency.h"
 #include "server/service/cluster/read_consistency.h"
+#include "server/service/configs/pipeline_check.h"
 #include "server/service/errors.h"
 #include "server/service/gray/rollouts.h"
 #include "server/service/on_worker.h"
@@ -51,7 +52,8 @@ log::Outcome outcome_of_dry_run(const Context& context, const log::Command& comm
         fmt::format("{}/{}/{}/{}", key.environment(), key.application(), key.cluster(), key.name()));
   };
   for (const log::PublishConfigs::One& one : command.publish_configs().configs()) {
-    if (!one.remove()) add(one.key());
+    // The preview of a rollback says which gray releases end.
+    if (!one.remove() && one.abandon_gray().empty()) add(one.key());
   }
   if (command.has_roll_back_config()) add(command.roll_back_config().key());
   if (command.end_gray_release().promote()) {
@@ -73,6 +75,8 @@ Task<Result<log::Outcome>> propose(Context& context, const Call& call, log::Comm
     co_return fail(errors::ExpiredBeforeProposal{});
   }
   if (!call.emergency.empty()) CO_TRYV(put_emergency(context, call, command));
+  if (call.pipeline || !call.caller->source.empty()) command.set_source(source_of(call));
+  if (call.pipeline && !call.pipeline->force) CO_TRYV(co_await check_pipeline(context, call, command));
   if (call.emergency.empty() && !context.directory->content_rules().with_steps.empty())
     co_await add_rollout_facts(context, call, command);
   command.set_request_id(call.request_id);

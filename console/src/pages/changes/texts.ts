@@ -60,6 +60,7 @@ export const texts = defineTexts("change-requests", {
     is_new: "new",
     new_format: "Format: {{after}}",
     format_changes: "The format changes from {{before}} to {{after}}. Applications may read other keys, or none.",
+    abandons: "The publish abandons the gray releases {{names}}.",
     becomes_secret: "The config becomes secret. Users need the permission reveal to see its content.",
     stops_being_secret: "The config stops being secret. All readers will see its content.",
     outdated: "outdated",
@@ -67,7 +68,7 @@ export const texts = defineTexts("change-requests", {
     live: "Release {{version}}",
     nothing: "Nothing published",
     proposed: "Proposed",
-    not_kept: "The contents of withdrawn requests are not kept.",
+    not_kept: "The contents are no longer kept.",
     text_of: "Text of {{key}}",
 
     line: "Line {{line}}",
@@ -80,6 +81,7 @@ export const texts = defineTexts("change-requests", {
 
     summary: "Summary",
     no_value: "(none)",
+    moved_from: "moved from",
     in_configs_one: "in {{count}} config",
     in_configs_other: "in {{count}} configs",
     more_keys_one: "and {{count}} more key",
@@ -192,6 +194,7 @@ export const texts = defineTexts("change-requests", {
     is_new: "新增",
     new_format: "格式：{{after}}",
     format_changes: "格式从 {{before}} 改为 {{after}}。应用读到的键可能会不同，也可能读不到任何键。",
+    abandons: "发布时将放弃灰度发布 {{names}}。",
     becomes_secret: "该配置将成为机密配置。用户需要 reveal 权限才能查看其内容。",
     stops_being_secret: "该配置将不再是机密配置。所有有读取权限的人都能看到其内容。",
     outdated: "已过时",
@@ -199,7 +202,7 @@ export const texts = defineTexts("change-requests", {
     live: "版本 {{version}}",
     nothing: "尚未发布",
     proposed: "申请的内容",
-    not_kept: "已撤回的申请不保留内容。",
+    not_kept: "内容已不再保留。",
     text_of: "{{key}} 的文本",
 
     line: "第 {{line}} 行",
@@ -212,6 +215,7 @@ export const texts = defineTexts("change-requests", {
 
     summary: "摘要",
     no_value: "（无）",
+    moved_from: "已移动，原位置",
     in_configs_other: "共 {{count}} 个配置",
     more_keys_other: "另有 {{count}} 个键",
     other_configs_other: "{{count}} 个配置未包含在摘要中，请查看下方的差异。",

@@ -1,6 +1,7 @@
 #include "server/service/configs/promotion_planner.h"
 
 #include <algorithm>
+#include <map>
 #include <span>
 #include <utility>
 
@@ -8,6 +9,7 @@
 
 #include "documents/diff/diff.h"
 #include "documents/formats/format.h"
+#include "documents/keys/changed_keys.h"
 #include "documents/keys/flat_keys.h"
 #include "documents/keys/value_kind.h"
 #include "server/service/checks/content_check.h"
@@ -18,16 +20,23 @@
 namespace cc::service {
 namespace {
 
-// Also true for the items of a missing list, because their place contains the value of the source.
-bool is_missing(const std::set<std::string_view>& missing, std::string_view key) {
-  return missing.contains(key) ||
-         std::ranges::any_of(list_indexes(key), [&](std::size_t at) { return missing.contains(key.substr(0, at)); });
+// Whether the key, or a list that contains it, is one of `keys`.
+bool is_among(const std::set<std::string>& keys, const std::string& key) {
+  const std::string document = key.substr(std::min(key.rfind(" (document "), key.size()));
+  return keys.contains(key) || std::ranges::any_of(list_indexes(key), [&](std::size_t at) {
+           return keys.contains(key.substr(0, at) + document);
+         });
 }
 
-// "host" for "redis.yaml:host" and "default/redis.yaml:host", if this is that config. Other texts are returned as they
+std::string without_document(const std::string& key) {
+  return key.substr(0, key.rfind(" (document "));
+}
+
+// "host" for "[[shop/]default/]redis.yaml:host", if this is that config. Other texts are returned as they
 // are.
 std::string key_within(const ConfigKey& config, const std::string& text) {
-  for (const std::string& prefix : {config.name + ":", config.cluster + "/" + config.name + ":"})
+  for (const std::string& prefix : {config.name + ":", config.cluster + "/" + config.name + ":",
+                                    config.application + "/" + config.cluster + "/" + config.name + ":"})
     if (text.starts_with(prefix)) return text.substr(prefix.size());
   return text;
 }
@@ -38,19 +47,49 @@ PropertyPatterns patterns_within(const ConfigKey& config, std::vector<std::strin
   return PropertyPatterns(patterns);
 }
 
-// The output of a promotion often goes to the log of a pipeline.
-std::optional<std::string> without_secret(const PromotedConfig& config, std::string_view key,
-                                          const std::optional<std::string>& value) {
-  if (!value || (!config.secret && kind_of_value(key, *value) != ValueKind::secret)) return value;
-  return std::string(kMask);
+// The patterns for each document that one of them names, as "db.url (document 2)" does.
+std::map<std::string, PropertyPatterns> patterns_by_document(const ConfigKey& config,
+                                                             const std::vector<std::string>& patterns) {
+  std::map<std::string, PropertyPatterns> by_document;
+  for (const std::string& one : patterns) {
+    const std::string suffix = one.substr(without_document(one).size());
+    if (suffix.empty() || by_document.contains(suffix)) continue;
+    std::vector<std::string> own = patterns;
+    for (std::string& each : own)
+      if (each.ends_with(suffix)) each = without_document(each);
+    by_document.emplace(suffix, patterns_within(config, std::move(own)));
+  }
+  return by_document;
 }
 
-std::vector<contract::PromotedKey> without_secrets(const PromotedConfig& config, const std::vector<ChangedKey>& keys) {
-  std::vector<contract::PromotedKey> shown;
-  shown.reserve(keys.size());
-  for (const auto& [key, before, after] : keys)
-    shown.push_back({key, without_secret(config, key, before), without_secret(config, key, after)});
-  return shown;
+bool is_secret_value(std::string_view key, std::string_view value) {
+  return sealing::has_sealed_values(value) || kind_of_value(key, value) == ValueKind::secret;
+}
+
+// The rows of changed_keys(), without secrets. A secret text and a key file are one value, as is any text with
+// `is_one_value`.
+Result<std::vector<contract::PromotedKey>> promoted_rows(const PromotedConfig& config, Format old_format,
+                                                         std::string_view before, Format new_format,
+                                                         std::string_view after, bool is_one_value,
+                                                         const Deadline& until) {
+  std::vector<contract::PromotedKey> rows;
+  if (before == after && old_format == new_format) return rows;
+  const std::string& name = config.key.name;
+  if (!(has_flat_keys(old_format) && has_flat_keys(new_format)) &&
+      (is_one_value || config.secret || is_credential_file(name, before) || is_credential_file(name, after))) {
+    rows.push_back({name, std::string(kMask), std::string(kMask)});
+    return rows;
+  }
+  auto changed = changed_keys(old_format, before, new_format, after, until, kMask);
+  if (!changed) return fail(errors::PromotionTimeout{});
+  for (ChangedKey& row : *changed) {
+    const bool moved = row.kind == ChangedKey::Kind::moved;
+    for (std::optional<std::string>* value : {&row.before, &row.after})
+      if (*value && config.secret && !moved) *value = std::string(kMask);
+    if (config.secret) row.item_name.clear();
+    rows.push_back({.key = row.key, .before = row.before, .after = row.after, .item = row.item_name, .moved = moved});
+  }
+  return rows;
 }
 
 }  // namespace
@@ -98,7 +137,7 @@ Result<> PromotionPlanner::plan(const PromotionJob& job, Promotion& promotion) {
   if (!chosen_.empty() && !has_chosen(*source, target)) return {};
   auto planned = plan_text(job, *source, target, hides_values, config, promotion);
   if (!planned) return fail(std::move(planned).error().with_context(job.key.to_string()));
-  if (*planned) compare_with_target(target, **planned, config);
+  if (*planned) TRYV(compare_with_target(target, **planned, config));
   if (config.result != Promoted::unchanged && config.missing.empty())
     promotion.contents.push_back(**std::move(planned));
   promotion.configs.push_back(std::move(config));
@@ -116,7 +155,9 @@ Result<> PromotionPlanner::check_all_found() const {
     return fail(errors::PromotionKeyIsPrefix{.key = key, .pattern = key + ".*"});
   }
   for (const std::string& key : request_.keep) {
-    if (!kept_.contains(key) && !key.starts_with('!')) return fail(errors::PromotionKeyNotFound{.key = key});
+    if (kept_.contains(key) || key.starts_with('!')) continue;
+    if (!key.ends_with(']')) return fail(errors::PromotionKeyNotFound{.key = key});
+    return fail(errors::PromotionCannotKeepItem{.key = key, .list = key.substr(0, key.rfind('['))});
   }
   for (const auto& [key, unused] : request_.values) {
     if (!given_.contains(key)) return fail(errors::PromotionValueUnused{.key = key});
@@ -168,7 +209,11 @@ PromotionRules PromotionPlanner::rules_for(const PromotionJob& job, bool is_secr
                        .keep = patterns_within(job.key, request_.keep),
                        .take = patterns_within(job.key, request_.take),
                        .chosen = chosen_,
-                       .values = request_.values};
+                       .values = request_.values,
+                       .from = job.from.environment,
+                       .to = job.key.environment,
+                       .keep_in = patterns_by_document(job.key, request_.keep),
+                       .take_in = patterns_by_document(job.key, request_.take)};
   if (hides_values) rules.is_locked = sealing::has_sealed_values;
   for (const auto& [name, value] : request_.values)
     if (std::string key = key_within(job.key, name); key != name) rules.values.insert_or_assign(std::move(key), value);
@@ -184,7 +229,7 @@ void PromotionPlanner::note_used(const ConfigKey& key, const PromotedText& promo
     if (promoted.given.contains(key_within(key, name))) given_.insert(name);
   for (const std::string& each : request_.keep) {
     if (kept_.contains(each)) continue;
-    const PropertyPatterns pattern = patterns_within(key, {each});
+    const PropertyPatterns pattern = patterns_within(key, {without_document(each)});
     if (std::ranges::any_of(promoted.named, [&](const std::string& named) { return pattern.select(named); }))
       kept_.insert(each);
   }
@@ -207,10 +252,18 @@ Result<std::optional<PlannedContent>> PromotionPlanner::plan_text(const Promotio
   if (promoted.is_left_out) return std::nullopt;
   for (std::size_t i = 0; i < promoted.missing.size(); ++i) {
     const std::string& key = promoted.missing[i];
-    promotion.missing.push_back({job.key.to_string(), key, *without_secret(config, key, promoted.missing_values[i])});
+    const std::string& value = promoted.missing_values[i];
+    const bool is_secret = config.secret || value == kWholeText || is_secret_value(key, value);
+    promotion.missing.push_back({job.key.to_string(), key, is_secret ? std::string(kMask) : value});
   }
-  config.keys = without_secrets(config, promoted.replaced);
-  config.kept_values = without_secrets(config, promoted.kept_values);
+  if (there.content) {
+    const bool is_one_value = promoted.kept == std::vector{job.key.name} || promoted.given.contains(job.key.name);
+    TRY(config.kept_values,
+        promoted_rows(config, source.format, promoted.content, source.format, content, is_one_value, until_));
+    std::erase_if(config.kept_values, [&](const contract::PromotedKey& row) {
+      return is_among(promoted.given, row.key) || (!chosen_.empty() && !chosen_.select(without_document(row.key)));
+    });
+  }
   config.kept = std::move(promoted.kept);
   config.missing = std::move(promoted.missing);
   TRYV(check_size(limits_, promoted.content, job.key.name));
@@ -261,30 +314,28 @@ Result<> PromotionPlanner::check_other_format(const Release& source, const Targe
       .target = to_string(there.format), .source = to_string(source.format), .key = stays});
 }
 
-void PromotionPlanner::compare_with_target(const ReleasePtr& target, const PlannedContent& planned,
-                                           PromotedConfig& config) const {
+Result<> PromotionPlanner::compare_with_target(const ReleasePtr& target, const PlannedContent& planned,
+                                               PromotedConfig& config) const {
   if (!target) {
     config.result = Promoted::created;
   } else if (target->content == planned.content && target->format == planned.format &&
              target->secret == planned.secret) {
     config.result = Promoted::unchanged;
-    return;
+    return {};
   } else {
-    auto keys = compare_keys(target->format, target->content, planned.format, planned.content, planned.secret);
-    config.result = keys && !keys->empty() ? Promoted::keys : Promoted::text;
-    const std::set<std::string_view> missing(config.missing.begin(), config.missing.end());
-    for (ComparedKey& one : std::move(keys).value_or(std::vector<ComparedKey>())) {
-      if (is_missing(missing, one.key)) continue;
-      for (std::optional<std::string>* value : {&one.left, &one.right})
-        if (*value && sealing::has_sealed_values(**value)) *value = kMask;
-      config.keys.push_back({std::move(one.key), std::move(one.left), std::move(one.right)});
-    }
+    TRY(config.keys,
+        promoted_rows(config, target->format, target->content, planned.format, planned.content, false, until_));
+    config.result = config.keys.empty() ? Promoted::text : Promoted::keys;
+    // In the place of a missing value, the content has that of the source.
+    const std::set<std::string> missing(config.missing.begin(), config.missing.end());
+    std::erase_if(config.keys, [&](const contract::PromotedKey& row) { return is_among(missing, row.key); });
   }
-  if (!request_.with_diff || planned.secret || !config.missing.empty()) return;
+  if (!request_.with_diff || planned.secret || !config.missing.empty()) return {};
   config.diff = unified_diff(
       target ? std::string_view(target->content) : "", planned.content,
       target ? fmt::format("{} (release {})", target->key_text, target->version) : std::string("(nothing published)"),
       planned.key.to_string());
+  return {};
 }
 
 }  // namespace cc::service

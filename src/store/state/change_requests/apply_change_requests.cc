@@ -13,6 +13,7 @@
 #include "store/state/apply/conflicts.h"
 #include "store/state/apply/draft_rows.h"
 #include "store/state/apply/json_text.h"
+#include "store/state/apply/pipeline_marks.h"
 #include "store/state/apply/release_rows.h"
 #include "store/state/change_requests/approvals.h"
 #include "store/state/change_requests/change_request_rows.h"
@@ -99,6 +100,8 @@ Result<> plan_item(ApplyContext& context, const std::string& environment, log::C
   if (item.remove() && !published(current)) return fail(errors::ConfigNotFound{.key = key});
   if (item.has_expected()) TRYV(check_expected(context, item.expected(), key, current));
   item.set_author(context.command.actor());
+  TRYV(check_pipeline_is_current(context, key));
+  item.set_source(context.command.source());
   item.set_hidden(!item.remove() && (item.secret() || (current && current->secret)));
   if (item.draft() != 0) {
     const auto draft = find_draft(context.db, key);
@@ -115,18 +118,18 @@ Result<> plan_item(ApplyContext& context, const std::string& environment, log::C
   return {};
 }
 
-// Whether both contents look the same to reviewers, as far as the user of the command may know.
+// Whether both contents are equal, as far as the user of the command may know.
 bool is_same(const ApplyContext& context, const log::ChangeItem& a, const log::ChangeItem& b) {
   const ConfigKey key = key_of(a.key());
   const bool equal = a.remove() == b.remove() && a.format() == b.format() && a.md5() == b.md5() &&
-                     a.has_secret() == b.has_secret() && a.secret() == b.secret() &&
-                     a.base_revision() == b.base_revision() && key == key_of(b.key());
+                     a.has_secret() == b.has_secret() && a.secret() == b.secret() && key == key_of(b.key());
   return equal && ((!a.hidden() && !b.hidden()) || may_compare(context, key, a.author(), b.author()));
 }
 
 // Whether the change request already has this item. A kept one is a copy, see kept_item().
 bool is_unchanged(const ApplyContext& context, const log::ChangeItem& item, const log::ChangeItem& before) {
-  return item.keep() ? key_of(item.key()) == key_of(before.key()) : is_same(context, item, before);
+  return item.keep() ? key_of(item.key()) == key_of(before.key())
+                     : item.base_revision() == before.base_revision() && is_same(context, item, before);
 }
 
 // A copy of the change request's item for this config. Its content stays where it is.
@@ -205,6 +208,18 @@ std::map<std::string, const log::ChangeItem*> items_by_key(const log::ChangeRequ
   return items;
 }
 
+// An update asks for another review, unless it only brings the contents that were sent back, as each run of a pipeline
+// does. requires: no key is twice in `items`
+bool stays_sent_back(const ApplyContext& context, const StoredChangeRequest& request,
+                     const std::vector<log::ChangeItem>& items) {
+  const auto old_items = items_by_key(request.body);
+  return request.status == kSentBack && items.size() == old_items.size() &&
+         std::ranges::all_of(items, [&](const log::ChangeItem& item) {
+           const auto old = old_items.find(key_of(item.key()).to_string());
+           return old != old_items.end() && is_same(context, item, *old->second);
+         });
+}
+
 // Sets the items, the authors and the approvals for new contents. Writes nothing. requires: each of `items` comes from
 // plan_item() or kept_item()
 void plan_items(ApplyContext& context, const std::vector<log::ChangeItem>& items, StoredChangeRequest& request) {
@@ -219,6 +234,7 @@ void plan_items(ApplyContext& context, const std::vector<log::ChangeItem>& items
     const auto old = old_items.find(key_of(item.key()).to_string());
     if (old != old_items.end() && is_unchanged(context, wanted, *old->second)) {
       item.set_author(old->second->author());
+      item.set_source(old->second->source());
       if (item.draft() == 0) item.set_draft(old->second->draft());
     } else {
       add_author(context, request, item.author());
@@ -286,6 +302,10 @@ void forget_old_requests(ApplyContext& context, std::uint64_t newest) {
   context.db.run(
       "DELETE FROM change_event WHERE request <= ? AND NOT EXISTS "
       "(SELECT 1 FROM change_request WHERE number = change_event.request)",
+      newest - kKeptRequests);
+  context.db.run(
+      "DELETE FROM change_content WHERE request <= ? AND NOT EXISTS "
+      "(SELECT 1 FROM change_request WHERE number = change_content.request)",
       newest - kKeptRequests);
 }
 
@@ -488,7 +508,7 @@ Result<> apply(ApplyContext& context, const log::PutChangeRequest& what) {
   } else {
     put_drafts(request, items);
   }
-  request.status = kOpen;  // also if it was sent back: an update requests a new review
+  request.status = stays_sent_back(context, before, items) ? kSentBack : kOpen;
   add_update_events(context, what, before, request);
   finish(context, request, is_new ? AuditAction::change_request_open : AuditAction::change_request_update,
          is_new ? "" : describe(before), describe(request));
@@ -606,6 +626,7 @@ Result<> apply(ApplyContext& context, const log::ScheduleChangeRequest& what) {
   boost::json::object after{{"title", request.body.title()}};
   if (!when.empty()) after["publish_at"] = when;
   if (!what.failure().empty()) after["why"] = what.failure();
+  if (!what.public_failure().empty()) after["reason"] = what.public_failure();
   finish(context, request, action, "", event_details(request, std::move(after)));
   return {};
 }
