@@ -71,6 +71,31 @@ def test_what_was_rolled_back_does_not_come_back(job, cli, name, good, bad, stil
     job.apply(bad)
 
 
+EMBEDDED = "data:\n  app.properties: |\n    {}\n    {}\n".format
+
+
+@pytest.mark.parametrize(
+    "name, good, bad, still_bad, corrected",
+    [
+        ("a.yaml", EMBEDDED("n=2", "x=1"), EMBEDDED("n=0", "x=1"), EMBEDDED("n=0", "x=2"), None),
+        ("a.yaml", EMBEDDED("n=2", "x=1"), EMBEDDED("", "x=1"), EMBEDDED("# new", "x=1"), None),
+        ("a.yaml", "r: [{id: a}, {id: b}]", "r: [{id: b}, {id: a}]", "r: [{id: c}, {id: b}, {id: a}]", None),
+        ("a.txt", "use a\nuse b\n", "use b\nuse a\n", "use c\nuse b\nuse a\n", "use c\nuse a\nuse b\n"),
+        ("a.properties", "o=-Xmx2g", "o=-Xmx2m", "o=-Xmx2m -Dx=1", "o=-Xmx4g"),
+        ("a.yaml", "pool: 20", "pool: 0", 'pool: "0"', "pool: 10"),
+        ("a.yaml", "url: http://a/v1", "url: http://b/v1", "url: http://b/v2", "url: http://c/v1"),
+        ("a.yaml", "image: shop:1.2", "image: shop:1.3", "image: hub/shop:1.3", "image: shop:1.3.1"),
+    ],
+)
+def test_only_a_simple_value_counts_as_corrected(job, cli, name, good, bad, still_bad, corrected):
+    job.use(name)
+    job.apply(good)
+    job.apply(bad)
+    cli("rollback", job.key)
+    assert "rolled it back" in job.apply(still_bad, expect=1)
+    job.apply(corrected or good + "\nother: 1\n")
+
+
 def test_a_part_of_a_change_that_was_rolled_back_needs_force_and_the_error_says_so(job, cli):
     job.apply("pool: 20\nbuild: 1\n")
     job.apply("pool: 0\nbuild: 2\n")
@@ -93,6 +118,49 @@ def test_each_way_of_a_pipeline_stops_until_it_is_forced(job, cli):
     job.apply("pool: 0\n", "--change-request", "Release", "--force")
     job.apply("pool: 0\n", "--force")
     assert job.admin.read(job.key).body == b"pool: 0\n"
+
+
+@pytest.mark.parametrize(
+    "way",
+    [
+        "gray start KEY --name canary --file FILE",
+        "gray start KEY --name canary --file FILE --change-request Release",
+        "draft publish KEY",
+        "draft publish PATTERN --yes",
+        "publish KEY --from-draft",
+        "change open KEY --title Release",
+        "change open KEY --title Release --file FILE",
+        "set KEY pool=0",
+    ],
+)
+def test_the_other_commands_of_a_job_stop_until_they_are_forced(job, cli, way):
+    job.apply("pool: 20\n")
+    job.apply("pool: 0\n")
+    cli("rollback", job.key)
+    job.apply("pool: 0\n", "--draft")
+    words = [{"KEY": job.key, "PATTERN": job.key + "*", "FILE": job.file}.get(each, each) for each in way.split()]
+    assert "rolled it back" in job.cli(*words, expect=1).stderr
+    job.cli(*words, "--force")
+
+
+def test_a_job_that_publishes_a_draft_of_a_person_or_sets_a_value_leaves_the_rollback_in_force(job, cli):
+    job.apply("pool: 20\nb: 1\n")
+    job.apply("pool: 0\nb: 1\n")
+    cli("rollback", job.key)
+    job.cli("set", job.key, "b=2")
+    cli("draft", "save", job.key, "--file", "-", input="pool: 20\nb: 3\n")
+    job.cli("draft", "publish", job.key)
+    assert "rolled it back" in job.apply("pool: 0\nb: 3\n", expect=1)
+
+
+def test_a_gray_release_of_a_job_that_a_person_has_abandoned_does_not_start_again(job, cli):
+    job.apply("pool: 20\n")
+    job.file.write_text("pool: 0\n")
+    start = ("gray", "start", job.key, "--name", "canary", "--file", job.file)
+    for stopper in (job.cli, cli):
+        job.cli(*start)
+        stopper("gray", "abandon", job.key, "canary")
+    assert "canary was stopped by admin" in job.cli(*start, expect=1).stderr
 
 
 def test_a_change_by_hand_holds_until_git_has_it(job, admin):
@@ -120,6 +188,14 @@ def test_a_secret_config_stops_only_at_what_the_pipeline_wrote(job, cli, admin):
     admin.publish(job.key, "pin: 5555\n")
     job.apply("pin: 2222\n", "--dry-run", expect=1)
     for guess in ("4444", "5555", "6666"):
+        job.apply(f"pin: {guess}\n", "--dry-run")
+
+
+def test_a_guess_that_resembles_an_old_secret_is_not_confirmed(job, admin):
+    admin.publish(job.key, "pin: none\n", secret="true")
+    job.apply("pin: one two\n")
+    admin.publish(job.key, "pin: one three\n")
+    for guess in ("one three", "one four"):
         job.apply(f"pin: {guess}\n", "--dry-run")
 
 

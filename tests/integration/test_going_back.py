@@ -1,9 +1,11 @@
 """A rollback to a time undoes each difference in what instances read, or names it."""
 
 import random
+import time
 
 import pytest
 
+from change_requests import REQUESTS, open_request, read
 from client import config, log_in, releases
 from command import Command
 from node import Node, free_port
@@ -35,6 +37,10 @@ def running(admin, key):
 
 def preview(admin, **target):
     return admin.get("/v1/rollback", query=target, expect=200).json()
+
+
+def tomorrow():
+    return time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(time.time() + 86400))
 
 
 def reasons(seen):
@@ -83,6 +89,40 @@ def test_fails_if_it_can_only_name_differences(admin, cli, app):
     for command in commands[-2:]:
         cli(*command, "--yes")
     assert reasons(preview(admin, place=place, to=then)) == ["changed_gray", "ended_gray"]
+
+
+def test_one_config_names_those_of_its_name_that_instances_also_read(admin, app):
+    environment = "env-" + app
+    admin.put(f"/v1/environments/{environment}", {}, expect=201)
+    key = f"{environment}/{app}/north/a.yaml"
+    others = [f"{environment}/{each}" for each in (f"{app}/default/a.yaml", "application/default/a.properties")]
+    admin.publish(key, b"a: 1\n")
+    then = admin.items(releases(key))[0]["revision"]
+    admin.publish(f"{environment}/application/default/a2.yaml", b"a: 1\n")
+    assert reasons(preview(admin, place=key, to=then)) == []
+    for other in others:
+        admin.publish(other, b"a: 2\n")
+    named = preview(admin, place=key, to=then)["not_undone"]
+    assert len(named) == 2 and all(other in str(each) for other, each in zip(others, named))
+
+
+def test_a_schedule_ends_with_its_gray_release_and_others_are_named(admin, cli, app):
+    place = f"dev/{app}"
+    keys = [f"{place}/default/{name}.yaml" for name in ("canary", "later", "outdated", "abandoned")]
+    for key in keys:
+        admin.publish(key, b"a: 1\n")
+    then = admin.items(releases(keys[-1]))[0]["revision"]
+    admin.publish(keys[2], b"a: 0\n")
+    canary, later, _, abandoned = requests = [open_request(admin, key) for key in keys]
+    for request in (canary, abandoned):
+        cli("change", "publish", request["number"], "--gray", "blue", "--label", "blue")
+    for request in requests:
+        admin.post(f"{REQUESTS}/{request['number']}/publish", {"at": tomorrow()}, expect=202)
+    cli("gray", "abandon", keys[3], "blue")
+
+    assert reasons(preview(admin, place=place, to=then)) == ["schedule", "request"]
+    assert f"change publish {later['number']} --unschedule" in cli("rollback", place, "--to", then, "--yes").stdout
+    assert ["publish_at" in read(admin, each) for each in (canary, later, abandoned)] == [False, True, False]
 
 
 def test_a_plain_rollback_does_not_pass_over_a_newer_gray_release(admin, cli, key):

@@ -44,11 +44,11 @@ std::optional<std::string> ask_git(const std::filesystem::path& folder, std::ini
   return done && done->good() ? std::optional(std::string(trim(done->output))) : std::nullopt;
 }
 
-}  // namespace
-
 bool runs_in_ci() {
   return !ci_variable({"CI", "GITHUB_ACTIONS", "GITHUB_SHA", "CI_COMMIT_SHA", "JENKINS_URL"}).empty();
 }
+
+}  // namespace
 
 ReleaseSource source_of_files(const std::filesystem::path& path) {
   ReleaseSource source = source_of_ci();
@@ -63,6 +63,10 @@ ReleaseSource source_of_files(const std::filesystem::path& path) {
   source.commit = commit;
   source.repository = ask_git(folder, {"remote", "get-url", "origin"}).value_or("");
   return source;
+}
+
+std::string pipeline_in_ci(const std::filesystem::path& file, bool force) {
+  return runs_in_ci() ? to_header({.source = source_of_files(file), .force = force}) : "";
 }
 
 std::string source_text(const std::string& stored) {

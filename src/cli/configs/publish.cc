@@ -99,8 +99,8 @@ Result<> publish_config(Session& session, const PublishOptions& options) {
     config.from = contract::kFromDraft;
   } else {
     TRY(config.content, read_content(options.file, options.empty));
-    if (runs_in_ci()) session.pipeline = to_header({.source = source_of_files(options.file), .force = options.force});
   }
+  session.pipeline = pipeline_in_ci(options.file, options.force);
   TRYV(confirm_new_application(session, key));
 
   if (options.change_request.is_given()) return propose_config(session, options, config);

@@ -20,6 +20,7 @@
 #include "documents/keys/copy_keys.h"
 #include "documents/keys/flat_keys.h"
 #include "documents/keys/set_value.h"
+#include "model/release_source.h"
 
 namespace cc::cli {
 namespace {
@@ -28,7 +29,7 @@ struct SetOptions {
   std::vector<std::string> arguments, unset;
   std::string message;
   ChangeRequestOption change_request;
-  bool add = false, empty = false;
+  bool add = false, empty = false, force = false;
 };
 
 struct Assignment {
@@ -167,6 +168,8 @@ Result<> set_values(Session& session, const SetOptions& options) {
                          [] { return translated("nothing was changed\n"); });
   }
   if (options.change_request.is_given()) return propose_edits(session, options, edited);
+  // Otherwise it does not act as a pipeline: its contents are not files, which would have all earlier changes.
+  if (options.force) session.pipeline = to_header({.source = {}, .force = true});
   const contract::ConfigWrites writes = writes_of_edits(options, edited);
   if (session.dry_run) {
     TRYV(session.check_change(client::request_of(contract::kWriteConfigs, writes)));
@@ -198,6 +201,7 @@ void add_set(CLI::App& root, Session& session) {
       ->allow_extra_args(false)
       ->type_name("KEY");
   add_empty(*command, options->empty);
+  command->add_flag("--force", options->force, "Even if a pipeline undoes what people did");
   add_no_wait(*command, session);
   add_emergency(*command, session);
   add_change_request(*command, options->change_request);

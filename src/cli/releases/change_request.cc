@@ -10,6 +10,7 @@
 #include "cli/commands.h"
 #include "cli/configs/config_name_patterns.h"
 #include "cli/configs/content_option.h"
+#include "cli/configs/git_source.h"
 #include "cli/configs/key_summary_text.h"
 #include "cli/configs/release_output.h"
 #include "cli/configs/time_option.h"
@@ -39,7 +40,7 @@ struct ChangeOptions {
   std::optional<std::string> description;
   TargetingOptions targeting;
   std::optional<std::uint64_t> if_match;
-  bool secret = false, empty = false, unschedule = false, waiting = false, undo = false;
+  bool secret = false, empty = false, force = false, unschedule = false, waiting = false, undo = false;
   ListOptions page;
 };
 
@@ -47,6 +48,7 @@ struct ChangeOptions {
 
 // Drafts selected by key or pattern, or one config with the content of a file; and configs to delete.
 Result<std::vector<WantedConfig>> configs_of(Session& session, const ChangeOptions& options) {
+  session.pipeline = pipeline_in_ci(options.file, options.force);
   std::vector<WantedConfig> configs;
   if (!options.file.empty()) {
     if (options.keys.size() != 1) return wrong_usage(translated("--file requires exactly one config"));
@@ -457,6 +459,7 @@ void add_contents(CLI::App& command, ChangeOptions& options) {
       ->type_name("FORMAT");
   command.add_flag("--secret", options.secret, "With --file: make the config secret");
   add_empty(command, options.empty);
+  command.add_flag("--force", options.force, "Even if a pipeline undoes what people did");
 }
 
 void add_reviewer_option(CLI::App& command, ChangeOptions& options) {

@@ -12,6 +12,7 @@
 #include "cli/configs/confirm_new_application.h"
 #include "cli/configs/conflict_checks.h"
 #include "cli/configs/content_option.h"
+#include "cli/configs/git_source.h"
 #include "cli/configs/release_output.h"
 #include "cli/configs/warnings_output.h"
 #include "cli/option_checks.h"
@@ -191,7 +192,9 @@ Result<> propose_drafts(Session& session, const DraftOptions& options) {
 
 Result<> publish_named(Session& session, DraftOptions& options) {
   const bool several = options.keys.size() > 1 || is_pattern(options.keys.front());
-  if (several && (options.if_match || options.draft_revision || options.force))
+  session.pipeline = pipeline_in_ci("", options.force);
+  // For several drafts, --force only lets a pipeline pass.
+  if (several && (options.if_match || options.draft_revision || (options.force && session.pipeline.empty())))
     return wrong_usage(translated("--if-match, --draft-revision and --force require a single config"));
   if (options.change_request.is_given()) return propose_drafts(session, options);
   if (several) return publish_drafts(session, options);
@@ -270,10 +273,11 @@ void add_draft(CLI::App& root, Session& session) {
   command->add_option("--draft-revision", options->draft_revision, "Only if the draft still has this revision")
       ->type_name("REVISION");
   command->add_flag("--force", options->force,
-                    "Publish even if a newer release exists than the one on which the draft is based");
+                    "Publish even if a newer release exists than the one on which the draft is based, or if a "
+                    "pipeline undoes what people did");
   add_no_wait(*command, session);
   add_emergency(*command, session);
-  add_change_request(*command, options->change_request)->excludes("--force");
+  add_change_request(*command, options->change_request);
   add_yes(*command, session);
   add_dry_run(*command, session);
   command->footer(examples({

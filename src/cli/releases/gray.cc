@@ -10,6 +10,7 @@
 #include "cli/clients/known_instances.h"
 #include "cli/commands.h"
 #include "cli/configs/content_option.h"
+#include "cli/configs/git_source.h"
 #include "cli/configs/release_output.h"
 #include "cli/configs/warnings_output.h"
 #include "cli/option_checks.h"
@@ -163,6 +164,7 @@ Result<> propose_gray(Session& session, const GrayOptions& options, const Config
 
 Result<> change_gray(Session& session, const GrayOptions& options, bool starts) {
   TRY(const ConfigKey key, parse_key(options.key));
+  if (!options.file.empty()) session.pipeline = pipeline_in_ci(options.file, options.force);
   if (options.change_request.is_given()) return propose_gray(session, options, key);
   TRY(contract::GrayChange change, gray_change_of(options, key, starts));
   if (!options.file.empty()) {
@@ -251,7 +253,9 @@ void add_rule_options(CLI::App& command, GrayOptions& options) {
       ->type_name("FORMAT");
   command.add_option("-m,--message", options.message, "Reason, for the history")->type_name("TEXT");
   add_empty(command, options.empty);
-  command.add_flag("--force", options.force, "Also accept values in plain text that were encrypted before");
+  command.add_flag(
+      "--force", options.force,
+      "Also accept values in plain text that were encrypted before, or a pipeline that undoes what people did");
 }
 
 CLI::App* add_with_name(CLI::App& group, const std::string& name, const std::string& meaning, GrayOptions& options) {
@@ -285,7 +289,7 @@ void add_gray(CLI::App& root, Session& session) {
       ->type_name("FILE");
   add_rule_options(*command, *options);
   add_emergency(*command, session);
-  add_change_request(*command, options->change_request)->excludes("--force");
+  add_change_request(*command, options->change_request);
   add_dry_run(*command, session);
   command->footer(examples({
       "config-center gray start prod/shop/default/application.yaml --name canary --percent 20 --file application.yaml",
@@ -316,9 +320,7 @@ void add_gray(CLI::App& root, Session& session) {
   command->add_flag("--resume", options->resume, "Continue the steps")->excludes(hold);
   add_if_match(*command, options->if_match, "Only if the gray release still has this revision");
   add_emergency(*command, session);
-  add_change_request(*command, options->change_request)
-      ->needs("--file")
-      ->excludes("--force", "--if-match", "--hold", "--resume");
+  add_change_request(*command, options->change_request)->needs("--file")->excludes("--if-match", "--hold", "--resume");
   add_dry_run(*command, session);
   command->footer(examples({
       "config-center gray change prod/shop/default/application.yaml canary --percent 50",

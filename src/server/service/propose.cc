@@ -76,7 +76,7 @@ Task<Result<log::Outcome>> propose(Context& context, const Call& call, log::Comm
   }
   if (!call.emergency.empty()) CO_TRYV(put_emergency(context, call, command));
   if (call.pipeline || !call.caller->source.empty()) command.set_source(source_of(call));
-  if (call.pipeline && !call.pipeline->force) CO_TRYV(co_await check_pipeline(context, call, command));
+  if (needs_pipeline_check(context, call, command)) CO_TRYV(co_await check_pipeline(context, call, command));
   if (call.emergency.empty() && !context.directory->content_rules().with_steps.empty())
     co_await add_rollout_facts(context, call, command);
   command.set_request_id(call.request_id);

@@ -1,9 +1,12 @@
 #include "server/service/configs/pipeline_check.h"
 
 #include <algorithm>
+#include <cctype>
 #include <functional>
 #include <optional>
 #include <set>
+#include <string>
+#include <string_view>
 #include <tuple>
 #include <utility>
 #include <vector>
@@ -37,6 +40,8 @@ struct PipelineFile {
   bool remove = false;
   Format format = Format::text;
   std::string_view stored;  // the content in the command, possibly encrypted
+  bool from_draft = false;
+  std::string_view draft_md5{};  // if the command only names the draft
 };
 
 // A content that is no longer served, because people or the leader have intervened.
@@ -51,8 +56,9 @@ enum class EffectKind : unsigned char { comes, is_replaced, is_removed };
 // One effect of a change on a value. Its place has no numbers of items, documents and lines, which other changes move.
 struct ValueEffect {
   EffectKind kind;
-  std::string place, item, value;
-  std::string key;  // for messages
+  std::string place, item;
+  std::optional<std::string> value;  // nullopt stands for any value
+  std::string key;                   // for messages
   bool operator<(const ValueEffect& other) const {
     return std::tie(kind, place, item, value) < std::tie(other.kind, other.place, other.item, other.value);
   }
@@ -68,9 +74,62 @@ std::string without_positions(std::string_view key) {
   return place;
 }
 
-// `content`: nullopt for a deletion.
+// The words of one number, name or address, without quotes, case and notation. nullopt for a value that can hold
+// several settings, such as a command line or an embedded file.
+std::optional<std::vector<std::string>> words_of_simple_value(std::string_view value) {
+  constexpr std::size_t kLongest = 200;
+  value = trim(value);
+  if (value.size() > kLongest || value.find_first_of(" \t\r\n,;&?|") != std::string_view::npos) return std::nullopt;
+  std::string spaced;
+  for (const char c : value)
+    spaced += std::ispunct(static_cast<unsigned char>(c)) != 0 && !std::string_view(".-_").contains(c) ? ' ' : lower(c);
+  std::vector<std::string> words;
+  for (const std::string_view written : split(spaced, ' ')) {
+    if (std::string word = value_of_notation(written); !word.empty()) words.push_back(std::move(word));
+  }
+  return words;
+}
+
+// What another value must not have in common with this one, to be a correction of it. That is its words as a whole, and
+// each that `before` lacks. Of a value that is not simple, nobody knows the wrong part: it resembles any other.
+std::vector<std::optional<std::string>> likenesses_of(std::string_view value, std::optional<std::string_view> before) {
+  const auto words = words_of_simple_value(value);
+  if (!words) return {std::nullopt};
+  const auto old = before ? words_of_simple_value(*before) : std::nullopt;
+  std::vector<std::optional<std::string>> all;
+  std::string whole;
+  for (const std::string& word : *words) {
+    whole.append(whole.empty() ? "" : " ").append(word);
+    if (old && std::ranges::count(*old, word) == 0) all.emplace_back(word);
+  }
+  all.emplace_back(std::move(whole));
+  return all;
+}
+
+// Any two changes of the order resemble each other: which of two items has moved is a matter of view.
+void add_likenesses(const std::vector<ChangedKey>& rows, ValueEffects& effects) {
+  std::set<std::string_view> removed;  // a line that has moved is a removed and a new one
+  for (const ChangedKey& row : rows) {
+    if (row.before && !row.after && row.line != 0 && !trim(*row.before).empty()) removed.insert(*row.before);
+  }
+  for (const ChangedKey& row : rows) {
+    if (!row.after) continue;
+    const auto add = [&](const std::string& key, std::string_view value) {
+      for (std::optional<std::string>& each : likenesses_of(value, row.before))
+        effects.insert({EffectKind::comes, without_positions(key), row.item_name, std::move(each), key});
+    };
+    if (row.kind == ChangedKey::Kind::value) add(row.key, *row.after);
+    for (const FlatKey& part : row.parts) {
+      if (!trim(part.value).empty()) add(part.key, part.value);
+    }
+    if (row.kind == ChangedKey::Kind::moved || (row.kind == ChangedKey::Kind::item && removed.contains(*row.after)))
+      effects.insert({EffectKind::comes, "(order)", "", std::nullopt, row.key});
+  }
+}
+
+// `content`: nullopt for a deletion. `is_exact`: values that only resemble each other have different effects.
 Result<ValueEffects> effects_on(const Release& current, Format format, std::optional<std::string_view> content,
-                                const Deadline& until) {
+                                bool is_exact, const Deadline& until) {
   ValueEffects effects;
   if (current.deleted == content.has_value())
     effects.insert({content ? EffectKind::comes : EffectKind::is_removed, "/", "", "", ""});
@@ -92,13 +151,25 @@ Result<ValueEffects> effects_on(const Release& current, Format format, std::opti
     if (row.before) add(goes, row.key, *row.before);
     if (row.after) add(EffectKind::comes, row.key, *row.after);
   }
+  if (!is_exact) add_likenesses(*rows, effects);
   return effects;
+}
+
+bool has_effect(const ValueEffects& effects, const ValueEffect& one) {
+  const auto first = effects.lower_bound({one.kind, one.place, one.item, std::nullopt, ""});
+  if (first == effects.end() || first->kind != one.kind || first->place != one.place || first->item != one.item)
+    return false;
+  return !one.value || !first->value || effects.contains(one);
+}
+
+bool is_access_key(std::string_view author) {
+  return author.starts_with("key:");
 }
 
 // `back`: the effects of going back to a replaced content. `keeps_newer`: a value that has replaced it must stay, too.
 std::optional<std::string> undone_key(const ValueEffects& wanted, const ValueEffects& back, bool keeps_newer) {
   for (ValueEffect effect : wanted) {
-    if ((keeps_newer || effect.kind != EffectKind::is_replaced) && back.contains(effect)) return effect.key;
+    if ((keeps_newer || effect.kind != EffectKind::is_replaced) && has_effect(back, effect)) return effect.key;
     if (!keeps_newer || effect.kind == EffectKind::comes) continue;
     effect.kind = effect.kind == EffectKind::is_removed ? EffectKind::is_replaced : EffectKind::is_removed;
     if (back.contains(effect)) return effect.key;
@@ -125,14 +196,17 @@ class PipelineCheck {
         history_(history),
         here_(here),
         keyring_(keyring),
-        is_pipeline_(!source_of(call).empty()),
+        is_pipeline_(call.pipeline && !source_of(call).empty()),
         is_reviewed_(is_reviewed) {}
 
   // What the file would undo; nullopt: nothing.
   Result<std::optional<Error>> undone_by(const PipelineFile& file) const {
     const Release& current = *file.current;
     std::optional<std::string> content;
-    if (!file.remove) content = open_text(keyring_, current.key_text, file.stored).value_or("");
+    if (!file.remove) {
+      TRY(content, content_of(file));
+      if (!content) return std::nullopt;
+    }
     const bool is_equal = current.deleted ? !content : content == current.content;
     if (is_equal && !is_hidden(current)) return std::nullopt;
     TRY(const Interventions since, interventions(current));
@@ -143,7 +217,9 @@ class PipelineCheck {
       TRY(known, own_content_of(current.key, since.latest));
     }
     const Release& now = known ? *known : current;
-    TRY(const ValueEffects wanted, effects_on(now, file.format, content, history_.until()));
+    // Without `known`, all contents but the hidden one would resemble the old one, which would confirm a guess, too.
+    const bool is_exact = !known;
+    TRY(const ValueEffects wanted, effects_on(now, file.format, content, is_exact, history_.until()));
     bool keeps_newer = since.has_base && !is_reviewed_;
     for (const auto& [old, what, by_hand] : since.replaced) {
       const bool hidden = is_hidden(current) || (old && is_hidden(*old));
@@ -154,7 +230,7 @@ class PipelineCheck {
       keeps_newer = keeps_newer && by_hand && !hidden;
       TRY(const ValueEffects back,
           effects_on(now, old ? old->format : now.format,
-                     old ? std::optional<std::string_view>(old->content) : std::nullopt, history_.until()));
+                     old ? std::optional<std::string_view>(old->content) : std::nullopt, is_exact, history_.until()));
       const auto key = undone_key(wanted, back, keeps_newer);
       if (!key) continue;
       if (hidden || key->empty()) return std::optional<Error>(what);
@@ -173,6 +249,22 @@ class PipelineCheck {
   };
 
   bool is_hidden(const Release& release) const { return release.secret && !may_reveal(caller_, release.key); }
+
+  // nullopt for a draft that is not to be checked: that of a person, a hidden one, or one that the state will refuse.
+  Result<std::optional<std::string>> content_of(const PipelineFile& file) const {
+    const Release& current = *file.current;
+    const auto open = [&](std::string_view stored) {
+      return std::optional(open_text(keyring_, current.key_text, stored).value_or(""));
+    };
+    if (!file.from_draft) return open(file.stored);
+    const auto draft = here_.draft(current.key);
+    if (!draft && draft.error().code == Code::not_found) return std::nullopt;
+    if (!draft) return fail(draft.error());
+    const bool hidden = (draft->secret || current.secret) && !may_reveal(caller_, current.key);
+    if (draft->author != caller_.name && (hidden || !is_access_key(draft->author))) return std::nullopt;
+    if (file.draft_md5.empty()) return open(file.stored);
+    return draft->md5 == file.draft_md5 ? open(draft->content) : std::nullopt;
+  }
 
   // The caller knows only the secret contents that it wrote itself. The author of a rollback has written nothing.
   bool is_own(const ReleaseInfo& release) const {
@@ -197,7 +289,10 @@ class PipelineCheck {
     TRY(const Revision mark, here_.pipeline_mark(current.key_text));
     // A user who applies files without Git cannot tell own changes from those of others. Only rollbacks count then.
     const auto is_base = [&](const ReleaseInfo& release) {
-      return release.revision <= mark || (!release.rolled_back_from && (!is_pipeline_ || !release.source.empty()));
+      const bool is_draft_of_person = is_access_key(release.author) && release.change_request == 0 &&
+                                      !release.draft_author.empty() && !is_access_key(release.draft_author);
+      const bool is_from_files = !release.source.empty() && !is_draft_of_person;
+      return release.revision <= mark || (!release.rolled_back_from && (!is_pipeline_ || is_from_files));
     };
     // A restore publishes each config again, which is neither a run of the pipeline nor a change by hand.
     const auto is_copy = [&](const ReleaseInfo& release) {
@@ -227,15 +322,18 @@ class PipelineCheck {
     return found;
   }
 
-  // The contents of rollouts that were abandoned after a revision, and of other gray releases that the leader stopped.
+  // The contents of gray releases that were abandoned after a revision: of rollouts, of those that the leader stopped,
+  // and of a pipeline's that another user stopped.
   Result<> add_stopped(const Release& current, Revision after, std::vector<ReplacedContent>& replaced) const {
     TRY(const auto periods, here_.gray_periods(current.key_text));
     std::size_t count = 0;
     for (auto each = periods.rbegin(); each != periods.rend() && count < kMaxReplacedContents; ++each) {
       if (each->ended <= after || each->ended_how != AuditAction::gray_abandon) continue;
-      if (!start_of_rollout(each->name) && each->ended_by != "system") continue;
+      const bool is_by_hand = !start_of_rollout(each->name) && each->ended_by != "system";
+      if (is_by_hand && each->ended_by == caller_.name) continue;
       ++count;
       TRY(ReleasePtr content, history_.gray_content(current.key, each->content));
+      if (is_by_hand && content->source.empty()) continue;
       if (content->change_request != 0 && each->ended_by == caller_.name) continue;  // it has updated its own request
       replaced.push_back({std::move(content),
                           errors::PipelineRolloutStopped{
@@ -251,22 +349,25 @@ class PipelineCheck {
   const bool is_pipeline_, is_reviewed_;
 };
 
+std::string address_of(const log::Key& key) {
+  return ConfigKey{key.environment(), key.application(), key.cluster(), key.name()}.to_string();
+}
+
 std::vector<PipelineFile> pipeline_files(const Context& context, const log::Command& command) {
   std::vector<PipelineFile> files;
-  const auto add = [&](const auto& one) {
-    const log::Key& key = one.key();
-    ReleasePtr current =
-        context.view.find(ConfigKey{key.environment(), key.application(), key.cluster(), key.name()}.to_string());
+  const auto add = [&](const log::Key& key, const auto& one, bool from_draft, std::string_view draft_md5) {
+    ReleasePtr current = context.view.find(address_of(key));
     if (!current || one.rolled_back_from() != 0) return;
-    files.push_back(
-        {std::move(current), one.remove(), parse_format(one.format()).value_or(Format::text), one.content()});
+    files.push_back({std::move(current), one.remove(), parse_format(one.format()).value_or(Format::text), one.content(),
+                     from_draft, draft_md5});
   };
-  for (const log::PublishConfigs::One& one : command.publish_configs().configs()) {
-    if (!one.from_draft()) add(one);
-  }
+  for (const log::PublishConfigs::One& one : command.publish_configs().configs())
+    add(one.key(), one, one.from_draft(), one.from_draft() ? std::string_view(one.md5()) : "");
   for (const log::ChangeItem& item : command.put_change_request().items()) {
-    if (!item.keep()) add(item);
+    if (!item.keep()) add(item.key(), item, item.draft() != 0, "");
   }
+  if (const log::PutGrayRelease& gray = command.put_gray_release(); gray.has_content())
+    add(gray.key(), gray.content(), false, "");
   return files;
 }
 
@@ -279,9 +380,27 @@ std::string source_of(const Call& call) {
   return is_by_hand ? "" : source_as_text(stated);
 }
 
+bool needs_pipeline_check(const Context& context, const Call& call, const log::Command& command) {
+  if (call.pipeline) {
+    return !call.pipeline->force && (command.has_publish_configs() || command.has_put_change_request() ||
+                                     command.put_gray_release().has_content());
+  }
+  // force=true does not skip unchanged contents. Rollbacks and imports have an action.
+  const log::PublishConfigs& publishing = command.publish_configs();
+  if (call.caller->kind != identity::Caller::Kind::access_key || !publishing.skip_unchanged() ||
+      publishing.by_other_protocol() || !publishing.action().empty())
+    return false;
+  // Most publishes need no look at the history.
+  return !context.directory->content_rules().with_steps.empty() ||
+         std::ranges::any_of(publishing.configs(), [&](const log::PublishConfigs::One& one) {
+           const ReleasePtr current = context.view.find(address_of(one.key()));
+           return current && current->rolled_back_from;
+         });
+}
+
 Task<Result<>> check_pipeline(Context& context, const Call& call, log::Command& command) {
-  if (!command.has_publish_configs() && !command.has_put_change_request()) co_return Result<>{};
-  command.set_pipeline_checked(context.view.revision());
+  // Publishes without a source look like changes by hand, so the state would refuse concurrent ones.
+  if (call.pipeline) command.set_pipeline_checked(context.view.revision());
   const std::vector<PipelineFile> files = pipeline_files(context, command);
   if (files.empty()) co_return Result<>{};
   co_return co_await query_history(

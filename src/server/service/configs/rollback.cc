@@ -10,6 +10,7 @@
 #include <boost/json.hpp>
 
 #include "base/text/text.h"
+#include "documents/keys/source_selection.h"
 #include "model/rollout.h"
 #include "server/service/authorization.h"
 #include "server/service/checks/content_check.h"
@@ -284,18 +285,43 @@ Result<> plan_configs(const identity::Caller& caller, const Limits& limits, cons
   return {};
 }
 
-// The other places whose configs the instances of this one get: the default cluster, and the shared application.
-std::vector<std::string> places_also_read(const Context& context, const RollbackTarget& target) {
+// Adds the configs of a cluster that have this name, in any format that is merged with it.
+void add_namesakes(const Context& context, const identity::Caller& caller, const std::string& cluster,
+                   std::string_view name, std::vector<std::string>& keys) {
+  const auto stem = source_stem(name);
+  const auto found = context.view.list(cluster + '/' + std::string(stem.value_or(name)), "",
+                                       std::numeric_limits<std::size_t>::max(), view::Tombstones::include);
+  for (const view::PackedPtr& each : found) {
+    const std::string_view other = parts_of(each->key()).name;
+    const bool is_visible = has_permission_for(caller, Permission::read, each->key()) &&
+                            !(each->secret() && caller.kind == identity::Caller::Kind::anonymous);
+    if (is_visible && (other == name || (stem && source_stem(other) == stem))) keys.emplace_back(each->key());
+  }
+}
+
+// The other places whose configs the instances of this one get: the default cluster, and the shared application. For
+// one config, those of its name in them.
+std::vector<std::string> places_also_read(const Context& context, const identity::Caller& caller,
+                                          const RollbackTarget& target) {
   const std::string prefix = rollback_prefix(target);
   const KeyParts place = parts_of(prefix);
-  if (place.application.empty() || names_config(target)) return {};
+  if (place.application.empty()) return {};
   const std::string environment = std::string(place.environment) + '/';
   const std::string& shared = context.directory->policy().shared_application;
   std::vector<std::string> places;
-  if (!place.cluster.empty() && place.cluster != "default")
-    places.push_back(environment + std::string(place.application) + "/default");
-  if (!shared.empty() && place.application != shared) places.push_back(environment + shared);
-  return places;
+  const bool has_own_cluster = !place.cluster.empty() && place.cluster != "default";
+  const bool reads_shared = !shared.empty() && place.application != shared;
+  if (has_own_cluster) places.push_back(environment + std::string(place.application) + "/default");
+  if (!names_config(target)) {
+    if (reads_shared) places.push_back(environment + shared);
+    return places;
+  }
+  if (reads_shared && has_own_cluster) places.push_back(environment + shared + '/' + std::string(place.cluster));
+  if (reads_shared) places.push_back(environment + shared + "/default");
+  std::vector<std::string> keys;
+  for (const std::string& cluster : places)
+    add_namesakes(context, caller, cluster, place.name, keys);
+  return keys;
 }
 
 // Whether a mapping with this target leads clients to one of the configs.
@@ -358,7 +384,7 @@ Task<Result<RollbackPlan>> plan_for_place(Context& context, const Call& call, co
   const bool names_rest = call.dry_run && target.version == 0;
   std::map<std::string, std::vector<view::PackedPtr>> also_read;
   if (names_rest) {
-    for (const std::string& place : places_also_read(context, target))
+    for (const std::string& place : places_also_read(context, *call.caller, target))
       also_read[place] = newest_releases_in(context, {.place = place});
   }
   const auto mappings = context.mappings;
@@ -564,6 +590,55 @@ Result<> name_deleted_applications(const state::Queries& queries, RollbackPlan& 
   return {};
 }
 
+Result<std::vector<ChangeRequest>> scheduled_requests(const state::Queries& queries, const state::Visible& visible) {
+  std::vector<ChangeRequest> scheduled;
+  PageRequest page{.limit = PageRequest::kMaxItems, .cursor = {}};
+  do {
+    TRY(auto found, queries.change_requests({}, page, visible));
+    std::ranges::copy_if(found.items, std::back_inserter(scheduled),
+                         [](const ChangeRequest& each) { return each.due.has_value(); });
+    page.cursor = std::move(found.next);
+  } while (!page.cursor.empty());
+  return scheduled;
+}
+
+// Names the scheduled publishes in the place; without a place, in the applications of the rollback. A request cannot be
+// published once one of its configs has a newer release, so these are left out.
+void name_schedules(const Context& context, const identity::Caller& caller, const RollbackTarget& target,
+                    const RollbackPlan& plan, const std::vector<ChangeRequest>& scheduled,
+                    contract::RollbackPreview& preview) {
+  std::set<std::string> released;
+  std::set<std::pair<std::string, std::string>> applications;
+  for (const Reversal& reversal : plan.configs) {
+    if (reversal.changes_release_for(caller)) released.insert(reversal.now->key_text);
+    applications.emplace(reversal.now->key.environment, reversal.now->key.application);
+  }
+  std::set<std::pair<std::uint64_t, Revision>> stopped;  // requests and their contents
+  for (const contract::GrayToAbandon& ended : preview.abandons) {
+    for (const GrayRelease& gray : gray_releases_of(plan.running, ended.key)) {
+      if (gray.name == ended.name) stopped.emplace(gray.change_request, gray.reviewed);
+    }
+  }
+  const auto is_affected = [&](const ProposedConfig& config) {
+    return target.place.empty() ? applications.contains({config.key.environment, config.key.application})
+                                : is_in_place(target, config.key.to_string());
+  };
+  const auto keeps_base = [&](const ProposedConfig& config) {
+    const std::string key = config.key.to_string();
+    const auto newest = newest_release_of(context, key);
+    const Revision base = newest.empty() || newest.front()->deleted() ? 0 : newest.front()->revision();
+    return base == config.base_revision && !released.contains(key);
+  };
+  for (const ChangeRequest& request : scheduled) {
+    if (stopped.contains({request.number, request.revision})) {
+      preview.not_undone.push_back(errors::RollbackLeavesRequest{.number = request.number});
+    } else if (std::ranges::any_of(request.configs, is_affected) && std::ranges::all_of(request.configs, keeps_base)) {
+      preview.not_undone.push_back(
+          errors::RollbackLeavesSchedule{.number = request.number, .time = format_time(request.due.value_or(Wall{}))});
+    }
+  }
+}
+
 void limit_notes(std::vector<Error>& notes) {
   if (notes.size() <= kPreviewedNotes) return;
   const std::size_t more = notes.size() - kPreviewedNotes;
@@ -580,7 +655,9 @@ Task<Result<contract::RollbackPreview>> preview_rollback(Context& context, const
   // A node that is behind would find nothing to roll back.
   CO_TRYV(co_await await_consistency(context, call.session, call.deadline, {.strong = true}));
   CO_TRY(RollbackPlan plan, co_await plan_rollback(context, dry, target, std::nullopt));
-  CO_TRYV(co_await query_state(context, call, Work::query, [&](const state::Queries& queries) {
+  std::vector<ChangeRequest> scheduled;
+  CO_TRYV(co_await query_state(context, call, Work::query, [&](const state::Queries& queries) -> Result<> {
+    TRY(scheduled, scheduled_requests(queries, visible_to(call, Permission::read_draft)));
     return name_deleted_applications(queries, plan);
   }));
   contract::RollbackPreview preview{.revision = plan.revision, .not_undone = std::move(plan.not_undone)};
@@ -589,6 +666,8 @@ Task<Result<contract::RollbackPreview>> preview_rollback(Context& context, const
     preview.abandons = gray_releases_ended_by(*call.caller, plan);
     return {};
   }));
+  // Without a config, a note would mean that instances do not read what they read then.
+  if (preview.config_count != 0) name_schedules(context, *call.caller, target, plan, scheduled, preview);
   limit_notes(preview.not_undone);
   limit_notes(preview.old_passwords);
   for (contract::ConfigSummary& config : preview.configs) {

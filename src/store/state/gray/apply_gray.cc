@@ -7,6 +7,7 @@
 #include "store/state/apply/change_log.h"
 #include "store/state/apply/change_rules.h"
 #include "store/state/apply/conflicts.h"
+#include "store/state/apply/pipeline_marks.h"
 #include "store/state/gray/errors.h"
 #include "store/state/gray/gray_commands.h"
 #include "store/state/gray/gray_periods.h"
@@ -61,6 +62,7 @@ Result<std::uint32_t> share_of(const log::PutGrayRelease& what, const GraySteps&
 Result<> take_content(ApplyContext& context, const log::PublishConfigs::One& given, const ConfigWithGray& of,
                       GrayRelease& gray) {
   TRY(gray.format, parse_format(given.format()));
+  TRYV(check_pipeline_is_current(context, of.key));
   gray.secret = of.current.secret;
   if (gray.secret && context.cursor.keyring == 0) return fail(errors::NoKeyringYet{});
   TRYV(check_sealed(context, of.key, given.content(), gray.secret));

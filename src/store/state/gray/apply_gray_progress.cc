@@ -174,7 +174,7 @@ Result<> apply(ApplyContext& context, const log::EndGrayRelease& what) {
     for (const GrayRelease& member : group.members)
       abandon(context, what, member);
     note_stopped(context, group.members, AuditAction::change_request_gray_abandon,
-                 by_leader ? what.reason() : what.comment(), by_leader);
+                 by_leader ? what.reason() : what.comment());
   }
   for (std::size_t i = 1; i < group.members.size(); ++i)
     context.outcome.add_others(group.members[i].key);
@@ -217,7 +217,7 @@ Result<> apply(ApplyContext& context, const log::StepGrayRelease& what) {
     if (!what.has_members()) log_gray_change(context, AuditAction::gray_change, changed, changed.comment);
     context.audit_change(AuditAction::gray_change, member.key, describe(member), describe(changed));
   }
-  if (what.hold()) note_stopped(context, group.members, AuditAction::change_request_gray_hold, what.problem(), true);
+  if (what.hold()) note_stopped(context, group.members, AuditAction::change_request_gray_hold, what.problem());
   return {};
 }
 

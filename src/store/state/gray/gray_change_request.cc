@@ -104,7 +104,7 @@ Result<std::vector<PlannedGrayRelease>> start_gray_releases(ApplyContext& contex
 }
 
 void note_stopped(ApplyContext& context, const std::vector<GrayRelease>& stopped, AuditAction action,
-                  const std::string& reason, bool failed) {
+                  const std::string& reason) {
   std::set<std::uint64_t> noted;
   for (const GrayRelease& gray : stopped) {
     if (gray.change_request == 0 || !noted.insert(gray.change_request).second) continue;
@@ -115,13 +115,7 @@ void note_stopped(ApplyContext& context, const std::vector<GrayRelease>& stopped
     request->body.mutable_events()->rbegin()->set_revision(gray.reviewed);  // the request can have newer contents
     context.audit_change(action, request->target(), "",
                          event_details(*request, {{"title", title}, {"gray", gray.name}, {"text", reason}}));
-    if (failed && request->due != 0 && request->revision == gray.reviewed) {
-      const std::string why = "its gray release was stopped";
-      request->due = 0;
-      add_event(context, *request, "unschedule", why);
-      context.audit_change(AuditAction::change_request_unschedule, request->target(), "",
-                           event_details(*request, {{"title", title}, {"why", why}}));
-    }
+    if (request->revision == gray.reviewed) cancel_schedule(context, *request, "its gray release was stopped");
     write_change_request(context.db, *request);
   }
 }

@@ -19,9 +19,8 @@ Result<std::vector<PlannedGrayRelease>> start_gray_releases(ApplyContext& contex
                                                             const log::PublishChangeRequest& what);
 
 // Adds the event of `action` to the open change requests whose contents these gray releases have: they were paused or
-// abandoned. `reason` can be empty. `failed`: no user has decided this, so a scheduled publish for all instances is
-// cancelled.
+// abandoned. `reason` can be empty. A scheduled publish of these contents for all instances is cancelled.
 void note_stopped(ApplyContext& context, const std::vector<GrayRelease>& stopped, AuditAction action,
-                  const std::string& reason, bool failed);
+                  const std::string& reason);
 
 }  // namespace cc::state

@@ -231,7 +231,7 @@ void RolloutGate::finish() {
   // The command that publishes a change request writes that request itself.
   if (context_.reviewed)
     std::erase_if(replaced_, [&](const GrayRelease& each) { return each.change_request == context_.reviewed->number; });
-  note_stopped(context_, replaced_, AuditAction::change_request_gray_abandon, reason, false);
+  note_stopped(context_, replaced_, AuditAction::change_request_gray_abandon, reason);
 }
 
 void abandon_rollout_of(ApplyContext& context, const StoredChangeRequest& request, const std::string& reason) {
@@ -244,7 +244,7 @@ void abandon_rollout_of(ApplyContext& context, const StoredChangeRequest& reques
       tell_of_gray_releases(context, gray.key);
       record_abandoned_rollout(context, gray, reason);
     }
-    note_stopped(context, members, AuditAction::change_request_gray_abandon, reason, false);
+    note_stopped(context, members, AuditAction::change_request_gray_abandon, reason);
   }
 }
 
