@@ -445,6 +445,36 @@ def test_rows_lead_to_the_result_and_kept_values_from_there_to_the_source(admin,
     assert [one["key"] for one in planned["kept_values"]] == ["routes[0]", "routes[1].host", "routes[1].n"]
 
 
+def test_kept_values_are_paired_as_the_promotion_pairs_them(admin, app):
+    manifest = "kind: A\nmetadata.name: web-{0}\ne: {0} > {1}\nl:\n- name: a-{0}\n---\nmetadata.name: web-{0}\n"
+    for name, source, target in (
+        ("a.yaml", manifest.format("staging", 2), manifest.format("prod", 1)),
+        ("a.env", "A=1\nB=1\nDB_PASSWORD=s # rotated\n", "DB_PASSWORD=p\nA=1\nB=1\n"),
+    ):
+        admin.publish(f"staging/{app}/default/{name}", source.encode())
+        admin.publish(f"prod/{app}/default/{name}", target.encode())
+    planned = by_name(promote(admin, app, dry_run=True))
+
+    def rows(name, which):
+        return [(one["key"], one.get("before"), one.get("after")) for one in planned[name][which]]
+
+    assert rows("a.yaml", "keys") == [("e", "prod > 1", "prod > 2")]
+    assert rows("a.yaml", "kept_values") == [
+        ("l[0].name", "a-prod", "a-staging"),
+        ("metadata.name", "web-prod", "web-staging"),
+        ("metadata.name (document 2)", "web-prod", "web-staging"),
+    ]
+    assert rows("a.env", "keys") == [("DB_PASSWORD", "line 1", "line 3")]
+    assert rows("a.env", "kept_values") == [("DB_PASSWORD", "DB_PASSWORD=***", "DB_PASSWORD=*** # rotated")]
+
+
+def test_history_shows_each_change_in_a_long_value(admin, cli, app):
+    equal = "".join(f"  line{i}=some ordinary text\n" for i in range(12))
+    for pool, auth in ((1, "true"), (9, "false")):
+        admin.publish(f"prod/{app}/default/a.yaml", f"f: |\n  pool={pool}\n{equal}  auth={auth}\n".encode())
+    assert r"f pool=1…auth=true\n → pool=9…auth=false\n" in cli("history", f"prod/{app}").stdout
+
+
 def test_rows_show_no_password(admin, app):
     additions = {
         "a.yaml": ("env:\n- name: A\n", "- {name: DB_PASSWORD, value: hunter2}\n- {name: B, token: hunter2}\n"),

@@ -1,12 +1,10 @@
 #include "cli/configs/compare.h"
 
-#include <algorithm>
-#include <span>
+#include <vector>
 
 #include <boost/json.hpp>
-#include <fmt/ranges.h>
 
-#include "base/text/text.h"
+#include "base/text/table.h"
 #include "cli/address.h"
 #include "cli/configs/release_output.h"
 #include "cli/configs/time_option.h"
@@ -15,6 +13,7 @@
 #include "cli/translated.h"
 #include "contract/configs/compare.h"
 #include "documents/diff/diff.h"
+#include "documents/keys/shortened_values.h"
 
 namespace cc::cli {
 namespace {
@@ -101,20 +100,9 @@ std::string compared_key_text(const contract::ComparedKey& key) {
 
 std::pair<std::string, std::string> compared_values_text(const std::optional<std::string>& left,
                                                          const std::optional<std::string>& right) {
-  if (!left || !right || !left->contains('\n') || !right->contains('\n'))
-    return {left.value_or("-"), right.value_or("-")};
-  const std::vector<std::string_view> one = split(*left, '\n'), other = split(*right, '\n');
-  const std::size_t fewest = std::min(one.size(), other.size());
-  std::size_t first = 0, last = 0;
-  while (first < fewest && one[first] == other[first])
-    ++first;
-  while (first + last < fewest && one[one.size() - 1 - last] == other[other.size() - 1 - last])
-    ++last;
-  const auto text = [&](std::span<const std::string_view> lines) {
-    const auto differing = lines.subspan(first, lines.size() - first - last);
-    return fmt::format("{}{}{}", first > 0 ? "…" : "", fmt::join(differing, "\n"), last > 0 ? "…" : "");
-  };
-  return {text(one), text(other)};
+  std::optional<std::string> one = left, other = right;
+  shorten_values(one, other, std::string::npos);
+  return {one.value_or("-"), other.value_or("-")};
 }
 
 Result<bool> compare_places(Session& session, DiffOptions options) {
@@ -141,7 +129,7 @@ Result<bool> compare_places(Session& session, DiffOptions options) {
                    title(options.right, options.right_at)});
       for (const contract::ComparedConfig& config : all)
         add_rows(table, config);
-      return table_text(table);
+      return table.to_text();  // not fitted to the terminal, which could cut off the difference
     };
     const auto& specific = found.environment_specific;
     const std::string ignored =

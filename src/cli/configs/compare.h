@@ -21,7 +21,7 @@ struct DiffOptions {
 // The key of a row, with the name of its list item: "routes[2].uri (cart)".
 std::string compared_key_text(const contract::ComparedKey& key);
 
-// The two values of a row. Of texts with several lines, "…" stands for the equal lines at the beginning and the end.
+// The two values of a row. Of long texts, all differences remain, and "…" stands for what is equal.
 std::pair<std::string, std::string> compared_values_text(const std::optional<std::string>& left,
                                                          const std::optional<std::string>& right);
 

@@ -263,7 +263,8 @@ Result<> print_promotion(Session& session, const PromoteOptions& options,
   return session.print(promotion.json, [&] {
     Table table({translated("CONFIG"), translated("KEY"), options.to, translated("PROMOTED")});
     const Counts counts = add_promoted(table, configs, options);
-    std::string out = table.rows() == 0 ? "" : table_text(table);
+    // Not fitted to the terminal, which could cut off the difference.
+    std::string out = table.rows() == 0 ? "" : table.to_text();
     for (const PromotedConfig& config : configs)
       out += printed_diff(config.diff);
     out += kept_text(options, configs);

@@ -304,44 +304,131 @@ ChangedKey row_of_line(TextLines::Line line, std::optional<std::string> ChangedK
   return row;
 }
 
-// A removed and an added line at one place that differ only in values give a row for each such value.
-std::vector<ChangedKey> changed_lines(const TextLines& before, const TextLines& after, std::string_view mask) {
-  std::vector<ChangedKey> rows;
-  std::map<std::size_t, TextLines::Line> removed;  // since the last equal line, and not yet in `rows`
-  std::set<std::pair<std::string, std::size_t>> by_frame;
-  const auto add_removed_before = [&](std::size_t end) {
-    while (!removed.empty() && removed.begin()->first < end) {
-      auto first = removed.extract(removed.begin());
-      by_frame.erase({first.mapped().frame, first.key()});
-      rows.push_back(row_of_line(std::move(first.mapped()), &ChangedKey::before, mask));
-    }
+// A removed and an added line that differ only in values give a row for each such value.
+class LineRows {
+ public:
+  // `joins_keys`: see `naming` of changed_keys().
+  LineRows(const TextLines& before, const TextLines& after, std::string_view mask, bool joins_keys)
+      : contents_{&before, &after}, mask_(mask), joins_keys_(joins_keys) {}
+
+  std::vector<ChangedKey> rows() && {
+    diff_lines(contents_[0]->text(), contents_[1]->text(), [&](const DiffLine& each) { add(each); });
+    end_place(SIZE_MAX);
+    return with_moved_lines();
+  }
+
+ private:
+  // A line without a counterpart at its place.
+  struct Single {
+    std::size_t index = 0, place = 0;
   };
-  diff_lines(before.text(), after.text(), [&](const DiffLine& each) {
-    if (each.kind == DiffLine::Kind::same) return add_removed_before(SIZE_MAX);
+
+  void add(const DiffLine& each) {
+    if (each.kind == DiffLine::Kind::same) return end_place(SIZE_MAX);
     if (each.kind == DiffLine::Kind::removed) {
-      by_frame.emplace((removed[each.old_line] = before.line(each.old_line)).frame, each.old_line);
+      by_frame_.emplace((removed_[each.old_line] = contents_[0]->line(each.old_line)).frame, each.old_line);
       return;
     }
-    TextLines::Line line = after.line(each.new_line);
-    const auto same = by_frame.lower_bound({line.frame, 0});
-    if (same == by_frame.end() || same->first != line.frame)
-      return rows.push_back(row_of_line(std::move(line), &ChangedKey::after, mask));
-    const std::size_t index = by_frame.extract(same).value().second;
-    add_removed_before(index);
-    const FlatKeys old = std::move(removed.extract(index).mapped().values);
-    for (std::size_t i = 0; i < old.size(); ++i) {
+    TextLines::Line line = contents_[1]->line(each.new_line);
+    const auto same = by_frame_.lower_bound({line.frame, 0});
+    if (same == by_frame_.end() || same->first != line.frame)
+      return add_single(std::move(line), each.new_line, &ChangedKey::after);
+    const std::size_t index = by_frame_.extract(same).value().second;
+    end_place(index);
+    add_values(removed_.extract(index).mapped(), line, rows_);
+  }
+
+  void add_single(TextLines::Line line, std::size_t index, std::optional<std::string> ChangedKey::* side) {
+    if (!line.values.empty() && line.continued.empty()) singles_[rows_.size()] = {.index = index, .place = place_};
+    rows_.push_back(row_of_line(std::move(line), side, mask_));
+  }
+
+  // The removed lines before the index `end` have no counterpart at this place.
+  void end_place(std::size_t end) {
+    while (!removed_.empty() && removed_.begin()->first < end) {
+      auto first = removed_.extract(removed_.begin());
+      by_frame_.erase({first.mapped().frame, first.key()});
+      add_single(std::move(first.mapped()), first.key(), &ChangedKey::before);
+    }
+    ++place_;
+  }
+
+  void add_values(const TextLines::Line& old, const TextLines::Line& line, std::vector<ChangedKey>& rows) const {
+    for (std::size_t i = 0; i < old.values.size(); ++i) {
       const FlatKey& now = line.values[i];
-      if (old[i].value != now.value) {
+      if (old.values[i].value != now.value) {
         rows.push_back({.key = now.key,
-                        .before = masked_in_line(old[i], mask),
-                        .after = masked_in_line(now, mask),
+                        .before = masked_in_line(old.values[i], mask_),
+                        .after = masked_in_line(now, mask_),
                         .line = line.number});
       }
     }
-  });
-  add_removed_before(SIZE_MAX);
-  return rows;
-}
+  }
+
+  TextLines::Line line_of(std::size_t row) const {
+    return contents_[rows_[row].after ? 1 : 0]->line(singles_.at(row).index);
+  }
+
+  // For the row of an added line, that of the removed line with its key, or without a key with its text, if no other
+  // added or removed line has it.
+  std::map<std::size_t, std::size_t> counterparts() const {
+    std::map<std::string, std::array<std::vector<std::size_t>, 2>> by_name;
+    for (const auto& [row, single] : singles_) {
+      const bool has_key = rows_[row].key != fmt::format("line {}", rows_[row].line);
+      by_name[has_key ? rows_[row].key : '\n' + std::string(line_of(row).text)][rows_[row].after ? 1 : 0].push_back(
+          row);
+    }
+    std::map<std::size_t, std::size_t> pairs;
+    for (const auto& [name, sides] : by_name) {
+      if (sides[0].size() == 1 && sides[1].size() == 1 &&
+          (joins_keys_ || line_of(sides[0][0]).frame == line_of(sides[1][0]).frame))
+        pairs.emplace(sides[1][0], sides[0][0]);
+    }
+    return pairs;
+  }
+
+  std::vector<ChangedKey> with_moved_lines() {
+    const std::map<std::size_t, std::size_t> pairs = counterparts();
+    std::set<std::size_t> paired;
+    for (const auto& [added, removed] : pairs)
+      paired.insert(removed);
+    std::vector<ChangedKey> rows;
+    std::size_t last_unmoved = 0;  // its row on the old side
+    for (std::size_t i = 0; i < rows_.size(); ++i) {
+      const auto other = pairs.find(i);
+      if (other == pairs.end()) {
+        if (!paired.contains(i)) rows.push_back(std::move(rows_[i]));
+        continue;
+      }
+      const ChangedKey& row = rows_[i];
+      const TextLines::Line old = line_of(other->second), now = line_of(i);
+      if (singles_.at(i).place != singles_.at(other->second).place || other->second < last_unmoved) {
+        ChangedKey& moved = rows.emplace_back(row);
+        moved.kind = RowKind::moved;
+        moved.before = fmt::format("line {}", old.number);
+        moved.after = fmt::format("line {}", now.number);
+        if (moved.key == moved.after) moved.item_name = row.after.value_or("");
+      } else {
+        last_unmoved = other->second;
+      }
+      if (old.frame == now.frame) {
+        add_values(old, now, rows);
+      } else {
+        rows.push_back({.key = row.key, .before = rows_[other->second].before, .after = row.after, .line = row.line});
+      }
+    }
+    return rows;
+  }
+
+  const std::array<const TextLines*, 2> contents_;
+  const std::string_view mask_;
+  const bool joins_keys_;
+  std::vector<ChangedKey> rows_;
+  std::map<std::size_t, TextLines::Line> removed_;  // by index; since the last equal line, and not yet in `rows_`
+  std::set<std::pair<std::string, std::size_t>> by_frame_;
+  std::map<std::size_t, Single> singles_;  // by row; only lines with values
+  std::size_t place_ = 0;                  // grows with each line that has kept its place
+};
 
 // A shell takes the CR for a part of the value, and some readers drop a last line that has no end.
 std::string line_ends_of(std::string_view text) {
@@ -371,19 +458,19 @@ std::optional<WrittenKeys> keys_to_compare(Format format, std::string_view conte
 
 std::optional<std::vector<ChangedKey>> changed_keys(Format old_format, std::string_view before, Format new_format,
                                                     std::string_view after, const Deadline& until,
-                                                    std::string_view mask) {
+                                                    std::string_view mask, const Pairing::Naming& naming) {
   // Only Spring Boot reads properties in the place of another format.
   const bool as_written = (old_format == Format::properties) == (new_format == Format::properties);
   const auto old = keys_to_compare(old_format, before, as_written),
              now = keys_to_compare(new_format, after, as_written);
   if (until.passed()) return std::nullopt;
   if (!old || !now) {
-    auto rows = changed_lines(TextLines(old_format, before), TextLines(new_format, after), mask);
+    auto rows = LineRows(TextLines(old_format, before), TextLines(new_format, after), mask, naming != nullptr).rows();
     if (new_format == Format::text && !before.empty() && !after.empty() && line_ends_of(before) != line_ends_of(after))
       rows.push_back({.key = "line ends", .before = line_ends_of(before), .after = line_ends_of(after)});
     return rows;
   }
-  const Pairing pairing(old->documents, now->documents, {}, until);
+  const Pairing pairing(old->documents, now->documents, {}, until, naming);
   if (until.passed()) return std::nullopt;
   return KeyRows({old_format, new_format}, {&*old, &*now}, pairing, mask).sorted();
 }

@@ -9,6 +9,7 @@
 
 #include "base/async/deadline.h"
 #include "documents/keys/flat_keys.h"
+#include "documents/keys/pairing.h"
 #include "model/types.h"
 
 namespace cc {
@@ -19,7 +20,7 @@ struct ChangedKey {
   enum class Kind {
     value,  // `before` and `after` are as shown_value() writes them
     item,   // a new or removed list item, document or line, as a whole: "{id: cart, path: /cart}"
-    moved,  // an item, a document or a key has another place; `before` and `after` name the places
+    moved,  // an item, a document, a line or a key has another place; `before` and `after` name the places
   };
 
   // The flat key, with document_suffix(): "a.b (document 2)". A whole document is "(document 2)". In XML and text, the
@@ -37,11 +38,13 @@ struct ChangedKey {
 // their order. Empty if the contents differ at most in layout, comments of keyed formats, or the order of keys.
 //
 // With a `mask`, it stands for each value that looks like a password, for rows that go to the log of a pipeline.
+// `naming` is for the contents of two environments. With it, two lines that have one key are also one row if they
+// differ in more than the value, for example in a comment.
 //
 // Returns nullopt if `until` passes. Takes near-linear time. requires: both are empty or pass check_format()
 std::optional<std::vector<ChangedKey>> changed_keys(Format old_format, std::string_view before, Format new_format,
                                                     std::string_view after, const Deadline& until = {},
-                                                    std::string_view mask = {});
+                                                    std::string_view mask = {}, const Pairing::Naming& naming = {});
 
 // Whether changed_keys() has no row for two values.
 bool is_same_value(Format old_format, const FlatKey& before, Format new_format, const FlatKey& after);

@@ -140,6 +140,12 @@ TEST(ChangedKeysTest, NameTheValuesOfXmlAndText) {
   EXPECT_EQ(row_texts("A=1\nB=2\n", "# why\nA=1\nB=3\n", Format::text), (RowTexts{"line 1: - > # why", "B: 2 > 3"}));
 }
 
+TEST(ChangedKeysTest, HaveOneRowForAMovedLine) {
+  EXPECT_EQ(row_texts("P=1\nA=1\nB=1\n", "A=1\nB=1\nP=1\n", Format::text), RowTexts{"P: line 1 > line 3"});
+  EXPECT_EQ(row_texts("P=1\nA=1\nB=1\n", "A=1\nB=1\nP=2\n", Format::text),
+            (RowTexts{"P: line 1 > line 3", "P: 1 > 2"}));
+}
+
 TEST(ChangedKeysTest, ShowBlanksAtTheEndsOfALine) {
   EXPECT_EQ(row_texts("<a>\nx\n</a>", "<a>\n x\n</a>", Format::xml), (RowTexts{R"(a: - > " x")", "a: x > -"}));
   EXPECT_EQ(row_texts("B=2\n", "B=2 \n", Format::text), (RowTexts{R"(B: - > "B=2 ")", "B: B=2 > -"}));
@@ -431,11 +437,18 @@ void check_rows_of_lines(unsigned seed, Format format) {
   const auto line_of = [&](const ChangedKey& row) {
     return before.begin() + static_cast<std::ptrdiff_t>(row.line) - 1;
   };
-  for (auto row = rows->rbegin(); row != rows->rend(); ++row)
-    if (!row->after) before.erase(line_of(*row));
+  const std::vector<std::string> old = before;
+  const auto old_index = [](const ChangedKey& row) {
+    return (row.after ? std::stoul(row.before->substr(row.before->find(' '))) : row.line) - 1;
+  };
+  for (const ChangedKey& row : *rows)
+    if (!row.after || row.kind == ChangedKey::Kind::moved) before[old_index(row)].clear();
+  std::erase(before, "");
   for (const ChangedKey& row : *rows) {
     if (!row.before) before.insert(line_of(row), *row.after);
-    if (row.before && row.after) line_of(row)->replace(line_of(row)->find(*row.before), row.before->size(), *row.after);
+    if (row.kind == ChangedKey::Kind::moved) before.insert(line_of(row), old[old_index(row)]);
+    if (row.kind == ChangedKey::Kind::value)
+      line_of(row)->replace(line_of(row)->find(*row.before), row.before->size(), *row.after);
   }
   EXPECT_EQ(before, after) << seed;
 }

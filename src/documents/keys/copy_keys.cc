@@ -314,4 +314,21 @@ Result<std::string> set_key(Format format, std::string_view content, std::size_t
   return std::string(content.substr(0, content.size() - text.size())) + changed;
 }
 
+Result<std::string> set_text_of_key(Format format, std::string_view content, std::size_t document,
+                                    const std::string& key, const std::string& value) {
+  if (std::string_view lines = value; format == Format::yaml && lines.ends_with('\n')) {
+    lines.remove_suffix(1);
+    std::string block = "v: |\n";
+    for (const std::string_view line : split(lines, '\n'))
+      block.append("  ").append(line).push_back('\n');
+    // A block cannot have each text, such as one that begins with a blank.
+    const auto read = check_format(format, block) ? flatten(format, block) : Result<FlatDocuments>();
+    const CopiedKey copied{.document = document, .key = key, .from = "v"};
+    if (read && !read->empty() && read->front().keys == FlatKeys{{"v", value}}) {
+      if (auto changed = copy_keys(format, content, block, {&copied, 1})) return changed;
+    }
+  }
+  return set_key(format, content, document, key, value);
+}
+
 }  // namespace cc

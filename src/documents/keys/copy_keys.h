@@ -48,4 +48,8 @@ RepeatedKeys repeated_keys(Format format, std::string_view content);
 Result<std::string> set_key(Format format, std::string_view content, std::size_t document, const std::string& key,
                             std::string_view value);
 
+// set_key(), but in YAML a value that ends with a newline is written as a block, and not as one line.
+Result<std::string> set_text_of_key(Format format, std::string_view content, std::size_t document,
+                                    const std::string& key, const std::string& value);
+
 }  // namespace cc

@@ -6,16 +6,12 @@
 
 #include "base/text/text.h"
 #include "documents/keys/changed_keys.h"
+#include "documents/keys/shortened_values.h"
 
 namespace cc {
 namespace {
 
 constexpr std::size_t kLargestSummarized = 256u << 10, kMaxSummarizedBytes = 4u << 20;
-constexpr std::size_t kLongestSummaryText = 200;  // bytes
-
-std::string summary_text(const std::string& text) {
-  return printable(text, kLongestSummaryText);
-}
 
 std::size_t bytes_of_changes(const std::vector<ChangedKey>& changes) {
   std::size_t bytes = 0;
@@ -59,10 +55,10 @@ KeySummary KeySummarizer::result(std::size_t max_keys) const {
                      .other_configs = other_configs_};
   for (const Counted* const each : all) {
     const auto& [key, before, after] = each->first;
-    summary.keys.push_back({.key = summary_text(key),
-                            .before = before.transform(summary_text),
-                            .after = after.transform(summary_text),
-                            .configs = each->second});
+    SummarizedKey shown{
+        .key = printable(key, kLongestSummaryText), .before = before, .after = after, .configs = each->second};
+    shorten_values(shown.before, shown.after, kLongestSummaryText);
+    summary.keys.push_back(std::move(shown));
   }
   return summary;
 }

@@ -44,7 +44,7 @@ TEST(KeySummary, DoesNotGroupValuesThatOnlyBeginAlike) {
     summarizer.add(Format::properties, "a=1\n", Format::properties, "a=" + std::string(300, 'x') + last);
   const KeySummary summary = summarizer.result(10);
   ASSERT_EQ(summary.keys.size(), 2u);
-  EXPECT_EQ(summary.keys[0].after, std::string(200, 'x') + "…");
+  EXPECT_EQ(summary.keys[0].after, std::string(200, 'x') + "… (100 more changed bytes)");
 }
 
 }  // namespace

@@ -34,23 +34,27 @@ struct Subtree {
   std::size_t other = kUnpaired;
 
   std::string_view member(const Value& value) const { return std::string_view(value.flat->key).substr(key.size()); }
-  std::string_view find(std::string_view wanted) const {
+  const FlatKey* find(std::string_view wanted) const {
     for (const Value& each : values)
-      if (each.counts && member(each) == wanted) return each.flat->value;
-    return {};
+      if (each.counts && member(each) == wanted && !each.flat->value.empty()) return each.flat;
+    return nullptr;
+  }
+  void set_name(const FlatKey* found, const Pairing::Naming& naming) {
+    if (found == nullptr) return;
+    name = found->value;
+    identity = naming ? naming(*found) : found->value;
   }
 };
 using Subtrees = std::vector<Subtree>;
 
-void identify_item(Subtree& item) {
+void identify_item(Subtree& item, const Pairing::Naming& naming) {
   for (const std::string_view member : kIdentities)
-    if (item.name.empty()) item.name = item.find(member);
+    if (item.name.empty()) item.set_name(item.find(member), naming);
   if (item.values.size() == 1 && item.member(item.values[0]).empty()) {
     const std::string_view text = item.values[0].flat->value;
     const std::size_t end = text.find_first_of("=:/ ");
-    if (end < text.size() && text[end] == '=') item.name = text.substr(0, end);
+    if (end < text.size() && text[end] == '=') item.identity = item.name = text.substr(0, end);
   }
-  item.identity = item.name;
 }
 
 // A collision only gives a worse pairing: the values of paired items are compared.
@@ -202,7 +206,8 @@ std::vector<bool> moved_items(const Subtrees& items) {
 
 class Pairing::Builder {
  public:
-  Builder(Pairing& out, const Ignored& ignored, const Deadline& until) : out_(out), ignored_(ignored), until_(until) {}
+  Builder(Pairing& out, const Ignored& ignored, const Deadline& until, const Naming& naming)
+      : out_(out), ignored_(ignored), until_(until), naming_(naming) {}
 
   Subtrees read(Side side, const FlatDocuments& documents) {
     Subtrees trees;
@@ -212,8 +217,10 @@ class Pairing::Builder {
         tree.values.push_back({&each, !ignored_ || !ignored_(each)});
       for (const FlatKey& each : document.empty_maps)
         tree.values.push_back({&each, true});
-      tree.name = tree.find("metadata.name");
-      tree.identity = fmt::format("{}\n{}\n{}", fmt::join(document.on_profile, ","), tree.find("kind"), tree.name);
+      tree.set_name(tree.find("metadata.name"), naming_);
+      const FlatKey* const kind = tree.find("kind");
+      tree.identity = fmt::format("{}\n{}\n{}", fmt::join(document.on_profile, ","), kind == nullptr ? "" : kind->value,
+                                  tree.identity);
       Document& known = out_.documents_[side].emplace_back();
       for (const Subtree::Value& each : tree.values)
         known.values.emplace(each.flat->key, each.flat);
@@ -271,7 +278,7 @@ class Pairing::Builder {
       std::array<Subtrees, 2> items;
       for (const Side side : {before, after})
         for (auto& [index, item] : std::exchange(sides[side], {}))
-          identify_item(items[side].emplace_back(std::move(item)));
+          identify_item(items[side].emplace_back(std::move(item)), naming_);
       pair(std::move(items), depth);
     }
   }
@@ -279,12 +286,13 @@ class Pairing::Builder {
   Pairing& out_;
   const Ignored& ignored_;
   const Deadline& until_;
+  const Naming& naming_;
   std::array<std::size_t, 2> document_{};  // of each side, whose lists are being paired
 };
 
 Pairing::Pairing(const FlatDocuments& old_documents, const FlatDocuments& new_documents, const Ignored& ignored,
-                 const Deadline& until) {
-  Builder builder(*this, ignored, until);
+                 const Deadline& until, const Naming& naming) {
+  Builder builder(*this, ignored, until, naming);
   builder.pair({builder.read(before, old_documents), builder.read(after, new_documents)}, 0);
 }
 

@@ -27,6 +27,8 @@ class Pairing {
   // Values that say nothing about which item it is, such as environment-specific ones. It gets elements of
   // FlatDocument::keys, of both sides, each once.
   using Ignored = std::function<bool(const FlatKey&)>;
+  // What identifies an item that has this name, if different names can mean the same item; "" for nothing.
+  using Naming = std::function<std::string(const FlatKey& name)>;
   // A list item, or a document.
   struct Item {
     std::string_view key{};              // "routes[2]"; "" for a document
@@ -38,7 +40,7 @@ class Pairing {
 
   // Takes near-linear time. Once `until` has passed, the remaining lists are paired by position: check it afterwards.
   Pairing(const FlatDocuments& old_documents, const FlatDocuments& new_documents, const Ignored& ignored = {},
-          const Deadline& until = {});
+          const Deadline& until = {}, const Naming& naming = {});
 
   // The index of the same document on the other side.
   std::optional<std::size_t> other_document(Side side, std::size_t document) const;

@@ -69,6 +69,8 @@ class KeylessText {
     for (const FlatKey& one : flat[Pairing::after].front().keys)
       if (const FlatKey* const other = pairing.other_value(Pairing::after, 0, one.key))
         link(*run_of_.at(&one), *run_of_.at(other));
+    for (ValueRun& run : own_)
+      if (!run.stays) use_names_of_target(run);
     number_repeated_keys();
     for (const ValueRun& run : own_)
       if (run.stays) settle(run);
@@ -135,6 +137,20 @@ class KeylessText {
         own.stays || other.stays || rules_.differs_by_environment(own.key, own.all.value, other.all.value);
     own.partner = &other;
     other.partner = &own;
+  }
+
+  // For a value that is promoted. If the target does not show its names, the user has to decide.
+  void use_names_of_target(ValueRun& run) {
+    const std::string_view in_target = run.partner == nullptr ? std::string_view() : run.partner->all.value;
+    auto value = rules_.value_for_target(run.key, run.all.value, in_target);
+    if (value == run.all.value) return;
+    if (!value || rules_.values.contains(run.key)) {
+      run.stays = true;
+      run.partner = nullptr;
+      return;
+    }
+    if (value == in_target) out_.kept.push_back(run.key);
+    edits_.push_back({run.all.value, *std::move(value)});
   }
 
   // So that the user can name each. If the target has more addresses of a key, and nothing else in their elements says

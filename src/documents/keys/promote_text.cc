@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/text/text.h"
 #include "documents/keys/changed_keys.h"
 #include "documents/keys/copy_keys.h"
+#include "documents/keys/environment_names.h"
 #include "documents/keys/errors.h"
 #include "documents/keys/flat_keys.h"
 #include "documents/keys/pairing.h"
@@ -188,7 +188,10 @@ std::function<bool(std::string_view)> with_whole_rules(const PropertyPatterns& p
 // The name of a document may contain that of its environment.
 Pairing pair_documents(const FlatDocuments& target, const FlatDocuments& source, const PromotionRules& rules,
                        const Deadline& until) {
-  return {target, source, [&](const FlatKey& one) { return rules.names_an_environment(one.key, one.value); }, until};
+  const auto is_ignored = [&](const FlatKey& one) {
+    return one.key != "metadata.name" && rules.names_an_environment(one.key, one.value);
+  };
+  return {target, source, is_ignored, until, rules.naming()};
 }
 
 // Whether the document is only for the profile of the source environment, so that nothing in the target reads it.
@@ -202,30 +205,17 @@ bool is_variant_of_removed_flag(const std::string& key, const ValuesByKey& sourc
   return key.starts_with("flags.") && at != std::string::npos && !source.contains(key.substr(0, at) + ".state");
 }
 
-// "orders" for "orders-staging" and for "staging-orders".
-std::string without_environment(std::string name, const PromotionRules& rules) {
-  std::ranges::transform(name, name.begin(), lower);
-  for (std::string word : {std::string("production"), rules.from, rules.to, std::string("prod")}) {
-    std::ranges::transform(word, word.begin(), lower);
-    const std::size_t at = name.rfind(word);
-    if (at == std::string::npos || !names_environment("", name, word)) continue;
-    if (word.size() < name.size()) name.erase(at == 0 ? 0 : at - 1, word.size() + 1);
-    if (name == word) name = "(environment)";
-    break;
+// The keys of names such as "orders-staging", without indexes. They identify all items of their list, although some are
+// environment-specific.
+std::set<std::string> members_naming_environments(const FlatKeys& source, const FlatKeys& target,
+                                                  const PromotionRules& rules) {
+  std::set<std::string> members;
+  for (const FlatKeys* keys : {&source, &target}) {
+    for (const FlatKey& one : *keys)
+      if (is_name_of_item(one.key) && !rules.stays(one.key, one.value) && rules.names_an_environment("", one.value))
+        members.insert(without_list_indexes(one.key));
   }
-  return name;
-}
-
-// A copy for pairing, in which the list item "orders-staging" has the same name as "orders-prod". `members` gets the
-// keys of such names, without indexes: they identify all items of their list, although some are environment-specific.
-FlatDocuments with_neutral_names(FlatDocuments documents, const PromotionRules& rules, std::set<std::string>& members) {
-  for (FlatKey& one : documents.front().keys) {
-    if (!is_name_of_item(one.key) || rules.stays(one.key, one.value) || !rules.names_an_environment("", one.value))
-      continue;
-    one.value = without_environment(one.value, rules);
-    members.insert(without_list_indexes(one.key));
-  }
-  return documents;
+  return members;
 }
 
 struct NewValue {
@@ -257,7 +247,7 @@ class MergedText {
     TRY(out_.content, copy_keys(format_, source, target, copied_, until_));
     for (const NewValue& one : values_) {
       if (until_.passed()) return fail(errors::WritingValuesTimedOut{});
-      TRY(out_.content, set_key(format_, out_.content, one.document, one.key, one.value));
+      TRY(out_.content, set_text_of_key(format_, out_.content, one.document, one.key, one.value));
     }
     return std::move(out_);
   }
@@ -280,13 +270,11 @@ class MergedText {
     std::set<std::string_view> rules_of_target;
     for (const FlatKey& one : target)
       rules_of_target.insert(rule_around(one.key));
-    std::set<std::string> names;
-    const FlatDocuments old_items = with_neutral_names(theirs, rules_, names);
-    const FlatDocuments new_items = with_neutral_names(own, rules_, names);
+    const std::set<std::string> names = members_naming_environments(source, target, rules_);
     const auto is_ignored = [&](const FlatKey& one) {
       return stays(one) && !names.contains(without_list_indexes(one.key));
     };
-    const Pairing pairing(old_items, new_items, is_ignored, until_);
+    const Pairing pairing(theirs, own, is_ignored, until_, rules_.naming());
     for (const FlatKeys* keys : {&source, &target}) {
       for (const FlatKey& one : *keys)
         for (const std::string_view key : {std::string_view(one.key), rule_around(one.key)})
@@ -295,6 +283,7 @@ class MergedText {
     const bool is_unused = is_only_for_source(target.empty() ? own.front() : theirs.front(), rules_);
     std::set<std::string, std::less<>> settled;  // keys of the target
     std::set<std::string> decided;               // keys of the source about which the user decides
+    std::set<std::string> unchanged;             // keys of the source that get the value of the target
     for (const std::string& key : keys_to_copy(source, stays)) {
       std::optional<std::string> kept = pairing.other_key(Pairing::after, 0, key);
       if (kept && !value_in(there, *kept)) kept.reset();
@@ -310,6 +299,7 @@ class MergedText {
       const auto keep = [&](const std::string& name, const std::optional<std::string>& from) {
         copied_.push_back({.document = document, .key = name, .from_document = from ? same : 0, .from = from});
         out_.kept.push_back(name + document_suffix(document));
+        unchanged.insert(name);
       };
       const bool is_named = rules_.keep.select(key) || (!rule.empty() && rules_.keep.select(rule));
       const auto arguments = specific.specific_arguments(key, kept.value_or(""));
@@ -338,12 +328,36 @@ class MergedText {
         copied_.push_back({.document = document, .key = key, .from_document = same, .from = from});
       if (!take_value(document, key, here, there)) out_.kept.push_back(key + document_suffix(document));
     }
+    for (const FlatKey& one : source) {
+      const auto is_done = [&](std::size_t end) {
+        return decided.contains(one.key.substr(0, end)) || unchanged.contains(one.key.substr(0, end));
+      };
+      if (!is_unused && is_chosen(one.key) && !is_done(one.key.size()) &&
+          std::ranges::none_of(list_indexes(one.key), is_done))
+        use_names_of_target(document, one, same, pairing.other_value(Pairing::after, 0, one.key));
+    }
     // The user may also give values for other keys.
     for (const auto& [name, unused] : rules_.values) {
       const std::string suffix = document_suffix(document);
       if (out_.given.contains(name) || !name.ends_with(suffix)) continue;
       const std::string key = name.substr(0, name.size() - suffix.size());
       if (is_chosen(key) && value_in(here, key)) take_value(document, key, here, there);
+    }
+  }
+
+  // For a value that is promoted. `other`: its counterpart in the document `same` of the target, or null.
+  void use_names_of_target(std::size_t document, const FlatKey& own, std::size_t same, const FlatKey* other) {
+    auto value = rules_.value_for_target(own.key, own.value, other == nullptr ? std::string_view() : other->value);
+    if (value == own.value) return;
+    std::string name = own.key + document_suffix(document);
+    if (rules_.values.contains(name) || repeated_.contains({document, own.key})) return;
+    if (!value) {
+      out_.add_missing(std::move(name), own.value);
+    } else if (other != nullptr && value == other->value) {
+      copied_.push_back({.document = document, .key = own.key, .from_document = same, .from = other->key});
+      out_.kept.push_back(std::move(name));
+    } else {
+      values_.push_back({.document = document, .key = own.key, .value = *std::move(value)});
     }
   }
 
@@ -401,7 +415,7 @@ Result<std::string> with_chosen_keys(Format format, std::string_view merged, std
     const FlatDocuments own{from[i]}, old{same ? there[*same] : FlatDocument()};
     const auto selects = with_whole_rules(rules.chosen, from[i].keys, old.front().keys);
     const auto is_chosen = [&](const FlatKey& one) { return selects(one.key); };
-    const Pairing pairing(old, own, is_chosen, until);
+    const Pairing pairing(old, own, is_chosen, until, rules.naming());
     for (const std::string& key : keys_to_copy(from[i].keys, is_chosen)) {
       const auto other = pairing.other_key(Pairing::after, 0, key);
       if (!same && (i > 0 || !there.empty())) return fail(errors::TargetLacksDocument{.key = key});
@@ -430,7 +444,11 @@ bool PromotionRules::differs_by_environment(std::string_view key, std::string_vi
                                             std::optional<std::string_view> in_target) const {
   if (specific.decide(key) || is_old_profile_key(key) || in_source == in_target) return false;
   if (!in_target && key.starts_with("spring.config.activate.")) return false;  // it says where a document applies
-  if (in_target && have_other_addresses(in_source, *in_target)) return true;
+  if (in_target && have_other_addresses(in_source, *in_target)) {
+    // If the addresses only name the environment, the rest of the text is promoted.
+    const auto renamed = with_names_of_target(in_source, *in_target, from, to);
+    return !renamed || have_other_addresses(*renamed, *in_target);
+  }
   return names_environment(key, in_source, from) && (!in_target || names_environment(key, *in_target, to));
 }
 
@@ -440,6 +458,22 @@ bool PromotionRules::names_an_environment(std::string_view key, std::string_view
 
 bool PromotionRules::takes(std::string_view key, std::string_view value) const {
   return take.select(key) && !(is_locked && is_locked(value));
+}
+
+std::optional<std::string> PromotionRules::value_for_target(std::string_view key, std::string_view in_source,
+                                                            std::string_view in_target) const {
+  // The expression of a profile says where a document applies.
+  if (is_old_profile_key(key) || key.starts_with("spring.config.activate.") || specific.decide(key) ||
+      takes(key, in_source) || !rule_around(key).empty())
+    return std::string(in_source);
+  return with_names_of_target(in_source, in_target, from, to);
+}
+
+Pairing::Naming PromotionRules::naming() const {
+  return [this](const FlatKey& name) {
+    const bool is_specific = kind_of_value(name.key, name.value) != ValueKind::ordinary && stays(name.key, name.value);
+    return is_specific ? std::string() : without_environments(name.value, from, to);
+  };
 }
 
 void PromotedText::add_missing(std::string key, std::string in_source) {

@@ -11,6 +11,7 @@
 
 #include "base/async/deadline.h"
 #include "base/result.h"
+#include "documents/keys/pairing.h"
 #include "documents/keys/property_pattern.h"
 #include "model/types.h"
 
@@ -44,6 +45,11 @@ struct PromotionRules {
                               std::optional<std::string_view> in_target) const;
   bool names_an_environment(std::string_view key, std::string_view value) const;  // `from` or `to`
   bool takes(std::string_view key, std::string_view value) const;
+  // What the target gets for a value that is promoted: see with_names_of_target(). `in_target`: "" if it has none.
+  std::optional<std::string> value_for_target(std::string_view key, std::string_view in_source,
+                                              std::string_view in_target) const;
+  // Pairs "orders-staging" with "orders-prod", in the promotion and in its rows. Refers to this object.
+  Pairing::Naming naming() const;
 };
 
 struct PromotedText {

@@ -152,6 +152,49 @@ TEST(PromoteText, KeepsWhatNamesTheEnvironment) {
             "topic: orders-prod\nproduction: true\narea: staging\n");
 }
 
+TEST(PromoteText, KnowsShortFormsOfEnvironments) {
+  EXPECT_EQ(to_prod("a: orders-stg\nb: stage_jobs\n", "a: orders-prd\nb: production_jobs\n"),
+            "a: orders-prd\nb: production_jobs\n");
+}
+
+TEST(PromoteText, PromotesAnExpressionWithTheNamesOfTheTarget) {
+  const std::pair<Format, const char*> notations[] = {{Format::yaml, "expr: up{{namespace=\"orders-{}\"}} > {}\n"},
+                                                      {Format::yaml, "expr: up{{namespace=\"orders-{}\"}}>{}\n"},
+                                                      {Format::yaml, "expr: up of shop.{}.example.com > {}\n"},
+                                                      {Format::yaml, "file: |\n  topic orders-{}\n  size {}\n"},
+                                                      {Format::text, "QUERY=up{{env=\"{}\"}} > {}\n"}};
+  for (const auto& [format, notation] : notations) {
+    const auto text = [&](const char* name, int n) { return fmt::format(fmt::runtime(notation), name, n); };
+    for (const int n : {1, 2})
+      EXPECT_EQ(promoted(format, text("stg", n), text("prod", 1), {.from = "staging", .to = "prod"}).content,
+                text("prod", n));
+  }
+  EXPECT_EQ(to_prod("e: env in (staging, prod) > 2\n", "e: env in (staging, prod) > 1\n"),
+            "e: env in (staging, prod) > 2\n");
+}
+
+TEST(PromoteText, AsksForAnExpressionWhoseNamesTheTargetDoesNotShow) {
+  PromotionRules by{.from = "staging", .to = "prod"};
+  constexpr auto kSource = "e: up of carts-staging > 2\nnote: Try it in staging first\n";
+  for (const char* target : {"e: up of orders-prod > 1\n", "a: 1\n"})
+    EXPECT_THAT(promoted(Format::yaml, kSource, target, by).missing, ElementsAre("e"));
+  EXPECT_THAT(promoted(Format::text, kSource, "e: up of orders-prod > 1\n", by).missing, ElementsAre("e"));
+  by.take = PropertyPatterns(std::vector<std::string>{"e"});
+  EXPECT_THAT(promoted(Format::yaml, kSource, "e: up of orders-prod > 1\n", by).missing, IsEmpty());
+}
+
+TEST(PromoteText, JudgesTheValueOfADirectiveByItsName) {
+  const auto text = [](const char* password, const char* variable) {
+    return fmt::format(
+        "proxy_set_header Host ${1};\nproxy_set_header Authorization \"Bearer {0}\";\nfastcgi_param DB_PASSWORD {0};\n"
+        "fastcgi_param HTTP_PROXY \"\";\nadd_header Access-Control-Allow-Credentials true always;\n",
+        password, variable);
+  };
+  EXPECT_EQ(promoted(Format::text, text("s", "http_host"), text("p", "host"), {}).content, text("p", "http_host"));
+  EXPECT_THAT(promoted(Format::text, text("s", "host"), std::nullopt, {}).missing,
+              ElementsAre("proxy_set_header Authorization", "fastcgi_param DB_PASSWORD"));
+}
+
 TEST(PromoteText, PairsItemsByNameAlsoIfOneNamesTheEnvironment) {
   const auto item = [](const char* name, int n, const char* host) {
     return fmt::format("- name: {}\n  n: {}\n  host: {}\n", name, n, host);

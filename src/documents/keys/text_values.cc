@@ -54,6 +54,8 @@ std::string_view bare_value(std::string_view written) {
   }
   written = trim(written.substr(0, written.find(" #")));
   if (written.ends_with(';') || written.ends_with(',')) written.remove_suffix(1);
+  constexpr std::string_view kOfAddHeader = " always";  // of nginx
+  if (written.ends_with(kOfAddHeader)) written.remove_suffix(kOfAddHeader.size());
   return written;
 }
 
@@ -63,6 +65,14 @@ TextValue value_of_line(std::string_view line) {
   for (const std::string_view keyword : {"export ", "const ", "define(", "- "})
     if (rest.starts_with(keyword)) rest.remove_prefix(keyword.size());
   rest = after_any(rest, " $\"'");
+  if (const std::string_view directive = directive_with_name(rest); !directive.empty()) {
+    std::string name;
+    for (const char c : directive)
+      if (c != '"' && c != '\'' && !(kBlanksOfText.contains(c) && name.ends_with(' ')))
+        name += kBlanksOfText.contains(c) ? ' ' : c;
+    const std::string_view written = after_any(rest.substr(directive.size()), " \t=");
+    return {.scope = {}, .name = std::move(name), .written = written, .value = bare_value(written), .entry = {}};
+  }
   const std::string_view name = rest.substr(0, rest.find_first_not_of(kCharactersOfNames));
   const std::string_view after = after_any(rest.substr(name.size()), "\"'"), sign = after_any(after, " \t");
   const bool has_sign = sign.starts_with('=') || sign.starts_with(',') || sign.starts_with(": ") ||

@@ -1,5 +1,6 @@
 // The values in a text without flat keys, found by their notation. In XML these are attributes and
-// the texts of elements. In other texts they are lines such as `NAME=VALUE`, `name: value` and `name value;`.
+// the texts of elements. In other texts they are lines such as `NAME=VALUE`, `name: value`, `name value;` and
+// `directive NAME value`.
 #pragma once
 
 #include <string>

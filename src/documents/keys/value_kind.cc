@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <initializer_list>
 #include <set>
+#include <utility>
 
 #include "base/text/text.h"
 
@@ -57,13 +58,13 @@ constexpr std::string_view kWordsBeforeOwnPort =
     "metric admin bind listener exporter probe actuator";
 // Links to documents are the same in all environments.
 constexpr std::string_view kWordsOfLinks = "runbook doc docs documentation license";
-// As switches, these select the real or the test system of another service.
-constexpr std::string_view kWordsOfStages = "production prod sandbox staging testmode livemode";
 constexpr std::string_view kNamesOfRules = "targeting conditions constraints strategies";
+// Directives that end with these are followed by a name and its value: proxy_set_header, SetEnv, header_up.
+constexpr std::string_view kEndingsOfDirectives = "header param env setenv arg set define value up down";
+constexpr std::string_view kVerbsOfDirectives = "set add append merge always setifempty -x -g -gx";
 
 // --- parts of values ---
 
-constexpr std::string_view kSwitchValues = "true false on off yes no enabled disabled";
 constexpr std::string_view kTopLevelDomains =
     "com net org io cn co ai cloud dev edu gov de uk fr nl ru jp kr br eu ch au ca us tw hk xyz tech local localdomain "
     "internal intranet lan corp svc consul";
@@ -305,10 +306,29 @@ ValueKind kind_by_name(std::string_view key, std::string_view value) {
   return names_address(ending, value) ? ValueKind::address : ValueKind::ordinary;
 }
 
-// Whether an embedded file has an entry such as `password: x` or `"api_key": "x"`.
+// Whether a directive only passes on what the server knows: "$remote_addr", "Bearer $TOKEN", "%[src]", or nothing.
+bool is_variable_of_directive(std::string_view value) {
+  if (value.starts_with("Bearer ") || value.starts_with("Basic ")) value.remove_prefix(value.find(' ') + 1);
+  if (!value.starts_with('$')) return value.empty() || value.starts_with("%[") || value.starts_with("%{");
+  const auto has_only = [&](bool (*is_letter)(char)) {
+    return std::ranges::all_of(value, [&](char c) { return is_letter(c) || std::string_view("$_:").contains(c); });
+  };
+  return value.size() == 2 || has_only(is_lower_letter) || has_only(is_upper_letter);
+}
+
+// Within a text, as in `curl -H "Authorization: Bearer x"`. A word without a digit is rather part of a sentence.
+bool has_bearer_token(std::string_view text) {
+  bool follows_scheme = false;
+  return text.contains("Bearer ") && any_part(text, " \n\"';", [&](std::string_view word) {
+           return std::exchange(follows_scheme, word == "Bearer") && word.size() >= 8 &&
+                  has_only_letters_digits_and(word, "+/=_-.") && word.find_first_of(kDigitsOfValues) < word.size();
+         });
+}
+
+// Whether an embedded file has an entry such as `password: x`, `"api_key": "x"` or `SetEnv DB_PASSWORD x`.
 bool has_password_entry(std::string_view text) {
   const auto bare = [](std::string_view part) {
-    constexpr std::string_view kAround = " \t\r\"'-|>[]}";
+    constexpr std::string_view kAround = " \t\r\"'-|>[]};";
     part.remove_prefix(std::min(part.find_first_not_of(kAround), part.size()));
     return part.substr(0, part.find_last_not_of(kAround) + 1);
   };
@@ -318,24 +338,28 @@ bool has_password_entry(std::string_view text) {
     return true;
   if (!text.contains('\n') && !text.contains("\":")) return false;
   return any_part(text, "\n,{", [&](std::string_view entry) {
-    const std::size_t sign = entry.find_first_of(":=");
     // Within a line only JSON counts, and not a label as in up{secret="a"}.
     const bool begins_line = entry.data() == text.data() || *(entry.data() - 1) == '\n';
-    if (sign == std::string_view::npos || !(begins_line || trim(entry).starts_with('"'))) return false;
+    entry = trim(entry);
+    const std::string_view directive = begins_line ? directive_with_name(entry) : std::string_view();
+    const std::size_t sign = directive.empty() ? entry.find_first_of(":=") : directive.size();
+    if (sign == std::string_view::npos || !(begins_line || entry.starts_with('"'))) return false;
     const std::string_view name = bare(entry.substr(0, sign)), value = bare(entry.substr(sign + 1));
-    if (value.empty() || std::string_view("/#<$").contains(value.front()) || is_word_in(value, kSwitchValues) ||
-        is_word_in(value, "null ~") || !has_only_letters_digits_and(name, ".-_"))
+    if (value.empty() || std::string_view("/#<$").contains(value.front()) ||
+        is_word_in(value.substr(0, value.find_first_of(" \"'")), kSwitchValues) || is_word_in(value, "null ~") ||
+        (directive.empty() ? !has_only_letters_digits_and(name, ".-_") : is_variable_of_directive(value)))
       return false;
     const KeyEnding ending = ending_of_key(name);
     return ends_with_one_of(ending.before + ending.last, kSecretEndings) ||
-           (ending.last == "token" && !is_amount(value));
+           (ending.last == "token" && !is_amount(value)) || (ending.last == "authorization" && !directive.empty());
   });
 }
 
 // The highest kind of the value's words, and of the pairs in it: "Server=db;Password=x", "-Ddb.host=db".
 ValueKind kind_by_content(std::string_view value) {
   if (is_encrypted_value(value) || value.contains(kBeginOfPem) || (value.starts_with("Bearer ") && value.size() > 7) ||
-      (value.starts_with("Basic ") && looks_generated(value.substr(6), 8)) || has_password_entry(value))
+      (value.starts_with("Basic ") && looks_generated(value.substr(6), 8)) || has_bearer_token(value) ||
+      has_password_entry(value))
     return ValueKind::secret;
   ValueKind kind = ValueKind::ordinary;
   any_part(value, kBetweenParts, [&](std::string_view part) {
@@ -391,6 +415,7 @@ std::set<std::string_view> addresses_in(std::string_view text) {
 ValueKind kind_of_value(std::string_view key, std::string_view value) {
   value = trim(value);
   ValueKind kind = ValueKind::ordinary;
+  if (is_variable_of_directive(value) && key.substr(key.rfind('.') + 1).contains(' ')) return kind;
   // "${DB_HOST:db}" is judged like DB_HOST=db.
   const std::size_t colon = value.find(':');
   if (value.starts_with("${") && colon != std::string_view::npos && value.find('}') == value.size() - 1) {
@@ -456,19 +481,31 @@ std::string_view option_before(const ValuesByKey& values, std::string_view key) 
   return before->second.starts_with('-') && !before->second.contains('=') ? before->second : std::string_view();
 }
 
-bool names_environment(std::string_view key, std::string_view value, std::string_view environment) {
-  if (environment.empty()) return false;
-  if (is_word_in(value, kSwitchValues)) {
-    const std::vector<std::string> words = words_of_key(key.substr(key.rfind('.') + 1));
-    return !words.empty() && (is_word_in(words.back(), kWordsOfStages) ||
-                              (words.size() > 1 && is_word_in(words[words.size() - 2] + words.back(), kWordsOfStages)));
+std::string_view directive_with_name(std::string_view line) {
+  constexpr std::size_t kMaxWords = 4;
+  bool name_follows = false;
+  std::string_view rest = line;
+  for (std::size_t i = 0; i < kMaxWords; ++i) {
+    const std::string_view word = rest.substr(0, rest.find_first_of(name_follows ? " \t=" : " \t"));
+    const std::string_view directive(line.data(), word.data() + word.size());
+    rest = trim(rest.substr(word.size()));
+    if (word.empty() || rest.empty() || !has_only_letters_digits_and(word, name_follows ? "._-$\"'" : "._-") ||
+        std::ranges::count(word, '"') == 1 || std::ranges::count(word, '\'') == 1 || is_word_in(word, "bearer basic") ||
+        kind_of_part(word) != ValueKind::ordinary)
+      break;
+    if (name_follows) {
+      if (is_word_in(word, kVerbsOfDirectives)) continue;
+      return directive;
+    }
+    // Any other directive can name a password: `stats auth admin:x`. A sentence begins with a capital or goes on.
+    if (kind_by_name(word, "x:x") == ValueKind::secret) {
+      const bool is_one_value = rest.starts_with('"') || (!rest.contains(' ') && !rest.ends_with('.'));
+      return i > 0 && is_lower_letter(line.front()) && is_one_value ? directive : std::string_view();
+    }
+    const std::vector<std::string> words = words_of_key(word);
+    name_follows = (i == 0 || word.contains('-')) && !words.empty() && is_word_in(words.back(), kEndingsOfDirectives);
   }
-  if (value.contains(' ') || value.contains('\n') || value.starts_with("/dev/")) return false;
-  const std::vector<std::string> name = words_of_key(environment), words = words_of_key(value);
-  if (name.empty()) return false;
-  if (name.size() == 1 && is_word_in(name.front(), "prod production"))
-    return std::ranges::any_of(words, [](const std::string& word) { return is_word_in(word, "prod production"); });
-  return !std::ranges::search(words, name).empty();
+  return {};
 }
 
 bool have_other_addresses(std::string_view one, std::string_view other) {

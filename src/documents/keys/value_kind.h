@@ -11,6 +11,8 @@
 
 namespace cc {
 
+inline constexpr std::string_view kSwitchValues = "true false on off yes no enabled disabled";
+
 enum class ValueKind {
   ordinary,
   address,  // a host, a URL, the port of another service, the name of a database or a bucket
@@ -31,9 +33,9 @@ std::string name_for_judging(const ValuesByKey& values, const std::string& key);
 // "--host" for the key of db in the list [--host, db]; "" for other keys.
 std::string_view option_before(const ValuesByKey& values, std::string_view key);
 
-// Whether the value says which environment it is for: it is a name with the word `environment`, such as
-// "orders-staging", or a switch such as `production: false`.
-bool names_environment(std::string_view key, std::string_view value, std::string_view environment);
+// The words before the value in a line that sets a named value: "SetEnv DB_HOST" for `SetEnv DB_HOST db`. "" for other
+// lines.
+std::string_view directive_with_name(std::string_view line);
 
 // Whether both texts contain addresses, but not the same ones. A sentence, an expression or an embedded file is an
 // ordinary value until this is true.

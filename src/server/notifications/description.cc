@@ -45,7 +45,9 @@ ChangedKey harmless_part_of(ChangedKey key, bool of_properties) {
       return harmless_key(part.key) == part.key && is_harmless(part.key, part.value);
     });
   };
-  if (key.line != 0 || name != key.key || !may_show(key.before) || !may_show(key.after)) hide_values(key);
+  const bool shows_values = key.line != 0 ? key.kind == ChangedKey::Kind::moved  // these are numbers of lines
+                                          : name == key.key && may_show(key.before) && may_show(key.after);
+  if (!shows_values) hide_values(key);
   key.parts = {};
   key.item_name = {};
   key.key = std::move(name);

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "documents/keys/changed_keys.h"
+#include "documents/keys/pairing.h"
 #include "documents/keys/promote_text.h"
 #include "documents/keys/value_kind.h"
 #include "server/service/authorization.h"
@@ -94,13 +95,13 @@ ComparedKey compared_key(ChangedKey row, bool is_masked) {
           .moved = row.kind == ChangedKey::Kind::moved};
 }
 
-// compare_keys(), with the `mask` of changed_keys().
+// compare_keys(), with the `mask` and `naming` of changed_keys().
 std::optional<std::vector<ComparedKey>> masked_keys(Format left_format, std::string_view left, Format right_format,
                                                     std::string_view right, bool is_secret, const Deadline& until,
-                                                    std::string_view mask) {
+                                                    std::string_view mask, const Pairing::Naming& naming = {}) {
   // The key of a line is a part of its text.
   if (is_secret && !(has_flat_keys(left_format) && has_flat_keys(right_format))) return std::nullopt;
-  auto changed = changed_keys(left_format, left, right_format, right, until, mask);
+  auto changed = changed_keys(left_format, left, right_format, right, until, mask, naming);
   if (!changed) return std::nullopt;
   std::vector<ComparedKey> compared;
   for (ChangedKey& each : *changed)
@@ -131,11 +132,11 @@ std::optional<ComparedConfig> compare_configs(const ReleasePtr& left, const Rele
 
 // The values of `left` that `promoted` replaces. They are listed unasked, also in the log of a pipeline, so passwords
 // are masked.
-std::vector<ComparedKey> specific_keys(const Release& left, std::string_view promoted, bool is_secret,
+std::vector<ComparedKey> specific_keys(const Release& left, std::string_view promoted, const PromotionRules& rules,
                                        const Deadline& until) {
-  if (!has_flat_keys(left.format) && (is_secret || is_credential_file(left.key.name, left.content)))
+  if (!has_flat_keys(left.format) && (rules.is_secret || is_credential_file(left.key.name, left.content)))
     return {compared_key({.key = left.key.name, .before = "", .after = ""}, true)};
-  return masked_keys(left.format, left.content, left.format, promoted, is_secret, until, kMask)
+  return masked_keys(left.format, left.content, left.format, promoted, rules.is_secret, until, kMask, rules.naming())
       .value_or(std::vector<ComparedKey>());
 }
 
@@ -151,7 +152,7 @@ ReleasePtr with_values_of_right(const ReleasePtr& left, const ReleasePtr& right,
                              .to = right->key.environment};
   auto promoted = promote_text(left->format, right->key.name, left->content, right->content, rules, until);
   if (!promoted || promoted->content == left->content) return left;
-  specific = specific_keys(*left, promoted->content, rules.is_secret, until);
+  specific = specific_keys(*left, promoted->content, rules, until);
   auto copy = std::make_shared<Release>(*left);
   copy->content = std::move(promoted->content);
   return copy;

@@ -11,7 +11,6 @@
 #include <vector>
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include "base/crypto/crypto.h"
 #include "base/text/text.h"
@@ -243,20 +242,6 @@ std::string name_of_password(const PlacedValue& value, std::string_view content)
   return printable(value.name, kLongestPasswordKey) + document_suffix(value.document);
 }
 
-Result<std::string> with_kept_password(Format format, std::string_view content, const OldPassword& password) {
-  const PlacedValue& old = password.old;
-  // set_key() would write several lines as one.
-  if (std::string_view lines = password.kept; format == Format::yaml && lines.ends_with('\n')) {
-    lines.remove_suffix(1);
-    const std::string block = fmt::format("v: |\n  {}\n", fmt::join(split(lines, '\n'), "\n  "));
-    const CopiedKey copied{.document = old.document, .key = old.key, .from = "v"};
-    if (check_format(format, block)) {
-      if (auto changed = copy_keys(format, content, block, {&copied, 1})) return changed;
-    }
-  }
-  return set_key(format, content, old.document, old.key, password.kept);
-}
-
 bool is_other_credential_file(const Release& now, const Release& then) {
   return now.content != then.content && is_credential_file(now.key.name, now.content);
 }
@@ -315,7 +300,7 @@ Result<ReleasePtr> with_current_passwords(const ReleasePtr& now, const ReleasePt
     for (const OldPassword& each : passwords) {
       if (until.passed()) return fail(errors::CompareTimeout{});
       if (repeated.contains({each.old.document, each.old.key})) continue;  // it follows its anchor
-      auto changed = with_kept_password(then->format, content, each);
+      auto changed = set_text_of_key(then->format, content, each.old.document, each.old.key, each.kept);
       if (!changed) return refuse();
       content = *std::move(changed);
     }

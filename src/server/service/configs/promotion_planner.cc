@@ -71,7 +71,7 @@ bool is_secret_value(std::string_view key, std::string_view value) {
 Result<std::vector<contract::PromotedKey>> promoted_rows(const PromotedConfig& config, Format old_format,
                                                          std::string_view before, Format new_format,
                                                          std::string_view after, bool is_one_value,
-                                                         const Deadline& until) {
+                                                         const PropertyPatterns& specific, const Deadline& until) {
   std::vector<contract::PromotedKey> rows;
   if (before == after && old_format == new_format) return rows;
   const std::string& name = config.key.name;
@@ -80,7 +80,8 @@ Result<std::vector<contract::PromotedKey>> promoted_rows(const PromotedConfig& c
     rows.push_back({name, std::string(kMask), std::string(kMask)});
     return rows;
   }
-  auto changed = changed_keys(old_format, before, new_format, after, until, kMask);
+  const PromotionRules rules{.specific = specific, .from = config.from.environment, .to = config.key.environment};
+  auto changed = changed_keys(old_format, before, new_format, after, until, kMask, rules.naming());
   if (!changed) return fail(errors::PromotionTimeout{});
   for (ChangedKey& row : *changed) {
     const bool moved = row.kind == ChangedKey::Kind::moved;
@@ -259,7 +260,7 @@ Result<std::optional<PlannedContent>> PromotionPlanner::plan_text(const Promotio
   if (there.content) {
     const bool is_one_value = promoted.kept == std::vector{job.key.name} || promoted.given.contains(job.key.name);
     TRY(config.kept_values,
-        promoted_rows(config, source.format, promoted.content, source.format, content, is_one_value, until_));
+        promoted_rows(config, source.format, promoted.content, source.format, content, is_one_value, stays_, until_));
     std::erase_if(config.kept_values, [&](const contract::PromotedKey& row) {
       return is_among(promoted.given, row.key) || (!chosen_.empty() && !chosen_.select(without_document(row.key)));
     });
@@ -324,11 +325,18 @@ Result<> PromotionPlanner::compare_with_target(const ReleasePtr& target, const P
     return {};
   } else {
     TRY(config.keys,
-        promoted_rows(config, target->format, target->content, planned.format, planned.content, false, until_));
+        promoted_rows(config, target->format, target->content, planned.format, planned.content, false, stays_, until_));
     config.result = config.keys.empty() ? Promoted::text : Promoted::keys;
     // In the place of a missing value, the content has that of the source.
     const std::set<std::string> missing(config.missing.begin(), config.missing.end());
     std::erase_if(config.keys, [&](const contract::PromotedKey& row) { return is_among(missing, row.key); });
+    // A value that is promoted with the names of the target differs from the source, but is not kept.
+    std::set<std::pair<std::string_view, std::string_view>> promoted;
+    for (const contract::PromotedKey& row : config.keys)
+      if (row.after && *row.after != kMask) promoted.emplace(row.key, *row.after);
+    std::erase_if(config.kept_values, [&](const contract::PromotedKey& row) {
+      return row.before && promoted.contains({row.key, *row.before});
+    });
   }
   if (!request_.with_diff || planned.secret || !config.missing.empty()) return {};
   config.diff = unified_diff(

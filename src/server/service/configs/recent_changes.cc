@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "base/text/text.h"
+#include "documents/keys/shortened_values.h"
 #include "server/service/authorization.h"
 #include "server/service/cluster/cluster_instances.h"
 #include "server/service/configs/compare.h"
@@ -20,7 +21,6 @@ namespace cc::service {
 namespace {
 
 constexpr std::size_t kMaxRecentChanges = 100, kListedPlaces = 10, kKeysOfRecentChange = 5;
-constexpr std::size_t kLongestSummaryText = 200;  // bytes
 
 state::ChangeFilter change_filter(const identity::Caller& caller, const contract::RecentChangesQuery& query) {
   state::ChangeFilter filter{
@@ -120,8 +120,9 @@ void summarize_keys(const Release& before, const Release& after, bool is_secret,
     key.key = printable(key.key, kLongestSummaryText);
     key.item = sealing::has_sealed_values(key.item) ? "" : printable(key.item, kLongestSummaryText);
     for (std::optional<std::string>* value : {&key.left, &key.right}) {
-      if (*value) *value = is_encrypted ? std::string(kMask) : printable(**value, kLongestSummaryText);
+      if (*value && is_encrypted) *value = std::string(kMask);
     }
+    shorten_values(key.left, key.right, kLongestSummaryText);
     into.keys.push_back(std::move(key));
   }
 }
