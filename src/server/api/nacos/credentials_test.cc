@@ -23,8 +23,14 @@ TEST(NacosLoginCache, CountsAWrongGuessThatIsNeverHashed) {
   ASSERT_TRUE(node.run(log_in("password of ann")));
 
   const auto busy = std::make_shared<std::latch>(1);
-  for (std::size_t i = 0; i < service::Workers::kPasswords; ++i)
-    asio::post(context.workers.of(service::Work::password), [busy] { busy->wait(); });
+  const auto begun = std::make_shared<std::latch>(service::Workers::kPasswords);
+  for (std::size_t i = 0; i < service::Workers::kPasswords; ++i) {
+    asio::post(context.workers.of(service::Work::password), [busy, begun] {
+      begun->count_down();
+      busy->wait();
+    });
+  }
+  begun->wait();  // the worker of the first login could still take the guess
   EXPECT_TRUE(node.run(log_in("password of ann"))) << "needs no worker";
   const auto guess = node.start(log_in("a guess"));
   node.settle();
