@@ -146,7 +146,7 @@ inline constexpr Operation<GrayChange, ShownGrayRelease> kPutGrayRelease{
          "shares. If the total exceeds 100, the response is 412 with the available percentage. Everything except the "
          "content is also changed for the other gray releases of its group, for which the caller needs the same "
          "permission. If-Match and If-None-Match refer to the gray release, not to the config.",
-     .accepts = kChange,
+     .accepts = kChange | kPipeline,
      .successes = {{{200, "The gray release was changed"}, {201, "The gray release was started"}}},
      .further_errors = {404, 412}}};
 
