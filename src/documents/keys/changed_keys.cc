@@ -224,7 +224,7 @@ class TextLines {
 
   TextLines(Format format, std::string_view content) : is_xml_(format == Format::xml) {
     for (TextValue& value : values_in_text(format, content))
-      if (value.value.data() != nullptr) values_.emplace(value.value.data(), std::move(value));
+      if (value.value.data() != nullptr) values_.emplace(value.value.begin(), std::move(value));
     const std::vector<bool> is_data = is_xml_ ? data_of_xml(content) : std::vector(content.size(), true);
     const auto is_layout = [&](const char& c) {
       return !is_data[static_cast<std::size_t>(&c - content.data())] && trim({&c, 1}).empty();

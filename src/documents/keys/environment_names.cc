@@ -83,7 +83,7 @@ std::string without_environments(std::string_view name, std::string_view from, s
                                                   [](std::string_view each) { return each.size(); });
   if (found.empty()) return std::string(name);
   if (found.size() == name.size()) return "(environment)";
-  std::string_view before(name.data(), found.data()), after = name.substr(before.size() + found.size());
+  std::string_view before(name.begin(), found.begin()), after = name.substr(before.size() + found.size());
   constexpr std::string_view kSeparators = "-_. ";
   if (!before.empty() && kSeparators.contains(before.back())) {
     before.remove_suffix(1);
@@ -115,7 +115,7 @@ std::optional<std::string> with_names_of_target(std::string_view in_source, std:
     if (here <= there) continue;
     const auto others = of_target.find(without_environments(name, from, to));
     if (there == 0 && others != of_target.end() && others->second.size() == 1) {
-      text.append(std::exchange(copied, name.data() + name.size()), name.data()).append(*others->second.begin());
+      text.append(std::exchange(copied, name.data() + name.size()), name.begin()).append(*others->second.begin());
     } else if (!of_target.empty() || (there == 0 && is_one_line && is_written_as_name(name, in_source))) {
       return std::nullopt;
     }

@@ -30,7 +30,7 @@ struct ValueRun {
 using ValueRuns = std::vector<ValueRun>;
 
 std::string_view spanning(std::string_view first, std::string_view last) {
-  return {first.data(), last.data() + last.size()};
+  return {first.begin(), last.end()};
 }
 
 ValueRuns runs_in(Format format, std::string_view content, const PromotionRules& rules) {
@@ -84,7 +84,7 @@ class KeylessText {
     const char* from = source_.data();
     for (const auto& [position, edit] : sorted) {
       if (edit.old.data() < from) continue;  // within an element that was removed
-      out_.content.append(from, edit.old.data()).append(edit.text);
+      out_.content.append(from, edit.old.begin()).append(edit.text);
       from = edit.old.data() + edit.old.size();
     }
     out_.content.append(from, source_.data() + source_.size());

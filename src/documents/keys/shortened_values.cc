@@ -108,7 +108,7 @@ void shorten_values(std::optional<std::string>& before, std::optional<std::strin
   for (bool is_first = true;
        const TwoTexts& difference : is_compared ? differences_of_values(values) : std::vector{values}) {
     const std::string context =
-        context_of_differences({equal, difference[0].data()}, !std::exchange(is_first, false), true);
+        context_of_differences({equal, difference[0].begin()}, !std::exchange(is_first, false), true);
     equal = difference[0].data() + difference[0].size();
     has_dropped_one = is_full;
     for (std::size_t side = 0; side < 2; ++side) {

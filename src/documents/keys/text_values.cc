@@ -223,7 +223,7 @@ std::vector<TextValue> values_in_text(Format format, std::string_view content) {
 }
 
 std::string written_value(Format format, const TextValue& old, std::string_view value) {
-  std::string out(old.written.data(), old.value.data());
+  std::string out(old.written.begin(), old.value.begin());
   for (const char c : value) {
     if (format == Format::xml && std::string_view("&<>\"'").contains(c)) {
       out += "&#" + std::to_string(static_cast<int>(c)) + ";";

@@ -487,7 +487,7 @@ std::string_view directive_with_name(std::string_view line) {
   std::string_view rest = line;
   for (std::size_t i = 0; i < kMaxWords; ++i) {
     const std::string_view word = rest.substr(0, rest.find_first_of(name_follows ? " \t=" : " \t"));
-    const std::string_view directive(line.data(), word.data() + word.size());
+    const std::string_view directive(line.begin(), word.end());
     rest = trim(rest.substr(word.size()));
     if (word.empty() || rest.empty() || !has_only_letters_digits_and(word, name_follows ? "._-$\"'" : "._-") ||
         std::ranges::count(word, '"') == 1 || std::ranges::count(word, '\'') == 1 || is_word_in(word, "bearer basic") ||
@@ -518,7 +518,7 @@ std::string_view rule_around(std::string_view key) {
   bool is_evaluator = false;  // flagd names its shared rules below "$evaluators"
   std::string_view rule;
   any_part(key, ".[", [&](std::string_view name) {
-    if (is_evaluator || is_word_in(name, kNamesOfRules)) rule = {key.data(), name.data() + name.size()};
+    if (is_evaluator || is_word_in(name, kNamesOfRules)) rule = {key.begin(), name.end()};
     is_evaluator = name == "$evaluators";
     return !rule.empty();
   });

@@ -84,7 +84,7 @@ std::string with_parts(std::string_view text, std::vector<std::pair<std::string_
   std::string result;
   const char* from = text.data();
   for (const auto& [part, replacement] : parts)
-    result.append(std::exchange(from, part.data() + part.size()), part.data()).append(replacement);
+    result.append(std::exchange(from, part.data() + part.size()), part.begin()).append(replacement);
   return result.append(from, text.data() + text.size());
 }
 
@@ -238,7 +238,7 @@ class PasswordSearch {
 std::string name_of_password(const PlacedValue& value, std::string_view content) {
   // What looks like a name can be a part of the password.
   if (value.text && (value.text->name == kUnnamedLine || is_plain_secret("", value.text->name)))
-    return fmt::format("line {}", std::count(content.data(), value.text->written.data(), '\n') + 1);
+    return fmt::format("line {}", std::count(content.begin(), value.text->written.begin(), '\n') + 1);
   return printable(value.name, kLongestPasswordKey) + document_suffix(value.document);
 }
 
