@@ -11,7 +11,6 @@
 #include <vector>
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include "base/crypto/crypto.h"
 #include "base/text/text.h"
@@ -85,7 +84,7 @@ std::string with_parts(std::string_view text, std::vector<std::pair<std::string_
   std::string result;
   const char* from = text.data();
   for (const auto& [part, replacement] : parts)
-    result.append(std::exchange(from, part.data() + part.size()), part.data()).append(replacement);
+    result.append(std::exchange(from, part.data() + part.size()), part.begin()).append(replacement);
   return result.append(from, text.data() + text.size());
 }
 
@@ -239,22 +238,8 @@ class PasswordSearch {
 std::string name_of_password(const PlacedValue& value, std::string_view content) {
   // What looks like a name can be a part of the password.
   if (value.text && (value.text->name == kUnnamedLine || is_plain_secret("", value.text->name)))
-    return fmt::format("line {}", std::count(content.data(), value.text->written.data(), '\n') + 1);
+    return fmt::format("line {}", std::count(content.begin(), value.text->written.begin(), '\n') + 1);
   return printable(value.name, kLongestPasswordKey) + document_suffix(value.document);
-}
-
-Result<std::string> with_kept_password(Format format, std::string_view content, const OldPassword& password) {
-  const PlacedValue& old = password.old;
-  // set_key() would write several lines as one.
-  if (std::string_view lines = password.kept; format == Format::yaml && lines.ends_with('\n')) {
-    lines.remove_suffix(1);
-    const std::string block = fmt::format("v: |\n  {}\n", fmt::join(split(lines, '\n'), "\n  "));
-    const CopiedKey copied{.document = old.document, .key = old.key, .from = "v"};
-    if (check_format(format, block)) {
-      if (auto changed = copy_keys(format, content, block, {&copied, 1})) return changed;
-    }
-  }
-  return set_key(format, content, old.document, old.key, password.kept);
 }
 
 bool is_other_credential_file(const Release& now, const Release& then) {
@@ -315,7 +300,7 @@ Result<ReleasePtr> with_current_passwords(const ReleasePtr& now, const ReleasePt
     for (const OldPassword& each : passwords) {
       if (until.passed()) return fail(errors::CompareTimeout{});
       if (repeated.contains({each.old.document, each.old.key})) continue;  // it follows its anchor
-      auto changed = with_kept_password(then->format, content, each);
+      auto changed = set_text_of_key(then->format, content, each.old.document, each.old.key, each.kept);
       if (!changed) return refuse();
       content = *std::move(changed);
     }
