@@ -2,6 +2,7 @@
 #pragma once
 
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <unordered_map>
@@ -10,6 +11,7 @@
 #include "base/clock.h"
 #include "base/result.h"
 #include "model/roles.h"
+#include "server/identity/owner.h"
 
 namespace cc::identity {
 
@@ -28,6 +30,13 @@ struct Caller {
   std::string workload{};              // the pod or job whose token stands for the access key: Workload::description
   std::string shared_application{};    // setting security.shared_application, for messages
   std::string source{};                // Workload::source
+  std::optional<Owner> key_owner{};    // of an access key: Owner::of_key()
+
+  // Whose quotas its requests from this address use.
+  Owner owner(std::string_view address) const {
+    if (key_owner) return *key_owner;
+    return kind == Kind::anonymous ? Owner::of_address(address) : Owner::of_user(name);
+  }
 
   // Whether the caller has the permission there. Empty environment or application: not for a specific one.
   bool may(Permission permission, std::string_view environment = {}, std::string_view application = {}) const;
