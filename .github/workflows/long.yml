@@ -16,7 +16,7 @@ jobs:
       fail-fast: false
       matrix:
         suite:
-          [sanitized-integration, faults, services, console, operations, chart, fuzz, frameworks, originals, stack,
+          [sanitized-integration, faults, services, console, operations, chart, fuzz, frameworks, originals, stack, vault,
            bit-flips, drill, containers, image-from-source, kubernetes, pod-tokens, deploy, deploy-13, fresh, under-load,
            tsan, soak, simulation, tidy, bench]
     uses: ./.github/workflows/debian.yml

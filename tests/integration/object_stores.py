@@ -88,7 +88,7 @@ class Swift:
         self._ports.close()
 
 
-class _InMemory:
+class InMemory:
     """Objects by name, in this process; subclasses answer(handler, body)."""
 
     def __init__(self):
@@ -134,11 +134,12 @@ class _InMemory:
         )
 
 
-class Azure(_InMemory):
-    """As much of the Blob Storage as is needed, at /ACCOUNT, with a shared key or a shared access signature."""
+class Azure(InMemory):
+    """As much of the Blob Storage as is needed, at /ACCOUNT, with a shared key, a shared access signature or a token."""
 
     ACCOUNT, SAS = "account", "sv=2021-06-08&sig=c2lnbmVk%2Fby%2Btests"
     KEY = base64.b64encode(bytes(range(64))).decode()
+    BEARER = "token-of-an-identity"
 
     def __init__(self, with_sas=False):
         self.with_sas, self.blocks = with_sas, {}
@@ -151,6 +152,8 @@ class Azure(_InMemory):
         return {"type": "azure", "credentials": f"AccountName={self.ACCOUNT};AccountKey={self.KEY};{endpoint}"}
 
     def _is_known(self, handler, query):
+        if handler.headers["Authorization"] == f"Bearer {self.BEARER}":
+            return True
         if self.with_sas:
             return (
                 all(query.get(name) == values[0] for name, values in urllib.parse.parse_qs(self.SAS).items())
@@ -213,7 +216,7 @@ class Azure(_InMemory):
         return handler.reply(201, {"Content-MD5": sum_of})
 
 
-class Google(_InMemory):
+class Google(InMemory):
     """The required part of Google Cloud Storage, with its token server. `valid` contains the accepted tokens."""
 
     EMAIL = "backups@project.iam.example"

@@ -16,6 +16,7 @@ from command import Command
 from node import SLOWNESS, Node, free_port, wait_until
 from token_issuer import GITHUB, RUNNER_TOKEN, Issuer, Key, answer_with_keys, encoded, pod
 
+DAY = 86400
 SHORT = 0.6 * SLOWNESS  # seconds that a token lives whose expiry a test waits for
 
 
@@ -125,14 +126,19 @@ def test_refuses_tokens_that_are_forged_or_not_valid_here(node, admin, issuer, a
         (issuer.token(sub=app, aud="config-center.evil"), "workloads.audiences"),
         (issuer.token(sub=app, aud=None), "no aud"),
         (issuer.token(sub=app, exp=None), "no exp"),
-        (issuer.token(sub=app, exp="never"), "no exp"),
-        (issuer.token(sub=app, nbf=None), "no nbf"),
+        (issuer.token(sub=app, exp="never"), "exp is not a time"),
+        (issuer.token(sub=app, nbf="later"), "nbf is not a time"),
+        (issuer.token(sub=app, seconds=2 * DAY), "max_lifetime"),
+        (issuer.token(sub=app, seconds=2 * DAY, iat=None, nbf=None), "max_lifetime"),
+        (issuer.token(sub=app, seconds=2 * DAY, iat=time.time() + 2 * DAY), "max_lifetime"),
+        (issuer.token(sub=app, iat=time.time() - 2 * DAY), "max_lifetime"),
         (issuer.token(sub=app, seconds=-1), "expired"),
         (issuer.token(sub=app, nbf=time.time() + 1800), "not valid yet"),
     ]:
         assert why in refusal(node, token)
     assert set(issuer.requests) <= {"/.well-known/openid-configuration", "/keys", "/token"}
-    Client(node, good).get("/v1/whoami", expect=200)
+    for token in (good, issuer.token(sub=app, nbf=None), issuer.token(sub=app, seconds=DAY, nbf=None, iat=None)):
+        Client(node, token).get("/v1/whoami", expect=200)
 
 
 def test_a_refusal_names_the_claim_only_to_the_owner(node, admin, issuer, app):
@@ -178,6 +184,72 @@ def test_a_job_needs_approvals_and_is_named_in_the_audit_log(node, admin, make_u
     assert admin.items("/v1/audit", target=made["id"])[0]["after"]["workload"] == made["workload"]
     admin.put(f"/v1/users/{owner.name}", {"disabled": True}, expect=200)
     assert "paused" in refusal(node, job.token)
+
+
+def test_a_rule_of_another_application_takes_nothing_away(node, admin, make_user, issuer, app):
+    admin.put(f"/v1/environments/{app}", {}, expect=201)
+    key, toy, rule = f"{app}/{app}/default/a.yaml", f"dev/toy-{app}/default/a.yaml", {"repository": f"{app}/shop"}
+    stranger = make_user("admin", environment="dev", application=f"toy-{app}")
+    foreign = create_key(stranger, f"toy-{app}", {"repository": f"{app}/*"}, environment="dev", role="publisher")
+    own = create_key(admin, app, rule, environment=app, role="publisher")
+    job = Client(node, issuer.token(**rule))
+    for each, made in ((key, own), (toy, foreign)):
+        job.publish(each, "a: 1\n")
+        assert job.items(f"/v1/releases/{each}")[0]["author"] == f"key:{made['id']}"
+    refused = job.put(config(f"dev/{app}/default/a.yaml"), "a: 1\n", expect=403).error[1]
+    assert own["id"] in refused and foreign["id"] in refused
+    admin.delete(f"/v1/keys/{own['id']}", expect=200)
+    job.get(config(key), expect=403)
+
+
+def test_the_creator_of_the_key_that_allows_a_change_cannot_approve_it(node, admin, make_user, issuer, app):
+    admin.put(f"/v1/environments/{app}", {"approvals": 1}, expect=201)
+    owner = make_user("admin")
+    create_key(admin, app, {"sub": app}, environment="dev", role="publisher")
+    create_key(owner, app, {"sub": app}, environment=app, role="publisher")
+    job = Client(node, issuer.token(sub=app))
+    request = open_request(job, f"{app}/{app}/default/a.yaml")
+    review(owner, request, expect=403)
+    review(admin, request)
+    publish(job, request)
+
+
+def test_a_job_reads_with_one_key_and_changes_with_another(node, admin, issuer, app, key, tmp_path):
+    admin.put(f"/v1/environments/{app}", {}, expect=201)
+    admin.publish(key, "a: 1\n")
+    create_key(admin, app, {"sub": app}, environment="dev")
+    for application in (app, "other"):
+        create_key(admin, application, {"sub": app}, environment=app, role="publisher")
+    job = Command(tmp_path, node, CONFIG_CENTER_TOKEN=issuer.token(sub=app))
+    job("promote", f"dev/{app}", app, "--yes")
+
+    for application in (app, "other"):
+        (tmp_path / "files" / application / "default").mkdir(parents=True)
+        (tmp_path / "files" / application / "default" / "b.yaml").write_text("b: 1\n")
+    assert "one access key must allow" in job("apply", "files", "--to", app, "--yes", expect=5).stderr
+
+
+def test_a_key_reveals_only_in_its_own_applications(node, admin, issuer, app, key):
+    admin.publish(key, "a: hidden\n", secret="true")
+    create_key(admin, "toy", {"sub": app}, secrets=True)
+    create_key(admin, app, {"sub": app}, secrets=False)
+    web = Client(node, issuer.token(sub=app))
+    assert b"hidden" not in web.get(config(key)).body
+    create_key(admin, app, {"sub": app}, secrets=True)
+    assert web.read(key).body == b"a: hidden\n"
+
+
+def test_an_issuer_names_its_claim_for_the_owner_and_its_longest_lifetime(make_node, issuer):
+    setting = [{"name": "ci", "issuer": issuer.url, "owner_claim": "workspace", "max_lifetime": "7d"}]
+    node = make_node(workloads_issuers=json.dumps(setting))
+    create_key(log_in(node), "shop", {"workspace": "acme*"}, expect=400)
+    create_key(log_in(node), "shop", {"workspace": "acme", "branch": "release-*"})
+    assert (
+        answer_with_keys(Client(node, issuer.token(seconds=6 * DAY, workspace="acme", branch="release-7"))).status
+        == 200
+    )
+    assert "claim branch" in refusal(node, issuer.token(workspace="acme", branch="main"))
+    assert "workspace=evil" in refusal(node, issuer.token(workspace="evil", branch="release-7"))
 
 
 def test_streams_end_with_the_key_and_with_the_token(node, admin, issuer, app, key):

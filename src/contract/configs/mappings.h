@@ -70,7 +70,8 @@ inline constexpr Operation<Nothing, Mappings> kListMappings{
      .id = "listMappings",
      .tag = "Places",
      .summary = "List the mappings of names",
-     .description = "Mappings to environments and applications in which the caller may read nothing are omitted.",
+     .description = "Mappings to places and configs in which the caller may read nothing are omitted. A caller who may "
+                    "edit drafts gets all mappings of dataIds, because an import needs them.",
      .accepts = kConsistency,
      .successes = {{{200, "All mappings, by kind and name"}}}}};
 

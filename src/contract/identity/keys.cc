@@ -47,7 +47,7 @@ Record describe(Of<AccessKey> of) {
           "only while its creator has all its permissions.")
           .if_set(),
       member<&T::created_by>("created_by", "The user who created it"), member<&T::created>("created"),
-      hidden<&T::secret_hash>(), hidden<&T::sealed>(), hidden<&T::revision>());
+      hidden<&T::secret_hash>(), hidden<&T::text>(), hidden<&T::revision>());
 }
 
 Record describe(Of<WorkloadRule> of) {
@@ -59,7 +59,8 @@ Record describe(Of<WorkloadRule> of) {
        .example = R"({"issuer": "github", "claims": {"repository": ["acme/shop"], "ref": ["refs/tags/*"]}})"},
       member<&T::issuer>("issuer", "Its name in the setting workloads.issuers"),
       member<&T::claims>("claims",
-                         "A token needs one of the values in each claim. A value may end in /*. Nested "
+                         "A token needs one of the values in each claim. A value may contain one *; in the claim that "
+                         "names the owner, only as /* at the end. Nested "
                          "claims have their path as name: kubernetes.io/namespace"));
 }
 

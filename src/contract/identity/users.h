@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "contract/identity/dependent.h"
@@ -54,10 +55,14 @@ struct GrantRequest {
 };
 Record describe(Of<GrantRequest>);
 
+inline constexpr std::string_view kAboutRolesOfOthers =
+    "Of other users, only those roles are shown that apply somewhere in what the caller administers.";
+
 inline constexpr Operation<PageRequest, Page<ShownUser>> kListUsers{{.path = "/v1/users",
                                                                      .id = "listUsers",
                                                                      .tag = "Identity",
                                                                      .summary = "List users",
+                                                                     .description = kAboutRolesOfOthers,
                                                                      .accepts = kConsistency,
                                                                      .successes = {{{200, "All users, by name"}}}}};
 
@@ -65,6 +70,7 @@ inline constexpr Operation<UserName, ShownUser> kReadUser{{.path = "/v1/users/{n
                                                            .id = "readUser",
                                                            .tag = "Identity",
                                                            .summary = "Read a user",
+                                                           .description = kAboutRolesOfOthers,
                                                            .accepts = kConsistency,
                                                            .successes = {{{200, "The user"}}},
                                                            .further_errors = {404}}};

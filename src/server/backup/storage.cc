@@ -1,6 +1,7 @@
 #include "server/backup/storage.h"
 
 #include <array>
+#include <optional>
 
 #include <fmt/format.h>
 
@@ -10,6 +11,7 @@
 #include "server/backup/local_storage.h"
 #include "server/backup/object_store/azure.h"
 #include "server/backup/object_store/gcs.h"
+#include "server/backup/object_store/pod_identity.h"
 #include "server/backup/object_store/s3.h"
 
 namespace cc::backup {
@@ -40,7 +42,11 @@ Result<SigningKey> signing_key(const StorageOptions& options) {
 
 Result<std::shared_ptr<Storage>> open_s3(const StorageOptions& options, S3Options how, const Clock& clock) {
   TRY(how.bucket, parse_bucket(options.path));
-  TRY(how.key, signing_key(options));
+  how.pod = find_pod_identity(options);
+  how.key.region = options.region;
+  if (!how.pod) {
+    TRY(how.key, signing_key(options));
+  }
   const bool given = !options.endpoint.empty();
   TRY(how.endpoint,
       parse_endpoint(given ? options.endpoint : fmt::format("https://s3.{}.amazonaws.com", options.region)));
@@ -51,22 +57,31 @@ Result<std::shared_ptr<Storage>> open_s3(const StorageOptions& options, S3Option
 
 Result<std::shared_ptr<Storage>> open_azure(const StorageOptions& options, HttpClient::Options web,
                                             const Clock& clock) {
-  AzureOptions how{.web = std::move(web)};
+  AzureOptions how{.web = std::move(web), .pod = find_pod_identity(options)};
   TRY(how.container, parse_bucket(options.path));
-  TRY(how.account, parse_connection_string(options.credentials, options.endpoint));
+  if (how.pod) {
+    if (options.endpoint.empty()) return fail(errors::AzureIdentityNeedsEndpoint{});
+    TRY(how.account.endpoint, parse_endpoint(options.endpoint));
+    how.account.name = account_name_in(how.account.endpoint);
+  } else {
+    TRY(how.account, parse_connection_string(options.credentials, options.endpoint));
+  }
   return azure(std::move(how), clock);
 }
 
 Result<std::shared_ptr<Storage>> open_gcs(const StorageOptions& options, HttpClient::Options web, const Clock& clock) {
-  if (!trim(options.credentials).starts_with('{')) {
+  const std::optional<PodIdentity> pod = find_pod_identity(options);
+  if (!pod && !trim(options.credentials).starts_with('{')) {
     StorageOptions as_s3 = options;
     if (as_s3.endpoint.empty()) as_s3.endpoint = kGoogleEndpoint;
     as_s3.region = "auto";
     return open_s3(as_s3, {.scheme = "gs", .web = std::move(web)}, clock);
   }
-  GcsOptions how{.web = std::move(web)};
+  GcsOptions how{.web = std::move(web), .pod = pod};
   TRY(how.bucket, parse_bucket(options.path));
-  TRY(how.account, parse_service_account(options.credentials));
+  if (!pod) {
+    TRY(how.account, parse_service_account(options.credentials));
+  }
   TRY(how.endpoint, parse_endpoint(options.endpoint.empty() ? kGoogleEndpoint : options.endpoint));
   return gcs(std::move(how), clock);
 }

@@ -59,7 +59,7 @@ struct StorageOptions {
   std::string endpoint;                       // http://… or https://…; empty for the provider's default
   std::string region;                         // for S3
   std::string addressing = "automatic";       // for S3: path, virtual, or automatic (path if there is an endpoint)
-  std::string credentials;                    // see docs/operators/backup.md for each type
+  std::string credentials;                    // docs/operators/backup.md; empty: the identity of the pod
   std::string ca_file;                        // PEM; empty for the system's CA certificates
   std::chrono::milliseconds timeout{30'000};  // for a response without progress
 };

@@ -1,6 +1,8 @@
 #include "server/identity/caller.h"
 
 #include <algorithm>
+#include <set>
+#include <utility>
 
 #include "model/scope_phrase.h"
 #include "server/identity/errors.h"
@@ -98,6 +100,36 @@ Phrase advice_for_key(const Caller& key, Permission permission) {
   return errors::KeyOnlyReads{};
 }
 
+std::vector<std::string> key_ids_of(const Caller& workload) {
+  constexpr std::size_t kNamedKeys = 5;
+  std::vector<std::string> ids;
+  for (const CallerPtr& key : workload.keys) {
+    ids.push_back(ids.size() < kNamedKeys ? key->name.substr(key->name.find(':') + 1) : "…");
+    if (ids.size() > kNamedKeys) break;
+  }
+  return ids;
+}
+
+bool is_permission_to_change(Permission permission) {
+  return permission != Permission::read && permission != Permission::reveal && permission != Permission::read_draft &&
+         permission != Permission::read_audit;
+}
+
+// In the order of the keys, each once.
+std::vector<Grant> grants_of_keys(const std::vector<CallerPtr>& keys) {
+  std::vector<Grant> all;
+  std::set<Grant> known;
+  for (const CallerPtr& key : keys) {
+    for (const Grant& grant : key->grants) {
+      if (known.insert(grant).second) all.push_back(grant);
+      // A key that reveals must not reveal what another key reads.
+      const Grant secrets{.role = Role::secrets, .scope = grant.scope};
+      if (key->reveals_what_it_reads && known.insert(secrets).second) all.push_back(secrets);
+    }
+  }
+  return all;
+}
+
 }  // namespace
 
 bool Caller::may(Permission permission, std::string_view environment, std::string_view application) const {
@@ -140,6 +172,15 @@ Result<> Caller::require(Permission permission, std::string_view environment, st
   if (kind == Kind::anonymous) {
     return fail(errors::LoginRequired{.action = action});
   }
+  if (!keys.empty()) {
+    const ErrorValue wanted = everywhere ? action : errors::ActionInScope{.action = action, .scope = where};
+    const Caller* whole = this;
+    while (whole->wider)
+      whole = whole->wider.get();
+    if (whole->may(permission, environment, application))
+      return fail(errors::WorkloadChangeNeedsOneKey{.name = key_ids_of(*this).front(), .action = wanted});
+    return fail(errors::WorkloadKeysLackPermission{.names = key_ids_of(*whole), .action = wanted});
+  }
   if (kind == Kind::access_key) {
     return fail(errors::AccessKeyLacksPermission{
         .name = std::string_view(name).substr(name.find(':') + 1),
@@ -149,6 +190,39 @@ Result<> Caller::require(Permission permission, std::string_view environment, st
   const std::string_view role = to_string(least_role(permission));
   if (everywhere) return fail(errors::UserLacksPermission{.name = name, .action = action, .role = role});
   return fail(errors::UserLacksPermissionInScope{.name = name, .action = action, .scope = where, .role = role});
+}
+
+Caller join_keys(std::vector<CallerPtr> keys) {
+  Caller joined = *keys.front();
+  if (keys.size() == 1) return joined;
+  joined.grants = grants_of_keys(keys);
+  joined.reveals_what_it_reads = false;
+  std::set<Owner> owners;
+  for (const CallerPtr& key : keys) {
+    owners.insert(key->owner({}));
+    if (key->expires != Wall{} && (joined.expires == Wall{} || key->expires < joined.expires))
+      joined.expires = key->expires;
+  }
+  joined.key_owner = Owner::of_all(owners);
+  joined.keys = std::move(keys);
+  return joined;
+}
+
+void narrow_to_keys_that_allow(CallerPtr& caller, Permission permission, std::string_view environment,
+                               std::string_view application) {
+  if (caller->keys.size() < 2 || !is_permission_to_change(permission)) return;
+  const auto lacks = [&](const CallerPtr& key) { return !key->may(permission, environment, application); };
+  if (std::ranges::none_of(caller->keys, lacks) || std::ranges::all_of(caller->keys, lacks)) return;
+  Caller narrow = *caller;
+  std::erase_if(narrow.keys, lacks);
+  narrow.name = narrow.keys.front()->name;
+  narrow.grants = grants_of_keys(narrow.keys);
+  for (const Grant& grant : caller->grants) {
+    if (grant.role == Role::secrets) narrow.grants.push_back(grant);
+    if (allows(grant.role, Permission::read)) narrow.grants.push_back({.role = Role::viewer, .scope = grant.scope});
+  }
+  narrow.wider = caller;
+  caller = std::make_shared<const Caller>(std::move(narrow));
 }
 
 }  // namespace cc::identity

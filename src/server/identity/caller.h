@@ -24,6 +24,7 @@ struct Caller {
   std::string token_id;       // id of the JWT, for revoking it
   Wall expires{};             // expiry of the credential; the caller must not be used after it
   Wall renewable_until{};     // of a token: Claims::renewable_until
+  std::string token_key{};    // of a token: Claims::public_key
   std::shared_ptr<const Departments> departments;
   bool anonymous_may_read = false;     // setting security.anonymous_read; not for secret configs
   bool reveals_what_it_reads = false;  // AccessKey::secrets, unless it is delegated: then it has grants of secrets
@@ -31,6 +32,10 @@ struct Caller {
   std::string shared_application{};    // setting security.shared_application, for messages
   std::string source{};                // Workload::source
   std::optional<Owner> key_owner{};    // of an access key: Owner::of_key()
+  // Of a workload that several access keys accept: the caller of each, by priority. It has the name of the first, and
+  // the grants of all.
+  std::vector<std::shared_ptr<const Caller>> keys{};
+  std::shared_ptr<const Caller> wider{};  // what narrow_to_keys_that_allow() has made this one from
 
   // Whose quotas its requests from this address use.
   Owner owner(std::string_view address) const {
@@ -51,5 +56,14 @@ struct Caller {
   ErrorValue phrase_of(const Scope& scope) const;
 };
 using CallerPtr = std::shared_ptr<const Caller>;
+
+// The caller for a workload that all these access keys accept. requires: `keys` is not empty
+Caller join_keys(std::vector<CallerPtr> keys);
+
+// A change has one actor, which must be allowed all of it. So a workload with several access keys goes on with those
+// that have this permission; with the others it still reads. Does nothing for other callers, for permissions that
+// change nothing, or if the permission is missing. References to the old caller stay valid while the new one exists.
+void narrow_to_keys_that_allow(CallerPtr& caller, Permission permission, std::string_view environment,
+                               std::string_view application);
 
 }  // namespace cc::identity

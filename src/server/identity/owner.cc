@@ -1,5 +1,6 @@
 #include "server/identity/owner.h"
 
+#include "base/crypto/crypto.h"
 #include "model/roles.h"
 #include "server/identity/address.h"
 
@@ -12,6 +13,14 @@ Owner Owner::of_key(const AccessKey& key) {
 
 Owner Owner::of_address(std::string_view address) {
   return Owner("net/" + network_of(address));
+}
+
+Owner Owner::of_all(const std::set<Owner>& owners) {
+  if (owners.size() == 1) return *owners.begin();
+  std::string all;
+  for (const Owner& each : owners)
+    all += each.text() + '\n';
+  return Owner("keys/" + sha256_hex(all).substr(0, 16));
 }
 
 }  // namespace cc::identity

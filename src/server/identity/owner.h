@@ -3,6 +3,7 @@
 #pragma once
 
 #include <compare>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -23,6 +24,9 @@ class Owner {
   static Owner of_key(const AccessKey& key);
   // For a caller without a login: the network of its address (network_of()).
   static Owner of_address(std::string_view address);
+  // For a workload whose access keys have these owners. With several, it is none of them: otherwise the creator of a
+  // rule could use up the quotas of all workloads that it matches. requires: not empty
+  static Owner of_all(const std::set<Owner>& owners);
 
   // "ann", "app/shop", "env/prod" or "net/10.0.0.7"; the name of a user has no '/'. The same on all nodes.
   const std::string& text() const { return text_; }

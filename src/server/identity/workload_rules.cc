@@ -5,6 +5,7 @@
 #include <optional>
 #include <string_view>
 #include <tuple>
+#include <unordered_map>
 #include <utility>
 
 #include <fmt/format.h>
@@ -30,11 +31,10 @@ constexpr std::array<std::string_view, 10> kOwnerClaims{"sub",
                                                         "namespace_id",
                                                         "namespace_path"};
 
-// Empty if there is none.
-std::string owner_claim_of(const WorkloadRule& rule) {
-  const auto* const found = std::ranges::find_if(
-      kOwnerClaims, [&](std::string_view name) { return rule.claims.contains(std::string(name)); });
-  return found == kOwnerClaims.end() ? std::string() : std::string(*found);
+std::vector<std::string_view> owner_claims_with(std::string_view of_issuer) {
+  std::vector<std::string_view> all(kOwnerClaims.begin(), kOwnerClaims.end());
+  if (!of_issuer.empty()) all.push_back(of_issuer);
+  return all;
 }
 
 std::string owner_entry(std::string_view issuer, std::string_view claim, std::string_view value) {
@@ -45,14 +45,22 @@ bool is_rule_text(std::string_view text) {
   return !text.empty() && text.size() <= kLongestRuleText && printable(text) == text;
 }
 
-bool is_valid_pattern(std::string_view value) {
+// Whether the value cannot match the names of other owners.
+bool is_whole_name(std::string_view value) {
   if (!value.ends_with(kAllBelow)) return !value.contains('*');
   value.remove_suffix(kAllBelow.size());
   return !value.empty() && !value.contains('*') && !value.ends_with('/') && !value.ends_with(':');
 }
 
+bool has_whole_names(const WorkloadRule& rule, std::string_view claim) {
+  const auto at = rule.claims.find(std::string(claim));
+  return at != rule.claims.end() && std::ranges::all_of(at->second, is_whole_name);
+}
+
 bool matches_pattern(std::string_view pattern, std::string_view value) {
-  return pattern.ends_with(kAllBelow) ? value.starts_with(pattern.substr(0, pattern.size() - 1)) : value == pattern;
+  const std::size_t star = pattern.find('*');
+  if (star == std::string_view::npos) return value == pattern;
+  return value.starts_with(pattern.substr(0, star)) && value.substr(star).ends_with(pattern.substr(star + 1));
 }
 
 // Null if the rule matches.
@@ -76,45 +84,83 @@ Phrase explain_mismatch(const std::string& claim, const WorkloadClaims& claims) 
 
 }  // namespace
 
-Result<> check_workload_rule(const WorkloadRule& rule) {
+Result<> check_workload_rule(const WorkloadRule& rule, std::string_view owner_claim) {
   std::size_t count = 0;
   for (const auto& [name, values] : rule.claims) {
     if (!is_rule_text(name) || name.contains('*') || values.empty() || !std::ranges::all_of(values, is_rule_text))
       return fail(errors::WorkloadRuleClaimInvalid{.claim = name, .limit = kLongestRuleText});
-    if (const auto wrong = std::ranges::find_if_not(values, is_valid_pattern); wrong != values.end())
-      return fail(errors::WorkloadRulePatternInvalid{.value = *wrong});
+    for (const std::string& value : values) {
+      if (std::ranges::count(value, '*') > 1) return fail(errors::WorkloadRulePatternInvalid{.value = value});
+    }
     count += values.size();
   }
   if (count > kMaxRuleValues) return fail(errors::WorkloadRuleTooLarge{.limit = kMaxRuleValues});
-  if (owner_claim_of(rule).empty()) return fail(errors::WorkloadRuleWithoutOwner{.claims = kOwnerClaims});
-  return {};
+  const std::vector<std::string_view> owners = owner_claims_with(owner_claim);
+  if (std::ranges::any_of(owners, [&](std::string_view claim) { return has_whole_names(rule, claim); })) return {};
+  for (const std::string_view claim : owners) {
+    if (const auto at = rule.claims.find(std::string(claim)); at != rule.claims.end())
+      return fail(errors::WorkloadRulePatternInvalid{.value = *std::ranges::find_if_not(at->second, is_whole_name)});
+  }
+  return fail(errors::WorkloadRuleWithoutOwner{.claims = owners});
 }
 
-WorkloadRules::WorkloadRules(std::span<const AccessKey> keys) {
-  for (std::size_t i = 0; i < keys.size(); ++i) {
-    auto rule = stored_workload_rule(keys[i].secret_hash);
-    if (rule && !owner_claim_of(*rule).empty()) entries_.push_back({.rule = *std::move(rule), .key = i});
+struct WorkloadRules::Parsed {
+  std::string key_id, stored;
+  WorkloadRule rule;
+  std::vector<std::pair<std::size_t, std::string>> owners{};  // each owner_entry(), after its hash
+};
+
+std::shared_ptr<const WorkloadRules::Parsed> WorkloadRules::parse(const AccessKey& key) {
+  auto stored = stored_workload_rule(key.secret_hash);
+  if (!stored) return nullptr;
+  Parsed parsed{.key_id = key.id, .stored = key.secret_hash, .rule = *std::move(stored)};
+  const WorkloadRule& rule = parsed.rule;
+  const auto* const known =
+      std::ranges::find_if(kOwnerClaims, [&](std::string_view claim) { return has_whole_names(rule, claim); });
+  for (const auto& [claim, values] : rule.claims) {
+    // Without a well-known one, any claim may be the one that the settings name for the issuer.
+    if (known == kOwnerClaims.end() ? !has_whole_names(rule, claim) : claim != *known) continue;
+    for (const std::string& value : values) {
+      std::string owner = owner_entry(rule.issuer, claim, value);
+      const std::size_t hash = std::hash<std::string>{}(owner);
+      parsed.owners.emplace_back(hash, std::move(owner));
+    }
   }
-  // The first match is used. So a user with the role keys cannot take workloads from a rule of an administrator.
+  return std::make_shared<const Parsed>(std::move(parsed));
+}
+
+WorkloadRules::WorkloadRules(std::span<const AccessKey> keys, const WorkloadRules* before) {
+  std::unordered_map<std::string_view, std::shared_ptr<const Parsed>> known;  // by key
+  if (before != nullptr) {
+    for (const Entry& entry : before->entries_)
+      known.emplace(entry.parsed->key_id, entry.parsed);
+  }
+  for (std::size_t i = 0; i < keys.size(); ++i) {
+    const auto old = known.find(keys[i].id);
+    auto parsed = old != known.end() && old->second->stored == keys[i].secret_hash ? old->second : parse(keys[i]);
+    if (parsed) entries_.push_back({.parsed = std::move(parsed), .key = i});
+  }
+  // The first key that allows a change is its actor. So a user with the role keys cannot become the author of others.
   std::ranges::sort(entries_, {}, [&](const Entry& entry) {
     return std::tuple(keys[entry.key].delegated, keys[entry.key].created, entry.key);
   });
   for (std::size_t i = 0; i < entries_.size(); ++i) {
-    const WorkloadRule& rule = entries_[i].rule;
-    const std::string claim = owner_claim_of(rule);
-    for (const std::string& value : rule.claims.at(claim))
-      by_owner_.emplace(owner_entry(rule.issuer, claim, value), i);
+    for (const auto& [hash, owner] : entries_[i].parsed->owners)
+      by_owner_.push_back({.hash = hash, .owner = owner, .entry = i});
   }
+  std::ranges::sort(by_owner_, {}, &OwnerOfEntry::hash);
 }
 
 std::vector<std::size_t> WorkloadRules::entries_of_owner(const Workload& workload) const {
   std::vector<std::size_t> found;
   const auto add = [&](std::string_view claim, std::string_view pattern) {
-    const auto [first, last] = by_owner_.equal_range(owner_entry(workload.issuer, claim, pattern));
-    for (auto at = first; at != last; ++at)
-      found.push_back(at->second);
+    const std::string owner = owner_entry(workload.issuer, claim, pattern);
+    for (const OwnerOfEntry& each :
+         std::ranges::equal_range(by_owner_, std::hash<std::string>{}(owner), {}, &OwnerOfEntry::hash)) {
+      if (each.owner == owner) found.push_back(each.entry);
+    }
   };
-  for (const std::string_view claim : kOwnerClaims) {
+  for (const std::string_view claim : owner_claims_with(workload.owner_claim)) {
     const auto [first, last] = workload.claims.equal_range(claim);
     for (auto at = first; at != last; ++at) {
       const std::string& value = at->second;
@@ -124,24 +170,27 @@ std::vector<std::size_t> WorkloadRules::entries_of_owner(const Workload& workloa
     }
   }
   std::ranges::sort(found);
+  found.erase(std::ranges::unique(found).begin(), found.end());
   return found;
 }
 
-Result<std::size_t> WorkloadRules::find_key(const Workload& workload,
-                                            const std::function<bool(std::size_t)>& is_usable) const {
+Result<std::vector<std::size_t>> WorkloadRules::find_keys(const Workload& workload,
+                                                          const std::function<bool(std::size_t)>& is_usable) const {
+  std::vector<std::size_t> keys;
   const std::string* differs = nullptr;
   bool matches_unusable = false;
   for (const std::size_t index : entries_of_owner(workload)) {
     const Entry& entry = entries_[index];
-    const std::string* const mismatch = first_mismatch(entry.rule, workload.claims);
+    const std::string* const mismatch = first_mismatch(entry.parsed->rule, workload.claims);
     if (!is_usable(entry.key)) {
       matches_unusable = matches_unusable || mismatch == nullptr;
     } else if (mismatch == nullptr) {
-      return entry.key;
+      keys.push_back(entry.key);
     } else {
       differs = mismatch;  // of the newest key, which is probably the one that is being tried
     }
   }
+  if (!keys.empty()) return keys;
   Phrase why = errors::WorkloadWithoutRule{};
   if (matches_unusable) {
     why = errors::WorkloadKeyUnusable{};

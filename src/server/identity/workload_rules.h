@@ -1,14 +1,16 @@
-// Finds the access key that the token of a workload stands for.
+// Finds the access keys that the token of a workload stands for.
 //
-// A value of a rule is compared exactly. One that ends in "/*" matches all values that begin with what is before the
-// star. There are no other patterns: "acme*" would also match the repositories of "acme-evil".
+// A value of a rule is compared exactly, except for one "*", which stands for any text. One claim of each rule names
+// the owner of the workload. Its only pattern is "/*" at the end: "acme*" would also match the repositories of
+// "acme-evil".
 #pragma once
 
 #include <cstddef>
 #include <functional>
-#include <map>
+#include <memory>
 #include <span>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "base/result.h"
@@ -19,28 +21,38 @@
 namespace cc::identity {
 
 // invalid_argument for other patterns, and for a rule without a claim that names the owner of the workload: all
-// customers of GitHub have the same issuer, choose their audience, and have a branch "main".
-Result<> check_workload_rule(const WorkloadRule& rule);
+// customers of GitHub have the same issuer, choose their audience, and have a branch "main". `owner_claim`: that of the
+// issuer, beside the well-known ones; may be empty.
+Result<> check_workload_rule(const WorkloadRule& rule, std::string_view owner_claim = {});
 
 // Immutable, and thread-safe.
 class WorkloadRules {
  public:
-  explicit WorkloadRules(std::span<const AccessKey> keys);
+  // Parses only the rules that `before` does not have.
+  explicit WorkloadRules(std::span<const AccessKey> keys, const WorkloadRules* before = nullptr);
 
-  // The index of the oldest key whose rule matches and that `is_usable`; delegated keys come last. So a new key cannot
-  // take over the workloads of one of its kind. The error is unauthenticated. It names a claim that does not match only
-  // if the rule names the owner of this workload, and never the values of a rule.
-  Result<std::size_t> find_key(const Workload& workload, const std::function<bool(std::size_t)>& is_usable) const;
+  // The indexes of the keys whose rule matches and that `is_usable`: at least one, the oldest first, delegated keys
+  // last. The error is unauthenticated. It names a claim that does not match only if the rule names the owner of this
+  // workload, and never the values of a rule.
+  Result<std::vector<std::size_t>> find_keys(const Workload& workload,
+                                             const std::function<bool(std::size_t)>& is_usable) const;
 
  private:
+  struct Parsed;
   struct Entry {
-    WorkloadRule rule;
+    std::shared_ptr<const Parsed> parsed;
     std::size_t key;
   };
+  struct OwnerOfEntry {
+    std::size_t hash;
+    std::string_view owner;  // issuer, claim and value
+    std::size_t entry;
+  };
+  static std::shared_ptr<const Parsed> parse(const AccessKey& key);
   std::vector<std::size_t> entries_of_owner(const Workload& workload) const;
 
-  std::vector<Entry> entries_;                        // in order of priority
-  std::multimap<std::string, std::size_t> by_owner_;  // issuer, claim and value → index in entries_
+  std::vector<Entry> entries_;          // in order of priority
+  std::vector<OwnerOfEntry> by_owner_;  // sorted by hash
 };
 
 }  // namespace cc::identity

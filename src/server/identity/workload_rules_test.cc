@@ -10,6 +10,7 @@ namespace cc::identity {
 namespace {
 
 using RuleClaims = decltype(WorkloadRule::claims);
+using testing::ElementsAre;
 using testing::HasSubstr;
 
 std::string_view reason_against(RuleClaims claims) {
@@ -22,9 +23,11 @@ AccessKey key_with_rule(RuleClaims claims, int created = 0) {
           .created = Wall(std::chrono::seconds(created))};
 }
 
-Result<std::size_t> key_for(const std::vector<AccessKey>& keys, WorkloadClaims claims, std::string issuer = "github") {
-  return WorkloadRules(keys).find_key({.issuer = std::move(issuer), .claims = std::move(claims)},
-                                      [&](std::size_t key) { return !keys[key].revoked; });
+Result<std::vector<std::size_t>> keys_for(const std::vector<AccessKey>& keys, WorkloadClaims claims,
+                                          std::string issuer = "github", std::string owner_claim = "") {
+  return WorkloadRules(keys).find_keys(
+      {.issuer = std::move(issuer), .claims = std::move(claims), .owner_claim = std::move(owner_claim)},
+      [&](std::size_t key) { return !keys[key].revoked; });
 }
 
 TEST(WorkloadRules, MustNameTheOwner) {
@@ -41,35 +44,53 @@ TEST(WorkloadRules, HaveNoPatternsThatReachOtherOwners) {
     EXPECT_EQ(reason_against({{"sub", {value}}}), errors::WorkloadRulePatternInvalid::kReason) << value;
   const std::vector keys{key_with_rule({{"repository", {"acme/*"}}})};
   for (const char* value : {"acme/shop", "acme/group/shop"})
-    EXPECT_TRUE(key_for(keys, {{"repository", value}})) << value;
+    EXPECT_TRUE(keys_for(keys, {{"repository", value}})) << value;
   for (const char* value : {"acme", "acme-evil/shop", "evil/acme/shop", "Acme/shop", "*", ""})
-    EXPECT_FALSE(key_for(keys, {{"repository", value}})) << value;
-  EXPECT_FALSE(key_for(keys, {{"repository", "acme/shop"}}, "gitlab"));
+    EXPECT_FALSE(keys_for(keys, {{"repository", value}})) << value;
+  EXPECT_FALSE(keys_for(keys, {{"repository", "acme/shop"}}, "gitlab"));
 }
 
 TEST(WorkloadRules, NeedOneValueOfEachClaim) {
   const std::vector keys{key_with_rule({{"sub", {"a", "b"}}, {"groups", {"ops"}}})};
-  EXPECT_TRUE(key_for(keys, {{"sub", "b"}, {"groups", "dev"}, {"groups", "ops"}}));
-  EXPECT_THAT(key_for(keys, {{"sub", "a"}, {"groups", "dev"}}).error().message, HasSubstr("claim groups is \"dev\""));
-  EXPECT_THAT(key_for(keys, {{"sub", "a"}}).error().message, HasSubstr("no groups"));
-  EXPECT_EQ(key_for(keys, {{"sub", "c"}}).error().message, key_for({}, {{"sub", "c"}}).error().message);
+  EXPECT_TRUE(keys_for(keys, {{"sub", "b"}, {"groups", "dev"}, {"groups", "ops"}}));
+  EXPECT_THAT(keys_for(keys, {{"sub", "a"}, {"groups", "dev"}}).error().message, HasSubstr("claim groups is \"dev\""));
+  EXPECT_THAT(keys_for(keys, {{"sub", "a"}}).error().message, HasSubstr("no groups"));
+  EXPECT_EQ(keys_for(keys, {{"sub", "c"}}).error().message, keys_for({}, {{"sub", "c"}}).error().message);
 }
 
-TEST(WorkloadRules, ChooseADelegatedKeyLast) {
-  std::vector keys{key_with_rule({{"repository", {"acme/*"}}}, 1), key_with_rule({{"repository", {"acme/shop"}}}, 2)};
-  keys[0].delegated = true;
-  EXPECT_EQ(key_for(keys, {{"repository", "acme/shop"}}).value(), 1u);
-  EXPECT_EQ(key_for(keys, {{"repository", "acme/cart"}}).value(), 0u);
+TEST(WorkloadRules, HaveAnyPatternInOtherClaims) {
+  const RuleClaims rule{{"repository_owner", {"acme"}}, {"repository", {"acme/shop-*"}}, {"ref", {"v*v", "*-rc"}}};
+  EXPECT_EQ(reason_against(rule), "accepted");
+  EXPECT_EQ(reason_against({{"sub", {"a"}}, {"ref", {"*v*"}}}), errors::WorkloadRulePatternInvalid::kReason);
+  const auto accepts = [&](const char* owner, const char* ref) {
+    return keys_for({key_with_rule(rule)}, {{"repository_owner", owner}, {"repository", "acme/shop-1"}, {"ref", ref}})
+        .has_value();
+  };
+  for (const char* ref : {"vv", "v1v", "2-rc"})
+    EXPECT_TRUE(accepts("acme", ref)) << ref;
+  for (const char* ref : {"v", "v1", "2-rc1", ""})
+    EXPECT_FALSE(accepts("acme", ref)) << ref;
+  EXPECT_FALSE(accepts("evil", "vv"));
 }
 
-TEST(WorkloadRules, ChooseTheOldestUsableKey) {
-  std::vector keys{key_with_rule({{"repository", {"acme/shop"}}}, 2), key_with_rule({{"repository", {"acme/*"}}}, 1)};
+TEST(WorkloadRules, AcceptNothingByAnOwnerClaimThatTheIssuerNoLongerHas) {
+  const std::vector keys{key_with_rule({{"workspace", {"acme"}}, {"branch", {"main"}}})};
+  const WorkloadClaims claims{{"workspace", "acme"}, {"branch", "main"}};
+  EXPECT_TRUE(keys_for(keys, claims, "github", "workspace"));
+  EXPECT_FALSE(keys_for(keys, claims));
+}
+
+TEST(WorkloadRules, FindAllUsableKeysTheOldestFirstAndDelegatedOnesLast) {
+  std::vector keys{key_with_rule({{"repository", {"acme/shop", "acme/*"}}}, 2),
+                   key_with_rule({{"repository", {"acme/*"}}}, 1)};
   const WorkloadClaims claims{{"repository", "acme/shop"}};
-  EXPECT_EQ(key_for(keys, claims).value(), 1u);
+  EXPECT_THAT(keys_for(keys, claims).value(), ElementsAre(1u, 0u));
+  keys[1].delegated = true;
+  EXPECT_THAT(keys_for(keys, claims).value(), ElementsAre(0u, 1u));
   keys[1].revoked = true;
-  EXPECT_EQ(key_for(keys, claims).value(), 0u);
+  EXPECT_THAT(keys_for(keys, claims).value(), ElementsAre(0u));
   keys[0].revoked = true;
-  EXPECT_THAT(key_for(keys, claims).error().message, HasSubstr("revoked"));
+  EXPECT_THAT(keys_for(keys, claims).error().message, HasSubstr("revoked"));
 }
 
 }  // namespace

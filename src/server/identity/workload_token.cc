@@ -45,12 +45,17 @@ void flatten_claim(const std::string& name, const json::value& value, WorkloadCl
   }
 }
 
-std::string describe_workload(std::string issuer, const WorkloadClaims& claims) {
-  for (const std::string_view name : kDescribedClaims) {
+std::string describe_workload(const WorkloadVerifier::Issuer& issuer, const WorkloadClaims& claims) {
+  std::string text = issuer.name;
+  const auto add = [&](std::string_view name) {
     if (const auto at = claims.find(name); at != claims.end())
-      issuer += fmt::format(" {}={}", name, printable(at->second, kLongestDescribedValue, " \\"));
-  }
-  return issuer;
+      text += fmt::format(" {}={}", name, printable(at->second, kLongestDescribedValue, " \\"));
+  };
+  if (!issuer.owner_claim.empty() && std::ranges::count(kDescribedClaims, issuer.owner_claim) == 0)
+    add(issuer.owner_claim);
+  for (const std::string_view name : kDescribedClaims)
+    add(name);
+  return text;
 }
 
 // Tokens of GitLab come from its own host, and those of GitHub from token.actions.HOST or HOST/_services/token.
@@ -77,9 +82,12 @@ std::string source_of_job(const WorkloadClaims& claims) {
                .verified = true}));
 }
 
-Result<Wall> required_time(const json::object& claims, std::string_view name) {
-  if (const auto time = time_member(claims, name)) return *time;
-  return refuse_workload(errors::IdTokenLacksClaim{.claim = name});
+// Nothing if the claim is missing.
+Result<std::optional<Wall>> time_claim(const json::object& claims, std::string_view name) {
+  const json::value* const value = claims.if_contains(name);
+  if (value == nullptr || value->is_null()) return std::optional<Wall>();
+  if (const auto time = time_member(claims, name)) return time;
+  return refuse_workload(errors::WorkloadClaimNotATime{.claim = name});
 }
 
 Result<> check_audience(const WorkloadClaims& claims, const std::vector<std::string>& accepted) {
@@ -90,14 +98,22 @@ Result<> check_audience(const WorkloadClaims& claims, const std::vector<std::str
   return refuse_workload(errors::WorkloadOtherAudience{.audience = first->second});
 }
 
-Result<WorkloadPtr> read_workload(const json::object& claims, const std::string& issuer,
+Result<WorkloadPtr> read_workload(const json::object& claims, const WorkloadVerifier::Issuer& issuer,
                                   std::shared_ptr<const IssuerKey> key, const std::vector<std::string>& audiences) {
-  Workload workload{.issuer = issuer, .signed_with = std::move(key)};
+  Workload workload{.issuer = issuer.name,
+                    .owner_claim = issuer.owner_claim,
+                    .max_lifetime = issuer.max_lifetime,
+                    .signed_with = std::move(key)};
   for (const auto& claim : claims)
     flatten_claim(std::string(claim.key()), claim.value(), workload.claims);
   TRYV(check_audience(workload.claims, audiences));
-  TRY(workload.expires, required_time(claims, "exp"));
-  TRY(workload.not_before, required_time(claims, "nbf"));
+  TRY(const auto expires, time_claim(claims, "exp"));
+  TRY(const auto not_before, time_claim(claims, "nbf"));
+  TRY(const auto issued, time_claim(claims, "iat"));
+  if (!expires) return refuse_workload(errors::IdTokenLacksClaim{.claim = "exp"});
+  workload.expires = *expires;
+  workload.not_before = not_before.value_or(Wall{});
+  workload.issued = issued ? issued : not_before;
   workload.description = describe_workload(issuer, workload.claims);
   workload.source = source_of_job(workload.claims);
   return std::make_shared<const Workload>(std::move(workload));
@@ -115,6 +131,8 @@ std::size_t bytes_of_workload(const Workload& workload) {
 Result<> Workload::check_valid(Wall now) const {
   if (expires <= now) return refuse_workload(errors::WorkloadTokenExpired{.time = format_time(expires)});
   if (not_before - kIssuerMayBeAhead > now) return refuse_workload(errors::IdTokenNotValidYet{});
+  if (expires - std::min(issued.value_or(now), now) > max_lifetime + kIssuerMayBeAhead)
+    return refuse_workload(errors::WorkloadTokenLivesTooLong{.limit = format_duration(max_lifetime)});
   if (signed_with->withdrawn) return refuse_workload(errors::WorkloadUnknownKey{});
   return {};
 }
@@ -126,14 +144,6 @@ WorkloadVerifier::WorkloadVerifier(std::vector<Issuer> issuers, std::vector<std:
       ask_for_keys_(std::move(ask_for_keys)),
       keys_(issuers_.size()),
       verified_(kBytesOfVerifiedTokens) {}
-
-std::vector<std::string> WorkloadVerifier::issuer_names() const {
-  std::vector<std::string> names;
-  names.reserve(issuers_.size());
-  for (const Issuer& issuer : issuers_)
-    names.push_back(issuer.name);
-  return names;
-}
 
 Result<WorkloadPtr> WorkloadVerifier::verify(std::string_view token, std::string_view address, Wall now) {
   const std::string hash = sha256(token);
@@ -147,7 +157,7 @@ Result<WorkloadPtr> WorkloadVerifier::verify(std::string_view token, std::string
   if (!claims || !claims->contains("iss")) return nullptr;
   TRY(const Signer signer, check_signature(token, text_member(*claims, "iss"), address, now));
   // A refusal is kept, too: everybody can get a token that GitHub has signed.
-  Result<WorkloadPtr> workload = read_workload(*claims, issuers_[signer.issuer].name, signer.key, audiences_);
+  Result<WorkloadPtr> workload = read_workload(*claims, issuers_[signer.issuer], signer.key, audiences_);
   const std::lock_guard lock(mutex_);
   verified_.put(hash, workload, workload ? bytes_of_workload(**workload) : token.size());
   return workload;

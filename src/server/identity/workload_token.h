@@ -1,15 +1,17 @@
 // Verification of the tokens of workloads: of service accounts of Kubernetes, and of jobs in GitHub Actions and GitLab
-// CI. Which access key a token stands for is decided in workload_rules.h.
+// CI. Which access keys a token stands for is decided in workload_rules.h.
 #pragma once
 
 #include <array>
 #include <atomic>
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
 #include <map>
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -35,12 +37,15 @@ using WorkloadClaims = std::multimap<std::string, std::string, std::less<>>;
 struct Workload {
   std::string issuer;  // its name
   WorkloadClaims claims;
-  std::string description;  // for audit records: the issuer and the claims that name the pod or job; printable
-  std::string source{};     // of the job of a pipeline, as in ReleaseInfo; "" for other workloads
+  std::string description;    // for audit records: the issuer and the claims that name the pod or job; printable
+  std::string source{};       // of the job of a pipeline, as in ReleaseInfo; "" for other workloads
+  std::string owner_claim{};  // WorkloadVerifier::Issuer::owner_claim
   Wall not_before{}, expires{};
+  std::optional<Wall> issued{};
+  std::chrono::milliseconds max_lifetime{};
   std::shared_ptr<const IssuerKey> signed_with;
 
-  // unauthenticated if the token has expired or is not valid yet, or if its key was withdrawn.
+  // unauthenticated if the token has expired, is not valid yet or for too long, or if its key was withdrawn.
   Result<> check_valid(Wall now) const;
 };
 using WorkloadPtr = std::shared_ptr<const Workload>;
@@ -51,13 +56,15 @@ class WorkloadVerifier {
   struct Issuer {
     std::string name;
     std::string url;  // the claim `iss`. Clusters of Kubernetes often have the same one: their keys tell them apart
+    std::string owner_claim;  // names the owner of a workload, beside the well-known claims; may be empty
+    std::chrono::milliseconds max_lifetime;
   };
   // `ask_for_keys` is called with the index of an issuer that may have a new key. It must not block or call this
   // object.
   WorkloadVerifier(std::vector<Issuer> issuers, std::vector<std::string> audiences,
                    std::function<void(std::size_t issuer)> ask_for_keys);
 
-  std::vector<std::string> issuer_names() const;
+  const std::vector<Issuer>& issuers() const { return issuers_; }
 
   // Null if the text is no JWT with an issuer. A token's signature is verified once, in about 0.1 ms; the caller checks
   // Workload::check_valid(). Errors: unauthenticated; unavailable until it is known whether the issuer has the token's

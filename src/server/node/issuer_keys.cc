@@ -22,11 +22,14 @@ constexpr std::chrono::seconds kPauseBetweenFetches{5};  // after a failure, and
 constexpr std::chrono::seconds kIssuerTimeout{10};
 constexpr std::size_t kLargestKeySet = 1u << 20;
 
-std::vector<identity::WorkloadVerifier::Issuer> names_and_urls(const std::vector<IssuerSettings>& issuers) {
+std::vector<identity::WorkloadVerifier::Issuer> issuers_to_verify(const std::vector<IssuerSettings>& issuers) {
   std::vector<identity::WorkloadVerifier::Issuer> all;
   all.reserve(issuers.size());
   for (const IssuerSettings& issuer : issuers)
-    all.push_back({.name = issuer.name, .url = issuer.url});
+    all.push_back({.name = issuer.name,
+                   .url = issuer.url,
+                   .owner_claim = issuer.owner_claim,
+                   .max_lifetime = issuer.max_lifetime});
   return all;
 }
 
@@ -75,7 +78,7 @@ IssuerKeys::IssuerKeys(std::vector<IssuerSettings> issuers, std::vector<std::str
     : issuers_(std::move(issuers)),
       folder_(std::move(folder)),
       asked_(issuers_.size()),
-      verifier_(names_and_urls(issuers_), std::move(audiences), [this](std::size_t issuer) { ask(issuer); }) {
+      verifier_(issuers_to_verify(issuers_), std::move(audiences), [this](std::size_t issuer) { ask(issuer); }) {
   for (std::size_t i = 0; i < issuers_.size(); ++i) {
     const IssuerSettings& issuer = issuers_[i];
     const auto text = read_file(issuer.jwks_file.empty() ? copy_of(issuer) : Path(issuer.jwks_file));

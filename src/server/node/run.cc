@@ -32,6 +32,7 @@
 #include "server/node/node.h"
 #include "server/node/settings/peers.h"
 #include "server/node/settings/security_warnings.h"
+#include "server/node/settings/vault.h"
 #include "server/node/systemd_notify.h"
 #include "server/node/tls_file_watch.h"
 
@@ -433,6 +434,33 @@ void NodeRunner::log_missing_nodes() {
   });
 }
 
+// Decrypts the secrets, and waits while Vault is away. Returns false if a signal requests the stop meanwhile.
+Result<bool> await_vault(Settings& settings) {
+  constexpr std::chrono::seconds kPause{1};
+  constexpr unsigned kAttemptsPerRecord = 10;
+  Result<> done = decrypt_with_vault(settings);
+  if (done) return true;
+  // The first process of a container gets no signal that it does not handle.
+  boost::asio::io_context io{1};
+  boost::asio::signal_set signals{io, SIGTERM, SIGINT};
+  int received = 0;
+  signals.async_wait([&](const boost::system::error_code&, int signal) { received = signal; });
+  std::string logged;
+  for (unsigned attempt = 0; !done; ++attempt) {
+    const Error& why = done.error();
+    if (why.code != Code::unavailable && why.code != Code::timeout) return fail(why);
+    if (attempt % kAttemptsPerRecord == 0 || why.message != logged)
+      kLog.warn("waiting for Vault; not listening yet", {{"reason", why}});
+    logged = why.message;
+    notify_systemd("EXTEND_TIMEOUT_USEC=60000000\nSTATUS=waiting for Vault: " + why.message);
+    io.run_for(kPause);
+    if (received != 0) return false;
+    done = decrypt_with_vault(settings);
+  }
+  notify_systemd("STATUS=");
+  return true;
+}
+
 // A thread that is woken does not preempt the thread that woke it: the log thread finishes its batch before the I/O
 // threads start, and meanwhile more work arrives for each of them. On two busy cores this gives 12 % more publishes
 // without longer latencies. Needs no privilege; threads that start later inherit it.
@@ -459,6 +487,9 @@ Result<int> run_server(const SettingSources& sources, const OnServing& on_servin
   if (auto fine = check_settings(*settings); !fine) return refuse(fine.error());
   for (const Error& warning : warnings_of_secret_files(*settings))
     kLog.warn(warning.message);
+  const Result<bool> decrypted = await_vault(*settings);
+  if (!decrypted) return refuse(decrypted.error());
+  if (!*decrypted) return 0;
   use_batch_scheduling();
   // Locks the folder before any access. A process that was just killed may not have ended yet.
   constexpr std::chrono::seconds kTimeout{3};

@@ -3,6 +3,7 @@
 #include <CLI/CLI.hpp>
 
 #include "cli/session.h"
+#include "server/node/settings/vault.h"
 
 namespace cc::cli {
 
@@ -22,6 +23,12 @@ void add_node_options(CLI::App& command, const std::shared_ptr<NodeOptions>& opt
 }
 
 Result<node::Settings> node_settings(const NodeOptions& options) {
+  TRY(node::Settings settings, node_settings_without_vault(options));
+  TRYV(node::decrypt_with_vault(settings));
+  return settings;
+}
+
+Result<node::Settings> node_settings_without_vault(const NodeOptions& options) {
   auto settings = node::load_settings({.config_path = options.config, .flags = options.flags});
   if (!settings) return wrong_usage(std::move(settings).error());
   return settings;

@@ -1,6 +1,7 @@
 #include "server/backup/object_store/azure.h"
 
 #include <map>
+#include <optional>
 
 #include <fmt/chrono.h>
 #include <fmt/format.h>
@@ -36,7 +37,9 @@ bool has_other_md5(const HttpResponse& answer, std::string_view expected) {
 
 class Azure final : public Storage {
  public:
-  Azure(AzureOptions options, const Clock& clock) : options_(std::move(options)), web_(options_.web), clock_(clock) {}
+  Azure(AzureOptions options, const Clock& clock) : options_(std::move(options)), web_(options_.web), clock_(clock) {
+    if (options_.pod) pod_.emplace(*options_.pod, options_.web, clock);
+  }
 
   std::string where(const std::string& name) const override {
     return fmt::format("azure://{}/{}/{}{}", options_.account.name, options_.container.name, options_.container.prefix,
@@ -100,7 +103,7 @@ class Azure final : public Storage {
  private:
   std::string key_of(const std::string& name) const { return options_.container.prefix + name; }
 
-  Result<HttpRequest> authorized(const AzureCall& call) const {
+  Result<HttpRequest> authorized(const AzureCall& call) {
     const AzureAccount& account = options_.account;
     AzureRequest request{
         .method = call.method,
@@ -113,7 +116,10 @@ class Azure final : public Storage {
     request.headers.emplace_back("x-ms-date", fmt::format("{:%a, %d %b %Y %H:%M:%S} GMT", now));
     request.headers.emplace_back("x-ms-version", kVersion);
     std::string query = query_text(call.query);
-    if (account.key.empty()) {
+    if (pod_) {
+      TRY(const TemporaryCredentials given, pod_->get());
+      request.headers.emplace_back("authorization", "Bearer " + given.token);
+    } else if (account.key.empty()) {
       query += (query.empty() ? "" : "&") + account.sas;
     } else {
       request.headers.emplace_back("authorization", azure_authorization(request, account.name, account.key));
@@ -168,9 +174,14 @@ class Azure final : public Storage {
   const AzureOptions options_;
   HttpClient web_;
   const Clock& clock_;
+  std::optional<PodCredentials> pod_;
 };
 
 }  // namespace
+
+std::string account_name_in(const Endpoint& endpoint) {
+  return endpoint.path.empty() ? endpoint.authority.substr(0, endpoint.authority.find('.')) : endpoint.path.substr(1);
+}
 
 Result<AzureAccount> parse_connection_string(std::string_view text, std::string_view endpoint) {
   std::map<std::string, std::string, std::less<>> given;
@@ -190,10 +201,7 @@ Result<AzureAccount> parse_connection_string(std::string_view text, std::string_
                      suffix.empty() ? "core.windows.net" : suffix);
   }
   TRY(out.endpoint, parse_endpoint(at));
-  if (out.name.empty()) {  // for a shared access signature
-    out.name = out.endpoint.path.empty() ? out.endpoint.authority.substr(0, out.endpoint.authority.find('.'))
-                                         : out.endpoint.path.substr(1);
-  }
+  if (out.name.empty()) out.name = account_name_in(out.endpoint);  // for a shared access signature
   return out;
 }
 

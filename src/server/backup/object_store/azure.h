@@ -2,6 +2,7 @@
 #pragma once
 
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -9,6 +10,7 @@
 #include "base/result.h"
 #include "server/backup/object_store/bucket.h"
 #include "server/backup/object_store/http_client.h"
+#include "server/backup/object_store/pod_identity.h"
 #include "server/backup/storage.h"
 
 namespace cc::backup {
@@ -19,6 +21,8 @@ struct AzureAccount {
   std::string key;    // 64 bytes; empty if `sas` is set
   std::string sas;    // "sv=…&sig=…", added to the query of each request
 };
+// From "https://ACCOUNT.blob.core.windows.net" or "http://host/ACCOUNT".
+std::string account_name_in(const Endpoint& endpoint);
 // Parses the connection string from Azure's portal: "AccountName=…;AccountKey=…;EndpointSuffix=…" or
 // "BlobEndpoint=…;SharedAccessSignature=…". `endpoint`: replaces the endpoint in it unless empty.
 Result<AzureAccount> parse_connection_string(std::string_view text, std::string_view endpoint);
@@ -27,6 +31,7 @@ struct AzureOptions {
   AzureAccount account;
   Bucket container;
   HttpClient::Options web;
+  std::optional<PodIdentity> pod{};  // then `account` has no key and no signature
 };
 // Large files are uploaded in blocks, which become visible when their list is committed. The store deletes uncommitted
 // blocks after a week.

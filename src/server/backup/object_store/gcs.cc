@@ -1,5 +1,7 @@
 #include "server/backup/object_store/gcs.h"
 
+#include <optional>
+
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
@@ -39,7 +41,9 @@ std::string text_at(const boost::json::object& object, std::string_view name) {
 
 class Gcs final : public Storage {
  public:
-  Gcs(GcsOptions options, const Clock& clock) : options_(std::move(options)), web_(options_.web), clock_(clock) {}
+  Gcs(GcsOptions options, const Clock& clock) : options_(std::move(options)), web_(options_.web), clock_(clock) {
+    if (options_.pod) pod_.emplace(*options_.pod, options_.web, clock);
+  }
 
   std::string where(const std::string& name) const override {
     return fmt::format("gs://{}/{}{}", options_.bucket.name, options_.bucket.prefix, name);
@@ -122,6 +126,10 @@ class Gcs final : public Storage {
 
   // Returns the current token, or requests a new one if it has expired.
   Result<std::string> token() {
+    if (pod_) {
+      TRY(const TemporaryCredentials given, pod_->get());
+      return given.token;
+    }
     if (!token_.empty() && clock_.wall() < token_until_) return token_;
     const auto make = [&]() -> Result<HttpRequest> {
       TRY(const std::string claim, signed_claim(options_.account, clock_.wall()));
@@ -231,6 +239,7 @@ class Gcs final : public Storage {
   const GcsOptions options_;
   HttpClient web_;
   const Clock& clock_;
+  std::optional<PodCredentials> pod_;
   std::string token_, asked_;
   Wall token_until_{};
 };

@@ -2,11 +2,13 @@
 #pragma once
 
 #include <memory>
+#include <optional>
 
 #include "base/clock.h"
 #include "server/backup/object_store/bucket.h"
 #include "server/backup/object_store/gcs_token.h"
 #include "server/backup/object_store/http_client.h"
+#include "server/backup/object_store/pod_identity.h"
 #include "server/backup/storage.h"
 
 namespace cc::backup {
@@ -18,6 +20,7 @@ struct GcsOptions {
   Endpoint endpoint;
   Bucket bucket;
   HttpClient::Options web;
+  std::optional<PodIdentity> pod{};  // in place of `account`
 };
 // Large files are uploaded in pieces, and become visible with the last one. After a broken connection the upload
 // continues at the position that the store reports. The store deletes unfinished uploads after a week.

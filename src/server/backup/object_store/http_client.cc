@@ -55,7 +55,8 @@ void pause_after(const curl::Transfer& done, Backoff& backoff, const std::stop_t
 std::string said_in_xml(const std::string& body) {
   pugi::xml_document document;
   if (!document.load_buffer(body.data(), body.size())) return {};
-  const pugi::xml_node error = document.child("Error");
+  const pugi::xml_node of_sts = document.child("ErrorResponse").child("Error");
+  const pugi::xml_node error = of_sts.empty() ? document.child("Error") : of_sts;
   const std::string code = error.child_value("Code");
   return code.empty() ? code : fmt::format("{}: {}", code, error.child_value("Message"));
 }
@@ -80,7 +81,9 @@ HttpClient::HttpClient(const Options& options)
                .trust = curl::Trust::file_and_system,
                .timeout = options.timeout,
                .timeout_only_if_stalled = true,
-               .stop = options.stop} {}
+               .stop = options.stop} {
+  if (options.without_proxy) options_.proxy = "";
+}
 
 Result<HttpResponse> HttpClient::send(const Make& make, const Again& again) {
   Backoff backoff;

@@ -23,6 +23,7 @@ class HttpClient {
     std::string ca_file;
     std::chrono::milliseconds timeout;
     std::stop_token stop;
+    bool without_proxy = false;  // ignores http_proxy and https_proxy
   };
   explicit HttpClient(const Options& options);
 

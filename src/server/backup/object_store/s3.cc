@@ -78,6 +78,7 @@ std::optional<Wall> start_of_upload(std::string_view initiated, std::string_view
 class S3 final : public Storage {
  public:
   S3(S3Options options, const Clock& clock) : options_(std::move(options)), web_(options_.web), clock_(clock) {
+    if (options_.pod) pod_.emplace(*options_.pod, options_.web, clock);
     authority_ =
         options_.virtual_host ? options_.bucket.name + "." + options_.endpoint.authority : options_.endpoint.authority;
   }
@@ -156,7 +157,14 @@ class S3 final : public Storage {
  private:
   std::string key_of(const std::string& name) const { return options_.bucket.prefix + name; }
 
-  Result<HttpRequest> signed_request(const S3Call& call) const {
+  Result<SigningKey> current_key() {
+    if (!pod_) return options_.key;
+    TRY(const TemporaryCredentials given, pod_->get());
+    return SigningKey{.id = given.id, .secret = given.secret, .token = given.token, .region = options_.key.region};
+  }
+
+  Result<HttpRequest> signed_request(const S3Call& call) {
+    TRY(const SigningKey key, current_key());
     const Wall now = clock_.wall();
     ToSign to_sign{.method = call.method,
                    .path = options_.virtual_host ? "/" : fmt::format("/{}/", percent_encode(options_.bucket.name)),
@@ -168,14 +176,14 @@ class S3 final : public Storage {
     to_sign.headers.insert(
         to_sign.headers.end(),
         {{"host", authority_}, {"x-amz-content-sha256", to_sign.payload_sha256}, {"x-amz-date", amazon_time(now)}});
-    if (!options_.key.token.empty()) to_sign.headers.emplace_back("x-amz-security-token", options_.key.token);
+    if (!key.token.empty()) to_sign.headers.emplace_back("x-amz-security-token", key.token);
     const std::string query = query_text(call.query);
     HttpRequest request{.method = call.method,
                         .url = fmt::format("{}://{}{}{}{}", options_.endpoint.scheme, authority_, to_sign.path,
                                            query.empty() ? "" : "?", query),
                         .headers = to_sign.headers,
                         .body = call.body};
-    request.headers.emplace_back("authorization", authorization(options_.key, to_sign, now));
+    request.headers.emplace_back("authorization", authorization(key, to_sign, now));
     return request;
   }
 
@@ -276,6 +284,7 @@ class S3 final : public Storage {
   const S3Options options_;
   HttpClient web_;
   const Clock& clock_;
+  std::optional<PodCredentials> pod_;
   std::string authority_;
 };
 

@@ -2,11 +2,13 @@
 #pragma once
 
 #include <memory>
+#include <optional>
 #include <string>
 
 #include "base/clock.h"
 #include "server/backup/object_store/bucket.h"
 #include "server/backup/object_store/http_client.h"
+#include "server/backup/object_store/pod_identity.h"
 #include "server/backup/object_store/s3_signature.h"
 #include "server/backup/storage.h"
 
@@ -19,6 +21,7 @@ struct S3Options {
   bool virtual_host = false;  // the bucket is part of the host name instead of the path
   SigningKey key;
   HttpClient::Options web;
+  std::optional<PodIdentity> pod{};  // then `key` has only the region
 };
 // Large files are uploaded in parts, and become visible when the last one is complete. The checksum that the store
 // reports for each part is compared, and a part with a wrong one is sent again.

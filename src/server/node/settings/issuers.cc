@@ -21,13 +21,14 @@ namespace {
 
 constexpr std::size_t kMaxIssuers = 32, kLongestIssuerName = 63;
 
-constexpr std::array<std::pair<std::string_view, std::string IssuerSettings::*>, 6> kIssuerMembers{
+constexpr std::array<std::pair<std::string_view, std::string IssuerSettings::*>, 7> kIssuerMembers{
     {{"name", &IssuerSettings::name},
      {"issuer", &IssuerSettings::url},
      {"jwks_url", &IssuerSettings::jwks_url},
      {"jwks_file", &IssuerSettings::jwks_file},
      {"ca_file", &IssuerSettings::ca_file},
-     {"token_file", &IssuerSettings::token_file}}};
+     {"token_file", &IssuerSettings::token_file},
+     {"owner_claim", &IssuerSettings::owner_claim}}};
 
 bool is_issuer_name(std::string_view name) {
   return !name.empty() && name.size() <= kLongestIssuerName &&
@@ -43,6 +44,10 @@ Result<IssuerSettings> read_issuer_members(const YAML::Node& item) {
   if (!item.IsMap()) return fail(errors::IssuerListInvalid{});
   for (const auto& each : item) {
     const std::string& name = each.first.Scalar();
+    if (name == "max_lifetime") {
+      TRY(issuer.max_lifetime, parse_duration(each.second.Scalar()));
+      continue;
+    }
     const auto* const member = std::ranges::find_if(kIssuerMembers, [&](const auto& one) { return one.first == name; });
     if (member == kIssuerMembers.end() || !each.second.IsScalar() || !(issuer.*member->second).empty())
       return fail(errors::IssuerMemberInvalid{.name = name});

@@ -1,6 +1,7 @@
 // The settings workloads.issuers and workloads.audiences.
 #pragma once
 
+#include <chrono>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -17,6 +18,8 @@ struct IssuerSettings {
   std::string ca_file;              // empty: the system's CA certificates
   std::string token_file;           // a bearer token for jwks_url; empty: none
   bool is_own_cluster = false;      // of Kubernetes; then locate_own_cluster() sets the members above
+  std::string owner_claim{};        // names the owner of a workload, beside the well-known claims; empty: none
+  std::chrono::milliseconds max_lifetime = std::chrono::hours(24);  // of its tokens
 };
 
 // A YAML list, with or without its brackets: "kubernetes, {name: ci, issuer: 'https://gitlab.example.com'}". Reads no

@@ -52,6 +52,7 @@ std::vector<SecretFile> all_of(const Settings& settings) {
   };
   add("server.tls.key_file", settings.server.tls_key_file);
   add("raft.tls.key_file", settings.raft.tls_key_file);
+  add("vault.token_file", settings.vault.token_file);
   return all;
 }
 

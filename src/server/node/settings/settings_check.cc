@@ -18,6 +18,7 @@
 #include "server/node/settings/issuers.h"
 #include "server/node/settings/peers.h"
 #include "server/node/settings/settings.h"
+#include "server/node/settings/vault.h"
 #include "store/consensus/transport/errors.h"
 
 namespace cc::node {
@@ -102,6 +103,7 @@ Result<> check_own_address(const Settings& settings) {
 }  // namespace
 
 Result<> check_settings(const Settings& settings) {
+  TRYV(check_vault_settings(settings));
   TRYV(check_secrets(settings));
   TRYV(check_secret_files(settings));
   TRYV(check_own_address(settings));

@@ -1,5 +1,7 @@
 #include "server/service/access/users.h"
 
+#include <algorithm>
+
 #include "model/name_check.h"
 #include "server/identity/password.h"
 #include "server/service/access/errors.h"
@@ -19,7 +21,28 @@ Result<> authorize_seeing(Context& context, const Call& call, AuditAction action
   return authorize(context, call, Permission::manage_users, action, target);
 }
 
+bool administers_part_of(const identity::Caller& caller, const Scope& scope) {
+  if (scope.department.empty())
+    return caller.may_somewhere(Permission::manage_users, scope.environment, scope.application);
+  return std::ranges::any_of(caller.grants, [&](const Grant& own) {
+    if (!allows(own.role, Permission::manage_users)) return false;
+    const Scope& has = own.scope;
+    if (!has.environment.empty() && !scope.environment.empty() && has.environment != scope.environment) return false;
+    if (has.application.empty()) return has.department.empty() || has.department == scope.department;
+    const auto at = caller.departments->find(has.application);
+    return at != caller.departments->end() && at->second == scope.department;
+  });
+}
+
 }  // namespace
+
+std::vector<Grant> visible_grants(const identity::Caller& caller, const User& user) {
+  std::vector<Grant> grants = user.grants;
+  if (caller.may(Permission::manage_users) || (caller.kind == identity::Caller::Kind::user && caller.name == user.name))
+    return grants;
+  std::erase_if(grants, [&](const Grant& grant) { return !administers_part_of(caller, grant.scope); });
+  return grants;
+}
 
 Result<Page<User>> list_users(Context& context, const Call& call, const PageRequest& page) {
   TRYV(authorize_seeing(context, call, AuditAction::user_list, ""));

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 #include <optional>
+#include <set>
 #include <tuple>
 #include <utility>
 
@@ -17,6 +18,7 @@
 #include "server/service/configs/config_lookup.h"
 #include "server/service/configs/environments.h"
 #include "server/service/configs/property_sources.h"
+#include "server/service/configs/readable_configs.h"
 #include "store/proto/command.pb.h"
 
 namespace cc::service {
@@ -32,6 +34,27 @@ NameMappings with_mapping(const NameMappings& mappings, const Mapping& changed) 
   std::erase_if(all, [&](const Mapping& each) { return each.kind == changed.kind && each.name == changed.name; });
   if (!changed.target.empty()) all.push_back(changed);
   return NameMappings(all);
+}
+
+// The names of clusters and configs among the targets that the caller knows from no config. They refer to `mappings`.
+std::set<std::pair<MappingKind, std::string_view>> foreign_targets(const Context& context,
+                                                                   const identity::Caller& caller,
+                                                                   const std::vector<Mapping>& mappings) {
+  std::set<std::pair<MappingKind, std::string_view>> foreign;
+  if (caller.may(Permission::read)) return foreign;
+  // An import must know where to put configs that do not exist yet.
+  const bool imports = caller.may_somewhere(Permission::edit_draft);
+  for (const Mapping& each : mappings) {
+    if (each.kind == MappingKind::spring_label || (each.kind == MappingKind::nacos_data_id && !imports))
+      foreign.emplace(each.kind, each.target);
+  }
+  if (foreign.empty()) return foreign;
+  for (const view::PackedPtr& release : list_readable(context.view, caller, "")) {
+    const KeyParts parts = parts_of(release->key());
+    foreign.erase({MappingKind::spring_label, parts.cluster});
+    foreign.erase({MappingKind::nacos_data_id, parts.name});
+  }
+  return foreign;
 }
 
 // Repeats the requests of instances with other mappings.
@@ -87,8 +110,11 @@ class MappedReads {
 
 Result<std::vector<Mapping>> list_mappings(Context& context, const Call& call) {
   TRYV(authorize_somewhere(context, call, Permission::read, AuditAction::mapping_list));
-  std::vector<Mapping> mappings = context.mappings->all();
+  const std::vector<Mapping> all = context.mappings->all();
+  const auto foreign = foreign_targets(context, *call.caller, all);
+  std::vector<Mapping> mappings = all;
   std::erase_if(mappings, [&](const Mapping& each) {
+    if (foreign.contains({each.kind, each.target})) return true;
     // It could be the name of a secret config.
     if (each.kind == MappingKind::nacos_data_id && call.caller->kind == identity::Caller::Kind::anonymous) return true;
     const auto target_if = [&](MappingKind kind) { return each.kind == kind ? std::string_view(each.target) : ""; };

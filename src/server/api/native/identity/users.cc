@@ -17,9 +17,10 @@ using service::Context;
 using contract::ShownUser;
 using contract::UserName;
 
-ShownUser shown_user(const Context& context, const User& user) {
+ShownUser shown_user(const Context& context, const Call& call, const User& user) {
   const identity::Lockout::Status status = context.lockout.status_of(user.name);
   ShownUser shown{user};
+  shown.grants = service::visible_grants(*call.caller, user);
   shown.failed_logins = status.failures;
   if (status.locked.count() > 0) shown.locked_until = context.clock.wall() + status.locked;
   return shown;
@@ -31,7 +32,7 @@ Result<Reply<ShownUser>> changed_user(const Context& context, const Call& call, 
   if (call.dry_run && done.dependents.empty()) return Reply<ShownUser>{};
   const User* user = context.directory->find_user(name);
   if (user == nullptr) return fail(errors::UserDeletedMeanwhile{});
-  ShownUser shown = shown_user(context, *user);
+  ShownUser shown = shown_user(context, call, *user);
   shown.dependents = done.dependents;
   return Reply{std::move(shown), {.status = status, .repeated = done.repeated, .also_after_dry_run = true}};
 }
@@ -40,13 +41,13 @@ Result<Page<ShownUser>> list_users(Context& context, const Call& call, const Pag
   TRY(const auto found, service::list_users(context, call, page));
   Page<ShownUser> shown{.next = found.next};
   for (const User& each : found.items)
-    shown.items.push_back(shown_user(context, each));
+    shown.items.push_back(shown_user(context, call, each));
   return shown;
 }
 
 Result<ShownUser> read_user(Context& context, const Call& call, const UserName& which) {
   TRY(const User user, service::read_user(context, call, which.name));
-  return shown_user(context, user);
+  return shown_user(context, call, user);
 }
 
 Task<Result<Reply<ShownUser>>> put_user(Context& context, const Call& call, contract::UserChange change) {

@@ -1,0 +1,49 @@
+// Short-lived credentials that a cloud gives to a pod, in place of a stored key. Internal to src/server/backup.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "base/clock.h"
+#include "base/result.h"
+#include "server/backup/object_store/http_client.h"
+#include "server/backup/storage.h"
+
+namespace cc::backup {
+
+// Where and how to ask for them.
+struct PodIdentity {
+  enum class Kind { aws_web_identity, aws_agent, azure, google } kind;
+  std::string url;
+  std::string token_file{};                                 // the pod's own token; empty for google
+  std::vector<std::pair<std::string, std::string>> form{};  // beside that token
+};
+// By the variables that each cloud sets in a pod, and that its own programs read. Nothing if they are not set.
+std::optional<PodIdentity> find_pod_identity(const StorageOptions& options);
+
+struct TemporaryCredentials {
+  std::string id, secret;  // only for S3
+  std::string token;
+  Wall expires{};
+};
+
+// Not thread-safe.
+class PodCredentials {
+ public:
+  PodCredentials(PodIdentity identity, HttpClient::Options web, const Clock& clock);
+
+  // Asks for new ones if they expire within minutes. It then reads the pod's token again, which the kubelet renews.
+  Result<TemporaryCredentials> get();
+
+ private:
+  Result<TemporaryCredentials> fetch();
+
+  const PodIdentity identity_;
+  HttpClient web_;
+  const Clock& clock_;
+  std::optional<TemporaryCredentials> last_;
+};
+
+}  // namespace cc::backup

@@ -1,0 +1,161 @@
+#include "server/node/settings/vault.h"
+
+#include <algorithm>
+#include <chrono>
+#include <cstddef>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include <boost/json.hpp>
+#include <fmt/format.h>
+
+#include "base/crypto/crypto.h"
+#include "base/system/file.h"
+#include "base/text/text.h"
+#include "net/curl/client.h"
+#include "server/node/settings/errors.h"
+#include "server/node/settings/issuers.h"
+#include "server/node/settings/settings.h"
+
+namespace cc::node {
+namespace {
+
+constexpr std::chrono::seconds kVaultTimeout{5};
+constexpr std::size_t kLargestVaultResponse = 1u << 20, kLongestVaultMessage = 300;
+
+std::vector<const Setting*> encrypted_settings(const Settings& settings) {
+  std::vector<const Setting*> all;
+  for (const Setting& each : all_settings()) {
+    // Other secrets have a syntax, which is checked without Vault.
+    const bool may_be = each.secret && (each.name.starts_with("security.") || each.name.starts_with("raft."));
+    if (may_be && each.get(settings).starts_with("vault:v")) all.push_back(&each);
+  }
+  return all;
+}
+
+// Empty if the body has no text there. `pointer`: a JSON Pointer.
+std::string text_from_vault(const curl::Response& response, std::string_view pointer) {
+  boost::system::error_code broken;
+  const boost::json::value body = boost::json::parse(response.body, broken);
+  const boost::json::value* const found = body.find_pointer(pointer, broken);
+  return found != nullptr && found->is_string() ? std::string(found->get_string()) : std::string();
+}
+
+// Vault's messages have several lines.
+std::string message_from_vault(const curl::Response& response) {
+  std::string text = text_from_vault(response, "/errors/0");
+  std::ranges::replace_if(text, [](char c) { return c == '\n' || c == '\t'; }, ' ');
+  return printable(trim(text), kLongestVaultMessage);
+}
+
+class VaultClient {
+ public:
+  explicit VaultClient(const Settings& settings) : settings_(settings) {}
+  VaultClient(const VaultClient&) = delete;
+  VaultClient& operator=(const VaultClient&) = delete;
+  ~VaultClient() {
+    // If this fails, the token ends with its lifetime.
+    if (owns_token_) static_cast<void>(send("auth/token/revoke-self", {}));
+  }
+
+  Result<> log_in() {
+    const auto& vault = settings_.vault;
+    if (vault.token_file.empty()) return {};
+    // Vault Agent may write it later.
+    const Result<std::string> file = read_file(vault.token_file);
+    if (!file) return fail(Code::unavailable, Error(file.error()).with_context("vault.token_file"));
+    const std::string token(trim(*file));
+    if (token.empty() || printable(token) != token) return fail(errors::VaultTokenMissing{.file = vault.token_file});
+    if (vault.role.empty()) {
+      token_ = token;
+      return {};
+    }
+    TRY(token_, ask(vault.login_path + "/login", {{"role", vault.role}, {"jwt", token}}, "/auth/client_token"));
+    owns_token_ = true;
+    return {};
+  }
+
+  Result<std::string> decrypt(std::string_view ciphertext) {
+    const std::string& key = settings_.vault.key;
+    const std::size_t slash = key.rfind('/');
+    const std::string path = fmt::format("{}/decrypt{}", key.substr(0, slash), key.substr(slash));
+    TRY(const std::string encoded, ask(path, {{"ciphertext", trim(ciphertext)}}, "/data/plaintext"));
+    const auto bytes = from_base64(encoded);
+    if (!bytes) return fail(errors::VaultResponseInvalid{.url = origin()});
+    // A key that Vault has generated is not a text, so it could not be given as a setting in an emergency.
+    return find_invalid_utf8(*bytes) == std::string_view::npos ? std::string(trim(*bytes)) : encoded;
+  }
+
+ private:
+  std::string origin() const { return curl::parse_url(settings_.vault.url).value_or(curl::Url{}).origin; }
+
+  Result<curl::Response> send(const std::string& path, const boost::json::object& body) {
+    const std::string& url = settings_.vault.url;
+    const std::string text = boost::json::serialize(body);
+    curl::Request request{
+        .method = "POST",
+        .url = fmt::format("{}/v1/{}", url.substr(0, url.find_last_not_of('/') + 1), percent_encode(path, true)),
+        .headers = {{"Content-Type", "application/json"}, {"X-Vault-Request", "true"}},
+        .body = text};
+    if (!token_.empty()) request.headers.emplace_back("X-Vault-Token", token_);
+    return client_.send(
+        request, {.ca_file = settings_.vault.ca_file, .timeout = kVaultTimeout, .max_body = kLargestVaultResponse});
+  }
+
+  Result<std::string> ask(const std::string& path, const boost::json::object& body, std::string_view wanted) {
+    TRY(const curl::Response response, send(path, body));
+    if (response.good()) {
+      std::string found = text_from_vault(response, wanted);
+      if (found.empty()) return fail(errors::VaultResponseInvalid{.url = origin()});
+      return found;
+    }
+    const unsigned status = response.status;
+    const std::string text = message_from_vault(response);
+    // 412: a standby has not caught up. 429: a rate limit.
+    if (status >= 500 || status == 412 || status == 429)
+      return fail(errors::VaultUnavailable{.url = origin(), .status = status, .text = text});
+    if (status == 401 || status == 403) return fail(errors::VaultDenies{.path = path, .text = text});
+    return fail(errors::VaultRefuses{.path = path, .status = status, .text = text});
+  }
+
+  const Settings& settings_;
+  curl::Client client_;
+  std::string token_;
+  bool owns_token_ = false;
+};
+
+}  // namespace
+
+Result<> check_vault_url(std::string_view url) {
+  if (url.empty() || check_key_source(std::string(url))) return {};
+  return fail(errors::VaultNeedsHttps{});
+}
+
+Result<> check_vault_key(std::string_view key) {
+  if (key.contains('/') && !key.starts_with('/') && !key.ends_with('/')) return {};
+  return fail(errors::VaultKeyInvalid{});
+}
+
+Result<> check_vault_settings(const Settings& settings) {
+  if (!settings.vault.role.empty() && settings.vault.token_file.empty()) return fail(errors::VaultRoleNeedsToken{});
+  const auto encrypted = encrypted_settings(settings);
+  if (encrypted.empty() || !settings.vault.url.empty()) return {};
+  return fail(errors::VaultUrlMissing{.name = encrypted.front()->name});
+}
+
+Result<> decrypt_with_vault(Settings& settings) {
+  const auto encrypted = encrypted_settings(settings);
+  if (encrypted.empty()) return {};
+  TRYV(check_vault_settings(settings));
+  VaultClient vault(settings);
+  if (auto done = vault.log_in(); !done) return fail(std::move(done).error().with_context(errors::VaultLogin{}));
+  for (const Setting* setting : encrypted) {
+    auto value = vault.decrypt(setting->get(settings));
+    if (!value) return fail(std::move(value).error().with_context(errors::VaultDecryption{.name = setting->name}));
+    TRYV(setting->set(settings, *value));
+  }
+  return {};
+}
+
+}  // namespace cc::node

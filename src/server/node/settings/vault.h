@@ -1,0 +1,25 @@
+// Secret settings that are encrypted with a key in the transit engine of Vault: docs/operators/vault.md.
+//
+// They are decrypted once, when a program starts, and then exist only in its memory. So a running node does not depend
+// on Vault, and no other code knows of it.
+#pragma once
+
+#include <string_view>
+
+#include "base/result.h"
+
+namespace cc::node {
+
+struct Settings;
+
+// For the settings vault.url, which may be empty, and vault.key.
+Result<> check_vault_url(std::string_view url);
+Result<> check_vault_key(std::string_view key);
+// Refuses encrypted secrets without vault.url, and a role without a token. Sends no request.
+Result<> check_vault_settings(const Settings& settings);
+
+// Replaces the encrypted secrets by their values. Sends no request if there are none. Blocks. unavailable or timeout if
+// another attempt can succeed: Vault is unreachable or sealed, or the file of the token is missing.
+Result<> decrypt_with_vault(Settings& settings);
+
+}  // namespace cc::node
