@@ -8,6 +8,7 @@ from client import Client, config, log_in
 from group import SECRETS
 from nemesis import judge, wait_for_changes
 from node import ADMIN_PASSWORD
+from signatures import signature_of
 from test_encryption_key import restart
 from workload import Workload
 
@@ -30,7 +31,7 @@ def proves_that_it_knows(node, token):
 
 
 def accepts_probes(node, secret):
-    signature = hmac.digest(secret.encode(), b"probe one", hashlib.sha256).hex()
+    signature = signature_of(secret, "probe one")
     return Client(node, checked=False).get("/probes/one", headers={"X-Config-Probe-Signature": signature}).status == 200
 
 

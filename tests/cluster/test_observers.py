@@ -6,7 +6,7 @@ import pytest
 
 from authority import Authority
 from client import Client, config, log_in
-from node import wait_until
+from node import ADMIN_PASSWORD, wait_until
 from publishing import KEY, publish
 from test_tls import certified
 
@@ -38,7 +38,8 @@ def test_site_that_is_cut_off_serves_and_catches_up(make_group, bed):
     wait_until(lambda: application.read(KEY).headers.get("X-Config-Stale") == "true", "the site says that it is stale")
     site.kill()
     site.start()
-    for client in (admin, application, log_in(site)):
+    Client(site).post("/v1/login", {"username": "admin", "password": ADMIN_PASSWORD}, expect=503)
+    for client in (admin, application):
         client.close()
         answer = client.read(PASSWORD)
         assert answer.headers["X-Config-Stale"] == "true"
@@ -77,7 +78,6 @@ def test_observer_with_certificates_has_no_say_about_the_cluster(make_group, tmp
         group.client(3).post("/v1/encryption/rotate"),
     ):
         assert refused.status == 403 and "to a voter" in refused.error[1], refused
-    # An observer can sign the token of an administrator.
     refused = group.client(1).put("/v1/cluster/members/3", {"membership": "voter"})
     assert refused.status == 400 and "OU=observer" in refused.error[1], refused
     assert [member["membership"] for member in group.ask(1)["members"]] == ["voter", "voter", "observer"]

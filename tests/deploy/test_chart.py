@@ -213,6 +213,22 @@ def test_settings_of_the_user_and_of_the_chart_are_merged():
     settings = yaml.safe_load(render({"settings": given})["ConfigMap", ""]["data"]["config.yaml"])
     assert {"own.example.com", "cc-config-center.space"} <= {*settings["security"]["anonymous_hosts"].split(",")}
     assert settings["workloads"]["issuers"] == ["github", "gitlab", "kubernetes"]
+    given = {"workloads": {"issuers": ["github", {"name": "kubernetes", "issuer": "kubernetes", "max_lifetime": "1h"}]}}
+    settings = yaml.safe_load(render({"settings": given})["ConfigMap", ""]["data"]["config.yaml"])
+    assert settings["workloads"] == given["workloads"]
+
+
+def test_the_nodes_get_an_identity_for_backups_and_for_vault():
+    role = {"eks.amazonaws.com/role-arn": "arn:aws:iam::123456789012:role/backups"}
+    objects = render({"serviceAccount": {"annotations": role, "tokenAudiences": ["vault", "sts.amazonaws.com"]}})
+    pod = node_pod(objects)["spec"]
+    assert objects["ServiceAccount", ""]["metadata"]["annotations"] == role
+    assert {"name": "tokens", "mountPath": "/tokens"} in pod["containers"][0]["volumeMounts"]
+    [sources] = [each["projected"]["sources"] for each in pod["volumes"] if each["name"] == "tokens"]
+    tokens = [each["serviceAccountToken"] for each in sources]
+    assert {each["path"]: each["audience"] for each in tokens} == {
+        name: name for name in ("vault", "sts.amazonaws.com")
+    }
 
 
 def test_ports_of_nacos_differ_by_1000():
@@ -280,7 +296,8 @@ OBSERVERS = EXAMPLES["observers.yaml"]
         ({"podLabels": {"app.kubernetes.io/name": "x"}}, "selects its pods by it"),
         ({"observer": {"enabled": True}}, "Set observer.voters"),
         ({"observer": {"voters": ["a@b:1"]}}, "Set observer.enabled"),
-        ({**OBSERVERS, "existingSecret": ""}, "Copy their Secret"),
+        ({**OBSERVERS, "existingSecret": ""}, "Copy only that key"),
+        ({**OBSERVERS, "secrets": {"security_jwt_secret": {"existingSecret": "x"}}}, "Only voters log users in"),
         ({**OBSERVERS, "fullnameOverride": "config-center"}, "the names of the voters"),
         ({**OBSERVERS, "networkPolicy": {}}, "networkPolicy.peersFrom"),
         ({**OBSERVERS, "settings": {"workloads": {"issuers": ["github", "kubernetes"]}}}, "the cluster of the voters"),

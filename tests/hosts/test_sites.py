@@ -106,8 +106,8 @@ def rotate_the_secrets(shop, bed):
         assert "nobody is logged out" in shop("deploy", "apply")
     shop.request("GET", CONFIG, token=token)
     after = secrets_on(bed, "far1")
-    assert after == secrets_on(bed, "app1") and "raft.previous_secret" not in after
-    assert all(after[name] != before[name] for name in ("raft.secret", "security.jwt_secret"))
+    assert before["raft.secret"] != after["raft.secret"] == secrets_on(bed, "app1")["raft.secret"]
+    assert after.keys() == {"raft.secret", "security.encryption_key"}
 
     shop("deploy", "apply", "--end-sessions", "--no-verify")
     shop.request("GET", CONFIG, token=token, expect=401)

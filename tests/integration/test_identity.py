@@ -1,7 +1,6 @@
 """First start, login, tokens and users."""
 
 import base64
-import hashlib
 import hmac
 import json
 import stat
@@ -13,6 +12,7 @@ from accounts import kept_files, login, make_key
 from client import Client, log_in
 from command import Command
 from node import ADMIN_PASSWORD, StartFailed, wait_until
+from signatures import signed_again, token_claims
 
 
 # --- the first start ---
@@ -112,30 +112,43 @@ def test_rejects_forged_tokens(make_node):
     node = make_node(security_jwt_secret=secret)
     token = log_in(node).token
     header, payload, signature = token.split(".")
-    claims = json.loads(base64.urlsafe_b64decode(payload + "=="))
-
-    def sign(head, body, key=secret, digest=hashlib.sha256):
-        text = encode(head) + b"." + encode(body)
-        return (text + b"." + encode(hmac.new(key.encode(), text, digest).digest())).decode()
-
     anyone = Client(node)
 
     def status(forged):
         return anyone.get("/v1/whoami", headers={"Authorization": f"Bearer {forged}"}).status
 
-    good = json.loads(base64.urlsafe_b64decode(header + "=="))
-    assert good["alg"] == "HS256"
-    assert status(sign(good, claims)) == 200  # we do sign as the node does, so the refusals below mean something
-    assert status(sign(good, claims, key="another secret of more than thirty-two")) == 401
-    assert status(sign({**good, "alg": "none"}, claims)) == 401
-    assert status((encode({**good, "alg": "none"}) + b"." + payload.encode() + b".").decode()) == 401
-    assert status(sign({**good, "alg": "HS512"}, claims, digest=hashlib.sha512)) == 401
-    assert status(f"{header}.{encode({**claims, 'sub': 'root'}).decode()}.{signature}") == 401
-    assert status(sign(good, {**claims, "exp": int(time.time()) - 1})) == 401
-    assert status(sign(good, {name: value for name, value in claims.items() if name != "exp"})) == 401
+    assert json.loads(base64.urlsafe_b64decode(header + "=="))["alg"] == "EdDSA"
+    assert (
+        status(signed_again(token, secret)) == 200
+    )  # we do sign as the node does, so the refusals below mean something
+    assert status(signed_again(token, "another secret of more than thirty-two")) == 401
+    assert status(f"{encode({'alg': 'none'}).decode()}.{payload}.") == 401
+    with_hmac = encode({"alg": "HS256", "typ": "JWT"}) + b"." + payload.encode()
+    assert status((with_hmac + b"." + encode(hmac.digest(secret.encode(), with_hmac, "sha256"))).decode()) == 401
+    assert status(f"{header}.{encode({**token_claims(token), 'sub': 'root'}).decode()}.{signature}") == 401
+    assert status(signed_again(token, secret, exp=int(time.time()) - 1)) == 401
+    assert status(signed_again(token, secret, exp=None)) == 401
     for at in (0, len(token) // 2, len(token) - 2):
         flipped = token[:at] + ("A" if token[at] != "A" else "B") + token[at + 1 :]
         assert status(flipped) == 401
+
+
+def test_no_token_outlives_the_secret_that_signed_it(make_node):
+    old, new = "the stolen secret, which signs the tokens", "the secret that replaces the stolen one"
+    node = make_node(security_jwt_secret=old)
+    in_ten_years = time.time() + 3650 * 86400
+    forged = signed_again(log_in(node).token, old, jti="made-up", exp=in_ten_years, renewable_until=in_ten_years)
+    console = {"X-Requested-With": "config-center-console"}
+    cookie = Client(node, forged).put("/v1/session", headers=console, expect=200).headers["Set-Cookie"]
+    renewed = cookie.partition("=")[2].partition(";")[0]
+    assert token_claims(renewed)["renewable_until"] <= time.time() + 7 * 86400
+
+    node.restart(security_jwt_secret=new, security_previous_jwt_secret=old)
+    for token in (forged, renewed):
+        Client(node, token).get("/v1/whoami", expect=200)
+        refused = Client(node, token).put("/v1/session", headers=console, expect=400)
+        assert "security.jwt_secret was changed" in refused.error[1]
+    log_in(node).put("/v1/session", headers=console, expect=200)
 
 
 def test_token_expires(make_node):

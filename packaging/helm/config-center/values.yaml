@@ -22,6 +22,7 @@ image:
 settings: {}
 
 # A Secret with the keys raft_secret, security_jwt_secret, security_encryption_key and admin_password.
+# For observers: only the raft_secret of the voters.
 # Empty: the first installation generates one with the name of the release. `helm uninstall` does not delete it.
 existingSecret: ""
 # Secret settings from other Secrets, also the four above. The name is that of the setting, with _ for each dot.
@@ -162,7 +163,11 @@ securityContext:
   allowPrivilegeEscalation: false
   capabilities: {drop: [ALL]}
 serviceAccount:
+  # These give the pods an identity at a cloud, which backups use in place of a stored key (docs/operators/backup.md).
+  # For example {eks.amazonaws.com/role-arn: "arn:aws:iam::123456789012:role/backups"}.
   annotations: {}
+  # The nodes get a short-lived token for each of these audiences, in /tokens/AUDIENCE: for Vault, or for STS outside of EKS.
+  tokenAudiences: []
 
 podLabels: {}
 podAnnotations: {}

@@ -13,6 +13,7 @@
 #include "server/identity/allowed_hosts.h"
 #include "server/service/cluster/audit_writer.h"
 #include "server/service/configs/property_sources.h"
+#include "server/service/secrets/open_secrets.h"
 
 namespace cc::api {
 namespace {
@@ -118,7 +119,8 @@ void record_refusal(service::Context& context, const http::Request& request, con
                         .action = std::string(to_string(AuditAction::authenticate)),
                         .target = fmt::format("{} {}", http::to_string(request.method), request.route),
                         .outcome = std::string(to_string(error.code)),
-                        .message = error.message});
+                        .message = error.message},
+                       "", request.forwarded != nullptr ? request.forwarded->server : "");
 }
 
 service::Call call_without_caller(const service::Context& context, const http::Request& request) {
@@ -126,7 +128,9 @@ service::Call call_without_caller(const service::Context& context, const http::R
           .address = request.remote_address,
           .request_id = request.request_id,
           .deadline = context.clock.now() + context.timeout,
-          .session = nullptr};
+          .session = nullptr,
+          .through = request.forwarded != nullptr ? request.forwarded->server : std::string(),
+          .note = &request.note};
 }
 
 Result<service::Call> call_of(service::Context& context, const http::Request& request, std::string_view authorization,
@@ -232,11 +236,13 @@ ReleasePtr try_fast_read(service::Context& context, const http::Request& request
     who = instance_of(request, **caller);
     release = release->gray->release_for(release, *who);
   }
-  // Reads of secrets by people are audited, which the slow path does.
-  if ((release->secret || release->with_values) &&
-      ((*caller)->kind != identity::Caller::Kind::access_key ||
-       !(*caller)->may(Permission::reveal, release->key.environment, release->key.application)))
-    return nullptr;
+  if (release->secret || release->with_values) {
+    if ((*caller)->kind != identity::Caller::Kind::access_key) return nullptr;
+    service::Call call;
+    call.caller = *caller;
+    call.note = &request.note;
+    if (!service::try_open(call, release->key_text, release->version)) return nullptr;
+  }
   // Must be the last check: the slow path decides whether the request is allowed, and then counts it itself.
   if (!(*session)->admit(context.clock)) return nullptr;
   context.reads->add(release->key.environment);

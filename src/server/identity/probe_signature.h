@@ -4,16 +4,20 @@
 #include <string>
 #include <string_view>
 
-#include "base/crypto/crypto.h"
+#include "base/crypto/signature.h"
 
 namespace cc::identity {
 
 inline constexpr std::string_view kProbeSignatureHeader = "X-Config-Probe-Signature";
 
-// Allows writing and reading the probe `id`, and nothing else. It is never the signature of a token, whose signed text
-// has no blank.
+// It is never the signed text of a token, which has no blank.
+inline std::string signed_text_of_probe(std::string_view id) {
+  return "probe " + std::string(id);
+}
+
+// Allows writing and reading the probe `id`, and nothing else.
 inline std::string probe_signature(std::string_view jwt_secret, std::string_view id) {
-  return to_hex(hmac_sha256(jwt_secret, "probe " + std::string(id)));
+  return sign_with_secret(jwt_secret, signed_text_of_probe(id));
 }
 
 }  // namespace cc::identity

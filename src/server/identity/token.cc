@@ -8,6 +8,7 @@
 #include <sodium.h>
 
 #include "base/crypto/crypto.h"
+#include "base/crypto/signature.h"
 #include "server/identity/errors.h"
 
 namespace cc::identity {
@@ -16,6 +17,7 @@ namespace {
 namespace json = boost::json;
 
 constexpr std::size_t kLongestToken = 4096;
+constexpr std::chrono::minutes kIssuerMayBeAhead{5};
 
 // Seconds with three decimal places, as RFC 7519 allows.
 double numeric_date(Wall time) {
@@ -76,14 +78,9 @@ std::optional<std::string> unseal(std::string_view secret, std::string_view id, 
   return text;
 }
 
-std::string signature_of(std::string_view signed_part, std::string_view secret) {
-  return to_base64url(hmac_sha256(secret, signed_part));
-}
-
-// "kid" tells which secret has signed a token, when the signature is not shown.
-std::string header_for(std::string_view secret) {
-  const std::string key_id = signature_of("key id", secret).substr(0, 8);
-  return to_base64url(fmt::format(R"({{"alg":"HS256","typ":"JWT","kid":"{}"}})", key_id));
+// The beginning of each token of this key, with the dot. No other header is accepted.
+std::string header_for(std::string_view public_key) {
+  return to_base64url(fmt::format(R"({{"alg":"EdDSA","typ":"JWT","kid":"{}"}})", public_key.substr(0, 8))) + ".";
 }
 
 std::string proof(std::string_view signature, std::string_view challenge) {
@@ -99,33 +96,36 @@ std::string issue_token(const Claims& claims, std::string_view secret) {
                           {"iat", numeric_date(claims.issued)},
                           {"exp", numeric_date(claims.expires)},
                           {"renewable_until", numeric_date(claims.renewable_until)}};
-  std::string token = header_for(secret) + "." + to_base64url(json::serialize(body));
-  const std::string signature = signature_of(token, secret);
-  return token + "." + signature;
+  std::string token = header_for(public_key_of_secret(secret)) + to_base64url(json::serialize(body));
+  return token + "." + sign_with_secret(secret, token);
 }
 
-Result<Claims> verify_token(std::string_view token, std::string_view secret, Wall now) {
+Result<Claims> verify_token(std::string_view token, std::span<const std::string> public_keys,
+                            std::chrono::milliseconds lifetime, Wall now) {
   const auto refused = fail(errors::TokenInvalid{});
-  const std::size_t second_dot = token.rfind('.');
-  if (secret.empty() || token.size() > kLongestToken || second_dot == std::string_view::npos) return refused;
-  const std::string_view signed_part = token.substr(0, second_dot);
+  if (token.size() > kLongestToken || std::ranges::count(token, '.') != 2) return refused;
+  const std::string_view signed_part = claims_of(token);
+  const auto key = std::ranges::find_if(public_keys, [&](const std::string& each) {
+    return token.starts_with(header_for(each)) && is_signed_by(each, signed_part, token.substr(signed_part.size() + 1));
+  });
   // Only tokens with our signature are parsed.
-  if (!equal_in_constant_time(token.substr(second_dot + 1), signature_of(signed_part, secret))) return refused;
-  const std::size_t first_dot = signed_part.find('.');
-  if (first_dot == std::string_view::npos) return refused;
-  const auto header = object_in(signed_part.substr(0, first_dot));
-  const auto body = object_in(signed_part.substr(first_dot + 1));
-  if (!header || !body || text_in(*header, "alg") != "HS256" || header->contains("crit")) return refused;
+  if (key == public_keys.end()) return refused;
+  const auto body = object_in(signed_part.substr(signed_part.find('.') + 1));
+  if (!body) return refused;
   const auto user = text_in(*body, "sub"), id = text_in(*body, "jti");
   const auto epoch = revision_in(*body, "epoch");
-  const auto issued = time_in(*body, "iat"), expires = time_in(*body, "exp");
-  if (!user || !id || !epoch || !issued || !expires || *expires <= now) return refused;
+  const auto issued = time_in(*body, "iat"), claimed_end = time_in(*body, "exp");
+  if (!user || !id || !epoch || !issued || !claimed_end || *issued > now + kIssuerMayBeAhead) return refused;
+  const Wall expires = std::min<Wall>(*claimed_end, *issued + lifetime);
+  if (expires <= now) return refused;
   return Claims{.user = *user,
                 .token_id = *id,
                 .epoch = *epoch,
                 .issued = *issued,
-                .expires = *expires,
-                .renewable_until = std::max(*expires, time_in(*body, "renewable_until").value_or(Wall{}))};
+                .expires = expires,
+                .renewable_until = std::clamp<Wall>(time_in(*body, "renewable_until").value_or(Wall{}), expires,
+                                                    *issued + kTokenLifetimesOfALogin * lifetime),
+                .public_key = *key};
 }
 
 std::string_view claims_of(std::string_view token) {
@@ -133,7 +133,7 @@ std::string_view claims_of(std::string_view token) {
 }
 
 bool names_secret(std::string_view claims, std::string_view secret) {
-  return !secret.empty() && claims.starts_with(header_for(secret) + ".");
+  return !secret.empty() && claims.starts_with(header_for(public_key_of_secret(secret)));
 }
 
 Result<std::string> prove_secret(std::string_view claims, std::string_view secret, std::string_view challenge) {
@@ -142,7 +142,7 @@ Result<std::string> prove_secret(std::string_view claims, std::string_view secre
       !object_in(claims.substr(0, dot)) || !object_in(claims.substr(dot + 1))) {
     return fail(errors::InvalidTokenClaims{});
   }
-  return proof(signature_of(claims, secret), challenge);
+  return proof(sign_with_secret(secret, claims), challenge);
 }
 
 std::string expected_proof(std::string_view token, std::string_view challenge) {

@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "base/crypto/crypto.h"
+#include "base/crypto/signature.h"
 
 namespace cc::identity {
 namespace {
@@ -19,22 +20,27 @@ Claims claims() {
 
 std::string signed_token(std::string_view header, std::string_view body, std::string_view secret = kSecret) {
   const std::string part = to_base64url(header) + "." + to_base64url(body);
-  return part + "." + to_base64url(hmac_sha256(secret, part));
+  return part + "." + sign_with_secret(secret, part);
+}
+
+Result<Claims> verified(std::string_view token, std::string_view secret, Wall now) {
+  return verify_token(token, std::vector{public_key_of_secret(secret)}, 24h, now);
 }
 
 bool refused(std::string_view token, std::string_view secret = kSecret, Wall now = kNow) {
-  const auto result = verify_token(token, secret, now);
+  const auto result = verified(token, secret, now);
   if (result) return false;
   EXPECT_EQ(result.error().code, Code::unauthenticated);
   EXPECT_EQ(result.error().message, "the token is not valid or has expired; log in again");
   return true;
 }
 
-constexpr std::string_view kHeader = R"({"alg":"HS256","typ":"JWT"})";
+const std::string kHeader =
+    R"({"alg":"EdDSA","typ":"JWT","kid":")" + public_key_of_secret(kSecret).substr(0, 8) + "\"}";
 constexpr std::string_view kBody = R"({"sub":"zhang","jti":"t-1","epoch":17,"iat":1767225600,"exp":1767312000})";
 
 TEST(Token, ContainsItsClaimsWithMilliseconds) {
-  const Claims read = verify_token(issue_token(claims(), kSecret), kSecret, kNow).value();
+  const Claims read = verified(issue_token(claims(), kSecret), kSecret, kNow).value();
   EXPECT_EQ(read.user, "张伟");
   EXPECT_EQ(read.token_id, "t-1");
   EXPECT_EQ(read.epoch, 17u);
@@ -45,24 +51,42 @@ TEST(Token, ContainsItsClaimsWithMilliseconds) {
 TEST(Token, RoundTripsLargeEpochs) {
   Claims large = claims();
   large.epoch = (Revision{1} << 62) + 1;
-  EXPECT_EQ(verify_token(issue_token(large, kSecret), kSecret, kNow).value().epoch, large.epoch);
+  EXPECT_EQ(verified(issue_token(large, kSecret), kSecret, kNow).value().epoch, large.epoch);
 }
 
 TEST(Token, AcceptsTokensOfOtherJwtLibraries) {
-  const Claims read = verify_token(signed_token(kHeader, kBody), kSecret, kNow).value();
+  const Claims read = verified(signed_token(kHeader, kBody), kSecret, kNow).value();
   EXPECT_EQ(read.user, "zhang");
   EXPECT_EQ(read.issued, Wall(1'767'225'600s));
 }
 
 TEST(Token, ExpiresAtItsTime) {
   const std::string token = issue_token(claims(), kSecret);
-  EXPECT_TRUE(verify_token(token, kSecret, kNow + 24h - 1ms));
+  EXPECT_TRUE(verified(token, kSecret, kNow + 24h - 1ms));
   EXPECT_TRUE(refused(token, kSecret, kNow + 24h));
 }
 
 TEST(Token, RejectsAnotherSecret) {
   EXPECT_TRUE(refused(issue_token(claims(), "another secret of at least 32 bytes"), kSecret));
-  EXPECT_TRUE(refused(issue_token(claims(), ""), ""));
+  EXPECT_FALSE(verify_token(issue_token(claims(), ""), {}, 24h, kNow));
+}
+
+TEST(Token, CannotBeSignedWithThePublicKey) {
+  const std::string key = public_key_of_secret(kSecret);
+  EXPECT_TRUE(refused(signed_token(kHeader, kBody, key)));
+  const std::string part = to_base64url(R"({"alg":"HS256","typ":"JWT"})") + "." + to_base64url(kBody);
+  EXPECT_TRUE(refused(part + "." + to_base64url(hmac_sha256(key, part))));
+}
+
+TEST(Token, CountsOnlyAsLongAsTheSettingsAllow) {
+  Claims forged = claims();
+  forged.expires = forged.renewable_until = kNow + 87'600h;
+  const Claims read = verified(issue_token(forged, kSecret), kSecret, kNow).value();
+  EXPECT_EQ(read.expires, kNow + 24h);
+  EXPECT_EQ(read.renewable_until, kNow + 7 * 24h);
+  EXPECT_TRUE(refused(issue_token(forged, kSecret), kSecret, kNow + 24h));
+  forged.issued = kNow + 1h;
+  EXPECT_TRUE(refused(issue_token(forged, kSecret)));
 }
 
 TEST(Token, RejectsAnyChange) {
@@ -77,7 +101,7 @@ TEST(Token, RejectsAnyChange) {
   EXPECT_TRUE(refused(token + "."));
 }
 
-TEST(Token, AcceptsOnlyHs256) {
+TEST(Token, AcceptsOnlyItsOwnHeader) {
   for (const char* header :
        {R"({"alg":"none"})", R"({"alg":"None"})", R"({"alg":"hs256"})", R"({"alg":"HS512"})", R"({"alg":"RS256"})",
         R"({"alg":["HS256"]})", R"({"typ":"JWT"})", "[]", "null", "", R"({"alg":"HS256","crit":["exp"]})"}) {
@@ -109,7 +133,7 @@ TEST(Token, RejectsOtherText) {
     EXPECT_TRUE(refused(bad));
   }
   const std::string one_part = to_base64url(kBody);
-  EXPECT_TRUE(refused(one_part + "." + to_base64url(hmac_sha256(kSecret, one_part))));
+  EXPECT_TRUE(refused(one_part + "." + sign_with_secret(kSecret, one_part)));
 }
 
 TEST(AccessKey, ShowsItsIdAndIsHashedCompletely) {

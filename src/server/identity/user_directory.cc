@@ -59,9 +59,10 @@ bool is_bearer(std::string_view scheme) {
 
 }  // namespace
 
-UserDirectory::UserDirectory(Content content, Policy policy)
+UserDirectory::UserDirectory(Content content, Policy policy, const UserDirectory* before)
     : content_(std::move(content)),
-      workload_rules_(std::make_shared<const WorkloadRules>(content_.keys)),
+      workload_rules_(std::make_shared<const WorkloadRules>(
+          content_.keys, before != nullptr ? before->workload_rules_.get() : nullptr)),
       policy_(std::move(policy)) {
   for (std::size_t i = 0; i < content_.users.size(); ++i)
     user_by_name_.emplace(content_.users[i].name, i);
@@ -87,8 +88,7 @@ Result<Credential> UserDirectory::read(std::string_view authorization, std::stri
   while (shown.starts_with(' '))
     shown.remove_prefix(1);
   if (shown.starts_with("ck_")) return Credential{.token = {}, .key_hash = hash_access_key(shown)};
-  auto claims = verify_token(shown, policy_.jwt_secret, now);
-  if (!claims) claims = verify_token(shown, policy_.previous_jwt_secret, now);
+  auto claims = verify_token(shown, policy_.token_keys, policy_.token_lifetime, now);
   if (claims) return Credential{.token = *std::move(claims), .key_hash = {}};
   if (policy_.workloads == nullptr) return not_authenticated();
   TRY(WorkloadPtr workload, policy_.workloads->verify(shown, address, now));
@@ -117,10 +117,23 @@ Result<CallerPtr> UserDirectory::caller_of_workload(const Workload& workload, st
                                                     Wall now) const {
   TRYV(workload.check_valid(now));
   const auto is_usable = [&](std::size_t index) { return is_usable_from(content_.keys[index], address, now); };
-  TRY(const std::size_t found, workload_rules_->find_key(workload, is_usable));
-  const AccessKey& key = content_.keys[found];
-  Caller caller = caller_of(key);
-  caller.expires = std::min(workload.expires, key.expires.value_or(workload.expires));
+  TRY(const std::vector<std::size_t> found, workload_rules_->find_keys(workload, is_usable));
+  // Anybody who creates keys can make them match, so the cost of a check is limited for each creator.
+  constexpr std::size_t kMaxScopesOfCreator = 1000;
+  std::map<std::string_view, std::size_t> scopes;
+  std::set<std::pair<bool, std::vector<Grant>>> rights;
+  std::vector<CallerPtr> keys;
+  for (const std::size_t index : found) {
+    const AccessKey& key = content_.keys[index];
+    std::size_t& used = scopes[key.created_by];
+    if (used >= kMaxScopesOfCreator) continue;
+    used += std::max<std::size_t>(key.applications.size(), 1);
+    Caller one = caller_of(key);
+    if (rights.emplace(one.reveals_what_it_reads, one.grants).second)
+      keys.push_back(std::make_shared<const Caller>(std::move(one)));
+  }
+  Caller caller = join_keys(std::move(keys));
+  if (caller.expires == Wall{} || workload.expires < caller.expires) caller.expires = workload.expires;
   caller.workload = workload.description;
   caller.source = workload.source;
   return std::make_shared<const Caller>(std::move(caller));
@@ -148,13 +161,16 @@ Caller UserDirectory::caller_of(const AccessKey& key) const {
           .departments = content_.departments,
           .anonymous_may_read = policy_.anonymous_may_read,
           .reveals_what_it_reads = secrets && !key.delegated,
-          .shared_application = policy_.shared_application};
+          .shared_application = policy_.shared_application,
+          .key_owner = Owner::of_key(key)};
 }
 
 CallerPtr UserDirectory::caller_of_token(const Claims& claims, Wall now, const RevokedTokens& revoked_since) const {
   if (claims.expires <= now || content_.revoked_tokens.contains(claims.token_id) ||
       revoked_since.contains(claims.token_id))
     return nullptr;
+  // The keys of an observer change while it runs.
+  if (std::ranges::count(policy_.token_keys, claims.public_key) == 0) return nullptr;
   // Without the id of the token, it cannot be renewed.
   if (claims.user == kHolderOfSecret) {
     return std::make_shared<const Caller>(Caller{.kind = Caller::Kind::user,
@@ -171,6 +187,7 @@ CallerPtr UserDirectory::caller_of_token(const Claims& claims, Wall now, const R
   caller.token_id = claims.token_id;
   caller.expires = claims.expires;
   caller.renewable_until = claims.renewable_until;
+  caller.token_key = claims.public_key;
   return std::make_shared<const Caller>(std::move(caller));
 }
 
@@ -206,7 +223,7 @@ std::vector<const AccessKey*> UserDirectory::valid_keys(std::string_view environ
   const auto [first, last] = keys_by_application_.equal_range(application);
   for (auto at = first; at != last; ++at) {
     const AccessKey& key = content_.keys[at->second];
-    const bool can_sign = key.role == Role::viewer && is_valid(key, now) && !stored_workload_rule(key.secret_hash);
+    const bool can_sign = key.role == Role::viewer && is_valid(key, now) && !is_stored_workload_rule(key.secret_hash);
     if (can_sign && (key.environment.empty() || key.environment == environment)) valid.push_back(&key);
   }
   return valid;

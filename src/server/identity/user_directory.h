@@ -2,6 +2,7 @@
 // changes. Lookups take no lock and do no I/O.
 #pragma once
 
+#include <chrono>
 #include <map>
 #include <memory>
 #include <optional>
@@ -43,8 +44,9 @@ struct Credential {
 
 // Settings of a node for authentication and access.
 struct Policy {
-  std::string jwt_secret;                     // signs tokens
-  std::string previous_jwt_secret{};          // its tokens are also accepted; empty: none
+  // The public keys of the secrets whose tokens are accepted. None: those of the state, for an observer.
+  std::vector<std::string> token_keys{};
+  std::chrono::milliseconds token_lifetime = std::chrono::hours(24);  // the setting security.jwt_expiration
   std::vector<std::string> key_secrets = {};  // decrypt access keys; the first is the current one
   bool anonymous_may_read = false;
   std::vector<std::string> allowed_hosts{};  // host names for anonymous reads, see is_allowed_host()
@@ -61,11 +63,12 @@ class UserDirectory {
     std::shared_ptr<const Departments> departments = std::make_shared<const Departments>();
     ContentRules rules{};
   };
-  UserDirectory(Content content, Policy policy);
+  // `before`: the directory that it replaces, whose parsed rules of workloads it shares.
+  UserDirectory(Content content, Policy policy, const UserDirectory* before = nullptr);
 
   // `authorization`: value of the Authorization header ("Bearer <jwt or access key>") or "" (anonymous). Errors are
   // unauthenticated, here and below, and do not reveal which part was wrong; for tokens of workloads, see
-  // WorkloadVerifier::verify() and WorkloadRules::find_key().
+  // WorkloadVerifier::verify() and WorkloadRules::find_keys().
   Result<Credential> read(std::string_view authorization, std::string_view address, Wall now) const;
   // `address`: the client's, for keys that are limited to addresses. `revoked_since`: tokens that were revoked after
   // this directory was created.

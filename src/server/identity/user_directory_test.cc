@@ -5,6 +5,7 @@
 #include <gtest/gtest.h>
 
 #include "base/crypto/crypto.h"
+#include "base/crypto/signature.h"
 #include "model/workload_rule.h"
 #include "server/identity/token.h"
 
@@ -20,7 +21,7 @@ class DirectoryTest : public testing::Test {
  protected:
   UserDirectory directory(bool anonymous_may_read = false) const {
     return {content,
-            {.jwt_secret = std::string(kDirectorySecret),
+            {.token_keys = {public_key_of_secret(kDirectorySecret)},
              .anonymous_may_read = anonymous_may_read,
              .shared_application = "common"}};
   }

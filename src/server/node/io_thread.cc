@@ -3,17 +3,21 @@
 #include <pthread.h>
 
 #include <algorithm>
+#include <exception>
 #include <future>
 #include <utility>
 
 #include <boost/asio/as_tuple.hpp>
 #include <boost/asio/deferred.hpp>
 
+#include "base/crypto/signature.h"
 #include "base/system/resources.h"
 #include "server/api/apollo/routes.h"
 #include "server/api/authentication.h"
 #include "server/api/console/documentation.h"
 #include "server/api/console/routes.h"
+#include "server/api/forwarding.h"
+#include "server/api/guard_secrets.h"
 #include "server/api/nacos/routes.h"
 #include "server/api/native/routes.h"
 #include "server/api/probe/routes.h"
@@ -33,8 +37,8 @@
 namespace cc::node {
 
 identity::Policy policy_of(const Settings& settings) {
-  return {.jwt_secret = settings.security.jwt_secret,
-          .previous_jwt_secret = settings.security.previous_jwt_secret,
+  return {.token_keys = token_keys(settings),
+          .token_lifetime = settings.security.jwt_expiration,
           .key_secrets = encryption_keys(settings),
           .anonymous_may_read = settings.security.anonymous_read,
           .allowed_hosts = settings.security.anonymous_read ? allowed_hosts_of(settings) : std::vector<std::string>(),
@@ -86,6 +90,9 @@ IoThread::IoThread(const Shared& shared)
                io_,
                view_,
                service::make_user_directory({}, policy_of(shared.settings))} {
+  for (const std::string& secret : {shared.settings.raft.secret, shared.settings.raft.previous_secret}) {
+    if (!secret.empty()) context_.node_keys.push_back(public_key_of_secret(secret));
+  }
   context_.flat = service::FlatConfigCache(cache_size(service::FlatConfigCache::kMaxBytes));
   if (shared.settings.limits.requests_per_user != 0 || shared.settings.limits.requests_per_address != 0)
     context_.sessions.limit(shared.rates);
@@ -141,6 +148,8 @@ Result<std::unique_ptr<http::Server>> IoThread::create_api_server(std::uint16_t 
       .compress_content = [this](
                               const http::Request& request,
                               http::Response& response) { return api::compress_content(context_, request, response); },
+      .guard_secrets = [this](const http::Request& request,
+                              http::Response& response) { return api::guard_secrets(context_, request, response); },
       .tls = shared_.tls,
       .admit = [this](const http::Request& request) { return admit(request); },
       .on_answered =
@@ -265,6 +274,34 @@ void IoThread::publish(state::DueChangeRequest due, std::function<void(Result<>)
     };
     run_task("scheduled change request", task(context_, due, then));
   });
+}
+
+void IoThread::answer_forwarded(const NodeId& observer, std::string request, consensus::Log::Answer answer) {
+  asio::post(io_, [this, from = observer.text(), request = std::move(request), answer = std::move(answer)]() mutable {
+    constexpr std::size_t kMaxTasks = 16'384;
+    if (!serving_ || stopping_ || (tasks_ && tasks_->size() >= kMaxTasks))
+      return answer(fail(errors::NodeNotReady{}, std::string(consensus::kNothingChanged)));
+    run_task("request of an observer", handle_forwarded(std::move(from), std::move(request), std::move(answer)));
+  });
+}
+
+Task<> IoThread::handle_forwarded(std::string observer, std::string request, consensus::Log::Answer answer) {
+  const Settings& settings = shared_.settings;
+  api::VoterRoutes routes{.router = router_,
+                          .grpc = nullptr,
+                          .usage = shared_.usage,
+                          .max_body = settings.server.max_body,
+                          .protects_cluster = !settings.raft.tls_certificate_file.empty()};
+  if (settings.protocols.nacos) {
+    if (!nacos_clients_) nacos_clients_.emplace(context_, std::make_shared<const api::nacos::NameMapping>(context_));
+    routes.grpc = [this](http::Request& change) { return nacos_clients_->answer_forwarded(change); };
+  }
+  try {
+    answer(co_await api::answer_observer(context_, routes, std::move(observer), std::move(request)));
+  } catch (const std::exception& fault) {  // also when the node stops
+    answer(fail(Code::internal, fault.what()));
+    throw;
+  }
 }
 
 void IoThread::check_gray_step(std::string key, std::string name, std::function<void(Result<Revision>)> then) {

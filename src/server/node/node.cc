@@ -24,6 +24,7 @@
 #include "server/archive/archive.h"
 #include "server/identity/password_checker.h"
 #include "server/node/admission.h"
+#include "server/node/audit_file.h"
 #include "server/node/backup/backup_list.h"
 #include "server/node/backup/postgres_history_backup.h"
 #include "server/node/backup/restore.h"
@@ -130,6 +131,7 @@ struct Node::Impl {
     // The log sends commits to the I/O threads and answers on them, so they are destroyed last.
     audit.reset();
     log.reset();
+    audit_file.reset();
     shared_limits.reset();
     threads.clear();
   }
@@ -174,6 +176,7 @@ struct Node::Impl {
   std::optional<redis::Servers> redis;                // nothing without Redis
   std::unique_ptr<redis::EdgeCopy> edge;              // null without Redis
   std::unique_ptr<service::AuditWriter> audit;
+  std::unique_ptr<AuditFile> audit_file;      // null without log.audit_file
   std::unique_ptr<archive::Archive> archive;  // null without an archive
   std::unique_ptr<ScheduledBackups> backups;  // null if scheduled backups are disabled
   std::unique_ptr<notifications::RetryingSender> notifications;
@@ -229,6 +232,7 @@ Result<> Node::Impl::open(const std::stop_token& stop, bool fetch_state) {
                                  .peers = std::move(peers),
                                  .join = settings.raft.join,
                                  .join_as = join_as(settings),
+                                 .observer_only = settings.security.jwt_secret.empty(),
                                  .restore = !settings.backup.restore_from.empty(),
                                  .fetch_state = fetch_state,
                                  .listen = settings.raft.listen,
@@ -269,7 +273,8 @@ Result<> Node::Impl::open(const std::stop_token& stop, bool fetch_state) {
   queries = std::make_unique<state::Queries>(state_file, service::Workers::kQueries + service::Workers::kScans,
                                              [this](auto timeout) { return flush_for_query(*log, timeout); });
   committed_queries = std::make_unique<state::Queries>(state_file, 1);
-  audit = std::make_unique<service::AuditWriter>(*log, clock);
+  audit = std::make_unique<service::AuditWriter>(folder.path() / "audit", *log, clock);
+  if (!settings.log.audit_file.empty()) audit_file = std::make_unique<AuditFile>(settings, committed);
   if (recovered) {
     audit->record({.time = clock.wall(),
                    .actor = "system",
@@ -389,6 +394,9 @@ Result<> Node::Impl::start_serving() {
   threads.front()->run_task("metrics", sample_metrics(metrics(), recent_metrics, clock));
   for (const auto& thread : threads)
     thread->run();
+  log->handle_forwarded([this](const NodeId& from, std::string request, consensus::Log::Answer answer) {
+    threads.front()->answer_forwarded(from, std::move(request), std::move(answer));  // a background thread
+  });
   return {};
 }
 
@@ -407,7 +415,8 @@ MetricsSources Node::Impl::metrics() {
           .edge = edge.get(),
           .backups = backups.get(),
           .maintenance = maintenance ? &*maintenance : nullptr,
-          .notifications = notifications.get()};
+          .notifications = notifications.get(),
+          .audit_file = audit_file.get()};
 }
 
 Result<> Node::Impl::begin_alerting() {
@@ -472,7 +481,8 @@ void Node::Impl::make_cluster(const std::stop_token& stop) {
                                    .given_password = settings.admin_password,
                                    .cluster_id = [this] { return cluster_id(); },
                                    .encryption_keys = encryption_keys(settings),
-                                   .mappings = initial_mappings(settings)};
+                                   .mappings = initial_mappings(settings),
+                                   .token_keys = token_keys(settings)};
   while (!stop.stop_requested() && cluster_id().empty()) {
     const auto made = create_cluster(first, stop);
     if (made || stop.stop_requested()) return;
@@ -488,6 +498,7 @@ void Node::Impl::make_cluster(const std::stop_token& stop) {
 void Node::Impl::stop() {
   if (std::exchange(stopped, true)) return;
   if (alerting) alerting->stop_evaluating();
+  if (log) log->handle_forwarded(nullptr);
   if (!threads.empty() && shared) {
     std::latch all(static_cast<std::ptrdiff_t>(threads.size()));
     const Mono deadline = clock.now() + settings.server.stop_timeout;

@@ -5,6 +5,7 @@
 
 #include <gtest/gtest.h>
 
+#include "base/crypto/signature.h"
 #include "server/node/state_machine.h"
 #include "store/state/state_fixture.h"
 
@@ -23,7 +24,8 @@ class StateMachineFixture : public testing::Test {
   std::unique_ptr<state::State> state_ = state::State::open(folder_.path() / "state.db").value();
   Counters counters_;
   EventNotifier committed_;
-  StateMachine machine_{*state_, counters_, committed_, {.jwt_secret = "a secret that is long enough for tests"}};
+  StateMachine machine_{
+      *state_, counters_, committed_, {.token_keys = {public_key_of_secret("a secret that is long enough for tests")}}};
 
  private:
   consensus::Index index_ = 0;

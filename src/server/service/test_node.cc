@@ -8,6 +8,7 @@
 #include <boost/asio/co_spawn.hpp>
 
 #include "base/crypto/crypto.h"
+#include "base/crypto/signature.h"
 #include "base/log.h"
 #include "server/identity/token.h"
 #include "server/service/access/load_user_directory.h"
@@ -20,7 +21,7 @@ constexpr auto kSecret = "a secret that is long enough for tests";
 constexpr auto kCluster = "test";
 
 identity::Policy test_policy() {
-  return {.jwt_secret = kSecret, .key_secrets = {kSecret}, .shared_application = "application"};
+  return {.token_keys = {public_key_of_secret(kSecret)}, .key_secrets = {kSecret}, .shared_application = "application"};
 }
 
 }  // namespace
@@ -109,7 +110,8 @@ TestNode::TestNode() {
   log_ = consensus::Log::open({.directory = directory_.path() / "raft", .min_free_disk = 0}, *machine_).value();
   queries_ = std::make_unique<state::Queries>(directory_.path() / "state.db", Workers::kQueries + Workers::kScans,
                                               [this](auto timeout) { return log_->flush(timeout); });
-  audit_ = std::make_unique<AuditWriter>(*log_, clock_, std::chrono::milliseconds(1));
+  audit_ = std::make_unique<AuditWriter>(directory_.path() / "audit", *log_, clock_,
+                                         AuditLimits{.every = std::chrono::milliseconds(1)});
   context_.emplace(Context{{.jwt_secret = kSecret},
                            {.clock = clock_,
                             .log = *log_,
@@ -255,7 +257,8 @@ Call TestNode::call_of(identity::CallerPtr caller) {
           .deadline = deadline,
           .session = nullptr,
           .idempotency_key = random_id(),
-          .current = Current(deadline)};
+          .current = Current(*context_, deadline),
+          .note = &notes_.emplace_back()};
 }
 
 void TestNode::Spawned::wait() {

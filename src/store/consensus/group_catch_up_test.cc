@@ -6,6 +6,7 @@
 #include <map>
 #include <memory>
 #include <thread>
+#include <algorithm>
 
 #include "store/consensus/group_fixture.h"
 
@@ -99,8 +100,9 @@ TEST_F(CatchUpTest, NodeThatReachesAMajorityIsNotReadyWithoutALeader) {
     stop(id);
   // The fault: node 1 reaches node 2, but gets no messages, because it does not listen at its address.
   nodes[1].options.listen = free_address();
+  nodes[2].options.settings_id = "a";
   start(2);
-  const auto is_connected = [&] { return log(1).status().other_settings.size() == 1; };
+  const auto is_connected = [&] { return std::ranges::count(log(1).status().servers, "a", &Status::Server::settings_id) == 1; };
   // On a busy machine it may give up before it is connected. Then it starts again, with twice the time.
   while (true) {
     start(1);

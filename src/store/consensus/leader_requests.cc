@@ -35,7 +35,12 @@ Error unknown_change() {
 }  // namespace
 
 LeaderRequests::LeaderRequests(Proposals& proposals, Pipeline& pipeline, Send send, std::uint64_t first_id)
-    : proposals_(proposals), pipeline_(pipeline), send_(std::move(send)), next_read_(first_id), next_id_(first_id) {}
+    : proposals_(proposals),
+      pipeline_(pipeline),
+      send_(std::move(send)),
+      forwarded_(pipeline, send_, first_id ^ (1ull << 63)),  // both get the same replies
+      next_read_(first_id),
+      next_id_(first_id) {}
 
 void LeaderRequests::barrier(Mono until, Log::Then then) {
   const std::lock_guard lock(mutex_);
@@ -67,6 +72,7 @@ void LeaderRequests::run(RaftNode& raft, bool may_append, Mono now) {
   accept_new();
   if (raft.leader() != asked_of_) {
     requeue_unanswered();
+    forwarded_.doubt(asked_of_);
     asked_of_ = raft.leader();
     not_before_ = {};
     pause_ = {};
@@ -74,6 +80,7 @@ void LeaderRequests::run(RaftNode& raft, bool may_append, Mono now) {
   }
   read(raft, now);
   answer_changes(raft);
+  forwarded_.run(raft.role() == Role::leader ? NodeId() : raft.leader(), now);
   if (raft.role() == Role::leader) return lead(raft, may_append);
   if (!raft.leader().empty() && now >= not_before_) follow(raft.leader(), now);
 }
@@ -215,10 +222,14 @@ void LeaderRequests::handle_request(RaftNode& raft, NodeId from, const Request& 
     case Request::Kind::change:
       changes_.push_back({.change = request.change_to, .until = until, .done = done, .from_peer = true});
       break;
+    case Request::Kind::forward:
+      forwarded_.handle_request(from, request);
+      break;
   }
 }
 
 void LeaderRequests::handle_reply(Reply reply, Mono now) {
+  if (forwarded_.take_reply(reply, now)) return;
   const auto found = asked_.find(reply.id);
   if (found == asked_.end()) return;  // expired, or sent again
   Forwarded forwarded = std::move(found->second);
@@ -315,6 +326,7 @@ void LeaderRequests::stopped_leading(const Error& why, Index commit) {
 void LeaderRequests::reject_all(const Error& why) {
   stopped_leading(why, 0);
   requeue_unanswered();
+  forwarded_.expire(Mono::max(), why);
   accept_new();
   for (Barrier& each : std::exchange(barriers_, {}))
     each.done(std::unexpected(why));
@@ -333,6 +345,7 @@ Error LeaderRequests::not_in_time(const Changing& changing, const Error& why) {
 void LeaderRequests::expire(Mono now, const std::optional<Error>& reason) {
   accept_new();
   const Error why = reason.value_or(no_leader());
+  forwarded_.expire(now, why);
   proposals_.reject_waiting(why, [now](const Proposal& each) { return each.until <= now; });
   std::vector<Proposal> proposals;
   const auto is_late = [now](const auto& each) { return each.until <= now; };

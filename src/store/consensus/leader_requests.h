@@ -20,6 +20,7 @@
 
 #include "base/clock.h"
 #include "store/consensus/commit_pipeline.h"
+#include "store/consensus/forwarded_requests.h"
 #include "store/consensus/log.h"
 #include "store/consensus/messages.h"
 #include "store/consensus/proposals.h"
@@ -36,6 +37,7 @@ class LeaderRequests {
   // Any thread. The caller then wakes the log thread.
   void barrier(Mono until, Log::Then then);
   void change(Change change, Mono until, Log::Then then);
+  ForwardedRequests& forwarded() { return forwarded_; }
 
   // Called in each turn while the group is open: handles or forwards pending requests. `may_append`:
   // there is enough disk space for new entries.
@@ -87,6 +89,7 @@ class LeaderRequests {
   Proposals& proposals_;
   Pipeline& pipeline_;
   const Send send_;
+  ForwardedRequests forwarded_;
 
   std::mutex mutex_;
   std::vector<Barrier> new_barriers_;  // guarded by mutex_

@@ -69,6 +69,7 @@ Result<std::unique_ptr<Log>> Log::open(Options options, StateMachine& machine, L
 Log::~Log() = default;
 
 void Log::propose(std::string command, Timeout timeout, Answer answer) {
+  command += replica_.stamp();
   replica_.propose(command, timeout, std::move(answer));
 }
 
@@ -78,6 +79,18 @@ void Log::read_barrier(Timeout timeout, Then then) {
 
 bool Log::alone() const noexcept {
   return replica_.alone();
+}
+
+bool Log::observes() const noexcept {
+  return replica_.observes();
+}
+
+void Log::forward(std::string request, Timeout timeout, Answer answer) {
+  replica_.forward(std::move(request), timeout, std::move(answer));
+}
+
+void Log::handle_forwarded(ForwardHandler handler) {
+  replica_.handle_forwarded(std::move(handler));
 }
 
 bool Log::stale() const noexcept {

@@ -70,9 +70,12 @@ class StateMachine {
   // that of the leader, whichever node has received the request. Log thread only.
   virtual std::optional<std::string> with_leader_time(std::string_view /*command*/, Wall /*now*/) const { return {}; }
 
-  // Called on the leader for commands of observers, if the nodes have certificates. Returns the command to be
-  // proposed, or why an observer may not propose it. Log thread only.
-  virtual Result<std::string> from_observer(std::string_view command, Wall /*now*/) const {
+  // What Log::propose() appends to each command of this node, so that the command names it. Any thread.
+  virtual std::string stamp(const NodeId& /*node*/) const { return {}; }
+
+  // Called on the leader for commands of observers. Returns the command to be proposed, or why an observer may not
+  // propose it. Log thread only.
+  virtual Result<std::string> from_observer(std::string_view command, const NodeId& /*observer*/, Wall /*now*/) const {
     return std::string(command);
   }
 
@@ -121,6 +124,7 @@ struct Options {
   bool join = false;        // with an empty folder, wait until a group adds this node; do not form one
   // With an empty folder, ask the group to add this node as a voter or an observer: Status::applicants.
   std::optional<Membership> join_as{};
+  bool observer_only = false;  // it lacks the secrets of voters, so the others give it no vote
   // A new group begins with a backup, and is not formed empty: LogCallbacks::may_restore. The same on all `peers`.
   bool restore = false;
   // If the machine is empty, its state is fetched from another node, and not rebuilt from this node's snapshot, which
@@ -130,7 +134,7 @@ struct Options {
   // Shared by all nodes of the group: they authenticate each other with it. Required when there are peers.
   std::string secret;
   std::string previous_secret{};                         // also accepted from nodes that connect; empty: none
-  std::string settings_id{};                             // equal on nodes whose cluster-wide settings are equal
+  std::string settings_id{};                             // told to the other nodes: Status::Server::settings_id
   Path tls_certificate_file, tls_key_file, tls_ca_file;  // between nodes; all three or none
   std::chrono::milliseconds election_timeout{1000};
   std::chrono::milliseconds heartbeat_interval{100};
@@ -206,7 +210,8 @@ struct Status {
     NodeId id;
     std::string address;
     Membership membership;
-    std::string site{};  // its Options::site. It is in the log, so it is also known without a connection
+    std::string site{};         // its Options::site. It is in the log, so it is also known without a connection
+    std::string settings_id{};  // its Options::settings_id; empty while it is not connected
     // Status::slow, stalled and left_behind of this member, by its last report. The leader gets those of all members;
     // other nodes those of the voters and of their site. False without a recent report.
     bool slow = false, stalled = false, left_behind = false;
@@ -217,7 +222,6 @@ struct Status {
   std::vector<Server> servers;
   StateMachine::Versions versions;         // of this node
   std::uint64_t version_known_by_all = 0;  // newest version that all members know; 0: some are not connected
-  std::vector<NodeId> other_settings;      // members with another Options::settings_id, or not connected
   std::vector<NodeId> other_states;        // members with another StateMachine::running_hash() at the same entry
   std::vector<ClockDifference> clocks;     // members whose clocks differ from those of the others
   // Reads on this node may be older than what other nodes have acknowledged: there is no leader, this node has not
@@ -245,7 +249,7 @@ struct Status {
     NodeId id;
     std::string address;
     Membership membership = Membership::voter;
-    bool may_vote = true;  // false: its certificate is that of an observer
+    bool may_vote = true;  // false: NodeInfo::observer_only
     friend bool operator==(const Applicant&, const Applicant&) = default;
   };
   std::vector<Applicant> applicants{};
@@ -331,6 +335,18 @@ class Log {
   // Whether this node is the only member of the group: no other node can have acknowledged a newer change. Any thread;
   // costs nothing.
   bool alone() const noexcept;
+  // Whether this node is an observer, or can only become one. Any thread; costs nothing.
+  bool observes() const noexcept;
+
+  // Passes the request of a client to the leader. Any thread: runs `answer` once, on any thread, with what that node's
+  // ForwardHandler has answered, after this node has delivered all that the other one had by then, and that is settled.
+  // Errors: as propose(). But a request that a voter may have begun is not sent again.
+  void forward(std::string request, Timeout timeout, Answer answer);
+  // Sets what handles forwarded requests; null refuses them, and is the default. It is called on the log thread, must
+  // not block, and is not called any more when this returns. `answer`: any thread, at most once, while the log exists.
+  // After `unavailable` with kNothingChanged the observer tries again.
+  using ForwardHandler = std::function<void(const NodeId& from, std::string request, Answer answer)>;
+  void handle_forwarded(ForwardHandler handler);
 
   // Any thread, any node: runs `then` once when the change is committed, or the new leader leads; waits while another
   // change is in progress. invalid_argument, not_found or already_exists for an impossible change. After `timeout` and
@@ -359,7 +375,9 @@ class Log {
   std::optional<Wall> certificate_expires() const;
 
   Status status() const;  // any thread
-  void snapshot_now();    // any thread; requests a snapshot and does not wait for it
+  // Any thread. Requests a snapshot, and does not wait for it. Segments of the log that end two or more entries before
+  // it are then removed, whatever other members still need. The next entry begins a new segment.
+  void snapshot_now();
 
   // The newest entry of a log. Among several nodes of a group, the one with the greatest value has everything that was
   // acknowledged by a majority that it was part of (section 5.4.1 of the Raft paper): terms are compared before

@@ -63,7 +63,8 @@ using MessageContent = decltype(Received::what);
 
 Result<MessageContent> decode_request(const peer::Request& in, std::string_view payload) {
   Request request{.id = in.id(), .timeout = Log::Timeout(in.timeout_ms())};
-  if (in.kind() == peer::Request::PROPOSE) {
+  if (in.kind() == peer::Request::PROPOSE || in.kind() == peer::Request::FORWARD) {
+    if (in.kind() == peer::Request::FORWARD) request.kind = Request::Kind::forward;
     request.command = payload;
     return request;
   }
@@ -161,8 +162,8 @@ std::string encode(const Request& request) {
   peer::Request& out = *message.mutable_request();
   out.set_id(request.id);
   out.set_timeout_ms(static_cast<std::uint32_t>(request.timeout.count()));
-  if (request.kind == Request::Kind::propose) {
-    out.set_kind(peer::Request::PROPOSE);
+  if (request.kind != Request::Kind::change) {
+    out.set_kind(request.kind == Request::Kind::propose ? peer::Request::PROPOSE : peer::Request::FORWARD);
     return with_payload(message, request.command);
   }
   for (const auto& [kind, on_wire] : kKindsOfChanges) {

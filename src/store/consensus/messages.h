@@ -20,11 +20,11 @@
 namespace cc::consensus {
 
 struct Request {
-  enum class Kind : std::uint8_t { propose = 1, change };
+  enum class Kind : std::uint8_t { propose = 1, change, forward };
   Kind kind = Kind::propose;
   std::uint64_t id = 0;  // chosen by the requesting node
   Log::Timeout timeout{};
-  std::string_view command;  // for Kind::propose
+  std::string_view command;  // for Kind::propose; for Kind::forward the request of the client
   Change change_to;          // for Kind::change
 };
 

@@ -46,13 +46,22 @@ void Replica::propose(std::string_view command, Log::Timeout timeout, Log::Answe
     proposals_.failed(1);
     return answer(std::unexpected(with_outcome(*std::move(why), false)));
   }
-  auto once_settled = [answer = std::move(answer), settled = settled_](Result<std::string> outcome,
-                                                                       Index index) mutable {
+  if (proposals_.add(command, now, now + timeout, false, once_settled(std::move(answer)))) wake_();
+}
+
+void Replica::forward(std::string request, Log::Timeout timeout, Log::Answer answer) {
+  const Mono now = clock_.now();
+  if (auto why = refusal_by_hung_disk(now)) return answer(std::unexpected(with_outcome(*std::move(why), false)));
+  leader_requests_.forwarded().add(std::move(request), now + timeout, once_settled(std::move(answer)));
+  wake_();
+}
+
+ForwardedRequests::Answer Replica::once_settled(Log::Answer answer) const {
+  return [answer = std::move(answer), settled = settled_](Result<std::string> outcome, Index index) mutable {
     if (!outcome || index <= settled->get()) return answer(std::move(outcome));
     settled->when_reached(
         index, [answer = std::move(answer), outcome = std::move(outcome)]() mutable { answer(std::move(outcome)); });
   };
-  if (proposals_.add(command, now, now + timeout, false, std::move(once_settled))) wake_();
 }
 
 void Replica::read_barrier(Log::Timeout timeout, Log::Then then) {
@@ -142,6 +151,7 @@ void Replica::tick(Mono now) {
   if (!runs()) return;
   form_or_join();
   if (!raft_->empty()) discovery_.clear_waits_for();
+  note_voters(now);
   wait_for_long_apply(now);
   compare_pace();
   raft_->tick();

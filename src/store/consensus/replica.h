@@ -8,6 +8,7 @@
 
 #include <atomic>
 #include <functional>
+#include <map>
 #include <memory>
 #include <mutex>
 #include <optional>
@@ -77,6 +78,10 @@ class Replica final : RaftNode::Owner, public Network::Receiver {
   void change(Change change, Log::Timeout timeout, Log::Then then);
   void call(PeerQuestion question, Log::Timeout timeout, Log::Answer answer);
   void answer_calls(Log::Responder responder) { peer_calls_.answer_with(std::move(responder)); }
+  void forward(std::string request, Log::Timeout timeout, Log::Answer answer);
+  void handle_forwarded(Log::ForwardHandler handler) { leader_requests_.forwarded().handle_with(std::move(handler)); }
+  std::string stamp() const { return machine_.stamp(options_.node_id); }
+  bool observes() const noexcept { return options_.observer_only || observes_.load(std::memory_order_relaxed); }
   void flush(Log::Then then);
   bool flushed() const { return pipeline_.flushed(); }
   void snapshot_now();
@@ -128,6 +133,7 @@ class Replica final : RaftNode::Owner, public Network::Receiver {
 
   bool is_open() const { return phase_ == Phase::open && !broken_; }
   bool runs() const { return is_open() && !stopping_; }
+  ForwardedRequests::Answer once_settled(Log::Answer answer) const;
   void tick(Mono now);
   void handle_requests(Mono now);
   void apply_committed();
@@ -157,8 +163,9 @@ class Replica final : RaftNode::Owner, public Network::Receiver {
   // Whether the message is to be handled. Removes from it what its sender may not say.
   bool admit(const NodeId& from, Received& received);
   // `bytes` gets the command to which the request refers afterwards.
-  Result<> limit_request(Request& request, std::shared_ptr<const std::string>& bytes) const;
+  Result<> limit_request(const NodeId& from, Request& request, std::shared_ptr<const std::string>& bytes) const;
   void warn_of_untrusted(const NodeId& from);
+  void note_voters(Mono now);
   void report_voters(Mono now);
 
   // replica_health.cc
@@ -192,7 +199,7 @@ class Replica final : RaftNode::Owner, public Network::Receiver {
   Settling settling_{settled_, [this](const NodeId& to, const ProgressReport& report) { send(to, encode(report)); }};
 
   std::atomic<bool> stopping_ = false, snapshot_wanted_ = false;
-  std::atomic<bool> stale_ = true, alone_ = false;
+  std::atomic<bool> stale_ = true, alone_ = false, observes_ = false;
   mutable std::mutex status_mutex_;
   Status status_;  // changed under status_mutex_; status() adds what must not wait for a turn
   std::mutex events_mutex_;
@@ -249,6 +256,7 @@ class Replica final : RaftNode::Owner, public Network::Receiver {
   Mono voters_reported_at_{};
   unsigned dropped_ = 0;  // messages of untrusted nodes since dropping_since_
   Mono dropping_since_{};
+  std::map<NodeId, Mono> voted_until_;  // of the nodes that vote, or did a moment ago
 };
 
 }  // namespace cc::consensus

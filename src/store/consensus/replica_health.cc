@@ -181,6 +181,7 @@ void Replica::publish() {
     raft_->fill(status_);
     for (Status::Server& server : status_.servers) {
       const ProgressReport* const report = settling_.recent_report(server.id);
+      server.settings_id = discovery_.settings_id_of(server.id);
       server.slow = report != nullptr && report->slow;
       server.stalled = report != nullptr && report->stalled;
       server.left_behind = report != nullptr && report->left_behind;
@@ -189,7 +190,6 @@ void Replica::publish() {
     only_voter_ = raft_->only_voter();
     status_.versions = machine_.versions();
     status_.version_known_by_all = discovery_.version_known_by_all(raft_->members(), status_.versions.known);
-    status_.other_settings = discovery_.other_settings(raft_->members());
     status_.applicants = discovery_.applicants(raft_->members());
   } else {
     status_.role = Role::unavailable;
@@ -204,6 +204,7 @@ void Replica::publish() {
   status_.slow = pace_.slow();
   stale_.store(status_.stale, std::memory_order_relaxed);
   alone_.store(only_voter_ && status_.servers.size() == 1, std::memory_order_relaxed);
+  if (is_open()) observes_.store(raft_->observes(), std::memory_order_relaxed);
   status_.log_bytes = usage_.log;
   status_.snapshot_bytes = usage_.snapshots;
   status_.elections = elections_;

@@ -48,6 +48,7 @@ void Replica::connection_lost(NodeId node) {
     discovery_.connection_lost(node);
     peer_calls_.connection_lost(node);
     settling_.connection_lost(node);
+    leader_requests_.forwarded().doubt(node);
     leader_requests_.ask_again(node);
   });
 }

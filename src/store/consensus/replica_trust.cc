@@ -1,4 +1,5 @@
-// Replica: what it accepts from nodes that are not voters, if certificates prove their names (decision 0047).
+// Replica: what it accepts from nodes that are not voters (decisions 0047 and 0070). Only certificates prove their
+// names.
 #include <memory>
 #include <utility>
 
@@ -34,10 +35,13 @@ bool Replica::is_trusted(const NodeId& node) const {
   return raft_ && trust_.is_voter(node, raft_->members(), raft_->members_index());
 }
 
-Result<> Replica::limit_request(Request& request, std::shared_ptr<const std::string>& bytes) const {
-  if (request.kind != Request::Kind::propose) return fail(errors::ObserverCannotChangeMembers{});
+Result<> Replica::limit_request(const NodeId& from, Request& request, std::shared_ptr<const std::string>& bytes) const {
+  if (request.kind == Request::Kind::forward) return {};  // it is authenticated like any other request of a client
+  if (request.kind == Request::Kind::change)
+    return has_certificates() ? Result<>(fail(errors::ObserverCannotChangeMembers{})) : Result<>();
+  if (voted_until_.contains(from)) return {};  // it has begun this command before it was demoted
   const Wall now = options_.clock != nullptr ? options_.clock->wall() : clock_.wall();
-  TRY(std::string command, machine_.from_observer(request.command, now));
+  TRY(std::string command, machine_.from_observer(request.command, from, now));
   bytes = std::make_shared<const std::string>(std::move(command));
   request.command = *bytes;
   return {};
@@ -48,7 +52,12 @@ bool Replica::admit(const NodeId& from, Received& received) {
     trust_.received(from, *list);
     return false;
   }
-  if (is_trusted(from)) return true;
+  if (is_trusted(from)) {
+    if (has_certificates() || !std::holds_alternative<Request>(received.what)) return true;
+    // Without certificates this stops only mistakes, such as the reset of a password at an observer.
+    const Member* const sender = raft_->members().find_node(from);
+    if (sender == nullptr || sender->membership != Membership::observer) return true;
+  }
   if (const auto* message = std::get_if<RaftMessage>(&received.what)) {
     if (!message->snapshot && raft_->allows_from_observer(message->bytes)) return true;
     warn_of_untrusted(from);
@@ -56,7 +65,7 @@ bool Replica::admit(const NodeId& from, Received& received) {
   }
   if (raft_->members().find_node(from) == nullptr) return false;
   if (auto* request = std::get_if<Request>(&received.what)) {
-    const Result<> allowed = limit_request(*request, received.bytes);
+    const Result<> allowed = limit_request(from, *request, received.bytes);
     if (!allowed) send(from, encode(Reply{.id = request->id, .outcome = fail(with_outcome(allowed.error(), false))}));
     return allowed.has_value();
   }
@@ -76,6 +85,16 @@ void Replica::warn_of_untrusted(const NodeId& from) {
   }
   if (++dropped_ == kSeries)
     log.warn("ignoring messages of a node that this node does not know as a voter", {{"node", from.text()}});
+}
+
+void Replica::note_voters(Mono now) {
+  constexpr int kTimeoutsAfterDemotion = 3;
+  for (const Member& member : raft_->members().all) {
+    if (member.membership == Membership::voter && may_vote(member.node)) voted_until_[member.node] = now;
+  }
+  std::erase_if(voted_until_, [&](const auto& each) {
+    return now - each.second > kTimeoutsAfterDemotion * options_.election_timeout;
+  });
 }
 
 void Replica::report_voters(Mono now) {

@@ -74,6 +74,7 @@ struct Identity {
   std::vector<RevokedToken> revoked_tokens;
   std::vector<Application> applications;  // needed for grants by department; include their parsers
   std::vector<Environment> environments;  // needed for the warnings that they refuse
+  std::vector<std::string> token_keys{};  // public keys, sorted
 };
 
 struct Options {
@@ -88,11 +89,10 @@ struct Options {
   std::size_t max_remembered_requests = 100'000;
   std::chrono::milliseconds remember_requests_at_least{60'000};
   std::uint64_t keep_versions = 100'000;  // for each config; older releases are deleted
-  // Audit records of changes, and of attempts that changed nothing.
+  // Audit records of ordinary changes, and of requests that changed nothing: apply/audit_shares.h.
   std::uint64_t keep_audited_changes = 1'000'000;
-  std::uint64_t keep_audited_attempts = 100'000;  // and as many logins and reveals
-  std::uint64_t keep_audited_anonymous = 50'000;  // attempts without a login
-  std::uint64_t revoked_tokens_per_user = 1000;   // not expired; above this, all tokens of the user are revoked
+  std::uint64_t keep_audited_attempts = 100'000;
+  std::uint64_t revoked_tokens_per_user = 1000;  // not expired; above this, all tokens of the user are revoked
 };
 
 class State {

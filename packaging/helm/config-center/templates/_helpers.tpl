@@ -119,9 +119,12 @@ nacos-grpc: {container: 9848, service: {{ add $service.port 1000 }}, node: {{ if
 {{/* All secret settings, as YAML: name → {secret, key}. `generated` marks those that the chart creates. */}}
 {{- define "config-center.secrets" -}}
 {{- $all := dict -}}
-{{- $needed := list "raft_secret" "security_jwt_secret" "security_encryption_key" -}}
-{{- range .Values.observer.enabled | ternary $needed (append $needed "admin_password") }}
+{{- range .Values.observer.enabled | ternary (list "raft_secret") (list "raft_secret" "security_jwt_secret" "security_encryption_key" "admin_password") }}
 {{- $_ := set $all . (dict "secret" ($.Values.existingSecret | default (include "config-center.name" $)) "key" . "generated" (not $.Values.existingSecret)) -}}
+{{- end }}
+{{- if .Values.observer.enabled }}
+{{- /* Observers have an encryption key of their own. */ -}}
+{{- $_ := set $all "security_encryption_key" (dict "secret" (include "config-center.name" .) "key" "security_encryption_key" "generated" true) -}}
 {{- end }}
 {{- range $name, $source := .Values.secrets }}
 {{- $_ := set $all $name (dict "secret" $source.existingSecret "key" ($source.key | default $name)) -}}
@@ -169,6 +172,8 @@ nacos-grpc: {container: 9848, service: {{ add $service.port 1000 }}, node: {{ if
   {{- $issuer := .Values.observer.enabled | ternary (dict "name" (include "config-center.site" .) "issuer" "kubernetes") "kubernetes" -}}
   {{- $issuers := dig "workloads" "issuers" list $given -}}
   {{- if kindIs "string" $issuers }}{{ $issuers = nospace $issuers | splitList "," | compact }}{{ end -}}
+  {{- $issuerName := .Values.observer.enabled | ternary (include "config-center.site" .) "kubernetes" -}}
+  {{- range $issuers }}{{ if and (kindIs "map" .) (eq (toString .name) $issuerName) }}{{ $issuer = . }}{{ end }}{{ end -}}
   {{- $_ := set $own "workloads" (dict "issuers" (append $issuers $issuer | uniq)) -}}
 {{- end }}
 {{- mergeOverwrite (dict "app_env" "production") (deepCopy $given) $own | toYaml -}}

@@ -105,6 +105,9 @@ spec:
             {{- if $tlsSecret }}
             - {name: tls, mountPath: /tls}
             {{- end }}
+            {{- if .Values.serviceAccount.tokenAudiences }}
+            - {name: tokens, mountPath: /tokens}
+            {{- end }}
             {{- with .Values.extraVolumeMounts }}{{ toYaml . | nindent 12 }}{{ end }}
         {{- with .Values.extraContainers }}{{ toYaml . | nindent 8 }}{{ end }}
       volumes:
@@ -113,6 +116,15 @@ spec:
         {{- include "config-center.secretVolume" $secrets | nindent 8 }}
         {{- with $tlsSecret }}
         - {name: tls, secret: {secretName: {{ quote . }}, defaultMode: 288}}
+        {{- end }}
+        {{- with .Values.serviceAccount.tokenAudiences }}
+        - name: tokens
+          projected:
+            defaultMode: 288
+            sources:
+              {{- range . }}
+              - serviceAccountToken: {audience: {{ quote . }}, path: {{ quote . }}, expirationSeconds: 3600}
+              {{- end }}
         {{- end }}
         {{- with .Values.extraVolumes }}{{ toYaml . | nindent 8 }}{{ end }}
   volumeClaimTemplates:

@@ -53,8 +53,11 @@
     {{- end }}
   {{- end }}
   {{- range $setting, $source := include "config-center.secrets" . | fromYaml }}
-    {{- if $source.generated }}
-      {{- fail (printf "Observers need the %s of the voters. Copy their Secret, and set existingSecret." $setting) }}
+    {{- if and $source.generated (eq $setting "raft_secret") }}
+      {{- fail "Observers need the raft_secret of the voters. Copy only that key of their Secret, and set existingSecret." }}
+    {{- end }}
+    {{- if has $setting (list "security_jwt_secret" "security_previous_jwt_secret" "sso_client_secret") }}
+      {{- fail (printf "Only voters log users in. Remove secrets.%s from the release of the observers." $setting) }}
     {{- end }}
   {{- end }}
   {{- if or .Values.restoreFrom .Values.recover }}

@@ -103,9 +103,11 @@ Result<std::vector<ProbedServer>> servers_to_probe(Session& session, const std::
 
 Result<int> run_probes(Session& session, const NodeOptions& options) {
   TRY(const node::Settings settings, node_settings(options));
-  if (settings.security.jwt_secret.empty())
+  const bool has_only_raft_secret = settings.is_observer() && settings.security.jwt_secret.empty();
+  const std::string& secret = has_only_raft_secret ? settings.raft.secret : settings.security.jwt_secret;
+  if (secret.empty())
     return wrong_usage(translated("security.jwt_secret is not set: give the settings of a node with --config"));
-  TRY(std::vector<ProbedServer> servers, servers_to_probe(session, settings.security.jwt_secret));
+  TRY(std::vector<ProbedServer> servers, servers_to_probe(session, secret));
   Result<> done = probe_all(servers, settings.server.timeout);
   for (ProbedServer& server : servers)
     if (done) done = await_copies(server, settings.server.timeout);

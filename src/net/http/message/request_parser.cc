@@ -16,14 +16,7 @@ namespace {
 namespace beast_http = boost::beast::http;
 
 constexpr std::size_t kMaxFields = 100;
-constexpr std::size_t kMaxRequestIdSize = 64;
 constexpr std::size_t kBodyReserve = 64u << 10;  // memory reserved because of Content-Length alone
-
-bool is_request_id(std::string_view text) {
-  return !text.empty() && text.size() <= kMaxRequestIdSize && std::ranges::all_of(text, [](char c) {
-    return (c >= '0' && c <= '9') || (lower(c) >= 'a' && lower(c) <= 'z') || c == '.' || c == '_' || c == '-';
-  });
-}
 
 bool is_host(std::string_view text) {
   return std::ranges::all_of(text, [](char c) {

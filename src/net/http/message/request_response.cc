@@ -163,6 +163,17 @@ std::vector<std::string_view> Request::headers(std::string_view name) const {
   return values;
 }
 
+std::vector<std::pair<std::string_view, std::string_view>> Request::all_headers() const {
+  std::vector<std::pair<std::string_view, std::string_view>> all;
+  for (std::string_view rest = headers_; !rest.empty();) {
+    const auto name_end = rest.find('\0');
+    const auto value_end = rest.find('\0', name_end + 1);
+    all.emplace_back(rest.substr(0, name_end), rest.substr(name_end + 1, value_end - name_end - 1));
+    rest.remove_prefix(value_end + 1);
+  }
+  return all;
+}
+
 std::optional<std::string> Request::query(std::string_view name) const {
   std::optional<std::string> found;
   each_parameter(target, [&](std::string_view key, std::string_view value) {
@@ -216,6 +227,13 @@ bool Request::query_is_utf8() const {
     return !all;
   });
   return all;
+}
+
+bool is_request_id(std::string_view text) {
+  constexpr std::size_t kMaxRequestIdSize = 64;
+  return !text.empty() && text.size() <= kMaxRequestIdSize && std::ranges::all_of(text, [](char c) {
+    return (c >= '0' && c <= '9') || (lower(c) >= 'a' && lower(c) <= 'z') || c == '.' || c == '_' || c == '-';
+  });
 }
 
 void Request::add_header(std::string_view name, std::string_view value) {
@@ -359,7 +377,7 @@ Response& Response::shared_body(std::shared_ptr<const void> keep, std::string_vi
 
 Response& Response::content(std::shared_ptr<const Release> release) & {
   const Release& kept = *release;
-  shared_body(std::move(release), kept.content);
+  shared_body(std::move(release), kept.content.unguarded());
   parts().release = &kept;
   return *this;
 }

@@ -1,6 +1,7 @@
 // Requests and responses as handlers see them, without Beast.
 #pragma once
 
+#include <any>
 #include <cstdint>
 #include <functional>
 #include <initializer_list>
@@ -36,6 +37,16 @@ class WaitObserver {
   ~WaitObserver() = default;
 };
 
+bool is_request_id(std::string_view text);  // see Request::request_id
+
+// Of a request that another server has received, and has passed to this one. That server claims all but its name.
+struct ForwardedFrom {
+  std::string server;
+  bool encrypted = false;  // Request::encrypted() there
+  std::string channel;     // Request::channel() there
+  std::string url;         // at which browsers reach that server; "": by the header Host
+};
+
 // Exists until its response has been sent, also while a handler waits.
 class Request {
  public:
@@ -48,8 +59,12 @@ class Request {
   std::string remote_address;      // "10.0.0.7", without port
   std::string request_id;          // the client's X-Request-Id if it has 1…64 of [A-Za-z0-9._-], otherwise a new ID
   bool keep_alive = true;
-  Coding coding = Coding::identity;  // the best one that the client accepts for the response
-  Transport* transport = nullptr;    // the connection of the request
+  Coding coding = Coding::identity;          // the best one that the client accepts for the response
+  Transport* transport = nullptr;            // the connection of the request
+  const ForwardedFrom* forwarded = nullptr;  // in place of `transport`
+
+  // What the handler leaves for Server::Options::guard_secrets; empty if the response depends on no secret.
+  mutable std::any note;
 
   // Set by the router: the values of {…} in the route, percent-decoded, in order.
   std::vector<std::string> captures;
@@ -58,7 +73,8 @@ class Request {
   std::string_view path() const;                         // without the query, still encoded
   std::string_view header(std::string_view name) const;  // case-insensitive; "" when absent; the first when repeated
   std::vector<std::string_view> headers(std::string_view name) const;  // all headers with that name, in order
-  std::optional<std::string> query(std::string_view name) const;       // percent-decoded; the first if repeated
+  std::vector<std::pair<std::string_view, std::string_view>> all_headers() const;  // names and values, in order
+  std::optional<std::string> query(std::string_view name) const;  // percent-decoded; the first if repeated
   // The first query parameter that is not in `known`, to report typing errors.
   std::optional<std::string> unknown_query(std::span<const std::string_view> known) const;
   std::optional<std::string> unknown_query(std::initializer_list<std::string_view> known) const {

@@ -9,9 +9,15 @@
 namespace cc::deploy {
 namespace {
 
-// The leader writes the archive and the edge copy, makes the backups and sends the mails.
+// The leader writes the archive and the edge copy, makes the backups and sends the mails. Only voters log users in.
 bool is_only_for_voters(std::string_view setting) {
-  constexpr std::array<std::string_view, 4> kSections = {"backup.", "cache.", "database.", "notifications.mail."};
+  constexpr std::array<std::string_view, 7> kSections = {"backup.",
+                                                         "cache.",
+                                                         "database.",
+                                                         "notifications.mail.",
+                                                         "security.jwt_secret",
+                                                         "security.previous_jwt_secret",
+                                                         "sso.client_secret"};
   return std::ranges::any_of(kSections, [&](std::string_view section) { return setting.starts_with(section); });
 }
 
@@ -26,6 +32,7 @@ NodeService observers_of(const Topology& topology, const Site& site) {
   for (const auto& [name, value] : site.settings)
     override_setting(app.settings, name, value);
   app.settings["raft.site"] = site.name;
+  app.settings["raft.join_as"] = "observer";
   return app;
 }
 

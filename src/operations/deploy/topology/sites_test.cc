@@ -70,6 +70,15 @@ TEST_F(Sites, AreValidatedLikeComponents) {
               HasSubstr("must be the same on all nodes"));
 }
 
+TEST_F(Sites, GetNothingThatLogsUsersIn) {
+  secrets.jwt_also = "previousSecretOfTokens";
+  topology.app.settings["sso.client_secret"] = "secretAtTheProvider";
+  for (const auto& file : files_of(topology, secrets, topology.host("sg1"))) {
+    for (const std::string& secret : {secrets.jwt, secrets.jwt_also, std::string("secretAtTheProvider")})
+      EXPECT_FALSE(file.content.contains(secret)) << file.path;
+  }
+}
+
 TEST_F(Sites, HaveTheirGoldenFiles) {
   topology.app.settings["protocols.apollo_port"] = "8080";
   expect_golden("sites/config.yaml", text_of("sg1", "/etc/config-center/config.yaml"));

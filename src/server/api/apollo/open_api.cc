@@ -11,6 +11,7 @@
 #include "base/text/text.h"
 #include "server/api/apollo/unreleased.h"
 #include "server/api/authentication.h"
+#include "server/api/forwarding.h"
 #include "server/api/json_body.h"
 #include "server/api/spring_responses.h"
 #include "server/service/configs/configs.h"
@@ -124,8 +125,9 @@ OpenResult release_json(const OpenRequest& request, ReleasePtr release) {
   out["name"] = comment.substr(0, end_of_title);
   out["comment"] = trim(comment.substr(end_of_title));
   if (!service::is_masked(*release)) {
-    const NamespaceContent content{
-        .is_text = request.address.name.is_text, .format = release->format, .text = release->content};
+    const NamespaceContent content{.is_text = request.address.name.is_text,
+                                   .format = release->format,
+                                   .text = service::open_content(request.call, *release)};
     CO_TRY(const FlatKeys items, co_await parse_items(request, content));
     json::object& configurations = out["configurations"].emplace_object();
     for (const FlatKey& item : items)
@@ -353,8 +355,15 @@ void add_open_api_routes(http::Router& router, service::Context& context) {
     routes.push_back({delete_, item, Permission::edit_draft, AuditAction::draft_save, remove_item});
   }
   for (const OpenRoute& route : routes) {
-    router.add(route.method, route.path,
-               [&context, route](http::Request& request) { return answer_open_route(context, route, request); });
+    http::Handler handler = [&context, route](http::Request& request) {
+      return answer_open_route(context, route, request);
+    };
+    if (route.method != get) {
+      handler = at_voter(context, std::move(handler), [&context](const Error& error, const http::Request& request) {
+        return spring_error(context, error, request);
+      });
+    }
+    router.add(route.method, route.path, std::move(handler));
   }
   const auto refuse = [&context](http::Request& request) { return ready(refuse_open_route(context, request)); };
   for (const http::Method method : {get, put, post, delete_})

@@ -16,6 +16,7 @@
 #include "server/api/consul/responses.h"
 #include "server/api/consul/write.h"
 #include "server/api/errors.h"
+#include "server/api/forwarding.h"
 #include "server/service/checks/errors.h"
 #include "server/service/configs/errors.h"
 
@@ -50,7 +51,10 @@ Task<http::Response> answer_write(service::Context& context, Options options, Wr
 }
 
 http::Handler by_caller(service::Context& context, Options options, WriteHandler act) {
-  return [&context, options, act](http::Request& request) { return answer_write(context, options, act, request); };
+  return at_voter(
+      context,
+      [&context, options, act](http::Request& request) { return answer_write(context, options, act, request); },
+      [](const Error& error, const http::Request&) { return error_answer(error); });
 }
 
 // Constant responses to requests that some libraries and health checks send before they use the store.

@@ -37,11 +37,10 @@ json::object summary_json(const Address& address, const Release& release) {
   return summary;
 }
 
-// requires: the caller may see the content.
-json::object detail_json(const Address& address, const Release& release) {
+json::object detail_json(const service::Call& call, const Address& address, const Release& release) {
   json::object detail = summary_json(address, release);
   detail["md5"] = release.md5;
-  detail["content"] = release.content;
+  detail["content"] = service::open_content(call, release);
   detail["desc"] = release.comment;
   detail["createUser"] = release.author;
   detail["encryptedDataKey"] = "";
@@ -52,8 +51,8 @@ Task<Result<http::Response>> get_detail(Exchange& exchange) {
   CO_TRY(const ConfigKey key, exchange.key());
   exchange.call.instance = {};  // the published release, also for a pipeline at the address of a beta release
   CO_TRY(const ReleasePtr release, read(exchange.context, exchange.call, key));
-  http::Response response =
-      release ? data_answer(detail_json(exchange.parameters.address(), *release)) : missing_answer(kNotThere);
+  http::Response response = release ? data_answer(detail_json(exchange.call, exchange.parameters.address(), *release))
+                                    : missing_answer(kNotThere);
   mark_stale(exchange.context, response);
   co_return response;
 }
@@ -156,14 +155,16 @@ http::Response beta_answer_v1(std::string_view message, json::value data) {
       200, json::serialize(json::object{{"code", 200}, {"message", message}, {"data", std::move(data)}}));
 }
 
-json::object beta_json(Version version, const Address& address, const Release& release, const GrayRule& rule) {
+json::object beta_json(const service::Call& call, Version version, const Address& address, const Release& release,
+                       const GrayRule& rule) {
   const std::string addresses = fmt::format("{}", fmt::join(rule.addresses, ","));
   if (version == Version::v1) {
-    return {{"dataId", address.data_id},  {"group", address.group}, {"tenant", address.tenant},
-            {"content", release.content}, {"md5", release.md5},     {"type", type_of(release)},
+    return {{"dataId", address.data_id}, {"group", address.group},
+            {"tenant", address.tenant},  {"content", service::open_content(call, release)},
+            {"md5", release.md5},        {"type", type_of(release)},
             {"betaIps", addresses}};
   }
-  json::object beta = detail_json(address, release);
+  json::object beta = detail_json(call, address, release);
   beta["grayName"] = kBeta;
   beta["grayRule"] = json::serialize(
       json::object{{"type", kBeta}, {"version", "1.0.0"}, {"expr", addresses}, {"priority", INT32_MAX}});
@@ -184,7 +185,7 @@ Task<Result<http::Response>> get_beta(Exchange& exchange) {
   if (beta == all.end() || !release)
     co_return is_v1 ? beta_answer_v1("query beta ok", nullptr) : missing_answer("Config is not in beta.");
   CO_TRY(release, service::reveal(context, call, service::as_secret_as_now(context, std::move(release))));
-  json::object data = beta_json(version, parameters.address(), *release, beta->rule);
+  json::object data = beta_json(call, version, parameters.address(), *release, beta->rule);
   co_return is_v1 ? beta_answer_v1("query beta ok", std::move(data)) : data_answer(std::move(data));
 }
 
@@ -199,7 +200,9 @@ Task<Result<http::Response>> delete_beta(Exchange& exchange) {
 void add_admin_routes(http::Router& router, const RouteContextPtr& shared) {
   using http::Method;
   const auto add = [&](Method method, const std::string& path, Act act) {
-    router.add(method, "/nacos/v3/admin/cs/" + path, handler_of(shared, act, Version::v3));
+    router.add(method, "/nacos/v3/admin/cs/" + path,
+               method == http::Method::get ? handler_of(shared, act, Version::v3)
+                                           : change_handler_of(shared, act, Version::v3));
   };
   add(Method::get, "config", get_detail);
   add(Method::post, "config", post_config);

@@ -1,6 +1,7 @@
 #include "server/api/nacos/clients.h"
 
 #include <algorithm>
+#include <any>
 #include <array>
 #include <optional>
 #include <utility>
@@ -9,6 +10,9 @@
 #include <fmt/format.h>
 
 #include "base/crypto/crypto.h"
+#include "base/error_json.h"
+#include "server/api/errors.h"
+#include "server/api/forwarding.h"
 #include "server/api/json_body.h"
 #include "server/api/nacos/configs.h"
 #include "server/api/nacos/fuzzy_watch.h"
@@ -18,6 +22,7 @@
 #include "server/api/nacos/routes.h"
 #include "server/service/authorization.h"
 #include "server/service/cluster/audit_writer.h"
+#include "server/service/secrets/open_secrets.h"
 
 namespace cc::api::nacos {
 namespace {
@@ -104,10 +109,14 @@ FuzzyWatchRequest fuzzy_watch_in(const json::object& request) {
 
 class Client final : public grpc::Service {
  public:
-  Client(Clients& all, grpc::Peer& peer) : all_(all), peer_(peer) {}
+  // `through`: as in service::Call.
+  Client(Clients& all, grpc::Peer& peer, std::string through = "")
+      : all_(all), peer_(peer), through_(std::move(through)) {}
 
   Result<> admit(std::string_view path, std::string_view begun) override;
   Task<Result<std::string>> answer(std::string path, std::string message) override;
+  // At a voter, for the client of an observer.
+  Task<Result<std::string>> answer_change(std::string_view message);
   void on_message(std::string_view path, std::string message) override;
   void on_stream_closed() override {
     subscriber_.reset();
@@ -123,7 +132,8 @@ class Client final : public grpc::Service {
   };
   static const Action* find_action(std::string_view request);
 
-  Task<std::string> act(const Action& action, const Payload& payload);
+  Task<std::string> act(const Action& action, const Payload& payload, std::string_view message);
+  Task<Result<std::string>> forward(std::string_view message);
   Task<Result<std::string>> query(const service::Call& call, const json::object& request);
   Task<Result<std::string>> publish(const service::Call& call, const json::object& request);
   Task<Result<std::string>> remove(const service::Call& call, const json::object& request);
@@ -136,6 +146,7 @@ class Client final : public grpc::Service {
 
   Clients& all_;
   grpc::Peer& peer_;
+  const std::string through_;
   bool is_certain_ = false;               // this node has all that the client has seen at other nodes of the site
   std::string name_;                      // name and version of the client
   InstanceIdentity instance_;             // as sent at registration
@@ -201,7 +212,7 @@ Task<Result<std::string>> Client::answer(std::string path, std::string message) 
   }
   subscriber_->message_received();
   if (payload.type == "HealthCheckRequest") co_return done_reply("HealthCheckResponse", "");
-  if (const Action* action = find_action(payload.type)) co_return co_await act(*action, payload);
+  if (const Action* action = find_action(payload.type)) co_return co_await act(*action, payload, message);
   const auto* const discovery =
       std::ranges::find(kDiscovery, payload.type, &std::pair<std::string_view, std::string_view>::first);
   if (discovery != kDiscovery.end()) co_return error_reply(discovery->second, "", ErrorCode::not_served, kNotServed);
@@ -234,7 +245,8 @@ Result<service::SessionPtr> Client::session_of(std::string_view authorization, s
                         .action = std::string(to_string(AuditAction::authenticate)),
                         .target = fmt::format("gRPC {}", request),
                         .outcome = std::string(to_string(session.error().code)),
-                        .message = session.error().message});
+                        .message = session.error().message},
+                       "", through_);
   TRYV(context.sessions.admit_unauthenticated(peer_.address(), context.clock.now()));
   return session;
 }
@@ -247,7 +259,8 @@ Task<Result<service::Call>> Client::call_of(Credential credential, std::string_v
                      .deadline = context.clock.now() + context.timeout,
                      .session = nullptr,
                      .idempotency_key = {},
-                     .instance = instance_};
+                     .instance = instance_,
+                     .through = through_};
   std::string authorization = std::move(credential.authorization);
   if (credential.needs_login()) {
     CO_TRY(authorization, co_await all_.logins_.log_in(call, std::move(credential)));
@@ -258,18 +271,40 @@ Task<Result<service::Call>> Client::call_of(Credential credential, std::string_v
   co_return call;
 }
 
-Task<std::string> Client::act(const Action& action, const Payload& payload) {
+Task<Result<std::string>> Client::forward(std::string_view message) {
+  http::Request request;
+  request.target = kForwardedGrpc;
+  request.body = message;
+  request.remote_address = peer_.address();
+  CO_TRY(const http::Response response, co_await forward_to_voter(all_.context_, request));
+  if (response.status == 200) co_return std::string(response.bytes());
+  co_return fail(error_from_json(cc::object_in(response.bytes())["error"]).value_or(errors::VoterDidNotAnswer{}));
+}
+
+Task<Result<std::string>> Client::answer_change(std::string_view message) {
+  CO_TRY(const Payload payload, parse_payload(message));
+  const Action* const action = find_action(payload.type);
+  if (action == nullptr || !action->changes) co_return fail(errors::NotThroughObserver{});
+  co_return co_await act(*action, payload, message);
+}
+
+Task<std::string> Client::act(const Action& action, const Payload& payload, std::string_view message) {
   std::string request_id;
   // NOLINTNEXTLINE(cppcoreguidelines-avoid-capturing-lambda-coroutines): `run` exists until its task has ended
   const auto run = [&]() -> Task<Result<std::string>> {
     const auto parse = [&] { return parse_json(payload.json, kMessageLimits); };
     const bool is_large = payload.json.size() > grpc::Server::kSmallMessage;
     Result<json::value> parsed = is_large ? json::value() : parse();
-    if (is_large) parsed = co_await offload(all_.context_.workers.for_responses(), parse);
+    if (is_large) {
+      // The credential is in the message, so the caller is not known yet.
+      co_await all_.context_.workers.run(service::Work::read, identity::Owner::of_address(peer_.address()),
+                                         [&] { parsed = parse(); });
+    }
     if (!parsed) co_return fail(std::move(parsed).error());
     if (!parsed->is_object()) co_return fail(Code::invalid_argument, "the request is not a JSON object");
     const json::object& request = parsed->get_object();
     request_id = text(request, "requestId");
+    if (action.changes && through_.empty() && all_.context_.log.observes()) co_return co_await forward(message);
     Credential credential = credential_of(payload, request);
     std::optional<service::Current> current;
     if (action.changes) {
@@ -280,7 +315,12 @@ Task<std::string> Client::act(const Action& action, const Payload& payload) {
     if (current) current->give_to(call);
     CO_TRYV(refuse_unsupported_in(request));
     is_certain_ = is_certain_ || !all_.context_.group->stale();
-    co_return co_await (this->*action.act)(call, request);
+    std::any note;
+    call.note = &note;
+    Result<std::string> reply = co_await (this->*action.act)(call, request);
+    const bool is_invalid = !reply && reply.error().code == Code::invalid_argument;
+    if (note.has_value()) CO_TRYV(co_await service::close_note(all_.context_, call, nullptr, is_invalid));
+    co_return reply;
   };
   const auto done = co_await run();
   if (!done) co_return error_reply(action.response, request_id, error_code_of(done.error()), done.error().message);
@@ -304,14 +344,15 @@ Task<Result<std::string>> Client::query(const service::Call& call, const json::o
   const std::string request_id = text(request, "requestId");
   if (!*release) co_return no_config_reply(request_id);
   const Release& config = **release;
-  if (config.content.size() <= service::kLargestUnshared) co_return config_reply(request_id, config_members(config));
+  if (config.content.size() <= service::kLargestUnshared)
+    co_return config_reply(request_id, config_members(call, config));
   service::AnswerKey answer_key("nacos query");
   answer_key.add_source(&config);
   service::AnswerPtr members = service::find_answer(all_.context_, answer_key);
   if (!members) {
     CO_TRY(members,
            co_await service::shared_answer(all_.context_, service::kMadeForAll, answer_key, config.content.size(),
-                                           [&] { return service::MadeAnswer{config_members(config)}; }));
+                                           [&] { return service::MadeAnswer{config_members(call, config)}; }));
   }
   co_return config_reply(request_id, members->bytes);
 }
@@ -363,7 +404,7 @@ Task<Result<std::string>> Client::listen(const service::Call& call, const json::
         continue;
       }
       any = true;
-      const auto md5 = md5_for(all_.context_, *call.caller, key, instance_);
+      const auto md5 = md5_for(all_.context_, call, key, instance_);
       if (!md5) {  // a secret config; the client learns this from its query
         subscriber_->depend_on_mappings();
         subscriber_->fetched(address);
@@ -424,6 +465,20 @@ Clients::Clients(service::Context& context, NameMappingPtr names)
 
 std::unique_ptr<grpc::Service> Clients::connect(grpc::Peer& peer) {
   return std::make_unique<Client>(*this, peer);
+}
+
+Task<http::Response> Clients::answer_forwarded(http::Request& request) {
+  struct PeerOfObserver final : grpc::Peer {
+    explicit PeerOfObserver(const std::string& address) : client(address) {}
+    const std::string& address() const override { return client; }
+    bool send(std::string) override { return false; }
+    void close() override {}
+    const std::string& client;
+  } peer(request.remote_address);
+  Client client(*this, peer, request.forwarded->server);
+  Result<std::string> reply = co_await client.answer_change(request.body);
+  if (!reply) co_return http::Response::error(reply.error(), request.request_id);
+  co_return http::Response(200).body(*std::move(reply));
 }
 
 }  // namespace cc::api::nacos

@@ -39,13 +39,14 @@ Task<Result<http::Response>> get_config(Exchange& exchange) {
     record_client(context, request, call, *release, kProtocol.name, ReadKind::by_header, parameters.address().names());
   http::Response response;
   if (release && version != Version::v1 && release->content.size() > service::kLargestUnshared) {
-    SharedBody body{.key = service::AnswerKey(version == Version::v2 ? "nacos v2" : "nacos v3"),
-                    .work = release->content.size(),
-                    .make = [&] { return std::string(config_answer(exchange.version, release).bytes()); }};
+    SharedBody body{
+        .key = service::AnswerKey(version == Version::v2 ? "nacos v2" : "nacos v3"),
+        .work = release->content.size(),
+        .make = [&] { return std::string(config_answer(exchange.call, exchange.version, release).bytes()); }};
     body.key.add_source(release.get());
     CO_TRY(response, co_await shared_response(context, request, http::Response::json(200, {}), std::move(body)));
   } else {
-    response = config_answer(version, std::move(release));
+    response = config_answer(call, version, std::move(release));
   }
   mark_stale(context, response);
   // The client listens with the MD5 of this text. A node that lacks it would return the client to the older one.
@@ -94,8 +95,8 @@ void add_config_routes(http::Router& router, const RouteContextPtr& shared) {
   for (const auto& [path, version] :
        {std::pair("/nacos/v1/cs/configs", Version::v1), std::pair("/nacos/v2/cs/config", Version::v2)}) {
     router.add(Method::get, path, handler_of(shared, get_config, version), http::Cost::bounded);
-    router.add(Method::post, path, handler_of(shared, post_config, version), http::Cost::bounded);
-    router.add(Method::delete_, path, handler_of(shared, delete_config, version));
+    router.add(Method::post, path, change_handler_of(shared, post_config, version), http::Cost::bounded);
+    router.add(Method::delete_, path, change_handler_of(shared, delete_config, version));
   }
   router.add(Method::get, "/nacos/v3/client/cs/config", handler_of(shared, get_config, Version::v3),
              http::Cost::bounded);

@@ -9,7 +9,7 @@
 #include <fmt/format.h>
 
 #include "base/crypto/crypto.h"
-#include "server/service/access/login.h"
+#include "server/api/forwarding.h"
 #include "server/service/errors.h"
 
 namespace cc::api::nacos {
@@ -81,7 +81,7 @@ Task<Result<std::string>> LoginCache::log_in(service::Call call, Credential cred
   };
   UncountedGuess guess{
       .lockout = known != nullptr ? &context_.lockout : nullptr, .user = user, .address = call.address};
-  auto checked = co_await service::log_in(context_, call, user, std::move(credential.password));
+  auto checked = co_await log_in_at_voter(context_, call, user, std::move(credential.password));
   if (checked || checked.error().code == Code::unauthenticated) guess.lockout = nullptr;
   CO_TRY(const contract::Token login, std::move(checked));
   // A long poll that begins with the token must not outlast it.

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "server/api/authentication.h"
+#include "server/api/forwarding.h"
 #include "server/api/nacos/configs.h"
 
 namespace cc::api::nacos {
@@ -47,6 +48,11 @@ Task<http::Response> respond(RouteContext& shared, Act act, Version version, htt
 }
 
 }  // namespace
+
+http::Handler change_handler_of(const RouteContextPtr& shared, Act act, Version version) {
+  return at_voter(shared->context, handler_of(shared, act, version),
+                  [version](const Error& error, const http::Request&) { return error_answer(version, error); });
+}
 
 http::Handler handler_of(RouteContextPtr shared, Act act, Version version) {
   return [shared = std::move(shared), act, version](http::Request& request) {

@@ -37,6 +37,8 @@ struct Exchange {
 
 using Act = Task<Result<http::Response>> (*)(Exchange& exchange);
 http::Handler handler_of(RouteContextPtr shared, Act act, Version version);
+// The same for a change, which an observer forwards.
+http::Handler change_handler_of(const RouteContextPtr& shared, Act act, Version version);
 
 // For the routes of all versions.
 Task<Result<http::Response>> post_config(Exchange& exchange);

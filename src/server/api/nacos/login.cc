@@ -1,7 +1,5 @@
 // Issues a token for a user name and password, or for any user name and an access key. Most clients send them in the
 // query: targets below /nacos are not written to logs or audit records.
-#include "server/service/access/login.h"
-
 #include <algorithm>
 #include <array>
 #include <chrono>
@@ -11,6 +9,7 @@
 #include <boost/json.hpp>
 
 #include "server/api/authentication.h"
+#include "server/api/forwarding.h"
 #include "server/api/nacos/credentials.h"
 #include "server/api/nacos/handler.h"
 #include "server/api/nacos/request.h"
@@ -60,7 +59,7 @@ Task<http::Response> log_in(service::Context& context, http::Request& request) {
     co_return shown ? *std::move(shown) : error_answer(Version::v1, shown.error());
   }
   const service::Call call = call_without_caller(context, request);
-  const auto login = co_await service::log_in(context, call, std::move(user), std::move(password));
+  const auto login = co_await log_in_at_voter(context, call, std::move(user), std::move(password));
   if (!login) co_return error_answer(Version::v1, login.error());
   co_return token_answer(context, login->token, login->user, login->expires);
 }

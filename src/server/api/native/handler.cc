@@ -14,6 +14,7 @@
 #include "model/sealed.h"
 #include "net/http/message/etag.h"
 #include "server/api/errors.h"
+#include "server/api/forwarding.h"
 #include "server/api/native/errors.h"
 #include "server/api/native/responses.h"
 #include "server/api/session_cookie.h"
@@ -132,9 +133,9 @@ http::Handler authenticated(service::Context& context, Action act) {
 }
 
 http::Handler when_current(service::Context& context, Action act, contract::Login login, Fingerprint fingerprint) {
-  return [&context, act = std::move(act), login, fingerprint](http::Request& request) {
+  return at_voter(context, [&context, act = std::move(act), login, fingerprint](http::Request& request) {
     return answer_change(context, act, login, fingerprint, request);
-  };
+  });
 }
 
 service::Call anonymous_call(const service::Context& context, const http::Request& request) {

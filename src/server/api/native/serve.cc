@@ -2,6 +2,7 @@
 
 #include <stdexcept>
 
+#include "server/api/forwarding.h"
 #include "server/api/native/responses.h"
 
 namespace cc::api::native {
@@ -79,6 +80,7 @@ void Routes::add(const contract::OperationInfo& operation, const RouteOptions& o
   } else {
     handler = authenticated(context_, std::move(act));
   }
+  if (options.at_voter) handler = at_voter(context_, std::move(handler));
   serve_by_hand(operation, std::move(handler), options.cost);
 }
 

@@ -47,6 +47,7 @@ struct RouteOptions {
   JsonLimits limits{};
   http::Cost cost = http::Cost::unbounded;
   Fingerprint fingerprint = Fingerprint::of_request;
+  bool at_voter = false;  // an observer forwards it, although it is no change: server/api/forwarding.h
 };
 
 // The routes of one I/O thread. They are also what openapi.json describes, so no operation is served without being

@@ -8,6 +8,7 @@
 #include "base/log.h"
 #include "base/text/text.h"
 #include "server/api/authentication.h"
+#include "server/api/forwarding.h"
 #include "server/api/native/handler.h"
 #include "server/api/session_cookie.h"
 #include "server/api/sso/errors.h"
@@ -60,7 +61,7 @@ std::string cookie_of(std::string_view state) {
 }
 
 std::string callback_url(const SignOn& at, const http::Request& request) {
-  std::string base = at.options.url;
+  std::string base = request.forwarded != nullptr ? request.forwarded->url : at.options.url;
   if (base.empty()) base = fmt::format("{}://{}", came_over_tls(request) ? "https" : "http", request.header("Host"));
   while (base.ends_with('/'))
     base.pop_back();
@@ -157,9 +158,12 @@ Task<Result<http::Response>> come_back(const SignOn& at, service::Context& conte
 void add_routes(http::Router& router, service::Context& context, SingleSignOn& sso) {
   const SignOn at{sso.provider, sso.options};
   context.sso_name = sso.options.name;
-  router.add(http::Method::get, "/v1/sso/login", native::without_authentication(context, std::bind_front(leave, at)));
+  context.sso_url = sso.options.url;
+  const auto unavailable = [](const Error& why, const http::Request&) { return back_with(login_result_of(why.code)); };
+  router.add(http::Method::get, "/v1/sso/login",
+             at_voter(context, native::without_authentication(context, std::bind_front(leave, at)), unavailable));
   router.add(http::Method::get, "/v1/sso/callback",
-             native::without_authentication(context, std::bind_front(come_back, at)));
+             at_voter(context, native::without_authentication(context, std::bind_front(come_back, at)), unavailable));
 }
 
 }  // namespace cc::api::sso

@@ -86,6 +86,7 @@ Result<> propose(const CreateClusterOptions& start, const GeneratedPassword& fir
     mapping.set_name(each.name);
     mapping.set_target(each.target);
   }
+  what.mutable_token_keys()->mutable_public_keys()->Add(start.token_keys.begin(), start.token_keys.end());
   what.set_admin_name("admin");
   TRY(*what.mutable_admin_password_hash(), identity::hash_password(first.password));
 

@@ -23,6 +23,7 @@ struct CreateClusterOptions {
   std::function<std::string()> cluster_id;   // the cluster id in this node's state, or ""; thread-safe
   std::vector<std::string> encryption_keys;  // encrypt the keyring; at least one
   std::vector<Mapping> mappings;
+  std::vector<std::string> token_keys{};
 };
 // For the leader: creates the cluster if there is none. Waits until that is committed or a stop is requested. Without
 // a given password it generates one and stores it in data_dir/admin-password, mode 0600, to be shown once. Several

@@ -13,6 +13,7 @@
 #include "server/node/leader/publish_watcher.h"
 #include "server/node/leader/replace_keyring.h"
 #include "server/node/leader/scheduled_changes.h"
+#include "server/node/leader/store_token_keys.h"
 #include "server/node/leader/wait_for_log.h"
 #include "server/service/gray/gray_guard.h"
 #include "store/sealing/keyring.h"
@@ -38,6 +39,8 @@ void add_leader_jobs(LeaderJobs& jobs, const JobContext& context) {
                              .encryption_keys = encryption_keys(context.settings)},
                             stop);
   });
+  jobs.add("store the keys of tokens",
+           [context](const std::stop_token& stop, consensus::Term) { store_token_keys(context, stop); });
   jobs.add("name a new timeline",
            [context](const std::stop_token& stop, consensus::Term) { name_new_timeline(context, stop); });
   jobs.add("raise the version of the cluster", [context](const std::stop_token& stop, consensus::Term) {

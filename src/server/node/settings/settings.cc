@@ -9,6 +9,7 @@
 #include <yaml-cpp/yaml.h>
 
 #include "base/crypto/crypto.h"
+#include "base/crypto/signature.h"
 #include "base/errors.h"
 #include "base/log.h"
 #include "base/system/resources.h"
@@ -207,7 +208,9 @@ void take_address_from_peers(Settings& settings) {
 Result<> complete_join_as(Settings& settings) {
   auto& raft = settings.raft;
   if (raft.join_as == "none") return {};
-  if (trim(raft.peers).empty()) return fail(errors::RaftJoinAsNeedsPeers{});
+  // An observer may also wait until it is added.
+  if (trim(raft.peers).empty())
+    return raft.join && settings.is_observer() ? Result<>() : fail(errors::RaftJoinAsNeedsPeers{});
   const auto peers = parse_peers(raft.peers, raft.node_id);
   const bool is_named = peers || !peers.error().is<errors::RaftPeersLackThisNode>();
   if (!is_named) raft.peers += fmt::format(",{}@{}", raft.node_id, raft.address);
@@ -325,7 +328,7 @@ Result<> check_secrets(const Settings& settings) {
   std::optional<Phrase> needed, needed_by_group;
   if (settings.production()) needed = Phrase(errors::SecretNeededInProduction{});
   if (has_other_nodes(settings)) needed_by_group = Phrase(errors::SecretNeededByCluster{});
-  TRYV(check_secret(settings, "security.jwt_secret", needed));
+  TRYV(check_secret(settings, "security.jwt_secret", settings.is_observer() ? std::nullopt : needed));
   TRYV(check_secret(settings, "security.encryption_key", needed));
   TRYV(check_secret(settings, "security.previous_jwt_secret", std::nullopt));
   TRYV(check_secret(settings, "raft.previous_secret", std::nullopt));
@@ -338,6 +341,7 @@ Result<> complete_secrets(Settings& settings) {
        {std::tuple(&security.jwt_secret, &security.previous_jwt_secret, "jwt_secret"),
         std::tuple(&security.encryption_key, &security.previous_encryption_key, "encryption_key")}) {
     if (!secret->empty() || settings.production()) continue;
+    if (secret == &security.jwt_secret && settings.is_observer()) continue;
     if (!settings.raft.secret.empty()) {
       *secret = secret_of_group(settings.raft.secret, name);
       if (previous->empty() && !settings.raft.previous_secret.empty())
@@ -356,6 +360,14 @@ std::vector<std::string> encryption_keys(const Settings& settings) {
     keys.push_back(previous);
   }
   return keys;
+}
+
+std::vector<std::string> token_keys(const Settings& settings) {
+  const auto& security = settings.security;
+  if (security.jwt_secret.empty()) return {};
+  std::set<std::string> keys{public_key_of_secret(security.jwt_secret)};
+  if (!security.previous_jwt_secret.empty()) keys.insert(public_key_of_secret(security.previous_jwt_secret));
+  return {keys.begin(), keys.end()};
 }
 
 std::string show_settings(const Settings& settings) {

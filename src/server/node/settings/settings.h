@@ -67,7 +67,7 @@ struct Settings {
     std::string site, address, listen, peers, secret, previous_secret;
     bool join;
     std::string join_as;  // none, voter, observer
-    std::string admit_voters, admit_observers, recover;
+    std::string admit_voters, admit_observers, observer_environments, recover;
     std::string tls_certificate_file, tls_key_file, tls_ca_file;
     std::chrono::milliseconds election_timeout, heartbeat_interval;
     unsigned snapshot_entries;
@@ -92,6 +92,9 @@ struct Settings {
   struct {
     std::string issuers, audiences;  // issuers.h
   } workloads;
+  struct {
+    std::string url, key, token_file, role, login_path, ca_file;  // vault.h
+  } vault;
   struct {
     std::uint64_t requests_per_user, requests_per_address;
   } limits;
@@ -137,12 +140,14 @@ struct Settings {
     std::chrono::milliseconds keep;
   } maintenance;
   struct {
-    std::string level, format;
+    std::string level, format, audit_file;
   } log;
   std::string app_env;  // development, production
   Path data_dir, temp_dir;
   GivenPassword admin_password;
 
+  // It needs no security.jwt_secret.
+  bool is_observer() const { return raft.join_as == "observer"; }
   bool production() const { return app_env == "production"; }
   Path state_file() const { return data_dir / "state.db"; }
 
@@ -200,6 +205,8 @@ Result<> complete_secrets(Settings& settings);
 
 // security.encryption_key, followed by the previous keys.
 std::vector<std::string> encryption_keys(const Settings& settings);
+// The public keys of security.jwt_secret and of its previous value, sorted. None without that secret.
+std::vector<std::string> token_keys(const Settings& settings);
 
 // Returns YAML that load_settings() can read, with secrets as *** and the origin of each value that is not the
 // default.

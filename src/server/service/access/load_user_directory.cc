@@ -18,6 +18,7 @@ identity::UserDirectoryPtr make_user_directory(state::Identity identity, identit
     if (!application.department.empty())
       departments.emplace(std::move(application.name), std::move(application.department));
   }
+  if (policy.token_keys.empty()) policy.token_keys = std::move(identity.token_keys);
   const bool same_departments = before && *before->departments() == departments;
   identity::UserDirectory::Content content{
       .users = std::move(identity.users),
@@ -26,7 +27,7 @@ identity::UserDirectoryPtr make_user_directory(state::Identity identity, identit
       .departments = same_departments ? before->departments()
                                       : std::make_shared<const identity::Departments>(std::move(departments)),
       .rules = std::move(rules)};
-  return std::make_shared<const identity::UserDirectory>(std::move(content), std::move(policy));
+  return std::make_shared<const identity::UserDirectory>(std::move(content), std::move(policy), before.get());
 }
 
 identity::RevokedTokens make_revoked(const std::vector<state::RevokedToken>& tokens) {

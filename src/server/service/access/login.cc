@@ -8,6 +8,7 @@
 #include <boost/asio/async_result.hpp>
 
 #include "base/crypto/crypto.h"
+#include "base/crypto/signature.h"
 #include "server/identity/device_token.h"
 #include "server/identity/password.h"
 #include "server/identity/password_checker.h"
@@ -23,9 +24,6 @@
 
 namespace cc::service {
 namespace {
-
-// A login with a password ends after this many times the lifetime of a token, so that a stolen token ends, too.
-constexpr int kTokenLifetimesOfALogin = 7;
 
 // How long a login waits at a node that may be behind.
 constexpr std::chrono::seconds kLoginCatchesUp{2};
@@ -103,7 +101,7 @@ contract::Token issue(const Context& context, const std::string& user, std::stri
 
 Task<Result<contract::Token>> log_in(Context& context, const Call& call, std::string user, std::string password,
                                      std::string device_token) {
-  // A site that is cut off must still let its applications log in. That is safe: a token that was issued for an old
+  // A voter that is cut off must still let its applications log in. That is safe: a token that was issued for an old
   // password, or to a user who was disabled, is invalid at each node that has the change.
   static_cast<void>(
       co_await await_current(context, {}, std::min<Mono>(call.deadline, context.clock.now() + kLoginCatchesUp)));
@@ -122,7 +120,7 @@ Task<Result<contract::Token>> log_in(Context& context, const Call& call, std::st
     record_audit(context, call, "anonymous", AuditAction::login, target, &right.error());
     co_return fail(std::move(right).error());
   }
-  contract::Token login = begin_login(context, call, user, kTokenLifetimesOfALogin * context.jwt_expiration);
+  contract::Token login = begin_login(context, call, user, identity::kTokenLifetimesOfALogin * context.jwt_expiration);
   login.device_token =
       keeps_device_token ? std::move(device_token) : identity::make_device_token(user, context.jwt_secret);
   co_return login;
@@ -137,6 +135,9 @@ contract::Token begin_login(Context& context, const Call& call, const std::strin
 Result<contract::Token> renew_login(Context& context, const Call& call) {
   TRYV(require_login(context, call, AuditAction::login_renew));
   if (call.caller->token_id.empty()) return fail(errors::AccessKeyNotRenewable{});
+  // The previous secret may be stolen. Its tokens must end with it.
+  if (call.caller->token_key != public_key_of_secret(context.jwt_secret))
+    return fail(errors::TokenOfPreviousSecretNotRenewable{});
   return issue(context, call.caller->name, call.caller->token_id, call.caller->renewable_until);
 }
 

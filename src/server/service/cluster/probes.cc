@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/crypto/crypto.h"
+#include "base/crypto/signature.h"
 #include "server/archive/archive.h"
 #include "server/identity/probe_signature.h"
 #include "server/redis/edge_copy.h"
@@ -39,9 +39,13 @@ void RecentProbes::wake_all() {
 }
 
 Result<> authorize_probe(const Context& context, std::string_view id, std::string_view signature) {
-  for (const std::string* secret : {&context.jwt_secret, &context.previous_jwt_secret}) {
-    if (!secret->empty() && equal_in_constant_time(signature, identity::probe_signature(*secret, id))) return {};
-  }
+  const auto has_signed = [&](const std::string& key) {
+    return is_signed_by(key, identity::signed_text_of_probe(id), signature);
+  };
+  // The machine of an observer has only raft.secret.
+  if (std::ranges::any_of(context.directory->policy().token_keys, has_signed) ||
+      std::ranges::any_of(context.node_keys, has_signed))
+    return {};
   return fail(errors::ProbeNotSigned{});
 }
 

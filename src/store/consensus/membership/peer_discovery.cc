@@ -208,15 +208,10 @@ std::uint64_t PeerDiscovery::version_known_by_all(const Members& members, std::u
   return lowest;
 }
 
-std::vector<NodeId> PeerDiscovery::other_settings(const Members& members) const {
-  std::vector<NodeId> others;
-  for (const Member& member : members.all) {
-    if (member.id == self_) continue;
-    const NodeInfo* const info = info_of(member.node);
-    if (info == nullptr || lost_.contains(member.node) || info->settings_id != options_.settings_id)
-      others.push_back(member.node);
-  }
-  return others;
+std::string_view PeerDiscovery::settings_id_of(const NodeId& node) const {
+  if (node == options_.node_id) return options_.settings_id;
+  const NodeInfo* const info = info_of(node);
+  return info == nullptr || lost_.contains(node) ? std::string_view() : info->settings_id;
 }
 
 NodeInfo PeerDiscovery::info(const RaftNode* raft) {
@@ -228,6 +223,7 @@ NodeInfo PeerDiscovery::info(const RaftNode* raft) {
                .group = machine_.group(),
                .versions = machine_.versions(),
                .settings_id = options_.settings_id};
+  out.observer_only = options_.observer_only;
   out.lacks_state = raft != nullptr && raft->lacks_state();
   if (out.lacks_state) out.first_entry = raft->first();
   out.formed = raft != nullptr && raft->formed();

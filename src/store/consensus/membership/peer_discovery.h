@@ -7,6 +7,7 @@
 #include <set>
 #include <string>
 #include <vector>
+#include <string_view>
 
 #include "base/clock.h"
 #include "store/consensus/log.h"
@@ -55,7 +56,7 @@ class PeerDiscovery {
   bool reaches_voter(const Members& members) const;  // whether another voter is connected
   // Status::version_known_by_all. `own`: the newest version that this node knows.
   std::uint64_t version_known_by_all(const Members& members, std::uint64_t own) const;
-  std::vector<NodeId> other_settings(const Members& members) const;             // Status::other_settings
+  std::string_view settings_id_of(const NodeId& node) const;                    // Status::Server::settings_id
   const std::string& waits_for() const { return waits_for_; }                   // Status::waits_for
   bool removed() const { return removed_; }                                     // Status::removed
   std::vector<Status::Applicant> applicants(const Members& members) const;      // Status::applicants

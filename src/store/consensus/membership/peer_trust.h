@@ -23,7 +23,7 @@ class PeerTrust {
   // `options` must stay valid. `self`: the id of this node's folder.
   PeerTrust(const Options& options, MemberId self) : options_(options), self_(self) {}
 
-  // `observer_only`: the certificate forbids a vote. This holds until the node shows another one.
+  // `observer_only`: NodeInfo::observer_only. It holds until the next hello of the node.
   void certificate_seen(const NodeId& node, bool observer_only);
   bool may_vote(const NodeId& node) const { return !observers_only_.contains(node); }
 

@@ -103,7 +103,7 @@ void SnapshotTaker::begin(SnapshotPoint point, bool requested) {
   current_->point = std::move(point);
   current_->bytes_applied = bytes_applied_;
   current_->copies = copies(bytes);
-  current_->keep = entries_worth_keeping();
+  current_->keep = requested ? 1 : entries_worth_keeping();
   // Keeps the entries after the previous snapshot: nodes that lack older ones need a copy.
   if (!is_copied(bytes) && !requested)
     current_->keep = std::max(current_->keep, static_cast<unsigned>(current_->point.index - newest_.index));

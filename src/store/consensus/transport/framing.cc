@@ -104,6 +104,7 @@ std::string encode(const Hello& hello) {
   out.set_first_entry(info.first_entry);
   if (info.join_as) out.set_join_as(info.join_as == Membership::voter ? peer::Hello::VOTER : peer::Hello::OBSERVER);
   out.set_restores(info.restores);
+  out.set_observer_only(info.observer_only);
   if (info.survivor) {
     out.mutable_survivor()->set_votes(info.survivor->votes);
     out.mutable_survivor()->set_term(info.survivor->end.term);
@@ -139,7 +140,8 @@ Result<Hello> decode_hello(std::string_view bytes) {
                        .settings_id = in->settings_id(),
                        .lacks_state = in->lacks_state(),
                        .first_entry = in->first_entry(),
-                       .restores = in->restores()},
+                       .restores = in->restores(),
+                       .observer_only = in->observer_only()},
               .instance = in->instance(),
               .wanted = in->wanted()};
   TRY(hello.info.node, NodeId::parse(in->node(), kWhat));

@@ -58,7 +58,7 @@ struct NodeInfo {
   std::optional<Membership> join_as{};  // Options::join_as, until it has the log of a group
   bool restores = false;                // Options::restore, likewise
   std::optional<Survivor> survivor{};   // set while it sees that the majority is lost
-  bool observer_only = false;           // its certificate has OU=observer. Set by the receiver, not sent
+  bool observer_only = false;           // Options::observer_only, or the receiver sees OU=observer in its certificate
 };
 
 class Network {

@@ -93,7 +93,7 @@ Task<Result<>> SecureChannel::take_hello() {
   if (const auto certificate = node_socket_->peer_certificate()) {
     const std::string& node = other_.info.node.text();
     if (!certificate->has_name(node)) co_return fail(errors::PeerCertificateOfOtherNode{.node = node});
-    other_.info.observer_only = std::ranges::count(certificate->units, kUnitOfObservers) > 0;
+    if (std::ranges::count(certificate->units, kUnitOfObservers) > 0) other_.info.observer_only = true;
   }
   co_return Result<>{};
 }

@@ -18,6 +18,7 @@ namespace {
 
 Result<> dispatch(ApplyContext& context) {
   const log::Command& command = context.command;
+  TRYV(check_key_of_command(context));
   switch (command.what_case()) {
     case log::Command::kInitializeCluster:
       return apply(context, command.initialize_cluster());
@@ -63,11 +64,15 @@ Result<> dispatch(ApplyContext& context) {
       return apply(context, command.forget_history());
     case log::Command::kRaiseVersion:
       return apply(context, command.raise_version());
+    case log::Command::kPutTokenKeys:
+      return apply(context, command.put_token_keys());
     case log::Command::kWriteProbe:
       context.cursor.changes.probes.push_back(command.write_probe().id());
       return {};
     case log::Command::kPutKeyring:
       return apply(context, command.put_keyring());
+    case log::Command::kReencrypt:
+      return apply(context, command.reencrypt());
     case log::Command::kPutChangeRequest:
       return apply(context, command.put_change_request());
     case log::Command::kReviewChangeRequest:
@@ -145,7 +150,9 @@ Result<std::string> apply_command(Database& database, ApplyCursor& cursor, const
   }
   const bool id_used_before = !earlier;
   if (id_used_before) context.set_action(AuditAction::request, command.idempotency_key());
+  const std::uint64_t audited_before = cursor.last_audit;
   Result<> done = id_used_before ? Result<>(fail(std::move(earlier).error())) : dispatch(context);
+  if (done) note_key_of_command(context);
   if (!done) {
     if (!context.outdated) context.audit_refusal(done.error());
     context.outcome = refused_outcome(done.error());
@@ -155,6 +162,7 @@ Result<std::string> apply_command(Database& database, ApplyCursor& cursor, const
   write_change_log(context);
   context.outcome.set_revision(cursor.position.revision);
   std::string outcome = context.outcome.SerializeAsString();
+  cursor.audit_shares.limit(context, audited_before);
   if (!id_used_before && !context.outdated) cursor.idempotency_keys.remember(database, options, command, outcome);
   return outcome;
 }

@@ -5,6 +5,7 @@
 #include "model/scope_phrase.h"
 #include "model/workload_rule.h"
 #include "store/state/apply/apply_context.h"
+#include "store/state/apply/audit_shares.h"
 #include "store/state/apply/dependents.h"
 #include "store/state/apply/errors.h"
 #include "store/state/apply/json_text.h"
@@ -54,7 +55,7 @@ void add_user(ApplyContext& context, const std::string& name, const std::string&
               const std::string& password_hash, bool disabled, const std::string& sso_account = {}) {
   // Revisions are unique, so tokens of an earlier user with the same name stay invalid.
   const Revision token_epoch = context.revision();
-  context.db.run("INSERT INTO user VALUES (?, ?, ?, ?, ?, ?, ?, ?)", name, display_name, password_hash, disabled,
+  context.db.run("INSERT INTO user VALUES (?, ?, ?, ?, ?, ?, ?, ?)", name, display_name, Blob{password_hash}, disabled,
                  context.command.time_ms(), token_epoch, context.revision(), sso_account);
   context.cursor.changes.identity = true;
 }
@@ -122,6 +123,7 @@ Result<> apply(ApplyContext& context, const log::InitializeCluster& what) {
     context.db.run("UPDATE environment SET ordinal = ?, color = ?, production = ? WHERE name = ?", one.order(),
                    one.color(), one.production(), one.name());
   }
+  TRYV(apply(context, what.token_keys()));
   for (const log::PutMapping& mapping : what.mappings())
     store_mapping(context, mapping);
   add_user(context, what.admin_name(), "Administrator", what.admin_password_hash(), false);
@@ -136,6 +138,7 @@ Result<> apply(ApplyContext& context, const log::InitializeCluster& what) {
 Result<> apply(ApplyContext& context, const log::PutUser& what) {
   const auto before = find_user(context.db, what.name());
   context.set_action(before && !what.create_only() ? AuditAction::user_update : AuditAction::user_create, what.name());
+  TRYV(check_credential_is_sealed(context, what.password_hash()));
   if (!before) {
     const std::string& account = what.sso_account();
     if (what.password_hash().empty() && account.empty())
@@ -163,7 +166,7 @@ Result<> apply(ApplyContext& context, const log::PutUser& what) {
   context.db.run("UPDATE user SET display_name = ?, disabled = ?, revision = ? WHERE name = ?", display_name, disabled,
                  context.revision(), what.name());
   if (new_password)
-    context.db.run("UPDATE user SET password_hash = ? WHERE name = ?", what.password_hash(), what.name());
+    context.db.run("UPDATE user SET password_hash = ? WHERE name = ?", Blob{what.password_hash()}, what.name());
   // Old tokens of a user must not become valid again when the user is enabled.
   if (new_password || (disabled && !before->disabled)) revoke_all_tokens(context, what.name());
   if (new_password || (!disabled && before->disabled)) context.cursor.changes.unlocked_users.push_back(what.name());
@@ -192,6 +195,7 @@ Result<> apply(ApplyContext& context, const log::DeleteUser& what) {
 
 Result<> apply(ApplyContext& context, const log::SetPassword& what) {
   context.set_action(what.reset() ? AuditAction::user_reset_password : AuditAction::user_password, what.name());
+  TRYV(check_credential_is_sealed(context, what.password_hash()));
   TRY(const StoredUser before, require_user(context, what.name()));
   if (what.epoch() != 0 && what.epoch() != before.token_epoch) {
     return fail(errors::PasswordChangedMeanwhile{.user = what.name()});
@@ -199,7 +203,7 @@ Result<> apply(ApplyContext& context, const log::SetPassword& what) {
   if (what.reset() && before.disabled) {
     return fail(errors::ResetUserDisabled{.user = what.name()});
   }
-  context.db.run("UPDATE user SET password_hash = ?, revision = ? WHERE name = ?", what.password_hash(),
+  context.db.run("UPDATE user SET password_hash = ?, revision = ? WHERE name = ?", Blob{what.password_hash()},
                  context.revision(), what.name());
   revoke_all_tokens(context, what.name());
   context.cursor.changes.unlocked_users.push_back(what.name());
@@ -247,6 +251,7 @@ Result<> apply(ApplyContext& context, const log::ChangeGrant& what) {
 
 Result<> apply(ApplyContext& context, const log::CreateAccessKey& what) {
   context.set_action(AuditAction::key_create, what.id());
+  TRYV(check_credential_is_sealed(context, what.sealed()));
   if (context.db.query("SELECT 1 FROM access_key WHERE id = ?", what.id()).next())
     return fail(errors::AccessKeyExists{.id = what.id()});
   if (!what.environment().empty()) TRYV(require_environment(context, what.environment()));
@@ -308,6 +313,14 @@ Result<> apply(ApplyContext& context, const log::RevokeToken& what) {
   return {};
 }
 
+Result<> apply(ApplyContext& context, const log::PutTokenKeys& what) {
+  context.db.run("DELETE FROM token_key");
+  for (const std::string& key : what.public_keys())
+    context.db.run("INSERT OR IGNORE INTO token_key VALUES (?)", key);
+  context.cursor.changes.identity = true;
+  return {};
+}
+
 Result<> apply(ApplyContext& context, const log::RaiseVersion& what) {
   context.cursor.position.version = std::max(context.cursor.position.version, what.version());
   return {};
@@ -316,24 +329,12 @@ Result<> apply(ApplyContext& context, const log::RaiseVersion& what) {
 Result<> apply(ApplyContext& context, const log::RecordAudit& what) {
   context.set_action(what.unlocked_user().empty() ? AuditAction::audit_record : AuditAction::user_unlock,
                      what.unlocked_user());
-  for (const auto& one : what.records()) {
-    context.audit_attempt({.time = wall(one.time_ms()),
-                           .actor = one.actor(),
-                           .address = one.address(),
-                           .request_id = one.request_id(),
-                           .action = one.action(),
-                           .target = one.target(),
-                           .outcome = one.outcome(),
-                           .message = one.message(),
-                           .count = std::max<std::uint64_t>(one.count(), 1)});
-    if (one.action() == AuditAction::login && one.outcome() == "done")
-      context.cursor.changes.logins.push_back({.user = one.actor(), .address = one.address()});
-  }
   if (!what.unlocked_user().empty()) {
     TRYV(require_user(context, what.unlocked_user()));
-    context.audit_unchanged();
+    context.audit_attempt(context.record(), std::string(kLastingShare));
     context.cursor.changes.unlocked_users.push_back(what.unlocked_user());
   }
+  store_sent_records(context, what);
   return {};
 }
 

@@ -1,4 +1,4 @@
-// Which commands the leader accepts from an observer: those that users cause through it.
+// Which node has proposed a command, and what the leader accepts from an observer (decision 0070).
 #pragma once
 
 #include <string>
@@ -7,10 +7,22 @@
 #include "base/clock.h"
 #include "base/result.h"
 
+namespace cc::log {
+class Command;
+}  // namespace cc::log
+
 namespace cc::state {
 
-// The command with the time `now`. permission_denied if the bytes are no command of this version, or one that concerns
-// the cluster as a whole.
-Result<std::string> from_observer(std::string_view command, Wall now);
+// Appended to the bytes of a command, it names the node that proposes it.
+std::string stamp_of_node(std::string_view node);
+
+// The node of the command's audit records: "1", or "1 for far-away" if that observer has forwarded the request.
+// `through`: the observer of a single record.
+std::string node_of(const log::Command& command, std::string_view through = {});
+
+// An observer may only propose audit records. Returns a new command with these, the observer's name and the time `now`.
+// A record of something that only a voter can do is kept as a claim, in the observer's own name. permission_denied for
+// all other bytes.
+Result<std::string> from_observer(std::string_view command, std::string_view observer, Wall now);
 
 }  // namespace cc::state

@@ -27,6 +27,7 @@
 namespace cc {
 struct ChangeRequest;
 struct ChangeRequestFilter;
+struct EncryptedItem;
 }  // namespace cc
 
 namespace cc::state {
@@ -51,7 +52,7 @@ struct ConfigFilter {
   } in = In::names;
   // Decrypts the content of a secret config for a user who may see it; nullopt: only the name is searched. Not set: the
   // stored bytes are searched.
-  std::function<std::optional<std::string>(std::string_view key, std::string_view content)> open{};
+  std::function<std::optional<std::string>(std::string_view key, Version version, std::string_view content)> open{};
   bool without_secrets = false;  // secret configs are left out
 };
 
@@ -117,6 +118,9 @@ class Queries {
   // Of the configs whose keys begin with `prefix`, in order of key.
   Result<std::vector<ImportedRelease>> imported_releases(const std::string& prefix) const;
   Result<Sealing> sealing() const;
+  Result<std::vector<std::string>> token_keys() const;  // Identity::token_keys
+  // Calls `each` for all items of one state. Its first error ends that.
+  Result<> encrypted_items(const std::function<Result<>(EncryptedItem&)>& each) const;
   Result<Draft> draft(const ConfigKey& key) const;
   Result<Page<Draft>> drafts(const ConfigFilter& filter, const PageRequest& page,
                              const Visible& visible) const;  // without content

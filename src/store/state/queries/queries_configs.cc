@@ -3,16 +3,19 @@
 #include <limits>
 
 #include "base/crypto/crypto.h"
+#include "documents/formats/format.h"
 #include "documents/keys/plain_secrets.h"
 #include "model/errors.h"
 #include "model/sealed.h"
 #include "store/state/apply/draft_rows.h"
+#include "store/state/apply/encrypted_items.h"
 #include "store/state/apply/release_rows.h"
 #include "store/state/errors.h"
 #include "store/state/queries/errors.h"
 #include "store/state/queries/key_range.h"
 #include "store/state/queries/page.h"
 #include "store/state/queries/queries_impl.h"
+#include "store/state/sqlite/startup_load.h"
 
 namespace cc::state {
 namespace {
@@ -46,7 +49,7 @@ class ContentSearch {
   bool find(std::string_view key, Format format, std::string_view content, std::vector<TextMatch>& matches) {
     using In = ConfigFilter::In;
     if (filter_.in == In::passwords) {
-      searched_ += content.size() + kCostOfConfig;
+      searched_ += parsing_cost(format, content, kSearchedForPage) + kCostOfConfig;
       matches = plain_secrets_in(format, content);
       return !matches.empty();
     }
@@ -77,8 +80,9 @@ class ContentSearch {
 
   // Optional information: only for contents that can be parsed quickly.
   void add_keys_of_lines(std::vector<TextMatch>& matches, Format format, std::string_view content) {
-    if (content.size() > may_read_) return;
-    may_read_ -= content.size();
+    const std::uint64_t cost = parsing_cost(format, content, may_read_);
+    if (cost > may_read_) return;
+    may_read_ -= cost;
     add_keys(matches, format, content);
   }
 
@@ -150,10 +154,10 @@ Result<Page<FoundConfig>> Queries::configs(const ConfigFilter& filter, const Pag
       if (config.secret && (filter.without_secrets || filter.in == ConfigFilter::In::passwords)) return true;
       const ReleasePtr stored = reads_content ? read_release(db, row, key) : nullptr;
       if (stored && config.secret && filter.open) {
-        const auto content = filter.open(key, stored->content);
+        const auto content = filter.open(key, config.version, stored->content.unguarded());
         if (content ? !search.find(key, config.format, *content, config.matches) : !search.find_by_name(key))
           return true;
-      } else if (stored && !search.find(key, config.format, stored->content, config.matches)) {
+      } else if (stored && !search.find(key, config.format, stored->content.unguarded(), config.matches)) {
         return true;
       }
       if (config.secret) {
@@ -216,12 +220,20 @@ Result<std::vector<ConfigChange>> Queries::changes_in(Revision revision) const {
   });
 }
 
+Result<std::vector<std::string>> Queries::token_keys() const {
+  return query([&](Database& db) -> Result<std::vector<std::string>> { return load_token_keys(db); });
+}
+
 Result<Sealing> Queries::sealing() const {
   return query([&](Database& db) -> Result<Sealing> {
     Rows rows = db.query("SELECT number, wrapped FROM keyring");
     if (!rows.next()) return Sealing{};
     return Sealing{.number = rows.number(0), .wrapped = rows.text(1)};
   });
+}
+
+Result<> Queries::encrypted_items(const std::function<Result<>(EncryptedItem&)>& each) const {
+  return query([&](Database& db) { return read_encrypted_items(db, each); });
 }
 
 Result<Draft> Queries::draft(const ConfigKey& key) const {
@@ -244,7 +256,7 @@ Result<Page<Draft>> Queries::drafts(const ConfigFilter& filter, const PageReques
       if (!is_visible(visible, key)) return true;
       const std::string_view stored = rows.view(decltype(kDraftTable)::kColumns);
       std::optional<std::string> opened;
-      if (filter.open && is_sealed(stored)) opened = filter.open(key, stored).value_or("");
+      if (filter.open && is_sealed(stored)) opened = filter.open(key, 0, stored).value_or("");
       const std::string_view content = opened ? std::string_view(*opened) : stored;
       if (filter.in == ConfigFilter::In::content && !content.contains(filter.text)) return true;
       Draft draft = kDraftTable.read(rows);

@@ -30,7 +30,7 @@ constexpr auto kUserTable =
 // Without `paused`.
 constexpr auto kAccessKeyTable = table_of<AccessKey, 1>(
     "access_key", column("id", &AccessKey::id), column("secret_hash", &AccessKey::secret_hash),
-    column("sealed", &AccessKey::sealed), column("description", &AccessKey::description),
+    column("sealed", &AccessKey::text), column("description", &AccessKey::description),
     column<LinesCodec>("applications", &AccessKey::applications), column("environment", &AccessKey::environment),
     column<LinesCodec>("addresses", &AccessKey::addresses), column("expires", &AccessKey::expires),
     column("revoked", &AccessKey::revoked), column("created_by", &AccessKey::created_by),
@@ -131,6 +131,13 @@ Result<> load_all_releases(const Path& file, std::size_t parts, const State::Eac
   return loaded;
 }
 
+std::vector<std::string> load_token_keys(Database& database) {
+  std::vector<std::string> keys;
+  for (Rows rows = database.query("SELECT public_key FROM token_key ORDER BY public_key"); rows.next();)
+    keys.push_back(rows.text(0));
+  return keys;
+}
+
 Result<Identity> load_all_identity(Database& database) {
   Identity identity;
   TRY(identity.users, load_users(database));
@@ -138,6 +145,7 @@ Result<Identity> load_all_identity(Database& database) {
   Rows tokens = database.query("SELECT id, expires FROM revoked_token ORDER BY id");
   while (tokens.next())
     identity.revoked_tokens.push_back({tokens.text(0), tokens.time(1)});
+  identity.token_keys = load_token_keys(database);
   identity.applications = all_applications(database);
   identity.environments = all_environments(database);
   return identity;

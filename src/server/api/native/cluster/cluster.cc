@@ -63,9 +63,9 @@ Result<Reply<contract::HealthReport>> health_report(service::Context& context, c
 void add_node_routes(Routes& routes) {
   routes.serve(contract::kReadCluster, service::node_status);
   routes.serve(contract::kAddNode, add_node);
-  routes.serve(contract::kChangeNode, change_node);
+  routes.serve(contract::kChangeNode, change_node, {.at_voter = true});
   routes.serve(contract::kRemoveNode, remove_node);
-  routes.serve(contract::kTransferLeadership, transfer_leadership);
+  routes.serve(contract::kTransferLeadership, transfer_leadership, {.at_voter = true});
   routes.serve(contract::kIsAlive, liveness, {.cost = http::Cost::bounded});
   routes.serve(contract::kIsReady, readiness, {.cost = http::Cost::bounded});
   routes.serve(contract::kReadHealth, health_report, {.cost = http::Cost::bounded});

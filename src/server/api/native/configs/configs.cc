@@ -62,7 +62,7 @@ Task<Result<http::Response>> read_as_asked(service::Context& context, service::C
   CO_TRY(http::Response whole, read_newest(context, call, request));
   auto dictionary = dictionary_of(request);
   if (!dictionary) co_return whole;
-  co_return co_await as_difference(context, call.caller->name, call.instance, *std::move(dictionary),
+  co_return co_await as_difference(context, call.owner(), call.instance, *std::move(dictionary),
                                    ready(std::move(whole)));
 }
 
@@ -119,12 +119,14 @@ Task<http::Response> poll_answer(service::Context& context, http::Request& reque
   auto changes = watch.changes();
   if (!changes.releases.empty()) {
     ReleasePtr& release = changes.releases.front();
-    if (release->shows_values && wants_sealed_values(request)) {
-      release = context.view.find(release->key_text, watch.instance());
-    } else if ((release->secret || release->shows_values) && !release->deleted && !service::is_masked(*release)) {
+    if (release->is_guarded() || release->with_values) {
       service::Call call = call_without_caller(context, request);
       call.caller = watch.caller();
-      service::record_reveal(context, call, release->key_text);
+      release = context.view.find(release->key_text, watch.instance());
+      if (wants_sealed_values(request)) release = service::with_sealed_values(std::move(release));
+      auto shown = service::show(context, call, std::move(release));
+      if (!shown) co_return http::Response::error(shown.error(), request.request_id);
+      release = *std::move(shown);
     }
     watch.instance_wait().note_delivery(release->key_text);
     co_return newest_answer(request, release->key_text, release);
@@ -146,9 +148,9 @@ Task<http::Response> wait_for_config(service::Context& context, http::Request& r
   auto dictionary = dictionary_of(request);  // waiting frees the headers
   auto waiting = waiting_in_query(context, request);
   if (!dictionary || !waiting) return wait_or_stream(context, request, std::move(waiting), poll_answer);
-  std::string caller = waiting->session->instance_owner();
+  identity::Owner owner = waiting->session->owner();
   InstanceIdentity who = waiting->instance;
-  return as_difference(context, std::move(caller), std::move(who), *std::move(dictionary),
+  return as_difference(context, std::move(owner), std::move(who), *std::move(dictionary),
                        wait_or_stream(context, request, std::move(waiting), poll_answer));
 }
 
@@ -276,7 +278,7 @@ void add_config_routes(Routes& routes) {
   routes.serve(contract::kPublishConfig, put_config, {.cost = http::Cost::bounded});
   routes.serve(contract::kDeleteConfig, delete_config, {.cost = http::Cost::bounded});
   routes.serve(contract::kListConfigs, list_configs);
-  routes.serve(contract::kSealValue, seal_one_value);
+  routes.serve(contract::kSealValue, seal_one_value, {.at_voter = true});
   routes.serve(contract::kUnsealValue, unseal_one_value);
 }
 

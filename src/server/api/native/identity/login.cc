@@ -56,8 +56,8 @@ Result<contract::CallerSummary> who_am_i(Context& context, const Call& call, con
 }  // namespace
 
 void add_login_routes(Routes& routes) {
-  routes.serve(contract::kLogIn, log_in, {.cost = http::Cost::bounded});
-  routes.serve(contract::kProveGroup, prove);
+  routes.serve(contract::kLogIn, log_in, {.cost = http::Cost::bounded, .at_voter = true});
+  routes.serve(contract::kProveGroup, prove, {.at_voter = true});
   routes.serve(contract::kLogOut, log_out);
   routes.serve(contract::kWhoAmI, who_am_i);
 }

@@ -88,8 +88,8 @@ Task<Result<Reply<contract::Nothing>>> end_session(Context& context, const Call&
 
 void add_session_routes(Routes& routes) {
   routes.serve(contract::kGetSession, show_session);
-  routes.serve(contract::kBeginSession, begin_session);
-  routes.serve(contract::kRenewSession, renew_session);
+  routes.serve(contract::kBeginSession, begin_session, {.at_voter = true});
+  routes.serve(contract::kRenewSession, renew_session, {.at_voter = true});
   routes.serve(contract::kEndSession, end_session);
 }
 

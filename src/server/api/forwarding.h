@@ -1,0 +1,52 @@
+// An observer decides nothing for the cluster (decision 0070). It passes each change and each login to a voter: the
+// whole request, with its credential. The voter handles it like a request of its own clients.
+//
+//   router.add(Method::put, path, at_voter(context, handler, error_answer));
+//
+// A route that lacks at_voter() cannot make a change at an observer, because the leader refuses its command.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <string>
+#include <string_view>
+
+#include "base/async/task.h"
+#include "base/result.h"
+#include "contract/identity/login.h"
+#include "net/http/message/request_response.h"
+#include "net/http/router.h"
+#include "server/service/context.h"
+
+namespace cc::api {
+
+// Writes an error as the protocol of the route does.
+using ErrorResponse = std::function<http::Response(const Error&, const http::Request&)>;
+
+// `handler` at a voter; at an observer it forwards the request. Without `refuse`, errors are those of /v1.
+http::Handler at_voter(service::Context& context, http::Handler handler, ErrorResponse refuse = nullptr);
+
+// The response of a voter. This node then has all that the request has changed. Errors: unavailable.
+Task<Result<http::Response>> forward_to_voter(service::Context& context, const http::Request& request);
+
+// service::log_in(), also at an observer.
+Task<Result<contract::Token>> log_in_at_voter(service::Context& context, const service::Call& call, std::string user,
+                                              std::string password);
+
+// The target of a forwarded request whose body is a gRPC message of Nacos. No client can send it.
+inline constexpr std::string_view kForwardedGrpc = "nacos-grpc";
+
+// What a voter needs to answer observers. The references must stay valid until the answer.
+struct VoterRoutes {
+  const http::Router& router;
+  http::Handler grpc;  // for kForwardedGrpc; null without Nacos
+  http::ResourceUsage& usage;
+  std::uint64_t max_body = 0;
+  // The nodes have certificates. Then not even a token that an observer has seen changes members or encryption keys.
+  bool protects_cluster = false;
+};
+// Answers the bytes that forward_to_voter() has sent. Only handlers of at_voter() are reached.
+Task<std::string> answer_observer(service::Context& context, const VoterRoutes& routes, std::string observer,
+                                  std::string bytes);
+
+}  // namespace cc::api

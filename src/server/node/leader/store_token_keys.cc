@@ -1,0 +1,39 @@
+#include "server/node/leader/store_token_keys.h"
+
+#include <chrono>
+#include <string>
+#include <vector>
+
+#include "base/async/backoff.h"
+#include "base/crypto/crypto.h"
+#include "server/node/leader/wait_for_log.h"
+#include "store/proto/command.pb.h"
+
+namespace cc::node {
+namespace {
+
+Result<> replace_token_keys(const JobContext& context, const std::stop_token& stop) {
+  constexpr std::chrono::seconds kTimeout{10};
+  LogFuture<void> delivered;  // the commands of earlier leaders
+  context.log.read_barrier(kTimeout, delivered.callback());
+  TRYV(delivered.get(stop));
+  TRY(const std::vector<std::string> stored, context.queries.token_keys());
+  const std::vector<std::string> own = token_keys(context.settings);
+  if (stored == own) return {};
+  log::Command command;
+  command.set_request_id(random_id());
+  command.set_time_ms(context.clock.wall().time_since_epoch().count());
+  command.set_actor("system");
+  command.mutable_put_token_keys()->mutable_public_keys()->Add(own.begin(), own.end());
+  return propose_and_wait(context.log, command.SerializeAsString(), kTimeout, stop);
+}
+
+}  // namespace
+
+void store_token_keys(const JobContext& context, const std::stop_token& stop) {
+  for (Backoff backoff; !stop.stop_requested(); backoff.wait(stop)) {
+    if (!context.cluster_id().empty() && replace_token_keys(context, stop)) return;
+  }
+}
+
+}  // namespace cc::node

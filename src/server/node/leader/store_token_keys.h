@@ -1,0 +1,14 @@
+// Gives observers the public keys for tokens. Runs on the leader.
+#pragma once
+
+#include <stop_token>
+
+#include "server/node/leader/job_list.h"
+
+namespace cc::node {
+
+// Returns when the state has the keys of this node's settings, or a stop is requested. They differ after a change of
+// security.jwt_secret, and after a restore.
+void store_token_keys(const JobContext& context, const std::stop_token& stop);
+
+}  // namespace cc::node

@@ -1,0 +1,131 @@
+"""With all files and settings of an observer, no change is made in another's name: decision 0070.
+
+src/store/state/apply/observer_commands_test.cc tries each command of the log."""
+
+import json
+import urllib.parse
+
+import pytest
+
+from api_operations import OPERATIONS
+from authority import Authority
+from client import Client, config, log_in
+from command import Command
+from group import SECRETS
+from nacos_grpc import NacosGrpc
+from node import ADMIN_PASSWORD, free_port, wait_until
+from signatures import signature_of, signed_again
+from test_observers import add_observer
+from test_tls import certified
+
+CONSOLE = {"X-Requested-With": "config-center-console"}
+KEY = "dev/shop/default/a.txt"
+# These send a body and change nothing, so an observer answers them.
+READS = ("/v1/watch", "/v1/check", "/v1/gray/preview", "/v1/schemas/propose", "/v1/unseal/")
+READS += ("/v1/instances/reports",)
+
+
+@pytest.fixture
+def group(make_group, tmp_path):
+    """Voter 1 and observer 2, which has only the settings that `deploy` gives to a site."""
+    authority = Authority(tmp_path / "authority")
+    group = make_group(1, start=False, raft_secret=SECRETS["raft_secret"])
+    group[1].settings.update(certified(authority, 1))
+    group.start()
+    add_observer(
+        group,
+        2,
+        raft_join_as="observer",
+        security_jwt_secret=None,
+        security_encryption_key="the observer has an encryption key of its own",
+        protocols_nacos_grpc_port=free_port(),
+        **certified(authority, 2, "observer"),
+    )
+    return group
+
+
+def records(group, action):
+    return group.client(1).get("/v1/audit", query={"action": action}, expect=200).json()["items"]
+
+
+def test_files_and_settings_of_an_observer_give_no_login(group, tmp_path):
+    voter, site = group
+    log_in(site).publish(KEY, b"1")
+    reset = Command(tmp_path / "home", site)("user", "reset-password", "admin", "--data-dir", site.data, expect=1)
+    assert "to a voter" in reset.stderr
+    log_in(voter)
+
+    Client(voter, signed_again(group.token, SECRETS["security_jwt_secret"])).get("/v1/whoami", expect=200)
+    for value in site.settings.values():
+        for node in group:
+            Client(node, signed_again(group.token, str(value))).put(config(KEY), b"forged", expect=401)
+    kept = b"".join(file.read_bytes() for file in site.folder.rglob("*") if file.is_file())
+    for secret in (SECRETS["security_jwt_secret"], ADMIN_PASSWORD, group.token.rpartition(".")[2], "$argon2"):
+        assert secret.encode() not in kept
+    assert group.client(1).read(KEY).body == b"1"
+
+
+def test_a_voter_checks_the_changes_of_each_protocol(group):
+    site = group[2]
+    admin = log_in(site)
+    admin.publish(KEY, b"native")
+    assert admin.read(KEY).body == b"native"
+    admin = Client(site, admin.token, checked=False)
+    admin.put("/v1/kv/" + KEY, b"consul", expect=200)
+    assert admin.read(KEY).body == b"consul"
+    item = {"key": "a", "value": "1", "dataChangeCreatedBy": "somebody"}
+    admin.post("/openapi/v1/envs/dev/apps/shop/clusters/default/namespaces/application/items", item, expect=200)
+
+    password = {"username": "admin", "password": ADMIN_PASSWORD}
+    named = {"tenant": "dev", "group": "shop", "dataId": "a.txt"}
+    form = {"Content-Type": "application/x-www-form-urlencoded"}
+    anyone = Client(site, checked=False)
+    anyone.post("/nacos/v1/cs/configs", urllib.parse.urlencode(named | password | {"content": "nacos"}), headers=form)
+    assert anyone.get("/nacos/v1/cs/configs", query=named | password).body == b"nacos"
+    anyone.get("/nacos/v1/cs/configs", query=named | password | {"password": "a wrong one"}, expect=403)
+    for token, result in (("not a token", 500), (admin.token, 200)):
+        grpc = NacosGrpc(site.host, site.settings["protocols_nacos_grpc_port"], token)
+        assert grpc.request("ConfigPublishRequest", named | {"content": "grpc"})["resultCode"] == result
+        grpc.close()
+    assert admin.read(KEY).body == b"grpc"
+
+    published = records(group, "config.publish")
+    assert [(each["actor"], each["node"]) for each in published] == [("admin", "1 for 2")] * 4
+    wait_until(lambda: "1 for 2" in (each["node"] for each in records(group, "login")), "the login names the site")
+
+    cookie = anyone.post("/v1/session", password, expect=200).headers["Set-Cookie"].partition(";")[0]
+    for method, status in (("PUT", 200), ("DELETE", 204), ("PUT", 401)):
+        anyone.send(method, "/v1/session", headers=CONSOLE | {"Cookie": cookie}, expect=status)
+    probe = {"X-Config-Probe-Signature": signature_of(SECRETS["raft_secret"], "probe one")}
+    anyone.put("/probes/one", headers=probe, expect=204)
+    assert anyone.get("/probes/one", headers=probe).json()["found"]
+
+
+def test_without_a_voter_an_observer_decides_nothing_and_still_serves(group):
+    admin = group.client(2)
+    admin.publish(KEY, b"1")
+    group[1].stop()
+    group[2].restart(server_timeout="1s", raft_election_timeout="100ms", raft_heartbeat_interval="20ms")
+    admin = group.client(2)
+    assert admin.read(KEY).body == b"1"
+    for method, template in OPERATIONS:
+        if method not in ("GET", "HEAD") and not template.startswith(READS):
+            path = template.replace("{", "").replace("}", "")
+            refused = admin.send(method, path, json.dumps({}), expect=503).json()["error"]
+            assert refused["reason"] == "no_voter_reached", (method, template)
+
+
+def test_observer_follows_a_change_of_the_secret_for_tokens(group):
+    voter, site = group
+    before = group.client(2)
+    before.get("/v1/whoami", expect=200)
+    voter.restart(security_jwt_secret="the secret that replaces the first one, in tests")
+    wait_until(lambda: before.get("/v1/whoami").status == 401, "the observer refuses the old token")
+    log_in(site).get("/v1/whoami", expect=200)
+
+
+def test_node_without_the_secret_for_tokens_gets_no_vote(make_group):
+    group = make_group(1, raft_secret=SECRETS["raft_secret"])
+    add_observer(group, 2, raft_join_as="observer", security_jwt_secret=None)
+    refused = group.client(1).put("/v1/cluster/members/2", {"membership": "voter"}, expect=400)
+    assert "no security.jwt_secret" in refused.error[1]
