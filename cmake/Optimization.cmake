@@ -15,6 +15,7 @@ set(CC_HOT_FILES
   net/grpc/* net/monitor/request_counts
   store/view/*
   store/state/state store/state/cluster_clock store/state/apply/apply store/state/apply/apply_configs
+  store/state/apply/audit_shares
   store/state/apply/apply_context store/state/apply/apply_cursor store/state/apply/change_log
   store/state/apply/change_rules store/state/apply/compressed_contents store/state/apply/conflicts
   store/state/apply/idempotency_keys store/state/apply/release_rows store/state/sqlite/database
@@ -24,6 +25,7 @@ set(CC_HOT_FILES
   store/consensus/* store/sealing/*
   server/identity/*
   server/service/cluster/raft_group server/service/secrets/content_encryption server/service/secrets/secret_visibility
+  server/service/secrets/open_secrets
   server/service/access/rate_limits server/service/access/sessions server/service/answer_* server/service/authorization
   server/service/await_log server/service/checks/content_check server/service/checks/lint_and_schema_policy
   server/service/cluster/cluster_instances server/service/cluster/instance_*

@@ -68,6 +68,16 @@ groups:
           description: "A user tries forbidden actions, or a program needs another role. For details: config-center audit --outcome permission_denied"
           runbook_url: /docs/runbooks.html#configcenterpermissiondenials
 
+      - alert: ConfigCenterAuditBlocked
+        expr: config_center_audit_blocked == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Audit records of {{ $labels.host }} do not reach the {{ $labels.at }}"
+          description: "With disk, users get no secrets from this node. With cluster, they get none once 200,000 records wait. For the reason: journalctl -u config-center"
+          runbook_url: /docs/runbooks.html#configcenterauditblocked
+
       - alert: ConfigCenterUnusualDeletes
         expr: >-
           max by (job, environment) (increase(config_center_deletes_total[1h])) > 20

@@ -1,5 +1,5 @@
 -- The archive: all releases and audit records that ever existed, in their own schema. Only the leader writes it, in
--- batches; each batch is one transaction that also updates the position. Rows do not change later. Numbers (id) are
+-- batches; each batch is one transaction that also updates the position. Only a rotation changes rows. Numbers (id) are
 -- those of the state, equal on all nodes.
 
 CREATE TABLE position (
@@ -112,6 +112,7 @@ CREATE TABLE audit (
   after text NOT NULL,
   revision bigint NOT NULL,                  -- 0: nothing was changed
   count bigint NOT NULL,                     -- of equal attempts that it stands for
+  node text NOT NULL,                        -- that has made the record
   PRIMARY KEY (id, time)
 ) PARTITION BY RANGE (time);
 -- For frequent actors and actions, the other conditions of a query are checked in the index alone.

@@ -149,7 +149,7 @@ CREATE TABLE release (
 ) STRICT;
 CREATE INDEX release_of_config ON release (config, version);
 
--- The larger contents of releases that are not secret: src/store/state/apply/compressed_contents.h. The rows differ
+-- The larger contents of releases without encrypted parts: src/store/state/apply/compressed_contents.h. The rows differ
 -- between nodes.
 CREATE TABLE compressed_content (
   id INTEGER PRIMARY KEY,       -- release.id
@@ -214,8 +214,13 @@ CREATE TABLE draft (
 
 -- The keyring that encrypts secret configs and drafts: src/store/sealing/keyring.h. One row, from the first command on.
 CREATE TABLE keyring (
-  number INTEGER PRIMARY KEY,  -- grows with each change
+  number INTEGER PRIMARY KEY,  -- grows with each change, and with each command that may have used an older key
   wrapped BLOB NOT NULL        -- empty after a restore with another encryption key, until the leader replaces it
+) STRICT;
+
+-- The public keys with which observers verify tokens: src/server/identity/token.h. The leader stores those of its settings.
+CREATE TABLE token_key (
+  public_key TEXT PRIMARY KEY  -- Ed25519, in base64url
 ) STRICT;
 
 -- JSON Schemas that published configs must satisfy, by patterns of their keys (src/model/key_pattern.h).
@@ -371,7 +376,7 @@ CREATE TABLE gray_history (
 CREATE TABLE user (
   name TEXT PRIMARY KEY,
   display_name TEXT NOT NULL,
-  password_hash TEXT NOT NULL,
+  password_hash BLOB NOT NULL,  -- encrypted for the voters; empty: no password
   disabled INTEGER NOT NULL,
   created INTEGER NOT NULL,
   -- The revision at which all tokens of the user last ended. A token is valid while it contains this number. It is not
@@ -402,7 +407,7 @@ CREATE TABLE access_key (
   created_by TEXT NOT NULL,
   created INTEGER NOT NULL,
   revision INTEGER NOT NULL,
-  sealed BLOB NOT NULL DEFAULT x'',    -- the key itself, encrypted with security.encryption_key
+  sealed BLOB NOT NULL DEFAULT x'',    -- the key itself, encrypted
   role TEXT NOT NULL,                  -- 'viewer' can read, 'publisher' can also publish
   secrets INTEGER NOT NULL,            -- reads secret configs
   delegated INTEGER NOT NULL           -- created with the role `keys`: valid only while its creator has its permissions
@@ -419,8 +424,7 @@ CREATE INDEX revoked_token_of_user ON revoked_token (user);
 CREATE INDEX revoked_token_by_expiry ON revoked_token (expires);
 
 -- === Audit log ===
--- Three tables share the ids. Each has its own limit, so that records of one kind do not displace those of another.
--- The oldest rows are deleted. Within a table, `number` has no gaps.
+-- Two tables share the ids. src/store/state/apply/audit_shares.h says which rows are deleted.
 
 -- Changes.
 CREATE TABLE audit (
@@ -436,13 +440,13 @@ CREATE TABLE audit (
   before TEXT NOT NULL,  -- a JSON object, or ''; so is `after`
   after TEXT NOT NULL,
   revision INTEGER NOT NULL,
-  number INTEGER NOT NULL DEFAULT 0
+  node TEXT NOT NULL,    -- that has made the record
+  share TEXT NOT NULL    -- audit_share.name
 ) STRICT;
 
--- Records without a change: logins, reveals and refusals of users.
+-- Records without a change: logins, reveals and refusals.
 CREATE TABLE attempt (
   id INTEGER PRIMARY KEY,
-  number INTEGER NOT NULL,  -- without gaps among the rows with the same is_access and actor
   time INTEGER NOT NULL,
   actor TEXT NOT NULL,
   address TEXT NOT NULL,
@@ -451,25 +455,25 @@ CREATE TABLE attempt (
   target TEXT NOT NULL,
   outcome TEXT NOT NULL,
   message TEXT NOT NULL,
+  after TEXT NOT NULL,
   count INTEGER NOT NULL,  -- of equal attempts that it stands for
-  is_access INTEGER NOT NULL  -- a login or a reveal that succeeded; these rows have their own limit
+  node TEXT NOT NULL,
+  share TEXT NOT NULL
 ) STRICT;
-CREATE INDEX attempt_by_actor ON attempt (is_access, actor, number);
 
--- Attempts without a login. Anyone can make any number of them.
-CREATE TABLE stranger_attempt (
-  id INTEGER PRIMARY KEY,
-  number INTEGER NOT NULL,
-  time INTEGER NOT NULL,
-  actor TEXT NOT NULL,
-  address TEXT NOT NULL,
-  request_id TEXT NOT NULL,
-  action TEXT NOT NULL,
-  target TEXT NOT NULL,
-  outcome TEXT NOT NULL,
-  message TEXT NOT NULL,
-  count INTEGER NOT NULL
-) STRICT;
+-- The number of rows of each share.
+CREATE TABLE audit_share (
+  name TEXT PRIMARY KEY,  -- '': the rows that are deleted only by age
+  records INTEGER NOT NULL,
+  oldest INTEGER NOT NULL  -- none of them has a lower id
+) STRICT, WITHOUT ROWID;
+
+-- The last record that each node has sent from its journal: src/server/service/cluster/audit_journal.h.
+CREATE TABLE journal_position (
+  node TEXT PRIMARY KEY,
+  journal TEXT NOT NULL,
+  number INTEGER NOT NULL
+) STRICT, WITHOUT ROWID;
 
 -- === Notifications (src/server/notifications) ===
 

@@ -88,6 +88,8 @@ namespace cc {
   ACTION(archive_rebuild, "archive.rebuild") \
   ACTION(encryption_begin, "encryption.begin") \
   ACTION(encryption_rotate, "encryption.rotate") \
+  ACTION(encryption_retire, "encryption.retire") \
+  ACTION(encryption_share, "encryption.share") \
   ACTION(config_read, "config.read") \
   ACTION(config_list, "config.list") \
   ACTION(config_history, "config.history") \
@@ -143,6 +145,7 @@ namespace cc {
   ACTION(audit_read, "audit.read") \
   ACTION(audit_record, "audit.record") \
   ACTION(audit_overflow, "audit.overflow") \
+  ACTION(audit_remove, "audit.remove") \
   ACTION(request, "request")
 // clang-format on
 

@@ -11,6 +11,7 @@
 
 #include "base/clock.h"
 #include "base/result.h"
+#include "model/content.h"
 #include "model/freeze.h"
 #include "model/rollout.h"
 
@@ -96,7 +97,7 @@ struct ReleaseInfo {
 // reference count.
 struct Release : ReleaseInfo {
   ConfigKey key;
-  std::string content;
+  Content content;
   std::string etag;  // "\"<revision>\"", including the quotation marks; with a suffix for other forms of the release
   // Only set in the current release; 0 in releases that are read from the history.
   Revision created = 0;     // revision of the first release since the last deletion of the config
@@ -107,7 +108,9 @@ struct Release : ReleaseInfo {
   bool shows_values = false;  // whether it is such a copy
   // The gray releases of the config, which some instances get instead. Null if there are none.
   std::shared_ptr<const GrayReleases> gray = nullptr;
-  std::string gray_name{};                         // name of the gray release with this content, or ""
+  std::string gray_name{};  // name of the gray release with this content, or ""
+  // Whether `content` requires the permission `reveal`.
+  bool is_guarded() const { return (secret || shows_values) && !deleted; }
   bool operator==(const Release&) const = delete;  // that of ReleaseInfo ignores the content
 };
 using ReleasePtr = std::shared_ptr<const Release>;
@@ -190,6 +193,7 @@ struct AuditRecord {
   std::string before, after;
   Revision revision = 0;    // 0 if nothing has changed
   std::uint64_t count = 1;  // number of identical attempts that are combined in this record
+  std::string node{};       // the node that has made the record
   std::string comment{};    // not stored; that of the change of a config, while the history has it
 };
 

@@ -6,7 +6,7 @@ import hashlib
 TIME = """to_char(time AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.MS"Z"') AS time"""
 RELEASES = f"""SELECT id, key, version, revision, deleted, format, secret, size, md5, sha256, author, comment, {TIME}, rolled_back_from, content
                FROM config_center.release ORDER BY id"""
-AUDIT = f"""SELECT id, {TIME}, actor, address, request_id, action, target, outcome, message, before::text, after::text, revision, count
+AUDIT = f"""SELECT id, {TIME}, actor, address, request_id, action, target, outcome, message, before::text, after::text, revision, count, node
             FROM config_center.audit ORDER BY id"""
 NEWEST = "SELECT key, version, revision, deleted, release FROM config_center.config ORDER BY key"
 
@@ -98,6 +98,7 @@ class Rows:
         assert [record["id"] for record in reversed(self.audit)] == [item["id"] for item in told]
         for record, item in zip(reversed(self.audit), told):
             assert {name: record[name] for name in AUDIT_FIELDS} == {name: item[name] for name in AUDIT_FIELDS}
+            assert record["node"] == item.get("node", "")
             assert record["message"] == item.get("message", "") and record["count"] == item.get("count", 1)
 
 

@@ -282,3 +282,65 @@ def test_a_record_has_the_comment_of_its_change(admin, key):
     admin.put(config(key) + "?comment=first", b"a: 1\n")
     admin.delete(config(key) + "?comment=unused")
     assert [record.get("comment") for record in audited(admin, target=key)] == ["unused", "first"]
+
+
+def test_a_reveal_survives_a_crash_once_and_names_node_and_version(make_node):
+    node = make_node(raft_node_id="first")
+    admin, key = log_in(node), "dev/shop/default/db.yaml"
+    admin.publish(key, b"password: one\n", secret="true")
+    for number in range(3):
+        admin.get(config(key), headers={"X-Request-Id": f"look-{number}"}, expect=200)
+        node.kill()
+        node.start()
+        admin = log_in(node)
+    wait_until(lambda: node.metrics()["config_center_audit_backlog_records"] == 0, "the journal is sent")
+    records = audited(admin, action="config.reveal")
+    assert [each["request_id"] for each in records] == ["look-2", "look-1", "look-0"]
+    assert all(each["after"] == {"version": 1} for each in records)
+    assert {each["node"] for each in audited(admin)} == {"first"}
+
+
+def test_only_access_keys_get_secrets_while_no_record_can_be_written(make_node):
+    node = make_node()
+    admin, key = log_in(node), "dev/shop/default/db.yaml"
+    admin.publish(key, b"password: one\n", secret="true")
+    program = Client(node, make_key(admin, "shop")["key"])
+    wait_for_record(admin, action="login")
+    journal = node.data / "audit"
+    journal.rename(node.data / "elsewhere")
+    journal.write_text("not a folder")
+
+    def health():
+        return {each["name"]: each["status"] for each in admin.get("/healthz").json()["checks"]}["audit"]
+
+    refused = admin.get(config(key), expect=503)
+    assert refused.json()["error"]["reason"] == "audit_disk_fails" and "password" not in refused.text
+    assert program.read(key).body == b"password: one\n"
+    assert health() == "failing" and node.metrics()['config_center_audit_blocked{at="disk"}'] == 1
+    assert wait_for_record(admin, action="config.reveal")["outcome"] == "unavailable"
+    journal.unlink()
+    wait_until(lambda: health() == "ok", "the node notices that the disk works")
+    admin.get(config(key), expect=200)
+
+
+def test_audit_file_has_each_record_once_despite_rotation_and_restart(make_node, tmp_path):
+    file, rotated = tmp_path / "audit.ndjson", tmp_path / "audit.1"
+    node = make_node(log_audit_file=str(file))
+    admin = log_in(node)
+
+    def lines(path):
+        return [json.loads(line) for line in path.read_text().split("\n")[:-1]] if path.exists() else []
+
+    def publish_and_find(name):
+        key = f"dev/shop/default/{name}.txt"
+        admin.publish(key, b"x")
+        return wait_until(lambda: [each for each in lines(file) if each["target"] == key], f"the line of {name}")[0]
+
+    assert "md5" not in publish_and_find("first")["after"], "the config may become secret"
+    file.rename(rotated)
+    publish_and_find("second")
+    node.restart()
+    admin = log_in(node)
+    publish_and_find("third")
+    ids = [each["id"] for each in lines(rotated) + lines(file)]
+    assert ids == list(range(1, len(ids) + 1))

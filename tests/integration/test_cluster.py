@@ -78,7 +78,7 @@ def test_node_with_a_leader_is_ready_for_everything_and_not_stale(admin, anyone)
     told = anyone.get("/healthz", expect=200).json()["checks"]
     assert all(each["message"] for each in told)
     checks = {each["name"]: each["status"] for each in told}
-    assert checks == {"reads": "ok", "writes": "ok", "freshness": "ok"}
+    assert checks == {"reads": "ok", "writes": "ok", "freshness": "ok", "audit": "ok"}
     assert "X-Config-Stale" not in admin.get("/v1/configs", expect=200).headers
     cluster = admin.get("/v1/cluster", expect=200).json()
     assert not cluster["stale"]

@@ -92,7 +92,7 @@ def test_needs_the_permission_of_the_change(admin, make_user, key):
     )
 
 
-def test_rejected_dry_run_is_not_recorded_as_a_refused_change(admin, make_user, key):
+def test_dry_run_without_the_permission_is_recorded(admin, make_user, key):
     developer = make_user("developer", environment="prod")
     place = "/".join(key.split("/")[:2])
     changes = [
@@ -104,14 +104,13 @@ def test_rejected_dry_run_is_not_recorded_as_a_refused_change(admin, make_user, 
     developer.post(
         f"/v1/import/{place}", zipped({"default/application.yaml": NEW.encode()}), query={"dry_run": "true"}, expect=200
     )
-    for change in changes:
-        change()
     refused = wait_until(
         lambda: (
             len(found := admin.items("/v1/audit", actor=developer.name, outcome="permission_denied")) >= 2 and found
         ),
-        "the two changes are recorded",
+        "the two dry runs are recorded",
     )
+    assert all(each["message"].startswith("dry run: ") for each in refused)
     assert sorted((each["action"], each.get("count", 1)) for each in refused) == [
         ("config.publish", 1),
         ("schema.put", 1),

@@ -96,6 +96,21 @@ Result<std::string> read_file(const Path& path) {
   return content;
 }
 
+Result<> append_to_file(const Path& path, std::string_view bytes, unsigned mode) {
+  // O_NONBLOCK: a named pipe without a reader is an error, and does not block the thread.
+  const Descriptor file(::open(path.c_str(), O_WRONLY | O_APPEND | O_CREAT | O_NONBLOCK | O_CLOEXEC, mode));
+  if (file.get() < 0) return system_failure<errors::FileWriteFailed>(path, errno);
+  const off_t length = ::lseek(file.get(), 0, SEEK_END);
+  if (length < 0) return system_failure<errors::FileWriteFailed>(path, errno);
+  int error = write_all(file.get(), bytes);
+  if (error == 0 && ::fdatasync(file.get()) != 0) error = errno;
+  if (error != 0) {
+    [[maybe_unused]] const int cut = ::ftruncate(file.get(), length);
+    return system_failure<errors::FileWriteFailed>(path, error);
+  }
+  return length == 0 ? sync_directory(folder_of(path)) : Result<>();
+}
+
 Result<> read_chunks(const Path& path, const std::function<void(std::string_view piece)>& each,
                      const std::stop_token& stop) {
   TRY(OpenFile file, OpenFile::open(path));

@@ -21,6 +21,9 @@ Result<std::string> read_file(const Path& path);
 // that users name, use OutputFile.
 Result<> write_file(const Path& path, std::string_view content, unsigned mode = 0644);
 
+// Appends to a file, or creates it. Synced. After an error the file has its old length, if the disk permits that.
+Result<> append_to_file(const Path& path, std::string_view bytes, unsigned mode);
+
 // For large files: calls `each` with one piece of the content after the other. unavailable once `stop` is requested.
 Result<> read_chunks(const Path& path, const std::function<void(std::string_view piece)>& each,
                      const std::stop_token& stop = {});

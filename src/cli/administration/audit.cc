@@ -102,11 +102,12 @@ Result<> audit(Session& session, const AuditOptions& options) {
   if (records.empty()) TRYV(check_audit_names(session, filter));
   return session.print_list(
       records,
-      columns({"ID", "TIME", "ACTOR", "ADDRESS", "ACTION", "TARGET", "OUTCOME", "COUNT", "REVISION", "MESSAGE"}),
+      columns(
+          {"ID", "TIME", "ACTOR", "ADDRESS", "ACTION", "TARGET", "OUTCOME", "COUNT", "REVISION", "NODE", "MESSAGE"}),
       [](const AuditRecord& each) {
         return cells(each.id, each.time, each.actor, each.address, each.action, each.target,
                      translated_word("outcome", each.outcome), each.count > 1 ? cell(each.count) : "", each.revision,
-                     each.message);
+                     each.node, each.message);
       },
       translated("no audit records match"));
 }

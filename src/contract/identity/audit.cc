@@ -51,8 +51,12 @@ Record describe(Of<AuditRecord> of) {
       of,
       {.name = "AuditRecord",
        .description = "A record of the audit log. It contains no secrets and no contents of configs."},
-      member<&T::id>("id", "Increases with time"), member<&T::time>("time"),
+      member<&T::id>("id", "Increases by one for each record, except at a restore"), member<&T::time>("time"),
       member<&T::actor>("actor", "A user, key:<id>, system, or anonymous"),
+      member<&T::node>("node",
+                       "The node that has made the record. \"1 for site-a\": the observer site-a has forwarded the "
+                       "request to node 1")
+          .if_set(),
       member<&T::address>("address", "The address of the client"), member<&T::request_id>("request_id"),
       member<&T::action>("action").as(with_schema<std::string, audit_action_schema>()),
       member<&T::target>("target", "A config, a user, an application, and others"),
@@ -62,7 +66,9 @@ Record describe(Of<AuditRecord> of) {
                           "For a change of a config that the caller may read: its comment, while the history has it")
           .if_set(),
       member<&T::before>("before", "The values before the change").if_set().as(audited_values_type()),
-      member<&T::after>("after", "The values after the change").if_set().as(audited_values_type()),
+      member<&T::after>("after", "The values after the change, or the version that was revealed")
+          .if_set()
+          .as(audited_values_type()),
       member<&T::count>("count", "The number of equal requests within a short time that this record combines")
           .if_set()
           .as(audit_count_type())

@@ -10,7 +10,7 @@
 
 namespace cc::service {
 
-// Checks a permission. Writes an audit record if it is refused, except for a dry run, which attempts no change.
+// Checks a permission. Writes an audit record if it is refused, also for a dry run.
 Result<> authorize(Context& context, const Call& call, Permission permission, AuditAction action,
                    std::string_view target, std::string_view environment = {}, std::string_view application = {});
 Result<> authorize(Context& context, const Call& call, Permission permission, AuditAction action, const ConfigKey& key);

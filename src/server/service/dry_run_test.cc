@@ -95,15 +95,15 @@ TEST_F(DryRun, ChecksTheRemainingInstancesOfAGrayRelease) {
   EXPECT_FALSE(node.run(promote_gray_release(node.context(), dry(), kChecked, "second", "", {})));
 }
 
-TEST_F(DryRun, IsNotRecordedAsARefusedChange) {
+TEST_F(DryRun, IsRecordedWhenAPermissionIsMissing) {
   node.user("vera", {{.role = Role::viewer}});
   Call call = node.as(node.token("vera"));
-  for (const bool dry_run : {true, false}) {
-    call.dry_run = dry_run;
-    for (const Attempt& attempt : attempts())
-      EXPECT_EQ(attempt(call).error().code, Code::permission_denied);
-    EXPECT_EQ(node.audited({.actor = "vera", .outcome = "permission_denied"}).empty(), dry_run);
-  }
+  call.dry_run = true;
+  for (const Attempt& attempt : attempts())
+    EXPECT_EQ(attempt(call).error().code, Code::permission_denied);
+  const auto records = node.audited({.actor = "vera", .outcome = "permission_denied"});
+  ASSERT_FALSE(records.empty());
+  EXPECT_THAT(records[0].message, testing::StartsWith("dry run: "));
 }
 
 TEST_F(DryRun, RejectsTheIdempotencyKeyOfAnotherRequest) {

@@ -9,11 +9,13 @@
 #include "model/noun.h"
 #include "server/service/await_log.h"
 #include "server/service/change_requests/emergency.h"
+#include "server/service/cluster/audit_writer.h"
 #include "server/service/cluster/read_consistency.h"
 #include "server/service/configs/pipeline_check.h"
 #include "server/service/errors.h"
 #include "server/service/gray/rollouts.h"
 #include "server/service/on_worker.h"
+#include "server/service/secrets/open_secrets.h"
 #include "store/proto/command.pb.h"
 #include "store/state/errors.h"
 #include "store/state/refusal.h"
@@ -39,6 +41,12 @@ Result<log::Outcome> outcome_of(Result<std::string> answer, std::string_view ide
   }
   if (outcome.code() != 0) return fail(state::refusal_of(outcome));
   return outcome;
+}
+
+// Its caller is not slowed by the budget of audit records: a stolen access key can use up that of its creator.
+bool ends_access(const log::Command& command) {
+  return command.has_revoke_access_key() || command.has_delete_user() || command.put_user().disabled() ||
+         command.change_grant().revoke();
 }
 
 // The outcome of a dry run that was accepted.
@@ -74,21 +82,28 @@ Task<Result<log::Outcome>> propose(Context& context, const Call& call, log::Comm
   if (now >= call.deadline) {
     co_return fail(errors::ExpiredBeforeProposal{});
   }
+  const std::string owner = call.owner().text();
+  if (!call.dry_run && !ends_access(command) && call.caller->kind != identity::Caller::Kind::system)
+    CO_TRYV(context.audit.check_budget(owner));
   if (!call.emergency.empty()) CO_TRYV(put_emergency(context, call, command));
   if (call.pipeline || !call.caller->source.empty()) command.set_source(source_of(call));
   if (call.pipeline && !call.pipeline->force) CO_TRYV(co_await check_pipeline(context, call, command));
   if (call.emergency.empty() && !context.directory->content_rules().with_steps.empty())
     co_await add_rollout_facts(context, call, command);
+  if (call.note != nullptr && call.note->has_value() && !call.dry_run) CO_TRYV(co_await record_note(context, call));
   command.set_request_id(call.request_id);
   // If the client sent no key, a random one is used, because the log proposes a command again when the leader changes.
   // A dry run is not proposed.
   const std::string key = call.idempotency_key.empty() && !call.dry_run ? random_id() : call.idempotency_key;
   command.set_idempotency_key(key);
+  if (call.current) command.set_key_id(call.current->key_id());
   command.set_fingerprint(call.fingerprint);
   command.set_previous_fingerprint(call.previous_fingerprint);
   command.set_actor(call.caller->name);
   if (!call.caller->workload.empty()) command.set_workload(call.caller->workload);
+  if (owner != call.caller->name) command.set_owner(owner);
   command.set_address(call.address);
+  if (!call.through.empty()) command.set_through(call.through);
   command.set_time_ms(context.clock.wall().time_since_epoch().count());
 
   std::string bytes = command.SerializeAsString();
@@ -100,11 +115,13 @@ Task<Result<log::Outcome>> propose(Context& context, const Call& call, log::Comm
     co_return outcome_of_dry_run(context, command, partial);
   }
   command.Clear();
-  co_return outcome_of(co_await await_log(context, call.deadline,
-                                          [&](auto timeout, consensus::Log::Answer answer) {
-                                            context.log.propose(std::move(bytes), timeout, std::move(answer));
-                                          }),
-                       key);
+  auto outcome = outcome_of(co_await await_log(context, call.deadline,
+                                               [&](auto timeout, consensus::Log::Answer answer) {
+                                                 context.log.propose(std::move(bytes), timeout, std::move(answer));
+                                               }),
+                            key);
+  if (outcome && !outcome->repeated_request()) context.audit.charge(owner, outcome->lasting_records());
+  co_return outcome;
 }
 
 Task<bool> ProposalRetry::must_retry(Context& context, const Call& call, const Result<log::Outcome>& outcome) {

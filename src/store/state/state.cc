@@ -12,7 +12,6 @@
 #include "base/crypto/crypto.h"
 #include "store/proto/command.pb.h"
 #include "store/state/apply/apply.h"
-#include "store/state/apply/apply_context.h"
 #include "store/state/apply/apply_cursor.h"
 #include "store/state/apply/mapping_rows.h"
 #include "store/state/mix.h"
@@ -218,7 +217,6 @@ Result<> State::commit() {
     const Position& after = impl_->cursor->position;
     CHECK(after.applied > before.applied, after.applied, before.applied);
     CHECK(after.revision >= before.revision, after.revision, before.revision);
-    delete_oldest_audited_changes(*impl_->database, *impl_->cursor, impl_->options);
     impl_->cursor->position.applied_crc = crc32(std::exchange(impl_->last_command, {}));
     write_position(*impl_->database, impl_->cursor->position);
     impl_->database->execute("COMMIT");

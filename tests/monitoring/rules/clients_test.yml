@@ -145,6 +145,25 @@ tests:
       - {series: 'config_center_permission_denials_total{job="config-center", instance="10.0.0.21:8849", host="app1"}', values: '0+1x22'}
     alert_rule_test:
       - {eval_time: 20m, alertname: ConfigCenterPermissionDenials, exp_alerts: []}
+  - name: 'ConfigCenterAuditBlocked fires: records have waited for ten minutes'
+    interval: 1m
+    input_series:
+      - {series: 'config_center_audit_blocked{job="config-center", instance="10.0.0.21:8849", host="app1", at="cluster"}', values: '0x9 1x12'}
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: ConfigCenterAuditBlocked
+        exp_alerts:
+          - exp_labels: {at: 'cluster', host: 'app1', instance: '10.0.0.21:8849', job: 'config-center', severity: 'warning'}
+            exp_annotations:
+              summary: 'Audit records of app1 do not reach the cluster'
+              description: 'With disk, users get no secrets from this node. With cluster, they get none once 200,000 records wait. For the reason: journalctl -u config-center'
+              runbook_url: '/docs/runbooks.html#configcenterauditblocked'
+  - name: 'ConfigCenterAuditBlocked is silent: a short interruption'
+    interval: 1m
+    input_series:
+      - {series: 'config_center_audit_blocked{job="config-center", instance="10.0.0.21:8849", host="app1", at="cluster"}', values: '0x17 1x4'}
+    alert_rule_test:
+      - {eval_time: 20m, alertname: ConfigCenterAuditBlocked, exp_alerts: []}
   - name: 'ConfigCenterUnusualDeletes fires: a hundred where there are none else; each node counts them all'
     interval: 1m
     input_series:

@@ -122,6 +122,7 @@ export function Details({ record }: { record: AuditRecord }) {
         <Fact name={t("target")} value={record.target || t("nothing")} copy={record.target !== ""} />
         <Fact name={t("exact_time")} value={exactTime(new Date(record.time))} />
         <Fact name={t("address")} value={record.address || t("nothing")} />
+        {record.node && <Fact name={t("node")} value={record.node} />}
         <Fact name={t("request")} value={record.request_id} copy />
         {record.revision > 0 && <Fact name={t("revision")} value={String(record.revision)} />}
       </dl>

@@ -137,6 +137,7 @@ const refused = {
   "audit.read": "Read audit log",
   "audit.record": "Write audit log",
   "audit.overflow": "Too many records",
+  "audit.remove": "Remove old records",
   request: "Repeat request",
 };
 
@@ -271,6 +272,7 @@ export const zh: Names = {
   "audit.read": "查看审计日志",
   "audit.record": "写入审计日志",
   "audit.overflow": "记录过多",
+  "audit.remove": "删除旧记录",
   request: "重复请求",
 };
 

@@ -16,6 +16,7 @@ const columns = [
   "revision",
   "request_id",
   "id",
+  "node",
 ] as const;
 
 const csv = (records: AuditRecord[]) =>

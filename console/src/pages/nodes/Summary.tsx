@@ -12,6 +12,7 @@ const checkNames = {
   reads: "reads",
   writes: "writes",
   freshness: "freshness",
+  audit: "audit_check",
   archive: "archive_check",
   edge: "edge_check",
 } as const;

@@ -78,6 +78,7 @@ export const texts = defineTexts("nodes", {
     reads: "Reads are possible",
     writes: "Changes are possible",
     freshness: "Data is up to date",
+    audit_check: "Audit log is written",
     archive_check: "Archive is reachable",
     edge_check: "Redis copy is updated",
 
@@ -200,6 +201,7 @@ export const texts = defineTexts("nodes", {
     reads: "可以读取",
     writes: "可以变更",
     freshness: "数据是最新的",
+    audit_check: "审计日志写入正常",
     archive_check: "可以访问归档",
     edge_check: "Redis 中的副本正常更新",
 

@@ -200,7 +200,7 @@ TEST_F(ReadConsistencyTest, ReportsReadinessForReadsButNotForWritesWithoutALeade
   const auto health = api.get("/healthz");
   EXPECT_EQ(health.status, 200u);
   EXPECT_EQ(json_of(health).at("status").as_string(), "degraded");
-  const boost::json::value freshness = json_of(health).at("checks").as_array().back();
+  const boost::json::value freshness = json_of(health).at("checks").at(2);
   EXPECT_EQ(freshness.at("name").as_string(), "freshness");
   EXPECT_EQ(freshness.at("status").as_string(), "failing");
   EXPECT_EQ(api.get("/readyz?for=cats").status, 400u);

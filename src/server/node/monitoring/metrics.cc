@@ -270,6 +270,12 @@ void add_security(monitor::Exposition& page, const MetricsSources& sources) {
   for (const auto& [outcome, count] : counts.logins)
     page.add("config_center_logins_total", static_cast<double>(count), {{"outcome", outcome}});
   page.add("config_center_permission_denials_total", static_cast<double>(counts.denials));
+  const service::AuditWriter::Status audit = sources.audit.status();
+  page.add("config_center_audit_backlog_records", static_cast<double>(audit.backlog));
+  page.add("config_center_audit_blocked", audit.disk_fails ? 1 : 0, {{"at", "disk"}});
+  page.add("config_center_audit_blocked", audit.log_lags ? 1 : 0, {{"at", "cluster"}});
+  if (sources.audit_file != nullptr)
+    page.add("config_center_audit_blocked", sources.audit_file->fails() ? 1 : 0, {{"at", "audit_file"}});
   const auto add_certificate = [&](std::string_view use, std::optional<Wall> expires) {
     if (!expires) return;
     page.add("config_center_tls_certificate_expiry_timestamp_seconds",

@@ -7,6 +7,7 @@
 
 #include "net/http/router.h"
 #include "server/node/backup/scheduled_backups.h"
+#include "server/node/audit_file.h"
 #include "server/node/io_thread.h"
 #include "server/node/maintenance.h"
 #include "server/node/monitoring/counters.h"
@@ -33,6 +34,7 @@ struct MetricsSources {
   const ScheduledBackups* backups = nullptr;  // null if scheduled backups are disabled
   const Maintenance* maintenance = nullptr;   // null if scheduled maintenance is disabled
   const notifications::RetryingSender* notifications = nullptr;
+  const AuditFile* audit_file = nullptr;  // null without log.audit_file
 };
 
 // Returns the page. Blocks until all I/O threads have answered. They must run, and this must not be called on one of

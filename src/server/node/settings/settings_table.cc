@@ -17,6 +17,7 @@
 #include "server/node/settings/peers.h"
 #include "server/node/settings/setting_types.h"
 #include "server/node/settings/settings.h"
+#include "server/node/settings/vault.h"
 
 namespace cc::node {
 namespace {
@@ -82,6 +83,10 @@ std::vector<Setting> make_table() {
                   "LOG_LEVEL"),
       one_of("log.format", "automatic", "text, json, or automatic: text on a terminal", AT(log.format),
              {"automatic", "text", "json"}),
+      plain("log.audit_file", "",
+            "file to which the node appends each audit record of the cluster as a line of JSON, for a log shipper; "
+            "- is standard output. Empty: none",
+            AT(log.audit_file)),
 
       not_empty(plain("server.host", "127.0.0.1", "address to listen on; 0.0.0.0 for all", AT(server.host)),
                 errors::GiveServerHost{}),
@@ -167,7 +172,7 @@ std::vector<Setting> make_table() {
               "yet. The setting of the leader applies to all nodes",
               AT(history.releases), std::uint64_t{1}, std::uint64_t{1'000'000'000}),
       bounded("history.audit", "3650d",
-              "how long a node keeps audit records, at most the newest million of changes and 200,000 others; "
+              "how long a node keeps audit records; of ordinary changes at most a million, and of refusals 100,000; "
               "with an archive, also all that are not archived yet. The setting of the leader applies to all nodes",
               AT(history.audit), milliseconds(1s), milliseconds(24h * 36500)),
 
@@ -228,6 +233,11 @@ std::vector<Setting> make_table() {
             AT(raft.admit_voters)),
       plain("raft.admit_observers", "", "nodes that are added as observers when they ask; patterns as for voters",
             AT(raft.admit_observers)),
+      checked(plain("raft.observer_environments", "",
+                    "on voters: the environments whose secrets observers can decrypt, by patterns of their "
+                    "raft.node_id, such as sg-*=prod-sg,dev; eu1,eu2=*; empty: none",
+                    AT(raft.observer_environments)),
+              check_observer_environments),
       checked(plain("raft.recover", "",
                     "after the majority is lost: the value that the nodes log. The node that it names continues alone "
                     "at its next start; afterwards the value has no effect",
@@ -258,7 +268,7 @@ std::vector<Setting> make_table() {
            "nodes; a larger one is only copied for a node that needs it",
            AT(raft.copied_state)),
 
-      secret("security.jwt_secret", "signs tokens; at least 32 bytes", AT(security.jwt_secret)),
+      secret("security.jwt_secret", "signs tokens; at least 32 bytes. Only for voters: do not give it to observers", AT(security.jwt_secret)),
       secret("security.previous_jwt_secret",
              "also accepted in tokens while security.jwt_secret is changed: first the new value, then the previous one",
              AT(security.previous_jwt_secret)),
@@ -266,7 +276,7 @@ std::vector<Setting> make_table() {
               "how long a login is valid; the console renews a login with a password up to 7 times this duration",
               AT(security.jwt_expiration), milliseconds(1s), milliseconds(24h * 365)),
       secret("security.encryption_key",
-             "encrypts secret configs, drafts and backups; the same on all nodes, at least 32 bytes",
+             "encrypts secret configs, drafts and backups; the same on all voters, at least 32 bytes. An observer has its own, and generates it if it is empty",
              AT(security.encryption_key)),
       secret("security.previous_encryption_key",
              "previous value of security.encryption_key; needed until config-center cluster encryption rotate reports "
@@ -294,6 +304,24 @@ std::vector<Setting> make_table() {
               "longest waiting time after wrong passwords; the first one is 1/64 of it, and each further wrong "
               "password doubles it",
               AT(security.login_lock), milliseconds(1s), milliseconds(24h)),
+
+      checked(plain("vault.url", "",
+                    "Vault, whose transit engine decrypts those secrets of security and raft that begin with vault:v; "
+                    "empty: none. docs/operators/vault.md",
+                    AT(vault.url)),
+              check_vault_url),
+      checked(plain("vault.key", "transit/config-center", "path of the transit engine, and the name of the key in it",
+                    AT(vault.key)),
+              check_vault_key),
+      plain("vault.token_file", "",
+            "file with a token of Vault, or with vault.role that of the pod; empty: none, for Vault Proxy",
+            AT(vault.token_file)),
+      plain("vault.role", "", "log in to Vault with this role; empty: vault.token_file has a token of Vault",
+            AT(vault.role)),
+      plain("vault.login_path", "auth/kubernetes", "path of the auth method for vault.role: of type kubernetes or jwt",
+            AT(vault.login_path)),
+      plain("vault.ca_file", "", "PEM; CA certificates for Vault; empty: the system's CA certificates",
+            AT(vault.ca_file)),
 
       plain("sso.issuer", "",
             "OpenID provider with which people log in to the console, as it names itself: "
@@ -467,7 +495,7 @@ std::vector<Setting> make_table() {
              AT(backup.addressing), {"automatic", "path", "virtual"}),
       secret("backup.storage.credentials",
              "for s3 and gcs KEY_ID SECRET, for azure the connection string, for gcs also the JSON key of a service "
-             "account; empty: from the environment variables of the provider's own programs",
+             "account; empty: from the environment variables of the provider's own programs, or the identity of the pod",
              AT(backup.credentials)),
       plain("backup.storage.ca_file", "", "PEM; CA certificates for the endpoint; empty: the system's CA certificates",
             AT(backup.ca_file)),

@@ -24,9 +24,7 @@ void remove_sums(std::string& object) {
 // always removed, since a draft may be published as a secret.
 void hide_checksums(const Context& context, AuditRecord& record) {
   const view::PackedRelease* const published = context.view.look_up(record.target);
-  if (!record.action.starts_with("draft.") && !(published != nullptr && published->secret())) return;
-  remove_sums(record.before);
-  remove_sums(record.after);
+  if (record.action.starts_with("draft.") || (published != nullptr && published->secret())) remove_checksums(record);
 }
 
 // A comment belongs to the history of a config, and needs the same permission.
@@ -42,6 +40,11 @@ Result<> add_comments(const state::Queries& queries, const Call& call, std::vect
 }
 
 }  // namespace
+
+void remove_checksums(AuditRecord& record) {
+  remove_sums(record.before);
+  remove_sums(record.after);
+}
 
 Task<Result<Answer<Page<AuditRecord>>>> audit_records(Context& context, const Call& call, AuditFilter filter,
                                                       PageRequest page) {

@@ -10,6 +10,9 @@
 
 namespace cc::service {
 
+// Removes the sizes and checksums of contents, with which a short secret could be guessed.
+void remove_checksums(AuditRecord& record);
+
 // Newest first. A caller whose permission is limited to an environment or application must name a target within it:
 // "prod/", "prod/shop". With the permission to publish in an application, the records of its configs and clusters are
 // visible.

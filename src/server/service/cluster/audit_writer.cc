@@ -1,56 +1,35 @@
 #include "server/service/cluster/audit_writer.h"
 
 #include <algorithm>
-#include <future>
-#include <memory>
-#include <utility>
+#include <iterator>
 
 #include <fmt/format.h>
 
-#include "base/crypto/crypto.h"
 #include "base/log.h"
 #include "base/text/text.h"
 #include "model/workload_rule.h"
 #include "server/identity/address.h"
+#include "server/service/await_log.h"
 #include "server/service/cluster/errors.h"
 #include "server/service/context.h"
-#include "store/proto/command.pb.h"
-#include "store/state/refusal.h"
 
 namespace cc::service {
 namespace {
 
 const Logger kLog{"service"};
 
-constexpr std::chrono::seconds kLogTimeout{5};    // timeout for one response of the log
-constexpr std::chrono::seconds kFlushTimeout{6};  // timeout of flush(); longer than kLogTimeout
-constexpr std::chrono::milliseconds kRetry{500};
-constexpr std::size_t kMaxRefusalsOfActor = 100;                               // with their own target, in one batch
-constexpr std::size_t kMaxSingleLogins = 100, kMaxLoginsWithAddress = 10'000;  // of one user, in one batch
+constexpr std::chrono::seconds kFlushTimeout{6};  // longer than the journal waits for the log
+constexpr std::chrono::seconds kDiskHangsAfter{10}, kLogLagsAfter{60};
+constexpr std::chrono::seconds kIdleCheck{1};  // for expired repeats, and for a disk that has failed
+constexpr std::chrono::minutes kRepeatsCountedFor{10};
+constexpr std::chrono::milliseconds kBudgetRefill{200};
+constexpr std::chrono::minutes kRepeatsRefill{1};
+constexpr std::size_t kMaxRefusalsOfOwner = 100;  // with their own target, in one write
 constexpr std::size_t kLongestText = 1024;
 static_assert(kLongestText > Limits{}.key(), "a record must have space for a whole key");
 
 std::string clean(std::string_view text) {
   return printable(text, kLongestText);
-}
-
-// Whether the log may accept the batch later. The batch is never too large, because number and size of its records are
-// limited.
-bool passes(Code code) {
-  return code == Code::unavailable || code == Code::timeout || code == Code::exhausted;
-}
-
-void put_record(const AuditRecord& record, log::RecordAudit& into) {
-  auto& one = *into.add_records();
-  one.set_time_ms(record.time.time_since_epoch().count());
-  one.set_actor(record.actor);
-  one.set_address(record.address);
-  one.set_request_id(record.request_id);
-  one.set_action(record.action);
-  one.set_target(record.target);
-  one.set_outcome(record.outcome);
-  one.set_message(record.message);
-  one.set_count(record.count);
 }
 
 bool is_strangers(const AuditRecord& record) {
@@ -65,14 +44,46 @@ std::string refusal_of(const AuditRecord& record) {
   return fmt::format("{}\n{}\n{}\n{}\n{}", record.actor, record.address, record.action, record.outcome, record.target);
 }
 
+// The same for successes.
+Hash128 success_of(const JournalRecord& common, std::string_view target, std::uint64_t version) {
+  const AuditRecord& record = common.record;
+  return hash128(fmt::format("{}\n{}\n{}\n{}\n{}\n{}", record.actor, record.address, common.through, record.action,
+                             version, target));
+}
+
+AuditRecord audit_record_of(const Context& context, const Call& call, std::string_view actor, AuditAction action,
+                            std::string_view target, const Error* refusal) {
+  std::string message = refusal != nullptr ? refusal->message : "";
+  if (refusal != nullptr && call.dry_run) message.insert(0, "dry run: ");
+  return {.time = context.clock.wall(),
+          .actor = std::string(actor),
+          .address = call.address,
+          .request_id = call.request_id,
+          .action = std::string(to_string(action)),
+          .target = std::string(target),
+          .outcome = std::string(refusal != nullptr ? to_string(refusal->code) : "done"),
+          .message = audit_message(message, call.caller ? call.caller->workload : "")};
+}
+
 }  // namespace
 
-AuditWriter::AuditWriter(consensus::Log& log, const Clock& clock, std::chrono::milliseconds every, std::size_t limit)
-    : log_(log),
-      clock_(clock),
-      every_(every),
-      limit_(limit),
-      max_of_anonymous_(std::max<std::size_t>(limit / 20, 1)),
+Mono::duration AuditWriter::Budgets::empty_for(const std::string& owner, Mono now) const {
+  const auto found = full_at_.find(owner);
+  const Mono full_at = found == full_at_.end() ? now : std::max(found->second, now);
+  return std::max(full_at - now - refill_ * (static_cast<Mono::rep>(size_) - 1), Mono::duration::zero());
+}
+
+void AuditWriter::Budgets::spend(const std::string& owner, std::uint64_t tokens, Mono now) {
+  Mono& full_at = full_at_.try_emplace(owner, now).first->second;
+  full_at = std::max(full_at, now) + refill_ * static_cast<Mono::rep>(tokens);
+}
+
+AuditWriter::AuditWriter(Path folder, consensus::Log& log, const Clock& clock, AuditLimits limits)
+    : clock_(clock),
+      limits_(limits),
+      journal_(std::move(folder), log, clock),
+      budgets_(limits.budget, kBudgetRefill),
+      repeats_(limits.repeats, kRepeatsRefill),
       thread_([this] { run(); }) {}
 
 AuditWriter::~AuditWriter() {
@@ -84,61 +95,166 @@ AuditWriter::~AuditWriter() {
   thread_.join();
 }
 
-void AuditWriter::record(AuditRecord record) {
+void AuditWriter::record(AuditRecord record, std::string owner, std::string through) {
   record.target = clean(record.target);
   record.message = clean(record.message);
-  {
-    const std::lock_guard lock(mutex_);
-    if (record.action == AuditAction::login) ++counts_.logins[record.outcome];
-    if (record.outcome == to_string(Code::permission_denied)) ++counts_.denials;
-    const bool refused = record.outcome != "done";  // records of successful operations are never dropped
-    if (!refused && record.action == AuditAction::login && combine_login(record)) return;
-    if (refused) {
-      // One caller must not fill the batch.
-      if (!is_strangers(record) && batch_.of_actor[record.actor] >= kMaxRefusalsOfActor &&
-          !batch_.refusals.contains(refusal_of(record))) {
-        record.target.clear();
-        record.address.clear();
-        record.message = "further refusals of this caller, with other targets";
-      }
-      const auto equal = batch_.refusals.find(refusal_of(record));
-      if (equal != batch_.refusals.end()) {
-        ++batch_.records[equal->second].count;
-        return;
-      }
-    }
-    if (is_strangers(record)) {
-      if (batch_.of_anonymous >= max_of_anonymous_) {
-        ++batch_.dropped_of_anonymous;
-        return;
-      }
-      ++batch_.of_anonymous;
-    } else if (refused && batch_.records.size() - batch_.of_anonymous >= limit_) {
-      ++batch_.dropped;
-      return;
-    }
-    if (refused) batch_.refusals.emplace(refusal_of(record), batch_.records.size());
-    if (refused && !is_strangers(record)) ++batch_.of_actor[record.actor];
-    batch_.records.push_back(std::move(record));
-    if (batch_.records.size() > 1) return;  // the first record has already woken the thread
-  }
-  changed_.notify_all();
+  if (owner.empty()) owner = record.actor;
+  JournalRecord one{.record = std::move(record), .owner = std::move(owner), .through = std::move(through)};
+  const std::lock_guard lock(mutex_);
+  if (successes_.empty() && refusals_.records.empty()) changed_.notify_all();
+  if (one.record.action == AuditAction::login) ++counts_.logins[one.record.outcome];
+  if (one.record.outcome == to_string(Code::permission_denied)) ++counts_.denials;
+  if (one.record.outcome != "done") return add_refusal(std::move(one));
+  // It has happened, and cannot be refused. Without its address, it is a repeat.
+  if (!budget_left(one.owner)) one.record.address.clear();
+  add_success(success_of(one, one.record.target, 0), one.owner, [&] { return one; }, successes_);
 }
 
-// True if an earlier record now counts the login. Otherwise the caller must append it. requires: the lock
-bool AuditWriter::combine_login(AuditRecord& login) {
-  std::size_t& records = batch_.logins_of_actor[login.actor];
-  if (records >= kMaxLoginsWithAddress) login.address.clear();
-  if (records >= kMaxSingleLogins) {
-    const auto [at, is_new] =
-        batch_.logins.try_emplace(fmt::format("{}\n{}", login.actor, login.address), batch_.records.size());
-    if (!is_new) {
-      ++batch_.records[at->second].count;
-      return true;
+void AuditWriter::record_durably(const JournalRecord& common, const std::vector<Reveal>& reveals, Then then) {
+  if (journal_.backlog().records >= limits_.backlog) return then(fail(errors::AuditBacklogFull{}));
+  std::vector<Hash128> identities;
+  identities.reserve(reveals.size());
+  for (const Reveal& reveal : reveals)
+    identities.push_back(success_of(common, reveal.target, reveal.version));
+
+  std::unique_lock lock(mutex_);
+  Result<> admitted;
+  if (disk_hangs()) {
+    admitted = fail(errors::AuditDiskFails{});
+  } else if (!std::ranges::all_of(identities, [&](const Hash128& each) { return recent_.contains(each); })) {
+    admitted = budget_left(common.owner);
+  }
+  if (admitted) {
+    for (std::size_t i = 0; i < reveals.size(); ++i) {
+      const auto make = [&] {
+        JournalRecord one = common;
+        one.record.target = clean(reveals[i].target);
+        one.version = reveals[i].version;
+        return one;
+      };
+      add_success(identities[i], common.owner, make, reveals_);
+    }
+    // A repeat that is only counted waits, too: the record of the first one may not be written yet.
+    if (!reveals_.empty() || writing_since_) {
+      waiting_.push_back(std::move(then));
+      changed_.notify_all();
+      return;
     }
   }
-  ++records;
-  return false;
+  lock.unlock();
+  then(std::move(admitted));
+}
+
+void AuditWriter::add_success(const Hash128& identity, const std::string& owner,
+                              const std::function<JournalRecord()>& make, std::vector<JournalRecord>& into) {
+  const Mono now = clock_.now();
+  const auto [known, is_new] = recent_.try_emplace(identity);
+  if (is_new) {
+    expiry_.emplace_back(now + kRepeatsCountedFor, identity);
+  } else if (repeats_.empty_for(owner, now) == Mono::duration::zero()) {
+    repeats_.spend(owner, 1, now);
+  } else {
+    if (known->second) {
+      ++known->second->record.count;
+    } else {
+      known->second = std::make_unique<JournalRecord>(make());
+    }
+    return;
+  }
+  budgets_.spend(owner, 1, now);
+  into.push_back(make());
+}
+
+// Moves the records that count repeats to `successes_`: all, or those whose time has ended.
+void AuditWriter::take_repeats(bool all) {
+  const Mono now = clock_.now();
+  const auto take = [&](std::unique_ptr<JournalRecord>& repeats) {
+    budgets_.spend(repeats->owner, 1, now);
+    successes_.push_back(std::move(*repeats));
+    repeats.reset();
+  };
+  while (!expiry_.empty() && expiry_.front().first <= now) {
+    const auto known = recent_.find(expiry_.front().second);
+    expiry_.pop_front();
+    if (known->second) {
+      take(known->second);
+      expiry_.emplace_back(now + kRepeatsCountedFor, known->first);
+    } else {
+      recent_.erase(known);
+    }
+  }
+  if (!all) return;
+  for (auto& [identity, repeats] : recent_) {
+    if (repeats) take(repeats);
+  }
+}
+
+void AuditWriter::add_refusal(JournalRecord refusal) {
+  AuditRecord& record = refusal.record;
+  const bool is_anonymous = is_strangers(record);
+  std::string identity = refusal_of(record);
+  const auto counted = refusals_.of_owner.find(refusal.owner);
+  const std::size_t of_owner = counted == refusals_.of_owner.end() ? 0 : counted->second;
+  if (!is_anonymous && of_owner >= kMaxRefusalsOfOwner && !refusals_.index.contains(identity)) {
+    identity = fmt::format("{}\n{}", refusal.owner, record.outcome);
+    record.target.clear();
+    record.address.clear();
+    record.message =
+        fmt::format("further refusals of {} and its access keys, with any action and target", refusal.owner);
+  }
+  if (const auto equal = refusals_.index.find(identity); equal != refusals_.index.end()) {
+    ++refusals_.records[equal->second].record.count;
+    return;
+  }
+  if (is_anonymous) {
+    if (refusals_.of_anonymous >= std::max<std::size_t>(limits_.refusals / 20, 1)) {
+      ++refusals_.dropped_of_anonymous;
+      return;
+    }
+    ++refusals_.of_anonymous;
+  } else {
+    // Each owner has room for a few, whatever the others send.
+    if (refusals_.records.size() - refusals_.of_anonymous >= limits_.refusals && of_owner >= limits_.refusals / 50) {
+      ++refusals_.dropped;
+      return;
+    }
+    ++refusals_.of_owner[refusal.owner];
+  }
+  refusals_.index.emplace(std::move(identity), refusals_.records.size());
+  refusals_.records.push_back(std::move(refusal));
+}
+
+void AuditWriter::take_refusals(std::vector<JournalRecord>& into) {
+  Refusals taken = std::exchange(refusals_, {});
+  std::ranges::move(taken.records, std::back_inserter(into));
+  for (const auto& [actor, dropped] :
+       {std::pair("system", taken.dropped), std::pair("anonymous", taken.dropped_of_anonymous)}) {
+    if (dropped == 0) continue;
+    into.push_back({.record = {.time = clock_.wall(),
+                               .actor = actor,
+                               .request_id = random_id(),
+                               .action = std::string(to_string(AuditAction::audit_overflow)),
+                               .outcome = "done",
+                               .message = fmt::format("… and {} more", dropped)}});
+  }
+}
+
+Result<> AuditWriter::budget_left(const std::string& owner) const {
+  const auto seconds = std::chrono::ceil<std::chrono::seconds>(budgets_.empty_for(owner, clock_.now())).count();
+  if (seconds == 0) return {};
+  return fail(errors::AuditBudgetUsed{.owner = owner, .seconds = seconds},
+              fmt::format(R"({{"retry_after_seconds":{}}})", seconds));
+}
+
+Result<> AuditWriter::check_budget(const std::string& owner) const {
+  const std::lock_guard lock(mutex_);
+  return budget_left(owner);
+}
+
+void AuditWriter::charge(const std::string& owner, std::uint64_t lasting_records) {
+  if (lasting_records == 0) return;
+  const std::lock_guard lock(mutex_);
+  budgets_.spend(owner, lasting_records, clock_.now());
 }
 
 AuditWriter::Counts AuditWriter::counts() const {
@@ -146,101 +262,113 @@ AuditWriter::Counts AuditWriter::counts() const {
   return counts_;
 }
 
+bool AuditWriter::disk_hangs() const {
+  return writing_since_ && Mono::clock::now() - *writing_since_ > kDiskHangsAfter;
+}
+
+AuditWriter::Status AuditWriter::status() const {
+  const AuditJournal::Backlog backlog = journal_.backlog();
+  const std::lock_guard lock(mutex_);
+  return {.backlog = backlog.records,
+          .disk_fails = write_failed_ || disk_hangs(),
+          .log_lags = backlog.records >= limits_.backlog || backlog.age > kLogLagsAfter};
+}
+
 void AuditWriter::flush() {
   std::unique_lock lock(mutex_);
   const std::uint64_t mine = ++asked_;
   changed_.notify_all();
-  changed_.wait_for(lock, kFlushTimeout, [&] { return answered_ >= mine; });
+  if (!changed_.wait_for(lock, kFlushTimeout, [&] { return answered_ >= mine; })) return;
+  lock.unlock();
+  journal_.await_sent(kFlushTimeout);
 }
 
 void AuditWriter::run() {
   std::unique_lock lock(mutex_);
-  const auto hurried = [this] { return stopping_ || asked_ > answered_; };
-  for (;;) {
-    changed_.wait(lock, [&] { return hurried() || !batch_.records.empty(); });
-    changed_.wait_for(lock, every_, hurried);
-    const std::uint64_t served = asked_;
-    const Batch batch = std::exchange(batch_, {});
-    if (!batch.records.empty()) {
-      const std::string request_id = random_id();
-      const std::string command = encode(request_id, batch);
-      for (bool first = true;; first = false) {
-        lock.unlock();
-        const Result<> taken = propose(command);
-        lock.lock();
-        if (taken) break;
-        if (!passes(taken.error().code)) {
-          kLog.error("audit records are lost: the log rejects them",
-                     {{"records", batch.size()}, {"reason", taken.error()}});
-          break;
-        }
-        if (first) kLog.warn("audit records are not written yet; retrying", {{"reason", taken.error()}});
-        if (stopping_) {
-          kLog.error("audit records are lost: the log did not accept them before the node stopped",
-                     {{"records", batch.size()}});
-          break;
-        }
-        // flush() does not wait any longer, since the log is not available.
-        answered_ = asked_;
-        changed_.notify_all();
-        changed_.wait_for(lock, kRetry, [this] { return stopping_; });
-      }
+  const auto wants_all = [this] { return stopping_ || asked_ > answered_; };
+  const auto is_urgent = [&] { return wants_all() || !waiting_.empty(); };
+  const auto has_others = [this] { return !successes_.empty() || !refusals_.records.empty(); };
+  Mono due = Mono::clock::now() + limits_.every;
+  for (bool is_last = false; !is_last;) {
+    if (!has_others()) {
+      changed_.wait_for(lock, kIdleCheck, [&] { return is_urgent() || has_others(); });
+      due = Mono::clock::now() + limits_.every;
     }
-    answered_ = std::max(answered_, served);
-    changed_.notify_all();
-    if (stopping_ && batch_.records.empty()) return;
+    if (has_others()) changed_.wait_until(lock, due, is_urgent);
+    is_last = stopping_;
+    const bool all = wants_all();
+    const std::uint64_t served = asked_;
+    take_repeats(all);
+    std::vector<JournalRecord> others;
+    if (all || Mono::clock::now() >= due) {
+      others = std::exchange(successes_, {});
+      // Anybody can cause refusals. They stay here, where they are combined, and do not fill the backlog.
+      if (all || journal_.backlog().records <= limits_.backlog / 10) take_refusals(others);
+      due = Mono::clock::now() + limits_.every;
+    }
+    if (!others.empty() || !waiting_.empty() || write_failed_) write(lock, others);
+    if (std::exchange(answered_, served) != served) changed_.notify_all();
   }
 }
 
-std::string AuditWriter::encode(const std::string& request_id, const Batch& batch) const {
-  log::Command command;
-  command.set_request_id(request_id);
-  command.set_time_ms(clock_.wall().time_since_epoch().count());
-  command.set_actor("system");
-  log::RecordAudit& audit = *command.mutable_record_audit();
-  for (const AuditRecord& record : batch.records)
-    put_record(record, audit);
-  for (const auto& [actor, dropped] :
-       {std::pair("system", batch.dropped), std::pair("anonymous", batch.dropped_of_anonymous)}) {
-    if (dropped == 0) continue;
-    put_record({.time = clock_.wall(),
-                .actor = actor,
-                .request_id = request_id,
-                .action = std::string(to_string(AuditAction::audit_overflow)),
-                .outcome = "done",
-                .message = fmt::format("… and {} more", dropped)},
-               audit);
+// Writes these and `reveals_`, and answers the requests that wait.
+void AuditWriter::write(std::unique_lock<std::mutex>& lock, const std::vector<JournalRecord>& others) {
+  using enum AuditJournal::OnFailure;
+  const std::vector<JournalRecord> reveals = std::exchange(reveals_, {});
+  std::vector<Then> waiting = std::exchange(waiting_, {});
+  const bool tests_disk = write_failed_ && reveals.empty();
+  writing_since_ = Mono::clock::now();
+  lock.unlock();
+  Result<> written;
+  if (!others.empty() || tests_disk) written = journal_.append(others, propose_from_memory);
+  if (!reveals.empty()) written = journal_.append(reveals, drop);
+  lock.lock();
+  writing_since_.reset();
+  if (!written && !write_failed_)
+    kLog.error("cannot write the audit journal; users get no secrets", {{"reason", written.error()}});
+  write_failed_ = !written;
+  if (!written) {
+    // Their records may be missing. So no request may rely on them, also none that has come meanwhile.
+    std::ranges::move(waiting_, std::back_inserter(waiting));
+    waiting_.clear();
+    reveals_.clear();
+    take_repeats(true);
+    recent_.clear();
+    expiry_.clear();
   }
-  return command.SerializeAsString();
-}
-
-Result<> AuditWriter::propose(const std::string& command) {
-  const auto answer = std::make_shared<std::promise<Result<std::string>>>();
-  auto answered = answer->get_future();
-  log_.propose(command, kLogTimeout, [answer](Result<std::string> result) { answer->set_value(std::move(result)); });
-  if (answered.wait_for(kLogTimeout) != std::future_status::ready) {
-    return fail(errors::AuditLogTimeout{});
-  }
-  TRY(const std::string bytes, answered.get());
-  log::Outcome outcome;
-  if (!outcome.ParseFromString(bytes) || outcome.code() != 0) {
-    // A retry would be refused again.
-    kLog.error("audit records were rejected and are lost", {{"reason", state::refusal_of(outcome).message}});
-  }
-  return {};
+  lock.unlock();
+  for (Then& then : waiting)
+    then(written ? Result<>() : Result<>(fail(errors::AuditDiskFails{})));
+  lock.lock();
 }
 
 void record_audit(const Context& context, const Call& call, std::string_view actor, AuditAction action,
                   std::string_view target, const Error* refusal) {
-  context.audit.record(
-      {.time = context.clock.wall(),
-       .actor = std::string(actor),
-       .address = call.address,
-       .request_id = call.request_id,
-       .action = std::string(to_string(action)),
-       .target = std::string(target),
-       .outcome = std::string(refusal != nullptr ? to_string(refusal->code) : "done"),
-       .message = audit_message(refusal != nullptr ? refusal->message : "", call.caller ? call.caller->workload : "")});
+  // At a login the caller is not the actor yet.
+  const bool is_caller = call.caller && call.caller->name == actor && actor != "anonymous";
+  context.audit.record(audit_record_of(context, call, actor, action, target, refusal),
+                       is_caller ? call.owner().text() : "", call.through);
+}
+
+Task<Result<>> record_reveals(Context& context, const Call& call, std::vector<Reveal> reveals) {
+  if (reveals.empty() || call.caller->kind != identity::Caller::Kind::user) co_return Result<>{};
+  std::ranges::sort(reveals);
+  reveals.erase(std::ranges::unique(reveals).begin(), reveals.end());
+  const JournalRecord common{
+      .record = audit_record_of(context, call, call.caller->name, AuditAction::config_reveal, "", nullptr),
+      .owner = call.owner().text(),
+      .through = call.through};
+  const auto recorded = co_await await_log(context, call.deadline, [&](auto, consensus::Log::Answer answer) {
+    context.audit.record_durably(common, reveals, [answer = std::move(answer)](Result<> written) mutable {
+      answer(written ? Result<std::string>("") : Result<std::string>(fail(std::move(written).error())));
+    });
+  });
+  if (recorded) co_return Result<>{};
+  // The errors of the wait itself name the log, which is not involved.
+  Error error = recorded.error();
+  if (!error.is<errors::AuditBudgetUsed>() && !error.is<errors::AuditBacklogFull>()) error = errors::AuditDiskFails{};
+  record_audit(context, call, call.caller->name, AuditAction::config_reveal, reveals.front().target, &error);
+  co_return fail(std::move(error));
 }
 
 }  // namespace cc::service

@@ -1,79 +1,134 @@
-// Writes audit records of events that do not change the state: logins and refused requests. They are collected from all
-// I/O threads and proposed in batches, a few per second, so that a flood of refused requests does not flood the log. In
-// a batch, equal refusals are one record with a count. After 100 records of one caller, its refusals with different
-// targets are combined, too. Beyond `limit` records only their number is kept ("… and 2300 more"). Unauthenticated
-// clients get 1/20 of that in addition, and one record for each address that sends wrong credentials. When the log does
-// not accept a batch, it is proposed again with the same request id.
+// Makes the audit records of events that do not change the state, and passes them to the journal. It keeps one caller
+// from filling the audit log. See docs/decisions/0069-the-audit-log-cannot-be-avoided.md.
 //
-// Successful logins are never dropped. After 100 of one user in a batch, those from one address are one record with a
-// count; after 10,000 records, all further ones are.
+// Reveals, logins and other successes are lasting records, and are never dropped. Each owner has a budget for them.
+// When it repeats them often, equal ones are counted in one record for ten minutes.
 //
-// Records may contain untrusted text. It is escaped and shortened here.
+// Refusals are written a few times per second. Equal ones are one record with a count. After 100 records of one owner,
+// those with different targets are combined, too. Beyond AuditLimits::refusals only their number is kept ("… and 2300
+// more"). Unauthenticated clients get 1/20 of that in addition, and one record for each address with wrong credentials.
+//
+// Records may contain untrusted text. It is escaped and shortened here. All members are thread-safe; only flush()
+// blocks.
 #pragma once
 
+#include <chrono>
 #include <condition_variable>
 #include <cstdint>
+#include <deque>
+#include <functional>
 #include <map>
+#include <memory>
 #include <mutex>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <thread>
 #include <unordered_map>
+#include <utility>
 #include <vector>
 
 #include "base/clock.h"
+#include "base/crypto/crypto.h"
 #include "base/result.h"
+#include "base/system/file.h"
 #include "model/audit_action.h"
 #include "model/types.h"
+#include "server/service/cluster/audit_journal.h"
+#include "server/service/cluster/record_reveals.h"
 #include "store/consensus/log.h"
 
 namespace cc::service {
 
-struct Call;
-struct Context;
+struct AuditLimits {
+  std::chrono::milliseconds every{200};  // between two writes of records for which no request waits
+  std::size_t refusals = 500;            // records in one such write
+  std::uint64_t backlog = 200'000;       // with so many records in the journal, reveals are refused
+  std::uint64_t budget = 50'000;         // lasting records of one owner at once; then five per second
+  std::uint64_t repeats = 1000;          // of them, for events that equal a recent one; then one per minute
+};
 
 class AuditWriter {
  public:
-  AuditWriter(consensus::Log& log, const Clock& clock, std::chrono::milliseconds every = std::chrono::milliseconds(200),
-              std::size_t limit = 500);
-  ~AuditWriter();  // proposes the remaining records; waits a limited time
+  // `folder`: of the journal.
+  AuditWriter(Path folder, consensus::Log& log, const Clock& clock, AuditLimits limits = {});
+  ~AuditWriter();  // writes the remaining records
 
-  void record(AuditRecord record);  // thread-safe; does not block
+  // `owner` and `through` as in JournalRecord.
+  void record(AuditRecord record, std::string owner = {}, std::string through = {});
+  // Makes a record like `common` for each reveal. Calls `then` once, on any thread: see record_reveals().
+  using Then = std::move_only_function<void(Result<>)>;
+  void record_durably(const JournalRecord& common, const std::vector<Reveal>& reveals, Then then);
+
+  // For changes, whose records the state writes. `exhausted` if the owner has used up its budget.
+  Result<> check_budget(const std::string& owner) const;
+  void charge(const std::string& owner, std::uint64_t lasting_records);
+
   struct Counts {
     std::map<std::string, std::uint64_t> logins;  // by outcome, with the names of the audit records
     std::uint64_t denials = 0;                    // number of requests with permission_denied
   };
   Counts counts() const;  // since the start of this node
-  void flush();           // proposes all records and waits a limited time; for tests and shutdown
+  struct Status {
+    std::uint64_t backlog = 0;  // records
+    bool disk_fails = false;    // or hangs
+    bool log_lags = false;      // the backlog is full, or older than a minute
+  };
+  Status status() const;
+  void flush();  // proposes all records and waits a limited time; for tests and shutdown
 
  private:
-  struct Batch {
-    std::vector<AuditRecord> records;
-    std::unordered_map<std::string, std::size_t> refusals;  // index in `records`, by refusal_of()
-    std::unordered_map<std::string, std::size_t> of_actor;  // number of refusals in `records`, by known caller
-    std::unordered_map<std::string, std::size_t> logins;    // index in `records` of combined ones, by user and address
-    std::unordered_map<std::string, std::size_t> logins_of_actor;  // number of logins in `records`
-    std::size_t of_anonymous = 0;                                  // number of records of unauthenticated clients
+  // A token bucket for each owner. One that is not empty can be overdrawn, so a request is never too large for it.
+  class Budgets {
+   public:
+    Budgets(std::uint64_t size, Mono::duration refill) : size_(size), refill_(refill) {}
+    Mono::duration empty_for(const std::string& owner, Mono now) const;  // zero if it is not empty
+    void spend(const std::string& owner, std::uint64_t tokens, Mono now);
+
+   private:
+    std::uint64_t size_;
+    Mono::duration refill_;  // of one token
+    std::unordered_map<std::string, Mono> full_at_;
+  };
+  struct Refusals {
+    std::vector<JournalRecord> records;
+    std::unordered_map<std::string, std::size_t> index;     // in `records`, by what makes refusals equal
+    std::unordered_map<std::string, std::size_t> of_owner;  // number of records, by known owner
+    std::size_t of_anonymous = 0;                           // number of records of unauthenticated clients
     std::uint64_t dropped = 0, dropped_of_anonymous = 0;
-    std::uint64_t size() const { return records.size() + dropped + dropped_of_anonymous; }
   };
 
-  bool combine_login(AuditRecord& login);
-  void run();
-  Result<> propose(const std::string& command);
-  std::string encode(const std::string& request_id, const Batch& batch) const;
+  // These require the lock.
+  void add_refusal(JournalRecord refusal);
+  void add_success(const Hash128& identity, const std::string& owner, const std::function<JournalRecord()>& make,
+                   std::vector<JournalRecord>& into);
+  void take_repeats(bool all);
+  void take_refusals(std::vector<JournalRecord>& into);
+  Result<> budget_left(const std::string& owner) const;
+  bool disk_hangs() const;
+  void write(std::unique_lock<std::mutex>& lock, const std::vector<JournalRecord>& others);
 
-  consensus::Log& log_;
+  void run();
+
   const Clock& clock_;
-  std::chrono::milliseconds every_;
-  std::size_t limit_, max_of_anonymous_;
+  const AuditLimits limits_;
+  AuditJournal journal_;
+  // Guarded by mutex_:
   mutable std::mutex mutex_;
   std::condition_variable changed_;
-  Batch batch_;                 // guarded by mutex_
-  Counts counts_;               // guarded by mutex_
-  std::uint64_t asked_ = 0;     // number of calls of flush(); guarded by mutex_
-  std::uint64_t answered_ = 0;  // number of these calls that are done; guarded by mutex_
-  bool stopping_ = false;       // guarded by mutex_
+  std::vector<JournalRecord> reveals_;
+  std::vector<Then> waiting_;             // for `reveals_`, and for those that are being written
+  std::vector<JournalRecord> successes_;  // for which no request waits
+  Refusals refusals_;
+  // The recent successes, each with the record that counts its repeats, or null; and when they expire, in order.
+  std::unordered_map<Hash128, std::unique_ptr<JournalRecord>, Hash128::Hasher> recent_;
+  std::deque<std::pair<Mono, Hash128>> expiry_;
+  Budgets budgets_, repeats_;
+  Counts counts_;
+  std::optional<Mono> writing_since_;
+  bool write_failed_ = false;
+  std::uint64_t asked_ = 0, answered_ = 0;  // numbers of calls of flush()
+  bool stopping_ = false;
   std::thread thread_;
 };
 

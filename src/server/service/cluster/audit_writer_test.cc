@@ -1,8 +1,15 @@
 #include "server/service/cluster/audit_writer.h"
 
+#include <atomic>
+#include <filesystem>
+#include <future>
+
 #include <gmock/gmock.h>
 
+#include "server/service/cluster/errors.h"
+#include "server/service/propose.h"
 #include "server/service/test_node.h"
+#include "store/proto/command.pb.h"
 
 namespace cc::service {
 namespace {
@@ -19,6 +26,152 @@ void flush(TestNode& node, AuditWriter& trail) {
   });
   node.until([&] { return ended.load(); });
   flushing.join();
+}
+
+// Writes refusals and logins only when it is flushed. Its folder is a base, because it must outlive the writer.
+struct OwnWriter : TempDirectory, AuditWriter {
+  explicit OwnWriter(TestNode& node, AuditLimits limits = {})
+      : AuditWriter(path() / "audit", node.context().log, node.clock(), only_when_flushed(limits)) {}
+  static AuditLimits only_when_flushed(AuditLimits limits) {
+    limits.every = std::chrono::hours(1);
+    return limits;
+  }
+};
+
+// The user looks at the configs named `first` to `last`.
+Result<> look_at(AuditWriter& trail, const std::string& user, int first, int last) {
+  std::vector<Reveal> reveals;
+  for (int i = first; i <= last; ++i)
+    reveals.push_back({.target = std::to_string(i), .version = 7});
+  std::promise<Result<>> written;
+  auto result = written.get_future();
+  trail.record_durably({.record = {.actor = user, .action = "config.reveal", .outcome = "done"}, .owner = user},
+                       reveals,
+                       [written = std::move(written)](Result<> how) mutable { written.set_value(std::move(how)); });
+  return result.get();
+}
+
+std::vector<std::uint64_t> counts_of_records(TestNode& node, const AuditFilter& filter) {
+  std::vector<std::uint64_t> counts;
+  for (const AuditRecord& record : node.audited(filter))
+    counts.push_back(record.count);
+  return counts;
+}
+
+TEST(AuditWriter, HasARevealOnDiskWhenItAnswersAndStoresItOnce) {
+  TestNode node, other;
+  const TempDirectory after_crash;
+  OwnWriter trail(node);
+  ASSERT_TRUE(look_at(trail, "vera", 1, 2));
+  for (const char* name : {"lost", "known"})
+    std::filesystem::copy(trail.path() / "audit", after_crash.path() / name);
+  flush(node, trail);
+
+  const Path torn = std::filesystem::directory_iterator(after_crash.path() / "lost")->path();
+  ASSERT_TRUE(append_to_file(torn, "half of a frame", 0600));
+  for (const auto& [at, name] : {std::pair(&other, "lost"), std::pair(&node, "known")}) {
+    {
+      AuditWriter restarted(after_crash.path() / name, at->context().log, at->clock());
+      flush(*at, restarted);
+    }
+    const auto records = at->audited({.actor = "vera"});
+    ASSERT_EQ(records.size(), 2u) << name;
+    EXPECT_EQ(records[0].after, R"({"version":7})");
+    EXPECT_TRUE(std::filesystem::is_empty(after_crash.path() / name));
+  }
+}
+
+TEST(AuditWriter, RefusesRevealsWhileTheDiskFailsButKeepsOtherRecords) {
+  TestNode node;
+  OwnWriter trail(node, {.repeats = 1});
+  ASSERT_TRUE(write_file(trail.path() / "audit", "not a folder"));
+  for (int attempt = 0; attempt < 3; ++attempt) {
+    const Result<> shown = look_at(trail, "vera", 1, 1);
+    ASSERT_FALSE(shown) << "a repeat must not rely on a record that was never written";
+    EXPECT_TRUE(shown.error().is<errors::AuditDiskFails>());
+  }
+  trail.record(refusal("kept"));
+  flush(node, trail);
+  EXPECT_TRUE(trail.status().disk_fails);
+  EXPECT_THAT(counts_of_records(node, {.actor = "vera"}), testing::ElementsAre(1)) << "only the refusal";
+
+  ASSERT_TRUE(remove_tree(trail.path() / "audit"));
+  EXPECT_TRUE(look_at(trail, "vera", 1, 1));
+  flush(node, trail);
+  EXPECT_FALSE(trail.status().disk_fails);
+}
+
+TEST(AuditWriter, RefusesRevealsWhileTheBacklogIsFullAndSendsItInParts) {
+  TestNode node;
+  const auto stored = [&] {
+    node.audited();
+    return node.queries().counts().value().audit_records;
+  };
+  const std::uint64_t before = stored();
+  OwnWriter trail(node, {.backlog = 2500});
+  // The log cannot answer while the test does not run the I/O thread.
+  ASSERT_TRUE(look_at(trail, "vera", 1, 2500));
+  const Result<> shown = look_at(trail, "li", 1, 1);
+  EXPECT_TRUE(!shown && shown.error().is<errors::AuditBacklogFull>());
+  EXPECT_EQ(trail.status().backlog, 2500u);
+  EXPECT_TRUE(trail.status().log_lags);
+
+  node.until([&] { return trail.status().backlog == 0; });
+  EXPECT_TRUE(look_at(trail, "li", 1, 1));
+  flush(node, trail);
+  EXPECT_EQ(stored(), before + 2501);
+}
+
+TEST(AuditWriter, CountsFrequentEqualRevealsInOneRecord) {
+  TestNode node;
+  OwnWriter trail(node, {.repeats = 2});
+  for (int i = 0; i < 100; ++i)
+    ASSERT_TRUE(look_at(trail, "vera", 1, 1));
+  flush(node, trail);
+  EXPECT_THAT(counts_of_records(node, {.actor = "vera"}), testing::ElementsAre(97, 1, 1, 1));
+}
+
+TEST(AuditWriter, SlowsOnlyTheOwnerWhoFillsTheLog) {
+  TestNode node;
+  OwnWriter trail(node, {.budget = 10, .repeats = 0});
+  ASSERT_TRUE(look_at(trail, "vera", 1, 14));
+  const Result<> shown = look_at(trail, "vera", 15, 15);
+  EXPECT_TRUE(!shown && shown.error().code == Code::exhausted);
+  EXPECT_TRUE(look_at(trail, "vera", 1, 1)) << "a repeat needs no new record";
+  EXPECT_TRUE(look_at(trail, "li", 15, 15));
+  node.clock().advance(std::chrono::seconds(1));
+  EXPECT_TRUE(look_at(trail, "vera", 15, 15));
+  flush(node, trail);
+}
+
+TEST(AuditWriter, ChargesLastingChangesAndStillLetsAccessBeEnded) {
+  TestNode node;
+  node.user("vera", {});
+  const auto set_user = [&](const std::string& display_name, bool disabled) {
+    log::Command command;
+    command.mutable_put_user()->set_name("vera");
+    command.mutable_put_user()->set_display_name(display_name);
+    command.mutable_put_user()->set_disabled(disabled);
+    return node.run(propose(node.context(), node.admin(), command));
+  };
+  node.context().audit.charge("admin", AuditLimits{}.budget - 1);
+  EXPECT_TRUE(set_user("one", false));
+  const auto slowed = set_user("two", false);
+  EXPECT_TRUE(!slowed && slowed.error().is<errors::AuditBudgetUsed>());
+  EXPECT_TRUE(set_user("one", true));
+}
+
+TEST(AuditWriter, GivesAllAccessKeysOfAnOwnerOneShareOfRefusals) {
+  TestNode node;
+  OwnWriter trail(node);
+  for (int i = 0; i < 1000; ++i) {
+    AuditRecord of_key = refusal("guarded");
+    of_key.actor = "key:" + std::to_string(i);
+    trail.record(of_key, "vera");
+  }
+  flush(node, trail);
+  EXPECT_EQ(node.audited({.outcome = "permission_denied"}).size(), 101u);
+  EXPECT_TRUE(node.audited({.action = "audit.overflow"}).empty());
 }
 
 TEST(AuditWriter, RecordsCanBeQueried) {
@@ -46,17 +199,12 @@ TEST(AuditWriter, RecordsCanBeQueried) {
 
 TEST(AuditWriter, CombinesAStormOfLoginsByAddress) {
   TestNode node;
-  AuditWriter trail(node.context().log, node.clock(), std::chrono::hours(1));
-  for (int i = 0; i < 1100; ++i)
+  OwnWriter trail(node, {.repeats = 2});
+  for (int i = 0; i < 1004; ++i)
     trail.record(
         {.actor = "vera", .address = i % 2 == 0 ? "10.0.0.1" : "10.0.0.2", .action = "login", .outcome = "done"});
   flush(node, trail);
-  const auto records = node.audited({.action = "login"});
-  ASSERT_GE(records.size(), 3u);
-  EXPECT_EQ(records[0].count, 500u);
-  EXPECT_EQ(records[1].count, 500u);
-  EXPECT_NE(records[0].address, records[1].address);
-  EXPECT_EQ(records[2].count, 1u);
+  EXPECT_THAT(counts_of_records(node, {.action = "login"}), testing::ElementsAre(500, 500, 1, 1, 1, 1));
 }
 
 TEST(AuditWriter, MakesInvalidTextPrintable) {
@@ -87,7 +235,7 @@ TEST(AuditWriter, TruncatesLongTexts) {
 TEST(AuditWriter, CountsAFloodInsteadOfRecordingIt) {
   TestNode node;
   {
-    AuditWriter trail(node.context().log, node.clock(), std::chrono::hours(1), 3);
+    OwnWriter trail(node, {.refusals = 3});
     for (int i = 0; i < 10; ++i)
       trail.record(refusal(std::to_string(i)));
     flush(node, trail);
@@ -101,7 +249,7 @@ TEST(AuditWriter, CountsAFloodInsteadOfRecordingIt) {
 TEST(AuditWriter, CombinesEqualRefusalsOfABatch) {
   TestNode node;
   {
-    AuditWriter trail(node.context().log, node.clock(), std::chrono::hours(1), 5);
+    OwnWriter trail(node, {.refusals = 5});
     for (int i = 0; i < 1000; ++i)
       trail.record(refusal("guarded"));
     AuditRecord other = refusal("guarded");
@@ -127,7 +275,7 @@ TEST(AuditWriter, CombinesEqualRefusalsOfABatch) {
 TEST(AuditWriter, LeavesRoomForTheRefusalsOfOtherCallers) {
   TestNode node;
   {
-    AuditWriter trail(node.context().log, node.clock(), std::chrono::hours(1));
+    OwnWriter trail(node);
     for (int i = 0; i < 1000; ++i)
       trail.record(refusal(std::to_string(i)));
     AuditRecord other = refusal("guarded");
@@ -143,7 +291,7 @@ TEST(AuditWriter, LeavesRoomForTheRefusalsOfOtherCallers) {
 TEST(AuditWriter, CombinesWrongCredentialsByAddress) {
   TestNode node;
   {
-    AuditWriter trail(node.context().log, node.clock(), std::chrono::hours(1));
+    OwnWriter trail(node);
     for (int i = 0; i < 1000; ++i) {
       trail.record({.actor = "anonymous",
                     .address = i % 2 == 0 ? "10.0.0.1" : "10.0.0.2",
@@ -162,7 +310,7 @@ TEST(AuditWriter, CombinesWrongCredentialsByAddress) {
 TEST(AuditWriter, LimitsTheShareOfUnknownCallers) {
   TestNode node;
   {
-    AuditWriter trail(node.context().log, node.clock(), std::chrono::hours(1), 100);
+    OwnWriter trail(node, {.refusals = 100});
     for (int i = 0; i < 1000; ++i)
       trail.record({.actor = "anonymous",
                     .address = "10.0.0." + std::to_string(i % 250),
@@ -184,7 +332,7 @@ TEST(AuditWriter, LimitsTheShareOfUnknownCallers) {
 TEST(AuditWriter, ProposesRemainingRecordsAtItsEnd) {
   TestNode node;
   {
-    auto trail = std::make_unique<AuditWriter>(node.context().log, node.clock(), std::chrono::hours(1));
+    auto trail = std::make_unique<OwnWriter>(node);
     trail->record(refusal("last"));
     std::atomic<bool> ended = false;
     std::thread ending([&] {

@@ -10,6 +10,7 @@
 #include "server/redis/edge_copy.h"
 #include "server/service/access/login.h"
 #include "server/service/authorization.h"
+#include "server/service/cluster/audit_writer.h"
 #include "server/service/cluster/survey.h"
 #include "server/service/on_worker.h"
 #include "store/consensus/wire.h"
@@ -194,6 +195,11 @@ Health health(const Context& context) {
             ? "other nodes may have newer data" + cause + ": reads may be stale and are marked as such (X-Config-Stale)"
             : "no contact with a leader: reads may be stale and are marked as such (X-Config-Stale); "
               "changes wait for a leader");
+  const AuditWriter::Status audit = context.audit.status();
+  check("audit", !audit.disk_fails && !audit.log_lags, "audit records are written",
+        audit.disk_fails ? "audit records cannot be written to the disk of this node: users get no secrets from it"
+                         : "audit records wait on the disk of this node and do not reach the cluster: when there are "
+                           "too many, users get no secrets from it");
   if (context.archive != nullptr) {
     const ProjectionStatus archive = context.archive->status(context.view.revision());
     check("archive", archive.error.empty(), "the archive in PostgreSQL is reachable",

@@ -83,19 +83,18 @@ class ApplyContext {
   void audit_change(AuditAction action, const std::string& target, const std::string& before, const std::string& after);
   void audit_unchanged();  // the command was successful, but changed nothing
   void audit_refusal(const Error& error);
-  void audit_attempt(const AuditRecord& record);  // of something that changed nothing; assigns its id
+  // Of something that changed nothing; assigns its id. `share`: see audit_shares.h.
+  void audit_attempt(const AuditRecord& record, const std::string& share);
+  AuditRecord record() const;  // of this command, with the action and the target of set_action()
 
  private:
-  AuditRecord record() const;
+  const std::string& owner() const { return command.owner().empty() ? command.actor() : command.owner(); }
+  void count_record(const std::string& share);
 
   AuditAction action_ = AuditAction::request;
   std::string target_;
   Revision revision_ = 0;
 };
-
-// Enforces Options::keep_audited_changes. Must be called before a commit, and before the progress of the archive
-// changes. Then the rows are the same as if it were called after each record, whenever a node commits.
-void delete_oldest_audited_changes(Database& database, ApplyCursor& cursor, const Options& options);
 
 // Handlers, one per command; in apply_*.cc.
 Result<> apply(ApplyContext& context, const log::InitializeCluster& what);
@@ -120,7 +119,9 @@ Result<> apply(ApplyContext& context, const log::RevokeToken& what);
 Result<> apply(ApplyContext& context, const log::RecordAudit& what);
 Result<> apply(ApplyContext& context, const log::ForgetHistory& what);
 Result<> apply(ApplyContext& context, const log::RaiseVersion& what);
+Result<> apply(ApplyContext& context, const log::PutTokenKeys& what);
 Result<> apply(ApplyContext& context, const log::PutKeyring& what);
+Result<> apply(ApplyContext& context, const log::Reencrypt& what);
 Result<> apply(ApplyContext& context, const log::PutChangeRequest& what);
 Result<> apply(ApplyContext& context, const log::ReviewChangeRequest& what);
 Result<> apply(ApplyContext& context, const log::PublishChangeRequest& what);
@@ -140,11 +141,20 @@ Result<> apply(ApplyContext& context, const log::PromoteConfigs& what);
 Result<> apply(ApplyContext& context, const log::PutMapping& what);
 Result<> apply(ApplyContext& context, const log::DeleteMapping& what);
 
+// Writes those of its records that the state does not have yet.
+void store_sent_records(ApplyContext& context, const log::RecordAudit& what);
+
 // Adds or replaces a mapping, without checks and without an audit record.
 void store_mapping(ApplyContext& context, const log::PutMapping& what);
 
 // Replaces the keyring.
 void put_keyring(ApplyContext& context, const std::string& wrapped);
+// unavailable if the command may have bytes that a retired key has encrypted.
+Result<> check_key_of_command(ApplyContext& context);
+// After a command was applied: one that may have used an older key prevents the retirement that is in preparation.
+void note_key_of_command(ApplyContext& context);
+// If there is a keyring: unavailable for a hash of a password or an access key that is not encrypted.
+Result<> check_credential_is_sealed(ApplyContext& context, std::string_view bytes);
 // If there is a keyring: conflict if the content must be encrypted and is not, or the reverse. The proposer then
 // creates a new command with the current setting of the config.
 Result<> check_sealed(ApplyContext& context, const std::string& key, std::string_view content, bool wanted);

@@ -2,21 +2,11 @@
 
 #include <algorithm>
 
+#include "model/sealed.h"
 #include "store/state/schemas/schema_rows.h"
 #include "store/state/sqlite/timeline.h"
 
 namespace cc::state {
-namespace {
-
-template <std::size_t N, std::size_t M>
-RowNumbers read_row_numbers(Database& database, const char (&first)[N], const char (&last)[M]) {
-  RowNumbers numbers;
-  if (Rows rows = database.query(first); rows.next()) numbers.first = rows.number(0);
-  if (Rows rows = database.query(last); rows.next()) numbers.last = rows.number(0);
-  return numbers;
-}
-
-}  // namespace
 
 Position read_position(Database& database) {
   Position position;
@@ -53,7 +43,10 @@ ApplyCursor read_cursor_for_checks(Database& database) {
   ApplyCursor cursor;
   cursor.position = read_position(database);
   cursor.changes.revision = cursor.position.revision;
-  cursor.keyring = database.number("SELECT number FROM keyring");
+  if (Rows rows = database.query("SELECT number, wrapped FROM keyring"); rows.next()) {
+    cursor.keyring = rows.number(0);
+    cursor.key_ids = key_ids_in(rows.view(1));
+  }
   cursor.schemas = newest_schema_revision(database);
   cursor.change_rules = read_change_rules(database);
   if (Rows rows = database.query("SELECT version, change_request, release FROM number_floor"); rows.next())
@@ -63,32 +56,14 @@ ApplyCursor read_cursor_for_checks(Database& database) {
   return cursor;
 }
 
-void read_attempt_rows(Database& database, ApplyCursor& cursor) {
-  cursor.accesses_audited = {};
-  cursor.attempts_audited = {};
-  Rows rows =
-      database.query("SELECT is_access, actor, min(number), max(number) FROM attempt GROUP BY is_access, actor");
-  while (rows.next()) {
-    AttemptRows& kind = rows.number(0) != 0 ? cursor.accesses_audited : cursor.attempts_audited;
-    const RowNumbers numbers{.first = rows.number(2), .last = rows.number(3)};
-    kind.by_actor.emplace(rows.text(1), numbers);
-    kind.count += numbers.count();
-  }
-}
-
 ApplyCursor read_cursor(Database& database) {
   ApplyCursor cursor = read_cursor_for_checks(database);
   cursor.timeline = read_timeline(database).id;
   cursor.archived = read_archive_progress(database);
   cursor.last_release = std::max(database.number("SELECT max(id) FROM release"), cursor.floors.release);
-  cursor.last_audit = database.number(
-      "SELECT id FROM audit UNION ALL SELECT id FROM attempt UNION ALL SELECT id FROM stranger_attempt ORDER BY id "
-      "DESC LIMIT 1");
-  cursor.changes_audited = read_row_numbers(database, "SELECT number FROM audit ORDER BY id LIMIT 1",
-                                            "SELECT number FROM audit ORDER BY id DESC LIMIT 1");
-  read_attempt_rows(database, cursor);
-  cursor.anonymous_audited = read_row_numbers(database, "SELECT number FROM stranger_attempt ORDER BY id LIMIT 1",
-                                              "SELECT number FROM stranger_attempt ORDER BY id DESC LIMIT 1");
+  cursor.last_audit =
+      std::max(database.number("SELECT max(id) FROM audit"), database.number("SELECT max(id) FROM attempt"));
+  cursor.audit_shares.read(database);
   cursor.idempotency_keys.read(database);
   return cursor;
 }

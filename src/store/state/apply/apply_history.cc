@@ -9,7 +9,6 @@
 namespace cc::state {
 
 Result<> apply(ApplyContext& context, const log::ForgetHistory& what) {
-  delete_oldest_audited_changes(context.db, context.cursor, context.options);
   // Deletes only rows that the archive already had at the previous command: since then, every node knows this and reads
   // them from the archive.
   const std::uint64_t releases_until = context.cursor.archived.forgettable_release();
@@ -17,14 +16,7 @@ Result<> apply(ApplyContext& context, const log::ForgetHistory& what) {
   for (const std::uint64_t id : what.releases()) {
     if (id <= releases_until) delete_old_release(context.db, id);
   }
-  // The newest rows are kept, because numbering continues from them.
-  context.cursor.changes_audited.first += static_cast<std::uint64_t>(
-      context.db.run("DELETE FROM audit WHERE id <= ? AND id < (SELECT max(id) FROM audit)", audits_until));
-  if (context.db.run("DELETE FROM attempt WHERE id <= ? AND id < (SELECT max(id) FROM attempt)", audits_until) != 0)
-    read_attempt_rows(context.db, context.cursor);
-  context.cursor.anonymous_audited.first += static_cast<std::uint64_t>(context.db.run(
-      "DELETE FROM stranger_attempt WHERE id <= ? AND id < (SELECT max(id) FROM stranger_attempt)", audits_until));
-
+  context.cursor.audit_shares.delete_until(context.db, audits_until);
   forget_gray_changes(context.db);
 
   for (const std::string& token : what.tokens())

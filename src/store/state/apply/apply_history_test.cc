@@ -66,7 +66,7 @@ TEST_F(HistoryRetention, ReturnsVersionsBeyondTheLimitOfEachConfig) {
 TEST_F(HistoryRetention, DeletesOldVersionsButNeverTheLatest) {
   done(forget({1, 2, 4, 5, 6}));
   EXPECT_THAT(releases(), ElementsAre(3, 4, 6)) << "4 is published, 6 is the tombstone that the config points to";
-  EXPECT_EQ(release(kKey)->content, "a: 4\n");
+  EXPECT_EQ(release(kKey)->content.unguarded(), "a: 4\n");
 }
 
 TEST_F(HistoryRetention, FindsOldAuditRecordsByTheClockOfTheCluster) {
@@ -114,35 +114,18 @@ TEST_F(HistoryRetention, KeepsWhatTheArchiveHasNotConfirmed) {
 
 class ArchivedHistoryRetention : public HistoryRetention {
  protected:
-  ArchivedHistoryRetention() : HistoryRetention({.keep_versions = 2, .keep_audited_changes = 5}) {}
+  ArchivedHistoryRetention() : HistoryRetention({.keep_versions = 2}) {}
 };
 
 TEST_F(ArchivedHistoryRetention, KeepsMoreThanTheLimitWhileTheArchiveIsBehind) {
   EXPECT_THAT(releases(), ElementsAre(3, 4, 5, 6));
-  EXPECT_THAT(audit_ids(), SizeIs(5));
   done(with_archive(forget({}), 0, 0));
   for (int i = 5; i <= 8; ++i)
     done(commands.publish(kKey, "a: " + std::to_string(i) + "\n"));
   EXPECT_THAT(releases(), ElementsAre(3, 4, 5, 6, 7, 8, 9, 10));
-  EXPECT_THAT(audit_ids(), SizeIs(9));
   done(with_archive(forget({}), 8, 100));
   done(commands.publish(kKey, "a: 9\n"));
   EXPECT_THAT(releases(), ElementsAre(5, 6, 9, 10, 11)) << "5 and 6 are of the other config";
-  EXPECT_THAT(audit_ids(), SizeIs(5));
-}
-
-// Nodes commit at different times, and must have the same rows.
-TEST_F(ArchivedHistoryRetention, DeletesTheSameRecordsInOneTransactionAsInMany) {
-  for (int i = 5; i <= 8; ++i)
-    apply(commands.publish(kKey, "a: " + std::to_string(i) + "\n"));
-  apply(with_archive(forget({}), 0, 0));
-  commit();
-  EXPECT_THAT(audit_ids(), SizeIs(5)) << "they were deleted before there was an archive";
-
-  apply(commands.publish(kKey, "a: 9\n"));
-  apply(with_archive(forget({}), 100, 100));
-  commit();
-  EXPECT_THAT(audit_ids(), SizeIs(6)) << "only the next record deletes what the archive has now";
 }
 
 }  // namespace

@@ -110,6 +110,10 @@ void forget_change_of_release(Database& db, std::uint64_t id, Revision revision)
       id, revision);
 }
 
+void forget_gray_change(Database& db, Revision revision) {
+  db.run("DELETE FROM change_log WHERE revision = ? AND first_id = 0", revision);
+}
+
 void forget_gray_changes(Database& db) {
   db.run(
       "DELETE FROM change_log INDEXED BY change_log_of_gray WHERE first_id = 0 "

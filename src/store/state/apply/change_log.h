@@ -22,5 +22,7 @@ void write_change_log(ApplyContext& context);
 void forget_change_of_release(Database& db, std::uint64_t id, Revision revision);
 // After audit records were deleted.
 void forget_gray_changes(Database& db);
+// The same for one revision, whose audit record was deleted before older ones.
+void forget_gray_change(Database& db, Revision revision);
 
 }  // namespace cc::state

@@ -31,8 +31,7 @@ class StoredRefusals : public StateTest {
     EXPECT_TRUE(state->begin_snapshot().value()->write(other_file));
     {
       Database database(other_file, Database::Access::write);
-      for (const char* table : {"attempt", "stranger_attempt"})
-        database.execute(fmt::format("UPDATE {} SET message = '{}'", table, kOtherWords));
+      database.execute(fmt::format("UPDATE attempt SET message = '{}'", kOtherWords));
     }
     latest.set_reason("other");
     latest.set_values(fmt::format(R"({{"text":"{}"}})", kOtherWords));

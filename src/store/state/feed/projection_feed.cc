@@ -17,8 +17,7 @@ namespace {
 
 FeedPosition newest_of(Database& db) {
   return {.release = db.number("SELECT max(id) FROM release"),
-          .audit = std::max({db.number("SELECT max(id) FROM audit"), db.number("SELECT max(id) FROM attempt"),
-                             db.number("SELECT max(id) FROM stranger_attempt")})};
+          .audit = std::max(db.number("SELECT max(id) FROM audit"), db.number("SELECT max(id) FROM attempt"))};
 }
 
 void read_releases(Database& db, FeedBatch& batch, std::uint64_t after, const FeedLimits& limits) {

@@ -48,8 +48,10 @@ Result<Page<AuditRecord>> Queries::audit(const AuditFilter& filter, const PageRe
 Result<std::vector<LoginAddress>> Queries::recent_logins(std::size_t limit) const {
   return query_committed([&](Database& db) -> Result<std::vector<LoginAddress>> {
     std::vector<LoginAddress> logins;
+    // Only from the newest rows: the table has no limit, and the start of the node waits for this.
     Rows rows = db.query(
-        "SELECT actor, address FROM attempt WHERE action = 'login' AND outcome = 'done' GROUP BY actor, address "
+        "SELECT actor, address FROM (SELECT id, actor, address, action, outcome FROM attempt ORDER BY id DESC "
+        "LIMIT 250000) WHERE action = 'login' AND outcome = 'done' GROUP BY actor, address "
         "ORDER BY max(id) DESC LIMIT ?",
         limit);
     while (rows.next())

@@ -105,18 +105,13 @@ Result<Queries::Checksum> Queries::checksum() const {
 
 Result<Queries::Counts> Queries::counts() const {
   return query_committed([](Database& db) -> Result<Counts> {
-    // Most audit records are numbered without gaps, and need not be counted. Ids of releases have gaps after a restore.
     return Counts{.environments = db.number("SELECT count(*) FROM environment"),
                   .applications = db.number("SELECT count(*) FROM application"),
                   .releases = db.number("SELECT count(*) FROM release"),
                   .drafts = db.number("SELECT count(*) FROM draft"),
                   .users = db.number("SELECT count(*) FROM user"),
                   .keys = db.number("SELECT count(*) FROM access_key WHERE revoked = 0"),
-                  .audit_records = db.number("SELECT ifnull((SELECT number FROM audit ORDER BY id DESC LIMIT 1) + 1 - "
-                                             "(SELECT number FROM audit ORDER BY id LIMIT 1), 0) + "
-                                             "(SELECT count(*) FROM attempt) + "
-                                             "ifnull((SELECT number FROM stranger_attempt ORDER BY id DESC LIMIT 1) + "
-                                             "1 - (SELECT number FROM stranger_attempt ORDER BY id LIMIT 1), 0)")};
+                  .audit_records = db.number("SELECT sum(records) FROM audit_share")};
   });
 }
 

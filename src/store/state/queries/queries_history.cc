@@ -40,8 +40,7 @@ Result<Queries::Forgettable> Queries::forgettable(const Keep& keep, Wall now, st
     {
       Rows rows = db.query(
           "SELECT id FROM audit WHERE id <= ?1 AND id < (SELECT max(id) FROM audit) UNION ALL "
-          "SELECT id FROM attempt WHERE id <= ?1 AND id < (SELECT max(id) FROM attempt) UNION ALL "
-          "SELECT id FROM stranger_attempt WHERE id <= ?1 AND id < (SELECT max(id) FROM stranger_attempt) "
+          "SELECT id FROM attempt WHERE id <= ?1 AND id < (SELECT max(id) FROM attempt) "
           "ORDER BY id LIMIT ?2",
           std::min({found.archived.forgettable_audit(), ages.audit_older_than(keep.audit),
                     std::max(notified_until(db), ages.audit_older_than(keep.audit + kKeptForSubscribers))}),

@@ -1,4 +1,4 @@
-// Reads rows of the tables audit, attempt and stranger_attempt.
+// Reads rows of the tables audit and attempt.
 #pragma once
 
 #include "store/state/history_columns.h"
@@ -6,9 +6,10 @@
 
 // In the order of kAuditTable, with constants for the columns that a table lacks.
 #define CC_AUDIT_COLUMNS \
-  "id, time, actor, address, request_id, action, target, outcome, message, before, after, revision, 1"
-#define CC_ATTEMPT_COLUMNS "id, time, actor, address, request_id, action, target, outcome, message, '', '', 0, count"
-// All records of the three tables with `condition` on their id.
+  "id, time, actor, address, request_id, action, target, outcome, message, before, after, revision, 1, node"
+#define CC_ATTEMPT_COLUMNS \
+  "id, time, actor, address, request_id, action, target, outcome, message, '', after, 0, count, node"
+// All records of both tables with `condition` on their id.
 #define CC_ALL_AUDITS(condition)                                                                    \
   "SELECT " CC_AUDIT_COLUMNS " FROM audit WHERE " condition " UNION ALL SELECT " CC_ATTEMPT_COLUMNS \
-  " FROM attempt WHERE " condition " UNION ALL SELECT " CC_ATTEMPT_COLUMNS " FROM stranger_attempt WHERE " condition
+  " FROM attempt WHERE " condition

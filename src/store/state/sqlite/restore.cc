@@ -192,7 +192,6 @@ Result<> restore(Database& database, ApplyCursor& cursor, const RestoreOptions& 
   audit_restored_configs(context, since, how.what);
   context.audit_change("", json_text({{"from_revision", since.from}, {"configs", since.configs.size()}}));
   write_change_log(context);
-  delete_oldest_audited_changes(database, cursor, options);
   return {};
 }
 

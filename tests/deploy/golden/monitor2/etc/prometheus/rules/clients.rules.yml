@@ -74,6 +74,17 @@ groups:
           runbook_url: "https://10.0.0.10:443/docs/runbooks.html#configcenterpermissiondenials"
           runbook_copy_url: "https://10.0.0.52:9090/user/runbooks.html#configcenterpermissiondenials"
 
+      - alert: ConfigCenterAuditBlocked
+        expr: config_center_audit_blocked == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Audit records of {{ $labels.host }} do not reach the {{ $labels.at }}"
+          description: "With disk, users get no secrets from this node. With cluster, they get none once 200,000 records wait. For the reason: journalctl -u config-center"
+          runbook_url: "https://10.0.0.10:443/docs/runbooks.html#configcenterauditblocked"
+          runbook_copy_url: "https://10.0.0.52:9090/user/runbooks.html#configcenterauditblocked"
+
       - alert: ConfigCenterUnusualDeletes
         expr: >-
           max by (job, environment) (increase(config_center_deletes_total[1h])) > 20
