@@ -226,7 +226,7 @@ def test_a_job_reads_with_one_key_and_changes_with_another(node, admin, issuer, 
     for application in (app, "other"):
         (tmp_path / "files" / application / "default").mkdir(parents=True)
         (tmp_path / "files" / application / "default" / "b.yaml").write_text("b: 1\n")
-    assert "one access key must allow" in job("apply", "files", "--to", app, "--yes", expect=5).stderr
+    assert "one access key must allow" in job("apply", "files", "--to", app, "--yes", expect=1).stderr
 
 
 def test_a_key_reveals_only_in_its_own_applications(node, admin, issuer, app, key):

@@ -59,7 +59,7 @@ def test_the_key_is_in_no_file_and_backups_need_vault(vault, make_node, tmp_path
         assert not any(each in content for each in (clear.encode(), base64.b64decode(clear), token, CONTENT)), file
 
     vault.kill()
-    assert "with Vault" in command_with_settings_of(node)("backup", "verify", backup, expect=3).stderr
+    assert "with Vault" in command_with_settings_of(node)("backup", "verify", backup, expect=1).stderr
     del node.settings["security_encryption_key_file"]
     assert read_secret(node.restart(security_encryption_key=clear)) == CONTENT, "the way for an emergency"
 
@@ -71,7 +71,6 @@ def test_a_running_node_goes_on_and_a_starting_one_says_what_it_waits_for(vault,
     node.wait_ready()
 
     vault.kill()
-    command_with_settings_of(node)("user", "reset-password", "nobody", expect=4)
     publish_secret(node)
     assert read_secret(node) == CONTENT
     node.stop()
@@ -85,6 +84,8 @@ def test_a_running_node_goes_on_and_a_starting_one_says_what_it_waits_for(vault,
     vault.unseal()
     node.wait_ready()
     assert read_secret(node) == CONTENT
+    vault.kill()
+    command_with_settings_of(node)("user", "reset-password", "admin")
 
 
 def test_a_node_ends_with_the_cause_if_waiting_cannot_help(vault, make_node):

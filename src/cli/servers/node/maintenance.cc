@@ -13,7 +13,7 @@ namespace cc::cli {
 namespace {
 
 Result<> node_maintenance(Session& session, const NodeOptions& options) {
-  TRY(const node::Settings settings, node_settings(options));
+  TRY(const node::Settings settings, node_settings_without_vault(options));
   const SystemClock clock;
   TRY(node::MaintenanceResult found, node::preview_maintenance(settings, clock.wall()));
   const bool gives_back = found.before.has_much_unused();
