@@ -11,7 +11,7 @@ boost::json::object stored_form(const WorkloadRule& rule) {
 }
 
 std::optional<WorkloadRule> stored_workload_rule(std::string_view secret_hash) {
-  if (!secret_hash.starts_with('{')) return std::nullopt;
+  if (!is_stored_workload_rule(secret_hash)) return std::nullopt;
   try {
     const boost::json::value stored = boost::json::parse(secret_hash);
     return WorkloadRule{.issuer = std::string(stored.at("issuer").as_string()),

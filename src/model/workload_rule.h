@@ -19,6 +19,9 @@ struct WorkloadRule {
 
 // As text, this is the AccessKey::secret_hash of a key with the rule. No secret has such a hash.
 boost::json::object stored_form(const WorkloadRule& rule);
+inline bool is_stored_workload_rule(std::string_view secret_hash) {
+  return secret_hash.starts_with('{');
+}
 // Nothing for the hash of a secret.
 std::optional<WorkloadRule> stored_workload_rule(std::string_view secret_hash);
 

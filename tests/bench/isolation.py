@@ -1,19 +1,30 @@
-"""Measures the reads of one access key while another one sends the most expensive valid requests that we know."""
+"""Measures the reads of one application while another caller sends the most expensive valid requests that we know."""
 
+import collections
+import itertools
 import multiprocessing
 import os
 import socket
 import statistics
+import threading
 import time
 
 from client import config, log_in
-from expensive_requests import FOLDER, create_application, expensive_requests, responses_to
+from expensive_requests import (
+    FOLDER,
+    create_application,
+    delegated_keys,
+    expensive_changes,
+    expensive_requests,
+    responses_to,
+)
 from harness import CONTENT, Bar, import_configs, say
 from node import Node
 
 OTHERS = 20_000  # configs that the expensive requests may not read
 CONNECTIONS = 2  # for the expensive requests; each sends the next one when it has a response
 SECONDS = 1  # of each measurement
+KEYS = 100  # of one user, each with a connection
 READ = "dev/reader/default/read.txt"
 
 
@@ -25,10 +36,10 @@ def send_repeatedly(port, key, request, begun, answered):
         answered.value += 1
 
 
-def read_milliseconds(node, key):
+def read_milliseconds(node, key, target=None, end=CONTENT):
     """99th percentile of one read in each millisecond. A read that is late because the previous one was slow counts
     from the time at which it was due: otherwise a long stall would be only one slow read."""
-    request = f"GET {config(READ)} HTTP/1.1\r\nHost: a\r\nAuthorization: Bearer {key}\r\n\r\n".encode()
+    request = f"GET {target or config(READ)} HTTP/1.1\r\nHost: a\r\nAuthorization: Bearer {key}\r\n\r\n".encode()
     took = []
     with socket.create_connection((node.host, node.port)) as connection:
         began = time.perf_counter()
@@ -39,7 +50,7 @@ def read_milliseconds(node, key):
                 due = time.perf_counter()
             connection.sendall(request)
             response = connection.recv(4096)
-            assert response.startswith(b"HTTP/1.1 200") and response.endswith(CONTENT), response
+            assert response.startswith(b"HTTP/1.1 200") and response.endswith(end), response
             took.append(time.perf_counter() - due)
             if took[-1] > SECONDS:
                 return took[-1] * 1000
@@ -89,4 +100,79 @@ def measure_isolation(folder, options):
     return bars
 
 
-MEASUREMENTS = {"isolation": measure_isolation}
+def send_with_all_keys(port, work, begun, stop, results):
+    """`work`: (key, request) for each connection."""
+    os.sched_setscheduler(0, os.SCHED_IDLE, os.sched_param(0))
+    statuses = collections.Counter()
+
+    def send(key, request):
+        for status in responses_to(request, port, key, statuses=range(200, 600)):
+            statuses[status] += 1
+
+    for each in work:
+        threading.Thread(target=send, args=each, daemon=True).start()
+    while statuses.total() < len(work) and not stop.wait(0.1):
+        pass
+    begun.set()
+    stop.wait()
+    results.put(dict(statuses))
+
+
+def measure_one_user(folder, options):
+    node = Node(folder / "one-user", server_workers=1, protocols_nacos="true").start()
+    admin = log_in(node, checked=False)
+    create_application(admin)
+    admin.publish(READ, CONTENT)
+    admin.publish("dev/reader/default/application.yaml", "a: 1\n")
+    reader = admin.post("/v1/keys", {"application": "reader"}, expect=201).json()["key"]
+    keys = delegated_keys(node, admin, "costly", KEYS, roles=("publisher",), role="publisher")
+    refused = ("GET", "/v1/configs/dev/reader/default/{n}.txt", None)  # each makes a record
+    requests = {**expensive_requests(), **expensive_changes(), "refused reads": refused}
+    loads = {"all kinds": list(requests.values())}
+    loads |= {
+        name: [requests[name]] for name in requests if name.startswith(("Spring,", "publish", "check", "refused"))
+    }
+    reads = {"a config": (), "Spring": ("/spring/dev/reader/default", b"}")}
+
+    def slowest_reads():
+        return max(
+            statistics.median(read_milliseconds(node, reader, *read) for _ in range(options.rounds))
+            for read in reads.values()
+        )
+
+    quiet, bars, secrets = slowest_reads(), [], set()
+    for number, (name, load) in enumerate(loads.items()):
+        begun, stop, results = multiprocessing.Event(), multiprocessing.Event(), multiprocessing.Queue()
+        work = list(zip(keys, itertools.cycle(load)))
+        sender = multiprocessing.Process(target=send_with_all_keys, args=(node.port, work, begun, stop, results))
+        sender.start()
+        begun.wait(10)
+        loaded = slowest_reads()
+        secret = f"dev/reader/default/secret{number}.txt"
+        admin.publish(secret, "a secret", secret="true")
+        admin.get(config(secret), query={"reveal": "true"}, expect=200)
+        secrets.add(secret)
+        stop.set()
+        statuses = results.get()
+        sender.join()
+        say(f"  {name}: {loaded:.2f} ms, {quiet:.2f} ms when quiet; responses by status: {statuses}")
+        what = f"99th percentile of reads while a user with {KEYS} access keys sends: {name}"
+        bars.append(
+            Bar(what, f"{loaded:.2f} ms", f"{quiet:.2f} ms", loaded, most=round(max(3 * quiet, 5), 1), unit="ms")
+        )
+
+    def missing():
+        return sum(
+            len(secrets - {record["target"] for record in admin.items("/v1/audit", actor="admin", action=action)})
+            for action in ("config.publish", "config.reveal")
+        )
+
+    until = time.monotonic() + 30  # records of reads reach the log a little later
+    while (lacking := missing()) and time.monotonic() < until:
+        time.sleep(0.5)
+    bars.append(Bar("audit records of another user that are missing afterwards", str(lacking), "", lacking, most=0))
+    node.stop()
+    return bars
+
+
+MEASUREMENTS = {"isolation": measure_isolation, "one-user": measure_one_user}

@@ -5,6 +5,7 @@ import json
 import time
 import urllib.parse
 
+from client import log_in
 from zip_files import zipped
 
 OWN = 5_000  # configs of the application
@@ -17,8 +18,27 @@ def create_application(admin):
     files = {f"default/{number}.txt": b"x" * 256 for number in range(OWN)}
     for name in ("application", "application-eu", "large"):
         files[f"default/{name}.yaml"] = "".join(f"{name}{number}: value\n" for number in range(KEYS)).encode()
+    files["default/application-aliases.yaml"] = aliases(5).encode()
+    files["default/application-documents.yaml"] = b"---\na: 1\n" * 9_000
     admin.post("/v1/import/dev/costly", zipped({**files, "default/small.yaml": b"a: 1\n"}), expect=200)
     return admin.post("/v1/keys", {"application": "costly"}, expect=201).json()["key"]
+
+
+def aliases(levels):
+    """A short YAML document with 9 ** levels keys. 5 levels are accepted."""
+    lines = ["l0: &l0 [" + ",".join("1" * 9) + "]"]
+    lines += [f"l{level}: &l{level} [" + ",".join([f"*l{level - 1}"] * 9) + "]" for level in range(1, levels)]
+    return "\n".join(lines) + "\n"
+
+
+def delegated_keys(node, admin, user, count, roles=("viewer",), **key):
+    """Creates a user of the application, and returns access keys that this user has created."""
+    admin.put(f"/v1/users/{user}", {"password": f"password of {user}"}, expect=201)
+    scope = {"environment": "dev", "application": "costly"}
+    for role in (*roles, "keys"):
+        admin.post(f"/v1/users/{user}/grants", {"role": role, **scope}, expect=200)
+    creator = log_in(node, user, f"password of {user}", checked=False)
+    return [creator.post("/v1/keys", {**scope, **key}, expect=201).json()["key"] for _ in range(count)]
 
 
 def transaction(verb, key, count):
@@ -44,6 +64,8 @@ def expensive_requests():
         "Spring, repeated names": ("GET", "/spring/dev/costly,costly,costly/eu,eu,eu", None),
         "Spring, past the cache": ("GET", "/spring/dev/costly/eu,p{n}", None),
         "Spring, many profiles as YAML": ("GET", f"/spring/dev/costly-{names},p{{n}},eu.yml", None),
+        "Spring, aliases": ("GET", "/spring/dev/costly/aliases,p{n}", None),
+        "Spring, many documents": ("GET", "/spring/dev/costly/documents,p{n}", None),
         "merged keys": ("GET", f"/v1/merged/dev/costly/default?resolve=true&profiles={names},p{{n}},eu", None),
         "Apollo, a new data center": ("GET", "/apollo/dev/configs/costly/default/large?dataCenter=d{n}", None),
         "Apollo, 200 unknown namespaces": (
@@ -66,12 +88,29 @@ def expensive_requests():
             "/v1/schemas/propose",
             json.dumps({"configs": ["*/*/*/small.yaml"] * 100}),
         ),
+        "schema of large configs": (
+            "POST",
+            "/v1/schemas/propose",
+            json.dumps({"configs": [FOLDER + "large.yaml"] * 5}),
+        ),
         "instances": ("GET", "/v1/instances?limit=1", None),
     }
 
 
-def responses_to(request, port, key):
-    """Sends the request again and again on one connection, and yields after each response."""
+def expensive_changes():
+    """The same for an access key that may publish."""
+    small = "".join(f"k{number}: 1\n" for number in range(90))
+    large = "".join(f"key{number}: value\n" for number in range(55_000))
+    return {
+        "publish of small YAML": ("PUT", f"/v1/configs/{FOLDER}published.yaml", small),
+        "publish of aliases": ("PUT", f"/v1/configs/{FOLDER}published.yaml", aliases(5)),
+        "check of aliases": ("POST", f"/v1/check/{FOLDER}checked.yaml", aliases(5)),
+        "check of 1 MB": ("POST", f"/v1/check/{FOLDER}checked.yaml", large),
+    }
+
+
+def responses_to(request, port, key, statuses=(200, 409)):
+    """Sends the request again and again on one connection, and yields each status. 409 is a limit."""
     method, target, body = request
     connection = http.client.HTTPConnection("127.0.0.1", port)
     headers = {"Authorization": f"Bearer {key}", "Accept-Encoding": "gzip"}
@@ -81,5 +120,5 @@ def responses_to(request, port, key):
         connection.request(method, target.replace("{n}", str(time.monotonic_ns())), body, headers)
         response = connection.getresponse()
         text = response.read()
-        assert response.status in (200, 409), f"{target[:80]}: {response.status} {text[:200]}"  # 409: a limit
-        yield
+        assert response.status in statuses, f"{target[:80]}: {response.status} {text[:200]}"
+        yield response.status

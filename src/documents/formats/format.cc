@@ -15,16 +15,19 @@
 namespace cc {
 namespace {
 
-SyntaxResult check_syntax(Format format, std::string_view content) {
+// Ordinary documents grow by a factor of 5 to 10.
+constexpr std::uint64_t kMaxFlatGrowth = 16, kMebibyteOfText = 1u << 20;
+
+SyntaxResult check_syntax(Format format, std::string_view content, FlatSize& flat) {
   switch (format) {
     case Format::properties:
-      return check_properties(content);
+      return check_properties(content, flat);
     case Format::yaml:
-      return check_yaml(content);
+      return check_yaml(content, flat);
     case Format::json:
-      return check_json(content);
+      return check_json(content, flat);
     case Format::toml:
-      return check_toml(content);
+      return check_toml(content, flat);
     case Format::xml:
       return check_xml(content);
     case Format::text:
@@ -40,17 +43,31 @@ bool is_blank_text(std::string_view content) noexcept {
   return trim(content).empty();
 }
 
+std::uint64_t parsing_cost(Format format, std::string_view content, std::uint64_t limit) {
+  FlatSize flat;
+  if (content.starts_with(kByteOrderMark)) content.remove_prefix(kByteOrderMark.size());
+  const bool is_measured = format != Format::xml && content.size() <= limit &&
+                           find_invalid_utf8(content) == std::string_view::npos && !check_syntax(format, content, flat);
+  return std::max<std::uint64_t>(content.size(), is_measured ? flat.bytes / kMaxFlatGrowth : 0);
+}
+
+bool is_quick_to_parse(std::string_view content) noexcept {
+  constexpr std::size_t kLargestQuick = 2048;
+  return content.size() <= kLargestQuick && !(content.contains('&') && content.contains('*'));
+}
+
 bool is_json_with_comments(std::string_view content) {
   if (content.starts_with(kByteOrderMark)) content.remove_prefix(kByteOrderMark.size());
   // A trailing comma without a comment is probably a mistake, so the content is not treated as JSON with comments.
+  FlatSize unused;
   return (content.contains("//") || content.contains("/*")) && find_invalid_utf8(content) == std::string_view::npos &&
-         !check_json(content, true) && check_json(content);
+         !check_json(content, unused, true) && check_json(content, unused);
 }
 
 namespace {
 
 // The checker is a parameter, so that config-center-agent links only that of YAML.
-Result<> check_content(std::string_view content, const std::function<SyntaxResult(std::string_view)>& check_body) {
+Result<> check_content(std::string_view content, const std::function<SyntaxResult(std::string_view, FlatSize&)>& check_body) {
   const std::size_t mark = content.starts_with(kByteOrderMark) ? kByteOrderMark.size() : 0;
   const std::string_view body = content.substr(mark);
   SyntaxResult verdict;
@@ -58,7 +75,11 @@ Result<> check_content(std::string_view content, const std::function<SyntaxResul
     const std::string byte = fmt::format("{:02X}", static_cast<unsigned char>(body[at]));
     verdict = SyntaxError{at, errors::SyntaxNotUtf8{.byte = byte, .offset = mark + at}};
   } else {
-    verdict = check_body(body);
+    FlatSize flat;
+    verdict = check_body(body, flat);
+    const std::uint64_t limit = kMaxFlatGrowth * std::max<std::uint64_t>(body.size(), kMebibyteOfText);
+    if (!verdict && flat.bytes > limit)
+      verdict = SyntaxError{0, errors::FlatSizeTooLarge{.size = format_size(flat.bytes), .limit = format_size(limit)}};
   }
   if (!verdict) return {};
   const Position position = position_of(body, verdict->offset);
@@ -71,11 +92,11 @@ Result<> check_content(std::string_view content, const std::function<SyntaxResul
 }  // namespace
 
 Result<> check_format(Format format, std::string_view content) {
-  return check_content(content, [&](std::string_view body) { return check_syntax(format, body); });
+  return check_content(content, [&](std::string_view body, FlatSize& flat) { return check_syntax(format, body, flat); });
 }
 
 Result<> visit_yaml(std::string_view content, YamlVisitor& nodes) {
-  return check_content(content, [&](std::string_view body) { return check_yaml(body, &nodes); });
+  return check_content(content, [&](std::string_view body, FlatSize& flat) { return check_yaml(body, flat, &nodes); });
 }
 
 }  // namespace cc

@@ -3,7 +3,7 @@
 //
 //   all         valid UTF-8 (text included); CRLF, and a final newline or none, are kept; a byte order mark at
 //               the start is kept, and skipped while parsing; at most 100 levels of nesting; empty is valid except
-//               in json and xml
+//               in json and xml; the flat size (flat_size.h) is at most 16 MiB, or 16 times the size of the text
 //   yaml        several documents, anchors, aliases and merge keys are valid. Rejected: a duplicate key in one
 //               mapping, tabs as indentation, an alias inside its own node, aliases that would expand to more than
 //               10 MiB (they are never expanded)
@@ -13,6 +13,7 @@
 //   properties  java.util.Properties; a malformed \uXXXX is rejected; of duplicate keys the last wins, as in Java
 #pragma once
 
+#include <cstdint>
 #include <string_view>
 
 #include "base/result.h"
@@ -24,6 +25,12 @@ namespace cc {
 // {"line":3,"column":5,"reason":"duplicate key …"}; lines and columns count from 1, columns in code points without the
 // byte order mark. The caller adds the config's name as context.
 Result<> check_format(Format format, std::string_view content);
+
+// The work and memory of parsing, for all budgets: the size of an ordinary text that costs as much. That is more than
+// the size of `content` if it expands. Parses it, unless it is larger than `limit`.
+std::uint64_t parsing_cost(Format format, std::string_view content, std::uint64_t limit);
+// Whether an I/O thread may parse it in any format: it is short, and has no aliases.
+bool is_quick_to_parse(std::string_view content) noexcept;
 
 // Valid JSON except for comments and trailing commas. Some readers accept these: .NET, TypeScript, VS Code.
 bool is_json_with_comments(std::string_view content);

@@ -8,6 +8,7 @@
 #include <string_view>
 
 #include "base/error.h"
+#include "documents/formats/flat_size.h"
 
 namespace cc {
 
@@ -21,10 +22,11 @@ struct SyntaxError {
 };
 using SyntaxResult = std::optional<SyntaxError>;
 
-SyntaxResult check_properties(std::string_view content);
-SyntaxResult check_yaml(std::string_view content, YamlVisitor* nodes = nullptr);
-SyntaxResult check_json(std::string_view content, bool with_comments = false);  // accepts trailing commas, too
-SyntaxResult check_toml(std::string_view content);
+// They set `flat` for a valid content. It may lack the texts of values that are written only once.
+SyntaxResult check_properties(std::string_view content, FlatSize& flat);
+SyntaxResult check_yaml(std::string_view content, FlatSize& flat, YamlVisitor* nodes = nullptr);
+SyntaxResult check_json(std::string_view content, FlatSize& flat, bool with_comments = false);  // and trailing commas
+SyntaxResult check_toml(std::string_view content, FlatSize& flat);
 SyntaxResult check_xml(std::string_view content);
 
 // Counted from 1, columns in code points. A line ends with \n, \r\n or \r.

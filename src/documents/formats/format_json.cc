@@ -29,13 +29,16 @@ class Keys {
   };
   std::optional<Duplicate> duplicate;
 
+  FlatSize flat;  // of the document, when it is complete
+
   bool on_object_begin(json::error_code&) {
     open_.emplace_back();
+    collections_.emplace_back();
     return true;
   }
   bool on_object_end(std::size_t, json::error_code&) {
     open_.pop_back();
-    return true;
+    return end_collection();
   }
   bool on_key_part(json::string_view part, std::size_t, json::error_code&) {
     key_.append(part.data(), part.size());
@@ -43,6 +46,7 @@ class Keys {
   }
   bool on_key(json::string_view part, std::size_t, json::error_code& error) {
     key_.append(part.data(), part.size());
+    collections_.back().key_size = key_.size();
     const auto [seen, is_new] = open_.back().try_emplace(std::move(key_), count_);
     key_.clear();
     if (!is_new) {
@@ -55,20 +59,43 @@ class Keys {
 
   bool on_document_begin(json::error_code&) { return true; }
   bool on_document_end(json::error_code&) { return true; }
-  bool on_array_begin(json::error_code&) { return true; }
-  bool on_array_end(std::size_t, json::error_code&) { return true; }
+  bool on_array_begin(json::error_code&) {
+    collections_.emplace_back();
+    return true;
+  }
+  bool on_array_end(std::size_t, json::error_code&) { return end_collection(); }
   bool on_string_part(json::string_view, std::size_t, json::error_code&) { return true; }
-  bool on_string(json::string_view, std::size_t, json::error_code&) { return true; }
+  bool on_string(json::string_view, std::size_t, json::error_code&) { return add_value({}); }
   bool on_number_part(json::string_view, json::error_code&) { return true; }
-  bool on_int64(std::int64_t, json::string_view, json::error_code&) { return true; }
-  bool on_uint64(std::uint64_t, json::string_view, json::error_code&) { return true; }
-  bool on_double(double, json::string_view, json::error_code&) { return true; }
-  bool on_bool(bool, json::error_code&) { return true; }
-  bool on_null(json::error_code&) { return true; }
+  bool on_int64(std::int64_t, json::string_view, json::error_code&) { return add_value({}); }
+  bool on_uint64(std::uint64_t, json::string_view, json::error_code&) { return add_value({}); }
+  bool on_double(double, json::string_view, json::error_code&) { return add_value({}); }
+  bool on_bool(bool, json::error_code&) { return add_value({}); }
+  bool on_null(json::error_code&) { return add_value({}); }
   bool on_comment_part(json::string_view, json::error_code&) { return true; }
   bool on_comment(json::string_view, json::error_code&) { return true; }
 
  private:
+  struct Collection {
+    FlatSize flat;
+    std::size_t key_size = FlatSize::kIndex;  // of the next value
+  };
+
+  bool add_value(const FlatSize& value) {
+    if (collections_.empty()) {
+      flat = value;
+    } else {
+      collections_.back().flat.add(collections_.back().key_size, value);
+    }
+    return true;
+  }
+  bool end_collection() {
+    const FlatSize closed = collections_.back().flat;
+    collections_.pop_back();
+    return add_value(closed);
+  }
+
+  std::vector<Collection> collections_;                                 // the open ones
   std::vector<std::map<std::string, std::size_t, std::less<>>> open_;  // per object: key → its number
   std::string key_;
   std::size_t count_ = 0;
@@ -107,7 +134,7 @@ Phrase json_problem(std::string_view content, std::size_t at, const json::error_
 
 }  // namespace
 
-SyntaxResult check_json(std::string_view content, bool with_comments) {
+SyntaxResult check_json(std::string_view content, FlatSize& flat, bool with_comments) {
   if (content.find_first_not_of(" \t\r\n") == std::string_view::npos) {
     return SyntaxError{content.size(), errors::JsonEmpty{}};
   }
@@ -125,6 +152,7 @@ SyntaxResult check_json(std::string_view content, bool with_comments) {
   if (!error && at < content.size()) error = json::error::extra_data;
   if (error == json::error::extra_data) at = content.find_first_not_of(" \t\r\n", at);
   if (error) return SyntaxError{at, json_problem(content, at, error)};
+  flat = parser.handler().flat;
   return std::nullopt;
 }
 

@@ -1,5 +1,7 @@
 // The syntax of java.util.Properties accepts almost any text: only a malformed \uXXXX is rejected.
+#include <algorithm>
 #include <cctype>
+#include <cstdint>
 
 #include "documents/formats/errors.h"
 #include "documents/formats/format_check.h"
@@ -45,10 +47,15 @@ class LogicalLine {
   std::size_t at_;
 };
 
+// `key[]=a,b` is a list, and each item repeats the key. An escape can stand for the bracket.
+void add_property(FlatSize& flat, std::string_view key, std::size_t commas) {
+  const std::uint64_t items = key.ends_with(']') || key.contains('\\') ? commas + 1 : 1;
+  flat.add(key.size() + (items > 1 ? FlatSize::kIndex : 0), {.keys = items, .bytes = items * FlatSize::kPerKey});
+}
+
 }  // namespace
 
-SyntaxResult check_properties(std::string_view content) {
-  if (!content.contains("\\u")) return std::nullopt;
+SyntaxResult check_properties(std::string_view content, FlatSize& flat) {
   std::size_t at = 0;
   while (at < content.size()) {
     while (at < content.size() && (is_blank(content[at]) || ends_line(content[at])))
@@ -60,9 +67,13 @@ SyntaxResult check_properties(std::string_view content) {
       continue;
     }
     LogicalLine line(content, at);
+    std::size_t end_of_key = std::string_view::npos, commas = 0;
     while (!line.done()) {
       const std::size_t start = line.at();
-      if (content.substr(start, 2) != "\\u") {
+      const char c = line.peek();
+      if (c == '=' || c == ':' || is_blank(c)) end_of_key = std::min(end_of_key, start);
+      if (c == ',') ++commas;
+      if (c != '\\' || content.substr(start, 2) != "\\u") {
         line.next();
         continue;
       }
@@ -74,6 +85,7 @@ SyntaxResult check_properties(std::string_view content) {
         line.next();
       }
     }
+    add_property(flat, content.substr(at, std::min(end_of_key, line.at()) - at), commas);
     at = line.at();
   }
   return std::nullopt;

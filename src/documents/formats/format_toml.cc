@@ -116,12 +116,27 @@ SyntaxResult measure(std::string_view content) {
   return std::nullopt;
 }
 
+FlatSize flat_size_of_toml(const toml::node& node) {
+  FlatSize flat;
+  if (const toml::table* const table = node.as_table()) {
+    for (auto&& [key, value] : *table)
+      flat.add(key.length(), flat_size_of_toml(value));
+  } else if (const toml::array* const array = node.as_array()) {
+    for (const toml::node& item : *array)
+      flat.add(FlatSize::kIndex, flat_size_of_toml(item));
+  }
+  return flat;
+}
+
 }  // namespace
 
-SyntaxResult check_toml(std::string_view content) {
+SyntaxResult check_toml(std::string_view content, FlatSize& flat) {
   if (SyntaxResult refusal = measure(content)) return refusal;
   const toml::parse_result parsed = toml::parse(content);
-  if (parsed) return std::nullopt;
+  if (parsed) {
+    flat = flat_size_of_toml(parsed.table());
+    return std::nullopt;
+  }
   std::string_view reason = parsed.error().description();
   if (reason.starts_with("Error while parsing ")) reason.remove_prefix(reason.find(": ") + 2);
   return SyntaxError{offset_of(content, parsed.error().source().begin),

@@ -40,6 +40,7 @@ class Checker : public YAML::EventHandler {
         nodes_(nodes),
         has_directive_(content.starts_with('%') || content.contains("\n%") || content.contains("\r%")) {}
 
+  const FlatSize& flat_size() const { return flat_; }
   // The parser has reported everything before this offset.
   std::size_t passed_until() const { return passed_until_; }
 
@@ -91,9 +92,9 @@ class Checker : public YAML::EventHandler {
     if (added_ > kLargestExpansion) stop(at, errors::YamlAliasesTooLarge{.mebibytes = kLargestExpansion >> 20});
     if (open_.size() + target.depth > kDeepest) stop(at, errors::YamlAliasesTooDeep{.limit = kDeepest});
     if (target.is_scalar) {
-      node(at, target.size, 0, target.text, true);
+      node(at, target.size, target.flat, 0, target.text, true);
     } else {
-      node(at, target.size, target.depth, std::nullopt, false);
+      node(at, target.size, target.flat, target.depth, std::nullopt, false);
     }
   }
   void OnSequenceStart(const YAML::Mark& mark, const std::string& tag, YAML::anchor_t anchor,
@@ -141,6 +142,7 @@ class Checker : public YAML::EventHandler {
     bool is_scalar = false;
     Key text;
     std::size_t size = 0, depth = 0;
+    FlatSize flat{};
   };
   struct Open {
     std::size_t offset;
@@ -150,6 +152,8 @@ class Checker : public YAML::EventHandler {
     std::size_t key_offset = std::string_view::npos;  // offset of the last key that is not null
     std::map<Key, std::size_t> keys{};                // key → offset
     std::size_t size = 1, depth = 1;                  // including expanded aliases, so far
+    FlatSize flat{};
+    std::size_t key_size = FlatSize::kIndex;  // of the next value
   };
 
   std::size_t offset(const YAML::Mark& mark) {
@@ -226,18 +230,25 @@ class Checker : public YAML::EventHandler {
 
   void scalar(std::size_t at, YAML::anchor_t anchor, Key text) {
     const std::size_t size = 1 + (text ? text->size() : 0);
-    if (anchor != YAML::NullAnchor) anchors_[anchor] = {true, true, text, size, 0};
-    node(at, size, 0, std::move(text), true);
+    const FlatSize flat{.bytes = FlatSize::kPerKey + size};
+    if (anchor != YAML::NullAnchor) anchors_[anchor] = {true, true, text, size, 0, flat};
+    node(at, size, flat, 0, std::move(text), true);
   }
 
   // Called for each complete node: counts it in the collection around it, and checks whether a key is a duplicate.
-  void node(std::size_t at, std::size_t size, std::size_t depth, Key text, bool is_scalar) {
-    if (open_.empty()) return;
+  void node(std::size_t at, std::size_t size, const FlatSize& flat, std::size_t depth, Key text, bool is_scalar) {
+    if (open_.empty()) {
+      flat_.bytes += flat.bytes + 2 * FlatSize::kPerKey;  // a document has its own lists
+      return;
+    }
     Open& around = open_.back();
     around.size = std::min(around.size + size, kLargestExpansion + 1);
     around.depth = std::max(around.depth, depth + 1);
     if (around.is_map && around.key_is_next) {
       around.key_offset = is_scalar && !text ? std::string_view::npos : at;
+      around.key_size = size;
+    } else {
+      around.flat.add(around.key_size, flat);
     }
     if (around.is_map && around.key_is_next && is_scalar) {
       const auto [first, is_new] = around.keys.try_emplace(std::move(text), at);
@@ -261,9 +272,9 @@ class Checker : public YAML::EventHandler {
     const Open closed = std::move(open_.back());
     open_.pop_back();
     if (closed.anchor != YAML::NullAnchor) {
-      anchors_[closed.anchor] = {true, false, std::nullopt, closed.size, closed.depth};
+      anchors_[closed.anchor] = {true, false, std::nullopt, closed.size, closed.depth, closed.flat};
     }
-    node(closed.offset, closed.size, closed.depth, std::nullopt, false);
+    node(closed.offset, closed.size, closed.flat, closed.depth, std::nullopt, false);
     if (nodes_ != nullptr) nodes_->end();
   }
 
@@ -277,6 +288,7 @@ class Checker : public YAML::EventHandler {
   std::vector<Open> open_;
   std::map<YAML::anchor_t, Anchored> anchors_;
   std::size_t added_ = 0;  // size added by aliases
+  FlatSize flat_;          // of the complete documents
 };
 
 // Passes the content to the parser in pieces, and stops the parser if it has read too far ahead of its events. The
@@ -354,7 +366,7 @@ Phrase clearer(const std::string& reason) {
 }
 
 // `blanks`: see Feed.
-SyntaxResult check_nodes(std::string_view content, YamlVisitor* nodes, const std::vector<std::size_t>& blanks) {
+SyntaxResult check_nodes(std::string_view content, FlatSize& flat, YamlVisitor* nodes, const std::vector<std::size_t>& blanks) {
   try {
     Checker checker(content, nodes);
     Feed feed(content, checker, blanks);
@@ -364,6 +376,7 @@ SyntaxResult check_nodes(std::string_view content, YamlVisitor* nodes, const std
     }
     checker.check_last_quotation_mark();
     checker.check_directives(content.size());
+    flat = checker.flat_size();
   } catch (const Stop& stop) {
     return stop.refusal;
   } catch (const YAML::DeepRecursion& error) {
@@ -377,7 +390,7 @@ SyntaxResult check_nodes(std::string_view content, YamlVisitor* nodes, const std
 
 }  // namespace
 
-SyntaxResult check_yaml(std::string_view content, YamlVisitor* nodes) {
+SyntaxResult check_yaml(std::string_view content, FlatSize& flat, YamlVisitor* nodes) {
   // YAML allows no control characters; yaml-cpp would treat U+0004 as the end, and U+0000 as another encoding.
   if (const std::size_t at = find_control_character(content); at != std::string_view::npos) {
     return SyntaxError{at, control_character(content[at])};
@@ -386,11 +399,11 @@ SyntaxResult check_yaml(std::string_view content, YamlVisitor* nodes) {
     return SyntaxError{at, errors::YamlForbiddenCharacter{}};
   }
   const std::vector<std::size_t> blanks = blanks_before_block_texts(content);
-  if (blanks.empty()) return check_nodes(content, nodes, blanks);
+  if (blanks.empty()) return check_nodes(content, flat, nodes, blanks);
   // Tabs in the middle of a text do not matter to find out which of the blanks are before a node.
   BlanksBeforeNodes before_nodes(blanks);
-  if (auto wrong = check_nodes(content, &before_nodes, blanks)) return wrong;
-  return check_nodes(content, nodes, before_nodes.found());
+  if (auto wrong = check_nodes(content, flat, &before_nodes, blanks)) return wrong;
+  return check_nodes(content, flat, nodes, before_nodes.found());
 }
 
 }  // namespace cc

@@ -125,7 +125,7 @@ std::string for_yaml_parser(std::string_view content) {
   std::string out(content);
   if (const auto blanks = blanks_before_block_texts(content); !blanks.empty()) {
     BlanksBeforeNodes nodes(blanks);
-    if (!check_yaml(content, &nodes)) {
+    if (FlatSize unused; !check_yaml(content, unused, &nodes)) {
       for (const std::size_t at : nodes.found())
         out[at] = '\t';
     }

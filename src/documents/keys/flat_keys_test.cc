@@ -122,7 +122,6 @@ TEST(FlatKeysTest, RejectDocumentsThatWouldExhaustTheMemory) {
   for (int i = 0; i < 1000; ++i)
     json += ",\"k" + std::to_string(i) + "\":1";
   json += "}}";
-  ASSERT_TRUE(check_format(Format::json, json));
   const auto flat = flatten(Format::json, json);
   ASSERT_FALSE(flat);
   EXPECT_EQ(flat.error().code, Code::exhausted);

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "base/text/text.h"
+#include "documents/formats/format.h"
 #include "documents/keys/changed_keys.h"
 
 namespace cc {
@@ -27,12 +28,14 @@ std::size_t bytes_of_changes(const std::vector<ChangedKey>& changes) {
 }  // namespace
 
 void KeySummarizer::add(Format old_format, std::string_view before, Format new_format, std::string_view after) {
-  if (std::max(before.size(), after.size()) > kLargestSummarized || bytes_ > kMaxSummarizedBytes) {
+  const std::uint64_t limit = bytes_ > kMaxSummarizedBytes ? 0 : kLargestSummarized;
+  const std::uint64_t old_cost = parsing_cost(old_format, before, limit), new_cost = parsing_cost(new_format, after, limit);
+  if (std::max(old_cost, new_cost) > limit) {
     add_other();
     return;
   }
   auto changes = changed_keys(old_format, before, new_format, after).value_or(std::vector<ChangedKey>());
-  bytes_ += before.size() + after.size() + bytes_of_changes(changes);
+  bytes_ += old_cost + new_cost + bytes_of_changes(changes);
   if (changes.empty() || bytes_ > kMaxSummarizedBytes) {
     add_other();
     return;

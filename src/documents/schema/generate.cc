@@ -155,14 +155,16 @@ class Proposal {
 
 }  // namespace
 
-Result<std::string> propose(std::span<const Sample> samples) {
+Result<std::string> propose(std::span<const Sample> samples, const Deadline& until) {
   Shape shape;
   Proposal proposal;
   for (const Sample& sample : samples) {
     for_each_reading(sample.format, sample.content, sample.readers, [&](const DocumentTree& tree) {
       proposal.add(tree, shape);
-      return true;
+      return !until.passed();
     });
+    if (until.passed()) return fail(errors::SchemaSamplesTimeout{});
+    if (proposal.is_too_large()) break;
   }
   if (shape.objects == 0) {
     return fail(errors::SchemaSamplesHaveNoKeys{});

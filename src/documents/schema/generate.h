@@ -6,6 +6,7 @@
 #include <string>
 #include <string_view>
 
+#include "base/async/deadline.h"
 #include "base/result.h"
 #include "documents/lint/reader.h"
 #include "model/types.h"
@@ -19,7 +20,7 @@ struct Sample {
 };
 
 // Returns the schema as JSON. It contains keys and types, but no values of the samples. Returns exhausted if
-// Schema::parse() would refuse it, and invalid_argument if no sample is an object.
-Result<std::string> propose(std::span<const Sample> samples);
+// Schema::parse() would refuse it, and invalid_argument if no sample is an object. timeout when `until` has passed.
+Result<std::string> propose(std::span<const Sample> samples, const Deadline& until = {});
 
 }  // namespace cc::schema

@@ -1,5 +1,6 @@
 #include "documents/schema/generate.h"
 
+#include <chrono>
 #include <vector>
 
 #include <gtest/gtest.h>
@@ -65,6 +66,12 @@ TEST(Propose, RejectsDeeplyNestedConfigs) {
 TEST(Propose, RejectsConfigsWithoutKeys) {
   EXPECT_EQ(propose(std::vector<Sample>{{Format::yaml, "[1]"}}).error().code, Code::invalid_argument);
   EXPECT_EQ(propose(std::vector<Sample>{}).error().code, Code::invalid_argument);
+}
+
+TEST(Propose, EndsAtItsDeadline) {
+  const ManualClock clock;
+  const Deadline passed(clock, clock.now() - std::chrono::seconds(1));
+  EXPECT_EQ(propose(std::vector<Sample>{{Format::json, R"({"a":1})"}}, passed).error().code, Code::timeout);
 }
 
 }  // namespace

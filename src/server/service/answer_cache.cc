@@ -273,32 +273,33 @@ AnswerPtr find_answer(Context& context, const AnswerKey& key) {
 
 // A request claims a large answer only when it has its turn on the workers. Otherwise a caller with a long queue would
 // delay all others who need the same answer.
-Task<Result<AnswerPtr>> shared_answer(Context& context, std::string_view maker, const AnswerKey& key,
+Task<Result<AnswerPtr>> shared_answer(Context& context, const identity::Owner& maker, const AnswerKey& key,
                                       std::uint64_t work, const MakeAnswer& make) {
   AnswerCache::Impl& cache = *context.answer_cache.impl_;
   const bool is_large = work >= kLargeResponse;
+  const bool needs_turn = is_large || context.thread_time.is_used_up(context.clock, maker);
   const Mono deadline = context.clock.now() + context.timeout;
   std::optional<ResponseTurn> turn;
   for (;;) {
-    auto found = cache.find_or_join(key, context.io, !is_large || turn.has_value());
+    auto found = cache.find_or_join(key, context.io, !needs_turn || turn.has_value());
     if (found.claimed) break;
     if (found.waiters) {
       turn.reset();
       co_await found.waiters->timer.async_wait(asio::as_tuple(asio::deferred));
       found.entry = found.waiters->made;
     } else if (!found.entry) {
-      CO_TRYV(co_await turn.emplace(context, maker).wait(deadline));
+      CO_TRYV(co_await turn.emplace(context, maker).wait_and_yield(deadline));
     }
     if (found.entry) {
       count_answer_hit(context.answer_reader, *found.entry);
       co_return answer_in(std::move(found.entry));
     }
   }
-  AnswerCache::Impl::Claim claim(cache, key, maker);
+  AnswerCache::Impl::Claim claim(cache, key, maker.text());
   if (is_large) {
     CO_TRYV(co_await turn->run([&] { claim.make(make); }));
   } else {
-    claim.make(make);
+    context.thread_time.run(context.clock, maker, [&] { claim.make(make); });
   }
   co_return answer_in(claim.made());
 }

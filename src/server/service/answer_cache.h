@@ -1,9 +1,9 @@
 // Answers that are merged, encoded or compressed: each is made once, and shared by all clients and I/O threads.
 //
-//   CO_TRY(const ReleasePtr release, reveal(context, call, found));  // rights and audit: for each request
+//   CO_TRY(const ReleasePtr release, reveal(context, call, found));  // opens it: for each request
 //   AnswerKey key("my form");
 //   key.add(parameter).add_source(release.get());
-//   CO_TRY(const AnswerPtr answer, co_await shared_answer(context, call.caller->name, key, release->content.size(),
+//   CO_TRY(const AnswerPtr answer, co_await shared_answer(context, call.owner(), key, release->content.size(),
 //                                                         [&]() -> Result<MadeAnswer> { return
 //                                                         MadeAnswer{encode(*release)};
 //                                                         }));
@@ -20,10 +20,10 @@
 #include <functional>
 #include <memory>
 #include <string>
-#include <string_view>
 
 #include "base/async/task.h"
 #include "base/result.h"
+#include "server/identity/owner.h"
 #include "server/service/answer_key.h"
 
 namespace cc::service {
@@ -39,12 +39,12 @@ using AnswerPtr = std::shared_ptr<const MadeAnswer>;
 using MakeAnswer = std::function<Result<MadeAnswer>()>;
 
 // The answer with this key. If there is none, one request calls `make`, and the others with this key wait for it, on
-// all threads. `work`: as for run_response_work(). `maker`: the name of the caller, whose share of the workers and of
-// the memory is used; kMadeForAll if the key has no text that a caller can choose.
-// timeout if the maker's other large answers take longer than a request may.
-Task<Result<AnswerPtr>> shared_answer(Context& context, std::string_view maker, const AnswerKey& key,
+// all threads. `work`: the estimated size of the answer; from kLargeResponse on, a worker makes it. `maker`: whose
+// share of the workers and of the memory is used; kMadeForAll if the key has no text that a caller can choose. timeout
+// if the maker's other large answers take longer than a request may.
+Task<Result<AnswerPtr>> shared_answer(Context& context, const identity::Owner& maker, const AnswerKey& key,
                                       std::uint64_t work, const MakeAnswer& make);
-inline constexpr std::string_view kMadeForAll;
+inline const identity::Owner kMadeForAll;
 // A smaller content is encoded in less time than its answer is found. In bytes.
 inline constexpr std::size_t kLargestUnshared = 512;
 // Null unless shared_answer() would return an answer at once.
@@ -84,7 +84,7 @@ class AnswerCache {
   Statistics statistics() const;
 
  private:
-  friend Task<Result<AnswerPtr>> shared_answer(Context&, std::string_view, const AnswerKey&, std::uint64_t,
+  friend Task<Result<AnswerPtr>> shared_answer(Context&, const identity::Owner&, const AnswerKey&, std::uint64_t,
                                                const MakeAnswer&);
   friend AnswerPtr find_answer(Context&, const AnswerKey&);
   class Impl;

@@ -56,7 +56,7 @@ class AnswerCacheTest : public testing::Test {
  protected:
   static Task<Result<AnswerPtr>> ask(Context& context, std::string maker, AnswerKey key, std::uint64_t work,
                                      MakeAnswer make) {
-    co_return co_await shared_answer(context, maker, key, work, make);
+    co_return co_await shared_answer(context, identity::Owner::of_user(maker), key, work, make);
   }
   AnswerPtr get(const std::string& maker, const AnswerKey& key, std::size_t size = 10) {
     return node

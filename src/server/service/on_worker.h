@@ -5,15 +5,14 @@
 //   CO_TRY(auto sums, co_await on_worker(context, call, Work::parse,
 //                                        [&](const Deadline& until) { return check(files, until); }));
 //
-// The queues are limited: when one is full, the request fails immediately with `exhausted`. Work that has not started
-// at the request's deadline is not started: `timeout`, and nothing was done. Running work gets the deadline, at which
+// The queues are limited: when one is full, the request fails immediately with `exhausted`. A request whose work still
+// waits at its deadline ends then: `timeout`, and nothing was done. Running work gets the deadline, at which
 // SQL queries are interrupted. When the client disconnects or the node stops, the request is cancelled, which ends the
-// deadline early. One caller can take neither all threads nor all places of a queue.
+// deadline early. One owner can take neither all threads nor all places of a queue.
 #pragma once
 
 #include <functional>
 #include <optional>
-#include <string>
 #include <type_traits>
 #include <utility>
 
@@ -28,19 +27,16 @@ namespace cc::service {
 // One task in the queues of an I/O thread. Its destructor releases the place.
 class WorkerSlot {
  public:
-  // exhausted when `max` places are taken.
-  static Result<WorkerSlot> take(unsigned& taken, unsigned max);
-  // For a task of this type. A queue that one caller has filled still has room for the others.
-  static Result<WorkerSlot> take(Context& context, Work kind, const std::string& caller);
-  WorkerSlot(WorkerSlot&& other) noexcept : taken_(std::exchange(other.taken_, nullptr)) {}
+  // exhausted when `max` places are taken. A full queue still has room for owners with few places, up to twice `max`.
+  static Result<WorkerSlot> take(QueuePlaces& places, unsigned max, const identity::Owner& owner);
+  WorkerSlot(WorkerSlot&& other) noexcept : places_(std::exchange(other.places_, nullptr)), own_(other.own_) {}
   WorkerSlot& operator=(WorkerSlot&&) = delete;
-  ~WorkerSlot() {
-    if (taken_ != nullptr) --*taken_;
-  }
+  ~WorkerSlot();
 
  private:
-  explicit WorkerSlot(unsigned& taken) : taken_(&taken) { ++taken; }
-  unsigned* taken_;
+  WorkerSlot(QueuePlaces& places, const identity::Owner& owner);
+  QueuePlaces* places_;
+  decltype(QueuePlaces::by_owner)::iterator own_;
 };
 
 Error out_of_memory();

@@ -82,6 +82,33 @@ TEST_F(OnWorker, DoesNotStartAJobAfterItsDeadline) {
   EXPECT_EQ(begun, 1);
 }
 
+TEST_F(OnWorker, EndsAWaitingRequestAtItsDeadline) {
+  occupy_searches();
+  Call hurried = call, in_pool = node.nobody();
+  hurried.deadline = in_pool.deadline = node.clock().now() + 1ms;
+  in_pool.address = "192.0.2.99";
+  EXPECT_EQ(start(Work::scan, hurried)->value().error().code, Code::timeout);
+  EXPECT_EQ(start(Work::scan, in_pool)->value().error().code, Code::timeout);
+  release();
+  EXPECT_EQ(start(Work::scan, call)->value().value(), 1) << "they were never started";
+}
+
+TEST_F(OnWorker, GivesAllKeysOfAnOwnerOneShare) {
+  std::vector<Call> by_keys(2, call);
+  for (Call& each : by_keys) {
+    each.caller = std::make_shared<const identity::Caller>(
+        identity::Caller{.kind = identity::Caller::Kind::access_key,
+                         .name = "key:" + std::to_string(occupants.size()),
+                         .key_owner = identity::Owner::of_user("ann")});
+    occupants.push_back(node.start(on_worker(node.context(), each, Work::parse, [this](const Deadline&) -> Result<int> {
+      held.wait();
+      return 0;
+    })));
+  }
+  EXPECT_TRUE(start(Work::parse, call)->value());
+  release();
+}
+
 TEST_F(OnWorker, DoesNotStartTheJobOfADisconnectedClient) {
   occupy_searches();
   const auto left = start(Work::scan, call);

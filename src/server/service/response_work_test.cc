@@ -1,8 +1,10 @@
 #include "server/service/response_work.h"
 
-#include <atomic>
+#include <chrono>
+#include <functional>
 #include <future>
-#include <thread>
+#include <string>
+#include <utility>
 
 #include <gmock/gmock.h>
 
@@ -11,38 +13,52 @@
 namespace cc::service {
 namespace {
 
-TEST(ResponseWork, RunsOnAWorkerOnlyIfItIsLarge) {
-  TestNode node;
-  const Call call = node.admin();
-  std::thread::id ran;
-  const auto job = [&] { ran = std::this_thread::get_id(); };
-  ASSERT_TRUE(node.run(run_response_work(node.context(), call, kLargeResponse - 1, job)));
-  EXPECT_EQ(ran, std::this_thread::get_id());
-  ASSERT_TRUE(node.run(run_response_work(node.context(), call, kLargeResponse, job)));
-  EXPECT_NE(ran, std::this_thread::get_id());
+Task<Result<>> run_in_turn(Context& context, identity::Owner owner, Mono deadline, std::function<void()> job) {
+  ResponseTurn turn(context, owner);
+  CO_TRYV(co_await turn.wait(deadline));
+  co_return co_await turn.run(std::move(job));
 }
 
-TEST(ResponseWork, GivesEachCallerOnePlaceOnTheWorkers) {
+TEST(ResponseWork, GivesEachOwnerOnePlaceOnTheWorkers) {
   TestNode node;
-  const Call call = node.admin();
-  Call late = call;
-  late.deadline = node.clock().now();
+  const auto ann = identity::Owner::of_user("ann"), bob = identity::Owner::of_user("bob");
+  const Mono now = node.clock().now(), later = now + std::chrono::minutes(1);
   std::promise<void> finish;
   const std::future<void> finished = finish.get_future();
-  std::atomic<int> begun = 0;
-  const auto first = node.start(run_response_work(node.context(), call, kLargeResponse, [&] {
-    ++begun;
-    finished.wait();
-  }));
-  const auto second = node.start(run_response_work(node.context(), call, kLargeResponse, [&] { ++begun; }));
-  const auto refused = node.run(run_response_work(node.context(), late, kLargeResponse, [&] { ++begun; }));
+  const auto first = node.start(run_in_turn(node.context(), ann, later, [&] { finished.wait(); }));
+  const auto second = node.start(run_in_turn(node.context(), ann, later, [] {}));
+  const auto refused = node.run(run_in_turn(node.context(), ann, now, [] {}));
   EXPECT_TRUE(!refused && refused.error().code == Code::timeout);
+  EXPECT_TRUE(node.run(run_in_turn(node.context(), bob, later, [] {}))) << "another owner does not wait";
   EXPECT_FALSE(second->done());
   finish.set_value();
   EXPECT_TRUE(first->value());
   EXPECT_TRUE(second->value());
-  EXPECT_EQ(begun.load(), 2);
   EXPECT_TRUE(node.context().response_queues.empty());
+}
+
+TEST(ShortWork, LetsOthersGoFirstWhenTheTimeOfItsOwnerIsUsedUp) {
+  TestNode node;
+  Context& context = node.context();
+  const Call busy = node.admin(), other = node.nobody();
+  ASSERT_TRUE(node.run(run_short_work(context, busy, [&] { node.clock().advance(std::chrono::milliseconds(10)); })));
+  ASSERT_TRUE(context.thread_time.is_used_up(node.clock(), busy.owner()));
+  EXPECT_FALSE(context.thread_time.is_used_up(node.clock(), other.owner()));
+
+  std::string order;
+  TaskGroup requests(context.io.get_executor());
+  const auto request = [](Context& on, const Call& by, std::string& log, char name) -> Task<> {
+    EXPECT_TRUE(co_await run_short_work(on, by, [&] { log += name; }));
+  };
+  for (int i = 0; i < 3; ++i)
+    requests.spawn("busy", request(context, busy, order, 'b'));
+  requests.spawn("other", request(context, other, order, 'o'));
+  node.until([&] { return requests.size() == 0; });
+  EXPECT_LE(order.find('o'), 1u) << order;
+  EXPECT_EQ(order.size(), 4u);
+
+  node.clock().advance(std::chrono::seconds(1));
+  EXPECT_FALSE(context.thread_time.is_used_up(node.clock(), busy.owner()));
 }
 
 }  // namespace

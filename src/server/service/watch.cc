@@ -57,23 +57,24 @@ Watch::Watch(Context& context, SessionPtr session, InstanceIdentity who, std::ve
 
 Watch::~Watch() {
   session_->remove_wait(wake_);
-  release_memory();
 }
 
 bool Watch::reserve_memory() {
   std::size_t bytes = 0;
   for (const view::Interest& interest : interests_)
     bytes += WatchMemory::of(interest.text);
-  if (auto room = context_.watch_memory.check(bytes, bytes); !room) {
+  const identity::Owner owner = session_->owner();
+  release_memory();
+  if (auto room = memory_.check(owner, bytes); !room) {
     refused_ = std::move(room).error();
     return false;
   }
-  context_.watch_memory.used += reserved_ = bytes;
+  memory_.add(owner, bytes);
   return true;
 }
 
 void Watch::release_memory() {
-  context_.watch_memory.used -= std::exchange(reserved_, 0);
+  memory_.remove(memory_.bytes());
 }
 
 bool Watch::still_allowed() {
@@ -143,7 +144,7 @@ bool Watch::has_changes() const {
 Watch::Changes Watch::changes(std::size_t limit) {
   auto found = context_.view.changes(interests_, limit, may_see(), who_);
   for (ReleasePtr& release : found.releases)
-    release = with_values_for(*caller_, masked_for(*caller_, std::move(release)));
+    release = listed_for(*caller_, std::move(release));
   // The client may have a newer revision from another node: do not return an older one.
   const Revision seen = std::ranges::min(interests_, {}, &view::Interest::after).after;
   return {.releases = std::move(found.releases), .revision = std::max(found.revision, seen)};

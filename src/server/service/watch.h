@@ -67,7 +67,7 @@ class Watch {
     Revision revision = 0;             // the revision from which the next call continues
   };
   // The oldest `limit` (0: all) changes after the revisions of the interests. Contains only changes that the caller may
-  // see, with secrets masked. The cost depends on the number of changes only.
+  // see, as listed_for(). The cost depends on the number of changes only.
   Changes changes(std::size_t limit = 0);
   // Whether changes() would return one. Its cost does not depend on their number.
   bool has_changes() const;
@@ -86,7 +86,7 @@ class Watch {
   identity::CallerPtr caller_;
   const InstanceIdentity who_;
   std::vector<view::Interest> interests_;
-  std::size_t reserved_ = 0;  // of Context::watch_memory, while it waits
+  WatchMemory::Use memory_{context_.watch_memory};  // while it waits
   view::Waiter waiter_;
   WatchTimer timer_;
   std::function<void()> wake_;

@@ -185,7 +185,7 @@ TEST_F(WatchTest, EndsAtTheLatestReleaseDespiteConcurrentPublishes) {
         const Ended ended = co_await watch(context, session, {{.text = mine, .after = seen}}, Mono::max());
         if (ended.revisions.empty() || ended.revisions.front() <= seen) throw std::runtime_error("went back");
         seen = ended.revisions.front();
-        if (context.view.find(mine)->content == std::to_string(kEach - 1)) co_return seen;
+        if (context.view.find(mine)->content.unguarded() == std::to_string(kEach - 1)) co_return seen;
       }
     }(node.context(), node.admin().session, key)));
   }
@@ -245,6 +245,18 @@ TEST_F(WatchTest, RefusesLongListsWithoutMemory) {
   EXPECT_TRUE(third->value().stopping);
   EXPECT_TRUE(usual->value().stopping);
   EXPECT_EQ(node.context().watch_memory.used, 0u);
+}
+
+TEST(WatchMemory, KeepsRoomForOwnersThatUseLittle) {
+  const auto ann = identity::Owner::of_user("ann"), bob = identity::Owner::of_user("bob");
+  WatchMemory memory{.max = 1u << 20};
+  {
+    WatchMemory::Use first(memory), second(memory);
+    first.add(ann, memory.max);
+    EXPECT_FALSE(second.check(ann, 100'000));
+    EXPECT_TRUE(second.check(bob, 100'000));
+  }
+  EXPECT_TRUE(memory.by_owner.empty());
 }
 
 TEST_F(WatchTest, ReturnsAndWakesOnlyForReadableConfigsOfAPrefix) {

@@ -1,71 +1,154 @@
 #include "server/service/workers.h"
 
+#include <algorithm>
+#include <optional>
+#include <system_error>
+#include <thread>
+
 #include <boost/asio/associated_executor.hpp>
 #include <boost/asio/async_result.hpp>
 #include <boost/asio/post.hpp>
 #include <boost/asio/use_awaitable.hpp>
 
-namespace cc::service {
+#include "base/system/resources.h"
+#include "base/system/thread_priority.h"
 
-Task<> Workers::run(Work kind, std::string caller, std::function<void()> work) {
-  const Owner owner(kind, std::move(caller));
+namespace cc::service {
+namespace {
+
+std::size_t threads_for(Work kind) {
+  // Half of the cores stay free for the I/O threads.
+  static const std::size_t kReads = std::max(parallel_threads() / 2, 2u);
+  switch (kind) {
+    case Work::query:
+      return Workers::kQueries;
+    case Work::scan:
+      return Workers::kScans;
+    case Work::password:
+      return Workers::kPasswords;
+    case Work::archive_query:
+      return Workers::kArchiveQueries;
+    case Work::survey:
+      return 4;
+    case Work::read:
+      return kReads;
+    case Work::parse:
+    case Work::sso:
+    case Work::outgoing:
+    case Work::check:
+      break;
+  }
+  return 2;
+}
+
+bool needs_processor(Work kind) {
+  return kind == Work::scan || kind == Work::parse || kind == Work::check || kind == Work::read;
+}
+
+// A thread cannot get its priority back, so the work gets a thread of its own.
+void run_at_low_priority(const std::function<void()>& work) {
+  std::jthread thread;
+  try {
+    thread = std::jthread([&work] {
+      set_background_priority();
+      work();
+    });
+  } catch (const std::system_error&) {
+    work();
+  }
+}
+
+}  // namespace
+
+struct Workers::Job {
+  ShareKey key;
+  bool has_waited = false;
+  // Resumes the request, after the work if it runs. Guarded by mutex_; null when it was taken.
+  std::move_only_function<void(bool runs)> finish;
+  std::optional<std::list<JobPtr>::iterator> place;  // in Share::waiting; guarded by mutex_
+};
+
+Workers::Workers() {
+  for (std::size_t i = 0; i < kKindsOfWork; ++i)
+    threads_[i] = std::make_unique<asio::thread_pool>(threads_for(static_cast<Work>(i)));
+}
+
+Task<> Workers::run(Work kind, identity::Owner owner, std::function<void()> work, std::stop_token stop,
+                        bool has_waited) {
+  const auto job = std::make_shared<Job>();
+  job->key = ShareKey(kind, std::move(owner));
+  job->has_waited = has_waited;
+  std::optional<std::stop_callback<std::function<void()>>> on_stop;
   // The handler `resume` owns the frame of this coroutine, so the references stay valid.
   co_await asio::async_initiate<const asio::use_awaitable_t<>, void()>(
       [&](auto resume) {
-        admit(owner, [&work, resume = std::move(resume)]() mutable {
-          work();
+        job->finish = [&work, &admitted = *job, resume = std::move(resume)](bool runs) mutable {
+          if (runs && admitted.has_waited && needs_processor(admitted.key.first)) {
+            run_at_low_priority(work);
+          } else if (runs) {
+            work();
+          }
           const auto home = asio::get_associated_executor(resume);
           asio::post(home, [resume = std::move(resume)]() mutable { std::move(resume)(); });
-        });
+        };
+        admit(job);
+        on_stop.emplace(stop, [&] { finish(*job, false); });
       },
       asio::use_awaitable);
 }
 
-std::size_t Workers::tasks_of(Work kind, const std::string& caller) {
-  const std::lock_guard lock(mutex_);
-  const auto found = shares_.find(Owner(kind, caller));
-  return found == shares_.end() ? 0 : found->second.in_pool + found->second.waiting.size();
-}
-
-void Workers::admit(const Owner& owner, Job job) {
+void Workers::admit(const JobPtr& job) {
   {
     const std::lock_guard lock(mutex_);
-    Share& share = shares_[owner];
-    if (share.in_pool == kThreads[static_cast<std::size_t>(owner.first)] - 1) {
-      share.waiting.push_back(std::move(job));
+    Share& share = shares_[job->key];
+    if (share.in_pool == threads_for(job->key.first) - 1) {
+      job->has_waited = true;
+      job->place = share.waiting.insert(share.waiting.end(), job);
       return;
     }
     ++share.in_pool;
   }
-  start(owner, std::move(job));
+  start(job);
 }
 
-void Workers::start(const Owner& owner, Job job) {
-  asio::post(of(owner.first), [this, owner, task = std::move(job)]() mutable {
-    task();
-    start_next(owner);
+void Workers::start(JobPtr job) {
+  asio::thread_pool& threads = of(job->key.first);
+  asio::post(threads, [this, job = std::move(job)] {
+    finish(*job, true);
+    start_next(job->key);
   });
 }
 
-void Workers::start_next(const Owner& owner) {
-  Job next;
+// Only the first call for a job has an effect.
+void Workers::finish(Job& job, bool runs) {
+  std::move_only_function<void(bool)> taken;
   {
     const std::lock_guard lock(mutex_);
-    Share& share = shares_.at(owner);
+    taken = std::exchange(job.finish, nullptr);
+    if (const auto place = std::exchange(job.place, std::nullopt)) shares_.at(job.key).waiting.erase(*place);
+  }
+  if (taken) taken(runs);
+}
+
+void Workers::start_next(const ShareKey& key) {
+  JobPtr next;
+  {
+    const std::lock_guard lock(mutex_);
+    Share& share = shares_.at(key);
     if (share.waiting.empty()) {
-      if (--share.in_pool == 0) shares_.erase(owner);
+      if (--share.in_pool == 0) shares_.erase(key);
       return;
     }
     next = std::move(share.waiting.front());
     share.waiting.pop_front();
+    next->place.reset();
   }
-  start(owner, std::move(next));
+  start(std::move(next));
 }
 
 void Workers::join() {
-  for (auto& threads : threads_)
-    threads.join();
-  responses_.join();
+  for (const auto& threads : threads_)
+    threads->join();
 }
 
 }  // namespace cc::service

@@ -1,23 +1,24 @@
 // Thread pools for blocking work: SQL, parsing, password hashing.
 //
-// One pool for each type of work: slow searches do not delay logins and publishes, and the number of concurrent tasks
-// with much memory is limited. One caller gets all threads of a pool but one, so that other callers do not wait for it.
+// One pool for each type of work: slow searches do not delay logins and publishes, no work for people delays the reads
+// of applications, and the number of concurrent tasks with much memory is limited. One owner gets all threads of a pool
+// but one, so that others do not wait for it.
 #pragma once
 
-#include <algorithm>
 #include <array>
 #include <cstddef>
 #include <functional>
 #include <list>
 #include <map>
+#include <memory>
 #include <mutex>
-#include <string>
+#include <stop_token>
 #include <utility>
 
 #include <boost/asio/thread_pool.hpp>
 
 #include "base/async/task.h"
-#include "base/system/resources.h"
+#include "server/identity/owner.h"
 
 namespace cc::service {
 
@@ -30,8 +31,16 @@ enum class Work : unsigned char {
   sso,            // requests to the single sign-on provider, which may be slow
   outgoing,       // requests to servers whose addresses users have configured, which may be slow
   survey,         // questions to the other nodes, which may be slow: up to 100 MiB of memory each
+  check,          // checking one small document or one signature: usually a few milliseconds
+  read,           // parsing configs and building responses for applications: server/service/response_work.h
 };
-inline constexpr std::size_t kKindsOfWork = 8;
+inline constexpr std::size_t kKindsOfWork = 10;
+
+// The places that requests have in one queue of an I/O thread: see WorkerSlot.
+struct QueuePlaces {
+  unsigned taken = 0;
+  std::map<identity::Owner, unsigned> by_owner;  // only owners that have places
+};
 
 class Workers {
  public:
@@ -39,39 +48,34 @@ class Workers {
   static constexpr std::size_t kQueries = 4, kScans = 2, kArchiveQueries = 4;
   static constexpr std::size_t kPasswords = 2;
 
-  boost::asio::thread_pool& of(Work kind) { return threads_[static_cast<std::size_t>(kind)]; }
-  // Like offload(), on the share of `caller`. Its further tasks wait outside the pool, so callers take turns.
-  // `work` must not throw.
-  Task<> run(Work kind, std::string caller, std::function<void()> work);
-  // Tasks of the caller that run or wait.
-  std::size_t tasks_of(Work kind, const std::string& caller);
-  boost::asio::thread_pool& for_responses() { return responses_; }  // server/service/response_work.h
-  void join();                                                      // waits until all tasks are done
+  Workers();
+
+  boost::asio::thread_pool& of(Work kind) { return *threads_[static_cast<std::size_t>(kind)]; }
+  // Like offload(), on the share of `owner`. Its further tasks wait outside the pool, so owners take turns; then they
+  // run at a low priority, if they need the processor. `has_waited`: the task has waited for its owner's tasks before.
+  // If `stop` is requested before `work` has begun, returns at once without it. `work` must not throw.
+  Task<> run(Work kind, identity::Owner owner, std::function<void()> work, std::stop_token stop = {},
+             bool has_waited = false);
+  void join();  // waits until all tasks are done
 
  private:
-  using Job = std::move_only_function<void()>;
-  using Owner = std::pair<Work, std::string>;
+  struct Job;
+  using JobPtr = std::shared_ptr<Job>;
+  using ShareKey = std::pair<Work, identity::Owner>;
   struct Share {
     std::size_t in_pool = 0;
-    std::list<Job> waiting;
+    std::list<JobPtr> waiting;
   };
-  static constexpr std::array<std::size_t, kKindsOfWork> kThreads{kQueries,        kScans, 2, kPasswords,
-                                                                  kArchiveQueries, 2,      2, 4};
 
-  void admit(const Owner& owner, Job job);
-  void start(const Owner& owner, Job job);
-  void start_next(const Owner& owner);
+  void admit(const JobPtr& job);
+  void start(JobPtr job);
+  void start_next(const ShareKey& key);
+  void finish(Job& job, bool runs);
 
   std::mutex mutex_;
-  std::map<Owner, Share> shares_;  // guarded by mutex_; only callers with tasks
+  std::map<ShareKey, Share> shares_;  // guarded by mutex_; only owners with tasks
   // Last, because their threads use the other members.
-  // Half of the cores stay free for the I/O threads.
-  boost::asio::thread_pool responses_{std::max(parallel_threads() / 2, 1u)};
-  std::array<boost::asio::thread_pool, kKindsOfWork> threads_{
-      boost::asio::thread_pool{kThreads[0]}, boost::asio::thread_pool{kThreads[1]},
-      boost::asio::thread_pool{kThreads[2]}, boost::asio::thread_pool{kThreads[3]},
-      boost::asio::thread_pool{kThreads[4]}, boost::asio::thread_pool{kThreads[5]},
-      boost::asio::thread_pool{kThreads[6]}, boost::asio::thread_pool{kThreads[7]}};
+  std::array<std::unique_ptr<boost::asio::thread_pool>, kKindsOfWork> threads_;
 };
 
 }  // namespace cc::service

@@ -2,7 +2,9 @@
 
 #include <algorithm>
 #include <iterator>
+#include <span>
 #include <utility>
+#include <vector>
 
 #include <fmt/format.h>
 
@@ -13,11 +15,13 @@
 #include "server/identity/signed_request.h"
 #include "server/service/authorization.h"
 #include "server/service/cluster/audit_writer.h"
+#include "server/service/on_worker.h"
 
 namespace cc::api::apollo {
 namespace {
 
 constexpr std::string_view kBearer = "Bearer ", kSigned = "Apollo ";
+constexpr std::size_t kKeysTriedAtOnce = 8;  // each takes about 10 µs
 
 std::unexpected<Error> refuse_signature(service::Context& context, const http::Request& request,
                                         std::string_view environment, std::string_view application) {
@@ -29,39 +33,46 @@ std::unexpected<Error> refuse_signature(service::Context& context, const http::R
   return refused;
 }
 
-const AccessKey* find_signer(const service::Context& context, const http::Request& request,
-                             const std::vector<const AccessKey*>& keys, Wall now) {
-  const std::string_view authorization = request.header("Authorization");
-  if (!authorization.starts_with(kSigned)) return nullptr;
-  const auto targets = signed_targets(request, request.route.starts_with("/apollo/{") ? 2 : 0);
-  return identity::find_signer({.timestamp = request.header("Timestamp"),
-                                .signature = authorization.substr(authorization.rfind(':') + 1),
-                                .targets = targets},
-                               keys, context.directory->policy().key_secrets, now);
-}
+struct PossibleSigners {
+  std::vector<const AccessKey*> keys;  // of Context::directory, the most likely first
+  bool is_open = false;                // without a signer, the client is anonymous
+};
 
-}  // namespace
-
-Result<service::SessionPtr> session_of_client(service::Context& context, const http::Request& request,
-                                              std::string_view environment, std::string_view application) {
-  const std::string_view authorization = request.header("Authorization");
-  if (authorization.starts_with(kBearer)) {
-    TRY(service::Call call, call_of(context, request, authorization));
-    return std::move(call.session);
-  }
-  const Wall now = context.clock.wall();
+PossibleSigners possible_signers(const service::Context& context, const http::Request& request,
+                                 std::string_view environment, std::string_view application, Wall now) {
   auto keys = context.directory->valid_keys(environment, application, now);
   // Only keys that name the application demand a signature: one for the whole environment must not lock out all
   // anonymous clients. If a login is required anyway, the refusal must not tell whether the application has keys.
   const bool is_open = keys.empty() && context.directory->policy().anonymous_may_read;
+  if (!request.header("Authorization").starts_with(kSigned)) return {.keys = {}, .is_open = is_open};
   std::ranges::copy(context.directory->valid_keys(environment, "", now), std::back_inserter(keys));
+  if (keys.size() > kKeysTriedAtOnce) {
+    std::ranges::stable_partition(keys, [](const AccessKey* key) { return !key->delegated; });
+    std::ranges::stable_partition(
+        keys, [&](const AccessKey* key) { return context.sessions.has_signed(*key, request.remote_address); });
+  }
+  return {.keys = std::move(keys), .is_open = is_open};
+}
+
+const AccessKey* find_signer(const http::Request& request,
+                             std::span<const AccessKey* const> keys, Wall now) {
+  if (keys.empty()) return nullptr;
+  const std::string_view authorization = request.header("Authorization");
+  const auto targets = signed_targets(request, request.route.starts_with("/apollo/{") ? 2 : 0);
+  return identity::find_signer({.timestamp = request.header("Timestamp"),
+                                .signature = authorization.substr(authorization.rfind(':') + 1),
+                                .targets = targets},
+                               keys, now);
+}
+
+Result<service::SessionPtr> session_of_signer(service::Context& context, const http::Request& request,
+                                              const AccessKey* signer, bool is_open, std::string_view environment,
+                                              std::string_view application, Wall now) {
   Result<service::SessionPtr> session;
-  if (const AccessKey* signer = find_signer(context, request, keys, now)) {
+  if (signer != nullptr) {
     session = context.sessions.open(context.directory, *signer, request.remote_address, now);
   } else if (is_open) {
     TRY(session, open_session(context, request, {}, now));
-  } else {
-    session = nullptr;
   }
   if (!session || !*session) {
     TRYV(context.sessions.admit_unauthenticated(request.remote_address, context.clock.now()));
@@ -69,6 +80,35 @@ Result<service::SessionPtr> session_of_client(service::Context& context, const h
   }
   TRYV((*session)->admit(context.clock));
   return session;
+}
+
+}  // namespace
+
+std::optional<Result<service::SessionPtr>> session_of_client(service::Context& context, const http::Request& request,
+                                                             std::string_view environment, std::string_view application) {
+  const std::string_view authorization = request.header("Authorization");
+  if (authorization.starts_with(kBearer)) {
+    return call_of(context, request, authorization).transform([](service::Call call) { return std::move(call.session); });
+  }
+  const Wall now = context.clock.wall();
+  const PossibleSigners possible = possible_signers(context, request, environment, application, now);
+  const auto likely = std::span(possible.keys).first(std::min(possible.keys.size(), kKeysTriedAtOnce));
+  const AccessKey* const signer = find_signer(request, likely, now);
+  if (signer == nullptr && likely.size() < possible.keys.size()) return std::nullopt;
+  return session_of_signer(context, request, signer, possible.is_open, environment, application, now);
+}
+
+Task<Result<service::SessionPtr>> search_session_of_client(service::Context& context, const http::Request& request,
+                                                           std::string environment, std::string application) {
+  const Wall now = context.clock.wall();
+  const identity::UserDirectoryPtr directory = context.directory;  // owns the keys
+  const PossibleSigners possible = possible_signers(context, request, environment, application, now);
+  const service::Call stranger = call_without_caller(context, request);
+  const AccessKey* signer = nullptr;
+  CO_TRYV(co_await service::run_on_worker(context, stranger, service::Work::check, [&](const Deadline&) {
+    signer = find_signer(request, possible.keys, now);
+  }));
+  co_return session_of_signer(context, request, signer, possible.is_open, environment, application, context.clock.wall());
 }
 
 Result<service::Call> call_of_client(service::Context& context, const http::Request& request,

@@ -2,8 +2,11 @@
 // anonymous.
 #pragma once
 
+#include <optional>
+#include <string>
 #include <string_view>
 
+#include "base/async/task.h"
 #include "base/result.h"
 #include "net/http/message/request_response.h"
 #include "server/service/context.h"
@@ -14,8 +17,14 @@ namespace cc::api::apollo {
 // without a valid signature is anonymous. An access key as "Authorization: Bearer" is accepted, too. Returns
 // unauthenticated, with an audit record, when the signature is missing or wrong; exhausted when the client sends too
 // many requests. Call it once for each request.
-Result<service::SessionPtr> session_of_client(service::Context& context, const http::Request& request,
-                                              std::string_view environment, std::string_view application);
+//
+// A signature does not name its key, so each key must be tried. This tries the few most likely ones. If there are more,
+// it returns nothing: then await search_session_of_client().
+std::optional<Result<service::SessionPtr>> session_of_client(service::Context& context, const http::Request& request,
+                                                             std::string_view environment, std::string_view application);
+// The same with all keys, on a worker, and on the share of the client's address.
+Task<Result<service::SessionPtr>> search_session_of_client(service::Context& context, const http::Request& request,
+                                                           std::string environment, std::string application);
 
 // The call of a session. Returns unauthenticated when the session has ended; permission_denied, with an audit record,
 // when the caller may not read the application's configs, or, without an application, the shared ones.

@@ -147,10 +147,10 @@ void note_poll(service::Context& context, const http::Request& request, const id
   poll.is_java = is_java_client(request);
 }
 
-Result<Poll> poll_of(service::Context& context, const http::Request& request) {
-  const Place place = place_of_poll(request);
+Result<Poll> poll_of(service::Context& context, const http::Request& request, const Place& place,
+                     Result<service::SessionPtr> session) {
   Poll poll;
-  TRY(poll.session, session_of_client(context, request, place.environment, place.application));
+  TRY(poll.session, std::move(session));
   TRY(const std::vector<WatchedNamespace> followed, watched_namespaces(request));
   if (place.application.empty()) return fail(Code::invalid_argument, "appId is missing");
   TRY(const service::Call call, call_of_client(context, request, poll.session, place.environment, place.application));
@@ -228,13 +228,25 @@ Task<http::Response> catch_up_and_wait(service::Context& context, http::Request&
   co_return co_await wait_for_news(context, request, std::move(poll));
 }
 
-Task<http::Response> poll_notifications(service::Context& context, http::Request& request) {
-  auto poll = poll_of(context, request);
+Task<http::Response> begin_poll(service::Context& context, http::Request& request, Result<Poll> poll) {
   if (!poll && poll.error().code != Code::exhausted) return ready(spring_error(context, poll.error(), request));
   request.begin_to_wait();
   if (!poll) return pause(context);
   if (poll->newest_id > context.view.revision()) return catch_up_and_wait(context, request, *std::move(poll));
   return wait_for_news(context, request, *std::move(poll));
+}
+
+Task<http::Response> search_signer_and_poll(service::Context& context, http::Request& request) {
+  const Place place = place_of_poll(request);
+  auto session = co_await search_session_of_client(context, request, place.environment, place.application);
+  co_return co_await begin_poll(context, request, poll_of(context, request, place, std::move(session)));
+}
+
+Task<http::Response> poll_notifications(service::Context& context, http::Request& request) {
+  const Place place = place_of_poll(request);
+  auto session = session_of_client(context, request, place.environment, place.application);
+  if (!session) return search_signer_and_poll(context, request);
+  return begin_poll(context, request, poll_of(context, request, place, *std::move(session)));
 }
 
 }  // namespace

@@ -66,7 +66,6 @@ class FuzzyWatches::Watch : public std::enable_shared_from_this<Watch> {
         session_(std::move(session)),
         selection_(std::move(selection)),
         interest_{.text = selection_.prefix(), .prefix = true, .after = context.view.revision()} {}
-  ~Watch() { context_.watch_memory.used -= bytes_; }
   Watch(const Watch&) = delete;
   Watch& operator=(const Watch&) = delete;
 
@@ -158,9 +157,9 @@ class FuzzyWatches::Watch : public std::enable_shared_from_this<Watch> {
   }
 
   Result<> reserve(std::size_t more) {
-    TRYV(context_.watch_memory.check(bytes_ + more, more));
-    bytes_ += more;
-    context_.watch_memory.used += more;
+    const identity::Owner owner = session_->owner();
+    TRYV(memory_.check(owner, more));
+    memory_.add(owner, more);
     return {};
   }
 
@@ -172,9 +171,7 @@ class FuzzyWatches::Watch : public std::enable_shared_from_this<Watch> {
   }
 
   void remove(const std::string& name) {
-    const std::size_t less = known_.erase(name) * service::WatchMemory::of(name);
-    bytes_ -= less;
-    context_.watch_memory.used -= less;
+    memory_.remove(known_.erase(name) * service::WatchMemory::of(name));
   }
 
   void push_sync(std::string_view pattern, std::string_view type, json::array contexts, std::size_t batch,
@@ -202,7 +199,7 @@ class FuzzyWatches::Watch : public std::enable_shared_from_this<Watch> {
   const Selection selection_;
   view::Interest interest_;
   GroupKeys known_;        // by the client
-  std::size_t bytes_ = 0;  // of Context::watch_memory
+  service::WatchMemory::Use memory_{context_.watch_memory};
   std::size_t pushes_ = 0;
   bool has_lost_a_push_ = false;
   view::Waiter waiter_;

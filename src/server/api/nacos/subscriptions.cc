@@ -68,7 +68,7 @@ constexpr std::string_view kGoElsewhere = R"({"headers":{},"requestId":"0","modu
 // --- Subscriber ---
 
 Subscriber::Subscriber(Subscriptions& all, grpc::Peer& peer, InstanceIdentity who)
-    : all_(all), peer_(peer), who_(std::move(who)), heard_(all.context_.clock.now()) {
+    : all_(all), peer_(peer), who_(std::move(who)), memory_(all.context_.watch_memory), heard_(all.context_.clock.now()) {
   leaves_ = heard_ + (all.is_leaving_ ? Mono::duration(kLeavesWithin) : kStays + spread(this, kStays));
   all_.subscribers_.push_back(*this);
   if (++all_.clients_ == 1) all_.schedule(kOften);
@@ -98,9 +98,9 @@ Result<> Subscriber::listen(const service::SessionPtr& session, const Address& a
   at->second.subscriber = this;
   topic.subscriptions.push_back(at->second);
   const std::size_t bytes = service::WatchMemory::of(topic.key);
-  service::WatchMemory& memory = all_.context_.watch_memory;
-  auto listens = memory.check(subscriptions_.size() * bytes, bytes);
-  memory.used += bytes;
+  const identity::Owner owner = session->owner();
+  auto listens = memory_.check(owner, bytes);
+  memory_.add(owner, bytes);
   if (subscriptions_.size() > service::kMaxInterests)
     listens = fail(Code::exhausted, fmt::format("a client may listen to {} configs", service::kMaxInterests));
   if (!listens) forget(at);
@@ -156,7 +156,7 @@ bool Subscriber::lacks_wait(const Address& address) {
 void Subscriber::forget(std::map<Topic*, Subscription>::iterator at) {
   Topic& topic = *at->first;
   if (at->second.is_due) --due_;
-  all_.context_.watch_memory.used -= service::WatchMemory::of(topic.key);
+  memory_.remove(service::WatchMemory::of(topic.key));
   subscriptions_.erase(at);  // also removes it from the topic's list
   if (!topic.subscriptions.empty()) return;
   std::ranges::replace(all_.changed_, &topic, nullptr);
@@ -217,7 +217,8 @@ void Subscriptions::follow_mappings(const NameMapping& names) {
     std::string text = key ? key->to_string() : "";
     if (text == topic->key) continue;
     for (Subscription& one : topic->subscriptions) {
-      context_.watch_memory.used += service::WatchMemory::of(text) - service::WatchMemory::of(topic->key);
+      one.subscriber->memory_.add(one.subscriber->session_->owner(), service::WatchMemory::of(text));
+      one.subscriber->memory_.remove(service::WatchMemory::of(topic->key));
       one.subscriber->permitted_.reset();
       one.instance_wait.set_pending(false);
       one.instance_wait = {};

@@ -78,6 +78,7 @@ class Subscriber : public Link {
   Subscriptions& all_;
   grpc::Peer& peer_;
   const InstanceIdentity who_;
+  service::WatchMemory::Use memory_;
   std::map<Topic*, Subscription> subscriptions_;
   service::SessionPtr session_;    // set if there are subscriptions
   identity::CallerPtr permitted_;  // the last caller that was found to have all permissions

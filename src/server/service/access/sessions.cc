@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "server/service/cluster/instances.h"
-
 namespace cc::service {
 namespace {
 
@@ -32,15 +30,15 @@ Result<identity::CallerPtr> Session::find_caller(const identity::UserDirectory& 
   return directory.find_caller(*credential_, address_, now, revoked_since_);
 }
 
-std::string Session::instance_owner() const {
-  return caller_ && *caller_ ? service::instance_owner(**caller_, address_) : std::string();
+identity::Owner Session::owner() const {
+  return caller_ && *caller_ ? (*caller_)->owner(address_) : identity::Owner::of_address(address_);
 }
 
 // A workload whose key is replaced counts for the old key until its session ends.
 void Session::limit(RateLimiters& rates) {
   rate_of_address_ = rates.of_address(address_);
   if (caller_ && *caller_ && (*caller_)->kind != identity::Caller::Kind::anonymous)
-    rate_of_user_ = rates.of_user((*caller_)->name);
+    rate_of_user_ = rates.of_user(owner().text());
 }
 
 void Session::wake() const {

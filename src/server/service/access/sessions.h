@@ -26,8 +26,8 @@ class Session {
   // The caller. It is looked up again when the directory has changed or the credential has expired.
   const Result<identity::CallerPtr>& caller(const identity::UserDirectoryPtr& directory, Wall now);
 
-  // See service::instance_owner(). Empty if the session has ended.
-  std::string instance_owner() const;
+  // Whose quotas its requests use.
+  identity::Owner owner() const;
 
   // exhausted when the user or the address exceeds its rate limit. Call it once for each request.
   Result<> admit(const Clock& clock) const {
@@ -76,6 +76,10 @@ class Sessions {
   // For an access key that was recognised by a signature; the key itself was not sent.
   Result<SessionPtr> open(const identity::UserDirectoryPtr& directory, const AccessKey& key, std::string_view address,
                           Wall now);
+  // Whether this key has recently signed a request from this address.
+  bool has_signed(const AccessKey& key, std::string_view address) const {
+    return sessions_.contains(Shown{key.id, address, true});
+  }
   // exhausted when requests without valid credentials from this address exceed the rate limit.
   Result<> admit_unauthenticated(std::string_view address, Mono now) const;
 

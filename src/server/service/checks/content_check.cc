@@ -9,12 +9,19 @@
 #include "model/noun.h"
 #include "server/service/checks/errors.h"
 #include "server/service/on_worker.h"
+#include "server/service/response_work.h"
+#include "server/service/secrets/open_secrets.h"
 
 namespace cc::service {
 namespace {
 
-// Checking smaller content takes less time than a change of threads.
+// A smaller document is parsed in a few milliseconds. A smaller text needs no worker.
 constexpr std::size_t kLarge = 32 * 1024;
+
+// Rules can ask for a check in another format than the declared one.
+bool needs_no_parser(const ContentPolicy& policy, Format format) {
+  return format == Format::text && policy.refused.empty() && policy.schemas.empty();
+}
 
 }  // namespace
 
@@ -53,16 +60,20 @@ Result<> check_new_key(const Context& context, const ConfigKey& key) {
 Result<> check_not_emptied(const Context& context, const ConfigKey& key, std::string_view content) {
   if (!is_blank_text(content)) return {};
   const ReleasePtr published = context.view.find(key.to_string());
-  if (!published || published->deleted || is_blank_text(published->content)) return {};
+  if (!published || published->deleted || has_blank_content(*published)) return {};
   return fail(errors::EmptyContentReplacesVersion{.version = published->version, .key = published->key_text});
 }
 
 bool is_large(std::string_view content) {
-  return content.size() >= kLarge;
+  return !is_quick_to_parse(content);
 }
 
-bool is_slow(const ContentPolicy& policy, std::string_view content) {
-  return is_large(content) || !policy.schemas.empty();
+Work work_to_parse(std::string_view content) {
+  return content.size() < kLarge ? Work::check : Work::parse;
+}
+
+Work work_to_check(const ContentPolicy& policy, std::string_view content) {
+  return policy.schemas.empty() ? work_to_parse(content) : Work::parse;
 }
 
 Result<CheckedContent> check_content(const ContentPolicy& policy, Format format, std::string_view content,
@@ -77,8 +88,14 @@ Result<CheckedContent> check_content(const ContentPolicy& policy, Format format,
 
 Task<Result<CheckedContent>> check_content_async(Context& context, const Call& call, const ContentPolicy& policy,
                                                  Format format, std::string_view content, std::string_view name) {
-  if (!is_slow(policy, content)) co_return check_content(policy, format, content, name);
-  co_return co_await on_worker(context, call, Work::parse, [&](const Deadline& until) {
+  if (needs_no_parser(policy, format) && content.size() < kLarge)
+    co_return check_content(policy, format, content, name);
+  if (policy.schemas.empty() && !is_large(content)) {
+    Result<CheckedContent> checked;
+    CO_TRYV(co_await run_short_work(context, call, [&] { checked = check_content(policy, format, content, name); }));
+    co_return checked;
+  }
+  co_return co_await on_worker(context, call, work_to_check(policy, content), [&](const Deadline& until) {
     return check_content(policy, format, content, name, until);
   });
 }

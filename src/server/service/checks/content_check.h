@@ -38,9 +38,12 @@ struct CheckedContent {
   Revision schemas = 0;  // the newest schema when the content was checked
 };
 
-// Whether checking the content is slow enough for a worker thread; with a schema any content may be.
+// Whether parsing the content needs a worker thread.
 bool is_large(std::string_view content);
-bool is_slow(const ContentPolicy& policy, std::string_view content);
+// Which worker: short work does not wait behind imports.
+Work work_to_parse(std::string_view content);
+// The same for checking it. With a schema any content may be slow.
+Work work_to_check(const ContentPolicy& policy, std::string_view content);
 // Checks `content` with the parsers of clients, and calculates checksums. Blocks.
 Result<CheckedContent> check_content(const ContentPolicy& policy, Format format, std::string_view content,
                                      std::string_view name, const Deadline& until = {});

@@ -65,11 +65,7 @@ Task<Result<contract::Checked>> check_config(Context& context, const Call& call,
     TRYV(check_in_time(until));
     return problems;
   };
-  if (is_slow(policy, wanted.content)) {
-    CO_TRY(checked.problems, co_await on_worker(context, call, Work::parse, find));
-  } else {
-    checked.problems = *find({});
-  }
+  CO_TRY(checked.problems, co_await on_worker(context, call, work_to_check(policy, wanted.content), find));
   CO_TRY(const bool has_environment, co_await has_place(context, call, key));
   if (!has_environment) {
     checked.problems.push_back(problem_of(errors::ValidatedEnvironmentNotFound{.name = key.environment}));

@@ -8,6 +8,7 @@
 #include "base/system/ip_address.h"
 #include "base/text/text.h"
 #include "model/name_mappings.h"
+#include "server/identity/address.h"
 #include "server/service/configs/readable_configs.h"
 #include "server/service/secrets/secret_visibility.h"
 
@@ -18,10 +19,13 @@ namespace {
 constexpr std::size_t kMaxConfigsOfWait = 1000, kMaxFoldersOfWait = 100;
 
 std::string application_of_credential(const identity::Caller& caller) {
+  if (caller.kind != identity::Caller::Kind::access_key || caller.grants.empty()) return {};
   // The grant for the shared application is the last one.
-  const bool has_one = caller.kind == identity::Caller::Kind::access_key && !caller.grants.empty() &&
-                       !caller.grants.front().scope.application.empty();
-  return has_one ? caller.grants.front().scope.application : std::string();
+  const std::string& application = caller.grants.front().scope.application;
+  const auto is_for_it = [&](const identity::CallerPtr& key) {
+    return key->grants.front().scope.application == application;
+  };
+  return std::ranges::all_of(caller.keys, is_for_it) ? application : std::string();
 }
 
 // Without those that the key has, so that the records of an instance can share their traits.
@@ -41,14 +45,16 @@ InstanceSender instance_sender_of(const Context& context, const Requester& reque
   constexpr std::size_t kLongestName = 200;
   const IpAddress& own = requester.who.address;
   const bool is_named = !requester.name.empty() && !parse_ip(requester.name);
+  const bool is_anonymous = requester.caller.kind == identity::Caller::Kind::anonymous;
   InstanceSender sender{.member = is_named             ? std::string(requester.name.substr(0, kLongestName))
                                   : own != IpAddress{} ? cc::to_string(own)
                                                        : std::string(requester.address),
-                        .owner = instance_owner(requester.caller, requester.address),
+                        .owner = is_anonymous ? "network " + identity::network_of(requester.address) : requester.caller.name,
+                        .quota_owner = requester.caller.owner(requester.address),
                         .has_name = !requester.name.empty(),
                         .traits = {.protocol = std::string(requester.protocol),
                                    .client = std::string(requester.user_agent.substr(0, kLongestName)),
-                                   .is_anonymous = requester.caller.kind == identity::Caller::Kind::anonymous,
+                                   .is_anonymous = is_anonymous,
                                    .reads_folders = requester.reads_folders,
                                    .names = names_to_remember(*context.mappings, requester.names)},
                         .who = requester.who};

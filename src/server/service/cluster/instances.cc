@@ -10,7 +10,6 @@
 #include <boost/intrusive/set.hpp>
 #include <fmt/format.h>
 
-#include "server/identity/address.h"
 #include "server/service/checks/client_language.h"
 
 namespace cc::service {
@@ -195,7 +194,7 @@ Instances::Entry& Instances::Table::touch(std::string position, const InstanceSe
   const auto at = entries.find(position);
   Entry* known = at == entries.end() ? nullptr : &*at;
   if (known != nullptr && is_expired(*known)) forget(*std::exchange(known, nullptr));
-  Entry& entry = known != nullptr ? *known : add(std::move(position), sender.owner, now);
+  Entry& entry = known != nullptr ? *known : add(std::move(position), sender.quota_owner.text(), now);
   InstanceRecord& record = entry.record;
 
   using std::chrono::floor, std::chrono::minutes;
@@ -268,10 +267,6 @@ void Instances::Table::mark_changed(std::string_view key, Wall now) {
   (at != changed.end() ? at->second : changed[std::string(key)]) = now;
 }
 
-std::string instance_owner(const identity::Caller& caller, std::string_view address) {
-  return caller.kind == identity::Caller::Kind::anonymous ? "network " + identity::network_of(address) : caller.name;
-}
-
 HeldContent content_for(const view::PackedRelease& release, const InstanceIdentity& who) {
   if (release.gray() == nullptr) {
     return {.version = release.version(),
@@ -329,7 +324,7 @@ void Instances::note_read(const InstanceSender& sender, std::string_view key, co
   record.has_read = true;
   table_->hold_content(record, content, now.time);
   if (sender.traits.waits_from.empty() || record.waiter_since != Wall{}) return;
-  InstanceSender proxy{.member = sender.traits.waits_from, .owner = sender.owner, .traits = sender.traits};
+  InstanceSender proxy{.member = sender.traits.waits_from, .owner = sender.owner, .quota_owner = sender.quota_owner, .traits = sender.traits};
   proxy.traits.waits_from.clear();
   Entry& of_proxy = table_->touch(position_of(key, proxy.member, proxy.owner), proxy, RecordDetail::report, now);
   of_proxy.record.is_proxy = true;
@@ -345,7 +340,7 @@ Instances::Hold Instances::note_question(const InstanceSender& sender, const vie
   std::string position = position_of(release != nullptr ? release->key() : kAnyFolder, sender.member, sender.owner);
 
   const std::lock_guard lock(table_->mutex);
-  if (!table_->has_room_to_hold(sender.owner)) return {};
+  if (!table_->has_room_to_hold(sender.quota_owner.text())) return {};
   Entry& entry = table_->touch(std::move(position), sender,
                                is_partial(sender.who) ? RecordDetail::without_labels : RecordDetail::whole, now);
   InstanceRecord& record = entry.record;

@@ -26,13 +26,11 @@
 
 namespace cc::service {
 
-// Whose share of the table an instance uses: that of its user or access key, or without a login that of its network.
-std::string instance_owner(const identity::Caller& caller, std::string_view address);
-
 // An instance, as one request shows it.
 struct InstanceSender {
   std::string member;  // Instance::member_name()
-  std::string owner{};
+  std::string owner{};  // its user or access key, or without a login its network: no other one changes its records
+  identity::Owner quota_owner{};  // whose share of the table it uses
   bool has_name = false;
   ClientTraits traits{};
   InstanceIdentity who{};  // Sees::unlabelled and Sees::any: its reads show more
@@ -74,7 +72,7 @@ class Instances {
   static constexpr std::chrono::minutes kFillingFor{1};       // the longest poll of a usual client
   static constexpr std::chrono::minutes kChangedFor{2};
 
-  // `max`: maximum number of records. A further one replaces the oldest record of the owner that has most.
+  // `max`: maximum number of records. A further one replaces the oldest record of the quota_owner that has most.
   explicit Instances(std::size_t max = 100'000);
   ~Instances();  // requires: each Hold is released
   Instances(const Instances&) = delete;

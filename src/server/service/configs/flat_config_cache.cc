@@ -1,23 +1,27 @@
 #include "server/service/configs/flat_config_cache.h"
 
+#include <optional>
+#include <string>
 #include <utility>
 
 #include <boost/asio/as_tuple.hpp>
 #include <boost/asio/deferred.hpp>
 
+#include "documents/formats/format.h"
 #include "model/gray.h"
 #include "server/service/context.h"
 #include "server/service/on_worker.h"
+#include "server/service/response_work.h"
+#include "server/service/secrets/errors.h"
+#include "server/service/secrets/open_secrets.h"
 
 namespace cc::service {
 namespace {
 
-// Parsing smaller configs takes less time than a change of threads.
-constexpr std::size_t kLargeToFlatten = 16u << 10;
-
 // Includes the content of the release: when it is replaced, only this cache refers to it.
 std::size_t size_of(const FlatConfig& config) {
-  std::size_t bytes = sizeof(FlatConfig) + config.release->content.size();
+  std::size_t bytes =
+      sizeof(FlatConfig) + config.release->content.size() + config.documents.size() * sizeof(FlatDocument);
   for (const FlatDocument& document : config.documents) {
     for (const auto& [key, value, type] : document.keys)
       bytes += sizeof(FlatKey) + key.size() + value.size();
@@ -25,12 +29,16 @@ std::size_t size_of(const FlatConfig& config) {
   return bytes;
 }
 
-Result<FlatConfigPtr> make_flat_config(const ReleasePtr& release) {
-  auto documents = flatten(release->format, release->content);
+Result<FlatConfigPtr> make_flat_config(Workers& workers, const ReleasePtr& release) {
+  auto documents = flatten(release->format, release->content.unguarded());
   if (!documents) return fail(std::move(documents).error().with_context(release->key_text));
   FlatConfig config{.release = release, .documents = *std::move(documents)};
   config.bytes = size_of(config);
-  return std::make_shared<const FlatConfig>(std::move(config));
+  constexpr std::size_t kSlowToFree = 256u << 10;
+  if (config.bytes < kSlowToFree) return std::make_shared<const FlatConfig>(std::move(config));
+  return FlatConfigPtr(new FlatConfig(std::move(config)), [&workers](const FlatConfig* unused) {
+    asio::post(workers.of(Work::read), [freed = std::unique_ptr<const FlatConfig>(unused)] {});
+  });
 }
 
 }  // namespace
@@ -40,8 +48,32 @@ FlatConfigCache::Flattened FlatConfigCache::find(std::string_view key, const Rel
   return known != nullptr && view::same(known->release, release) ? known->config : nullptr;
 }
 
-Task<Result<FlatConfigCache::Flattened>> FlatConfigCache::compute(Context& context, const Call& call,
-                                                                  const ReleasePtr& release) {
+void FlatConfigCache::keep(std::string_view key, const ReleasePtr& release, const Flattened& config) {
+  const Kept* newer = configs_.find(key);
+  if (newer != nullptr && newer->release->revision > release->revision) return;
+  configs_.put(key, {.release = release, .config = config},
+               *config ? (**config)->bytes : sizeof(Kept) + release->content.size());
+}
+
+// A request begins only in its owner's turn. Otherwise an owner with a long queue would delay all others who need the
+// same config.
+Task<Result<>> FlatConfigCache::compute_once(Context& context, const Call& call, std::string_view key,
+                                             const ReleasePtr& release, const std::function<void()>& parse,
+                                             Flattened& made) {
+  std::optional<ResponseTurn> turn;
+  for (;;) {
+    made = find(key, release);
+    if (made) co_return Result<>{};
+    if (const auto computing = computing_.find(release); computing != computing_.end()) {
+      turn.reset();
+      const auto done = computing->second;
+      co_await done->async_wait(asio::as_tuple(asio::deferred));
+    } else if (turn) {
+      break;
+    } else {
+      CO_TRYV(co_await turn.emplace(context, call.owner()).wait(call.deadline));
+    }
+  }
   struct Computing {
     FlatConfigCache& configs;
     const ReleasePtr& release;
@@ -49,30 +81,29 @@ Task<Result<FlatConfigCache::Flattened>> FlatConfigCache::compute(Context& conte
   };
   computing_.emplace(release, std::make_shared<asio::steady_timer>(context.io, asio::steady_timer::time_point::max()));
   const Computing computing{*this, release};
-  co_return co_await on_worker(context, call, Work::parse, [&](const Deadline&) -> Result<Flattened> {
-    return std::make_shared<const Result<FlatConfigPtr>>(make_flat_config(release));
-  });
+  CO_TRYV(co_await turn->run(parse));
+  keep(key, release, made);
+  co_return Result<>{};
 }
 
-Task<Result<FlatConfigPtr>> FlatConfigCache::get(Context& context, const Call& call, ReleasePtr release) {
+Task<Result<FlatConfigPtr>> FlatConfigCache::get(Context& context, const Call& call, ReleasePtr release, Work work) {
+  if (release->is_guarded() && !try_open(call, release->key_text, release->version))
+    co_return fail(errors::SecretNotOpened{.key = release->key_text});
   const std::string key = is_given(*release) ? release->key_text + release->etag : release->key_text;
-  for (;;) {
-    if (const Flattened known = find(key, release)) co_return *known;
-    const auto computing = computing_.find(release);
-    if (computing == computing_.end()) break;
-    const auto done = computing->second;
-    co_await done->async_wait(asio::as_tuple(asio::deferred));
-  }
-  Flattened made;
-  if (release->content.size() < kLargeToFlatten) {
-    made = std::make_shared<const Result<FlatConfigPtr>>(make_flat_config(release));
+  Flattened made = find(key, release);
+  if (made) co_return *made;
+  const std::function<void()> parse = [&] {
+    made = std::make_shared<const Result<FlatConfigPtr>>(make_flat_config(context.workers, release));
+  };
+  if (is_quick_to_parse(release->content.unguarded())) {
+    CO_TRYV(co_await run_short_work(context, call, parse));
+  } else if (work == Work::read) {
+    CO_TRYV(co_await compute_once(context, call, key, release, parse, made));
+    co_return *made;
   } else {
-    CO_TRY(made, co_await compute(context, call, release));
+    CO_TRYV(co_await run_on_worker(context, call, work, [&](const Deadline&) { parse(); }));
   }
-  const Kept* newer = configs_.find(key);
-  if (newer == nullptr || newer->release->revision <= release->revision)
-    configs_.put(key, {.release = release, .config = made},
-                 *made ? (**made)->bytes : sizeof(Kept) + release->content.size());
+  keep(key, release, made);
   co_return *made;
 }
 

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstddef>
+#include <functional>
 #include <map>
 #include <memory>
 #include <string_view>
@@ -14,6 +15,7 @@
 #include "base/result.h"
 #include "documents/keys/flat_keys.h"
 #include "model/types.h"
+#include "server/service/workers.h"
 
 namespace cc::service {
 
@@ -33,9 +35,10 @@ class FlatConfigCache {
 
   explicit FlatConfigCache(std::size_t max_bytes = kMaxBytes) : configs_(max_bytes) {}
 
-  // Parses a large config on a worker thread, once for all concurrent requests. exhausted when its keys are too large:
-  // see flatten(). requires: the release is published, and the caller may read it.
-  Task<Result<FlatConfigPtr>> get(Context& context, const Call& call, ReleasePtr release);
+  // Parses the config on a worker of type `work`, unless that is quick. With Work::read, it does so once for all
+  // concurrent requests; these never wait for other types. exhausted when its keys are too large: see flatten().
+  // requires: the release is published, and the caller may read it.
+  Task<Result<FlatConfigPtr>> get(Context& context, const Call& call, ReleasePtr release, Work work = Work::read);
 
   std::size_t bytes() const { return configs_.bytes(); }
 
@@ -46,7 +49,9 @@ class FlatConfigCache {
     Flattened config;
   };
   Flattened find(std::string_view key, const ReleasePtr& release);
-  Task<Result<Flattened>> compute(Context& context, const Call& call, const ReleasePtr& release);
+  void keep(std::string_view key, const ReleasePtr& release, const Flattened& config);
+  Task<Result<>> compute_once(Context& context, const Call& call, std::string_view key, const ReleasePtr& release,
+                              const std::function<void()>& parse, Flattened& made);
 
   LruCache<Kept> configs_;  // by key; the newest requested release of each config, and each gray release
   std::map<ReleasePtr, std::shared_ptr<asio::steady_timer>> computing_;  // cancelled when parsing is done

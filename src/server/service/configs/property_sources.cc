@@ -103,7 +103,7 @@ Task<Result<SelectedSources>> select_and_load(Context& context, const Call& call
   const FlatDocuments not_loaded;
   for (;;) {
     std::map<std::string, ReleasePtr> missing;
-    auto selection = select_sources(query, [&](const std::string& key) -> const FlatDocuments* {
+    const FindDocuments find = [&](const std::string& key) -> const FlatDocuments* {
       if (const auto known = loaded.find(key); known != loaded.end()) return &known->second->documents;
       const view::PackedRelease* const published = context.view.look_up(key);
       if (published == nullptr) return nullptr;
@@ -113,11 +113,16 @@ Task<Result<SelectedSources>> select_and_load(Context& context, const Call& call
       if (!release) return nullptr;
       missing.emplace(key, std::move(release));
       return &not_loaded;
-    });
+    };
+    Result<SelectedSources> selected;
+    CO_TRYV(co_await run_short_work(context, call, [&] {
+      auto selection = select_sources(query, find);
+      if (!missing.empty()) return;
+      selected = std::move(selection).transform(
+          [&](SourceSelection made) { return sources_of_selection(context, std::move(made), loaded); });
+    }));
     if (missing.empty()) {
-      if (!selection) co_return fail(std::move(selection).error());
-      SelectedSources selected = sources_of_selection(context, *std::move(selection), loaded);
-      selected.by_caller.assign(by_caller.begin(), by_caller.end());
+      if (selected) selected->by_caller.assign(by_caller.begin(), by_caller.end());
       co_return selected;
     }
     for (auto& [key, found] : missing) {
@@ -177,8 +182,12 @@ std::vector<std::string> source_names_in(std::string_view list) {
   return names;
 }
 
-bool is_slow_to_select(const SourcesRequest& request) {
-  return combinations_of(request) > kMaxQuickCombinations;
+bool is_slow_to_select(Context& context, const Call& call, const SourcesRequest& request) {
+  if (combinations_of(request) > kMaxQuickCombinations) return true;
+  if (!context.thread_time.is_used_up(context.clock, call.owner())) return false;
+  const std::string_view shared = readable_shared_application(context, call, request.environment);
+  return !context.selected_sources.find(name_of_selection(request, shared).name(),
+                                        changes_of_sources(context.view, request, shared));
 }
 
 Result<> authorize_sources(Context& context, const Call& call, const SourcesRequest& request) {
@@ -224,10 +233,11 @@ Task<Result<SelectedSourcesPtr>> find_sources(Context& context, const Call& call
 }
 
 Task<Result<FlatConfigPtr>> inspect_config(Context& context, const Call& call, ReleasePtr release) {
-  ReleasePtr shown = masked_for(*call.caller, as_secret_as_now(context, release));
-  if (!is_masked(*shown)) co_return co_await context.flat.get(context, call, std::move(release));
-  // Anonymous callers are refused.
-  CO_TRYV(show(context, call, std::move(release)));
+  ReleasePtr shown = as_secret_as_now(context, release);
+  if (shown->secret) {
+    CO_TRY(shown, show(context, call, std::move(shown)));
+  }
+  if (!is_masked(*shown)) co_return co_await context.flat.get(context, call, std::move(release), Work::parse);
   co_return std::make_shared<const FlatConfig>(FlatConfig{.release = std::move(shown), .documents = FlatDocuments(1)});
 }
 

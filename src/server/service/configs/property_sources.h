@@ -42,8 +42,9 @@ struct PropertySource {
 };
 using PropertySources = std::vector<PropertySource>;  // the first wins
 
-// Whether find_sources() could search too long for an I/O thread: see http::Request::defer().
-bool is_slow_to_select(const SourcesRequest& request);
+// Whether find_sources() could search too long for an I/O thread: see http::Request::defer(). That also depends on what
+// the configs import, so it is true for each new search of an owner whose ThreadTime is used up.
+bool is_slow_to_select(Context& context, const Call& call, const SourcesRequest& request);
 
 // Requires the permission to read all of the applications; a refusal is audited. Also refuses invalid names, and more
 // names than allowed in one request.

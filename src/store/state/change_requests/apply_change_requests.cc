@@ -29,7 +29,7 @@ namespace {
 
 constexpr std::uint64_t kKeptRequests = 10'000;  // the newest closed change requests
 constexpr int kMaxComments = 1000;               // for each change request; a comment has up to 4 KiB
-// For the change requests of one author that are not closed.
+// For the change requests of one owner that are not closed.
 constexpr std::uint64_t kMaxOpenRequests = 200, kMaxOpenBytes = 128u << 20;
 
 constexpr std::string_view kOpen = "open", kSentBack = "sent_back", kPublished = "published", kWithdrawn = "withdrawn";
@@ -144,17 +144,17 @@ Result<log::ChangeItem> kept_item(const StoredChangeRequest& request, const log:
   return fail(errors::ConfigNotInChangeRequest{.key = key.to_string(), .number = request.number});
 }
 
-// Refuses `items` as the contents of the change request if its author would have too much open.
-Result<> check_room_of_author(ApplyContext& context, const StoredChangeRequest& request,
+// Refuses `items` as the contents of the change request if its owner would have too much open.
+Result<> check_room_of_owner(ApplyContext& context, const StoredChangeRequest& request,
                               const std::vector<log::ChangeItem>& items) {
   Rows others = context.db.query(
       "SELECT count(DISTINCT r.number), coalesce(sum(length(c.content)), 0) FROM change_request r "
       "LEFT JOIN change_content c ON c.request = r.number "
-      "WHERE r.author = ? AND r.status IN ('open', 'sent_back') AND r.number <> ?",
-      request.author, request.number);
+      "WHERE r.owner = ? AND r.status IN ('open', 'sent_back') AND r.number <> ?",
+      request.owner, request.number);
   others.next();
   if (request.number == 0 && others.number(0) >= kMaxOpenRequests) {
-    return fail(errors::TooManyOpenChangeRequests{.author = request.author, .limit = kMaxOpenRequests});
+    return fail(errors::TooManyOpenChangeRequests{.author = request.owner, .limit = kMaxOpenRequests});
   }
   std::uint64_t bytes = others.number(1);
   for (const log::ChangeItem& item : items) {
@@ -162,7 +162,7 @@ Result<> check_room_of_author(ApplyContext& context, const StoredChangeRequest& 
         item.keep() ? proposed_size(context.db, request.number, key_of(item.key()).to_string()) : item.content().size();
   }
   if (bytes <= kMaxOpenBytes) return {};
-  return fail(errors::OpenChangeRequestsTooLarge{.author = request.author, .limit = format_size(kMaxOpenBytes)},
+  return fail(errors::OpenChangeRequestsTooLarge{.author = request.owner, .limit = format_size(kMaxOpenBytes)},
               json_text({{"limit_bytes", kMaxOpenBytes}}));
 }
 
@@ -471,6 +471,7 @@ Result<> apply(ApplyContext& context, const log::PutChangeRequest& what) {
     context.set_action(AuditAction::change_request_open, request.environment);
     TRYV(require_environment(context, request.environment));
     request.author = context.command.actor();
+    request.owner = context.owner();
     request.created = context.command.time_ms();
   } else {
     TRY(request, require_request(context, what.number()));
@@ -490,7 +491,7 @@ Result<> apply(ApplyContext& context, const log::PutChangeRequest& what) {
       TRYV(plan_item(context, request.environment, item));
     }
   }
-  if (!items.empty()) TRYV(check_room_of_author(context, request, items));
+  if (!items.empty()) TRYV(check_room_of_owner(context, request, items));
   const bool replaces = !items.empty() && !has_items(context, request, items);
   if (replaces) plan_items(context, items, request);
   TRYV(plan_reviewers(context, what, request.body));

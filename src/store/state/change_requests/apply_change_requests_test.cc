@@ -15,7 +15,7 @@ TEST_F(ChangeRequests, RequireTheApprovalsOfTheEnvironment) {
   EXPECT_THAT(run(publish("li")), IsRefused(Code::permission_denied));
   done(review("zhang", "approve"));
   done(publish("li"));
-  EXPECT_EQ(release(kKey)->content, "a: 2\n");
+  EXPECT_EQ(release(kKey)->content.unguarded(), "a: 2\n");
   EXPECT_EQ(request().status, "published");
   EXPECT_EQ(request().configs.at(0).version, 2u);
   EXPECT_THAT(request().configs.at(0).content, IsEmpty()) << "the release has it";
@@ -46,10 +46,13 @@ TEST_F(ChangeRequests, ReplaceKeepAndRemoveSingleContents) {
   EXPECT_EQ(request().configs.at(1).content, "a: 2\n") << "a closed request shows what it proposed";
 }
 
-TEST_F(ChangeRequests, LimitWhatOneAuthorHasOpen) {
+TEST_F(ChangeRequests, LimitWhatOneOwnerHasOpen) {
   for (int i = 0; i < 200; ++i)
     done(put("li", "a: 2\n"));
   EXPECT_THAT(run(put("li", "a: 2\n")), IsRefused(Code::exhausted));
+  log::Command by_key = put("key:ck_1", "a: 2\n");
+  by_key.set_owner("li");
+  EXPECT_THAT(run(by_key), IsRefused(Code::exhausted));
   done(put("li", "a: 3\n", 1));
   done(put("zhang", "a: 2\n"));
   done(review("li", "withdraw"));
@@ -240,7 +243,7 @@ TEST_F(ChangeRequests, CanStartAGrayRelease) {
   EXPECT_THAT(run(publish_gray("li", 20)), IsRefused(Code::permission_denied)) << "without an approval";
   done(review("zhang", "approve"));
   done(publish_gray("li", 20));
-  EXPECT_EQ(release(kKey)->content, "a: 1\n");
+  EXPECT_EQ(release(kKey)->content.unguarded(), "a: 1\n");
   ASSERT_EQ(gray_releases().size(), 1u);
   EXPECT_EQ(gray_releases()[0].rule.share(), 2000u);
   EXPECT_EQ(gray_releases()[0].change_request, 1u);
@@ -251,7 +254,7 @@ TEST_F(ChangeRequests, CanStartAGrayRelease) {
   done(publish_gray("li", 50));
   EXPECT_EQ(gray_releases()[0].rule.share(), 5000u);
   done(publish("li"));
-  EXPECT_EQ(release(kKey)->content, "a: 2\n");
+  EXPECT_EQ(release(kKey)->content.unguarded(), "a: 2\n");
   EXPECT_THAT(gray_releases(), IsEmpty());
   EXPECT_EQ(audit({.action = "gray.promote"}).size(), 1u);
 }
@@ -275,7 +278,7 @@ TEST_F(ChangeRequests, ApproveTheirGrayReleases) {
   done(again);
   done(review("zhang", "approve"));
   done(end_gray(kKey, true));
-  EXPECT_EQ(release(kKey)->content, "a: 2\n");
+  EXPECT_EQ(release(kKey)->content.unguarded(), "a: 2\n");
   EXPECT_EQ(request().status, "published");
   EXPECT_EQ(request().configs.at(0).version, 2u);
   EXPECT_EQ(request().configs.at(0).base_version, 1u);

@@ -47,7 +47,8 @@ StoredChangeRequest read_stored(const Rows& rows) {
                             .updated = rows.integer(5),
                             .due = rows.integer(7),
                             .revision = rows.number(6),
-                            .body = {}};
+                            .body = {},
+                            .owner = rows.text(9)};
   parse_body(rows.view(8), found.body);
   return found;
 }
@@ -72,7 +73,7 @@ void store_new_events(Database& database, StoredChangeRequest& request) {
 
 void write_without_contents(Database& database, StoredChangeRequest& request) {
   store_new_events(database, request);
-  database.run("UPDATE change_request SET author = ?, updated = ?, due = ?, body = ? WHERE number = ?", request.author,
+  database.run("UPDATE change_request SET author = ?, owner = ?, updated = ?, due = ?, body = ? WHERE number = ?", request.author, request.owner,
                request.updated, request.due, Blob{request.body.SerializeAsString()}, request.number);
 }
 
@@ -89,6 +90,7 @@ bool release_name_in(StoredChangeRequest& request, const std::string& user, cons
     changed = true;
   };
   rename(request.author);
+  rename(request.owner);
   for (std::string& author : *request.body.mutable_authors())
     rename(author);
   for (log::ChangeItem& item : *request.body.mutable_items())
@@ -123,19 +125,19 @@ std::optional<StoredChangeRequest> find_change_request_body(Database& database, 
 
 void write_change_request(Database& database, StoredChangeRequest& request) {
   store_new_events(database, request);
-  database.run("INSERT OR REPLACE INTO change_request VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)", request.number,
+  database.run("INSERT OR REPLACE INTO change_request VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)", request.number,
                request.environment, request.status, request.author, request.created, request.updated, request.revision,
-               request.due, Blob{request.body.SerializeAsString()});
+               request.due, Blob{request.body.SerializeAsString()}, request.owner);
   // The releases have them.
   if (request.status == "published") database.run("DELETE FROM change_content WHERE request = ?", request.number);
   if (request.status != "withdrawn") return;
-  // For each author. Otherwise opening and withdrawing would bypass the limit of open change requests.
+  // For each owner. Otherwise opening and withdrawing would bypass the limit of open change requests.
   constexpr std::uint64_t kMaxWithdrawnBytes = 64u << 20;
   database.run(
       "DELETE FROM change_content WHERE request IN (SELECT request FROM (SELECT c.request, sum(length(c.content)) "
       "OVER (ORDER BY r.updated DESC, r.number DESC) AS total FROM change_content c CROSS JOIN change_request r "
-      "ON r.number = c.request WHERE r.author = ? AND r.status = 'withdrawn') WHERE total > ?)",
-      request.author, kMaxWithdrawnBytes);
+      "ON r.number = c.request WHERE r.owner = ? AND r.status = 'withdrawn') WHERE total > ?)",
+      request.owner, kMaxWithdrawnBytes);
 }
 
 std::uint64_t proposed_size(Database& database, std::uint64_t number, const std::string& key) {

@@ -28,6 +28,7 @@ struct StoredChangeRequest {
   std::int64_t created = 0, updated = 0, due = 0;
   Revision revision = 0;  // revision of the commit that set its contents
   log::ChangeRequest body;
+  std::string owner{};  // whose quotas it uses
 
   bool is_closed() const { return status == "published" || status == "withdrawn"; }
   std::string target() const { return environment + "/" + std::to_string(number); }
@@ -87,7 +88,7 @@ using CurrentContents = std::set<std::pair<std::uint64_t, std::string>>;  // num
 CurrentContents find_current_contents(ApplyContext& context);
 void renew_bases(ApplyContext& context, const CurrentContents& contents);
 
-#define CC_CHANGE_REQUEST_COLUMNS "number, environment, status, author, created, updated, revision, due, body"
+#define CC_CHANGE_REQUEST_COLUMNS "number, environment, status, author, created, updated, revision, due, body, owner"
 // Reads a change request without contents and events, with all approvals.
 log::ChangeRequest read_change_request_body(const Rows& rows);
 ChangeRequest read_change_request(const Rows& rows, const log::ChangeRequest& body);

@@ -1,0 +1,25 @@
+// The memory that a document needs as flat keys (documents/keys/flat_keys.h). The checkers count it while they parse,
+// without expanding anything. A short text can have a huge flat size: aliases repeat nodes, and each item of a
+// collection repeats the key of the collection.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+
+namespace cc {
+
+// Of one node and all below it, without the keys above it.
+struct FlatSize {
+  static constexpr std::uint64_t kPerKey = 72;  // bytes, apart from the texts
+  static constexpr std::size_t kIndex = 5;      // the usual length of "[123]"
+
+  std::uint64_t keys = 1, bytes = kPerKey;
+
+  // `name`: the length of the item's key in this collection, or kIndex.
+  void add(std::size_t name, const FlatSize& item) {
+    keys += item.keys;
+    bytes += item.bytes + (name + 1) * item.keys;
+  }
+};
+
+}  // namespace cc

@@ -1,0 +1,30 @@
+#include "server/identity/owner.h"
+
+#include <gtest/gtest.h>
+
+#include "model/roles.h"
+#include "server/identity/caller.h"
+
+namespace cc::identity {
+namespace {
+
+TEST(Owner, OfADelegatedKeyIsItsCreator) {
+  EXPECT_EQ(Owner::of_key({.applications = {"shop"}, .created_by = "ann", .delegated = true}), Owner::of_user("ann"));
+}
+
+TEST(Owner, OfOtherKeysIsTheirApplicationWhoeverCreatedThem) {
+  const Owner shop = Owner::of_key({.id = "ck_1", .applications = {"shop"}, .environment = "dev", .created_by = "ann"});
+  EXPECT_EQ(shop, Owner::of_key({.id = "ck_2", .applications = {"shop", "till"}, .created_by = "bob"}));
+  EXPECT_NE(shop, Owner::of_key({.applications = {"bill"}, .created_by = "ann"}));
+  EXPECT_NE(shop, Owner::of_user("shop"));
+  EXPECT_NE(shop, Owner::of_key({.environment = "shop"}));
+}
+
+TEST(Owner, WithoutALoginIsTheNetwork) {
+  const Caller anonymous{.name = "anonymous"};
+  EXPECT_EQ(anonymous.owner("2001:db8::1"), anonymous.owner("2001:db8::2"));
+  EXPECT_NE(anonymous.owner("10.0.0.1"), anonymous.owner("10.0.0.2"));
+}
+
+}  // namespace
+}  // namespace cc::identity

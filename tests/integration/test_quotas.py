@@ -1,0 +1,60 @@
+"""Quotas have one owner, and count what a request really costs."""
+
+import concurrent.futures
+import json
+
+import pytest
+
+from client import Client, config, log_in
+from expensive_requests import aliases, delegated_keys
+from test_apollo import signature
+
+
+def key_of(admin, application):
+    return admin.post("/v1/keys", {"application": application}, expect=201).json()["key"]
+
+
+def test_keys_share_the_rate_limit_of_their_application(make_node):
+    node = make_node()
+    admin = log_in(node)
+    shop, bill = [key_of(admin, "shop") for _ in range(20)], key_of(admin, "bill")
+    node.restart(limits_requests_per_user=1)
+    assert 429 in [Client(node, key).get("/v1/whoami").status for key in shop]
+    Client(node, bill).get("/v1/whoami", expect=200)
+
+
+def test_document_that_becomes_too_large_is_refused(admin, key):
+    assert "as flat keys" in admin.put(config(key), aliases(6), expect=400).error[1]
+    checked = admin.post(f"/v1/check/{key}", aliases(6), expect=200).json()
+    assert "as flat keys" in json.dumps(checked["problems"])
+    admin.publish(key, aliases(3))
+
+
+@pytest.mark.release  # with a sanitizer, one document takes longer than the time limit
+def test_work_for_people_ends_at_its_deadline_and_delays_no_application(make_node):
+    node = make_node()
+    admin = log_in(node)
+    admin.publish("dev/costly/default/a.yaml", "".join(f"key{number}: value\n" for number in range(9000)))
+    admin.publish("dev/shop/default/application.yaml", "".join(f"key{number}: value\n" for number in range(1200)))
+    keys = [key for user in ("ann", "bob") for key in delegated_keys(node, admin, user, 2)]
+    shop = key_of(admin, "shop")
+    node.restart(server_timeout="1s")
+
+    def propose(key):
+        return Client(node, key).post("/v1/schemas/propose", {"configs": ["dev/costly/default/a.yaml"] * 100})
+
+    with concurrent.futures.ThreadPoolExecutor(len(keys)) as threads:
+        proposals = [threads.submit(propose, key) for key in keys]
+        Client(node, shop).get("/spring/dev/shop/default", expect=200)
+        assert [each.result().error[0] for each in proposals] == ["timeout"] * len(keys)
+
+
+def test_each_of_many_keys_can_sign_for_apollo(node, admin, anyone):
+    admin.publish("dev/costly/default/application.properties", "a=1\n")
+    poll = "notifications/v2?appId=costly&notifications=%5B%7B%22namespaceName%22:%22application%22%7D%5D"
+    targets = ["/apollo/dev/configs/costly/default/application", f"/apollo/dev/{poll}"]
+    for number, key in enumerate(delegated_keys(node, admin, "ann", 20)):
+        target = targets[number % 2]
+        anyone.get(target, headers=signature(key, target), expect=200)
+    for target in targets:
+        anyone.get(target, headers=signature("another key", target), expect=401)
