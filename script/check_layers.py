@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 """Checks every #include under src/ against cmake/Layers.cmake: which folder may include which, and that third-party
 headers are included only by the folders that own them, also indirectly. Also checks that no code detaches a coroutine,
-that only base/ reads the system's clock, that errors have reasons and all reasons are used, and that files named in
-comments exist."""
+that only base/ reads the system's clock, that secrets are opened for a caller, that errors have reasons and all reasons
+are used, and that files named in comments exist."""
 
 import pathlib
 import re
@@ -17,6 +17,20 @@ ONE_WAY = [
     (re.compile(r"system_clock::now|\btime\(nullptr\)|gettimeofday"), ("src/base/",), "Clock (base/clock.h)"),
     (re.compile(r"\bstd::regex\b"), (), "plain parsing"),
 ]
+
+# Services and protocols open secrets for a caller. These files may get at them in another way, for these reasons.
+UNGUARDED = re.compile(r"unguarded\(|sealing::open_(draft|values)\(|keyring_?(\.|->)open\(")
+SERVES_CALLERS = ("src/server/service/", "src/server/api/")
+MAY_BE_UNGUARDED = (
+    "src/server/service/secrets/",
+    "src/server/service/configs/flat_config_cache.cc",  # parses for all callers; get() opens for each
+    "src/server/service/configs/explain.cc",  # one value, after try_open()
+    "src/server/service/configs/drafts.cc",  # checksums for a list, which masks them
+    "src/server/service/configs/pipeline_check.cc",  # the contents of a command, for comparisons
+    "src/server/service/gray/rollouts.cc",  # the same
+    "src/server/service/change_requests/",  # the same, and comments after mask_comments()
+    "src/server/service/gray/gray_guard.cc",  # the address of a health check, for the leader
+)
 
 # An error with a sentence of its own would stay English. The command line translates its own, clients of other
 # protocols show no Chinese, and the rest is for tests.
@@ -117,6 +131,9 @@ def main():
             for pattern, places, instead in ONE_WAY:
                 if pattern.search(line) and not is_test and not name.startswith(places or ("\0",)):
                     complaints.append(f"{name}:{number}: use {instead}")
+            if name.startswith(SERVES_CALLERS) and not is_test and not name.startswith(MAY_BE_UNGUARDED):
+                if UNGUARDED.search(line):
+                    complaints.append(f"{name}:{number}: use src/server/service/secrets/open_secrets.h")
         if not OWN_SENTENCES.search(name):
             for found in FINISHED_SENTENCE.finditer(path.read_text()):
                 number = found.string.count("\n", 0, found.start()) + 1

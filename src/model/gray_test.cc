@@ -58,7 +58,7 @@ class Config {
     const ReleasePtr gray = contents_.at(name);
     rules_.erase(name);
     contents_.erase(name);
-    main_ = release("", revision_ + 1, gray->content);
+    main_ = release("", revision_ + 1, gray->content.unguarded());
     commit(gray->revision);
   }
   void publish(std::string content) {
@@ -106,7 +106,7 @@ std::vector<InstanceIdentity> instances(std::size_t count, const std::string& pa
 std::map<std::string, double> shares(const Config& config, const std::vector<InstanceIdentity>& all) {
   std::map<std::string, double> percents;
   for (const InstanceIdentity& each : all)
-    percents[config.get(each)->content] += 100.0 / static_cast<double>(all.size());
+    percents[config.get(each)->content.unguarded()] += 100.0 / static_cast<double>(all.size());
   return percents;
 }
 
@@ -155,14 +155,14 @@ TEST(GrayReleases, KeepTheirInstancesWhenThePercentageGrows) {
     config.give("a", percent);
     std::set<std::size_t> have;
     for (std::size_t i = 0; i < all.size(); ++i) {
-      if (config.get(all[i])->content == "a") have.insert(i);
+      if (config.get(all[i])->content.unguarded() == "a") have.insert(i);
     }
     EXPECT_TRUE(std::ranges::includes(have, had)) << percent;
     had = std::move(have);
   }
   config.give("a", 10);  // the first instances keep the new content
   for (std::size_t i = 0; i < all.size(); ++i) {
-    if (config.get(all[i])->content == "a") EXPECT_TRUE(had.contains(i));
+    if (config.get(all[i])->content.unguarded() == "a") EXPECT_TRUE(had.contains(i));
   }
 }
 
@@ -223,8 +223,8 @@ TEST(GrayReleases, OfAChangeRequestSelectTheSameInstancesForAllItsConfigs) {
   const ReleasePtr main = release("", 10, "main");
   int have = 0;
   for (const InstanceIdentity& each : instances(1000, "shop-{}")) {
-    const std::string content = one.release_for(main, each)->content;
-    EXPECT_EQ(other.release_for(main, each)->content, content);
+    const std::string content = one.release_for(main, each)->content.unguarded();
+    EXPECT_EQ(other.release_for(main, each)->content.unguarded(), content);
     have += content == "new" ? 1 : 0;
   }
   EXPECT_NEAR(have, 200, 20);
@@ -247,7 +247,7 @@ TEST(GrayReleases, SelectInstancesWithAMatchingLabelOrAddress) {
   history.add(11, 10, {{.rule = rule, .content = 11}});
   const GrayReleases gray(kConfig, history, {release("blue", 11, "blue")});
   const ReleasePtr main = release("", 10, "main");
-  const auto get = [&](const InstanceIdentity& who) { return gray.release_for(main, who)->content; };
+  const auto get = [&](const InstanceIdentity& who) { return gray.release_for(main, who)->content.unguarded(); };
   EXPECT_EQ(get(identify("", "", "10.0.0.1")), "main");
   EXPECT_EQ(get(identify("", "green, blue", "10.0.0.1")), "blue");
   EXPECT_EQ(get(identify("", "zone=a", "10.0.0.1")), "blue");
@@ -270,13 +270,13 @@ TEST(GrayReleases, ChangeContentAndRevisionTogetherAndNeverDecrease) {
     std::map<std::string, std::string> contents;  // by entity tag
     for (std::size_t i = 0; i < all.size(); ++i) {
       const ReleasePtr has = config.get(all[i]);
-      if (has->content == had[i]->content) {
+      if (has->content.unguarded() == had[i]->content.unguarded()) {
         EXPECT_EQ(has->revision, had[i]->revision);
         EXPECT_EQ(has->etag, had[i]->etag);
       } else {
         EXPECT_EQ(has->revision, config.revision());
       }
-      EXPECT_EQ(contents.try_emplace(has->etag, has->content).first->second, has->content);
+      EXPECT_EQ(contents.try_emplace(has->etag, has->content.unguarded()).first->second, has->content.unguarded());
       had[i] = has;
     }
   };
@@ -309,7 +309,8 @@ TEST(GrayReleases, KeepALimitedNumberOfChangesAndThenNotifyAllInstances) {
     for (std::size_t at = 0; at < all.size(); ++at) {
       const ReleasePtr has = config.get(all[at]);
       EXPECT_GE(has->revision, had[at]->revision);
-      if (has->content == had[at]->content && has->revision != had[at]->revision) ++selected_again;
+      if (has->content.unguarded() == had[at]->content.unguarded() && has->revision != had[at]->revision)
+        ++selected_again;
       had[at] = has;
     }
   }

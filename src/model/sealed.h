@@ -2,6 +2,9 @@
 // see that they are encrypted.
 #pragma once
 
+#include <cstddef>
+#include <cstdint>
+#include <string>
 #include <string_view>
 
 namespace cc {
@@ -18,5 +21,51 @@ inline constexpr std::string_view kTagOfValues = "-values";
 inline bool is_sealed(std::string_view content) {
   return content.starts_with(kSealedMagic);
 }
+
+// The beginning of a single encrypted value in a document: store/sealing/sealed_values_in_text.h.
+inline constexpr std::string_view kSealedValueBegin = "SEALED(";
+inline constexpr std::string_view kSealedValueCharacters =
+    "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
+// The next complete encrypted value from `from` on; empty if there is none.
+std::string_view find_sealed_value(std::string_view text, std::size_t from = 0);
+
+// A wrapped keyring begins with this, the number of its keys in one byte, and their ids.
+inline constexpr std::string_view kKeyringMagic = "CCKR2";
+inline constexpr std::size_t kKeyIdSize = 4;
+// The ids of its keys, one after the other; the last key encrypts. Empty if the bytes are no wrapped keyring.
+std::string_view key_ids_in(std::string_view wrapped);
+bool has_key_id(std::string_view ids, std::string_view id);
+
+// Bytes are encrypted for a place, and can be decrypted only for the same one. The place of a content is the key of its
+// config. The text before the first slash selects the data key: that of an environment, or that of the voters.
+inline constexpr std::string_view kVotersOnly = ".";  // no environment can have this name
+inline constexpr std::string_view kPlaceOfGuard = "./guard";
+std::string place_of_password(std::string_view user);
+std::string place_of_receiver(std::string_view subscription, std::string_view part);
+// Observers get only access keys that can do nothing but read what they serve. `environment`: "" for all.
+std::string place_of_access_key(std::string_view id, std::string_view environment, bool only_reads);
+
+// Stored bytes that are encrypted, or a document that may have encrypted values.
+struct EncryptedItem {
+  // The numbers are in the log. Those after `quote` are credentials.
+  enum class Kind : std::uint8_t {
+    release,
+    draft,
+    gray_release,
+    gray_content,
+    proposed_content,
+    comment,
+    quote,
+    guard,
+    receiver_address,
+    receiver_secret,
+    access_key,
+    password,
+  };
+  Kind kind = Kind::release;
+  std::string key, name;  // with `number`, they identify the item among those of its kind
+  std::uint64_t number = 0;
+  std::string place, bytes;
+};
 
 }  // namespace cc

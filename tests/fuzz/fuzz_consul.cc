@@ -63,8 +63,9 @@ void read_target(std::string_view target) {
 void transact(std::string_view body) {
   const auto operations = api::consul::parse_operations(body);
   if (!operations) return;
-  const identity::Caller caller{.kind = identity::Caller::Kind::system};
-  const api::consul::Plan plan = api::consul::plan(*operations, published(), caller, std::uint64_t{1} << 20);
+  service::Call call;
+  call.caller = std::make_shared<const identity::Caller>(identity::Caller{.kind = identity::Caller::Kind::system});
+  const api::consul::Plan plan = api::consul::plan(*operations, published(), call, std::uint64_t{1} << 20);
   std::set<std::string> keys;
   for (const service::Write& write : plan.writes) {
     must(check(write.key).has_value(), "what is written has a config's key");

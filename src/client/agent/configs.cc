@@ -6,6 +6,7 @@
 #include "base/text/text.h"
 #include "client/agent/errors.h"
 #include "client/agent/logger.h"
+#include "model/sealed.h"
 
 namespace cc::agent {
 namespace {
@@ -44,6 +45,8 @@ Result<Config> read_config(ServerPool& servers, const std::string& key, Revision
   if (!answer.header("X-Config-Masked").empty()) {
     return fail(errors::AgentSecretDenied{.key = key});
   }
+  // The program would take it for the password.
+  if (!find_sealed_value(answer.body).empty()) return fail(errors::AgentValueDenied{.key = key});
   return Config{.key = key,
                 .format = parse_format(answer.header("X-Config-Format")).value_or(Format::text),
                 .revision = number_in(answer, "X-Config-Revision"),

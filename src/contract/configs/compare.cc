@@ -43,6 +43,10 @@ Record describe(Of<ComparedPlaces> of) {
           "ignore_environment_keys",
           "Lists the values that a promotion from left to right would keep in environment_specific, not in configs",
           "true")
+          .schema(R"({"default": false})"),
+      in_query<&ComparedPlaces::skip_secrets>(
+          "skip_secrets", "Compares as for a caller without the permission reveal, so that no access is audited",
+          "true")
           .schema(R"({"default": false})"));
 }
 

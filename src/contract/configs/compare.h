@@ -25,6 +25,7 @@ struct ComparedPlace {
 struct ComparedPlaces {
   ComparedPlace left, right;
   bool ignore_environment_keys = false;
+  bool skip_secrets = false;
 };
 Record describe(Of<ComparedPlaces>);
 

@@ -170,7 +170,9 @@ Task<> Connection::resume() {
           moved_ = true;
           co_return;
         }
-        if (all_->options().compress && is_compressible(response)) {
+        if (needs_guard(*request_, response)) {
+          co_await all_->options().guard_secrets(*request_, response);
+        } else if (all_->options().compress && is_compressible(response)) {
           response.header("Vary", "Accept-Encoding");
           if (request_->coding != Coding::identity) co_await all_->compress(*request_, response);
         }

@@ -74,6 +74,9 @@ class Server {
     bool compress = true;
     // Compresses a response that has Response::content(), so that the result can be kept. Null: as other bodies.
     std::function<Task<>(const Request&, Response&)> compress_content = {};
+    // Gets each response that needs_guard() before it is sent, and may replace it. Such a response is not compressed.
+    // Null: it is replaced by status 500.
+    std::function<Task<>(const Request&, Response&)> guard_secrets = {};
     std::shared_ptr<TlsContext> tls;  // null: without TLS
     // Called before a body larger than kSmallBody is received. An error refuses the request before it reaches its
     // handler.

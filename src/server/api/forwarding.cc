@@ -103,7 +103,7 @@ Task<http::Response> respond_to_observer(service::Context& context, const VoterR
                                routes.usage.bodies.max_for_large()))
     co_return http::Response::error(errors::NoMemoryForRequests{}, request.request_id);
   http::Response response = co_await (*handler)(request);
-  if (request.note.has_value() || response.release() != nullptr) co_await guard_secrets(context, request, response);
+  if (http::needs_guard(request, response)) co_await guard_secrets(context, request, response);
   co_return response;
 }
 

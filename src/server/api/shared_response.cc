@@ -10,7 +10,7 @@ namespace {
 
 // Compressing a text takes about as long as making one of this many times its size.
 constexpr std::uint64_t kWorkOfCompression = 2;
-constexpr std::string_view kMadeForHistory = "/history";  // not the name of a caller
+const identity::Owner kMadeForHistory = identity::Owner::of_user("/history");  // not the name of a user
 
 http::Coding coding_of_body(const http::Request& request, const service::AnswerKey& key) {
   return key.has_secrets() ? http::Coding::identity : request.coding;
@@ -18,7 +18,8 @@ http::Coding coding_of_body(const http::Request& request, const service::AnswerK
 
 void set_made_body(const service::Context& context, const http::Request& request, const service::AnswerKey& key,
                    http::Response& response, service::AnswerPtr answer) {
-  if (key.has_secrets()) response.header("Cache-Control", "no-transform");
+  // Checksums or names of secrets. With a note, the header follows in guard_secrets().
+  if (key.has_secrets() && !request.note.has_value()) response.header("Cache-Control", "no-transform");
   if (answer->compressed)
     response.header("Vary", "Accept-Encoding").header("Content-Encoding", http::to_string(request.coding));
   set_shared_body(context, response, std::move(answer));
@@ -67,7 +68,7 @@ Task<> compress_content(service::Context& context, const http::Request& request,
   // Reads of the history must not replace the answers for published releases, or wait in the same queue.
   const bool is_from_history = release.created == 0;
   if (is_from_history) key.add(release.etag);
-  const std::string_view maker = is_from_history ? kMadeForHistory : service::kMadeForAll;
+  const identity::Owner& maker = is_from_history ? kMadeForHistory : service::kMadeForAll;
   service::AnswerPtr answer = service::find_answer(context, key);
   if (!answer) {
     const service::MakeAnswer make = [&]() -> Result<service::MadeAnswer> {

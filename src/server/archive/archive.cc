@@ -4,6 +4,7 @@
 #include <functional>
 #include <limits>
 #include <mutex>
+#include <thread>
 #include <utility>
 
 #include <fmt/format.h>
@@ -273,7 +274,7 @@ Result<Answer<ReleasePtr>> Archive::release(const state::Queries& here, const Co
         return query_release(connection, key, version);
       });
   if (!answer || !answer->value) return from_here(std::move(own));
-  if (const Release& found = *answer->value; sha256_hex(found.content) != found.sha256) {
+  if (const Release& found = *answer->value; sha256_hex(found.content.unguarded()) != found.sha256) {
     return fail(errors::ArchiveContentDiffers{.key = found.key_text, .version = found.version});
   }
   return *answer;
@@ -320,7 +321,7 @@ Result<ReleasePtr> Archive::gray_content(const state::Queries& here, const Confi
         return query_gray_content(connection, key, revision);
       });
   if (!answer || !answer->value) return nullptr;
-  if (sha256_hex(answer->value->content) != answer->value->sha256)
+  if (sha256_hex(answer->value->content.unguarded()) != answer->value->sha256)
     return fail(errors::ArchiveGrayContentDiffers{.key = key.to_string(), .revision = revision});
   return answer->value;
 }
@@ -371,7 +372,8 @@ Result<Archive::Verified> Archive::verify(const state::FeedPosition& after, cons
     for (const auto& [content, status] : here.gray_contents) {
       if (content->revision > position->revision) continue;
       const ReleasePtr there = query_gray_content(connection, content->key, content->revision);
-      if (there && there->content == content->content && there->sha256 == content->sha256) continue;
+      if (there && there->content.unguarded() == content->content.unguarded() && there->sha256 == content->sha256)
+        continue;
       verified.differences.push_back(fmt::format("gray release {} of {}, revision {}: {}", content->gray_name,
                                                  content->key_text, content->revision,
                                                  there ? "the content differs" : "it is missing"));
@@ -379,6 +381,45 @@ Result<Archive::Verified> Archive::verify(const state::FeedPosition& after, cons
     connection.commit();
     return verified;
   });
+}
+
+Result<> Archive::encrypted_items(const std::function<Result<>(EncryptedItem&)>& each, bool complete,
+                                  const Deadline& until) {
+  TRY(const std::size_t server, impl_->servers.find_primary({}));
+  state::FeedNewest here;
+  {
+    const std::lock_guard lock(impl_->reading);
+    TRY(here, impl_->feed.newest(until));
+  }
+  const Mono give_up = impl_->limit(until).until;
+  for (bool is_ready = false; !is_ready;) {
+    TRY(const auto position, impl_->pool.with(server, impl_->limit(until), [](Connection& connection) {
+      return Result<std::optional<Position>>(read_position(connection));
+    }));
+    if (!position || position->cluster_id != here.cluster_id) return fail(errors::ArchiveNotCreated{});
+    is_ready = !complete || !precedes(position->at, here.at);
+    if (!is_ready && impl_->clock.now() >= give_up) return fail(errors::ArchiveNotComplete{});
+    if (!is_ready) std::this_thread::sleep_for(std::chrono::milliseconds(100));
+  }
+  for (const auto kind : {EncryptedItem::Kind::release, EncryptedItem::Kind::gray_content}) {
+    EncryptedItem last;
+    last.kind = kind;
+    const auto next_rows = [&](Connection& connection) -> Result<bool> {
+      auto items = query_encrypted_items(connection, last);
+      if (!items) return false;
+      for (EncryptedItem& item : *items) {
+        const std::string before = item.bytes;
+        TRYV(each(item));
+        if (item.bytes != before) update_encrypted_item(connection, item);
+      }
+      return true;
+    };
+    for (bool more = true; more;) {
+      if (until.passed()) return fail(errors::DatabaseTimedOut{.server = impl_->pool.servers()[server].to_string()});
+      TRY(more, impl_->pool.with(server, impl_->limit(until), next_rows));
+    }
+  }
+  return {};
 }
 
 Result<> Archive::rebuild(const Deadline& until) {

@@ -64,7 +64,8 @@ std::string compare(const state::FeedRelease& a, const state::FeedRelease& b) {
   of.field("key", here.key_text, archived.key_text);
   of.columns(state::kReleaseTable, here, archived);
   // Contents may be long or secret: only checksums are shown.
-  if (here.content != archived.content) of.field("content's sha256", here.sha256, sha256_hex(archived.content));
+  if (here.content.unguarded() != archived.content.unguarded())
+    of.field("content's sha256", here.sha256, sha256_hex(archived.content.unguarded()));
   return of.text();
 }
 

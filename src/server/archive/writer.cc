@@ -46,7 +46,7 @@ void insert_releases(Connection& connection, const std::vector<state::FeedReleas
       .add("key", releases, [](const FeedRelease& each) { return each.release->key_text; })
       .add_all(state::kReleaseTable, releases,
                [](const FeedRelease& each) -> const ReleaseInfo& { return *each.release; })
-      .add("content", releases, [](const FeedRelease& each) { return Bytea{each.release->content}; });
+      .add("content", releases, [](const FeedRelease& each) { return Bytea{each.release->content.unguarded()}; });
   connection.run(insert.statement(), insert.values());
 }
 
@@ -84,7 +84,7 @@ void put_gray_contents(Connection& connection, const std::vector<state::FeedGray
       .add_all(kArchivedGrayContents, contents, [](const Gray& each) -> const ReleaseInfo& { return *each.content; })
       .add("name", contents, [](const Gray& each) { return each.content->gray_name; })
       .add("status", contents, &Gray::status)
-      .add("content", contents, [](const Gray& each) { return Bytea{each.content->content}; });
+      .add("content", contents, [](const Gray& each) { return Bytea{each.content->content.unguarded()}; });
   connection.run("DELETE FROM gray_content WHERE (key, revision) IN (SELECT * FROM unnest($1::text[], $2::bigint[]))",
                  {insert.values()[0], insert.values()[1]});
   connection.run(insert.statement(), insert.values());

@@ -39,7 +39,6 @@ namespace cc::node {
 identity::Policy policy_of(const Settings& settings) {
   return {.token_keys = token_keys(settings),
           .token_lifetime = settings.security.jwt_expiration,
-          .key_secrets = encryption_keys(settings),
           .anonymous_may_read = settings.security.anonymous_read,
           .allowed_hosts = settings.security.anonymous_read ? allowed_hosts_of(settings) : std::vector<std::string>(),
           .shared_application = settings.security.shared_application};
@@ -86,7 +85,8 @@ IoThread::IoThread(const Shared& shared)
                 .instances = &shared.instances,
                 .recent_metrics = &shared.recent_metrics,
                 .backups = &shared.backups,
-                .notifications = &shared.notifications},
+                .notifications = &shared.notifications,
+                .has_retired_keys = shared.has_retired_keys},
                io_,
                view_,
                service::make_user_directory({}, policy_of(shared.settings))} {

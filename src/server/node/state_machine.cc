@@ -33,7 +33,8 @@ class SnapshotOfState final : public consensus::StateMachine::Snapshot {
 constexpr unsigned kMaxThreadsToLoad = 4;
 
 Result<view::PackedPtr> pack_in_clear(const sealing::Keyring* keyring, Release& release, std::string_view frame) {
-  if (!release.gray && !is_sealed(release.content) && !sealing::has_sealed_values(release.content))
+  if (!release.gray && !is_sealed(release.content.unguarded()) &&
+      !sealing::has_sealed_values(release.content.unguarded()))
     return view::PackedRelease::pack(std::move(release), frame);
   TRY(const ReleasePtr in_clear, sealing::open_release(keyring, std::make_shared<const Release>(std::move(release))));
   return view::PackedRelease::pack(in_clear);
@@ -61,7 +62,7 @@ Result<> StateMachine::broadcast_everything() {
   message->revision = at.revision;
   message->version = at.version;
   message->timeline = state_.timeline();
-  message->cluster_id = at.cluster_id;
+  message->cluster_id = cluster_id_to_serve();
   named_ = !message->cluster_id.empty();
   broadcast_(std::move(message), {});
   behind_ = false;
@@ -103,6 +104,7 @@ Result<StateMachine::Releases> StateMachine::read_releases(const sealing::Keyrin
 
 Result<identity::UserDirectoryPtr> StateMachine::read_directory() {
   TRY(state::Identity identity, state_.identity());
+  if (keyring_) service::open_credentials(*keyring_, identity);
   directory_ = service::make_user_directory(std::move(identity), policy_, directory_);
   return directory_;
 }
@@ -110,9 +112,32 @@ Result<identity::UserDirectoryPtr> StateMachine::read_directory() {
 Result<> StateMachine::read_keyring() {
   TRY(const std::string wrapped, state_.keyring());
   if (wrapped.empty()) return {};
-  TRY(auto keyring, sealing::Keyring::unwrap(wrapped, encryption_keys_));
-  keyring_ = std::make_shared<const sealing::Keyring>(std::move(keyring));
+  auto keyring = sealing::Keyring::unwrap(wrapped, encryption_keys_);
+  if (!keyring && keyring.error().code == Code::invalid_argument && !encryption_keys_.empty())
+    keyring = sealing::Keyring::unwrap_part(wrapped, encryption_keys_.front());
+  if (!keyring) return fail(std::move(keyring).error());
+  const std::lock_guard lock(keyring_mutex_);
+  keyring_ = std::make_shared<const sealing::Keyring>(*std::move(keyring));
   return {};
+}
+
+// Returns whether the views must be loaded again: they and the events have values of a retired key, or an observer
+// serves other environments.
+Result<bool> StateMachine::follow_keyring(const state::Changes& changes) {
+  if (!changes.keyring) return false;
+  const sealing::KeyringPtr before = keyring_;
+  TRYV(read_keyring());
+  if (!before) return !changes.events.empty();
+  return !keyring_->includes(*before) || (!before->is_complete() && !before->includes(*keyring_));
+}
+
+sealing::KeyringPtr StateMachine::keyring() const {
+  const std::lock_guard lock(keyring_mutex_);
+  return keyring_;
+}
+
+std::string StateMachine::cluster_id_to_serve() const {
+  return keyring_ && keyring_->size() == 0 ? "" : state_.position().cluster_id;
 }
 
 Result<std::shared_ptr<const state::Schemas>> StateMachine::read_schemas() {
@@ -139,8 +164,9 @@ Result<> StateMachine::deliver(std::move_only_function<void()> then) {
   std::erase_if(changes.events, [&](const Event& event) { return event.revision <= delivered_; });
   MessagePtr message;
   if (broadcast_) {
-    if (behind_) TRYV(broadcast_everything());
-    TRY(message, message_of(changes));
+    TRY(const bool loads_all, follow_keyring(changes));
+    if (behind_ || loads_all) TRYV(broadcast_everything());
+    TRY(message, message_of(changes, !loads_all));
   }
   // Nothing can fail from here on. The counters are updated before the message is sent: a client may read the metrics
   // as soon as it has its response.
@@ -155,17 +181,14 @@ Result<> StateMachine::deliver(std::move_only_function<void()> then) {
   return {};
 }
 
-Result<MessagePtr> StateMachine::message_of(const state::Changes& changes) {
+Result<MessagePtr> StateMachine::message_of(const state::Changes& changes, bool with_releases) {
   auto message = std::make_shared<Message>();
   if (changes.identity) {
     TRY(message->directory, read_directory());
   } else {
     message->revoked_tokens = service::make_revoked(changes.revoked_tokens);
   }
-  if (changes.keyring) {
-    TRYV(read_keyring());
-    message->keyring = keyring_;
-  }
+  if (changes.keyring) message->keyring = keyring_;
   if (changes.schemas) {
     TRY(message->schemas, read_schemas());
   }
@@ -174,6 +197,7 @@ Result<MessagePtr> StateMachine::message_of(const state::Changes& changes) {
   }
   message->logins = changes.logins;
   for (const Event& event : changes.events) {
+    if (!with_releases) break;
     TRY(const ReleasePtr in_clear, sealing::open_release(keyring_.get(), event.release));
     message->releases.push_back(view::PackedRelease::pack(in_clear));
   }
@@ -184,7 +208,7 @@ Result<MessagePtr> StateMachine::message_of(const state::Changes& changes) {
   message->timeline = state_.timeline();
   if (!named_) {
     TRYV(state_.commit());  // the position in the file must include everything that is committed
-    message->cluster_id = state_.position().cluster_id;
+    message->cluster_id = cluster_id_to_serve();
   }
   return message;
 }

@@ -26,7 +26,7 @@ class StateMachineTest : public StateMachineFixture {
     EXPECT_TRUE(machine_.start_serving([&](const MessagePtr& message, std::move_only_function<void()>) {
       EXPECT_TRUE(message->everything);
       for (const view::PackedPtr& release : message->releases)
-        contents.push_back(release->unpack()->content);
+        contents.push_back(release->unpack()->content.unguarded());
     }));
     return contents;
   }
@@ -68,7 +68,7 @@ TEST_F(StateMachineTest, TellsIoThreadsOfTheClusterInASnapshot) {
   ASSERT_TRUE(machine_.begin_snapshot().value()->write(file));
 
   const auto fresh = state::State::open(folder_.path() / "other.db").value();
-  StateMachine other(*fresh, counters_, committed_, {.jwt_secret = "a secret that is long enough for tests"});
+  StateMachine other(*fresh, counters_, committed_, identity::Policy{});
   start_serving(other);
   EXPECT_THAT(delivered_.back(), "");
   ASSERT_TRUE(other.restore(file));

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/text/text.h"
+#include "documents/formats/format.h"
 #include "model/audit_action.h"
 #include "model/sealed.h"
 #include "server/notifications/harmless_values.h"
@@ -56,10 +57,11 @@ ChangedKey harmless_part_of(ChangedKey key, bool of_properties) {
 
 ChangedKeys compare_keys(const Release& before, Format format, std::string_view content) {
   ChangedKeys keys;
-  if (std::max(before.content.size(), content.size()) > kLargestCompared || is_sealed(before.content) ||
-      is_sealed(content))
+  if (is_sealed(before.content.unguarded()) || is_sealed(content) ||
+      parsing_cost(before.format, before.content.unguarded(), kLargestCompared) > kLargestCompared ||
+      parsing_cost(format, content, kLargestCompared) > kLargestCompared)
     return keys;
-  auto changed = changed_keys(before.format, before.content, format, content);
+  auto changed = changed_keys(before.format, before.content.unguarded(), format, content);
   if (!changed) return keys;
   const bool of_properties = before.format == Format::properties || format == Format::properties;
   for (ChangedKey& each : *changed | std::views::take(kMaxKeys))
@@ -89,7 +91,9 @@ Result<> ChangeDescriber::describe_release(Change& change, const Deadline& until
   change.comment = found.after->comment;
   change.rolled_back_from = found.after->rolled_back_from;
   if (change.count > 1 || found.secret || !found.before || found.after->deleted) return {};
-  const auto compare = [&] { return compare_keys(*found.before, found.after->format, found.after->content); };
+  const auto compare = [&] {
+    return compare_keys(*found.before, found.after->format, found.after->content.unguarded());
+  };
   TRY(change.keys, compare_once(record.revision, record.target, compare));
   return {};
 }

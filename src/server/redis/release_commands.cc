@@ -26,7 +26,7 @@ void add_release(Redis& redis, const Keys& keys, const Release& release) {
     redis.add({"HSET", meta, "secret", "true"});  // no checksums: they help to guess short secrets
     return;
   }
-  redis.add({"SET", content, release.content});
+  redis.add({"SET", content, release.content.unguarded()});
   redis.add(
       {"HSET", meta, "md5", release.md5, "sha256", release.sha256, "size", std::to_string(release.content.size())});
 }

@@ -1,11 +1,13 @@
 // Everything that the services of one I/O thread need.
 #pragma once
 
+#include <any>
 #include <array>
 #include <functional>
 #include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include <boost/asio/io_context.hpp>
 
@@ -68,7 +70,7 @@ struct SelectedSources;
 
 // One request: caller, address, id, deadline.
 struct Call {
-  identity::CallerPtr caller;
+  mutable identity::CallerPtr caller;  // authorize() chooses among the access keys of a workload
   std::string address;
   std::string request_id;  // identifies the request in logs and audit records
   Mono deadline{};
@@ -79,20 +81,28 @@ struct Call {
   std::string emergency{};      // the reason to publish despite missing approvals or a freeze time; empty: no emergency
   InstanceIdentity instance{};  // by which gray releases select the release for a read
   bool dry_run = false;         // changes are only checked: see server/service/propose.h
+  std::string through{};        // the observer that has forwarded the request; empty: none
   std::optional<Current> current{};       // without it, the call cannot make a change
   std::optional<PipelineRun> pipeline{};  // the contents come from files: configs/pipeline_check.h
+  // Where the request notes the secrets that it opens (secrets/open_secrets.h). Null for a job.
+  std::any* note = nullptr;
+
+  // Whose quotas and shares the request uses.
+  identity::Owner owner() const { return caller ? caller->owner(address) : identity::Owner::of_address(address); }
 };
 
 // The settings that services need. They do not change while the node runs.
 struct ServiceSettings {
   Limits limits{};
-  std::string jwt_secret;
+  std::string jwt_secret;                     // empty on a node that can only be an observer
   std::string previous_jwt_secret{};          // what it has signed is also accepted; empty: none
   std::string encryption_key{};               // the setting security.encryption_key, which decrypts the keyring
   std::chrono::milliseconds timeout{30'000};  // for one request, except long polls
   std::chrono::milliseconds jwt_expiration{std::chrono::hours(24)};
   std::string node_version{};
-  std::string sso_name{};  // display name of the single sign-on provider; empty: none
+  std::vector<std::string> node_keys{};  // the public keys of raft.secret and of its previous value, for probes
+  std::string sso_url{};                 // the setting sso.url
+  std::string sso_name{};                // display name of the single sign-on provider; empty: none
 };
 
 // The parts of the node that all I/O threads share. They are thread-safe, and outlive the threads.
@@ -112,6 +122,8 @@ struct SharedParts {
   const RecentMetrics* recent_metrics = nullptr;          // null: no metrics are kept
   BackupList* backups = nullptr;                          // null: this node has no backups
   const notifications::Options* notifications = nullptr;  // null: this node sends no notifications
+  // Whether the files of this node may still have keys that the keyring has retired. Not set: they have none.
+  std::function<bool()> has_retired_keys{};
 };
 
 // Its own members belong to one I/O thread, and need no locks.
@@ -133,12 +145,13 @@ struct Context : ServiceSettings, SharedParts {
   bool draining = false;  // the node will stop soon, but still serves requests: load balancers should use another node
   bool stopping = false;  // set by stop_waiting()
   Sessions sessions{};
-  std::array<unsigned, kKindsOfWork> working{};  // tasks on the worker threads, by type
-  unsigned imports = 0;                          // imports that are unpacked but not committed
+  std::array<QueuePlaces, kKindsOfWork> working{};  // tasks on the worker threads, by type
+  QueuePlaces imports{};                            // imports that are unpacked but not committed
   std::unique_ptr<Inbox<LogAnswer>> answers = std::make_unique<Inbox<LogAnswer>>(io, take);
   std::shared_ptr<const void> barriers = std::make_shared<char>();  // each read barrier in the log holds a copy
   std::unique_ptr<RaftGroup> group = group_of(log);
   ResponseQueues response_queues{};
+  ThreadTime thread_time{};
   WatchMemory watch_memory{};
 
   // Its caches and counters.

@@ -21,7 +21,7 @@ constexpr auto kSecret = "a secret that is long enough for tests";
 constexpr auto kCluster = "test";
 
 identity::Policy test_policy() {
-  return {.token_keys = {public_key_of_secret(kSecret)}, .key_secrets = {kSecret}, .shared_application = "application"};
+  return {.token_keys = {public_key_of_secret(kSecret)}, .shared_application = "application"};
 }
 
 }  // namespace

@@ -2,7 +2,9 @@
 // own thread is the I/O thread: it only runs inside run(), until() and settle().
 #pragma once
 
+#include <any>
 #include <chrono>
+#include <deque>
 #include <functional>
 #include <memory>
 #include <mutex>
@@ -203,6 +205,7 @@ class TestNode {
   std::optional<Context> context_;
   TestGroup* group_ = nullptr;  // owned by the context
   std::string last_token_;
+  std::deque<std::any> notes_;  // of the calls
 };
 
 }  // namespace cc::service

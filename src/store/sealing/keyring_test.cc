@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 
 #include "base/crypto/crypto.h"
+#include "store/sealing/sealed_values_in_text.h"
 
 namespace cc::sealing {
 namespace {
@@ -56,7 +57,8 @@ TEST(Keyring, CanBeUnwrappedWithEachEncryptionKey) {
   const Keyring keyring = Keyring::create();
   const std::string sealed = keyring.seal(kConfig, "x");
   const std::string wrapped = keyring.wrap(std::vector{kOld.front(), kNew.front()});
-  EXPECT_EQ(count_wraps(wrapped), 2u);
+  EXPECT_FALSE(is_wrapped_only_by(wrapped, kNew.front()));
+  EXPECT_TRUE(is_wrapped_only_by(keyring.wrap(kNew), kNew.front()));
   for (const auto& keys : {kOld, kNew}) {
     const auto unwrapped = Keyring::unwrap(wrapped, keys);
     ASSERT_TRUE(unwrapped);
@@ -81,6 +83,45 @@ TEST(Keyring, DecryptsOldContentAfterARotation) {
   EXPECT_FALSE(before.open(kConfig, after.seal(kConfig, "x")));
 }
 
+TEST(Keyring, GivesAnObserverOnlyTheDataKeysOfItsEnvironments) {
+  const Keyring voters = Keyring::create().with_observers(
+      {{.node = "some", .public_key = public_key_of("key of some"), .environments = {"dev", std::string(kVotersOnly)}},
+       {.node = "all", .public_key = public_key_of("key of all"), .environments = {"*"}},
+       {.node = "hostile", .public_key = std::string(64, '0'), .environments = {"*"}}});
+  const std::string wrapped = voters.wrap(kOld);
+  EXPECT_FALSE(Keyring::unwrap(wrapped, std::vector<std::string>{"key of all"}));
+  EXPECT_EQ(Keyring::unwrap(wrapped, kOld)->observers(), voters.observers());
+  const auto opens = [&](std::string_view key, const std::string& place) {
+    return Keyring::unwrap_part(wrapped, key).open(place, voters.seal(place, "x")).has_value();
+  };
+  for (const std::string& place : {std::string(kConfig), place_of_access_key("ck_1", "dev", true)}) {
+    EXPECT_TRUE(opens("key of some", place) && opens("key of all", place)) << place;
+    EXPECT_FALSE(opens("key of a stranger", place)) << place;
+  }
+  for (const std::string& place : {std::string("prod/shop/default/a"), place_of_access_key("ck_1", "", true)})
+    EXPECT_TRUE(!opens("key of some", place) && opens("key of all", place)) << place;
+  for (const std::string& place : {place_of_password("admin"), place_of_access_key("ck_1", "dev", false),
+                                   place_of_receiver("chat", "address"), std::string(kPlaceOfGuard)})
+    EXPECT_FALSE(opens("key of some", place) || opens("key of all", place)) << place;
+  EXPECT_FALSE(Keyring::unwrap_part(wrapped, "key of some").open_value("prod/shop", voters.seal_value("prod/shop", "x")));
+}
+
+TEST(Keyring, RenewsContentsAndTheirValuesSoThatTheOldKeyCanGo) {
+  const Keyring before = Keyring::create(), both = before.with_new_key(), after = both.without_old_keys();
+  const ConfigKey place{.environment = "dev", .application = "shop", .cluster = "default", .name = "a"};
+  const std::string document = "password=" + seal_value(before, place, "horse");
+  const auto renewed = [&](const std::string& bytes) {
+    return both.renew({.kind = {}, .key = "", .name = "", .place = std::string(kConfig), .bytes = bytes}).value();
+  };
+  const std::string plain = renewed(document).value(), secret = renewed(before.seal(kConfig, document)).value();
+  EXPECT_EQ(open_values(after, place, Format::text, plain), "password=horse");
+  EXPECT_EQ(open_values(after, place, Format::text, document), document);
+  EXPECT_EQ(plain.size(), document.size());
+  EXPECT_EQ(after.open(kConfig, secret)->content, plain) << "equal documents stay equal";
+  EXPECT_FALSE(renewed(plain) || renewed(secret) || renewed("password=horse"));
+  EXPECT_TRUE(after.has_retired() && !both.has_retired());
+}
+
 // A restore without a comparison has lost a key, and a later rotation has created another one.
 TEST(Keyring, GivesKeysOfSeparateRotationsDifferentIds) {
   const Keyring backup = Keyring::create(), lost = backup.with_new_key(), later = backup.with_new_key();
@@ -99,7 +140,7 @@ TEST(Keyring, DecryptsOnlySealedReleasesAndDrafts) {
   EXPECT_EQ(open_release(nullptr, plain).value(), plain);
   const auto sealed = std::make_shared<Release>(*plain);
   sealed->content = keyring.seal(kConfig, "x");
-  EXPECT_EQ(open_release(&keyring, sealed).value()->content, "x");
+  EXPECT_EQ(open_release(&keyring, sealed).value()->content.unguarded(), "x");
   EXPECT_EQ(open_release(&keyring, sealed).value()->md5, md5_hex("x"));
   EXPECT_FALSE(open_release(nullptr, sealed));
   EXPECT_EQ(open_draft(&keyring, {.key = std::string(kConfig), .content = keyring.seal(kConfig, "abc")})->size, 3u);

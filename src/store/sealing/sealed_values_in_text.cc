@@ -20,27 +20,16 @@
 namespace cc::sealing {
 namespace {
 
-constexpr std::string_view kBegin = "SEALED(";
-constexpr std::string_view kCharacters = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
-constexpr std::size_t kShortest = 80;           // characters between the brackets; shorter texts are ordinary text
+constexpr std::string_view kBegin = kSealedValueBegin;
+constexpr std::string_view kCharacters = kSealedValueCharacters;
 constexpr std::size_t kShortestRecognized = 6;  // a value of this length is recognized within a text
-
-// The next complete sealed value `SEALED(…)` from `from` on; empty if there is none.
-std::string_view find_value(std::string_view text, std::size_t from) {
-  for (std::size_t at = text.find(kBegin, from); at != std::string_view::npos; at = text.find(kBegin, at + 1)) {
-    const std::size_t end = text.find_first_not_of(kCharacters, at + kBegin.size());
-    if (end != std::string_view::npos && text[end] == ')' && end - at - kBegin.size() >= kShortest)
-      return text.substr(at, end + 1 - at);
-  }
-  return {};
-}
 
 // Finds an incomplete or wrapped value: an application would get the remaining characters.
 std::string_view find_cut_off(std::string_view text) {
   constexpr std::size_t kNoMistake = 20;
   for (std::size_t at = text.find(kBegin); at != std::string_view::npos; at = text.find(kBegin, at + 1)) {
     const std::size_t end = std::min(text.size(), text.find_first_not_of(kCharacters, at + kBegin.size()));
-    if (end - at - kBegin.size() >= kNoMistake && find_value(text.substr(at, end + 1 - at), 0).empty())
+    if (end - at - kBegin.size() >= kNoMistake && find_sealed_value(text.substr(at, end + 1 - at), 0).empty())
       return text.substr(at, end - at);
   }
   return {};
@@ -48,8 +37,8 @@ std::string_view find_cut_off(std::string_view text) {
 
 std::vector<std::string_view> values_in(std::string_view text) {
   std::vector<std::string_view> found;
-  for (std::string_view one = find_value(text, 0); !one.empty();
-       one = find_value(text, static_cast<std::size_t>(one.data() - text.data()) + one.size()))
+  for (std::string_view one = find_sealed_value(text, 0); !one.empty();
+       one = find_sealed_value(text, static_cast<std::size_t>(one.data() - text.data()) + one.size()))
     found.push_back(one);
   return found;
 }
@@ -58,9 +47,17 @@ std::string scope_of(const ConfigKey& place) {
   return place.environment + "/" + place.application;
 }
 
+// Empty if the text is no Base64.
+std::string bytes_of_value(std::string_view text) {
+  return from_base64url(text.substr(kBegin.size(), text.size() - kBegin.size() - 1)).value_or("");
+}
+
+std::string text_of_value(std::string_view bytes) {
+  return fmt::format("{}{})", kBegin, to_base64url(bytes));
+}
+
 std::optional<std::string> open_value(const Keyring& keyring, const ConfigKey& place, std::string_view text) {
-  const auto bytes = from_base64url(text.substr(kBegin.size(), text.size() - kBegin.size() - 1));
-  return bytes ? keyring.open_value(scope_of(place), *bytes) : std::nullopt;
+  return keyring.open_value(scope_of(place), bytes_of_value(text));
 }
 
 // Replaces sealed values by the result of `with`. Returns nothing if no value was replaced.
@@ -154,7 +151,7 @@ Result<> check_places(Format format, std::string_view content) {
   if (!opened) return fail(errors::SealedValueMisplaced{});
   FlatKeys wanted = keys_of(format, content);
   for (FlatKey& one : wanted) {
-    if (!find_value(one.key, 0).empty()) return fail(errors::SealedValueMisplaced{});
+    if (!find_sealed_value(one.key, 0).empty()) return fail(errors::SealedValueMisplaced{});
     if (auto now = replace_values(one.value, in_clear)) one.value = *std::move(now);
   }
   if (keys_of(format, *opened) != wanted) return fail(errors::SealedValueMisplaced{});
@@ -228,11 +225,27 @@ std::optional<std::string> resealed(std::string_view text, const std::vector<Kno
 }  // namespace
 
 bool has_sealed_values(std::string_view content) {
-  return !find_value(content, 0).empty() || !find_cut_off(content).empty();
+  return !find_sealed_value(content, 0).empty() || !find_cut_off(content).empty();
 }
 
 std::string seal_value(const Keyring& keyring, const ConfigKey& place, std::string_view value) {
-  return fmt::format("{}{})", kBegin, to_base64url(keyring.seal_value(scope_of(place), value)));
+  return text_of_value(keyring.seal_value(scope_of(place), value));
+}
+
+std::optional<std::string> renew_values(const Keyring& keyring, std::string_view scope, std::string_view content) {
+  if (keyring.size() < 2) return std::nullopt;
+  return replace_values(content, [&](std::string_view one) {
+    return keyring.renew_value(scope, bytes_of_value(one)).transform(text_of_value);
+  });
+}
+
+std::vector<std::string> key_ids_of_values(const Keyring& keyring, std::string_view scope, std::string_view content) {
+  std::vector<std::string> ids;
+  for (const std::string_view one : values_in(content)) {
+    const std::string bytes = bytes_of_value(one);
+    if (keyring.open_value(scope, bytes)) ids.push_back(bytes.substr(0, kKeyIdSize));
+  }
+  return ids;
 }
 
 std::string open_values(const Keyring& keyring, const ConfigKey& place, Format format, std::string_view content) {

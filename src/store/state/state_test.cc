@@ -92,7 +92,7 @@ TEST_F(StateApplyTest, RollsBackAllBatchesOfATransaction) {
   EXPECT_FALSE(apply(first).repeated_request());
   EXPECT_FALSE(apply(second).repeated_request());
   EXPECT_THAT(commit().events, SizeIs(2));
-  EXPECT_EQ(release(kKey)->content, "a: 2\n");
+  EXPECT_EQ(release(kKey)->content.unguarded(), "a: 2\n");
 }
 
 TEST_F(StateApplyTest, ReportsPermissionsBeforeTheCommit) {

@@ -68,14 +68,14 @@ TEST(View, ServesLoadedAndChangedReleases) {
   EXPECT_EQ(view.find("prod/a/default/x.yaml"), nullptr);
   load(view, {release("b", 2, "22"), release("a", 1, "1"), release("gone", 3, "", true)}, 3);
   EXPECT_EQ(view.revision(), 3u);
-  EXPECT_EQ(view.find("a")->content, "1");
+  EXPECT_EQ(view.find("a")->content.unguarded(), "1");
   EXPECT_TRUE(view.find("gone")->deleted);
   EXPECT_EQ(view.configs(), 2u);
   EXPECT_EQ(view.content_bytes(), 3u);
 
   update(view, {event("a", 4, "new"), deletion("b", 4), event("c", 5, "c")});
   EXPECT_EQ(view.revision(), 5u);
-  EXPECT_EQ(view.find("a")->content, "new");
+  EXPECT_EQ(view.find("a")->content.unguarded(), "new");
   EXPECT_TRUE(view.find("b")->deleted);
   EXPECT_EQ(view.configs(), 2u);
   EXPECT_EQ(view.content_bytes(), 4u);
@@ -88,8 +88,8 @@ TEST(View, ServesLoadedAndChangedReleases) {
 TEST(View, SharesOneCopyOfAFrequentlyReadReleaseUntilItChanges) {
   const auto published = [](Revision revision, std::string content) {
     Release made = *release("a", revision, std::move(content));
-    made.md5 = md5_hex(made.content);
-    made.sha256 = sha256_hex(made.content);
+    made.md5 = md5_hex(made.content.unguarded());
+    made.sha256 = sha256_hex(made.content.unguarded());
     made.etag = fmt::format("\"{}\"", revision);
     return std::make_shared<const Release>(std::move(made));
   };
@@ -102,7 +102,7 @@ TEST(View, SharesOneCopyOfAFrequentlyReadReleaseUntilItChanges) {
   EXPECT_EQ(view.find("a"), before);
 
   update(view, {{.revision = 2, .release = published(2, "new")}});
-  EXPECT_EQ(view.find("a")->content, "new");
+  EXPECT_EQ(view.find("a")->content.unguarded(), "new");
   EXPECT_FALSE(same(view.find("a"), before));
   EXPECT_EQ(view.look_up("a")->revision(), 2u);
   EXPECT_EQ(view.look_up("b"), nullptr);
@@ -112,7 +112,7 @@ TEST(View, IgnoresOlderEvents) {
   View view;
   load(view, {release("a", 5, "five")}, 5);
   update(view, {event("a", 4, "four"), event("a", 5, "other five")});
-  EXPECT_EQ(view.find("a")->content, "five");
+  EXPECT_EQ(view.find("a")->content.unguarded(), "five");
   EXPECT_EQ(view.revision(), 5u);
   EXPECT_EQ(view.content_bytes(), 4u);
 }

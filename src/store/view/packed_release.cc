@@ -101,7 +101,7 @@ PackedPtr PackedRelease::pack_whole(const ReleasePtr& release) {
 }
 
 PackedPtr PackedRelease::pack_texts(const Release& release, std::optional<SharedContent> shared) {
-  const std::string_view content = shared ? std::string_view() : release.content;
+  const std::string_view content = shared ? std::string_view() : release.content.unguarded();
   const std::string md5 = from_hex(release.md5);
   const std::string sha256 = release.content.size() > kMaxHashedAgain ? from_hex(release.sha256) : "";
   const std::string from = release.rolled_back_from ? std::to_string(*release.rolled_back_from) : "";
@@ -216,7 +216,8 @@ void PackedRelease::unpack_texts(Release& release) const {
     std::from_chars(from.begin(), from.end(), release.rolled_back_from.emplace());
   if (!deleted_) {
     release.md5 = to_hex(next(kMd5Size));
-    release.sha256 = release.size > kMaxHashedAgain ? to_hex(next(kSha256Size)) : sha256_hex(release.content);
+    release.sha256 =
+        release.size > kMaxHashedAgain ? to_hex(next(kSha256Size)) : sha256_hex(release.content.unguarded());
   }
   if (has_details_) {
     PackedDetails head{};

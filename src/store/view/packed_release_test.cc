@@ -28,15 +28,15 @@ Release published(std::string content) {
   release.rolled_back_from = 3;
   release.created = 5;
   release.flags = 42;
-  release.md5 = md5_hex(release.content);
-  release.sha256 = sha256_hex(release.content);
+  release.md5 = md5_hex(release.content.unguarded());
+  release.sha256 = sha256_hex(release.content.unguarded());
   return release;
 }
 
 void expect_equal(const Release& a, const Release& b) {
   EXPECT_EQ(a.key, b.key);
   EXPECT_EQ(static_cast<const ReleaseInfo&>(a), static_cast<const ReleaseInfo&>(b));
-  EXPECT_EQ(a.content, b.content);
+  EXPECT_EQ(a.content.unguarded(), b.content.unguarded());
   EXPECT_EQ(a.etag, b.etag);
   EXPECT_EQ(a.created, b.created);
   EXPECT_EQ(a.flags, b.flags);
@@ -67,7 +67,7 @@ TEST(PackedRelease, RoundTripsEqualContentsOfAnySize) {
 }
 
 TEST(PackedRelease, KeepsEqualContentsOnceAndOnlyWhileTheyAreUsed) {
-  ReleasePtr first = not_secret(std::string(100'000, 'y')), second = not_secret(first->content, 78);
+  ReleasePtr first = not_secret(std::string(100'000, 'y')), second = not_secret(first->content.unguarded(), 78);
   const std::weak_ptr<const Release> first_copy = first, second_copy = second;
   PackedPtr packed_first = PackedRelease::pack(std::exchange(first, nullptr));
   PackedPtr packed_second = PackedRelease::pack(std::exchange(second, nullptr));
@@ -82,9 +82,9 @@ TEST(PackedRelease, DoesNotShareContentsWhoseChecksumsOnlyAreEqual) {
   for (const std::size_t size : {2000, 100'000}) {
     const ReleasePtr first = not_secret(std::string(size, 'a'));
     Release other = *first;
-    other.content.back() = 'b';
+    other.content = other.content.unguarded().substr(0, other.content.size() - 1) + 'b';
     const PackedPtr packed_first = PackedRelease::pack(first);
-    EXPECT_EQ(PackedRelease::pack(Release(other))->unpack()->content, other.content);
+    EXPECT_EQ(PackedRelease::pack(Release(other))->unpack()->content.unguarded(), other.content.unguarded());
   }
 }
 
@@ -158,9 +158,10 @@ TEST(PackedRelease, SharesLargeContent) {
 
 TEST(PackedRelease, ReusesTheMemoryOfASmallRelease) {
   Release release = published(std::string(256, 'x'));
-  const char* const memory = release.content.data();
+  const char* const memory = release.content.unguarded().data();
   PackedRelease::pack(std::move(release));
-  EXPECT_EQ(release.content.data(), memory);  // NOLINT(bugprone-use-after-move): pack() promises to keep the memory
+  EXPECT_EQ(release.content.unguarded().data(),
+            memory);  // NOLINT(bugprone-use-after-move): pack() promises to keep the memory
 }
 
 }  // namespace

@@ -36,7 +36,7 @@ class ContentsInUse {
 
 SharedContent SharedContent::of(const ReleasePtr& release, std::string_view frame) {
   static ContentsInUse in_use;
-  const std::string& content = release->content;
+  const std::string& content = release->content.unguarded();
   const bool is_large = content.size() > kLargestCompressed;
   std::shared_ptr<const std::string> bytes = in_use.find(release->sha256);
   // The bytes are compared: a wrong checksum must not give one config the content of another.

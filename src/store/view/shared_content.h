@@ -23,7 +23,7 @@ class SharedContent {
   static SharedContent of(const ReleasePtr& release, std::string_view frame);
 
   std::size_t size() const { return size_; }
-  bool refers_to(const Release& release) const { return bytes_.get() == &release.content; }
+  bool refers_to(const Release& release) const { return bytes_.get() == &release.content.unguarded(); }
   std::string text() const;
 
  private:

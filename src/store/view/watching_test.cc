@@ -64,8 +64,9 @@ TEST(Watching, UpdatesTheMapBeforeWaking) {
   Waiter waiter;
   std::string seen;
   const std::vector<Interest> interests{key("a")};
-  view.wait(waiter, interests,
-            [&] { seen = view.find("b")->content + std::to_string(view.revision()) + std::to_string(view.waiters()); });
+  view.wait(waiter, interests, [&] {
+    seen = view.find("b")->content.unguarded() + std::to_string(view.revision()) + std::to_string(view.waiters());
+  });
   const std::vector<Event> events{event("a", 1), event("b", 2, "content of b ")};
   view.update(pack(events), 2);
   EXPECT_EQ(seen, "content of b 20");
@@ -317,10 +318,10 @@ TEST(GrayReleasesInView, WakeOnlyTheirInstances) {
   int woken = 0;
   for (std::size_t i = 0; i < waiting.size(); ++i) {
     woken += waiting[i].woken;
-    EXPECT_EQ(waiting[i].woken == 1, view.find("dev/a", instances[i])->content == "gray");
+    EXPECT_EQ(waiting[i].woken == 1, view.find("dev/a", instances[i])->content.unguarded() == "gray");
   }
   EXPECT_NEAR(woken, 100, 10);
-  EXPECT_EQ(view.find("dev/a")->content, "x") << "what is published, for everything else";
+  EXPECT_EQ(view.find("dev/a")->content.unguarded(), "x") << "what is published, for everything else";
 }
 
 // A watcher misses no change, whether it reads the changes in several steps or at once.

@@ -45,7 +45,8 @@ type Compared = Schemas["Comparison"]["configs"][number];
 function stateOf(from: Config, to: Config, compared: Compared | undefined): Row["state"] {
   if (compared?.difference === "hidden") return "hidden";
   if (compared && compared.difference !== "text") return "differs";
-  return from.md5 === to.md5 ? "same" : "equivalent";
+  // Lists have no checksums of secrets.
+  return !compared && from.md5 === to.md5 ? "same" : "equivalent";
 }
 
 // A config that one side lacks may only be hidden from the user: that is no difference.
@@ -61,8 +62,10 @@ export function match(
     const name = nameIn(from, config);
     const other = others.get(name);
     others.delete(name);
-    if (other && !comparison)
-      return { name, from: config, to: other, state: other.md5 === config.md5 ? "same" : "differs" };
+    if (other && !comparison) {
+      const state = config.secret || other.secret ? "hidden" : other.md5 === config.md5 ? "same" : "differs";
+      return { name, from: config, to: other, state };
+    }
     if (other) {
       const found = compared.get(name);
       return {

@@ -76,7 +76,7 @@ export function History({ configKey }: { configKey: ConfigKey }) {
   const canRollBack =
     earlier &&
     !earlier.deleted &&
-    earlier.md5 !== live.md5 &&
+    (earlier.md5 ? earlier.md5 !== live.md5 : earlier.version !== live.version) &&
     may("publish", { environment: configKey.env, application: configKey.app });
   return (
     <div className={classes.columns}>

@@ -302,7 +302,7 @@ Tree tree_of(const std::vector<ReleasePtr>& configs, std::size_t prefix) {
   for (const ReleasePtr& config : configs) {
     std::string name = config->key_text.substr(prefix);
     tree.listing.configs.emplace(name, ManifestEntry{.format = config->format, .secret = config->secret});
-    tree.entries.push_back({std::move(name), config->content});
+    tree.entries.push_back({std::move(name), config->content.unguarded()});
   }
   return tree;
 }
@@ -323,7 +323,7 @@ Result<> export_from_backup(Session& session, const BackupOptions& options) {
   if (one) {
     std::erase_if(configs, [&](const ReleasePtr& config) { return config->key_text != options.where; });
     if (configs.empty()) return fail(Code::not_found, translated("the backup contains no config {}", options.where));
-    TRYV(write_file_or_output(options.to, configs.front()->content, configs.front()->secret ? 0600 : 0666));
+    TRYV(write_file_or_output(options.to, configs.front()->content.unguarded(), configs.front()->secret ? 0600 : 0666));
   } else {
     TRYV(write_tree(options.to, tree_of(configs, prefix.size())));
   }

@@ -382,6 +382,10 @@ Response& Response::content(std::shared_ptr<const Release> release) & {
   return *this;
 }
 
+bool needs_guard(const Request& request, const Response& response) {
+  return request.note.has_value() || (response.release() != nullptr && response.release()->is_guarded());
+}
+
 Response& Response::body(std::string bytes) & {
   Parts& all = parts();
   all.owned = std::move(bytes);

@@ -181,6 +181,9 @@ class Response {
   std::unique_ptr<Parts> parts_;  // null: no header, no body
 };
 
+// Whether the request has a note, or the body is the content() of a secret.
+bool needs_guard(const Request& request, const Response& response);
+
 unsigned status_of(Code code) noexcept;  // 400 404 409 412(conflict) 401 403 503 504 429(exhausted) 500
 Code code_of_status(unsigned status) noexcept;
 

@@ -125,9 +125,11 @@ std::string namespace_members(const BodyParts& parts) {
                      json_text(parts.cluster), json_text(parts.name));
 }
 
-std::string body_of(const BodyParts& parts, const std::vector<service::FlatConfigPtr>& configs) {
+std::string body_of(const service::Call& call, const BodyParts& parts,
+                    const std::vector<service::FlatConfigPtr>& configs) {
   FlatKeys keys = merged_items(configs);
-  if (parts.is_text) keys.push_back({"content", (parts.given.own ? parts.given.own : parts.given.shared)->content});
+  if (parts.is_text)
+    keys.push_back({"content", service::open_content(call, parts.given.own ? *parts.given.own : *parts.given.shared)});
   if (parts.form == Form::properties) return properties_text(keys);
   std::string configurations = flat_json(keys);
   if (parts.form == Form::json) return configurations;
@@ -145,7 +147,9 @@ bool must_catch_up(const service::Context& context, const http::Request& request
 Task<Result<http::Response>> read(service::Context& context, Selections& selections, http::Request& request,
                                   Form form) {
   const std::string &environment = request.captures.at(0), &application = request.captures.at(1);
-  CO_TRY(const service::SessionPtr session, session_of_client(context, request, environment, application));
+  auto opened = session_of_client(context, request, environment, application);
+  if (!opened) opened = co_await search_session_of_client(context, request, environment, application);
+  CO_TRY(const service::SessionPtr session, *std::move(opened));
   CO_TRY(service::Call call, call_of_client(context, request, session, environment, application));
   // A client that was notified at another site and then receives the old content asks again only after minutes.
   if (must_catch_up(context, request)) {
@@ -187,8 +191,7 @@ Task<Result<http::Response>> read(service::Context& context, Selections& selecti
     const std::string known = request.query("releaseKey").value_or("");
     const std::string members = fmt::format(R"({},"releaseKey":"{}")", namespace_members(parts), release_key);
     std::optional<SharedBody> changes = co_await incremental_body(
-        context, parts.given,
-        {.caller = call.caller->name, .who = call.instance, .release_key = known, .members = members});
+        context, parts.given, {.owner = call.owner(), .who = call.instance, .release_key = known, .members = members});
     if (changes) co_return co_await shared_response(context, request, std::move(response), *std::move(changes));
   }
   service::AnswerKey key = answer_key_of(parts);
@@ -200,8 +203,8 @@ Task<Result<http::Response>> read(service::Context& context, Selections& selecti
   for (const service::FlatConfigPtr& config : configs)
     work = std::max<std::uint64_t>(work, config->bytes / 2);
   co_return co_await shared_response(context, request, std::move(response),
-                                     {.key = std::move(key), .maker = call.caller->name, .work = work, .make = [&] {
-                                        return body_of(parts, configs);
+                                     {.key = std::move(key), .maker = call.owner(), .work = work, .make = [&] {
+                                        return body_of(call, parts, configs);
                                       }});
 }
 

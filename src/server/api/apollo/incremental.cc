@@ -16,6 +16,7 @@
 #include "documents/keys/flat_keys.h"
 #include "server/service/configs/base_release.h"
 #include "server/service/configs/property_sources.h"
+#include "server/service/secrets/open_secrets.h"
 
 namespace cc::api::apollo {
 namespace {
@@ -103,7 +104,7 @@ std::vector<ReleasePtr> find_bases(const service::SharedParts& node, const std::
 Result<FlatKeys> keys_of_namespace(const std::vector<ReleasePtr>& releases) {
   FlatKeys keys;
   for (const ReleasePtr& release : std::views::reverse(releases)) {
-    TRY(const FlatDocuments documents, flatten(release->format, release->content));
+    TRY(const FlatDocuments documents, flatten(release->format, service::public_content(*release)));
     merge(keys, documents, service::kNoProfile);
   }
   return keys;
@@ -171,11 +172,11 @@ Task<std::optional<SharedBody>> incremental_body(service::Context& context, cons
     if (std::ranges::any_of(bases, std::logical_not())) return service::MadeAnswer{};
     return compare_namespaces(bases, releases);
   };
-  const auto answer = co_await service::shared_answer(context, request.caller, key, service::kLargeResponse, make);
+  const auto answer = co_await service::shared_answer(context, request.owner, key, service::kLargeResponse, make);
   if (!answer || (*answer)->bytes.empty()) co_return std::nullopt;
 
   SharedBody body{.key = service::AnswerKey("apollo changes"),
-                  .maker = request.caller,
+                  .maker = request.owner,
                   .work = (*answer)->bytes.size(),
                   .make = [members = std::string(request.members), changes = *answer] {
                     return fmt::format(R"({{{},"configSyncType":"IncrementalSync","configurationChanges":{}}})",

@@ -136,7 +136,7 @@ Task<Result<Unreleased>> read_unreleased(service::Context& context, const servic
          service::reveal(context, call, service::with_sealed_values(context.view.find(key.to_string()))));
   if (!published || published->deleted) co_return found;
   found.content.format = published->format;
-  found.content.text = published->content;
+  found.content.text = service::open_content(call, *published);
   found.base = published->version;
   found.author = published->author;
   found.time = published->time;
@@ -164,7 +164,7 @@ Task<Result<Version>> release_namespace(service::Context& context, const service
       co_return fail(Code::not_found, fmt::format("there is no config {}: create an item first", key.to_string()));
     change = co_await service::publish(context, call,
                                        {.key = key,
-                                        .content = published->content,
+                                        .content = service::open_for_check(call, *published),
                                         .format = published->format,
                                         .comment = std::move(comment),
                                         .expected = service::Expected(published->revision),
@@ -172,6 +172,7 @@ Task<Result<Version>> release_namespace(service::Context& context, const service
                                         .by_other_protocol = true});
   }
   CO_TRYV(change);
+  service::end_check(call);
   co_return change->published.at(0).version;
 }
 

@@ -30,9 +30,9 @@ namespace {
 
 constexpr std::string_view kStart = "/v1/kv/";
 
-std::string value_json(const Release& release, bool pretty) {
+std::string value_json(const http::Request& request, const Release& release, bool pretty) {
   std::string json = "[";
-  append(json, pair_of(release));
+  append(json, pair_of(request.note, release));
   json += ']';
   return pretty ? indented(json) : json;
 }
@@ -41,7 +41,7 @@ Task<http::Response> shared_value_answer(service::Context& context, http::Reques
                                          bool pretty) {
   SharedBody body{.key = service::AnswerKey(pretty ? "consul pretty value" : "consul value"),
                   .work = release->content.size(),
-                  .make = [&] { return value_json(*release, pretty); }};
+                  .make = [&] { return value_json(request, *release, pretty); }};
   body.key.add_source(release.get());
   auto response =
       co_await shared_response(context, request, read_answer(context, 200, release->revision), std::move(body));
@@ -57,7 +57,7 @@ Task<http::Response> value_answer(service::Context& context, http::Request& requ
   }
   if (release->content.size() > service::kLargestUnshared)
     return shared_value_answer(context, request, std::move(release), show.pretty);
-  return ready(read_answer(context, 200, release->revision).body(value_json(*release, show.pretty)));
+  return ready(read_answer(context, 200, release->revision).body(value_json(request, *release, show.pretty)));
 }
 
 // If no config can have this key, callers with any read permission get "not found".
@@ -85,31 +85,37 @@ Task<http::Response> one_answer(service::Context& context, const service::Call& 
   return value_answer(context, request, show, *std::move(shown));
 }
 
-Task<Result<http::Chunk>> next_pairs(service::Context& context, std::shared_ptr<PairsJson> pairs) {
-  co_return co_await offload(context.workers.for_responses(), [&]() -> Result<http::Chunk> {
+Task<Result<http::Chunk>> next_pairs(service::Context& context, identity::Owner owner,
+                                     std::shared_ptr<PairsJson> pairs) {
+  Result<http::Chunk> chunk;
+  co_await context.workers.run(service::Work::read, std::move(owner), [&] {
     try {
-      return pairs->next();
+      chunk = pairs->next();
     } catch (const std::bad_alloc&) {
-      return fail(service::out_of_memory());
+      chunk = fail(service::out_of_memory());
     }
   });
+  co_return chunk;
 }
 
 // For more than the cache keeps: each client gets the pairs at its own speed.
-Task<Result<http::Response>> stream_pairs(service::Context& context, http::Request& request, http::Response response,
-                                          service::ListedReleases releases, std::uint64_t largest, bool pretty) {
+Task<Result<http::Response>> stream_pairs(service::Context& context, identity::Owner owner, http::Request& request,
+                                          http::Response response, service::ListedReleases releases,
+                                          std::uint64_t largest, bool pretty) {
   // The memory for one chunk and the config at its end: in Base64, and twice while it is indented.
   CO_TRYV(request.reserve_answer(http::Chunk::kEnough + largest / 3 * (pretty ? 12 : 4)));
-  const auto pairs = std::make_shared<PairsJson>(*releases, pretty);
-  co_return co_await http::stream_chunks(std::move(response), [&context, pairs] { return next_pairs(context, pairs); });
+  const auto pairs = std::make_shared<PairsJson>(request.note, *releases, pretty);
+  co_return co_await http::stream_chunks(std::move(response),
+                                         [&context, owner, pairs] { return next_pairs(context, owner, pairs); });
 }
 
-std::string listing_json(const std::vector<view::PackedPtr>& releases, std::string_view prefix, const Show& show) {
+std::string listing_json(const http::Request& request, const std::vector<view::PackedPtr>& releases,
+                         std::string_view prefix, const Show& show) {
   if (show.keys) {
     const std::string json = keys_json(releases, prefix, show.separator);
     return show.pretty ? indented(json) : json;
   }
-  PairsJson pairs(releases, show.pretty);
+  PairsJson pairs(request.note, releases, show.pretty);
   std::string json;
   for (bool last = false; !last;) {
     const http::Chunk piece = pairs.next();
@@ -166,11 +172,12 @@ Task<http::Response> many_answer(service::Context& context, service::Call call, 
   Result<http::Response> whole;
   if (show.keys || bytes < context.answer_cache.largest() / 2) {
     whole = co_await shared_response(context, request, std::move(response),
-                                     {.key = std::move(key), .maker = call.caller->name, .work = bytes, .make = [&] {
-                                        return listing_json(*releases, prefix, show);
+                                     {.key = std::move(key), .maker = call.owner(), .work = bytes, .make = [&] {
+                                        return listing_json(request, *releases, prefix, show);
                                       }});
   } else {
-    whole = co_await stream_pairs(context, request, std::move(response), releases, listing->largest, show.pretty);
+    whole = co_await stream_pairs(context, call.owner(), request, std::move(response), releases, listing->largest,
+                                  show.pretty);
   }
   co_return whole ? *std::move(whole) : error_answer(whole.error());
 }

@@ -9,12 +9,13 @@
 #include <fmt/format.h>
 
 #include "base/crypto/crypto.h"
+#include "server/service/secrets/open_secrets.h"
 
 namespace cc::api::consul {
 
-Pair pair_of(const Release& release) {
+Pair pair_of(const std::any& note, const Release& release) {
   return {.key = release.key_text,
-          .value = release.content,
+          .value = service::opened_content(note, release),
           .flags = release.flags,
           .created = release.created,
           .modified = release.revision};
@@ -51,12 +52,12 @@ http::Chunk PairsJson::next() {
     const ReleasePtr release = std::exchange(releases_[next_++], nullptr)->unpack();
     if (pretty_) {
       std::string one = "[";
-      append(one, pair_of(*release));
+      append(one, pair_of(note_, *release));
       const std::string text = indented(one += ']');
       // without the brackets, and without the newline before the closing one
       piece.bytes.append(text, 1, text.size() - 3);
     } else {
-      append(piece.bytes, pair_of(*release));
+      append(piece.bytes, pair_of(note_, *release));
     }
   }
   piece.last = next_ == releases_.size();

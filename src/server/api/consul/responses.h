@@ -1,6 +1,7 @@
 // Responses in the format of Consul.
 #pragma once
 
+#include <any>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -22,17 +23,20 @@ struct Pair {
   std::uint64_t flags = 0;
   Revision created = 0, modified = 0;
 };
-Pair pair_of(const Release& release);
+// `note`: of the request that has opened the release.
+Pair pair_of(const std::any& note, const Release& release);
 void append(std::string& json, const Pair& pair);
 void append_text(std::string& json, std::string_view text);  // a JSON string
 
 // All pairs as a JSON array, written at the speed of the client; `pretty`: formatted as by indented().
 class PairsJson {
  public:
-  PairsJson(std::vector<view::PackedPtr> releases, bool pretty) : releases_(std::move(releases)), pretty_(pretty) {}
+  PairsJson(const std::any& note, std::vector<view::PackedPtr> releases, bool pretty)
+      : note_(note), releases_(std::move(releases)), pretty_(pretty) {}
   http::Chunk next();
 
  private:
+  const std::any& note_;
   std::vector<view::PackedPtr> releases_;
   std::size_t next_ = 0;
   bool pretty_;

@@ -76,8 +76,8 @@ Result<Operation> operation_of(const json::value& value) {
 // The published configs, with the changes of the previous operations.
 class Planner {
  public:
-  Planner(const view::View& view, const identity::Caller& caller, std::uint64_t max_bytes, const InstanceIdentity& who)
-      : view_(view), caller_(caller), max_bytes_(max_bytes), who_(who) {}
+  Planner(const view::View& view, const service::Call& call, std::uint64_t max_bytes, const InstanceIdentity& who)
+      : view_(view), call_(call), caller_(*call.caller), max_bytes_(max_bytes), who_(who) {}
 
   Result<> run(const Operation& operation);
   Plan take();
@@ -103,6 +103,7 @@ class Planner {
   Result<> show(Shown shown, bool with_value);
 
   const view::View& view_;
+  const service::Call& call_;
   const identity::Caller& caller_;
   const std::uint64_t max_bytes_;
   const InstanceIdentity& who_;
@@ -114,13 +115,13 @@ class Planner {
 Shown shown_of(const ReleasePtr& release, const identity::Caller& caller) {
   const ReleasePtr shown = service::with_values_for(caller, release);
   return {.key = release->key_text,
-          .value = {shown, &shown->content},
+          .value = nullptr,
           .flags = release->flags,
           .created = release->created,
           .modified = release->revision,
           .secret = release->secret,
           .gray = !release->gray_name.empty(),
-          .decrypted = shown != release,
+          .release = shown,
           .etag = shown->etag};
 }
 
@@ -165,10 +166,14 @@ Result<> Planner::require_for_key(Permission permission, const std::string& key)
 }
 
 Result<> Planner::show(Shown shown, bool with_value) {
-  if (!with_value) shown.value.reset();
+  if (!with_value) {
+    shown.value.reset();
+  } else if (shown.release) {
+    shown.value = {shown.release, &service::open_content(call_, *shown.release)};
+    plan.has_secrets = plan.has_secrets || shown.release->is_guarded();
+  }
   if (shown.value) plan.bytes += shown.value->size();
   if (shown.packed) plan.bytes += shown.packed->content_size();
-  if (shown.value && (shown.secret || shown.decrypted)) plan.revealed.insert(shown.key);
   if (plan.bytes > max_bytes_) {
     return fail(Code::exhausted,
                 fmt::format("the operations read more than {}, the limit of a response: use fewer operations",
@@ -200,8 +205,7 @@ Result<> Planner::get_tree(const Operation& operation) {
       continue;
     }
     Entry shown = find(std::string(release->key()));
-    if (shown && (!shown->secret || service::may_reveal(caller_, ConfigKey::of(parts_of(release->key())))))
-      TRYV(show(*std::move(shown), true));
+    if (shown && !service::hides(call_, *shown->release)) TRYV(show(*std::move(shown), true));
   }
   const std::size_t sorted = plan.results.size();
   for (auto at = changed_.lower_bound(operation.key); at != changed_.end() && at->first.starts_with(operation.key);
@@ -327,9 +331,9 @@ Result<std::vector<Operation>> parse_operations(std::string_view body) {
   return operations;
 }
 
-Plan plan(const std::vector<Operation>& operations, const view::View& view, const identity::Caller& caller,
+Plan plan(const std::vector<Operation>& operations, const view::View& view, const service::Call& call,
           std::uint64_t max_bytes, const InstanceIdentity& who) {
-  Planner planner(view, caller, max_bytes, who);
+  Planner planner(view, call, max_bytes, who);
   for (std::size_t i = 0; i < operations.size(); ++i) {
     if (auto done = planner.run(operations[i]); !done)
       planner.plan.failures.push_back({.operation = i, .what = std::move(done).error().message});
@@ -344,7 +348,7 @@ std::string results_json(const std::vector<Shown>& results) {
     out += R"({"KV":)";
     if (shown.packed) {
       const ReleasePtr release = shown.packed->unpack();
-      append(out, pair_of(*release));
+      append(out, pair_of({}, *release));
     } else {
       append(out, {.key = shown.key,
                    .value = shown.value ? std::string_view(*shown.value) : std::string_view(),
@@ -361,7 +365,7 @@ service::AnswerKey results_key(const std::vector<Operation>& operations, const P
   service::AnswerKey key("consul transaction");
   for (const Operation& operation : operations)
     key.add(operation.verb).add(operation.key);
-  if (!plan.revealed.empty()) key.mark_secret();
+  if (plan.has_secrets) key.mark_secret();
   key.add_version(view.loads());
   for (const Shown& shown : plan.results) {
     if (shown.gray) key.add(shown.etag);

@@ -4,7 +4,6 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
-#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -35,7 +34,7 @@ struct Shown {
   bool written = false;                // by an operation of this transaction
   bool secret = false;
   bool gray = false;         // from a gray release, which other clients may not get
-  bool decrypted = false;    // the value has encrypted values in clear
+  ReleasePtr release{};      // whose content is the value, until that is opened
   std::string etag{};        // of the release, unless it is `packed`
   view::PackedPtr packed{};  // instead of the key and the value: get-tree leaves unpacking to results_json()
 };
@@ -50,7 +49,7 @@ struct Plan {
     std::string target;  // a key or a prefix
   };
   std::optional<Refusal> refusal;      // the first operation that is not permitted, for the audit log
-  std::set<std::string> revealed;      // keys of the results that show secrets, for the audit log
+  bool has_secrets = false;            // in the results
   std::vector<Failure> failures;       // if there is any, the transaction is rolled back
   std::vector<Shown> results;          // in order of the operations
   std::vector<service::Write> writes;  // one entry for each changed config
@@ -62,7 +61,7 @@ struct Plan {
 // caller may not do fails before it looks at a config. The values read have at most `max_bytes` in total. After the
 // trees of a transaction have covered kMaxConfigsInTrees configs, another get-tree or delete-tree fails.
 inline constexpr std::size_t kMaxConfigsInTrees = 10'000;
-Plan plan(const std::vector<Operation>& operations, const view::View& view, const identity::Caller& caller,
+Plan plan(const std::vector<Operation>& operations, const view::View& view, const service::Call& call,
           std::uint64_t max_bytes, const InstanceIdentity& who = view::kSeesMain);
 
 // {"Results":[{"KV":…}],"Errors":null}, or only the failures. Any thread.

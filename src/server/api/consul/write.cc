@@ -77,9 +77,6 @@ void audit_plan(service::Context& context, const service::Call& call, const Plan
     static_cast<void>(
         service::authorize(context, call, permission, action, target, place.environment, place.application));
   }
-  if (!planned.failures.empty()) return;
-  for (const std::string& key : planned.revealed)
-    service::record_reveal(context, call, key);
 }
 
 // The sender of a transaction that only reads is an instance. As for a folder, the number of its configs is limited.
@@ -103,7 +100,7 @@ Task<Result<Done>> carry_out(service::Context& context, Options options, service
   for (int attempt = 1;; ++attempt) {
     const bool has_latest_data = attempt == 1 && call.current && call.current->is_confirmed();
     CO_TRYV(co_await service::await_consistency(context, call.session, call.deadline, {.strong = !has_latest_data}));
-    Done done{.plan = plan(operations, context.view, *call.caller, context.limits.transfer, call.instance),
+    Done done{.plan = plan(operations, context.view, call, context.limits.transfer, call.instance),
               .change = std::nullopt};
     audit_plan(context, call, done.plan);
     if (!done.plan.failures.empty()) co_return done;
@@ -217,15 +214,15 @@ Task<Result<http::Response>> transact(service::Context& context, Options options
   const std::uint64_t bytes = done.plan.bytes + done.plan.results.size() * service::kResponseBytesPerItem;
   if (!done.change && bytes > service::kLargestUnshared) {
     request.answer_share.release();  // a shared body is not counted for each request
-    co_return co_await shared_response(context, request, std::move(response),
-                                       {.key = results_key(*operations, done.plan, context.view),
-                                        .maker = call.caller->name,
-                                        .work = bytes,
-                                        .make = [&] { return results_json(done.plan.results); }});
+    co_return co_await shared_response(
+        context, request, std::move(response),
+        {.key = results_key(*operations, done.plan, context.view), .maker = call.owner(), .work = bytes, .make = [&] {
+           return results_json(done.plan.results);
+         }});
   }
   const auto build = [&] { response.body(results_json(std::exchange(done.plan.results, {}))); };
   if (bytes >= service::kLargeResponse) {
-    co_await run_on(context.workers.for_responses().get_executor(), build);  // a commit must not end in a timeout
+    co_await context.workers.run(service::Work::read, call.owner(), build);  // a commit must not end in a timeout
   } else {
     build();
   }

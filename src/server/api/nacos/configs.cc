@@ -76,7 +76,7 @@ Task<Result<Format>> find_format(service::Context& context, const service::Call&
   const ReleasePtr there = context.view.find(key.to_string());
   const auto find = [&] { return format_for(there.get(), key.name, publication.type, publication.content); };
   if (!service::is_large(publication.content)) co_return find();
-  co_return co_await service::on_worker(context, call, service::Work::parse,
+  co_return co_await service::on_worker(context, call, service::work_to_parse(publication.content),
                                         [&](const Deadline&) -> Result<Format> { return find(); });
 }
 
@@ -89,7 +89,8 @@ Task<Result<std::optional<service::Expected>>> expected_of(service::Context& con
   const ReleasePtr there = context.view.find(key.to_string());
   if (!there || there->deleted) co_return service::Expected(0);
   if (there->secret) CO_TRYV(service::authorize(context, call, Permission::reveal, AuditAction::config_publish, key));
-  if (service::with_values_for(*call.caller, there)->md5 != md5) {
+  CO_TRY(const ReleasePtr shown, service::reveal(context, call, there));
+  if (shown->md5 != md5) {
     co_return fail(Code::conflict,
                    fmt::format("{} has changed: casMd5 is not the MD5 of what is published now", key.to_string()));
   }
@@ -144,15 +145,16 @@ Result<ReleasePtr> read(service::Context& context, const service::Call& call, co
   return service::reveal(context, call, std::move(release));
 }
 
-std::optional<std::string> md5_for(const service::Context& context, const identity::Caller& caller,
-                                   const ConfigKey& key, const InstanceIdentity& who) {
-  if (!caller.may(Permission::read, key.environment, key.application)) return std::nullopt;
+std::optional<std::string> md5_for(const service::Context& context, const service::Call& call, const ConfigKey& key,
+                                   const InstanceIdentity& who) {
+  if (!call.caller->may(Permission::read, key.environment, key.application)) return std::nullopt;
   const ReleasePtr release = context.view.find(key.to_string(), who);
   if (!release || release->deleted) return "";
-  if (release->secret &&
-      (caller.kind == identity::Caller::Kind::anonymous || !service::may_reveal(caller, release->key)))
-    return std::nullopt;
-  return service::with_values_for(caller, release)->md5;
+  if (!release->secret && !release->with_values) return release->md5;
+  // The comparison with the client's checksum confirms a guess.
+  if (service::try_open(call, release->key_text, release->version))
+    return (release->with_values ? release->with_values : release)->md5;
+  return release->secret ? std::nullopt : std::optional(release->md5);
 }
 
 Task<Result<service::Change>> publish(service::Context& context, const service::Call& call, const ConfigKey& key,

@@ -24,8 +24,8 @@ Result<ReleasePtr> read(service::Context& context, const service::Call& call, co
 
 // The MD5 of the content that `who` gets, for the comparison with the client's MD5: "" if the config does not exist.
 // nullopt if the caller may not read the content: a comparison could confirm a guess of a secret.
-std::optional<std::string> md5_for(const service::Context& context, const identity::Caller& caller,
-                                   const ConfigKey& key, const InstanceIdentity& who);
+std::optional<std::string> md5_for(const service::Context& context, const service::Call& call, const ConfigKey& key,
+                                   const InstanceIdentity& who);
 
 struct Publication {
   std::string data_id;  // as sent

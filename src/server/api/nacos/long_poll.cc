@@ -1,5 +1,6 @@
 // Long polls: the client sends the MD5 of each of its texts, and the response lists those that are outdated.
 #include <algorithm>
+#include <any>
 #include <string>
 #include <utility>
 #include <vector>
@@ -27,6 +28,7 @@ struct Poll {
   std::optional<std::chrono::milliseconds> wait;
   // By which `interests` were found. After a change the poll ends without changes, and the client polls again at once.
   std::shared_ptr<const NameMappings> mappings;
+  std::any* note = nullptr;  // of the request
   service::InstanceWait instance_wait{};
 };
 
@@ -40,7 +42,8 @@ Result<Poll> poll_of(service::Context& context, const NameMapping& names, http::
             .listened = {},
             .interests = {},
             .wait = wait_of(request),
-            .mappings = context.mappings};
+            .mappings = context.mappings,
+            .note = call.note};
   TRY(std::vector<ListenedConfig> all, parse_listened(listened));
   Result<> refused;
   service::Requester requester = requester_of(request, *call.caller, kProtocol.name, poll.instance);
@@ -55,7 +58,7 @@ Result<Poll> poll_of(service::Context& context, const NameMapping& names, http::
       continue;
     }
     poll.interests.push_back({.text = key->to_string(), .prefix = false, .after = context.view.revision()});
-    if (const auto md5 = md5_for(context, *call.caller, *key, poll.instance)) {
+    if (const auto md5 = md5_for(context, call, *key, poll.instance)) {
       requester.names = one.address.names();
       poll.instance_wait.add(context, requester, poll.interests.back().text,
                              {.kind = kind, .after = revision_of_md5(context, *md5, one.md5)});
@@ -74,11 +77,14 @@ bool has_changed(const service::Context& context, const view::Interest& since, c
 // The lines of the configs whose text differs from the client's; later changes end the wait. If the node may be behind,
 // `certain` is false, and only configs that have changed during the poll, or that the client does not have at all,
 // are reported: the client must not return to an older text.
-std::string changes_of(const service::Context& context, const identity::Caller& caller, Poll& poll, bool certain) {
+std::string changes_of(const service::Context& context, const identity::CallerPtr& caller, Poll& poll, bool certain) {
+  service::Call call;
+  call.caller = caller;
+  call.note = poll.note;
   std::string lines;
   for (std::size_t i = 0; i < poll.listened.size(); ++i) {
     const ListenedConfig& one = poll.listened[i];
-    const auto md5 = md5_for(context, caller, ConfigKey::of(parts_of(poll.interests[i].text)), poll.instance);
+    const auto md5 = md5_for(context, call, ConfigKey::of(parts_of(poll.interests[i].text)), poll.instance);
     const bool differs = md5 && *md5 != one.md5;
     if (differs && (certain || one.md5.empty() || has_changed(context, poll.interests[i], poll.instance)))
       lines += encode_changed(one);
@@ -101,7 +107,7 @@ Task<http::Response> wait_for_changes(service::Context& context, Poll poll, Mono
       co_await watch.sleep();
     if (poll.mappings != context.mappings) co_return changed_answer({});
     if (watch.refused()) co_return error_answer(Version::v1, *watch.refused());
-    std::string lines = changes_of(context, *watch.caller(), poll, certain);
+    std::string lines = changes_of(context, watch.caller(), poll, certain);
     if (lines.empty() && !watch.stopping() && context.clock.now() < until) continue;
     if (!service::is_all_settled(context)) co_await service::await_settled(context, context.view.revision());
     co_return changed_answer(std::move(lines));
@@ -116,7 +122,7 @@ Task<http::Response> listen(RouteContext& shared, http::Request& request, std::s
   const auto& caller = poll->session->caller(context.directory, context.clock.wall());
   if (!caller) return ready(error_answer(Version::v1, caller.error()));
   const bool certain = !context.group->stale();
-  std::string lines = changes_of(context, **caller, *poll, certain);
+  std::string lines = changes_of(context, *caller, *poll, certain);
   if (!lines.empty()) return once_settled(context, changed_answer(std::move(lines)));
   if (!poll->wait) return ready(changed_answer({}));
   request.begin_to_wait();

@@ -38,10 +38,10 @@ std::string error_reply(std::string_view type, std::string_view request_id, Erro
                         static_cast<int>(code), json_text(message), json_text(request_id), members));
 }
 
-std::string config_members(const Release& release) {
+std::string config_members(const service::Call& call, const Release& release) {
   return fmt::format(R"(,"content":{},"md5":"{}","contentType":"{}","lastModified":{},"encryptedDataKey":"","beta":{})",
-                     json_text(release.content), release.md5, type_of(release), release.time.time_since_epoch().count(),
-                     release.gray_name == kBeta);
+                     json_text(service::open_content(call, release)), release.md5, type_of(release),
+                     release.time.time_since_epoch().count(), release.gray_name == kBeta);
 }
 
 std::string config_reply(std::string_view request_id, std::string_view members) {

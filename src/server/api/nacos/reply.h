@@ -6,6 +6,7 @@
 
 #include "base/result.h"
 #include "model/types.h"
+#include "server/service/secrets/open_secrets.h"
 
 namespace cc::api::nacos {
 
@@ -32,7 +33,7 @@ std::string error_reply(std::string_view type, std::string_view request_id, Erro
                         std::string_view members = "");
 
 // The responses to a ConfigQueryRequest. `members`: config_members().
-std::string config_members(const Release& release);
+std::string config_members(const service::Call& call, const Release& release);
 std::string config_reply(std::string_view request_id, std::string_view members);
 std::string no_config_reply(std::string_view request_id);
 

@@ -37,11 +37,11 @@ http::Response wrapped(unsigned status, int code, std::string_view message, json
       status, json::serialize(json::object{{"code", code}, {"message", message}, {"data", std::move(data)}}));
 }
 
-json::object with_details(const Release& release) {
+json::object with_details(const service::Call& call, const Release& release) {
   return {{"resultCode", 200},
           {"errorCode", 0},
           {"success", true},
-          {"content", release.content},
+          {"content", service::open_content(call, release)},
           {"contentType", type_of(release)},
           {"md5", release.md5},
           {"lastModified", release.time.time_since_epoch().count()},
@@ -51,13 +51,13 @@ json::object with_details(const Release& release) {
 
 }  // namespace
 
-http::Response config_answer(Version version, ReleasePtr release) {
+http::Response config_answer(const service::Call& call, Version version, ReleasePtr release) {
   if (!release) {
     return version == Version::v1 ? http::Response::text(404, std::string(kNotThere) + "\n")
                                   : wrapped(version == Version::v2 ? 404 : 200, kMissing, kNotThere, nullptr);
   }
-  if (version == Version::v2) return data_answer(json::string(release->content));
-  if (version == Version::v3) return data_answer(with_details(*release));
+  if (version == Version::v2) return data_answer(json::string(service::open_content(call, *release)));
+  if (version == Version::v3) return data_answer(with_details(call, *release));
   http::Response response(200);
   mark_user_content(response, "text/plain;charset=UTF-8");
   response.header("Config-Type", type_of(*release))

@@ -8,6 +8,7 @@
 #include "base/result.h"
 #include "model/types.h"
 #include "net/http/message/request_response.h"
+#include "server/service/secrets/open_secrets.h"
 
 namespace cc::api::nacos {
 
@@ -18,7 +19,7 @@ enum class Version {
 };
 
 // `release` may be null: the config does not exist.
-http::Response config_answer(Version version, ReleasePtr release);
+http::Response config_answer(const service::Call& call, Version version, ReleasePtr release);
 http::Response done_answer(Version version);
 // For versions 2 and 3.
 http::Response data_answer(boost::json::value data);

@@ -11,6 +11,7 @@
 #include "base/crypto/crypto.h"
 #include "net/http/message/request_response.h"
 #include "net/http/router.h"
+#include "server/api/guard_secrets.h"
 #include "server/api/native/routes.h"
 #include "server/service/test_node.h"
 
@@ -67,7 +68,9 @@ class TestApi {
   Task<http::Response> answer(std::shared_ptr<http::Request> request) {
     const auto match = router_.match(*request);
     if (match.handler == nullptr) co_return http::Response(match.status);
-    co_return co_await (*match.handler)(*request);
+    http::Response response = co_await (*match.handler)(*request);
+    if (http::needs_guard(*request, response)) co_await guard_secrets(node.context(), *request, response);
+    co_return response;
   }
 
   http::Router router_;

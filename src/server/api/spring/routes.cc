@@ -116,15 +116,15 @@ std::string environment_json(std::string_view applications, std::string_view pro
 Task<Result<http::Response>> read_environment(service::Context& context, http::Request& request, SourcesRequest asked) {
   const std::string &applications = request.captures.at(1), &profiles = request.captures.at(2);
   const std::string label = asked.cluster;
-  if (service::is_slow_to_select(asked) && request.defer()) co_return http::Response();
   const service::SentNames names = names_with_label(asked);
   CO_TRY(const service::Call call, co_await admit_client(context, request, asked));
+  if (service::is_slow_to_select(context, call, asked) && request.defer()) co_return http::Response();
   CO_TRY(const service::SelectedSourcesPtr found, co_await service::find_sources(context, call, asked));
   if (!service::is_all_settled(context))
     co_await service::await_settled_applications(context, asked.environment, asked.applications);
   record_client(context, request, call, *found, kProtocol.name, names);
   SharedBody body{.key = service::AnswerKey("spring environment"),
-                  .maker = call.caller->name,
+                  .maker = call.owner(),
                   .work = service::bytes_to_merge(*found, false),
                   .make = [&] { return environment_json(applications, profiles, label, *found); }};
   body.key.add(applications).add(profiles).add(label).add_sources(found->key);
@@ -157,16 +157,16 @@ Result<std::string> merged_file(const PropertySources& sources, std::string_view
 
 Task<Result<http::Response>> read_merged(service::Context& context, http::Request& request, SourcesRequest asked,
                                          std::string_view format) {
-  if (service::is_slow_to_select(asked) && request.defer()) co_return http::Response();
   const service::SentNames names = names_with_label(asked);
   CO_TRY(const service::Call call, co_await admit_client(context, request, asked));
+  if (service::is_slow_to_select(context, call, asked) && request.defer()) co_return http::Response();
   CO_TRY(const service::SelectedSourcesPtr found, co_await service::find_sources(context, call, asked));
   if (!service::is_all_settled(context))
     co_await service::await_settled_applications(context, asked.environment, asked.applications);
   record_client(context, request, call, *found, kProtocol.name, names);
   CO_TRY(const bool resolves, resolves_placeholders(request));
   SharedBody body{.key = service::AnswerKey("spring merged"),
-                  .maker = call.caller->name,
+                  .maker = call.owner(),
                   .work = service::bytes_to_merge(*found, resolves),
                   .make = [&] { return merged_file(found->sources, format, resolves); }};
   body.key.add(format).add(resolves ? "resolved" : "").add_sources(found->key);
@@ -208,9 +208,9 @@ ReleasePtr find_file(const service::Context& context, const service::Call& call,
 
 Task<Result<http::Response>> read_file(service::Context& context, http::Request& request, SourcesRequest asked,
                                        std::string_view file) {
-  if (service::is_slow_to_select(asked) && request.defer()) co_return http::Response();
   const service::SentNames names = names_with_label(asked);
   CO_TRY(const service::Call call, co_await admit_client(context, request, asked));
+  if (service::is_slow_to_select(context, call, asked) && request.defer()) co_return http::Response();
   CO_TRY(const bool resolves, resolves_placeholders(request));
   ReleasePtr release = find_file(context, call, asked, file);
   if (!service::is_all_settled(context))
@@ -222,15 +222,15 @@ Task<Result<http::Response>> read_file(service::Context& context, http::Request&
   CO_TRY(release, service::reveal(context, call, std::move(release)));
   context.reads->add(asked.environment);
   record_client(context, request, call, *release, kProtocol.name, ReadKind::by_header, names);
-  if (!resolves || request.header("Accept").starts_with("application/octet-stream") || !release->content.contains("${"))
+  const std::string& content = service::open_content(call, *release);
+  if (!resolves || request.header("Accept").starts_with("application/octet-stream") || !content.contains("${"))
     co_return raw_answer(release);
   CO_TRY(const service::SelectedSourcesPtr found, co_await service::find_sources(context, call, asked));
   record_client(context, request, call, *found, kProtocol.name, names);
   SharedBody body{
-      .key = service::AnswerKey("spring file"),
-      .maker = call.caller->name,
-      .work = service::kLargeResponse,
-      .make = [&] { return resolve_placeholders_in(release->content, service::merged_keys(found->sources)); }};
+      .key = service::AnswerKey("spring file"), .maker = call.owner(), .work = service::kLargeResponse, .make = [&] {
+        return resolve_placeholders_in(content, service::merged_keys(found->sources));
+      }};
   body.key.add_source(release.get()).add_sources(found->key);
   co_return co_await shared_response(context, request, answer_of_format(release->format), std::move(body));
 }

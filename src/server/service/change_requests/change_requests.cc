@@ -80,7 +80,7 @@ Task<Result<>> take_draft(Context& context, const Call& call, WantedConfig& want
   if (draft.secret && !wanted.secret) wanted.secret = true;
   hidden = hides_draft(context, call, wanted.key, draft);
   author = draft.author;
-  CO_TRY(draft, sealing::open_draft(context.keyring.get(), std::move(draft)));
+  CO_TRY(draft, open_draft_for_check(context.keyring.get(), call, std::move(draft), is_secret(context, wanted.key)));
   wanted.content = std::move(draft.content);
   wanted.format = draft.format;
   co_return Result<>{};
@@ -116,6 +116,7 @@ Task<Result<log::ChangeItem>> item_of(Context& context, const Call& call, Wanted
   const Format format = wanted.format ? *wanted.format : format_of(context, key);
   const auto checked = co_await check_and_seal(context, call, content_policy(context, key, secret), name, format,
                                                content, in_clear(wanted.rolled_back_from != 0));
+  end_check(call);
   if (!checked && hidden) {
     co_return fail(checked.error().code, errors::HiddenDraftInvalid{.name = name, .author = author});
   }
@@ -210,7 +211,11 @@ Result<ChangeRequest> find_equal_request(const state::Queries& queries, const se
   const auto is_equal = [&](const log::ChangeItem& item, const ProposedConfig& old) {
     if (!is_comparable(item, old)) return false;
     const std::string name = old.key.to_string();
-    return old.remove || open_text(keyring, name, old.content) == open_text(keyring, name, item.content());
+    const StoredText stored{.config = name,
+                            .content = old.content,
+                            .is_secret = old.hidden || secret.contains(old.key),
+                            .author = old.author};
+    return old.remove || open_text(keyring, call, stored) == decrypt_unguarded(keyring, name, item.content());
   };
   const state::Visible editable = visible_to(call, Permission::edit_draft);
   const ChangeRequestFilter filter{
@@ -232,7 +237,8 @@ void keep_equal_contents(const sealing::Keyring* keyring, const ChangeRequest& t
     const auto old = std::ranges::find(there.configs, key_of_item(item), &ProposedConfig::key);
     if (old == there.configs.end() || old->content.empty() || old->content == item.content()) continue;
     const std::string name = old->key.to_string();
-    if (item.content().empty() || open_text(keyring, name, old->content) != open_text(keyring, name, item.content()))
+    if (item.content().empty() ||
+        decrypt_unguarded(keyring, name, old->content) != decrypt_unguarded(keyring, name, item.content()))
       continue;
     item.set_content(old->content);
     item.set_md5(md5_hex(old->content));
@@ -270,7 +276,7 @@ ChangeRequest as_shown(const Context& context, const Call& call, ChangeRequest r
 }
 
 contract::ShownConfig show_config(const Call& call, const sealing::Keyring* keyring, const ProposedConfig& config,
-                                  const ReleasePtr& published, bool masked, bool closed) {
+                                  const ReleasePtr& published, bool secret, bool masked, bool closed) {
   const std::string name = config.key.to_string();
   const bool is_there = published && !published->deleted;
   contract::ShownConfig shown{contract::listed_config(config), is_there ? published->version : 0};
@@ -289,8 +295,11 @@ contract::ShownConfig show_config(const Call& call, const sealing::Keyring* keyr
     shown.diff = "";
     return shown;
   }
-  std::string content = open_text(keyring, name, config.content).value_or("");
-  std::string before = is_there ? masked_for(*call.caller, published)->content : "";
+  std::string content =
+      open_text(keyring, call,
+                {.config = name, .content = config.content, .is_secret = secret, .author = config.author})
+          .value_or("");
+  std::string before = is_there ? open_content(call, *masked_for(*call.caller, published)) : "";
   shown.diff = unified_diff(before, content,
                             is_there ? fmt::format("{} (release {})", name, published->version) : "(nothing published)",
                             config.remove ? "(deleted)" : name);
@@ -331,7 +340,7 @@ Result<std::pair<ReleasePtr, ReleasePtr>> releases_around(const HistorySource& s
 // The other arguments are those of put_published_changes(). Blocks.
 void put_withdrawn_changes(const Call& call, const HistorySource& source, const sealing::Keyring* keyring,
                            const ChangeRequest& request, const std::vector<bool>& secret, std::uint64_t room,
-                           contract::ChangeRequestWithContent& shown, std::set<std::string>& revealed) {
+                           contract::ChangeRequestWithContent& shown) {
   for (std::size_t i = 0; i < shown.configs.size(); ++i) {
     const ProposedConfig& proposed = request.configs[i];
     const std::string name = proposed.key.to_string();
@@ -344,27 +353,24 @@ void put_withdrawn_changes(const Call& call, const HistorySource& source, const 
       base = std::move(found->value);
     }
     contract::ShownConfig& config = shown.configs[i];
-    if (secret[i] || base->secret) {
-      config.masked = !may_reveal(*call.caller, proposed.key);
-      if (config.masked) continue;
-      revealed.insert(name);
-    }
-    std::string content = open_text(keyring, name, proposed.content).value_or("");
+    const StoredText stored{.config = name, .content = proposed.content, .is_secret = secret[i] || base->secret};
+    config.masked = stored.is_secret && !may_reveal(*call.caller, proposed.key);
+    if (config.masked) continue;
+    std::string content = open_text(keyring, call, stored).value_or("");
     room -= std::min<std::uint64_t>(room, base->content.size() + content.size());
     config.diff =
-        unified_diff(base->content, content,
+        unified_diff(open_content(call, *base), content,
                      base->version != 0 ? fmt::format("{} (release {})", name, base->version) : "(nothing published)",
                      proposed.remove ? "(deleted)" : name);
     config.content = std::move(content);
-    config.published_content = base->content;
+    config.published_content = open_content(call, *base);
   }
 }
 
 // Adds the differences and the summary of a published change request, as far as the history has them, and up to `room`
-// bytes of contents. Adds the configs whose differences need `reveal` to `revealed`. Blocks.
+// bytes of contents. Blocks.
 void put_published_changes(const Call& call, const HistorySource& source, const std::vector<bool>& secret,
-                           std::uint64_t room, contract::ChangeRequestWithContent& shown,
-                           std::set<std::string>& revealed) {
+                           std::uint64_t room, contract::ChangeRequestWithContent& shown) {
   KeySummarizer summarizer;
   for (std::size_t i = 0; i < shown.configs.size(); ++i) {
     contract::ShownConfig& config = shown.configs[i];
@@ -387,12 +393,11 @@ void put_published_changes(const Call& call, const HistorySource& source, const 
       summarizer.add_other();
       config.masked = !reveals;
       if (config.masked) continue;
-      revealed.insert(name);
     } else {
-      summarizer.add(before->format, before->content, after->format, after->content);
+      summarizer.add(before->format, public_content(*before), after->format, public_content(*after));
     }
     config.diff = unified_diff(
-        before->content, after->content,
+        open_content(call, *before), open_content(call, *after),
         config.base_version == 0 ? "(nothing published)" : fmt::format("{} (release {})", name, config.base_version),
         config.remove ? "(deleted)" : fmt::format("{} (release {})", name, config.version));
   }
@@ -528,15 +533,12 @@ Task<Result<contract::ChangeRequestWithContent>> read_change_request_with_conten
   CO_TRY(ChangeRequest request, co_await find_request(context, call, number, visible_to(call, Permission::read_draft)));
   std::vector<ReleasePtr> published;
   std::vector<bool> masked, secret;
-  std::set<std::string> revealed;
   for (const ProposedConfig& config : request.configs) {
     published.push_back(with_sealed_values(context.view.find(config.key.to_string())));
     masked.push_back(hides(context, call, config));
     secret.push_back(is_secret_now(context, config));
-    if (!request.is_closed() && !masked.back() && secret.back() && config.author != call.caller->name)
-      revealed.insert(config.key.to_string());
   }
-  mask_comments(context, call, request, revealed);
+  mask_comments(context, call, request);
   contract::ChangeRequestWithContent shown;
   std::uint32_t needed = 0;
   CO_TRYV(co_await query_state(
@@ -544,8 +546,8 @@ Task<Result<contract::ChangeRequestWithContent>> read_change_request_with_conten
         TRY(const auto environments, queries.environments());
         needed = needed_in(environments, request.environment);
         for (std::size_t i = 0; i < request.configs.size(); ++i) {
-          shown.configs.push_back(
-              show_config(call, keyring.get(), request.configs[i], published[i], masked[i], request.is_closed()));
+          shown.configs.push_back(show_config(call, keyring.get(), request.configs[i], published[i], secret[i],
+                                              masked[i], request.is_closed()));
         }
         if (!request.is_closed()) shown.summary = summary_of_open(shown.configs, secret);
         TRY(shown.possible_approvers, queries.possible_approvers(number, kMaxPossibleApprovers));
@@ -556,16 +558,14 @@ Task<Result<contract::ChangeRequestWithContent>> read_change_request_with_conten
     const auto put_changes = [&, keyring = context.keyring,
                               room = context.limits.transfer](const HistorySource& source) -> Result<> {
       if (request.status == "published") {
-        put_published_changes(call, source, secret, room, shown, revealed);
+        put_published_changes(call, source, secret, room, shown);
       } else {
-        put_withdrawn_changes(call, source, keyring.get(), request, secret, room, shown, revealed);
+        put_withdrawn_changes(call, source, keyring.get(), request, secret, room, shown);
       }
       return {};
     };
     CO_TRYV(co_await query_history(context, call, Work::parse, put_changes));
   }
-  for (const std::string& key : revealed)
-    record_reveal(context, call, key);
   shown.events = std::exchange(request.events, {});
   shown.request = as_shown(context, call, std::move(request), needed);
   co_return shown;

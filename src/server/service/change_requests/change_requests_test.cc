@@ -39,7 +39,7 @@ class ChangeRequestsTest : public testing::Test {
         node.context(), as(user), {.request = {number}, .verdict = "approve"}, read(number).revision));
     ASSERT_TRUE(done) << done.error().message;
   }
-  std::string content() { return node.view().find(kReviewed.to_string())->content; }
+  std::string content() { return node.view().find(kReviewed.to_string())->content.unguarded(); }
 
   TestNode node;
 };
@@ -182,7 +182,7 @@ TEST_F(ChangeRequestsTest, StartsAGrayReleaseThatCanBePromoted) {
   const auto started = start();
   ASSERT_TRUE(started) << started.error().message;
   EXPECT_EQ(content(), "a: 1\n");
-  EXPECT_EQ(node.view().find(kReviewed.to_string())->gray->find("canary")->content, "a: 2\n");
+  EXPECT_EQ(node.view().find(kReviewed.to_string())->gray->find("canary")->content.unguarded(), "a: 2\n");
   const auto promoted = node.run(promote_gray_release(node.context(), as("li"), kReviewed, "canary", "", {}));
   ASSERT_TRUE(promoted) << promoted.error().message;
   EXPECT_EQ(content(), "a: 2\n");

@@ -102,7 +102,11 @@ Result<> put_comment(const Context& context, const Call& call, const ChangeReque
   // Hidden content is not checked, because the error would show its length.
   if (request.is_closed() || into.revision() != request.revision || config->remove || hides(context, call, *config))
     return {};
-  const auto content = open_text(context.keyring.get(), key, config->content);
+  const auto content = open_text(context.keyring.get(), call,
+                                 {.config = key,
+                                  .content = config->content,
+                                  .is_secret = is_secret_now(context, *config),
+                                  .author = config->author});
   if (!content) return {};
   TRY(const std::string quote, quote_line(key, *content, *review.line));
   into.set_quote(sealed(quote));
@@ -115,7 +119,9 @@ Task<Result<>> put_moved_comments(Context& context, const Call& call, const Chan
   std::map<std::string, CommentsByLine> comments;
   for (const ReviewEvent& event : request.events) {
     const auto config = configs.find(event.key);
-    if (event.current_line != 0 && config != configs.end() && !hides(context, call, *config->second))
+    if (event.current_line == 0 || config == configs.end()) continue;
+    const ProposedConfig& proposed = *config->second;
+    if (proposed.author == call.caller->name || !is_secret_now(context, proposed) || try_open(call, event.key, 0))
       comments[event.key].emplace(event.current_line, event.id);
   }
   if (comments.empty() || into.items().empty()) co_return Result<>{};
@@ -131,8 +137,8 @@ Task<Result<>> put_moved_comments(Context& context, const Call& call, const Chan
           const std::string key =
               fmt::format("{}/{}/{}/{}", parts.environment(), parts.application(), parts.cluster(), parts.name());
           if (item.keep() || item.remove() || !comments.contains(key) || !replaced.contains(key)) continue;
-          const auto before = open_text(keyring.get(), key, replaced.at(key)->content),
-                     after = open_text(keyring.get(), key, item.content());
+          const auto before = decrypt_unguarded(keyring.get(), key, replaced.at(key)->content),
+                     after = decrypt_unguarded(keyring.get(), key, item.content());
           const auto format = parse_format(item.format());
           if (before && after && format)
             follow_lines(comments.at(key), same_lines(replaced.at(key)->format, *before, *format, *after), into);
@@ -141,7 +147,7 @@ Task<Result<>> put_moved_comments(Context& context, const Call& call, const Chan
       });
 }
 
-void mask_comments(const Context& context, const Call& call, ChangeRequest& request, std::set<std::string>& revealed) {
+void mask_comments(const Context& context, const Call& call, ChangeRequest& request) {
   const auto configs = proposed_by_key(request);
   const std::string& caller = call.caller->name;
   for (ReviewEvent& event : request.events) {
@@ -155,21 +161,20 @@ void mask_comments(const Context& context, const Call& call, ChangeRequest& requ
       event.outdated = false;
     }
     const bool is_own = !request.is_closed() && (event.user == caller || event.content_author == caller);
-    const bool needs_reveal = !is_own && is_about_secret(context, event, config);
-    event.hidden = needs_reveal && !may_reveal(*call.caller, *key);
+    const bool is_about_one = is_about_secret(context, event, config);
+    if (is_about_one) note_private(call);
+    event.hidden = is_about_one && !is_own && !try_open(call, event.key, 0);
     if (event.hidden) {
       event.text = kMask;
       event.quote.clear();
-    } else if (needs_reveal) {
-      revealed.insert(event.key);
     }
   }
 }
 
 void open_comments(const sealing::Keyring* keyring, std::vector<ReviewEvent>& events) {
   for (ReviewEvent& event : events) {
-    event.text = open_text(keyring, event.key, event.text).value_or(std::string(kMask));
-    event.quote = open_text(keyring, event.key, event.quote).value_or("");
+    event.text = decrypt_unguarded(keyring, event.key, event.text).value_or(std::string(kMask));
+    event.quote = decrypt_unguarded(keyring, event.key, event.quote).value_or("");
   }
 }
 

@@ -5,8 +5,6 @@
 #pragma once
 
 #include <optional>
-#include <set>
-#include <string>
 #include <vector>
 
 #include "base/async/task.h"
@@ -33,8 +31,8 @@ Result<> put_comment(const Context& context, const Call& call, const ChangeReque
 Task<Result<>> put_moved_comments(Context& context, const Call& call, const ChangeRequest& request,
                                   log::PutChangeRequest& into);
 
-// Removes from the events what the caller may not see. Adds the configs whose comments need `reveal` to `revealed`.
-void mask_comments(const Context& context, const Call& call, ChangeRequest& request, std::set<std::string>& revealed);
+// Removes from the events what the caller may not see. Opens the other comments on secrets.
+void mask_comments(const Context& context, const Call& call, ChangeRequest& request);
 // Decrypts the others. Blocks.
 void open_comments(const sealing::Keyring* keyring, std::vector<ReviewEvent>& events);
 

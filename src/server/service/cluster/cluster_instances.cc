@@ -201,22 +201,24 @@ void follow_promotion(const Context& context, const std::string& key, Revision c
 }
 
 // A reason can quote the content. If that is not known, it may be any.
-bool may_see_reason(const Context& context, const identity::Caller& caller, const std::string& key,
-                    const HeldContent& refused) {
+bool may_see_reason(const Context& context, const Call& call, const std::string& key, const HeldContent& refused) {
+  const identity::Caller& caller = *call.caller;
   if (caller.kind == identity::Caller::Kind::anonymous && (refused.id == 0 || refused.is_secret)) return false;
   const ConfigKey config = ConfigKey::of(parts_of(key));
   if ((refused.id == 0 || !refused.gray.empty()) &&
       !caller.may(Permission::read_draft, config.environment, config.application))
     return false;
-  return (refused.id != 0 && !refused.is_secret && !is_secret(context, config)) || may_reveal(caller, config);
+  if (refused.is_secret || is_secret(context, config)) return try_open(call, key, refused.version);
+  return refused.id != 0 || may_reveal(caller, config);
 }
 
-void prepare_for_caller(const Context& context, const identity::Caller& caller, MergedInstance& instance) {
+void prepare_for_caller(const Context& context, const Call& call, MergedInstance& instance) {
   follow_promotion(context, instance.key, instance.content, instance);
   follow_promotion(context, instance.key, instance.runs.id, instance.runs);
   if (!instance.refusal) return;
   follow_promotion(context, instance.key, instance.refusal->content.id, instance.refusal->content);
-  if (!may_see_reason(context, caller, instance.key, instance.refusal->content)) instance.refusal->reason.clear();
+  if (!instance.refusal->reason.empty() && !may_see_reason(context, call, instance.key, instance.refusal->content))
+    instance.refusal->reason.clear();
 }
 
 struct SurveyedCounts {
@@ -273,7 +275,7 @@ Task<Result<InstanceListing>> list_instances(Context& context, const Call& call,
   };
   CO_TRY(InstanceListing listing, co_await on_worker(context, call, Work::survey, ask_nodes));
   for (MergedInstance& each : listing.items)
-    prepare_for_caller(context, *call.caller, each);
+    prepare_for_caller(context, call, each);
   co_return listing;
 }
 

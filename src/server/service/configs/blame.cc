@@ -40,22 +40,20 @@ LastChange unchanged_since(const LastChange& oldest, const char* why) {
       .unknown = why, .version = oldest.version, .revision = oldest.revision, .time = oldest.time, .gray = oldest.gray};
 }
 
-Result<FlatConfig> config_as_written(const ReleasePtr& release) {
-  TRY(WrittenKeys keys, flatten_as_written(release->format, release->content));
+Result<FlatConfig> config_as_written(const Call& call, const ReleasePtr& release) {
+  TRY(WrittenKeys keys, flatten_as_written(release->format, open_content(call, *release)));
   return FlatConfig{.release = release, .documents = std::move(keys.documents)};
 }
 
 // What a walk needs from the I/O thread.
 struct WalkRules {
-  bool sees_secrets = false, has_archive = false;
+  bool has_archive = false;
   Revision created = 0;  // see Release::created
 };
 
-WalkRules walk_rules(const Context& context, const Call& call, const ConfigKey& key) {
+WalkRules walk_rules(const Context& context, const ConfigKey& key) {
   const ReleasePtr published = context.view.find(key.to_string());
-  return {.sees_secrets = may_reveal(*call.caller, key),
-          .has_archive = context.archive != nullptr,
-          .created = published ? published->created : 0};
+  return {.has_archive = context.archive != nullptr, .created = published ? published->created : 0};
 }
 
 // Goes back through the releases of a config. All walks of one object share a limit of work. Blocks.
@@ -64,7 +62,8 @@ class HistoryWalker {
   // `change` has replaced `older`. Null: all that is left belongs to `change`. Returns whether to continue.
   using Visit = std::function<bool(const LastChange& change, const FlatConfig* older)>;
 
-  HistoryWalker(const HistorySource& source, WalkRules rules) : source_(source), rules_(rules) {}
+  HistoryWalker(const Call& call, const HistorySource& source, WalkRules rules)
+      : call_(call), source_(source), rules_(rules) {}
 
   // `change`: the one that made `from`. Unless `visit` ends the walk, its last call has no older release.
   Result<> walk(ReleasePtr from, LastChange change, const Visit& visit) {
@@ -85,14 +84,14 @@ class HistoryWalker {
         if (info.version > expected || (info.deleted && !change.gray.empty())) continue;
         if (info.deleted)
           return end(info.version == expected || is_first(change) ? nullptr : contract::kHistoryDeleted);
-        if (info.secret && !rules_.sees_secrets) return end(contract::kHistorySecret);
         auto older = source_.release(key, info.version);
         if (!older && older.error().code == Code::not_found) return end(contract::kHistoryDeleted);
         TRYV(older);
+        if (hides(call_, *older->value)) return end(contract::kHistorySecret);
         // A restore skips versions. Nodes delete the oldest releases first, so only the archive can have lost some.
         if (info.version != expected && older->source != archive::Source::node) return end(contract::kHistoryDeleted);
         if (!spend(kCostOfRelease + older->value->content.size())) return end(contract::kHistoryTooLong);
-        if (older->value->content != from->content || older->value->format != from->format) {
+        if (open_content(call_, *older->value) != open_content(call_, *from) || older->value->format != from->format) {
           const std::optional<FlatConfig> parsed = parse(older->value);
           if (!parsed) return end(contract::kHistoryTooLong);
           if (!visit(change, &*parsed)) return {};
@@ -123,7 +122,7 @@ class HistoryWalker {
   }
 
   std::optional<FlatConfig> parse(const ReleasePtr& release) {
-    auto config = config_as_written(release);
+    auto config = config_as_written(call_, release);
     if (!config) return std::nullopt;
     for (const FlatDocument& document : config->documents) {
       for (const FlatKey& one : document.keys)
@@ -132,6 +131,7 @@ class HistoryWalker {
     return *std::move(config);
   }
 
+  const Call& call_;
   const HistorySource& source_;
   const WalkRules rules_;
   std::size_t work_ = 0;
@@ -224,8 +224,8 @@ Result<LastChange> last_change_of_gray(const state::Queries& queries, const Rele
 class LineBlamer {
  public:
   // `config` must have lines.
-  explicit LineBlamer(const FlatConfig& config) : newer_(config.release), by_value_({}, {}) {
-    const std::string& content = newer_->content;
+  LineBlamer(const Call& call, const FlatConfig& config) : call_(call), newer_(config.release), by_value_({}, {}) {
+    const std::string& content = open_content(call, *newer_);
     const auto ends = static_cast<std::size_t>(std::ranges::count(content, '\n'));
     open_ = ends + (content.empty() || content.ends_with('\n') ? 0 : 1);
     change_of_line_.assign(open_, kNone);
@@ -281,7 +281,7 @@ class LineBlamer {
 
   void compare_text(const Release& older) {
     std::vector<std::size_t> in_older;
-    diff_lines(older.content, newer_->content, [&](const DiffLine& each) {
+    diff_lines(open_content(call_, older), open_content(call_, *newer_), [&](const DiffLine& each) {
       const std::size_t line = each.kind == DiffLine::Kind::removed ? kNone : by_text_.at(each.new_line - 1);
       if (each.kind != DiffLine::Kind::added) {
         in_older.push_back(line);
@@ -292,6 +292,7 @@ class LineBlamer {
     by_text_ = std::move(in_older);
   }
 
+  const Call& call_;
   // Lines are those of the blamed release, from 0.
   ReleasePtr newer_;                         // the oldest content so far
   std::vector<std::size_t> by_text_;         // for each of its lines: the line, or kNone
@@ -316,12 +317,12 @@ Task<Result<contract::Blame>> blame_config(Context& context, const Call& call, c
   }
   if (!release || release->deleted) co_return fail(errors::BlamedConfigNotPublished{.key = key.to_string()});
   if (release->secret) CO_TRYV(authorize(context, call, Permission::reveal, AuditAction::config_history, key));
-  const WalkRules rules = walk_rules(context, call, key);
+  const WalkRules rules = walk_rules(context, key);
   co_return co_await query_history(
       context, call, Work::scan, [&](const HistorySource& source) -> Result<contract::Blame> {
-        TRY(const FlatConfig config, config_as_written(release));
-        LineBlamer blamer(config);
-        TRYV(HistoryWalker(source, rules)
+        TRY(const FlatConfig config, config_as_written(call, release));
+        LineBlamer blamer(call, config);
+        TRYV(HistoryWalker(call, source, rules)
                  .walk(release, last_change_of(*release), std::bind_front(&LineBlamer::visit, &blamer)));
         return std::move(blamer).result(release->version);
       });
@@ -330,16 +331,16 @@ Task<Result<contract::Blame>> blame_config(Context& context, const Call& call, c
 Task<Result<KeyHistory>> blame_key(Context& context, const Call& call, const FlatConfig& config, std::size_t document,
                                    const std::string& key) {
   const Release& release = *config.release;
-  const WalkRules rules = walk_rules(context, call, release.key);
+  const WalkRules rules = walk_rules(context, release.key);
   co_return co_await query_history(context, call, Work::scan, [&](const HistorySource& source) -> Result<KeyHistory> {
-    TRY(const FlatConfig written, config_as_written(config.release));
+    TRY(const FlatConfig written, config_as_written(call, config.release));
     const FlatKeys& keys = written.documents[document].keys;
     ValueTracker value(written, {{document, *std::ranges::find(keys, key, &FlatKey::key)}});
     LastChange change = last_change_of(release);
     if (!release.gray_name.empty()) {
       TRY(change, last_change_of_gray(context.queries.until(source.until()), release));
     }
-    HistoryWalker walker(source, rules);
+    HistoryWalker walker(call, source, rules);
     TRY(KeyHistory found, history_of_value(walker, config.release, std::move(change), value));
     if (found.changed.rolled_back_from) {
       TRY(found.origin, origin_of_value(walker, source, release.key, found.changed, value));

@@ -9,7 +9,7 @@ namespace cc::service {
 
 namespace {
 
-// Only callers who may see the content get its checksums.
+// Only callers who may see the content get its checksums. They have sent it, or their request has opened it.
 void hide_secret_checksums(const Context& context, const identity::Caller& caller, Published& published) {
   const view::PackedRelease* const newest = context.view.look_up(published.key);
   if (published.deleted || newest == nullptr || !newest->secret()) return;
@@ -63,7 +63,8 @@ Change change_of(const Context& context, const Call& call, log::Outcome outcome,
                                 .deleted = deleted,
                                 .first = one.first(),
                                 .at_once = one.at_once()});
-    if (const auto found = warnings.find(change.published.back().key); found != warnings.end())
+    if (const auto found = warnings.find(change.published.back().key);
+        found != warnings.end() && !checks_hidden_content(call))
       change.published.back().warnings = std::move(found->second);
     hide_secret_checksums(context, *call.caller, change.published.back());
     change.published.back().gray_releases = gray_release_names(context, change.published.back().key);

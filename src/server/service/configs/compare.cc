@@ -13,7 +13,7 @@
 #include "server/service/configs/errors.h"
 #include "server/service/configs/history_source.h"
 #include "server/service/configs/readable_configs.h"
-#include "server/service/response_work.h"
+#include "server/service/on_worker.h"
 #include "server/service/secrets/secret_visibility.h"
 #include "store/state/errors.h"
 
@@ -46,15 +46,15 @@ std::vector<view::PackedPtr> releases_to_compare(const Context& context, const C
 // `in_clear`: encrypted values are decrypted, if the caller may see them. The same value has different ciphertexts in
 // different configs, but one ciphertext in all releases of a config.
 Configs configs_in(const std::vector<view::PackedPtr>& releases, const Call& call, const std::string& place,
-                   bool in_clear) {
+                   bool skips_secrets, bool in_clear) {
   Configs configs;
   for (const view::PackedPtr& packed : releases) {
     ReleasePtr release = packed->unpack();
     if (release->secret && call.caller->kind == identity::Caller::Kind::anonymous) continue;
     const std::string name = is_config(place) ? "" : release->key_text.substr(place.size() + 1);
-    const bool may_see = may_reveal(*call.caller, release->key);
+    const bool may_see = !skips_secrets && may_reveal(*call.caller, release->key);
     const bool secret = release->secret, has_values = release->with_values != nullptr;
-    release = in_clear ? with_values_for(*call.caller, std::move(release)) : std::move(release);
+    release = in_clear && may_see ? with_values_for(*call.caller, std::move(release)) : std::move(release);
     configs.emplace(name, Standing{.release = std::move(release),
                                    .is_secret = secret || has_values,
                                    .is_hidden = secret && !may_see,
@@ -109,8 +109,9 @@ std::optional<std::vector<ComparedKey>> masked_keys(Format left_format, std::str
 }
 
 // nullopt if both are equal, or neither exists.
-std::optional<ComparedConfig> compare_configs(const ReleasePtr& left, const ReleasePtr& right, bool is_secret,
-                                              bool is_hidden, const Deadline& until, std::string_view mask) {
+std::optional<ComparedConfig> compare_configs(const Call& call, const ReleasePtr& left, const ReleasePtr& right,
+                                              bool is_secret, bool is_hidden, const Deadline& until,
+                                              std::string_view mask) {
   if (!left && !right) return std::nullopt;
   ComparedConfig compared{.name = {}};
   if (left) compared.left = left->version;
@@ -119,10 +120,11 @@ std::optional<ComparedConfig> compare_configs(const ReleasePtr& left, const Rele
     compared.difference = left ? Difference::left_only : Difference::right_only;
   } else if (is_hidden) {
     compared.difference = Difference::hidden;
-  } else if (left->content == right->content && left->format == right->format) {
+  } else if (left == right ||
+             (open_content(call, *left) == open_content(call, *right) && left->format == right->format)) {
     return std::nullopt;
-  } else if (auto keys =
-                 masked_keys(left->format, left->content, right->format, right->content, is_secret, until, mask)) {
+  } else if (auto keys = masked_keys(left->format, open_content(call, *left), right->format, open_content(call, *right),
+                                     is_secret, until, mask)) {
     compared.difference = keys->empty() ? Difference::text : Difference::keys;
     compared.keys = *std::move(keys);
   }
@@ -131,35 +133,37 @@ std::optional<ComparedConfig> compare_configs(const ReleasePtr& left, const Rele
 
 // The values of `left` that `promoted` replaces. They are listed unasked, also in the log of a pipeline, so passwords
 // are masked.
-std::vector<ComparedKey> specific_keys(const Release& left, std::string_view promoted, bool is_secret,
-                                       const Deadline& until) {
-  if (!has_flat_keys(left.format) && (is_secret || is_credential_file(left.key.name, left.content)))
+std::vector<ComparedKey> specific_keys(const Release& left, std::string_view content, std::string_view promoted,
+                                       bool is_secret, const Deadline& until) {
+  if (!has_flat_keys(left.format) && (is_secret || is_credential_file(left.key.name, content)))
     return {compared_key({.key = left.key.name, .before = "", .after = ""}, true)};
-  return masked_keys(left.format, left.content, left.format, promoted, is_secret, until, kMask)
+  return masked_keys(left.format, content, left.format, promoted, is_secret, until, kMask)
       .value_or(std::vector<ComparedKey>());
 }
 
 // The left release as a promotion would write it to the right. `specific` gets the values that this changes. If it
 // cannot be promoted, it is compared as it is.
-ReleasePtr with_values_of_right(const ReleasePtr& left, const ReleasePtr& right,
+ReleasePtr with_values_of_right(const Call& call, const ReleasePtr& left, const ReleasePtr& right,
                                 const std::vector<EnvironmentKeys>& keys, const Deadline& until,
                                 std::vector<ComparedKey>& specific) {
-  if (!left || !right || left->format != right->format || left->content == right->content) return left;
+  if (!left || !right || left == right || left->format != right->format) return left;
+  const std::string &on_left = open_content(call, *left), &on_right = open_content(call, *right);
+  if (on_left == on_right) return left;
   const PromotionRules rules{.specific = PropertyPatterns(patterns_for(keys, right->key.application)),
                              .is_secret = left->secret || right->secret,
                              .from = left->key.environment,
                              .to = right->key.environment};
-  auto promoted = promote_text(left->format, right->key.name, left->content, right->content, rules, until);
-  if (!promoted || promoted->content == left->content) return left;
-  specific = specific_keys(*left, promoted->content, rules.is_secret, until);
+  auto promoted = promote_text(left->format, right->key.name, on_left, on_right, rules, until);
+  if (!promoted || promoted->content == on_left) return left;
+  specific = specific_keys(*left, on_left, promoted->content, rules.is_secret, until);
   auto copy = std::make_shared<Release>(*left);
   copy->content = std::move(promoted->content);
   return copy;
 }
 
 // `keys`: the patterns of environment-specific keys, if these are ignored.
-Result<Comparison> compare_all(const HistorySource& source, const Configs& left, const Moment& left_at,
-                               const Configs& right, const Moment& right_at,
+Result<Comparison> compare_all(const Call& call, const HistorySource& source, const Configs& left,
+                               const Moment& left_at, const Configs& right, const Moment& right_at,
                                const std::optional<std::vector<EnvironmentKeys>>& keys) {
   std::map<std::string, std::pair<const Standing*, const Standing*>> names;
   for (const auto& [name, standing] : left)
@@ -179,9 +183,9 @@ Result<Comparison> compare_all(const HistorySource& source, const Configs& left,
     }
     ComparedConfig specific{.name = name, .difference = Difference::keys, .left = {}, .right = {}};
     if (keys && !before.is_hidden && !after.is_hidden)
-      before.release = with_values_of_right(before.release, after.release, *keys, source.until(), specific.keys);
+      before.release = with_values_of_right(call, before.release, after.release, *keys, source.until(), specific.keys);
     if (!specific.keys.empty()) comparison.environment_specific.push_back(std::move(specific));
-    auto compared = compare_configs(before.release, after.release, before.is_secret || after.is_secret,
+    auto compared = compare_configs(call, before.release, after.release, before.is_secret || after.is_secret,
                                     before.is_hidden || after.is_hidden, source.until(), keys ? kMask : "");
     if (!compared) {
       comparison.equal += before.release ? 1 : 0;
@@ -256,9 +260,9 @@ Task<Result<Comparison>> compare(Context& context, const Call& call, contract::C
   const auto on_right = releases_to_compare(context, call, right.place);
   Configs before, after;
   std::optional<std::vector<EnvironmentKeys>> keys;
-  CO_TRYV(co_await run_response_work(context, call, (on_left.size() + on_right.size()) * kResponseBytesPerItem, [&] {
-    before = configs_in(on_left, call, left.place, in_clear);
-    after = configs_in(on_right, call, right.place, in_clear);
+  CO_TRYV(co_await run_on_worker(context, call, Work::query, [&](const Deadline&) {
+    before = configs_in(on_left, call, left.place, places.skip_secrets, in_clear);
+    after = configs_in(on_right, call, right.place, places.skip_secrets, in_clear);
   }));
   CO_TRYV(co_await query_state(context, call, Work::query, [&](const state::Queries& queries) -> Result<> {
     if (places.ignore_environment_keys) {
@@ -268,7 +272,7 @@ Task<Result<Comparison>> compare(Context& context, const Call& call, contract::C
     return check_place_exists(queries, right.place, !after.empty(), !before.empty());
   }));
   co_return co_await query_history(context, call, Work::scan, [&](const HistorySource& source) {
-    return compare_all(source, before, left.at, after, right.at, keys);
+    return compare_all(call, source, before, left.at, after, right.at, keys);
   });
 }
 

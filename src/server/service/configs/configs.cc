@@ -109,10 +109,11 @@ Task<Result<>> put_draft(Context& context, const Call& call, const ConfigKey& ke
     format = draft->format;
     kept_md5 = draft->md5;
     const bool hidden = hides_draft(context, call, key, *draft);
-    CO_TRY(draft, sealing::open_draft(context.keyring.get(), *std::move(draft)));
+    CO_TRY(draft, open_draft_for_check(context.keyring.get(), call, *std::move(draft), is_secret(context, key)));
     if (secret) CO_TRYV(check_not_masked(draft->content, name));
     auto checked = co_await check_and_seal(context, call, content_policy(context, key, secret), name, format,
                                            draft->content, in_clear(force));
+    end_check(call);
     if (!checked && hidden) {
       co_return fail(checked.error().code, errors::HiddenDraftInvalid{.name = name, .author = draft->author});
     }
@@ -179,9 +180,8 @@ Task<Result<Page<state::FoundConfig>>> list_configs(Context& context, const Call
                                                     PageRequest page) {
   CO_TRYV(authorize_somewhere(context, call, Permission::read, AuditAction::config_list, filter.environment,
                               filter.application));
-  const state::Visible revealed = visible_to(call, Permission::reveal);
-  filter.open = [&, keyring = context.keyring](std::string_view key, std::string_view content) {
-    return revealed(ConfigKey::of(parts_of(key))) ? open_text(keyring.get(), key, content) : std::nullopt;
+  filter.open = [&, keyring = context.keyring](std::string_view key, Version version, std::string_view content) {
+    return open_text(keyring.get(), call, {.config = key, .content = content, .is_secret = true, .version = version});
   };
   filter.without_secrets = call.caller->kind == identity::Caller::Kind::anonymous;
   CO_TRY(auto found, co_await query_state(context, call, Work::scan, [&](const state::Queries& queries) {

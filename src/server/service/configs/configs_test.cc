@@ -50,7 +50,7 @@ TEST(Publish, IsVisibleToItsAuthorImmediately) {
   const auto change = publish(node, admin, "a: 1\n");
   const auto release = read_config(node.context(), admin, kKey);
   ASSERT_TRUE(release && *release);
-  EXPECT_EQ((*release)->content, "a: 1\n");
+  EXPECT_EQ((*release)->content.unguarded(), "a: 1\n");
   EXPECT_EQ((*release)->revision, change->revision);
   EXPECT_EQ((*release)->author, "admin");
   EXPECT_EQ((*release)->comment, "why");
@@ -161,7 +161,7 @@ TEST(PublishDraft, UsesItsContentAndFormatAndDeletesIt) {
   const auto change = node.run(publish_draft(node.context(), node.admin(), {.key = kKey, .comment = "from draft"}));
   ASSERT_TRUE(change) << change.error().message;
   const auto release = node.view().find(kKey.to_string());
-  EXPECT_EQ(release->content, "{}");
+  EXPECT_EQ(release->content.unguarded(), "{}");
   EXPECT_EQ(release->format, Format::json);
   EXPECT_EQ(release->sha256, sha256_hex("{}"));
   EXPECT_EQ(code_of(node.run(read_draft(node.context(), admin, kKey))), Code::not_found);
@@ -211,7 +211,7 @@ TEST(PublishDraft, CanBeLimitedToTheReviewedDraft) {
                 publish_draft(node.context(), node.admin(), {.key = kKey, .expected_draft = reviewed->revision}))),
             Code::conflict);
   EXPECT_TRUE(node.run(publish_draft(node.context(), node.admin(), {.key = kKey, .expected_draft = newer->revision})));
-  EXPECT_EQ(node.view().find(kKey.to_string())->content, "a: 2\n");
+  EXPECT_EQ(node.view().find(kKey.to_string())->content.unguarded(), "a: 2\n");
 }
 
 TEST(Delete, LeavesATombstoneAndContinuesTheVersions) {
@@ -252,8 +252,8 @@ TEST(Read, ReturnsEveryVersion) {
   TestNode node;
   publish(node, node.admin(), "a: 1\n");
   publish(node, node.admin(), "a: 2\n");
-  EXPECT_EQ(node.run(read_release(node.context(), node.admin(), kKey, 1)).value().value->content, "a: 1\n");
-  EXPECT_EQ(node.run(read_release(node.context(), node.admin(), kKey, 2)).value().value->content, "a: 2\n");
+  EXPECT_EQ(node.run(read_release(node.context(), node.admin(), kKey, 1)).value().value->content.unguarded(), "a: 1\n");
+  EXPECT_EQ(node.run(read_release(node.context(), node.admin(), kKey, 2)).value().value->content.unguarded(), "a: 2\n");
   EXPECT_EQ(code_of(node.run(read_release(node.context(), node.admin(), kKey, 3))), Code::not_found);
 }
 
@@ -339,7 +339,7 @@ TEST(RollBack, CreatesANewReleaseWithTheOldContent) {
   ASSERT_TRUE(change) << change.error().message;
   EXPECT_EQ(change->published[0].version, 4u);
   const auto release = node.view().find(kKey.to_string());
-  EXPECT_EQ(release->content, "a: 1\n");
+  EXPECT_EQ(release->content.unguarded(), "a: 1\n");
   EXPECT_EQ(release->rolled_back_from, 1u);
   EXPECT_EQ(code_of(node.run(roll_back(node.context(), node.admin(), kKey, 9, "", {}))), Code::not_found);
   EXPECT_EQ(code_of(node.run(roll_back(node.context(), node.admin(), kKey, 1, "", change->revision - 1))),

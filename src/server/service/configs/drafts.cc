@@ -30,14 +30,7 @@ Task<Result<Draft>> read_draft(Context& context, const Call& call, const ConfigK
   CO_TRYV(authorize(context, call, Permission::read_draft, AuditAction::draft_read, key));
   CO_TRY(Draft draft, co_await query_state(context, call, Work::query,
                                            [&](const state::Queries& queries) { return queries.draft(key); }));
-  CO_TRY(draft, sealing::open_draft(context.keyring.get(), std::move(draft)));
-  draft.secret = is_secret(context, key, draft);
-  if (hides_draft(context, call, key, draft)) {
-    mask(draft);
-  } else if (draft.author != call.caller->name && draft.secret) {
-    record_reveal(context, call, draft.key);
-  }
-  co_return draft;
+  co_return open_draft(context.keyring.get(), call, std::move(draft), is_secret(context, key));
 }
 
 Task<Result<SavedDraft>> save_draft(Context& context, const Call& call, NewDraft draft) {
@@ -50,7 +43,7 @@ Task<Result<SavedDraft>> save_draft(Context& context, const Call& call, NewDraft
     CO_TRYV(check_not_emptied(context, key, draft.content));
     auto before = co_await query_state(context, call, Work::query,
                                        [&](const state::Queries& queries) { return queries.draft(key); });
-    if (before) before = sealing::open_draft(context.keyring.get(), *std::move(before));
+    if (before) before = open_draft(context.keyring.get(), call, *std::move(before), is_secret(context, key));
     if (before && !is_blank_text(before->content))
       co_return fail(errors::EmptyContentReplacesDraft{.key = key.to_string()});
   }
@@ -69,10 +62,10 @@ Task<Result<SavedDraft>> save_draft(Context& context, const Call& call, NewDraft
                                            *draft.format, draft.content, key.name);
   if (!sums && sums.error().code != Code::invalid_argument) co_return fail(sums.error());
   // Other users can read the draft: values that were decrypted for its author are encrypted again.
-  if (published && published->with_values && may_reveal(*call.caller, key)) {
+  if (published && published->with_values && try_open(call, published->key_text, published->version)) {
     CO_TRY(draft.content,
            co_await on_worker(context, call, Work::parse, [&, keyring = context.keyring](const Deadline&) {
-             const sealing::Document before{.format = published->format, .content = published->content};
+             const sealing::Document before{.format = published->format, .content = open_content(call, *published)};
              // Invalid content is treated as text.
              const sealing::Document now{.format = sums ? *draft.format : Format::text, .content = draft.content};
              return sealing::reseal_values(*keyring, key, before, now, sealing::PlaintextPolicy::taken);
@@ -119,14 +112,16 @@ Task<Result<Page<Draft>>> list_drafts(Context& context, const Call& call, state:
                                       PageRequest page) {
   CO_TRYV(authorize_somewhere(context, call, Permission::read_draft, AuditAction::draft_list, filter.environment,
                               filter.application));
-  filter.open = [keyring = context.keyring](std::string_view key, std::string_view content) {
-    return open_text(keyring.get(), key, content);
+  filter.open = [keyring = context.keyring](std::string_view key, Version, std::string_view content) {
+    return decrypt_unguarded(keyring.get(), key, content);  // for sizes and checksums
   };
   CO_TRY(auto found, co_await query_state(context, call, Work::scan, [&](const state::Queries& queries) {
            return queries.drafts(filter, page, visible_to(call, Permission::read_draft));
          }));
   for (Draft& draft : found.items) {
-    if (hides_draft(context, call, ConfigKey::of(parts_of(draft.key)), draft)) mask(draft);
+    const ConfigKey key = ConfigKey::of(parts_of(draft.key));
+    if (draft.author != call.caller->name && is_secret(context, key, draft) && !lists_secrets_for(*call.caller, key))
+      mask(draft);
   }
   co_return found;
 }

@@ -207,14 +207,17 @@ Result<std::vector<ConfigToCopy>> configs_to_copy(const Context& context, const 
       errors::EnvironmentTooLargeToCopy{.size = format_size(size), .limit = format_size(context.limits.transfer)});
 }
 
-// Blocks. Adds the source to `revealed` if it has secrets: the caller must be allowed to see them.
-Result<> put_copy(const sealing::Keyring* keyring, const ConfigToCopy& config, const Deadline& until,
-                  log::PublishConfigs::One& into, std::vector<ConfigKey>& revealed) {
+// Blocks. If the source has secrets that the caller may not see, it only sets `hidden`.
+Result<> put_copy(const Call& call, const sealing::Keyring* keyring, const ConfigToCopy& config, const Deadline& until,
+                  log::PublishConfigs::One& into, std::optional<ConfigKey>& hidden) {
   const ReleasePtr source = config.source->unpack();
   const ContentPolicy& policy = config.policy;
-  std::string content(source->content);
+  std::string content = open_for_check(call, *source);
   const bool has_values = keyring != nullptr && sealing::has_sealed_values(content);
-  if (source->secret || has_values) revealed.push_back(source->key);
+  if ((source->secret || has_values) && !try_open(call, source->key_text, source->version)) {
+    hidden = source->key;
+    return {};
+  }
   if (has_values) content = sealing::move_values(*keyring, source->key, content, policy.key, "");
   TRY(CheckedContent sums, check_content(policy, source->format, content, source->key_text, until));
   sums.md5 = md5_hex(content);
@@ -228,10 +231,9 @@ Result<> put_copy(const sealing::Keyring* keyring, const ConfigToCopy& config, c
   return {};
 }
 
-// Fills in the command, and `copy` as a preview. Returns the sources that have secrets.
-Task<Result<std::vector<ConfigKey>>> plan_copy(Context& context, const Call& call,
-                                               const contract::EnvironmentToCopy& wanted, log::PutEnvironment& into,
-                                               EnvironmentCopy& copy) {
+// Fills in the command, and `copy` as a preview.
+Task<Result<>> plan_copy(Context& context, const Call& call, const contract::EnvironmentToCopy& wanted,
+                         log::PutEnvironment& into, EnvironmentCopy& copy) {
   copy = {};
   copy.revision = context.view.revision();
   CO_TRY(const auto configs, configs_to_copy(context, wanted.from, wanted.created.name));
@@ -248,20 +250,18 @@ Task<Result<std::vector<ConfigKey>>> plan_copy(Context& context, const Call& cal
     const GrayReleases* const gray = each.source->gray();
     if (gray != nullptr && !gray->contents().empty()) copy.with_gray_releases.emplace_back(each.source->key());
   }
-  std::vector<ConfigKey> revealed;
+  std::optional<ConfigKey> hidden;
   const Result<> checked =
       co_await on_worker(context, call, Work::parse, [&, keyring = context.keyring](const Deadline& until) -> Result<> {
         for (const ConfigToCopy& each : configs) {
           TRYV(check_in_time(until));
-          TRYV(put_copy(keyring.get(), each, until, *publishing.add_configs(), revealed));
+          TRYV(put_copy(call, keyring.get(), each, until, *publishing.add_configs(), hidden));
+          if (hidden) break;
         }
         return {};
       });
-  // Before the error of a check, which would tell about a secret.
-  for (const ConfigKey& key : revealed)
-    CO_TRYV(authorize(context, call, Permission::reveal, AuditAction::environment_put, key));
-  CO_TRYV(checked);
-  co_return revealed;
+  if (hidden) CO_TRYV(authorize(context, call, Permission::reveal, AuditAction::environment_put, *hidden));
+  co_return checked;
 }
 
 // Adds the removal of each published config of the application.
@@ -338,20 +338,17 @@ Task<Result<EnvironmentCopy>> copy_environment(Context& context, const Call& cal
   CO_TRYV(authorize(context, call, Permission::read, AuditAction::environment_put, name, wanted.from));
   CO_TRYV(co_await read_environment(context, call, wanted.from));
   EnvironmentCopy copy;
-  std::vector<ConfigKey> revealed;
   Result<log::Outcome> outcome;
   ProposalRetry retry;
   do {
     log::Command command;
-    CO_TRY(revealed, co_await plan_copy(context, call, wanted, *command.mutable_put_environment(), copy));
+    CO_TRYV(co_await plan_copy(context, call, wanted, *command.mutable_put_environment(), copy));
     outcome = co_await propose(context, call, std::move(command));
   } while (co_await retry.must_retry(context, call, outcome));
   CO_TRYV(outcome);
   if (call.dry_run) co_return copy;
   copy.revision = outcome->revision();
   copy.repeated = outcome->repeated_request();
-  for (const ConfigKey& key : revealed)
-    record_reveal(context, call, key.to_string());
   co_return copy;
 }
 

@@ -118,7 +118,7 @@ std::size_t document_number(const PropertySource& source) {
 // Finds the key in documents, in each only once.
 class KeyLocator {
  public:
-  explicit KeyLocator(std::string_view key) : key_(key) {}
+  KeyLocator(const Call& call, std::string_view key) : call_(call), key_(key) {}
 
   Result<std::optional<contract::KeySource>> find(const PropertySource& source) {
     const Release& release = *source.config->release;
@@ -128,7 +128,7 @@ class KeyLocator {
     if (found == keys.end() || !seen_.emplace(release.key_text, release.gray_name, document).second)
       return std::nullopt;
     if (parsed_ != source.config) {  // the documents of a config usually follow each other
-      TRY(with_lines_, flatten_with_lines(release.format, release.content));
+      TRY(with_lines_, flatten_with_lines(release.format, open_content(call_, release)));
       parsed_ = source.config;
     }
     return contract::KeySource{
@@ -141,6 +141,7 @@ class KeyLocator {
   }
 
  private:
+  const Call& call_;
   std::string_view key_;
   std::set<std::tuple<std::string, std::string, std::size_t>> seen_;  // config, gray release, document
   FlatConfigPtr parsed_;
@@ -204,15 +205,16 @@ void list_merged_configs(const PropertySources& sources, contract::Explanation& 
 }
 
 // Fills in all that needs no history. Returns the source of the value; null if the key has none. Blocks.
-Result<const PropertySource*> locate_key(const ClientSources& given, const std::vector<ReplacedSources>& replaced,
-                                         const Deadline& until, contract::Explanation& into) {
+Result<const PropertySource*> locate_key(const Call& call, const ClientSources& given,
+                                         const std::vector<ReplacedSources>& replaced, const Deadline& until,
+                                         contract::Explanation& into) {
   const FlatKeys merged = given.merge();
   const auto value = std::ranges::find(merged, into.key, &FlatKey::key);
   const bool has_value = value != merged.end();
   into.similar = keys_similar_to(into.key, merged, !has_value);
   list_merged_configs(given.sources, into);
 
-  KeyLocator locator(into.key);
+  KeyLocator locator(call, into.key);
   const PropertySource* winner = nullptr;
   const auto add = [&](const PropertySource& source, const char* overridden_by) -> Result<> {
     if (until.passed()) return fail(errors::ExplainTimeout{});
@@ -241,9 +243,8 @@ void hide_or_reveal(const Context& context, const Call& call, bool reveal, contr
   const ConfigKey key = ConfigKey::of(parts_of(source.config));
   source.secret = source.secret || is_secret(context, key);
   if (!source.secret) return;
-  if (!reveal || !may_reveal(*call.caller, key)) return source.value.reset();
+  if (!reveal || !try_open(call, source.config, source.version)) return source.value.reset();
   if (context.keyring) source.value = sealing::open_values(*context.keyring, key, Format::text, *source.value);
-  record_reveal(context, call, source.config);
 }
 
 // What cannot be selected is left out: the instance does not depend on it.
@@ -304,7 +305,7 @@ Task<Result<contract::Explanation>> explain_key(Context& context, Call call, con
 
   contract::Explanation explanation{.key = wanted.key, .instance = std::move(instance.described)};
   CO_TRY(const PropertySource* const winner, co_await on_worker(context, call, Work::parse, [&](const Deadline& until) {
-           return locate_key(given, replaced, until, explanation);
+           return locate_key(call, given, replaced, until, explanation);
          }));
   if (given.lacks_shared) {
     explanation.unread.push_back({.name = wanted.environment + "/" + context.directory->policy().shared_application,

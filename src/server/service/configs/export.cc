@@ -18,17 +18,12 @@ namespace cc::service {
 namespace {
 
 // Masks contents that the caller may not see.
-void show_all(Context& context, const Call& call, std::vector<view::PackedPtr>& releases) {
+void show_all(const Call& call, std::vector<view::PackedPtr>& releases) {
   if (call.caller->kind == identity::Caller::Kind::anonymous)
     std::erase_if(releases, [](const view::PackedPtr& release) { return release->secret(); });
   for (view::PackedPtr& release : releases) {
-    if (!release->secret()) continue;
-    const ReleasePtr shown = masked_for(*call.caller, release->unpack());
-    if (is_masked(*shown)) {
-      release = view::PackedRelease::pack(shown);
-    } else {
-      record_reveal(context, call, shown->key_text);
-    }
+    if (release->secret() && !try_open(call, release->key(), release->version()))
+      release = view::PackedRelease::pack(masked_for(*call.caller, release->unpack()));
   }
 }
 
@@ -44,8 +39,9 @@ Result<> check_total(const Limits& limits, const std::vector<view::PackedPtr>& r
 
 }  // namespace
 
-Export::Export(std::vector<view::PackedPtr> releases, std::string place, const std::string& cluster_id)
-    : releases_(std::move(releases)),
+Export::Export(std::any note, std::vector<view::PackedPtr> releases, std::string place, const std::string& cluster_id)
+    : note_(std::move(note)),
+      releases_(std::move(releases)),
       place_(std::move(place)),
       listing_{.origin = {.cluster_id = cluster_id, .place = place_.substr(0, place_.size() - 1)}, .configs = {}} {}
 
@@ -58,7 +54,7 @@ std::uint64_t Export::largest() const {
 
 Result<> Export::add(const Release& release) {
   const std::string name = release.key_text.substr(place_.size());
-  TRYV(zip_.add(name, release.content));
+  TRYV(zip_.add(name, opened_content(note_, release)));
   listing_.configs.emplace(name, ManifestEntry{.format = release.format,
                                                .secret = release.secret,
                                                .revision = release.revision,
@@ -86,7 +82,7 @@ Task<Result<ExportPtr>> export_configs(Context& context, const Call& call, const
   CO_TRYV(check_name(environment, "environment"));
   if (!application.empty()) CO_TRYV(check_name(application, "application"));
   std::vector<view::PackedPtr> releases = list_readable(context.view, *call.caller, prefix);
-  show_all(context, call, releases);
+  show_all(call, releases);
   if (releases.empty()) {
     CO_TRYV(authorize(context, call, Permission::read, AuditAction::config_export, prefix, environment, application));
     CO_TRYV(co_await query_state(context, call, Work::query, [&](const state::Queries& queries) {
@@ -94,17 +90,20 @@ Task<Result<ExportPtr>> export_configs(Context& context, const Call& call, const
     }));
   }
   CO_TRYV(check_total(context.limits, releases));
-  co_return std::make_shared<Export>(std::move(releases), prefix, context.cluster_id);
+  co_return std::make_shared<Export>(call.note != nullptr ? *call.note : std::any(), std::move(releases), prefix,
+                                     context.cluster_id);
 }
 
-Task<Result<std::string>> next_piece(Context& context, Export& from, std::size_t enough) {
-  co_return co_await offload(context.workers.of(Work::scan), [&]() -> Result<std::string> {
+Task<Result<std::string>> next_piece(Context& context, identity::Owner owner, Export& from, std::size_t enough) {
+  Result<std::string> piece;
+  co_await context.workers.run(Work::scan, std::move(owner), [&] {
     try {
-      return from.next(enough);
+      piece = from.next(enough);
     } catch (const std::bad_alloc&) {
-      return fail(out_of_memory());
+      piece = fail(out_of_memory());
     }
   });
+  co_return piece;
 }
 
 }  // namespace cc::service

@@ -1,6 +1,7 @@
 // Exports a whole environment or application as a zip.
 #pragma once
 
+#include <any>
 #include <cstdint>
 #include <memory>
 #include <string>
@@ -17,8 +18,8 @@ namespace cc::service {
 // Produces the zip in pieces, so that memory use does not depend on its size.
 class Export {
  public:
-  // `place`: "dev/", "dev/shop/". All `releases` are below it.
-  Export(std::vector<view::PackedPtr> releases, std::string place, const std::string& cluster_id);
+  // `place`: "dev/", "dev/shop/". All `releases` are below it. `note`: of the request that has opened them.
+  Export(std::any note, std::vector<view::PackedPtr> releases, std::string place, const std::string& cluster_id);
 
   // The next piece, `enough` bytes or slightly more; the last one may be shorter. Blocks.
   Result<std::string> next(std::size_t enough);
@@ -28,6 +29,7 @@ class Export {
  private:
   Result<> add(const Release& release);
 
+  const std::any note_;
   std::vector<view::PackedPtr> releases_;
   std::size_t next_ = 0;
   std::string place_;
@@ -43,6 +45,6 @@ using ExportPtr = std::shared_ptr<Export>;
 Task<Result<ExportPtr>> export_configs(Context& context, const Call& call, const std::string& environment,
                                        const std::string& application);
 // Export::next() on a worker thread.
-Task<Result<std::string>> next_piece(Context& context, Export& from, std::size_t enough);
+Task<Result<std::string>> next_piece(Context& context, identity::Owner owner, Export& from, std::size_t enough);
 
 }  // namespace cc::service

@@ -22,17 +22,14 @@ namespace {
 // One side of a comparison, as the caller may see it.
 struct Shown {
   std::string content;
-  bool secret = false, masked = false;
+  bool masked = false;
 };
 
 Result<Shown> look_at(const Call& call, const HistorySource& source, const ConfigKey& key, const ReleasePtr& published,
                       Side side) {
   if (side.kind == Side::Kind::draft) {
-    TRY(Draft draft, source.draft(key));
-    const bool own = draft.author == call.caller->name;
-    const bool secret = (draft.secret || (published && published->secret)) && !own;
-    const bool masked = secret && !may_reveal(*call.caller, key);
-    return Shown{.content = std::move(draft.content), .secret = secret, .masked = masked};
+    TRY(Draft draft, source.draft(call, key, published && published->secret));
+    return Shown{.content = std::move(draft.content), .masked = draft.md5.empty()};
   }
   ReleasePtr release = published;
   if (side.kind == Side::Kind::version) {
@@ -43,17 +40,15 @@ Result<Shown> look_at(const Call& call, const HistorySource& source, const Confi
     TRY(release, source.gray_content(key, side.revision));
   }
   if (!release || release->deleted) return Shown{};
-  const bool secret = release->secret || (published && published->secret);
-  return Shown{.content = release->content, .secret = secret, .masked = secret && !may_reveal(*call.caller, key)};
+  if (hides(call, *release)) return Shown{.content = {}, .masked = true};
+  return Shown{.content = open_content(call, *release)};
 }
 
 // Checks a release that will be published again.
 Task<Result<>> check_schemas_of(Context& context, const Call& call, ContentPolicy policy, const Release& release) {
   if (policy.schemas.empty()) co_return Result<>();
-  policy.secret = policy.secret || release.secret;
-  policy.hidden = policy.secret && !may_reveal(*call.caller, release.key);
   co_return co_await on_worker(context, call, Work::parse, [&](const Deadline& until) {
-    return check_schemas_of_rollback(policy, release, until);
+    return check_schemas_of_rollback(call, policy, release, until);
   });
 }
 
@@ -134,22 +129,19 @@ Task<Result<Sides>> contents(Context& context, const Call& call, const ConfigKey
   const ReleasePtr published = context.view.find(key.to_string());
   if (published && published->secret && call.caller->kind == identity::Caller::Kind::anonymous)
     CO_TRYV(authorize(context, call, Permission::reveal, AuditAction::config_diff, key));
-  bool secret = false;
-  CO_TRY(Sides sides,
-         co_await query_history(context, call, Work::query, [&](const HistorySource& source) -> Result<Sides> {
-           TRY(Shown first, look_at(call, source, key, published, before));
-           TRY(Shown second, look_at(call, source, key, published, after));
-           secret = (first.secret && !first.masked) || (second.secret && !second.masked);
-           Sides found{.before = std::move(first.content), .after = std::move(second.content)};
-           mask(found, first.masked, second.masked, before == after);
-           return found;
-         }));
-  if (secret) record_reveal(context, call, key.to_string());
-  co_return sides;
+  co_return co_await query_history(context, call, Work::query, [&](const HistorySource& source) -> Result<Sides> {
+    TRY(Shown first, look_at(call, source, key, published, before));
+    TRY(Shown second, look_at(call, source, key, published, after));
+    Sides found{.before = std::move(first.content), .after = std::move(second.content)};
+    mask(found, first.masked, second.masked, before == after);
+    return found;
+  });
 }
 
-Result<> check_schemas_of_rollback(const ContentPolicy& policy, const Release& release, const Deadline& until) {
-  auto checked = check_schemas(policy, release.format, release.content,
+Result<> check_schemas_of_rollback(const Call& call, ContentPolicy policy, const Release& release,
+                                   const Deadline& until) {
+  const std::string& content = open_for_check(call, release, policy);
+  auto checked = check_schemas(policy, release.format, content,
                                errors::VersionOfConfig{.version = release.version, .name = release.key.name}, until);
   if (checked || checked.error().code == Code::timeout) return checked;
   std::vector<std::string> patterns;
@@ -186,8 +178,10 @@ Task<Result<Change>> roll_back(Context& context, const Call& call, const ConfigK
         CO_TRYV(co_await check_schemas_of(context, call, policy, release));
         log::PublishConfigs::One& archived = *rolling.mutable_archived();
         archived.set_format(std::string(to_string(release.format)));
-        put_content(context.keyring.get(), key, release.secret || is_secret(context, key), release.content,
+        put_content(context.keyring.get(), key, release.secret || is_secret(context, key),
+                    open_for_check(call, release),
                     {.md5 = release.md5, .sha256 = release.sha256, .schemas = policy.newest_schema()}, archived);
+        end_check(call);
         archived.set_secret(release.secret);
       }
     }

@@ -51,6 +51,7 @@ Task<Result<Change>> roll_back(Context& context, const Call& call, const ConfigK
                                std::string comment, std::optional<Expected> expected);
 
 // Checks a release that will be published again. The error names the schemas, and the way out. Blocks.
-Result<> check_schemas_of_rollback(const ContentPolicy& policy, const Release& release, const Deadline& until);
+Result<> check_schemas_of_rollback(const Call& call, ContentPolicy policy, const Release& release,
+                                   const Deadline& until);
 
 }  // namespace cc::service

@@ -1,8 +1,10 @@
 #include "server/service/configs/history_source.h"
 
+#include <memory>
 #include <optional>
 
 #include "server/service/configs/errors.h"
+#include "server/service/secrets/content_encryption.h"
 
 namespace cc::service {
 
@@ -53,7 +55,7 @@ Result<Answer<Page<ReleaseInfo>>> HistorySource::history(const ConfigKey& key, c
 Result<Answer<ReleasePtr>> HistorySource::release(const ConfigKey& key, Version version) const {
   TRY(auto found, archive_ != nullptr ? archive_->release(here_, key, version, until_)
                                       : archive::from_here(here_.release(key, version)));
-  TRY(found.value, sealing::open_release(keyring_, std::move(found.value)));
+  TRY(found.value, decrypted(std::move(found.value)));
   return found;
 }
 
@@ -61,7 +63,7 @@ Result<ReleasePtr> HistorySource::gray_content(const ConfigKey& key, Revision re
   TRY(ReleasePtr found,
       archive_ != nullptr ? archive_->gray_content(here_, key, revision, until_) : here_.gray_content(key, revision));
   if (!found) return fail(errors::GrayContentNotFound{.key = key.to_string(), .revision = revision});
-  return sealing::open_release(keyring_, std::move(found));
+  return decrypted(std::move(found));
 }
 
 Result<std::vector<GrayContentInfo>> HistorySource::gray_contents(const ConfigKey& key, Version first,
@@ -69,9 +71,20 @@ Result<std::vector<GrayContentInfo>> HistorySource::gray_contents(const ConfigKe
   return archive_ != nullptr ? archive_->gray_contents(here_, key, first, last, until_) : here_.gray_contents(key);
 }
 
-Result<Draft> HistorySource::draft(const ConfigKey& key) const {
+Result<ReleasePtr> HistorySource::decrypted(ReleasePtr stored) const {
+  TRY(ReleasePtr release, sealing::open_release(keyring_, std::move(stored)));
+  if (!release || release->secret) return release;
+  const auto newest = here_.history(release->key, {.limit = 1, .cursor = {}});
+  if (!newest && newest.error().code != Code::not_found) return fail(newest.error());
+  if (!newest || newest->items.empty() || !newest->items.front().secret) return release;
+  auto secret = std::make_shared<Release>(*release);
+  secret->secret = true;
+  return secret;
+}
+
+Result<Draft> HistorySource::draft(const Call& call, const ConfigKey& key, bool is_config_secret) const {
   TRY(Draft draft, here_.draft(key));
-  return sealing::open_draft(keyring_, std::move(draft));
+  return open_draft(keyring_, call, std::move(draft), is_config_secret);
 }
 
 Result<Answer<Page<AuditRecord>>> HistorySource::audit(const AuditFilter& filter, const PageRequest& page) const {

@@ -28,7 +28,7 @@ class HistorySource {
                 const Deadline& until)
       : here_(here), archive_(archive), keyring_(keyring), until_(until) {}
 
-  // Like state::Queries, with contents decrypted.
+  // Like state::Queries, with contents decrypted. A content is also secret if its config is secret now.
   Result<Answer<Page<ReleaseInfo>>> history(const ConfigKey& key, const PageRequest& page) const;
   Result<Answer<ReleasePtr>> release(const ConfigKey& key, Version version) const;
   Result<Answer<Page<AuditRecord>>> audit(const AuditFilter& filter, const PageRequest& page) const;
@@ -43,12 +43,15 @@ class HistorySource {
   Result<ReleasePtr> gray_content(const ConfigKey& key, Revision revision) const;
   // Newest first. At least those that are based on the releases `first` to `last`.
   Result<std::vector<GrayContentInfo>> gray_contents(const ConfigKey& key, Version first, Version last) const;
-  Result<Draft> draft(const ConfigKey& key) const;
+  // See open_draft().
+  Result<Draft> draft(const Call& call, const ConfigKey& key, bool is_config_secret) const;
 
   const state::Queries& here() const { return here_; }
   const Deadline& until() const { return until_; }
 
  private:
+  Result<ReleasePtr> decrypted(ReleasePtr stored) const;
+
   const state::Queries& here_;
   archive::Archive* archive_;
   const sealing::Keyring* keyring_;

@@ -178,11 +178,11 @@ bool leaves_unchanged(const identity::Caller& caller, const File& file) {
 enum class ChangedSide { source_or_none, here, both, unknown };
 
 // `last`: null if the config was never migrated. A caller who may not see the content learns nothing about it.
-ChangedSide changed_side(const sealing::Keyring* keyring, const identity::Caller& caller, const File& file,
+ChangedSide changed_side(const sealing::Keyring* keyring, const Call& call, const File& file,
                          const state::ImportedRelease* last) {
   if (!file.published || (last == nullptr && !file.exists())) return ChangedSide::source_or_none;
   if (last != nullptr && last->revision == file.revision()) return ChangedSide::source_or_none;
-  if (is_hidden_from(caller, file)) return ChangedSide::unknown;
+  if (is_hidden_from(*call.caller, file)) return ChangedSide::unknown;
   const std::string sha256 = sha256_hex(file.content);
   const bool has_same_format = file.published->format == file.format;
   if (file.exists() && file.published->sha256 == sha256)
@@ -192,14 +192,14 @@ ChangedSide changed_side(const sealing::Keyring* keyring, const identity::Caller
     return sha256_hex(content) == last->sha256 ||
            (keyring != nullptr && sha256_hex(keyring->seal(last->key, content)) == last->sha256);
   };
-  if (file.exists() && has_same_format && was_imported(std::string(file.published->content)))
+  if (file.exists() && has_same_format && was_imported(open_content(call, *file.published)))
     return ChangedSide::source_or_none;
   return was_imported(file.content) ? ChangedSide::here : ChangedSide::both;
 }
 
 // Removes the files whose configs have changed only here, and adds their keys to `kept`. Returns conflict if another
 // file would overwrite a change.
-Result<> keep_changes_made_here(const sealing::Keyring* keyring, const identity::Caller& caller,
+Result<> keep_changes_made_here(const sealing::Keyring* keyring, const Call& call,
                                 const std::vector<state::ImportedRelease>& earlier, std::vector<File>& files,
                                 std::vector<std::string>& kept) {
   const std::size_t count = files.size();
@@ -209,7 +209,7 @@ Result<> keep_changes_made_here(const sealing::Keyring* keyring, const identity:
     const std::string key = file.key.to_string();
     const auto last = std::ranges::lower_bound(earlier, key, {}, &state::ImportedRelease::key);
     const ChangedSide side =
-        changed_side(keyring, caller, file, last != earlier.end() && last->key == key ? &*last : nullptr);
+        changed_side(keyring, call, file, last != earlier.end() && last->key == key ? &*last : nullptr);
     if (side == ChangedSide::both || side == ChangedSide::unknown) conflicts.add(key, newer_change(file));
     if (side == ChangedSide::here) kept.push_back(key);
     return side == ChangedSide::here;
@@ -225,7 +225,7 @@ Result<> check_losses(const identity::Caller& caller, const std::vector<File>& f
   for (const File& file : files) {
     if (leaves_unchanged(caller, file)) continue;
     if (file.exported_at && *file.exported_at != file.revision()) newer.add(file.name, newer_change(file));
-    if (!file.removed && file.exists() && is_blank_text(file.content) && !is_blank_text(file.published->content)) {
+    if (!file.removed && file.exists() && is_blank_text(file.content) && !has_blank_content(*file.published)) {
       const Version version = file.published->version;
       if (is_hidden_from(caller, file)) {
         blank.add(file.name, errors::ImportBlankReplacesHidden{.version = version});
@@ -264,7 +264,7 @@ ContentPolicy policy_of(const File& file, const identity::Caller& caller) {
   return policy;
 }
 
-Result<> check_all(const Limits& limits, const sealing::Keyring* keyring, const identity::Caller& caller, bool force,
+Result<> check_all(const Limits& limits, const sealing::Keyring* keyring, const Call& call, bool force,
                    std::vector<File>& files, Faults& faults, const Deadline& until) {
   for (File& file : files) {
     if (until.passed()) {
@@ -275,11 +275,12 @@ Result<> check_all(const Limits& limits, const sealing::Keyring* keyring, const 
       faults.add(file.name, fits.error());
     } else if (auto whole = check_not_masked(file.content, file.key.name); file.is_secret() && !whole) {
       faults.add(file.name, whole.error());
-    } else if (auto sums = check_content(policy_of(file, caller), file.format, file.content, file.key.name, until);
+    } else if (auto sums =
+                   check_content(policy_of(file, *call.caller), file.format, file.content, file.key.name, until);
                !sums) {
       TRYV(check_in_time(until));
       faults.add(file.name, sums.error());
-    } else if (auto sealed = keep_values_sealed(keyring, caller, file.published, file.key, file.format, file.content,
+    } else if (auto sealed = keep_values_sealed(keyring, call, file.published, file.key, file.format, file.content,
                                                 in_clear(force));
                !sealed) {
       faults.add(file.name, sealed.error());
@@ -299,8 +300,10 @@ Result<> check_all(const Limits& limits, const sealing::Keyring* keyring, const 
 void find_plain_secrets(const std::vector<File>& files, Imported& imported) {
   std::size_t room = 4u << 20;
   for (const File& file : files) {
-    if (file.removed || file.is_secret() || file.content.size() > room) continue;
-    room -= file.content.size();
+    if (file.removed || file.is_secret()) continue;
+    const std::uint64_t cost = parsing_cost(file.format, file.content, room);
+    if (cost > room) continue;
+    room -= cost;
     if (const auto found = plain_secrets_in(file.format, file.content); !found.empty())
       imported.plain_secrets.emplace(file.key.to_string(), contract::plain_secrets_of(found));
   }
@@ -437,7 +440,7 @@ Task<Result<Imported>> import_configs(Context& context, const Call& request, Imp
         authorize(context, call, needed, AuditAction::config_import, prefix, import.environment, import.application));
   CO_TRYV(check_text(context.limits, import.comment, "comment"));
 
-  CO_TRY(const WorkerSlot place, WorkerSlot::take(context.imports, kImportsAtOnce));
+  CO_TRY(const WorkerSlot place, WorkerSlot::take(context.imports, kImportsAtOnce, call.owner()));
   const ImportTarget target{.environment = import.environment,
                             .application = import.application,
                             .cluster = {},
@@ -482,6 +485,11 @@ Task<Result<Imported>> import_configs(Context& context, const Call& request, Imp
     if (imported.compared) file.exported_at = listed != nullptr ? listed->revision : 0;
   }
   const std::vector<Published> masked = take_masked(files);
+  // The answer tells a caller who may see a secret whether the file has the same checksum.
+  for (const File& file : files) {
+    if (!file.removed && file.exists() && file.published->secret)
+      try_open(call, file.published->key_text, file.published->version);
+  }
   const auto add_masked = [&] { imported.published.insert(imported.published.end(), masked.begin(), masked.end()); };
   std::vector<state::ImportedRelease> earlier;
   if (import.migration && !import.force) {
@@ -493,10 +501,10 @@ Task<Result<Imported>> import_configs(Context& context, const Call& request, Imp
   CO_TRYV(
       co_await on_worker(context, call, Work::parse, [&, keyring = context.keyring](const Deadline& until) -> Result<> {
         if (import.migration && !import.force)
-          overwrites = keep_changes_made_here(keyring.get(), *call.caller, earlier, files, imported.kept);
+          overwrites = keep_changes_made_here(keyring.get(), call, earlier, files, imported.kept);
         if (!overwrites && !call.dry_run) return overwrites;
         take_comments_as_text(files, listing, imported.as_text);
-        TRYV(check_all(context.limits, keyring.get(), *call.caller, import.force, files, faults, until));
+        TRYV(check_all(context.limits, keyring.get(), call, import.force, files, faults, until));
         TRYV(faults.verdict<errors::ImportFilesInvalid>(files.size()));
         if (!import.force) losses = check_losses(*call.caller, files);
         find_plain_secrets(files, imported);

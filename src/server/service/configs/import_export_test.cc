@@ -112,7 +112,7 @@ class Transfer : public testing::Test {
   }
   std::string content_of(const std::string& key) {
     const ReleasePtr release = node.view().find(key);
-    return release ? release->content : "nothing";
+    return release ? release->content.unguarded() : "nothing";
   }
 
   TestNode node;

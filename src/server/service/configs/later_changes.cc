@@ -8,6 +8,7 @@
 #include "documents/keys/changed_keys.h"
 #include "documents/keys/flat_keys.h"
 #include "documents/keys/property_pattern.h"
+#include "server/service/secrets/open_secrets.h"
 
 namespace cc::service {
 namespace {
@@ -18,17 +19,17 @@ std::string lasting_name(const ChangedKey& row) {
 }
 
 // The last release that changed each key, by its lasting_name(). The first release of a config changes nothing.
-std::map<std::string, ReleaseInfo> last_changes_of_keys(const HistorySource& history, ReleasePtr newer, bool reveals,
-                                                        Revision after, std::uint64_t& budget) {
+std::map<std::string, ReleaseInfo> last_changes_of_keys(const Call& call, const HistorySource& history,
+                                                        ReleasePtr newer, Revision after, std::uint64_t& budget) {
   constexpr int kMaxReleases = 20;
   std::map<std::string, ReleaseInfo> changes;
   for (int i = 0; i < kMaxReleases && newer->version > 1 && newer->revision > after; ++i) {
     if (budget < newer->content.size() || history.until().passed()) break;
     budget -= newer->content.size();
     const auto older = history.release(newer->key, newer->version - 1);
-    if (!older || (older->value->secret && !reveals)) break;
-    const auto keys =
-        changed_keys(older->value->format, older->value->content, newer->format, newer->content, history.until());
+    if (!older || hides(call, *older->value)) break;
+    const auto keys = changed_keys(older->value->format, open_content(call, *older->value), newer->format,
+                                   open_content(call, *newer), history.until());
     for (const ChangedKey& each : keys.value_or(std::vector<ChangedKey>()))
       changes.try_emplace(lasting_name(each), static_cast<const ReleaseInfo&>(*newer));
     newer = older->value;
@@ -45,7 +46,7 @@ contract::ChangeInTarget change_in_target(const ReleaseInfo& release) {
 
 }  // namespace
 
-void mark_later_changes(const HistorySource& history, const PromotionJob& job, PromotedConfig& config,
+void mark_later_changes(const Call& call, const HistorySource& history, const PromotionJob& job, PromotedConfig& config,
                         std::uint64_t& budget) {
   if (!config.changes() || !job.source || !job.target) return;
   const ReleasePtr source = job.source->unpack(), target = job.target->unpack();
@@ -55,16 +56,16 @@ void mark_later_changes(const HistorySource& history, const PromotionJob& job, P
     return;
   }
   if (config.keys.empty()) return;
-  const auto there = last_changes_of_keys(history, target, job.reveals_target, 0, budget);
+  const auto there = last_changes_of_keys(call, history, target, 0, budget);
   Revision oldest = source->revision;
   for (const auto& [key, release] : there)
     oldest = std::min(oldest, release.revision);
-  const auto here = last_changes_of_keys(history, source, job.reveals_source, oldest, budget);
+  const auto here = last_changes_of_keys(call, history, source, oldest, budget);
   if (there.empty()) return;
   std::map<std::string, const ReleaseInfo*> later;
-  for (const ChangedKey& row :
-       changed_keys(target->format, target->content, source->format, source->content, history.until())
-           .value_or(std::vector<ChangedKey>())) {
+  for (const ChangedKey& row : changed_keys(target->format, open_content(call, *target), source->format,
+                                            open_content(call, *source), history.until())
+                                   .value_or(std::vector<ChangedKey>())) {
     const auto in_target = there.find(lasting_name(row)), in_source = here.find(lasting_name(row));
     if (in_target != there.end() &&
         (in_source == here.end() || in_source->second.revision < in_target->second.revision))

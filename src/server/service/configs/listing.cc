@@ -81,7 +81,8 @@ ListingPtr make_listing(const Context& context, const Call& call, std::string_vi
     auto counted = listing->by_environment.find(environment);
     if (counted == listing->by_environment.end()) counted = listing->by_environment.emplace(environment, 0).first;
     ++counted->second;
-    if (release->secret() || release->shows_values()) listing->secrets.emplace_back(release->key());
+    if (release->secret() || release->shows_values())
+      listing->secrets.push_back({.target = std::string(release->key()), .version = release->version()});
   }
   if (!listing->secrets.empty()) listing->key.mark_secret();
   // Also if there are no other configs: it must not tell whether they exist.
@@ -91,10 +92,10 @@ ListingPtr make_listing(const Context& context, const Call& call, std::string_vi
 
 std::size_t bytes_of_listing(const Listing& listing) {
   std::size_t bytes = sizeof(Listing) + 2 * listing.key.bytes() + listing.by_environment.size() * kResponseBytesPerItem;
-  for (const auto* keys : {&listing.gray, &listing.secrets}) {
-    for (const std::string& key : *keys)
-      bytes += sizeof(std::string) + key.size();
-  }
+  for (const std::string& key : listing.gray)
+    bytes += sizeof(std::string) + key.size();
+  for (const Reveal& secret : listing.secrets)
+    bytes += sizeof(Reveal) + secret.target.size();
   return bytes + listing.with_secrets.size() * (sizeof(ConfigKey) + Limits{}.key());
 }
 
@@ -146,9 +147,10 @@ ListedReleases releases_of(const Context& context, const Call& call, std::string
 void record_listing_read(Context& context, const Call& call, const Listing& listing) {
   for (const auto& [environment, count] : listing.by_environment)
     context.reads->add(environment, count);
+  if (!listing.secrets.empty()) note_private(call);
   if (call.caller->kind != identity::Caller::Kind::user) return;  // no record is written for the others
-  for (const std::string& key : listing.secrets)
-    record_reveal(context, call, key);
+  for (const Reveal& secret : listing.secrets)
+    try_open(call, secret.target, secret.version);
 }
 
 }  // namespace cc::service

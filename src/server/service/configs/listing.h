@@ -10,6 +10,7 @@
 #include <string_view>
 #include <vector>
 
+#include "server/service/cluster/record_reveals.h"
 #include "server/service/context.h"
 
 namespace cc::service {
@@ -27,7 +28,7 @@ struct Listing {
   bool too_many = false;                // the search was not finished, and no other member is set
   std::vector<std::string> gray;        // the keys of the configs with gray releases
   std::vector<ConfigKey> with_secrets;  // a key of each application that has secrets
-  std::vector<std::string> secrets;     // the keys of the listed configs that are secret or decrypted
+  std::vector<Reveal> secrets;          // the listed releases that are secret or decrypted
   std::map<std::string, std::uint64_t, std::less<>> by_environment;  // numbers of listed configs
   std::string variant;                         // what the caller gets of `gray` and `with_secrets`
   mutable ListedReleases::weak_type releases;  // exist while a request needs them
@@ -39,7 +40,7 @@ bool is_slow_to_list(Context& context, const Call& call, std::string_view prefix
 ListingPtr find_listing(Context& context, const Call& call, std::string_view prefix);
 // requires: find_listing() has returned `listing` for these arguments, and the view has not changed since.
 ListedReleases releases_of(const Context& context, const Call& call, std::string_view prefix, const Listing& listing);
-// Call it when the contents are sent: for the audit log and the metrics.
+// Call it when the contents are sent: it opens the secrets, and counts for the metrics.
 void record_listing_read(Context& context, const Call& call, const Listing& listing);
 
 }  // namespace cc::service

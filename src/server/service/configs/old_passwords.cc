@@ -24,6 +24,7 @@
 #include "documents/keys/text_values.h"
 #include "documents/keys/value_kind.h"
 #include "server/service/configs/errors.h"
+#include "server/service/secrets/open_secrets.h"
 
 namespace cc::service {
 namespace {
@@ -257,22 +258,23 @@ Result<std::string> with_kept_password(Format format, std::string_view content, 
   return set_key(format, content, old.document, old.key, password.kept);
 }
 
-bool is_other_credential_file(const Release& now, const Release& then) {
-  return now.content != then.content && is_credential_file(now.key.name, now.content);
+bool is_other_credential_file(const std::string& name, std::string_view now, std::string_view then) {
+  return now != then && is_credential_file(name, now);
 }
 
 }  // namespace
 
-std::vector<Error> warnings_of_old_passwords(const Release& now, const Release& then) {
+std::vector<Error> warnings_of_old_passwords(const Call& call, const Release& now, const Release& then) {
+  const std::string &current = open_content(call, now), &earlier = open_content(call, then);
   std::map<OldPassword::Kind, std::vector<std::string>> names;
-  if (is_other_credential_file(now, then)) {
+  if (is_other_credential_file(now.key.name, current, earlier)) {
     names[OldPassword::Kind::replaces].push_back(now.key.name);
   } else {
-    const PasswordSearch search({now.format, now.content}, {then.format, then.content});
+    const PasswordSearch search({now.format, current}, {then.format, earlier});
     for (const OldPassword& each : search.found) {
       std::vector<std::string>& list = names[each.kind];
       if (list.size() <= kNamedPasswords)
-        list.push_back(list.size() == kNamedPasswords ? "…" : name_of_password(each.old, then.content));
+        list.push_back(list.size() == kNamedPasswords ? "…" : name_of_password(each.old, earlier));
     }
   }
   const std::string& key = now.key_text;
@@ -296,20 +298,22 @@ std::vector<Error> warnings_of_old_passwords(const Release& now, const Release& 
   return warnings;
 }
 
-Result<ReleasePtr> with_current_passwords(const ReleasePtr& now, const ReleasePtr& then, const Deadline& until) {
-  if (is_other_credential_file(*now, *then)) return now;
+Result<ReleasePtr> with_current_passwords(const Call& call, const ReleasePtr& now, const ReleasePtr& then,
+                                          const Deadline& until) {
+  const std::string &current = open_content(call, *now), &earlier = open_content(call, *then);
+  if (is_other_credential_file(now->key.name, current, earlier)) return now;
   const auto replaced_in = [&](std::string_view content) {
-    OldPasswords found = PasswordSearch({now->format, now->content}, {then->format, content}).found;
+    OldPasswords found = PasswordSearch({now->format, current}, {then->format, content}).found;
     std::erase_if(found, [](const OldPassword& each) { return each.kind == OldPassword::Kind::added; });
     return found;
   };
   const auto refuse = [&] {
     return fail(errors::RollbackCannotKeepPasswords{.key = now->key_text, .version = then->version});
   };
-  const OldPasswords passwords = replaced_in(then->content);
+  const OldPasswords passwords = replaced_in(earlier);
   if (passwords.empty()) return then;
   if (passwords.size() > kKeptPasswords || has_kind(passwords, OldPassword::Kind::ambiguous)) return refuse();
-  std::string content = then->content;
+  std::string content = earlier;
   if (has_flat_keys(then->format)) {
     const RepeatedKeys repeated = repeated_keys(then->format, content);
     for (const OldPassword& each : passwords) {
@@ -320,14 +324,14 @@ Result<ReleasePtr> with_current_passwords(const ReleasePtr& now, const ReleasePt
       content = *std::move(changed);
     }
   } else {
-    content = text_with_kept_passwords(then->content, passwords);
+    content = text_with_kept_passwords(earlier, passwords);
   }
   if (!check_format(then->format, content) || !replaced_in(content).empty()) return refuse();
   auto kept = std::make_shared<Release>(*then);
+  kept->size = content.size();
+  kept->md5 = md5_hex(content);
+  kept->sha256 = sha256_hex(content);
   kept->content = std::move(content);
-  kept->size = kept->content.size();
-  kept->md5 = md5_hex(kept->content);
-  kept->sha256 = sha256_hex(kept->content);
   return kept;
 }
 

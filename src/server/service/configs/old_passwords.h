@@ -10,11 +10,14 @@
 
 namespace cc::service {
 
+struct Call;
+
 // Warnings that name the keys, without values. requires: the caller may see both contents
-std::vector<Error> warnings_of_old_passwords(const Release& now, const Release& then);
+std::vector<Error> warnings_of_old_passwords(const Call& call, const Release& now, const Release& then);
 
 // `then` with the passwords of `now`. Those that `now` does not have stay. conflict if it is not known which is which,
 // or if they cannot be written there.
-Result<ReleasePtr> with_current_passwords(const ReleasePtr& now, const ReleasePtr& then, const Deadline& until);
+Result<ReleasePtr> with_current_passwords(const Call& call, const ReleasePtr& now, const ReleasePtr& then,
+                                          const Deadline& until);
 
 }  // namespace cc::service

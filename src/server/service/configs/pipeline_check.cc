@@ -69,14 +69,14 @@ std::string without_positions(std::string_view key) {
 }
 
 // `content`: nullopt for a deletion.
-Result<ValueEffects> effects_on(const Release& current, Format format, std::optional<std::string_view> content,
-                                const Deadline& until) {
+Result<ValueEffects> effects_on(const Call& call, const Release& current, Format format,
+                                std::optional<std::string_view> content, const Deadline& until) {
   ValueEffects effects;
   if (current.deleted == content.has_value())
     effects.insert({content ? EffectKind::comes : EffectKind::is_removed, "/", "", "", ""});
   if (current.deleted) return effects;
-  const auto rows =
-      changed_keys(current.format, current.content, content ? format : current.format, content.value_or(""), until);
+  const auto rows = changed_keys(current.format, open_for_check(call, current), content ? format : current.format,
+                                 content.value_or(""), until);
   if (!rows) return fail(errors::PipelineCheckTimeout{});
   const bool has_notations = format == Format::yaml || format == Format::json;
   for (const ChangedKey& row : *rows) {
@@ -121,7 +121,8 @@ class PipelineCheck {
   // `is_reviewed`: people will see the differences before they are published.
   PipelineCheck(const Call& call, const HistorySource& history, const state::Queries& here,
                 const sealing::Keyring* keyring, bool is_reviewed)
-      : caller_(*call.caller),
+      : call_(call),
+        caller_(*call.caller),
         history_(history),
         here_(here),
         keyring_(keyring),
@@ -132,8 +133,8 @@ class PipelineCheck {
   Result<std::optional<Error>> undone_by(const PipelineFile& file) const {
     const Release& current = *file.current;
     std::optional<std::string> content;
-    if (!file.remove) content = open_text(keyring_, current.key_text, file.stored).value_or("");
-    const bool is_equal = current.deleted ? !content : content == current.content;
+    if (!file.remove) content = decrypt_unguarded(keyring_, current.key_text, file.stored).value_or("");
+    const bool is_equal = current.deleted ? !content : content == open_for_check(call_, current);
     if (is_equal && !is_hidden(current)) return std::nullopt;
     TRY(const Interventions since, interventions(current));
     if (since.replaced.empty()) return std::nullopt;
@@ -143,7 +144,7 @@ class PipelineCheck {
       TRY(known, own_content_of(current.key, since.latest));
     }
     const Release& now = known ? *known : current;
-    TRY(const ValueEffects wanted, effects_on(now, file.format, content, history_.until()));
+    TRY(const ValueEffects wanted, effects_on(call_, now, file.format, content, history_.until()));
     bool keeps_newer = since.has_base && !is_reviewed_;
     for (const auto& [old, what, by_hand] : since.replaced) {
       const bool hidden = is_hidden(current) || (old && is_hidden(*old));
@@ -153,8 +154,9 @@ class PipelineCheck {
         return std::optional<Error>(Error(what).with_advice(errors::PipelineCannotCompare{}));
       keeps_newer = keeps_newer && by_hand && !hidden;
       TRY(const ValueEffects back,
-          effects_on(now, old ? old->format : now.format,
-                     old ? std::optional<std::string_view>(old->content) : std::nullopt, history_.until()));
+          effects_on(call_, now, old ? old->format : now.format,
+                     old ? std::optional<std::string_view>(open_for_check(call_, *old)) : std::nullopt,
+                     history_.until()));
       const auto key = undone_key(wanted, back, keeps_newer);
       if (!key) continue;
       if (hidden || key->empty()) return std::optional<Error>(what);
@@ -172,7 +174,7 @@ class PipelineCheck {
     ReleaseInfo latest{};                   // the newest release that is not the copy of a restore
   };
 
-  bool is_hidden(const Release& release) const { return release.secret && !may_reveal(caller_, release.key); }
+  bool is_hidden(const Release& release) const { return hides(call_, release); }
 
   // The caller knows only the secret contents that it wrote itself. The author of a rollback has written nothing.
   bool is_own(const ReleaseInfo& release) const {
@@ -244,6 +246,7 @@ class PipelineCheck {
     return {};
   }
 
+  const Call& call_;
   const identity::Caller& caller_;
   const HistorySource& history_;
   const state::Queries& here_;
@@ -299,6 +302,7 @@ Task<Result<>> check_pipeline(Context& context, const Call& call, log::Command& 
           stop["name"] = file.current->key_text;
           listed.push_back(std::move(stop));
         }
+        end_check(call);  // undone_by() names no key of a hidden content
         if (count == 0) return {};
         return fail(errors::PipelineUndoesChanges{.count = count, .first = first},
                     boost::json::serialize(boost::json::object{{"count", count}, {"errors", listed}}));

@@ -109,12 +109,6 @@ Task<Result<>> save_drafts(Context& context, const Call& call, const PromotionRe
   promotion.saved = true;
   promotion.repeated = outcome->repeated_request();
   promotion.revision = outcome->revision();
-  // A user who has saved a draft may read it, so this counts as access to the secrets in it.
-  for (const PlannedContent& each : promotion.contents) {
-    if (!each.secret) continue;
-    if (is_secret(context, each.from)) record_reveal(context, call, each.from.to_string());
-    if (is_secret(context, each.key)) record_reveal(context, call, each.key.to_string());
-  }
   co_return Result<>{};
 }
 
@@ -194,13 +188,13 @@ Task<Result<Promotion>> plan_promotion(Context& context, const Call& call, const
   CO_TRYV(
       co_await on_worker(context, call, Work::parse, [&, keyring = context.keyring](const Deadline& until) -> Result<> {
         const state::Queries queries = context.queries.until(until);
-        PromotionPlanner planner(request, keyring.get(), context.limits, until);
+        PromotionPlanner planner(call, request, keyring.get(), context.limits, until);
         for (auto& [key, job] : jobs) {
           if (const auto draft = known.drafts.find(key); draft != known.drafts.end()) {
             job.draft = draft->second;
             job.is_own_draft = draft->second.author == call.caller->name;
           }
-          if (job.is_own_draft && job.source) TRYV(read_own_draft(queries, keyring.get(), job));
+          if (job.is_own_draft && job.source) TRYV(read_own_draft(call, queries, keyring.get(), job));
           planner.use_patterns(patterns_for(known.keys, job.key.application));
           TRYV(planner.plan(job, promotion));
         }
@@ -211,7 +205,7 @@ Task<Result<Promotion>> plan_promotion(Context& context, const Call& call, const
         const HistorySource history(queries, nullptr, keyring.get(), until);
         std::uint64_t budget = context.limits.transfer;
         for (PromotedConfig& config : promotion.configs)
-          mark_later_changes(history, jobs.at(config.key.to_string()), config, budget);
+          mark_later_changes(call, history, jobs.at(config.key.to_string()), config, budget);
         return {};
       }));
   co_return promotion;

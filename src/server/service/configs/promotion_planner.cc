@@ -14,6 +14,8 @@
 #include "documents/keys/value_kind.h"
 #include "server/service/checks/content_check.h"
 #include "server/service/configs/errors.h"
+#include "server/service/secrets/content_encryption.h"
+#include "server/service/secrets/open_secrets.h"
 #include "server/service/secrets/secret_visibility.h"
 #include "store/sealing/sealed_values_in_text.h"
 
@@ -94,7 +96,8 @@ Result<std::vector<contract::PromotedKey>> promoted_rows(const PromotedConfig& c
 
 }  // namespace
 
-Result<> read_own_draft(const state::Queries& queries, const sealing::Keyring* keyring, PromotionJob& job) {
+Result<> read_own_draft(const Call& call, const state::Queries& queries, const sealing::Keyring* keyring,
+                        PromotionJob& job) {
   auto own = queries.draft(job.key);
   if (!own && own.error().code == Code::not_found) {  // the draft was discarded in the meantime
     job.draft.reset();
@@ -102,7 +105,7 @@ Result<> read_own_draft(const state::Queries& queries, const sealing::Keyring* k
     return {};
   }
   TRYV(own);
-  TRY(job.draft, sealing::open_draft(keyring, *std::move(own)));
+  TRY(job.draft, open_draft(keyring, call, *std::move(own), job.policy.secret));
   return {};
 }
 
@@ -123,11 +126,11 @@ Result<> PromotionPlanner::plan(const PromotionJob& job, Promotion& promotion) {
   config.from_version = source->version;
   config.secret = config.secret || source->secret;
   if (!chosen_.empty() && !has_flat_keys(source->format)) return {};
+  const bool is_hidden = hides(call_, *source) || (job.is_secret_in_target() && !job.reveals_target);
   // With access to the values of the source only, the caller could compare guesses with the values of the target.
-  const bool hides_values =
-      keyring_ != nullptr && !(job.reveals_source && job.reveals_target) && sealing::has_sealed_values(source->content);
-  if ((source->secret && !job.reveals_source) || (job.is_secret_in_target() && !job.reveals_target) ||
-      (hides_values && !has_flat_keys(source->format))) {
+  const bool hides_values = !is_hidden && keyring_ != nullptr && !(job.reveals_source && job.reveals_target) &&
+                            sealing::has_sealed_values(open_content(call_, *source));
+  if (is_hidden || (hides_values && !has_flat_keys(source->format))) {
     config.result = Promoted::hidden;
     promotion.configs.push_back(std::move(config));
     has_hidden_ = true;
@@ -169,7 +172,7 @@ bool PromotionPlanner::has_chosen(const Release& source, const ReleasePtr& targe
   bool any = false;
   for (const Release* release : {&source, target.get()}) {
     if (release == nullptr || !has_flat_keys(release->format)) continue;
-    const auto documents = flatten(release->format, release->content);
+    const auto documents = flatten(release->format, open_content(call_, *release));
     if (!documents) continue;
     for (const FlatDocument& document : *documents) {
       for (const FlatKey& one : document.keys) {
@@ -187,7 +190,7 @@ bool PromotionPlanner::has_chosen(const Release& source, const ReleasePtr& targe
 Result<PromotionPlanner::TargetText> PromotionPlanner::text_of_target(const PromotionJob& job,
                                                                       const ReleasePtr& target) const {
   TargetText text;
-  if (target) text = {.content = target->content, .format = target->format, .base = target->version};
+  if (target) text = {.content = open_content(call_, *target), .format = target->format, .base = target->version};
   if (!job.draft || !job.is_own_draft) return text;
   if (auto valid = check_format(job.draft->format, job.draft->content); !valid) {
     if (request_.force) return text;
@@ -239,9 +242,13 @@ Result<std::optional<PlannedContent>> PromotionPlanner::plan_text(const Promotio
                                                                   const ReleasePtr& target, bool hides_values,
                                                                   PromotedConfig& config, Promotion& promotion) {
   TRY(TargetText there, text_of_target(job, target));
-  std::string content = source.content;
-  if (keyring_ != nullptr && !hides_values && sealing::has_sealed_values(content))
+  std::string content = open_content(call_, source);
+  if (keyring_ != nullptr && !hides_values && sealing::has_sealed_values(content) &&
+      try_open(call_, source.key_text, source.version)) {
+    // The answer tells whether the values of the target are equal.
+    if (target && target->with_values) try_open(call_, target->key_text, target->version);
     content = sealing::move_values(*keyring_, job.from, content, job.key, there.content.value_or(""));
+  }
   const PromotionRules rules = rules_for(job, config.secret, hides_values);
   if (there.content && there.format != source.format) TRYV(check_other_format(source, there, rules));
   const bool same_format = there.content && there.format == source.format;
@@ -294,7 +301,8 @@ Result<std::optional<PlannedContent>> PromotionPlanner::plan_text(const Promotio
 Result<> PromotionPlanner::check_other_format(const Release& source, const TargetText& there,
                                               const PromotionRules& rules) const {
   std::string stays;
-  const std::pair<Format, std::string_view> texts[] = {{source.format, source.content}, {there.format, *there.content}};
+  const std::pair<Format, std::string_view> texts[] = {{source.format, open_content(call_, source)},
+                                                       {there.format, *there.content}};
   for (const auto& [format, content] : texts) {
     const auto documents = has_flat_keys(format) ? flatten(format, content) : Result<FlatDocuments>();
     if (!documents) continue;
@@ -316,15 +324,14 @@ Result<> PromotionPlanner::check_other_format(const Release& source, const Targe
 
 Result<> PromotionPlanner::compare_with_target(const ReleasePtr& target, const PlannedContent& planned,
                                                PromotedConfig& config) const {
+  const std::string_view before = target ? std::string_view(open_content(call_, *target)) : "";
   if (!target) {
     config.result = Promoted::created;
-  } else if (target->content == planned.content && target->format == planned.format &&
-             target->secret == planned.secret) {
+  } else if (before == planned.content && target->format == planned.format && target->secret == planned.secret) {
     config.result = Promoted::unchanged;
     return {};
   } else {
-    TRY(config.keys,
-        promoted_rows(config, target->format, target->content, planned.format, planned.content, false, until_));
+    TRY(config.keys, promoted_rows(config, target->format, before, planned.format, planned.content, false, until_));
     config.result = config.keys.empty() ? Promoted::text : Promoted::keys;
     // In the place of a missing value, the content has that of the source.
     const std::set<std::string> missing(config.missing.begin(), config.missing.end());
@@ -332,7 +339,7 @@ Result<> PromotionPlanner::compare_with_target(const ReleasePtr& target, const P
   }
   if (!request_.with_diff || planned.secret || !config.missing.empty()) return {};
   config.diff = unified_diff(
-      target ? std::string_view(target->content) : "", planned.content,
+      before, planned.content,
       target ? fmt::format("{} (release {})", target->key_text, target->version) : std::string("(nothing published)"),
       planned.key.to_string());
   return {};

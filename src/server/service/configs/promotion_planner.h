@@ -20,14 +20,15 @@
 namespace cc::service {
 
 // Reads the content of the draft, which belongs to the caller. It may have been discarded since it was listed.
-Result<> read_own_draft(const state::Queries& queries, const sealing::Keyring* keyring, PromotionJob& job);
+Result<> read_own_draft(const Call& call, const state::Queries& queries, const sealing::Keyring* keyring,
+                        PromotionJob& job);
 
 // Blocks; any thread. The arguments must outlive it.
 class PromotionPlanner {
  public:
-  PromotionPlanner(const PromotionRequest& request, const sealing::Keyring* keyring, const Limits& limits,
-                   const Deadline& until)
-      : request_(request), chosen_(request.keys), keyring_(keyring), limits_(limits), until_(until) {}
+  PromotionPlanner(const Call& call, const PromotionRequest& request, const sealing::Keyring* keyring,
+                   const Limits& limits, const Deadline& until)
+      : call_(call), request_(request), chosen_(request.keys), keyring_(keyring), limits_(limits), until_(until) {}
 
   // Sets the patterns of environment-specific keys for the following jobs: each application has its own.
   void use_patterns(const std::vector<std::string>& patterns) { stays_ = PropertyPatterns(patterns); }
@@ -57,6 +58,7 @@ class PromotionPlanner {
   Result<> check_other_format(const Release& source, const TargetText& there, const PromotionRules& rules) const;
   Result<> compare_with_target(const ReleasePtr& target, const PlannedContent& planned, PromotedConfig& config) const;
 
+  const Call& call_;
   const PromotionRequest& request_;
   PropertyPatterns stays_, chosen_;
   const sealing::Keyring* keyring_;

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "base/text/text.h"
+#include "documents/formats/format.h"
 #include "server/service/authorization.h"
 #include "server/service/cluster/cluster_instances.h"
 #include "server/service/configs/compare.h"
@@ -37,19 +38,24 @@ state::ChangeFilter change_filter(const identity::Caller& caller, const contract
   return filter;
 }
 
-contract::ConfigSummary summary_of_change(const identity::Caller& caller, const sealing::Keyring* keyring,
+contract::ConfigSummary summary_of_change(const Call& call, const sealing::Keyring* keyring, std::uint64_t& room,
                                           const state::ChangedConfig& config) {
-  const bool is_hidden = config.secret && !may_reveal(caller, ConfigKey::of(parts_of(config.key)));
+  const bool is_hidden = config.secret && !lists_secrets_for(*call.caller, ConfigKey::of(parts_of(config.key)));
   auto summary = summary_of_versions(config.key, config.version_before, config.version_after, is_hidden);
   summary.changed_since = config.changed_since;
   if (is_hidden || !config.before || !config.after) return summary;
   const auto before = sealing::open_release(keyring, config.before);
   const auto after = sealing::open_release(keyring, config.after);
-  if (before && after) summarize_keys(**before, **after, config.secret, kKeysOfRecentChange, summary);
+  if (!before || !after) return summary;
+  const std::uint64_t cost = parsing_cost((*before)->format, open_content(call, **before), room) +
+                             parsing_cost((*after)->format, open_content(call, **after), room);
+  if (cost > room) return summary;
+  room -= cost;
+  summarize_keys(call, **before, **after, config.secret, kKeysOfRecentChange, summary);
   return summary;
 }
 
-contract::RecentChange shown_change(const identity::Caller& caller, const sealing::Keyring* keyring,
+contract::RecentChange shown_change(const Call& call, const sealing::Keyring* keyring, std::uint64_t& room,
                                     const state::ChangeOfRevision& change) {
   contract::RecentChange shown{.revision = change.revision,
                                .time = change.time,
@@ -72,7 +78,7 @@ contract::RecentChange shown_change(const identity::Caller& caller, const sealin
   for (const std::string& place : change.places | std::views::take(kListedPlaces))
     shown.places.push_back(place);
   for (const state::ChangedConfig& config : change.configs)
-    shown.configs.push_back(summary_of_change(caller, keyring, config));
+    shown.configs.push_back(summary_of_change(call, keyring, room, config));
   return shown;
 }
 
@@ -108,9 +114,10 @@ contract::ConfigSummary summary_of_versions(std::string key, Version before, Ver
   return summary;
 }
 
-void summarize_keys(const Release& before, const Release& after, bool is_secret, std::size_t max_keys,
+void summarize_keys(const Call& call, const Release& before, const Release& after, bool is_secret, std::size_t max_keys,
                     contract::ConfigSummary& into) {
-  auto keys = compare_keys(before.format, before.content, after.format, after.content, is_secret);
+  auto keys =
+      compare_keys(before.format, open_content(call, before), after.format, open_content(call, after), is_secret);
   if (!keys) return;
   into.difference = keys->empty() ? contract::Difference::text : contract::Difference::keys;
   into.more_keys = keys->size() - std::min(keys->size(), max_keys);
@@ -137,8 +144,9 @@ Task<Result<Page<contract::RecentChange>>> list_recent_changes(Context& context,
   const auto read = [&, keyring = context.keyring](const state::Queries& queries) -> Result<Shown> {
     TRY(const auto found, queries.recent_changes(change_filter(*call.caller, query), query.page));
     Shown shown{.items = {}, .next = found.next};
+    std::uint64_t room = 4u << 20;  // of parsing_cost(); the state knows only the sizes of the texts
     for (const state::ChangeOfRevision& change : found.items) {
-      shown.items.push_back(shown_change(*call.caller, keyring.get(), change));
+      shown.items.push_back(shown_change(call, keyring.get(), room, change));
       if (!change.has_releases && !change.gray_runs) of_ended_gray.insert(change.revision);
     }
     return shown;

@@ -14,7 +14,7 @@ Task<Result<Page<contract::RecentChange>>> list_recent_changes(Context& context,
 
 // Sets the difference and the first keys for two decrypted contents of a config. Masks all values if it is secret, and
 // both values of a key if one is encrypted. Blocks. requires: the caller may see both contents
-void summarize_keys(const Release& before, const Release& after, bool is_secret, std::size_t max_keys,
+void summarize_keys(const Call& call, const Release& before, const Release& after, bool is_secret, std::size_t max_keys,
                     contract::ConfigSummary& into);
 // A summary without keys. Version 0: the config does not exist.
 contract::ConfigSummary summary_of_versions(std::string key, Version before, Version after, bool is_hidden);

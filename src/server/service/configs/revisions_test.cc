@@ -39,7 +39,7 @@ class Revisions : public testing::Test {
   }
   std::string content(const std::string& name) {
     const ReleasePtr release = node.view().find(key(name).to_string());
-    return !release ? "never there" : release->deleted ? "deleted" : release->content;
+    return !release ? "never there" : release->deleted ? "deleted" : release->content.unguarded();
   }
 
   TestNode node;

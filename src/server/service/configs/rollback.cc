@@ -10,6 +10,7 @@
 #include <boost/json.hpp>
 
 #include "base/text/text.h"
+#include "documents/formats/format.h"
 #include "model/rollout.h"
 #include "server/service/authorization.h"
 #include "server/service/checks/content_check.h"
@@ -48,12 +49,13 @@ struct Reversal {
   bool keeps_release() const { return then && !now->deleted && then->version == now->version; }
   bool is_secret() const { return now->secret || (then && then->secret); }
   bool is_hidden_from(const identity::Caller& caller) const { return is_secret() && !may_reveal(caller, now->key); }
-  bool changes_for(const identity::Caller& caller) const { return !abandons.empty() || changes_release_for(caller); }
+  bool changes_for(const Call& call) const { return !abandons.empty() || changes_release_for(call); }
   // Hidden contents are not compared: the result would confirm a guess.
-  bool changes_release_for(const identity::Caller& caller) const {
+  bool changes_release_for(const Call& call) const {
     if (!then || now->deleted) return then || !now->deleted;
     if (keeps_release()) return false;
-    return is_hidden_from(caller) || then->content != now->content || then->format != now->format;
+    return is_hidden_from(*call.caller) || open_content(call, *then) != open_content(call, *now) ||
+           then->format != now->format;
   }
 };
 
@@ -257,7 +259,7 @@ std::vector<view::PackedPtr> newest_releases_in(const Context& context, const Ro
 }
 
 // Takes the configs back to `at`, or to `version` unless that is 0.
-Result<> plan_configs(const identity::Caller& caller, const Limits& limits, const HistorySource& source,
+Result<> plan_configs(const Call& call, const Limits& limits, const HistorySource& source,
                       const std::vector<view::PackedPtr>& newest, const contract::Moment& at, Version version,
                       RollbackPlan& plan) {
   std::uint64_t bytes = 0;
@@ -271,7 +273,7 @@ Result<> plan_configs(const identity::Caller& caller, const Limits& limits, cons
         if (start_of_rollout(gray.name)) reversal.abandons.push_back(gray);
       }
     } else {
-      TRYV(plan_gray_releases(caller, source.here(), at, reversal, plan));
+      TRYV(plan_gray_releases(*call.caller, source.here(), at, reversal, plan));
       if (!was_published_at(*now, at)) {
         TRY(const Version then, source.version_at(now->key, at, HistorySource::Restores::refuse));
         TRY(reversal.then, release_or_none(source, now->key, then));
@@ -279,7 +281,7 @@ Result<> plan_configs(const identity::Caller& caller, const Limits& limits, cons
         continue;
       }
     }
-    if (reversal.changes_for(caller)) TRYV(add_reversal(limits, std::move(reversal), bytes, plan));
+    if (reversal.changes_for(call)) TRYV(add_reversal(limits, std::move(reversal), bytes, plan));
   }
   return {};
 }
@@ -365,11 +367,11 @@ Task<Result<RollbackPlan>> plan_for_place(Context& context, const Call& call, co
   CO_TRYV(co_await query_history(context, call, Work::scan, [&](const HistorySource& source) -> Result<> {
     const identity::Caller& caller = *call.caller;
     TRY(plan.running, running_gray_releases(source.here()));
-    TRYV(plan_configs(caller, context.limits, source, newest, at, target.version, plan));
+    TRYV(plan_configs(call, context.limits, source, newest, at, target.version, plan));
     for (const auto& [place, configs] : also_read) {
       RollbackPlan other{.running = plan.running};
       // If that fails, it is not known to be the same.
-      const bool is_known = plan_configs(caller, context.limits, source, configs, at, 0, other).has_value();
+      const bool is_known = plan_configs(call, context.limits, source, configs, at, 0, other).has_value();
       if (!is_known || !other.configs.empty() || !other.not_undone.empty())
         plan.not_undone.push_back(errors::RollbackLeavesOtherPlace{.place = place, .to = target.to});
     }
@@ -393,7 +395,7 @@ Task<Result<>> keep_passwords_in(Context& context, const Call& call, RollbackPla
     for (Reversal& reversal : plan.configs) {
       if (until.passed()) return fail(errors::CompareTimeout{});
       if (!replaces_content(reversal)) continue;
-      TRY(reversal.then, with_current_passwords(reversal.now, reversal.then, until));
+      TRY(reversal.then, with_current_passwords(call, reversal.now, reversal.then, until));
     }
     return {};
   });
@@ -422,7 +424,7 @@ Task<Result<RollbackPlan>> plan_rollback(Context& context, const Call& call, con
   co_return plan;
 }
 
-Result<log::PublishConfigs::One> command_for_reversal(const Reversal& reversal, ContentPolicy policy,
+Result<log::PublishConfigs::One> command_for_reversal(const Call& call, const Reversal& reversal, ContentPolicy policy,
                                                       const sealing::Keyring* keyring, const Deadline& until) {
   const ConfigKey& key = reversal.now->key;
   log::PublishConfigs::One one;
@@ -439,9 +441,10 @@ Result<log::PublishConfigs::One> command_for_reversal(const Reversal& reversal, 
   if (reversal.keeps_release()) {
     one.set_same_as(reversal.now->revision);
   } else {
-    TRYV(check_schemas_of_rollback(policy, release, until));
+    TRYV(check_schemas_of_rollback(call, policy, release, until));
   }
-  put_content(keyring, key, policy.secret, release.content,
+  const std::string& content = open_for_check(call, release, policy);
+  put_content(keyring, key, policy.secret, content,
               {.md5 = release.md5, .sha256 = release.sha256, .schemas = policy.newest_schema()}, one);
   // A config that has become secret stays secret.
   if (release.secret) one.set_secret(true);
@@ -473,14 +476,13 @@ Task<Result<log::Outcome>> propose_rollback(Context& context, const Call& call, 
         co_return fail(errors::RollbackPreviewOutdated{.key = gray.key});
     }
     policies.push_back(content_policy(context, key, reversal.is_secret()));
-    policies.back().hidden = reversal.is_hidden_from(*call.caller);
     if (target.revision != 0 && wanted.previewed) require_unchanged(reversal.now->key_text, false);
   }
   CO_TRYV(
       co_await on_worker(context, call, Work::parse, [&, keyring = context.keyring](const Deadline& until) -> Result<> {
         for (std::size_t i = 0; i < policies.size(); ++i) {
           TRY(*publishing.add_configs(),
-              command_for_reversal(plan.configs[i], std::move(policies[i]), keyring.get(), until));
+              command_for_reversal(call, plan.configs[i], std::move(policies[i]), keyring.get(), until));
         }
         return {};
       }));
@@ -497,37 +499,43 @@ Task<Result<log::Outcome>> propose_rollback(Context& context, const Call& call, 
 }
 
 // The content that the preview shows as undone: that of a gray release if the published one stays.
-ReleasePtr undone_by(const identity::Caller& caller, const Reversal& reversal) {
-  if (reversal.changes_release_for(caller) || !reversal.now->gray) return reversal.now;
+ReleasePtr undone_by(const Call& call, const Reversal& reversal) {
+  if (reversal.changes_release_for(call) || !reversal.now->gray) return reversal.now;
   const ReleasePtr gray = reversal.now->gray->find(reversal.abandons.front().name);
   return gray ? gray : reversal.now;
 }
 
-void summarize_plan(const identity::Caller& caller, const RollbackPlan& plan, contract::RollbackPreview& preview) {
+Result<> summarize_plan(const Call& call, const RollbackPlan& plan, const Deadline& until, contract::RollbackPreview& preview) {
   std::size_t room = kPreviewedBytes;
   for (const Reversal& reversal : plan.configs) {
-    if (!reversal.changes_for(caller)) continue;
+    if (until.passed()) return fail(errors::CompareTimeout{});
+    if (!reversal.changes_for(call)) continue;
     const Release& now = *reversal.now;
-    const ReleasePtr undone = undone_by(caller, reversal);
-    const bool is_hidden = (reversal.is_secret() || undone->secret) && !may_reveal(caller, now.key);
+    const ReleasePtr undone = undone_by(call, reversal);
+    const bool is_hidden = (reversal.is_secret() || undone->secret) && !may_reveal(*call.caller, now.key);
     contract::ConfigSummary summary = summary_of_versions(now.key_text, now.deleted ? 0 : now.version,
                                                           reversal.then ? reversal.then->version : 0, is_hidden);
     summary.changed_since = reversal.changed_since;
     const bool is_listed = ++preview.config_count <= kPreviewedConfigs;
     if (!is_hidden && !now.deleted && reversal.then) {
-      const std::size_t bytes = undone->content.size() + reversal.then->content.size();
-      if (bytes <= std::min(kLargestPreviewed, room)) {
+      const std::size_t limit = std::min(kLargestPreviewed, room);
+      const std::uint64_t bytes = parsing_cost(undone->format, open_content(call, *undone), limit) +
+                                  parsing_cost(reversal.then->format, open_content(call, *reversal.then), limit);
+      if (bytes <= limit) {
         room -= bytes;
         if (is_listed)
-          summarize_keys(*undone, *reversal.then, reversal.is_secret() || undone->secret, kPreviewedKeys, summary);
+          summarize_keys(call, *undone, *reversal.then, reversal.is_secret() || undone->secret, kPreviewedKeys,
+                         summary);
         if (!reversal.keeps_release())
-          std::ranges::move(warnings_of_old_passwords(now, *reversal.then), std::back_inserter(preview.old_passwords));
+          std::ranges::move(warnings_of_old_passwords(call, now, *reversal.then),
+                            std::back_inserter(preview.old_passwords));
       } else if (!reversal.keeps_release()) {
         preview.not_undone.push_back(errors::RollbackPasswordsNotCompared{.key = now.key_text});
       }
     }
     if (is_listed) preview.configs.push_back(std::move(summary));
   }
+  return {};
 }
 
 // With the other members of their groups, as far as the caller may read them.
@@ -584,8 +592,8 @@ Task<Result<contract::RollbackPreview>> preview_rollback(Context& context, const
     return name_deleted_applications(queries, plan);
   }));
   contract::RollbackPreview preview{.revision = plan.revision, .not_undone = std::move(plan.not_undone)};
-  CO_TRYV(co_await on_worker(context, call, Work::parse, [&](const Deadline&) -> Result<> {
-    summarize_plan(*call.caller, plan, preview);
+  CO_TRYV(co_await on_worker(context, call, Work::parse, [&](const Deadline& until) -> Result<> {
+    TRYV(summarize_plan(call, plan, until, preview));
     preview.abandons = gray_releases_ended_by(*call.caller, plan);
     return {};
   }));
@@ -626,7 +634,7 @@ Task<Result<ChangeRequestDone>> open_rollback_request(Context& context, const Ca
   ChangeRequestChange change{.title = std::move(wanted.title), .description = std::move(wanted.description)};
   if (!wanted.reviewers.empty()) change.reviewers = std::move(wanted.reviewers);
   for (const Reversal& reversal : plan.configs) {
-    if (!reversal.changes_for(*call.caller)) continue;
+    if (!reversal.changes_for(call)) continue;
     const ReleasePtr& then = reversal.then;
     const Revision previewed = wanted.previewed.value_or(std::numeric_limits<Revision>::max());
     const auto is_newer = [&](const GrayRelease& gray) { return gray.begun > previewed; };
@@ -643,7 +651,7 @@ Task<Result<ChangeRequestDone>> open_rollback_request(Context& context, const Ca
     if (!then) continue;
     // The author of a change request sees its contents.
     if (reversal.is_secret()) CO_TRYV(authorize(context, call, Permission::reveal, kAction, config.key));
-    config.content = then->content;
+    config.content = open_content(call, *then);
     config.format = then->format;
     if (then->secret) config.secret = true;
   }

@@ -93,9 +93,8 @@ Task<Result<>> seal_values_again(Context& context, const Call& call, const GrayC
   const auto seal = [&, keyring = context.keyring,
                      published = context.view.find(change.key.to_string())](const Deadline&) -> Result<> {
     if (!check_format(format, content)) return {};  // invalid content is refused later
-    const identity::Caller& caller = *call.caller;
-    TRY(content, seal_values_of(*keyring, caller, *published, format, content, sealing::PlaintextPolicy::taken));
-    TRY(content, seal_values_of(*keyring, caller, *gray, format, content, in_clear(change.force)));
+    TRY(content, seal_values_of(*keyring, call, *published, format, content, sealing::PlaintextPolicy::taken));
+    TRY(content, seal_values_of(*keyring, call, *gray, format, content, in_clear(change.force)));
     return {};
   };
   co_return co_await on_worker(context, call, Work::parse, seal);
@@ -195,8 +194,8 @@ Task<Result<Revision>> check_gray_contents(Context& context, const Call& call, c
     ContentPolicy policy = content_policy(context, key, gray->secret);
     // For every caller: all readers of the gray release see why a step has failed.
     policy.hidden = gray->secret || is_secret(context, key);
-    CO_TRY(CheckedContent sums,
-           co_await check_content_async(context, call, policy, gray->format, gray->content, key.name));
+    const std::string& content = open_for_check(call, *gray, policy);
+    CO_TRY(CheckedContent sums, co_await check_content_async(context, call, policy, gray->format, content, key.name));
     if (!gray->secret) warnings[key.to_string()] = std::move(sums.warnings);
   }
   co_return schemas;
@@ -227,11 +226,11 @@ Task<Result<log::Outcome>> propose_end(Context& context, const Call& call, const
 }
 
 // For secret configs the stored size and checksums are those of the encrypted bytes. Replaces them by those of the
-// content, if the caller may see it.
+// content, if lists_secrets_for() the caller.
 void show_sums(const Context& context, const identity::Caller& caller, GrayRelease& release) {
   if (release.secret) {
     const ConfigKey key = ConfigKey::of(parts_of(release.key));
-    const ReleasePtr gray = may_reveal(caller, key) ? find_gray(context, key, release.name) : nullptr;
+    const ReleasePtr gray = lists_secrets_for(caller, key) ? find_gray(context, key, release.name) : nullptr;
     const bool shown = gray && gray->revision == release.content_revision;
     release.size = shown ? gray->content.size() : 0;
     release.md5 = shown ? gray->md5 : "";

@@ -36,7 +36,7 @@ bool keeps_text(const Context& context, const Call& call, const Release& publish
   if (one.remove() || one.format() != to_string(published.format)) return false;
   if (!may_skip_unchanged(context, call, published.key)) return false;
   if (one.from_draft() && !one.opened()) return false;  // the command lacks the content
-  return open_text(context.keyring.get(), published.key_text, one.content()) == published.content;
+  return decrypt_unguarded(context.keyring.get(), published.key_text, one.content()) == open_for_check(call, published);
 }
 
 }  // namespace

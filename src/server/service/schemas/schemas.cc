@@ -58,19 +58,20 @@ std::vector<view::PackedPtr> published_configs(const Context& context, const Cal
 }
 
 // Like a publish, it checks the content in the format of its name, too.
-std::vector<lint::Problem> problems_of_release(const schema::Schema& schema, const Release& release,
+std::vector<lint::Problem> problems_of_release(const Call& call, const schema::Schema& schema, const Release& release,
                                                const identity::ContentRules& rules) {
+  const std::string& content = open_content(call, release);
   const lint::Readers readers = readers_of(rules, release.key.application);
   if (const Format named = format_of_name(release.key.name); named != release.format && schema::has_schema(named)) {
-    if (!check_format(named, release.content)) return lint::check(named, release.content);  // the syntax error
-    std::vector<lint::Problem> problems = schema.check(named, release.content, !release.secret, readers);
+    if (!check_format(named, content)) return lint::check(named, content);  // the syntax error
+    std::vector<lint::Problem> problems = schema.check(named, content, !release.secret, readers);
     if (!problems.empty()) return problems;
   }
-  return schema.check(release.format, release.content, !release.secret, readers);
+  return schema.check(release.format, content, !release.secret, readers);
 }
 
 // Blocks until all are checked, or the time is over.
-Result<> check_published(const schema::Schema& schema, const std::vector<view::PackedPtr>& configs,
+Result<> check_published(const Call& call, const schema::Schema& schema, const std::vector<view::PackedPtr>& configs,
                          const identity::ContentRules& rules, const Deadline& until, SavedSchema& into) {
   for (const view::PackedPtr& each : configs) {
     if (until.passed()) {
@@ -79,7 +80,7 @@ Result<> check_published(const schema::Schema& schema, const std::vector<view::P
     const ReleasePtr release = each->unpack();
     if (!schema::has_schema(release->format) && !schema::has_schema(format_of_name(release->key.name))) continue;
     ++into.checked;
-    std::vector<lint::Problem> problems = problems_of_release(schema, *release, rules);
+    std::vector<lint::Problem> problems = problems_of_release(call, schema, *release, rules);
     if (problems.empty() || ++into.unsatisfied > kMaxListedConfigs) continue;
     if (problems.size() > kMaxListedProblems) problems.resize(kMaxListedProblems);
     into.configs.push_back({.key = release->key_text, .version = release->version, .problems = {}});
@@ -109,7 +110,7 @@ Task<Result<SavedSchema>> put_schema(Context& context, const Call& call, NewSche
   CO_TRYV(co_await on_worker(context, call, Work::parse, [&](const Deadline& until) -> Result<> {
     TRY(const schema::Schema parsed, schema::Schema::parse(wanted.content));
     saved.warnings = contract::warnings_of(schema::ignored_keywords(wanted.content));
-    return check_published(parsed, configs, directory->content_rules(), until, saved);
+    return check_published(call, parsed, configs, directory->content_rules(), until, saved);
   }));
   log::Command command;
   log::PutSchema& putting = *command.mutable_put_schema();
@@ -190,16 +191,16 @@ Task<Result<std::string>> generate_schema(Context& context, const Call& call, st
     co_return fail(errors::SchemaTooManySamples{.count = configs.size(), .limit = kMaxSamples});
   }
   const auto directory = context.directory;  // the context is not for workers
-  co_return co_await on_worker(context, call, Work::parse, [&](const Deadline&) -> Result<std::string> {
+  co_return co_await on_worker(context, call, Work::parse, [&](const Deadline& until) -> Result<std::string> {
     std::vector<ReleasePtr> releases;
     std::vector<schema::Sample> samples;
     for (const view::PackedPtr& each : configs) {
       const Release& release = *releases.emplace_back(each->unpack());
       samples.push_back({.format = release.format,
-                         .content = release.content,
+                         .content = open_content(call, release),
                          .readers = readers_of(directory->content_rules(), release.key.application)});
     }
-    return schema::propose(samples);
+    return schema::propose(samples, until);
   });
 }
 

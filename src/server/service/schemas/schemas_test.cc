@@ -132,7 +132,7 @@ TEST_F(Schemas, KeepPublishedConfigsButCheckRollbacks) {
   EXPECT_EQ(saved->unsatisfied, 1);
   ASSERT_EQ(saved->configs.size(), 1);
   EXPECT_EQ(saved->configs[0].problems[0].message, "port must be an integer, not \"ninety\"");
-  EXPECT_EQ(node.view().find(kKey.to_string())->content, "port: ninety\n");
+  EXPECT_EQ(node.view().find(kKey.to_string())->content.unguarded(), "port: ninety\n");
   const auto back = node.run(roll_back(node.context(), node.admin(), kKey, 1, "", {}));
   EXPECT_THAT(back.error().message,
               HasSubstr("release 1 of application.yaml: line 1, column 7: port must be an integer"));

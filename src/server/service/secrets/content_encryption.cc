@@ -12,8 +12,13 @@ void put_warnings(bool secret, const std::vector<lint::Problem>& warnings, log::
 
 void put_content(const sealing::Keyring* keyring, const ConfigKey& key, bool secret, std::string content,
                  CheckedContent sums, log::PublishConfigs::One& into) {
-  if (secret && keyring != nullptr) {
-    content = keyring->seal(key.to_string(), content);
+  std::optional<std::string> stored;
+  if (keyring != nullptr && (secret || keyring->size() > 1)) {  // during a rotation, values get the newest key
+    stored = secret ? keyring->seal(key.to_string(), content)
+                    : sealing::renew_values(*keyring, key.environment + "/" + key.application, content);
+  }
+  if (stored) {
+    content = *std::move(stored);
     sums.md5 = md5_hex(content);
     sums.sha256 = sha256_hex(content);
   }
@@ -27,12 +32,13 @@ void put_content(const sealing::Keyring* keyring, const ConfigKey& key, bool sec
 void skip_unchanged(const Context& context, const Call& call, log::PublishConfigs& publishing) {
   for (log::PublishConfigs::One& one : *publishing.mutable_configs()) {
     const log::Key& key = one.key();
-    if (!may_skip_unchanged(context, call,
-                            {.environment = key.environment(),
-                             .application = key.application(),
-                             .cluster = key.cluster(),
-                             .name = key.name()}))
+    const ConfigKey config{key.environment(), key.application(), key.cluster(), key.name()};
+    if (!may_skip_unchanged(context, call, config)) {
       one.set_always(true);
+    } else if (one.same_as() != 0 && is_secret(context, config)) {  // the answer confirms a guess
+      const std::string text = config.to_string();
+      try_open(call, text, context.view.look_up(text)->version());
+    }
   }
   publishing.set_skip_unchanged(true);
 }
@@ -52,25 +58,25 @@ void put_content(const sealing::Keyring* keyring, const ConfigKey& key, std::str
   into.set_md5(std::move(md5));
 }
 
-Result<std::string> seal_values_of(const sealing::Keyring& keyring, const identity::Caller& caller,
-                                   const Release& before, Format format, std::string content,
-                                   sealing::PlaintextPolicy in_clear) {
+Result<std::string> seal_values_of(const sealing::Keyring& keyring, const Call& call, const Release& before,
+                                   Format format, std::string content, sealing::PlaintextPolicy in_clear) {
   if (!before.with_values) return content;
-  const sealing::Document old{.format = before.format, .content = before.content};
+  const sealing::Document old{.format = before.format, .content = before.content.unguarded()};
   const sealing::Document now{.format = format, .content = content};
-  if (may_reveal(caller, before.key)) return sealing::reseal_values(keyring, before.key, old, now, in_clear);
+  if (try_open(call, before.key_text, before.version))
+    return sealing::reseal_values(keyring, before.key, old, now, in_clear);
   // The caller sees no key of a secret config, and the error would name one.
   if (in_clear == sealing::PlaintextPolicy::refused && !before.secret)
     TRYV(sealing::check_still_sealed(before.key, old, now));
   return content;
 }
 
-Result<std::string> keep_values_sealed(const sealing::Keyring* keyring, const identity::Caller& caller,
-                                       const ReleasePtr& published, const ConfigKey& key, Format format,
-                                       std::string content, sealing::PlaintextPolicy in_clear) {
+Result<std::string> keep_values_sealed(const sealing::Keyring* keyring, const Call& call, const ReleasePtr& published,
+                                       const ConfigKey& key, Format format, std::string content,
+                                       sealing::PlaintextPolicy in_clear) {
   if (keyring == nullptr) return content;
   if (published) {
-    TRY(content, seal_values_of(*keyring, caller, *published, format, std::move(content), in_clear));
+    TRY(content, seal_values_of(*keyring, call, *published, format, std::move(content), in_clear));
   }
   if (sealing::has_sealed_values(content)) TRYV(sealing::check_values(*keyring, key, format, content));
   return content;
@@ -87,11 +93,11 @@ Task<Result<CheckedContent>> check_and_seal(Context& context, const Call& call, 
     co_return sums;
   const ReleasePtr published = context.view.find(key.to_string());
   const auto seal = [&, keyring = context.keyring] {
-    return keep_values_sealed(keyring.get(), *call.caller, published, key, format, content, in_clear);
+    return keep_values_sealed(keyring.get(), call, published, key, format, content, in_clear);
   };
   Result<std::string> sealed;
   if (is_large(content)) {
-    sealed = co_await on_worker(context, call, Work::parse, [&](const Deadline&) { return seal(); });
+    sealed = co_await on_worker(context, call, work_to_parse(content), [&](const Deadline&) { return seal(); });
   } else {
     sealed = seal();
   }
@@ -102,8 +108,31 @@ Task<Result<CheckedContent>> check_and_seal(Context& context, const Call& call, 
   co_return sums;
 }
 
-std::optional<std::string> open_text(const sealing::Keyring* keyring, std::string_view config,
-                                     std::string_view content) {
+Result<Draft> open_draft(const sealing::Keyring* keyring, const Call& call, Draft stored, bool is_config_secret) {
+  stored.secret = stored.secret || is_config_secret;
+  if (stored.secret) note_private(call);
+  if (!stored.secret || stored.author == call.caller->name || try_open(call, stored.key, 0))
+    return sealing::open_draft(keyring, std::move(stored));
+  mask(stored);
+  return stored;
+}
+
+Result<Draft> open_draft_for_check(const sealing::Keyring* keyring, const Call& call, Draft stored,
+                                   bool is_config_secret) {
+  if ((stored.secret || is_config_secret) && stored.author != call.caller->name) begin_check(call, stored.key, 0);
+  return sealing::open_draft(keyring, std::move(stored));
+}
+
+std::optional<std::string> open_text(const sealing::Keyring* keyring, const Call& call, const StoredText& stored) {
+  if (stored.is_secret) {
+    if (stored.author != call.caller->name && !try_open(call, stored.config, stored.version)) return std::nullopt;
+    note_private(call);
+  }
+  return decrypt_unguarded(keyring, stored.config, stored.content);
+}
+
+std::optional<std::string> decrypt_unguarded(const sealing::Keyring* keyring, std::string_view config,
+                                             std::string_view content) {
   if (!is_sealed(content)) return std::string(content);
   if (keyring == nullptr) return std::nullopt;
   auto opened = keyring->open(config, content);

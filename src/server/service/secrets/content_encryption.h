@@ -35,21 +35,36 @@ constexpr sealing::PlaintextPolicy in_clear(bool force) {
 // If the caller may see the encrypted values of `before`: encrypts them again in the new content. Other callers have
 // the encrypted text, and keep it. Unless `in_clear` is `taken`, both get invalid_argument for a plain-text value in
 // place of an encrypted one. Blocks. requires: `content` passes check_format()
-Result<std::string> seal_values_of(const sealing::Keyring& keyring, const identity::Caller& caller,
-                                   const Release& before, Format format, std::string content,
-                                   sealing::PlaintextPolicy in_clear);
+Result<std::string> seal_values_of(const sealing::Keyring& keyring, const Call& call, const Release& before,
+                                   Format format, std::string content, sealing::PlaintextPolicy in_clear);
 // seal_values_of() the published release (null: none). Also checks the encrypted values of the content.
-Result<std::string> keep_values_sealed(const sealing::Keyring* keyring, const identity::Caller& caller,
-                                       const ReleasePtr& published, const ConfigKey& key, Format format,
-                                       std::string content, sealing::PlaintextPolicy in_clear);
+Result<std::string> keep_values_sealed(const sealing::Keyring* keyring, const Call& call, const ReleasePtr& published,
+                                       const ConfigKey& key, Format format, std::string content,
+                                       sealing::PlaintextPolicy in_clear);
 // The same with the published release, on a worker thread if the content is large. Returns its checksums. `name` is the
 // prefix of error messages.
 Task<Result<CheckedContent>> check_and_seal(Context& context, const Call& call, const ContentPolicy& policy,
                                             std::string_view name, Format format, std::string& content,
                                             sealing::PlaintextPolicy in_clear);
 
-// Decrypts a stored content; nullopt if that fails.
-std::optional<std::string> open_text(const sealing::Keyring* keyring, std::string_view config,
-                                     std::string_view content);
+// Drafts, proposed contents and comments on secrets are encrypted until the functions below open them. They are to
+// these what open_content() and open_for_check() are to a release. An author may always see the own text.
+
+// Sets Draft::secret also if the config is secret. Masks a draft that is hidden from the caller.
+Result<Draft> open_draft(const sealing::Keyring* keyring, const Call& call, Draft stored, bool is_config_secret);
+Result<Draft> open_draft_for_check(const sealing::Keyring* keyring, const Call& call, Draft stored,
+                                   bool is_config_secret);
+
+struct StoredText {
+  std::string_view config, content;
+  bool is_secret;
+  std::string_view author{};
+  Version version = 0;
+};
+// nullopt if it is hidden from the caller, or cannot be decrypted.
+std::optional<std::string> open_text(const sealing::Keyring* keyring, const Call& call, const StoredText& stored);
+// Without a check and a note; nullopt if that fails. script/check_layers.py lists the files that may call it.
+std::optional<std::string> decrypt_unguarded(const sealing::Keyring* keyring, std::string_view config,
+                                             std::string_view content);
 
 }  // namespace cc::service

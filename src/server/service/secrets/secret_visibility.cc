@@ -8,17 +8,14 @@
 
 #include "base/text/text.h"
 #include "server/service/authorization.h"
-#include "server/service/cluster/audit_writer.h"
 #include "server/service/secrets/errors.h"
 
 namespace cc::service {
 
-bool may_reveal(const identity::Caller& caller, const ConfigKey& key) {
-  return caller.may(Permission::reveal, key.environment, key.application);
-}
+namespace {
 
-ReleasePtr masked_for(const identity::Caller& caller, ReleasePtr release) {
-  if (!release || !release->secret || release->deleted || may_reveal(caller, release->key)) return release;
+ReleasePtr masked_copy(ReleasePtr release) {
+  if (!release || !release->secret || release->deleted) return release;
   // Not a copy of the whole release, which has the content in several forms.
   auto masked = std::make_shared<Release>();
   static_cast<ReleaseInfo&>(*masked) = static_cast<const ReleaseInfo&>(*release);
@@ -35,8 +32,25 @@ ReleasePtr masked_for(const identity::Caller& caller, ReleasePtr release) {
   return masked;
 }
 
-bool is_masked(const Release& release) {
-  return release.secret && !release.deleted && release.sha256.empty();
+}  // namespace
+
+bool may_reveal(const identity::Caller& caller, const ConfigKey& key) {
+  return caller.may(Permission::reveal, key.environment, key.application);
+}
+
+bool lists_secrets_for(const identity::Caller& caller, const ConfigKey& key) {
+  return caller.kind != identity::Caller::Kind::user && may_reveal(caller, key);
+}
+
+ReleasePtr listed_for(const identity::Caller& caller, ReleasePtr release) {
+  if (!release->secret && !release->with_values) return release;
+  if (!lists_secrets_for(caller, release->key)) return masked_copy(std::move(release));
+  return with_values_for(caller, std::move(release));
+}
+
+ReleasePtr masked_for(const identity::Caller& caller, ReleasePtr release) {
+  if (!release || !release->secret || may_reveal(caller, release->key)) return release;
+  return masked_copy(std::move(release));
 }
 
 ReleasePtr with_values_for(const identity::Caller& caller, ReleasePtr release) {
@@ -62,21 +76,16 @@ Result<ReleasePtr> show(Context& context, const Call& call, ReleasePtr release) 
   if (!release || !(release->secret || release->with_values) || release->deleted) return release;
   if (release->secret && call.caller->kind == identity::Caller::Kind::anonymous)
     return reveal(context, call, std::move(release));
-  const bool shows = may_reveal(*call.caller, release->key);
-  if (shows) record_reveal(context, call, release->key_text);
-  return shows ? with_values_for(*call.caller, std::move(release)) : masked_for(*call.caller, std::move(release));
+  if (may_reveal(*call.caller, release->key)) TRYV(check_served(*with_values_for(*call.caller, release)));
+  if (!try_open(call, release->key_text, release->version)) return masked_copy(std::move(release));
+  return release->with_values ? release->with_values : release;
 }
 
 Result<ReleasePtr> reveal(Context& context, const Call& call, ReleasePtr release) {
   if (!release || !(release->secret || release->with_values) || release->deleted) return release;
   if (release->secret) TRYV(authorize(context, call, Permission::reveal, AuditAction::config_reveal, release->key));
-  if (may_reveal(*call.caller, release->key)) record_reveal(context, call, release->key_text);
-  return with_values_for(*call.caller, std::move(release));
-}
-
-void record_reveal(const Context& context, const Call& call, const std::string& key) {
-  if (call.caller->kind != identity::Caller::Kind::user) return;
-  record_audit(context, call, call.caller->name, AuditAction::config_reveal, key);
+  TRYV(check_served(*with_values_for(*call.caller, release)));
+  return try_open(call, release->key_text, release->version) && release->with_values ? release->with_values : release;
 }
 
 bool is_secret(const Context& context, const ConfigKey& key) {
@@ -113,7 +122,7 @@ void hide_checksums(const Context& context, const identity::Caller& caller, Rele
   if (!info.secret || info.deleted) return;
   info.warnings.clear();
   const ReleasePtr published = context.view.find(info.key_text);
-  const bool shown = published && published->revision == info.revision && may_reveal(caller, published->key);
+  const bool shown = published && published->revision == info.revision && lists_secrets_for(caller, published->key);
   info.size = shown ? published->content.size() : 0;
   info.md5 = shown ? published->md5 : "";
   info.sha256 = shown ? published->sha256 : "";

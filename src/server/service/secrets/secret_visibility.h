@@ -1,7 +1,5 @@
-// Access to secret configs. Their content requires the permission `reveal`. Other callers get kMask, without checksums
-// and size, since these reveal short secrets. Anonymous callers get nothing.
-//
-// Each access of a user is audited. Reads with access keys are not: there are too many.
+// What callers get in place of secrets. A secret content requires the permission `reveal` (open_secrets.h). Other
+// callers get kMask, without checksums and size, since these reveal short secrets. Anonymous callers get nothing.
 #pragma once
 
 #include <optional>
@@ -11,19 +9,23 @@
 #include "base/result.h"
 #include "model/types.h"
 #include "server/service/context.h"
+#include "server/service/secrets/open_secrets.h"
 
 namespace cc::service {
 
-inline constexpr std::string_view kMask = "***";
 // Suffix of the entity tag of a masked response: a caller who later gets the permission must not receive 304.
 inline constexpr std::string_view kMaskedTag = "-masked";
 
+// Only selects the form of an answer: it opens nothing.
 bool may_reveal(const identity::Caller& caller, const ConfigKey& key);
+// Whether lists and events tell the checksums, sizes and changed keys of secrets. Never to a user: each look at a list
+// would need a record.
+bool lists_secrets_for(const identity::Caller& caller, const ConfigKey& key);
+// The release for a list or an event, without its content.
+ReleasePtr listed_for(const identity::Caller& caller, ReleasePtr release);
 
 // The release, or a masked copy if the caller may not see it. Null and tombstones are returned unchanged.
 ReleasePtr masked_for(const identity::Caller& caller, ReleasePtr release);
-// Whether the release is a masked copy.
-bool is_masked(const Release& release);
 
 // Decrypts encrypted values, if the caller may see them.
 ReleasePtr with_values_for(const identity::Caller& caller, ReleasePtr release);
@@ -32,11 +34,10 @@ ReleasePtr with_sealed_values(ReleasePtr release);
 // Marks a release as secret if its config is secret now, so that older releases are hidden, too.
 ReleasePtr as_secret_as_now(const Context& context, ReleasePtr release);
 
-// masked_for() and with_values_for(), for responses with content. Audited. unauthenticated for an anonymous caller.
+// masked_for() and with_values_for(), for responses with content. Opens it. unauthenticated for an anonymous caller.
 Result<ReleasePtr> show(Context& context, const Call& call, ReleasePtr release);
-// For protocols whose clients would use kMask as the content: refuses callers without the permission. Audited.
+// For protocols whose clients would use kMask as the content: refuses callers without the permission. Opens it.
 Result<ReleasePtr> reveal(Context& context, const Call& call, ReleasePtr release);
-void record_reveal(const Context& context, const Call& call, const std::string& key);
 
 // Whether the config is secret, or was secret when it was deleted.
 bool is_secret(const Context& context, const ConfigKey& key);
@@ -51,8 +52,8 @@ bool is_secret(const Context& context, const ConfigKey& key, const Draft& draft)
 bool hides_draft(const Context& context, const Call& call, const ConfigKey& key, const Draft& draft);
 void mask(Draft& draft);
 
-// Removes size and checksums of secret releases from a list. Callers with the permission `reveal` see those of the
-// published release.
+// Removes size and checksums of secret releases from a list. With lists_secrets_for(), those of the published
+// release stay.
 void hide_checksums(const Context& context, const identity::Caller& caller, ReleaseInfo& info);
 
 // invalid_argument when the content of a secret config has a line with kMask: a masked response was edited.

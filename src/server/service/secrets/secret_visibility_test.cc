@@ -28,20 +28,69 @@ class SecretVisibilityTest : public testing::Test {
   }
   Call as(const std::string& user) { return node.as(node.token(user)); }
   std::string read_as(const std::string& user) {
-    return read_config(node.context(), as(user), kSecretKey).value()->content;
+    return read_config(node.context(), as(user), kSecretKey).value()->content.unguarded();
+  }
+
+  const ReleasePtr& secret() { return secret_ = secret_ ? secret_ : node.view().find(kSecretKey.to_string()); }
+  Result<> close(const Call& call, bool is_invalid = false) {
+    return node.run(close_note(node.context(), call, nullptr, is_invalid));
   }
 
   TestNode node;
+
+ private:
+  ReleasePtr secret_;
 };
 
 TEST_F(SecretVisibilityTest, ShowsASecretOnlyToAdministratorsOfItsPlace) {
   EXPECT_EQ(read_as("vera"), kMask);
   EXPECT_EQ(read_as("paul"), kMask);
   EXPECT_EQ(read_as("ada"), "a=1\n");
+}
+
+TEST_F(SecretVisibilityTest, RecordsWhatARequestHasOpenedOnce) {
+  const Call call = as("ada");
+  EXPECT_EQ(open_content(call, *secret()), "a=1\n");
+  EXPECT_EQ(open_content(call, *secret()), "a=1\n");
+  ASSERT_TRUE(close(call));
   const auto audited = node.audited({.action = "config.reveal"});
   ASSERT_EQ(audited.size(), 1u);
   EXPECT_EQ(audited.front().actor, "ada");
   EXPECT_EQ(audited.front().target, kSecretKey.to_string());
+  EXPECT_EQ(audited.front().count, 1u);
+}
+
+// The following tests are routes that forget a check.
+
+TEST_F(SecretVisibilityTest, RefusesTheAnswerAndTheChangesOfARequestThatOpensAHiddenContent) {
+  const Call call = as("paul");
+  EXPECT_EQ(open_content(call, *secret()), kMask);
+  EXPECT_EQ(publish_as(call, "b=1\n").error().code, Code::permission_denied);
+  EXPECT_EQ(close(call).error().code, Code::permission_denied);
+}
+
+TEST_F(SecretVisibilityTest, SendsNoSecretThatWasNotOpened) {
+  const Call call = as("ada");
+  EXPECT_EQ(opened_content(*call.note, *secret()), kMask);
+  EXPECT_FALSE(node.run(close_note(node.context(), call, secret().get(), false)));
+}
+
+TEST_F(SecretVisibilityTest, OpensNothingWhereNoRecordCanFollow) {
+  Call call = as("ada");
+  note_private(call);
+  ASSERT_TRUE(close(call));
+  EXPECT_EQ(open_content(call, *secret()), kMask) << "a stream, after its head";
+  call.note = nullptr;
+  EXPECT_EQ(open_content(call, *secret()), kMask) << "a protocol without a note";
+}
+
+TEST_F(SecretVisibilityTest, ReplacesTheErrorOfACheckOfAHiddenContent) {
+  const Call call = as("paul");
+  EXPECT_EQ(open_for_check(call, *secret()), "a=1\n");
+  EXPECT_EQ(close(call, true).error().code, Code::invalid_argument);
+  EXPECT_TRUE(close(call, false));
+  end_check(call);
+  EXPECT_TRUE(close(call, true));
 }
 
 TEST_F(SecretVisibilityTest, RemovesTheChecksumsOfAMaskedRelease) {
@@ -133,7 +182,7 @@ TEST_F(SecretVisibilityTest, HidesVersionsFromBeforeTheConfigWasSecret) {
     return node.run(publish(node.context(), node.admin(), {.key = key, .content = "a=1\n", .secret = secret}));
   };
   const auto first_for = [&](const std::string& user) {
-    return node.run(read_release(node.context(), as(user), key, 1)).value().value->content;
+    return node.run(read_release(node.context(), as(user), key, 1)).value().value->content.unguarded();
   };
   ASSERT_TRUE(publish_one(std::nullopt));
   EXPECT_EQ(first_for("vera"), "a=1\n");

@@ -39,8 +39,8 @@ Result<> fill_from_draft(ApplyContext& context, const log::PublishConfigs::One& 
   }
   release.format = draft->format;
   release.content = one.opened() ? one.content() : std::exchange(draft->content, {});
-  release.md5 = one.opened() ? md5_hex(release.content) : draft->md5;
-  release.sha256 = sha256_hex(release.content);
+  release.md5 = one.opened() ? md5_hex(release.content.unguarded()) : draft->md5;
+  release.sha256 = sha256_hex(release.content.unguarded());
   if (draft->author != context.command.actor()) release.draft_author = draft->author;
   planned.draft = std::move(draft);
   return {};
@@ -107,7 +107,7 @@ Result<> plan(ApplyContext& context, const log::PublishConfigs& what, const log:
   release.secret = one.has_secret()
                        ? one.secret()
                        : (planned.before && planned.before->secret) || (planned.draft && planned.draft->secret);
-  TRYV(check_sealed(context, key, release.content, release.secret));
+  TRYV(check_sealed(context, key, release.content.unguarded(), release.secret));
   if (release.secret && !(planned.before && planned.before->secret)) TRYV(check_gray_releases_are_secret(context, key));
   if (one.has_compared_with()) TRYV(check_compared(context, key, planned.before, one.compared_with()));
   if (one.has_flags()) planned.flags = one.flags();
@@ -262,13 +262,13 @@ Result<> apply(ApplyContext& context, const log::RollBackConfig& what) {
   // A rollback neither publishes a secret content nor makes a secret config public.
   release.secret = release.secret || before->secret;
   // An old version may be unencrypted here, from before the config was secret.
-  if (context.cursor.keyring != 0 && release.secret && !is_sealed(release.content) &&
+  if (context.cursor.keyring != 0 && release.secret && !is_sealed(release.content.unguarded()) &&
       is_sealed(what.archived().content())) {
     release.content = what.archived().content();
     release.md5 = what.archived().md5();
     release.sha256 = what.archived().sha256();
   }
-  TRYV(check_sealed(context, key, release.content, release.secret));
+  TRYV(check_sealed(context, key, release.content.unguarded(), release.secret));
   if (release.secret && !before->secret) TRYV(check_gray_releases_are_secret(context, key));
   release.comment = what.comment();
   release.rolled_back_from = what.to_version();

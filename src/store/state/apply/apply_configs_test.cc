@@ -32,7 +32,7 @@ TEST_F(Configs, PublishCreatesAndReturnsVersion1) {
   const auto stored = release(kKey);
   ASSERT_TRUE(stored);
   EXPECT_EQ(stored->key, key(kKey));
-  EXPECT_EQ(stored->content, "pool: 10\n");
+  EXPECT_EQ(stored->content.unguarded(), "pool: 10\n");
   EXPECT_EQ(stored->format, Format::yaml);
   EXPECT_EQ(stored->author, "wang");
   EXPECT_EQ(stored->comment, "first");
@@ -52,7 +52,7 @@ TEST_F(Configs, PublishIncrementsVersionAndRevisionAndRaisesAnEvent) {
   EXPECT_EQ(changes.events[2].revision, changes.events[1].revision + 1);
   EXPECT_EQ(changes.revision, changes.events[2].revision);
   EXPECT_FALSE(changes.identity);
-  EXPECT_EQ(release(kKey)->content, "a: 2\n");
+  EXPECT_EQ(release(kKey)->content.unguarded(), "a: 2\n");
 }
 
 TEST_F(Configs, PublishKeepsAnyBytes) {
@@ -61,7 +61,7 @@ TEST_F(Configs, PublishKeepsAnyBytes) {
     bytes += static_cast<char>(i);
   for (const std::string& content : {std::string(), std::string("\0", 1), bytes, std::string(1 << 20, 'x')}) {
     done(commands.publish(kKey, content, "text"));
-    EXPECT_EQ(release(kKey)->content, content);
+    EXPECT_EQ(release(kKey)->content.unguarded(), content);
   }
 }
 
@@ -92,7 +92,7 @@ TEST_F(Configs, PublishRejectsAnOutdatedRevision) {
   EXPECT_THAT(outcome, IsRefused(Code::conflict));
   EXPECT_THAT(outcome.details(), HasSubstr("\"revision\":" + std::to_string(second)));
   EXPECT_EQ(outcome.revision(), second);
-  EXPECT_EQ(release(kKey)->content, "a: 2\n");
+  EXPECT_EQ(release(kKey)->content.unguarded(), "a: 2\n");
 
   auto in_time = commands.publish(kKey, "a: 3\n");
   in_time.mutable_publish_configs()->mutable_configs(0)->mutable_expected()->set_revision(second);
@@ -179,7 +179,7 @@ TEST_F(Configs, SecretContentIsUnchangedAlsoIfItsEncryptedBytesDiffer) {
   };
   EXPECT_TRUE(publish_again(true).unchanged());
   EXPECT_EQ(publish_again(false).version(), 2);
-  EXPECT_EQ(release(kKey)->content, "encrypted with the second key") << "the release can be read";
+  EXPECT_EQ(release(kKey)->content.unguarded(), "encrypted with the second key") << "the release can be read";
 }
 
 TEST_F(Configs, PublishKeepsAConfigSecretUntilStatedOtherwise) {
@@ -233,7 +233,7 @@ TEST_F(Configs, PublishingADraftUsesItsContentAndDeletesIt) {
   EXPECT_EQ(outcome.published(0).sha256(), sha256_hex("{}"));
   EXPECT_EQ(outcome.published(0).md5(), md5_hex("{}"));
   EXPECT_EQ(release(kKey)->format, Format::json);
-  EXPECT_EQ(release(kKey)->content, "{}");
+  EXPECT_EQ(release(kKey)->content.unguarded(), "{}");
   EXPECT_EQ(queries.draft(key(kKey)).error().code, Code::not_found);
   EXPECT_THAT(run(commands.publish_draft(kKey, "{}", "json")), IsRefused(Code::not_found));
 }
@@ -313,7 +313,7 @@ TEST_F(Configs, DeletionLeavesATombstone) {
   EXPECT_TRUE(tombstone.deleted);
   EXPECT_EQ(tombstone.version, 1);
   EXPECT_EQ(tombstone.revision, outcome.revision());
-  EXPECT_EQ(tombstone.content, "");
+  EXPECT_EQ(tombstone.content.unguarded(), "");
   EXPECT_EQ(tombstone.md5, "");
   EXPECT_EQ(tombstone.comment, "no longer needed");
 
@@ -343,7 +343,7 @@ TEST_F(Configs, RollbackCreatesANewReleaseWithTheOldContent) {
   EXPECT_EQ(outcome.published(0).version(), 3);
   EXPECT_EQ(outcome.published(0).sha256(), sha256_hex("{}"));
   const auto stored = release(kKey);
-  EXPECT_EQ(stored->content, "{}");
+  EXPECT_EQ(stored->content.unguarded(), "{}");
   EXPECT_EQ(stored->format, Format::json);
   EXPECT_EQ(stored->rolled_back_from, 1u);
   EXPECT_THAT(run(commands.roll_back(kKey, 9)), IsRefused(Code::not_found));
@@ -357,7 +357,7 @@ TEST_F(Configs, RollbackRestoresADeletedConfig) {
   EXPECT_EQ(outcome.published(0).version(), 2);
   EXPECT_TRUE(outcome.created());
   EXPECT_FALSE(release(kKey)->deleted);
-  EXPECT_EQ(release(kKey)->content, "a: 1\n");
+  EXPECT_EQ(release(kKey)->content.unguarded(), "a: 1\n");
 }
 
 TEST_F(Configs, RollbackSupportsConditions) {
@@ -418,7 +418,7 @@ TEST_F(Drafts, AreStoredWithTheirBaseVersion) {
   EXPECT_EQ(draft.md5, md5_hex("a: 3\n"));
   EXPECT_EQ(draft.base_version, 1);
   EXPECT_EQ(draft.author, "wang");
-  EXPECT_EQ(release(kKey)->content, "a: other\n");
+  EXPECT_EQ(release(kKey)->content.unguarded(), "a: other\n");
 }
 
 TEST_F(Drafts, CanExistBeforeTheFirstRelease) {

@@ -43,7 +43,7 @@ class StoredHistory : public StateTest {
   void edit(const std::string& sql) { Database(file, Database::Access::write).execute(sql); }
   std::string read(Version version) const {
     const auto found = queries.release(key(kKey), version);
-    return found ? (*found)->content : std::string(to_string(found.error().code));
+    return found ? (*found)->content.unguarded() : std::string(to_string(found.error().code));
   }
   const std::string damaged{to_string(Code::corruption)};
 };
@@ -113,7 +113,7 @@ TEST_F(StoredHistory, SearchFindsTextInCompressedContents) {
               testing::SizeIs(1));
 }
 
-TEST_F(StoredHistory, AnEncryptedValueInADifferenceKeepsTheKeyringInUse) {
+TEST_F(StoredHistory, AnEncryptedValueInAnOldReleaseKeepsTheKeyringInUse) {
   done(commands.publish(kKey, content_of(1) + "password=SEALED(x)\n", "text"));
   done(commands.publish(kKey, content_of(2), "text"));
   state.reset();
@@ -182,9 +182,9 @@ class RandomHistory : public StoredHistory, public testing::WithParamInterface<u
         if (kept.deleted) continue;
         const auto found = queries.release(key(name), kept.version);
         ASSERT_TRUE(found) << found.error().message;
-        ASSERT_EQ((*found)->content, kept.content);
+        ASSERT_EQ((*found)->content.unguarded(), kept.content);
       }
-      EXPECT_EQ(release(name)->content, history.rbegin()->second.content);
+      EXPECT_EQ(release(name)->content.unguarded(), history.rbegin()->second.content);
     }
     EXPECT_EQ(number("SELECT count(*) FROM release"), all);
     EXPECT_EQ(number("SELECT count(*) FROM compressed_content"), compressed) << "nothing deleted, nothing secret";

@@ -45,7 +45,7 @@ TEST_F(Conflicts, RejectADraftBasedOnAnOlderRelease) {
   done(hotfix());
   EXPECT_THAT(refusal(publish_draft("a: 2\n")), AllOf(HasSubstr("from release 1"), HasSubstr("li published release 2"),
                                                       HasSubstr("ticket 7"), HasSubstr("\"base_version\":1")));
-  EXPECT_EQ(release(kKey)->content, "a: hotfix\n");
+  EXPECT_EQ(release(kKey)->content.unguarded(), "a: hotfix\n");
   EXPECT_TRUE(queries.draft(key(kKey)));
 }
 
@@ -81,7 +81,7 @@ TEST_F(Conflicts, AcceptAnOutdatedDraftIfTheAuthorHasSeenTheLatestRelease) {
   auto command = publish_draft("a: 2\n");
   command.mutable_publish_configs()->mutable_configs(0)->mutable_expected()->set_revision(seen);
   done(command);
-  EXPECT_EQ(release(kKey)->content, "a: 2\n");
+  EXPECT_EQ(release(kKey)->content.unguarded(), "a: 2\n");
 }
 
 TEST_F(Conflicts, KeepTheDraftOfAnotherUser) {

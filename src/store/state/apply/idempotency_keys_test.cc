@@ -25,7 +25,7 @@ TEST_F(IdempotencyTest, ReturnTheFirstResultAndChangeNothing) {
   EXPECT_EQ(again.published(0).version(), 1);
   EXPECT_TRUE(again.created());
   EXPECT_THAT(commit().events, IsEmpty());
-  EXPECT_EQ(release(kKey)->content, "a: 2\n");
+  EXPECT_EQ(release(kKey)->content.unguarded(), "a: 2\n");
   EXPECT_EQ(revision(), was);
   EXPECT_THAT(audit({.action = "config.publish"}), SizeIs(2));
 }
@@ -77,7 +77,7 @@ TEST_F(IdempotencyTest, RejectTheKeyOfAnotherRequest) {
   const auto first = with_fingerprint(commands.publish(kKey, "a: 1\n"), 1);
   done(first);
   EXPECT_THAT(run(with_fingerprint(commands.publish(kKey, "a: 2\n"), 2)), IsRefused(Code::invalid_argument));
-  EXPECT_EQ(release(kKey)->content, "a: 1\n");
+  EXPECT_EQ(release(kKey)->content.unguarded(), "a: 1\n");
   EXPECT_TRUE(run(first).repeated_request());
 }
 

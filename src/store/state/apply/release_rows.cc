@@ -92,7 +92,7 @@ void read_release(CompressedContents& contents, const Rows& rows, std::string_vi
   }
   release.etag = fmt::format(FMT_COMPILE("\"{}\""), release.revision);
   // SQLite detects only damage to its own structure.
-  if (!release.deleted && sha256_hex(release.content) != release.sha256) {
+  if (!release.deleted && sha256_hex(release.content.unguarded()) != release.sha256) {
     throw SQLite::Exception(
         fmt::format("the content of {} release {} is not what was published", release.key_text, release.version),
         SQLITE_CORRUPT);
@@ -154,14 +154,15 @@ void add_release(ApplyContext& context, const std::optional<LatestRelease>& befo
   }
 
   const std::string format(to_string(release.format));
-  const bool compressed = is_stored_compressed(release.size, release.secret);
+  const bool compressed = is_stored_compressed(release.content.unguarded(), release.secret);
   kReleaseTable.with_values(release, [&](const auto&... values) {
-    context.db.insert_later("release", {id, config, values..., compressed ? Blob{} : Blob{release.content}});
+    context.db.insert_later("release",
+                            {id, config, values..., compressed ? Blob{} : Blob{release.content.unguarded()}});
   });
   log_release(context, release, id);
   if (compressed) {
-    const bool follows_compressed = before && is_stored_compressed(before->size, before->secret);
-    add_compressed_content(context.db, id, release.content,
+    const bool follows_compressed = before && may_be_compressed(before->size, before->secret);
+    add_compressed_content(context.db, id, release.content.unguarded(),
                            follows_compressed ? std::optional(before->id) : std::nullopt);
   }
   if (before) {

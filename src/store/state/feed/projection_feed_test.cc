@@ -23,7 +23,7 @@ class Feeds : public StateTest {
   static std::vector<std::string> contents(const FeedBatch& batch) {
     std::vector<std::string> found;
     for (const FeedRelease& each : batch.releases)
-      found.push_back(each.release->deleted ? "(deleted)" : each.release->content);
+      found.push_back(each.release->deleted ? "(deleted)" : each.release->content.unguarded());
     return found;
   }
   static std::vector<std::uint64_t> ids(const FeedBatch& batch) {
@@ -132,7 +132,7 @@ TEST_F(Feeds, ReturnPublishedConfigs) {
   std::vector<std::string> found;
   const auto until = feed.published(
       [&](const FeedRelease& each) -> Result<> {
-        found.push_back(each.release->content);
+        found.push_back(each.release->content.unguarded());
         return {};
       },
       {});

@@ -50,7 +50,7 @@ Result<PlannedPromotion> plan_promotion(ApplyContext& context, const log::EndGra
   if (Rows rows = context.db.query("SELECT content FROM gray_release WHERE key = ? AND name = ?", gray.key, gray.name);
       rows.next())
     release.content = rows.text(0);
-  TRYV(check_sealed(context, gray.key, release.content, release.secret));
+  TRYV(check_sealed(context, gray.key, release.content.unguarded(), release.secret));
   release.comment = what.comment().empty() ? gray.comment : what.comment();
   return PlannedPromotion{.gray = gray, .current = std::move(of.current), .release = std::move(release)};
 }

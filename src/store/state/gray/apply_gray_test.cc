@@ -56,7 +56,7 @@ class ApplyGray : public StateTest {
   std::string content_of(int i) const {
     const ReleasePtr main = release(kKey);
     const InstanceIdentity who = identify("shop-" + std::to_string(i), "", "");
-    return main->gray ? main->gray->release_for(main, who)->content : main->content;
+    return main->gray ? main->gray->release_for(main, who)->content.unguarded() : main->content.unguarded();
   }
   int count(const std::string& content) const {
     int found = 0;
@@ -276,7 +276,7 @@ TEST_F(ApplyGray, DoesNotNotifyInstancesThatGetTheSameContentFromAnotherOne) {
   std::vector<InstanceIdentity> have;
   for (int i = 0; i < 100; ++i) {
     const InstanceIdentity who = identify("", "", "10.0.0." + std::to_string(i));
-    if (main->gray->release_for(main, who)->content == "a: 2\n") have.push_back(who);
+    if (main->gray->release_for(main, who)->content.unguarded() == "a: 2\n") have.push_back(who);
   }
   ASSERT_FALSE(have.empty());
   done(blue);

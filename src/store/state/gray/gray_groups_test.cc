@@ -37,8 +37,8 @@ class GrayGroups : public ChangeRequests {
     int found = 0;
     for (int i = 0; i < 100; ++i) {
       const InstanceIdentity who = identify("shop-" + std::to_string(i), "", "");
-      const bool is_new = one->gray->release_for(one, who)->content == "a: 2\n";
-      EXPECT_EQ(other->gray->release_for(other, who)->content == "a: 2\n", is_new) << i;
+      const bool is_new = one->gray->release_for(one, who)->content.unguarded() == "a: 2\n";
+      EXPECT_EQ(other->gray->release_for(other, who)->content.unguarded() == "a: 2\n", is_new) << i;
       found += is_new ? 1 : 0;
     }
     return found;
@@ -90,7 +90,7 @@ TEST_F(GrayGroups, ArePromotedInOneCommit) {
   EXPECT_EQ(outcome.published(0).key(), kOther) << "the named one is the first";
   EXPECT_EQ(outcome.published(0).revision(), outcome.published(1).revision());
   EXPECT_THAT(outcome.others(), ElementsAre(kKey));
-  EXPECT_EQ(release(kKey)->content, "a: 2\n");
+  EXPECT_EQ(release(kKey)->content.unguarded(), "a: 2\n");
   EXPECT_EQ(request().status, "published");
   EXPECT_EQ(audit({.action = "gray.promote"}).size(), 2u);
 }
@@ -104,7 +104,7 @@ TEST_F(GrayGroups, AreNotPromotedIfOneCannotBe) {
   done(fix);
   EXPECT_THAT(run(end_gray(kKey, true, kOther)), IsRefused(Code::conflict));
   EXPECT_THAT(run(step(kKey)), IsRefused(Code::conflict));
-  EXPECT_EQ(release(kKey)->content, "a: 1\n");
+  EXPECT_EQ(release(kKey)->content.unguarded(), "a: 1\n");
   EXPECT_EQ(canary(kKey).rule.share(), 2000u);
 }
 

@@ -120,7 +120,7 @@ ReleasePtr find_gray_content(Database& db, const std::string& key, Revision revi
   release->content = rows.view(10);
   release->source = rows.text(11);
   release->size = release->content.size();
-  if (sha256_hex(release->content) != release->sha256) {
+  if (sha256_hex(release->content.unguarded()) != release->sha256) {
     throw SQLite::Exception(
         fmt::format("the content of the gray release {} of {} is not what was given", release->gray_name, key),
         SQLITE_CORRUPT);

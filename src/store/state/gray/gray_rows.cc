@@ -73,7 +73,7 @@ ReleasePtr content_of(Database& database, const GrayRelease& gray, const Release
   release->created = published.created;
   release->flags = published.flags;
   release->gray_name = gray.name;
-  if (sha256_hex(release->content) != release->sha256) {
+  if (sha256_hex(release->content.unguarded()) != release->sha256) {
     throw SQLite::Exception(
         fmt::format("the content of the gray release {} of {} is not what was given", gray.name, published.key_text),
         SQLITE_CORRUPT);

@@ -189,7 +189,7 @@ Result<> RolloutGate::plan_start() {
     one.mutable_key()->set_cluster(release.key.cluster);
     one.mutable_key()->set_name(release.key.name);
     one.set_format(std::string(to_string(release.format)));
-    one.set_content(release.content);
+    one.set_content(release.content.unguarded());
     one.set_md5(release.md5);
     one.set_sha256(release.sha256);
     one.set_schemas(context_.cursor.schemas);  // the publish has checked them

@@ -65,13 +65,13 @@ TEST_F(Rollouts, MakeOneGroupOfTheChangedConfigsAndPublishItInTheNameOfItsAuthor
   command.mutable_publish_configs()->set_comment("larger");
   command.mutable_publish_configs()->mutable_configs(0)->set_warnings(R"([{"code":"x"}])");
   const std::string name = start(command);
-  EXPECT_EQ(release(kKey)->content, "a: 1\n");
+  EXPECT_EQ(release(kKey)->content.unguarded(), "a: 1\n");
   EXPECT_EQ(gray_releases().at(0).steps, GraySteps::usual());
   EXPECT_THAT(gray_releases().at(0).together_with, testing::ElementsAre(kOther));
   EXPECT_EQ(status(name).phase, Phase::rolling_out);
 
   done(end_by_leader(name, true));
-  EXPECT_EQ(release(kOther)->content, "b: 2\n");
+  EXPECT_EQ(release(kOther)->content.unguarded(), "b: 2\n");
   EXPECT_EQ(release(kKey)->author, "li");
   EXPECT_EQ(release(kKey)->draft_author, "");
   EXPECT_EQ(release(kKey)->comment, "larger");

@@ -15,6 +15,7 @@
 #include "store/state/queries/key_range.h"
 #include "store/state/queries/page.h"
 #include "store/state/queries/queries_impl.h"
+#include "store/state/sqlite/errors.h"
 #include "store/state/sqlite/startup_load.h"
 
 namespace cc::state {
@@ -135,12 +136,16 @@ Result<Page<FoundConfig>> Queries::configs(const ConfigFilter& filter, const Pag
     Page<FoundConfig> found;
     ContentSearch search(filter);
     std::string last;  // the last key that the caller may read
+    bool is_late = false;
     const auto keys_from = [&](const std::string& key) {
       return db.query("SELECT key, release FROM config WHERE key >= ? AND deleted = 0 ORDER BY key", key);
     };
     KeyRange(filter).walk(after, keys_from, [&](const Rows& keys) {
       const std::string_view key = keys.view(0);
       if (!is_visible(visible, key)) return true;
+      // SQLite looks at the deadline only every few dozen rows, and parsing one can take long.
+      is_late = filter.in != ConfigFilter::In::names && until_.passed();
+      if (is_late) return false;
       if (search.must_end_page()) {
         found.next = make_cursor(kByKey, last);
         return false;
@@ -167,6 +172,7 @@ Result<Page<FoundConfig>> Queries::configs(const ConfigFilter& filter, const Pag
       return add_to_page(found, page.limit, kByKey, std::move(config),
                          [](const FoundConfig& each) { return each.key_text; });
     });
+    if (is_late) return fail(errors::QueryTooSlow{});
     return found;
   });
 }

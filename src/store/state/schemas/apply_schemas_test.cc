@@ -72,7 +72,7 @@ TEST_F(ApplySchemas, RejectsContentCheckedWithAnOlderSchema) {
   const Revision newest = revision();
   EXPECT_TRUE(is_outdated(run(publish("a: 2\n", 0))));
   EXPECT_TRUE(is_outdated(run(commands.roll_back(kKey, 1)))) << "rolling back is publishing, too";
-  EXPECT_EQ(release(kKey)->content, "a: 1\n");
+  EXPECT_EQ(release(kKey)->content.unguarded(), "a: 1\n");
   EXPECT_EQ(revision(), newest) << "a command that is proposed again has no effect before";
   done(publish("a: 2\n", newest));
 }

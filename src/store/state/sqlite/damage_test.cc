@@ -182,7 +182,7 @@ TEST_F(DiskFull, StopsApplyingButNotReadingAndRecoversWithFreeSpace) {
     EXPECT_EQ(error->code, Code::unavailable) << error->message;
     EXPECT_THAT(error->message, HasSubstr("full"));
     state->roll_back();
-    EXPECT_EQ(release(kKey)->content, "a: 1\n");
+    EXPECT_EQ(release(kKey)->content.unguarded(), "a: 1\n");
     EXPECT_EQ(checksum(), sum);
     EXPECT_EQ(queries.configs({}, {}, {}).value().items.size(), 1u);
     EXPECT_EQ(state->position().applied, 2);
@@ -194,7 +194,7 @@ TEST_F(DiskFull, StopsApplyingButNotReadingAndRecoversWithFreeSpace) {
   }
   EXPECT_EQ(done(commands.publish(kKey, "a: 2\n")).published(0).version(), 2);
   reopen();
-  EXPECT_EQ(release(kKey)->content, "a: 2\n");
+  EXPECT_EQ(release(kKey)->content.unguarded(), "a: 2\n");
 }
 
 TEST_F(DiskFull, KeepsTheOldStateIfARestoreRunsOutOfSpace) {

@@ -3,10 +3,10 @@
 #include <sqlite3.h>
 
 #include "base/async/check_stop.h"
-#include "base/crypto/crypto.h"
 #include "base/system/thread_priority.h"
 #include "model/sealed.h"
 #include "store/state/apply/apply_cursor.h"
+#include "store/state/apply/encrypted_items.h"
 #include "store/state/apply/release_rows.h"
 #include "store/state/sqlite/database.h"
 #include "store/state/sqlite/errors.h"
@@ -67,24 +67,14 @@ Result<std::string> keyring_in(const Path& file) {
 Result<bool> drop_unused_keyring(const Path& file) {
   return guarded(file, [&]() -> Result<bool> {
     Database database(file, Database::Access::write);
-    const std::string magic = to_hex(kSealedMagic);
-    const std::size_t size = kSealedMagic.size();
-    bool used =
-        database.query("SELECT 1 FROM draft WHERE lower(hex(substr(content, 1, ?1))) = ?2 LIMIT 1", size, magic)
-            .next() ||
-        database.query("SELECT 1 FROM change_content LIMIT 1").next() ||
-        database.query("SELECT 1 FROM gray_content WHERE lower(hex(substr(content, 1, ?1))) = ?2 LIMIT 1", size, magic)
-            .next() ||
-        database.query("SELECT 1 FROM subscription LIMIT 1").next() ||  // its address is always encrypted
-        database.query("SELECT 1 FROM gray_release WHERE steps GLOB '*\"sealed_guard\":\"[^\"]*' LIMIT 1").next() ||
-        // Single encrypted values: store/sealing/sealed_values_in_text.h.
-        database.query("SELECT 1 FROM gray_content WHERE instr(content, CAST('SEALED(' AS BLOB)) > 0 LIMIT 1").next();
-    read_all_releases(database, [&](const Release& release) {
-      used = used || is_sealed(release.content) || release.content.contains("SEALED(");
-      return !used;
-    });
+    bool used = false;
+    TRYV(read_encrypted_items(database, [&](const EncryptedItem& item) {
+      used = used || (item.kind != EncryptedItem::Kind::password && item.kind != EncryptedItem::Kind::access_key);
+      return Result<>();
+    }));
     if (used) return false;
-    database.run("UPDATE keyring SET wrapped = x''");
+    database.execute(
+        "UPDATE keyring SET wrapped = x''; UPDATE user SET password_hash = x''; UPDATE access_key SET sealed = x''");
     return true;
   });
 }

@@ -4,11 +4,13 @@
 #include <random>
 #include <string>
 #include <vector>
+#include <utility>
 
 #include "model/change_request.h"
 #include "model/sealed.h"
 #include "store/state/sqlite/inspect_file.h"
 #include "store/state/state_fixture.h"
+#include "base/crypto/crypto.h"
 
 namespace cc::state {
 namespace {
@@ -73,7 +75,7 @@ class RestoreTest : public StateTest {
   }
   std::string content(const std::string& key) const {
     const ReleasePtr found = release(key);
-    return found == nullptr ? "(never was)" : found->deleted ? "(deleted)" : found->content;
+    return found == nullptr ? "(never was)" : found->deleted ? "(deleted)" : found->content.unguarded();
   }
 };
 
@@ -308,10 +310,15 @@ TEST_F(RestoreTest, KeepsKeysRevokedAndTakesTheNewerKeyring) {
   done(revoke);
   log::Command rotate = commands.make();
   rotate.mutable_put_keyring()->set_wrapped("newer keys");
-  auto& encrypted_again = *rotate.mutable_put_keyring()->add_access_keys();
-  encrypted_again.set_id("ck_used");
-  encrypted_again.set_sealed("with the new key");
   done(rotate);
+  log::Command reencrypt = commands.make();
+  log::Reencrypt::One& again = *reencrypt.mutable_reencrypt()->add_items();
+  again.set_kind(std::to_underlying(EncryptedItem::Kind::access_key));
+  again.set_key("ck_used");
+  again.set_number(1);
+  again.set_before(sha256("with the old key"));
+  again.set_content("with the new key");
+  done(reencrypt);
 
   restore(backup, {.seen = Seen::at_least, .since = since(at_backup)});
 
@@ -319,7 +326,7 @@ TEST_F(RestoreTest, KeepsKeysRevokedAndTakesTheNewerKeyring) {
   ASSERT_EQ(keys.size(), 2u);
   EXPECT_TRUE(keys[0].revoked);
   EXPECT_FALSE(keys[1].revoked);
-  EXPECT_EQ(keys[1].sealed, "with the new key");
+  EXPECT_EQ(keys[1].text, "with the new key");
   EXPECT_EQ(state->keyring().value(), "newer keys");
 }
 
@@ -381,7 +388,7 @@ TEST_F(RestoreTest, BringsWatchersToTheRestoredContent) {
       if (each->deleted)
         watcher.erase(each->key_text);
       else
-        watcher[each->key_text] = each->content;
+        watcher[each->key_text] = each->content.unguarded();
     }
   };
   const auto change = [&] {
@@ -406,7 +413,7 @@ TEST_F(RestoreTest, BringsWatchersToTheRestoredContent) {
     look(seen);
     std::map<std::string, std::string> read;
     for (const ReleasePtr& each : releases())
-      if (!each->deleted) read[each->key_text] = each->content;
+      if (!each->deleted) read[each->key_text] = each->content.unguarded();
     ASSERT_EQ(watcher, read) << "round " << round;
   }
 }

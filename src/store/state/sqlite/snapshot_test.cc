@@ -161,7 +161,7 @@ TEST_F(Snapshots, ReplaceTheStateAlsoAfterReopening) {
   index_ = state->position().applied;
   EXPECT_EQ(done(commands.publish(kKey, "a: 2\n")).published(0).version(), 1);
   reopen();
-  EXPECT_EQ(release(kKey)->content, "a: 2\n");
+  EXPECT_EQ(release(kKey)->content.unguarded(), "a: 2\n");
   state.reset();
   EXPECT_FALSE(std::filesystem::exists(beside(".incoming")));
   EXPECT_FALSE(std::filesystem::exists(beside(".restored")));
@@ -175,7 +175,7 @@ TEST_F(Snapshots, AreDetectedByQueriesWithTheOldFileOpen) {
   EXPECT_EQ(queries.configs({}, {}, {}).value().items.size(), 0u);
   index_ = state->position().applied;
   done(commands.publish(kKey, "a: 2\n"));
-  EXPECT_EQ(queries.release(key(kKey), 1).value()->content, "a: 2\n");
+  EXPECT_EQ(queries.release(key(kKey), 1).value()->content.unguarded(), "a: 2\n");
 }
 
 TEST_F(Snapshots, CanBeRestoredWhileQueriesRun) {

@@ -60,8 +60,8 @@ TEST_F(Subscriptions, BeginWithTheNextEvent) {
   ASSERT_THAT(changes.records, SizeIs(1));
   EXPECT_EQ(changes.records[0].target, kKey);
   const auto config = feed.config_change(kKey, changes.records[0].revision, {}).value();
-  EXPECT_EQ(config.before->content, "a: 1");
-  EXPECT_EQ(config.after->content, "a: 2");
+  EXPECT_EQ(config.before->content.unguarded(), "a: 1");
+  EXPECT_EQ(config.after->content.unguarded(), "a: 2");
 }
 
 TEST_F(Subscriptions, AreStoredEncrypted) {

@@ -39,7 +39,8 @@ function compareWithNext(row: Row, environments: readonly string[], differs: Dif
     if (!cell?.config) return;
     const next = environments.slice(at + 1).find((one) => row.cells[one]?.config);
     if (!next) return;
-    const isDifferent = row.cells[next]?.config?.md5 !== cell.config.md5 && differs(rowId(row), environment, next);
+    const isSame = !cell.config.secret && row.cells[next]?.config?.md5 === cell.config.md5;
+    const isDifferent = !isSame && differs(rowId(row), environment, next);
     if (isDifferent) cell.differs = next;
     cell.joined = isDifferent === false && next === environments[at + 1];
   });

@@ -19,7 +19,7 @@ export function useMatrix(app: string, enabled: boolean) {
   const names = useMemo(() => environments.data?.map((one) => one.name) ?? [], [environments.data]);
   const pairs = useMemo(() => pairsToCompare(configs.data ?? [], names), [configs.data, names]);
   const comparisons = useQueries({
-    queries: pairs.map(([from, to]) => comparisonQuery(`${from}/${app}`, `${to}/${app}`)),
+    queries: pairs.map(([from, to]) => comparisonQuery(`${from}/${app}`, `${to}/${app}`, false, true)),
     combine: comparisonsIn,
   });
   const rows = useMemo(() => {

@@ -64,7 +64,7 @@ TEST(Configs, SendsLargeContentWithoutCopying) {
   TestApi api;
   api.put(kConfig, "a: " + std::string(10'000, '1') + "\n");
   const auto read = api.get(kConfig);
-  EXPECT_EQ(read.bytes().data(), api.node.view().find("dev/shop/default/application.yaml")->content.data());
+  EXPECT_EQ(read.bytes().data(), api.node.view().find("dev/shop/default/application.yaml")->content.unguarded().data());
 }
 
 TEST(Configs, Returns304ForTheLatestRevision) {

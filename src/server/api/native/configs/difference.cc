@@ -8,12 +8,13 @@
 #include "net/http/message/dictionary.h"
 #include "server/api/shared_response.h"
 #include "server/service/configs/base_release.h"
+#include "server/service/secrets/open_secrets.h"
 
 namespace cc::api::native {
 namespace {
 
 // Null if there is no base, or the difference does not pay.
-Task<service::AnswerPtr> difference_for(service::Context& context, const std::string& caller,
+Task<service::AnswerPtr> difference_for(service::Context& context, const identity::Owner& owner,
                                         const InstanceIdentity& who, const Dictionary& dictionary,
                                         const Release& release) {
   const service::WantedBase wanted{.key = release.key,
@@ -26,12 +27,12 @@ Task<service::AnswerPtr> difference_for(service::Context& context, const std::st
   const service::MakeAnswer make = [&]() -> Result<service::MadeAnswer> {
     const ReleasePtr base = in_view ? in_view : service::find_base_in_history(context, wanted);
     if (!base) return service::MadeAnswer{};
-    std::string bytes = http::encode_dcz(release.content, base->content);
+    std::string bytes = http::encode_dcz(service::public_content(release), service::public_content(*base));
     if (!service::difference_pays(bytes.size(), release.content.size())) return service::MadeAnswer{};
     return service::MadeAnswer{.bytes = std::move(bytes)};
   };
   const std::uint64_t work = in_view ? release.content.size() + in_view->content.size() : service::kLargeResponse;
-  const auto answer = co_await service::shared_answer(context, caller, key, work, make);
+  const auto answer = co_await service::shared_answer(context, owner, key, work, make);
   co_return answer && !(*answer)->bytes.empty() ? *answer : nullptr;
 }
 
@@ -53,14 +54,14 @@ std::optional<Dictionary> dictionary_of(const http::Request& request) {
   return dictionary;
 }
 
-Task<http::Response> as_difference(service::Context& context, std::string caller, InstanceIdentity who,
+Task<http::Response> as_difference(service::Context& context, identity::Owner owner, InstanceIdentity who,
                                    Dictionary dictionary, Task<http::Response> whole) {
   http::Response response = co_await std::move(whole);
   const Release* const release = response.release();
   if (release == nullptr || release->content.size() < service::kSmallestForDifference ||
       !service::allows_difference(context, *release))
     co_return response;
-  service::AnswerPtr difference = co_await difference_for(context, caller, who, dictionary, *release);
+  service::AnswerPtr difference = co_await difference_for(context, owner, who, dictionary, *release);
   if (!difference) co_return response;
   response.header("Content-Encoding", http::kDcz).header("Vary", "Accept-Encoding, Available-Dictionary");
   set_shared_body(context, response, std::move(difference));

@@ -11,15 +11,16 @@
 #include "server/api/shared_response.h"
 #include "server/service/configs/property_sources.h"
 #include "server/service/response_work.h"
+#include "server/service/secrets/open_secrets.h"
 
 namespace cc::api::native {
 namespace {
 
-std::vector<DocumentText> document_texts(const service::PropertySources& sources) {
+std::vector<DocumentText> document_texts(const service::Call& call, const service::PropertySources& sources) {
   std::vector<DocumentText> texts;
   for (const service::PropertySource& source : sources) {
     texts.push_back({.format = source.config->release->format,
-                     .content = source.config->release->content,
+                     .content = service::open_content(call, *source.config->release),
                      .number = static_cast<std::size_t>(source.document - source.config->documents.data())});
   }
   return texts;
@@ -32,7 +33,8 @@ Result<std::optional<Format>> document_format(const std::optional<std::string>& 
   return fail(errors::MergedFormatInvalid{});
 }
 
-Result<std::string> merged_json(const service::PropertySources& sources, bool resolve, std::optional<Format> as) {
+Result<std::string> merged_json(const service::Call& call, const service::PropertySources& sources, bool resolve,
+                                std::optional<Format> as) {
   FlatKeys written = service::merged_keys(sources);
   FlatKeys resolved;
   if (resolve) {
@@ -45,7 +47,7 @@ Result<std::string> merged_json(const service::PropertySources& sources, bool re
     merged.secret = merged.secret || source.config->release->secret || source.config->release->shows_values;
   }
   if (as) {
-    TRY(merged.document, merged_document(document_texts(sources), *as, written, keys));
+    TRY(merged.document, merged_document(document_texts(call, sources), *as, written, keys));
   }
   merged.keys.reserve(keys.size());
   for (FlatKey& each : keys)
@@ -61,16 +63,16 @@ Task<Result<http::Response>> read_merged(service::Context& context, const servic
                                 .cluster = std::move(wanted.cluster)};
   if (wanted.profiles) asked.profiles = service::source_names_in(*wanted.profiles);
   if (wanted.configs) asked.configs = service::source_names_in(*wanted.configs);
-  if (service::is_slow_to_select(asked) && request.defer()) co_return http::Response();
+  if (service::is_slow_to_select(context, call, asked) && request.defer()) co_return http::Response();
   CO_TRYV(check_name(asked.cluster, "cluster", context.limits.name));
   CO_TRYV(service::authorize_sources(context, call, asked));
   CO_TRY(const service::SelectedSourcesPtr found, co_await service::find_sources(context, call, asked));
   record_client(context, request, call, *found, kNativeProtocol);
   SharedBody body{.key = service::AnswerKey("merged"),
-                  .maker = call.caller->name,
+                  .maker = call.owner(),
                   // A document needs the configs to be parsed again.
                   .work = as ? service::kLargeResponse : service::bytes_to_merge(*found, wanted.resolve),
-                  .make = [&] { return merged_json(found->sources, wanted.resolve, as); }};
+                  .make = [&] { return merged_json(call, found->sources, wanted.resolve, as); }};
   body.key.add(wanted.resolve ? "resolved" : "").add(as ? to_string(*as) : "").add_sources(found->key);
   co_return co_await shared_response(context, request, http::Response::json(200, {}), std::move(body));
 }

@@ -12,6 +12,7 @@
 #include "server/api/native/routes.h"
 #include "server/service/configs/history.h"
 #include "server/service/on_worker.h"
+#include "server/service/secrets/open_secrets.h"
 
 namespace cc::api::native {
 namespace {
@@ -26,8 +27,8 @@ Task<Result<http::Response>> one_release(service::Context& context, const servic
                                          Version version) {
   CO_TRY(const auto found, co_await service::read_release(context, call, key, version));
   const ReleaseInfo& info = *found.value;
-  http::Response response =
-      json_response(200, contract::to_json(contract::ReleaseWithContent{info, found.value->content}));
+  http::Response response = json_response(
+      200, contract::to_json(contract::ReleaseWithContent{info, service::open_content(call, *found.value)}));
   mark_source(found.source, response);
   co_return response;
 }

@@ -1,0 +1,16 @@
+#include "server/api/guard_secrets.h"
+
+#include "server/api/authentication.h"
+#include "server/service/secrets/open_secrets.h"
+
+namespace cc::api {
+
+Task<> guard_secrets(service::Context& context, const http::Request& request, http::Response& response) {
+  const bool is_invalid = response.status == 400 || response.status == 413;
+  const Result<> closed =
+      co_await service::close_note(context, call_without_caller(context, request), response.release(), is_invalid);
+  if (!closed) response = http::Response::error(closed.error(), request.request_id);
+  response.header("Cache-Control", "no-store, no-transform");
+}
+
+}  // namespace cc::api
