@@ -6,6 +6,7 @@
 #pragma once
 
 #include <chrono>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <stop_token>
@@ -20,6 +21,7 @@
 #include "base/system/file.h"
 #include "model/gray_content_info.h"
 #include "model/projection_status.h"
+#include "model/sealed.h"
 #include "model/types.h"
 #include "store/state/feed/projection_feed.h"
 #include "store/state/queries/queries.h"
@@ -95,6 +97,11 @@ class Archive {
     bool all = false;  // nothing is left to compare
   };
   Result<Verified> verify(const state::FeedPosition& after, const Deadline& until);
+
+  // Calls `each` for the releases and gray contents of the primary that are encrypted, or may have encrypted values.
+  // Bytes that it changes are stored. Its first error ends that. With `complete`, it is unavailable unless the archive
+  // has all that this node has: then no older bytes are written afterwards.
+  Result<> encrypted_items(const std::function<Result<>(EncryptedItem&)>& each, bool complete, const Deadline& until);
 
   // Requests the leader to write everything again that the nodes still have. Data that only the archive has is kept.
   // Returns immediately.

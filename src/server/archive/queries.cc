@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "base/crypto/crypto.h"
 #include "server/archive/columns.h"
 #include "store/state/history_columns.h"
 
@@ -121,6 +122,40 @@ ReleasePtr query_gray_content(Connection& connection, const ConfigKey& key, Revi
   auto content = release_in_row(kArchivedGrayContents, rows[0]);
   content->gray_name = rows[0]["name"].as<std::string>();
   return content;
+}
+
+std::optional<std::vector<EncryptedItem>> query_encrypted_items(Connection& connection, EncryptedItem& last) {
+  constexpr std::size_t kRowsAtOnce = 100;
+  const std::string content = fmt::format(
+      "CASE WHEN substr(content, 1, {}) = decode('{}', 'hex') OR position(decode('{}', 'hex') IN content) > 0 "
+      "THEN encode(content, 'hex') ELSE '' END",
+      kSealedMagic.size(), to_hex(kSealedMagic), to_hex(kSealedValueBegin));
+  const std::string number = std::to_string(last.number);
+  const pqxx::result rows =
+      last.kind == EncryptedItem::Kind::release
+          ? connection.run(
+                fmt::format("SELECT key, id, {} FROM release WHERE id > $1 ORDER BY id LIMIT {}", content, kRowsAtOnce),
+                {number})
+          : connection.run(fmt::format("SELECT key, revision, {} FROM gray_content WHERE (key, revision) > "
+                                       "($1::text, $2::bigint) ORDER BY key, revision LIMIT {}",
+                                       content, kRowsAtOnce),
+                           {last.key, number});
+  if (rows.empty()) return std::nullopt;
+  std::vector<EncryptedItem> found;
+  for (const auto& row : rows) {
+    last.key = last.place = row[0].as<std::string>();
+    last.number = row[1].as<std::uint64_t>();
+    if (const std::string_view hex = row[2].c_str(); !hex.empty()) found.emplace_back(last).bytes = from_hex(hex);
+  }
+  return found;
+}
+
+void update_encrypted_item(Connection& connection, const EncryptedItem& item) {
+  const bool is_release = item.kind == EncryptedItem::Kind::release;
+  connection.run(
+      fmt::format("UPDATE {} SET content = decode($3, 'hex'), md5 = $4, sha256 = $5 WHERE key = $1 AND {} = $2",
+                  is_release ? "release" : "gray_content", is_release ? "id" : "revision"),
+      {item.key, std::to_string(item.number), to_hex(item.bytes), md5_hex(item.bytes), sha256_hex(item.bytes)});
 }
 
 std::vector<GrayContentInfo> query_gray_contents(Connection& connection, const ConfigKey& key, Version first,

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "model/gray_content_info.h"
+#include "model/sealed.h"
 #include "model/types.h"
 #include "server/archive/connection.h"
 #include "store/state/feed/projection_feed.h"
@@ -25,6 +26,11 @@ std::vector<Numbered<ReleaseInfo>> query_history(Connection& connection, const s
                                                  std::size_t limit);
 std::vector<AuditRecord> query_audit(Connection& connection, const AuditFilter& filter, std::uint64_t before,
                                      std::size_t limit);
+// The next releases or gray contents after `last` that are encrypted, or may have encrypted values. Sets `last` to the
+// last row that it has looked at, and returns nothing if there was none. `last` begins with only its kind.
+std::optional<std::vector<EncryptedItem>> query_encrypted_items(Connection& connection, EncryptedItem& last);
+// Stores the bytes of such an item, and their checksums.
+void update_encrypted_item(Connection& connection, const EncryptedItem& item);
 // Null if there is none.
 ReleasePtr query_release(Connection& connection, const ConfigKey& key, Version version);
 // The content that a gray release got in this revision; null if there is none.

@@ -1,9 +1,12 @@
-// The keys that encrypt the contents of secret configs and drafts wherever they are stored: in the log, the state,
-// snapshots, backups and the archive.
+// The keys that encrypt secret configs, drafts, access keys and hashes of passwords wherever they are stored: in the
+// log, the state, snapshots, backups and the archive (decision 0071).
 //
-// A keyring has one or more keys. The newest encrypts; the others decrypt older contents. The keyring is part of the
-// state of all nodes, and is itself encrypted ("wrapped") with a key that is derived from the setting
-// security.encryption_key. To change that setting, only the keyring is wrapped again; stored contents stay as they are.
+//   security.encryption_key ─wraps─► key ─HMAC─► data key of the voters
+//                                        └HMAC─► key of all environments ─HMAC─► data key of one environment
+//
+// The keyring is part of the state of all nodes. It has one key; after a rotation also the older ones, until the leader
+// has encrypted everything again. For each observer it has the data keys of the environments that it serves, encrypted
+// with the public key of that observer.
 //
 //   sealed content:  "\xffCCS1"  key id, 4 bytes  nonce, 24 bytes  XChaCha20-Poly1305( length, 4 bytes  MD5 SHA-256
 //                    content  zeros up to a multiple of 256 bytes )
@@ -11,11 +14,13 @@
 // The id of a key is derived from the key, so a key that is created after a restore does not get the id of a lost one.
 //
 // Each content is encrypted with its own key, which XChaCha20 derives from the nonce. The nonce is an HMAC of the
-// config's key and the content. So the same content of the same config always has the same encrypted bytes: repeated
-// requests are recognized, and an unchanged content makes no new release. Bytes that were sealed for one config cannot
-// be opened for another.
+// place (model/sealed.h) and the content. So the same content of the same config always has the same encrypted bytes:
+// repeated requests are recognized, and an unchanged content makes no new release. Bytes that were sealed for one
+// config cannot be opened for another.
 #pragma once
 
+#include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <span>
@@ -34,50 +39,105 @@ struct Opened {
   std::string md5, sha256;  // checksums of the content, lower-case hex
 };
 
-// Immutable: shared between threads.
+// Among the environments of an observer: all, also future ones.
+inline constexpr std::string_view kAllEnvironments = "*";
+
+struct Observer {
+  std::string node;
+  std::string public_key;                 // public_key_of() its own encryption key
+  std::vector<std::string> environments;  // whose data keys it gets
+  bool operator==(const Observer&) const = default;
+};
+
+// Immutable: shared between threads. That of an observer is not complete: it only decrypts what the observer serves.
 class Keyring {
  public:
+  // A keyring without keys, which decrypts nothing.
+  Keyring() = default;
   // Creates a keyring with one new key.
   static Keyring create();
-  // Returns a copy with an additional key, which encrypts from then on.
-  Keyring with_new_key() const;
-  // Returns a copy that also decrypts with the keys of `other`. The same key encrypts.
-  Keyring with_keys_of(const Keyring& other) const;
+  static constexpr std::size_t kMaxKeys = 100;
+
+  // These return changed copies. requires: is_complete()
+  Keyring with_new_key() const;                      // it encrypts from then on. requires: size() < kMaxKeys
+  Keyring with_keys_of(const Keyring& other) const;  // the same key encrypts
+  Keyring without_old_keys() const;
+  Keyring with_observers(std::vector<Observer> observers) const;
+
   std::size_t size() const { return keys_.size(); }
+  const std::string& id(std::size_t index) const { return keys_[index].id; }  // oldest first
+  std::string newest_id() const { return keys_.empty() ? "" : keys_.back().id; }
+  bool is_complete() const { return !keys_.empty() && !keys_.front().secret.empty(); }
+  bool has_retired() const { return has_retired_; }                      // without_old_keys() has ever removed one
+  const std::vector<Observer>& observers() const { return observers_; }  // empty unless it is complete
+  // Whether it has the data key of this environment.
+  bool serves(std::string_view environment) const;
+  // Whether it decrypts all that `other` does.
+  bool includes(const Keyring& other) const;
 
-  // `encryption_keys`: those of the settings; each of them can unwrap the result.
+  // Each of `encryption_keys` can unwrap the result, and each observer its part. Without observers, the same arguments
+  // give the same bytes. requires: is_complete()
   std::string wrap(std::span<const std::string> encryption_keys) const;
-  // invalid_argument, with the names of the settings, if none of the keys fits; corruption if the bytes are damaged.
+  // The complete keyring. invalid_argument, with the names of the settings, if none of the keys fits; corruption if the
+  // bytes are damaged.
   static Result<Keyring> unwrap(std::string_view wrapped, std::span<const std::string> encryption_keys);
+  // The part for the observer with this encryption key; a keyring without keys if there is none.
+  static Keyring unwrap_part(std::string_view wrapped, std::string_view encryption_key);
 
-  // `config`: the key of the config as text.
-  std::string seal(std::string_view config, std::string_view content) const;
-  // corruption if the bytes were changed, or were encrypted for another config or with an unknown key.
-  Result<Opened> open(std::string_view config, std::string_view sealed) const;
+  // `place`: see model/sealed.h. Encrypted values in the content get the newest key, too. Without the data key, the
+  // result cannot be decrypted.
+  std::string seal(std::string_view place, std::string_view content) const;
+  // corruption if the bytes were changed, or were encrypted for another place or with an unknown key.
+  // not_served() at an observer that lacks the data key.
+  Result<Opened> open(std::string_view place, std::string_view sealed) const;
 
-  // Encrypts a value for a document (src/store/sealing/sealed_values_in_text.h). `scope`: where it may be used. The
-  // result is different each time.
+  // Encrypts a value for a document (src/store/sealing/sealed_values_in_text.h). `scope`: "environment/application".
+  // The result is different each time.
   std::string seal_value(std::string_view scope, std::string_view value) const;
   std::optional<std::string> open_value(std::string_view scope, std::string_view sealed) const;
+  // The same value under the newest key. Equal bytes give equal results, so equal documents stay equal. Nothing if it
+  // has that key already, or cannot be decrypted.
+  std::optional<std::string> renew_value(std::string_view scope, std::string_view sealed) const;
+
+  // The stored bytes of an item with the newest key, in the same length. Nothing if they need no older key.
+  Result<std::optional<std::string>> renew(const EncryptedItem& item) const;
+  // The id of the key of an encrypted item, or one for each value of a document that it can decrypt.
+  std::vector<std::string> ids_needed_by(const EncryptedItem& item) const;
 
  private:
-  explicit Keyring(std::vector<std::string> keys);
-  const std::string* find_key(std::string_view id) const;  // nullptr if it is missing
+  struct Key {
+    std::string id;
+    std::string secret;                                         // empty in the keyring of an observer
+    std::string of_all_environments;                            // empty in that of an observer that serves only some
+    std::map<std::string, std::string, std::less<>> data_keys;  // the others, by environment or kVotersOnly
+    bool operator==(const Key&) const = default;
 
-  std::vector<std::string> keys_;  // 32 bytes each, oldest first
-  std::vector<std::string> ids_;   // of keys_, in the same order
+    static Key from(std::string secret);
+    std::string data_key(std::string_view place) const;  // empty if it is missing
+  };
+  const Key* find_key(std::string_view id) const;  // nullptr if it is missing
+  std::string seal_value(std::string_view scope, std::string_view value, const std::string& nonce) const;
+  std::string part_for(const Observer& observer) const;
+
+  std::vector<Key> keys_;  // oldest first
+  std::vector<Observer> observers_;
+  bool has_retired_ = false;
 };
 using KeyringPtr = std::shared_ptr<const Keyring>;
 
-// An id to compare the encryption keys of two nodes, which reveals nothing about the key.
-std::string id_of(std::string_view encryption_key);
-// Whether this encryption key can unwrap a keyring.
+// In hex. Nodes tell it to each other: to compare their encryption keys, and to encrypt the part of an observer.
+std::string public_key_of(std::string_view encryption_key);
+// Whether no other encryption key than this one can unwrap the complete keyring.
+bool is_wrapped_only_by(std::string_view wrapped, std::string_view encryption_key);
+// Whether this encryption key can unwrap the complete keyring.
 bool can_unwrap(std::string_view wrapped, std::string_view encryption_key);
-// The number of encryption keys that can unwrap a keyring.
-std::size_t count_wraps(std::string_view wrapped);
+
+// The error for a secret of an environment that this node does not serve.
+Error not_served(std::string_view place);
 
 // A release with decrypted content, and Release::with_values. A release that is not sealed is returned unchanged; a
-// sealed one without a keyring is an error.
+// sealed one without a keyring is an error. If the keyring does not serve its environment, a secret content stays
+// is_sealed(), and so is the content of Release::with_values: their readers get not_served().
 Result<ReleasePtr> open_release(const Keyring* keyring, ReleasePtr release);
 Result<Draft> open_draft(const Keyring* keyring, Draft draft);
 

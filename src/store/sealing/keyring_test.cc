@@ -103,7 +103,8 @@ TEST(Keyring, GivesAnObserverOnlyTheDataKeysOfItsEnvironments) {
   for (const std::string& place : {place_of_password("admin"), place_of_access_key("ck_1", "dev", false),
                                    place_of_receiver("chat", "address"), std::string(kPlaceOfGuard)})
     EXPECT_FALSE(opens("key of some", place) || opens("key of all", place)) << place;
-  EXPECT_FALSE(Keyring::unwrap_part(wrapped, "key of some").open_value("prod/shop", voters.seal_value("prod/shop", "x")));
+  EXPECT_FALSE(
+      Keyring::unwrap_part(wrapped, "key of some").open_value("prod/shop", voters.seal_value("prod/shop", "x")));
 }
 
 TEST(Keyring, RenewsContentsAndTheirValuesSoThatTheOldKeyCanGo) {

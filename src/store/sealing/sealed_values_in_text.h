@@ -8,8 +8,10 @@
 // messages never depend on the value: otherwise a user without permission could find it out.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "base/result.h"
 #include "model/types.h"
@@ -39,6 +41,12 @@ Result<> check_values(const Keyring& keyring, const ConfigKey& place, Format for
 // text. Values that cannot be decrypted are not replaced.
 std::string move_values(const Keyring& keyring, const ConfigKey& from, std::string_view content, const ConfigKey& to,
                         std::string_view before);
+
+// The content with Keyring::renew_value() for each value. Nothing if none has changed. `scope`:
+// "environment/application".
+std::optional<std::string> renew_values(const Keyring& keyring, std::string_view scope, std::string_view content);
+// The id of the key of each value that can be decrypted.
+std::vector<std::string> key_ids_of_values(const Keyring& keyring, std::string_view scope, std::string_view content);
 
 // A document that passes check_format().
 struct Document {

@@ -17,6 +17,7 @@
 
 #include "base/crypto/crypto.h"
 #include "base/text/text.h"
+#include "model/sealed.h"
 #include "server/node/backup/errors.h"
 #include "server/node/backup/scheduled_backups.h"
 #include "server/node/damaged_state.h"
@@ -62,6 +63,7 @@ Result<std::string> key_to_seal_with(const Settings& settings, bool sealed) {
 Result<> keep_key(const Settings& settings) {
   const Path file = settings.data_dir / "secrets" / "encryption_key";
   const std::string& key = settings.security.encryption_key;
+  if (!settings.vault.url.empty()) return {};  // the key must not be on a disk
   if (key.empty() || settings.production() || !settings.raft.secret.empty() || is_there(file)) return {};
   TRYV(make_directories(file.parent_path(), 0700));
   return write_file(file, key + "\n", 0600);
@@ -73,48 +75,22 @@ Result<std::vector<std::string>> current_and_previous_keys(Settings settings) {
   return encryption_keys(settings);
 }
 
-// Differs from the scopes of values in configs.
-constexpr std::string_view kPasswordHashScope = "password hash of a comparison";
-
-Result<> seal_password_hashes(const Settings& settings, state::LaterAccess& access) {
-  if (std::ranges::all_of(access.users, [](const auto& user) { return user.second.password_hash.empty(); })) return {};
-  TRY(const auto keys, current_and_previous_keys(settings));
-  TRY(const auto keyring, sealing::Keyring::unwrap(access.keyring, keys));
-  for (auto& [name, user] : access.users) {
-    if (!user.password_hash.empty()) user.password_hash = keyring.seal_value(kPasswordHashScope, user.password_hash);
-  }
-  return {};
-}
-
-Result<> open_password_hashes(const sealing::Keyring& keyring, state::LaterAccess& access) {
-  for (auto& [name, user] : access.users) {
-    if (user.password_hash.empty()) continue;
-    auto hash = keyring.open_value(kPasswordHashScope, user.password_hash);
-    if (!hash) return fail(errors::BackupComparisonDamaged{});
-    user.password_hash = *std::move(hash);
-  }
-  return {};
-}
-
-// Prepares the keyring of the later state for the state of the backup, and decrypts the password hashes of a given
-// comparison.
-Result<> open_later_access(const std::vector<std::string>& keys, const Path& restored, state::RestoreOptions& options) {
-  state::LaterAccess& access = options.since.access;
+// Adds the keys of the backup to the keyring of the later state, which may have retired them. The leader then retires
+// them again.
+Result<> join_keyrings(const std::vector<std::string>& keys, const Path& restored, state::LaterAccess& access) {
   if (access.keyring.empty()) return {};
   const auto later = sealing::Keyring::unwrap(access.keyring, keys);
   if (!later) {
     return fail(later.error().code, errors::RestoreWouldLoseKeys{});
   }
-  if (options.seen == state::RestoreOptions::Seen::since) TRYV(open_password_hashes(*later, access));
-  // The later keyring lacks keys of the backup only if an older backup was restored in between.
   TRY(const std::string wrapped, state::keyring_in(restored));
+  if (key_ids_in(access.keyring).contains(key_ids_in(wrapped))) return {};
   const auto earlier = sealing::Keyring::unwrap(wrapped, keys);
-  if (!earlier) return {};
-  const sealing::Keyring all = later->with_keys_of(*earlier);
-  if (all.size() == later->size()) return {};
+  if (!earlier) return fail(errors::RestoreNeedsPreviousKey{});
   std::vector<std::string> fitting = keys;
   std::erase_if(fitting, [&](const std::string& key) { return !sealing::can_unwrap(access.keyring, key); });
-  access.keyring = all.wrap(fitting);
+  // Without the parts of observers, which would differ between the nodes. The leader adds them again.
+  access.keyring = later->with_keys_of(*earlier).with_observers({}).wrap(fitting);
   return {};
 }
 
@@ -150,12 +126,12 @@ bool is_restored_as_single_node(const Settings& settings) {
 }
 
 // Without a matching key the node could not start. `keys`: those of the node; the first is empty if the node will
-// generate it.
-Result<> check_keyring(const std::vector<std::string>& keys, const Path& state) {
+// generate it. Returns whether the keyring was dropped, and the passwords with it.
+Result<bool> check_keyring(const std::vector<std::string>& keys, const Path& state) {
   TRY(const std::string wrapped, state::keyring_in(state));
-  if (wrapped.empty() || sealing::Keyring::unwrap(wrapped, keys)) return {};
+  if (wrapped.empty() || sealing::Keyring::unwrap(wrapped, keys)) return false;
   TRY(const bool unused, state::drop_unused_keyring(state));
-  if (unused) return {};
+  if (unused) return true;
   return fail(errors::RestoreNeedsPreviousKey{});
 }
 
@@ -186,9 +162,9 @@ Result<Restored> build(const Settings& settings, const Restore& how, const Path&
       options.since = *std::move(since);
     }
   }
-  TRYV(open_later_access(keys, state, options));
+  TRYV(join_keyrings(keys, state, options.since.access));
   TRY(out.position, state::restore_state(state, options));
-  TRYV(check_keyring(keys, state));
+  TRY(out.lacks_passwords, check_keyring(keys, state));
   TRY(auto peers, parse_peers(settings.raft.peers, settings.raft.node_id));
   const consensus::Index index = out.position.applied;
   // No term of the log before was as high as its entries were many, and none of its entries were so many.
@@ -256,9 +232,7 @@ Result<state::ChangesSince> changed_since_backup(const Settings& settings, const
   TRY(const Path state, state_of(settings));
   TRY(const std::string key, key_of_backup(settings, backup));
   TRY(const backup::Manifest manifest, backup::manifest_of(backup, key));
-  TRY(state::ChangesSince since, state::changed_since(state, manifest.contents.position, clock.wall()));
-  TRYV(seal_password_hashes(settings, since.access));
-  return since;
+  return state::changed_since(state, manifest.contents.position, clock.wall());
 }
 
 KnownToRestore known_to_restore(const Settings& settings, const Restore& how, const backup::Manifest& manifest) {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 
 #include "base/async/task.h"
 #include "base/result.h"
@@ -16,11 +17,12 @@ Error no_encryption_yet();
 
 // Both require the permission `operate`.
 Task<Result<contract::EncryptionStatus>> encryption_status(Context& context, const Call& call);
-// Adds a new key for encryption. Afterwards only this node's security.encryption_key decrypts the keyring.
+// Adds a new key for encryption. Afterwards only this node's security.encryption_key decrypts the keyring. The leader
+// then encrypts everything again, and retires the older keys: server/node/leader/maintain_keyring.h.
 Task<Result<PutResult<contract::EncryptionStatus>>> rotate_encryption(Context& context, const Call& call);
 
-// The secret that encrypts new access keys: security.encryption_key. While it is being changed, this is its previous
-// value until the rotation, because some nodes may not have the new one yet.
-Task<Result<std::string>> secret_for_access_keys(Context& context, const Call& call);
+// The hash of a password or the text of an access key, as it is stored. `place`: see model/sealed.h. Without a keyring
+// it stays as it is, and the log refuses it.
+std::string seal_credential(const Context& context, std::string_view place, std::string_view text);
 
 }  // namespace cc::service

@@ -1,0 +1,41 @@
+// What each node does about its own keys: a voter stops if it cannot decrypt the keyring, and every node removes
+// retired keys from its files.
+#pragma once
+
+#include <mutex>
+#include <stop_token>
+#include <string>
+
+#include "base/clock.h"
+#include "base/result.h"
+#include "base/system/file.h"
+#include "server/node/state_machine.h"
+#include "store/consensus/log.h"
+
+namespace cc::node {
+
+class OwnKeys {
+ public:
+  // The arguments must outlive it.
+  OwnKeys(Path data_dir, const StateMachine& machine, consensus::Log& log, const Clock& clock);
+
+  // invalid_argument if this node is a member that votes or will vote, and lacks keys.
+  Result<> check_voter() const;
+  // Whether the log, a snapshot or SQLite's write-ahead log may still have a keyring with retired keys. Thread-safe.
+  bool has_retired_keys() const;
+  // Does both until a stop is requested, or check_voter() fails on a node that is not stale.
+  Result<> run(const std::stop_token& stop);
+
+ private:
+  Result<> remove_old_log(const std::stop_token& stop);
+  Result<> snapshot_after_two_entries(const std::stop_token& stop);
+
+  const Path data_dir_;
+  const StateMachine& machine_;
+  consensus::Log& log_;
+  const Clock& clock_;
+  mutable std::mutex mutex_;
+  std::string only_key_;  // the files have no older key than this one: its id in hex. Guarded by mutex_
+};
+
+}  // namespace cc::node

@@ -1,0 +1,95 @@
+"""With all files and settings of an observer, only the secrets of its environments are opened: decision 0071."""
+
+import pytest
+
+from client import Client, config
+from encryption import bytes_of, data_keys, decrypts, retired, rows_of, wraps_of
+from group import SECRETS
+from node import wait_until
+from test_apollo import signature
+from test_observers import add_observer
+
+SERVED, OTHER = "dev/shop/default/application.properties", "prod/shop/default/application.properties"
+VALUES = "prod/cart/default/application.properties"
+
+
+@pytest.fixture
+def group(make_group):
+    """Voter 1, and observer 2 for `dev`. The observer asks for more in its own settings."""
+    group = make_group(1, raft_secret=SECRETS["raft_secret"], raft_observer_environments="2=dev; 3=*")
+    admin = group.client(1)
+    admin.publish(SERVED, b"password=served-horse\n", secret="true")
+    admin.publish(OTHER, b"password=other-horse\n", secret="true")
+    value = admin.post("/v1/seal/prod/cart", b"other-horse", expect=200).json()["sealed"]
+    admin.publish(VALUES, f"password={value}\n")
+    own = {"security_jwt_secret": None, "security_encryption_key": None, "raft_observer_environments": "2=*"}
+    add_observer(group, 2, raft_join_as="observer", **own)
+    return group
+
+
+def create_key(group, **scope):
+    key = group.client(1).post("/v1/keys", scope, expect=201).json()
+    group.client(2).get("/v1/whoami", query={"consistency": "strong"}, expect=200)
+    return key
+
+
+def opened_places(site):
+    """The places of all ciphertexts that the keys of the observer decrypt."""
+    site.stop()
+    keys = data_keys(site, (site.data / "secrets/encryption_key").read_text().strip())
+    items = rows_of(
+        site,
+        "SELECT key, content FROM release JOIN config ON number = config WHERE secret "
+        "UNION SELECT './password/' || name, password_hash FROM user "
+        "UNION SELECT iif(role = 'viewer', environment, '.') || '/' || id, sealed FROM access_key",
+    )
+    site.start()
+    return {place for place, sealed in items if decrypts(keys, place, sealed)}
+
+
+def test_files_of_an_observer_open_only_what_it_serves(group):
+    served = create_key(group, application="shop", environment="dev")
+    others = [
+        create_key(group, application="shop", environment="prod"),
+        create_key(group, application="shop"),
+        create_key(group, application="shop", environment="dev", role="publisher"),
+    ]
+    assert opened_places(group[2]) == {SERVED, f"dev/{served['id']}"}
+    kept = bytes_of(group[2])
+    for secret in ("other-horse", "$argon2", SECRETS["security_encryption_key"], *(key["key"] for key in others)):
+        assert secret.encode() not in kept
+    target = "/apollo/dev/configs/shop/default/application"
+    signed = Client(group[2], checked=False).get(target, headers=signature(served["key"], target), expect=200)
+    assert "served-horse" in signed.text
+    assert group.client(1).get("/v1/encryption", expect=200).json()["observers"] == [
+        {"node": 2, "environments": ["dev"], "has_key_of_voters": False}
+    ]
+
+
+def test_each_protocol_says_that_a_secret_is_not_served(group):
+    for application, key in (("shop", OTHER), ("cart", VALUES)):
+        token = create_key(group, application=application, environment="prod")["key"]
+        for client in (Client(group[2], token, checked=False), Client(group[2], group.token, checked=False)):
+            for path in (
+                config(key),
+                config(key) + "?version=1",
+                "/v1/kv/" + key,
+                f"/v1/kv/prod/{application}?recurse",
+                f"/apollo/prod/configs/{application}/default/application",
+                f"/spring/prod/{application}/default",
+            ):
+                assert "does not serve the environment prod" in client.get(path, expect=403).text, path
+
+
+def test_an_observer_follows_a_rotation_and_the_setting_of_the_voters(group):
+    voter, site = group
+    old_parts = [box for *_, box in wait_until(lambda: len(wraps := wraps_of(voter)) == 2 and wraps, "it has a part")]
+    voter.restart(raft_observer_environments="2=prod")
+    wait_until(lambda: group.client(2).get(config(OTHER)).status == 200, "the site serves prod")
+    group.client(1).post("/v1/encryption/rotate", expect=200)
+    retired(group.client(1))
+    wait_until(lambda: "removed the retired keys" in site.log(), "the site has removed the old keys")
+    assert group.client(2).read(VALUES).text == "password=other-horse\n"
+    group.client(2).get(config(SERVED), expect=403)
+    assert opened_places(site) == {OTHER}
+    assert not any(part in bytes_of(node) for part in old_parts for node in group)

@@ -1,0 +1,78 @@
+"""After a rotation nothing needs the old key: decision 0071."""
+
+import base64
+import re
+
+import change_requests
+from client import Client, config, draft, log_in
+from command import Command
+from encryption import MAGIC, bytes_of, retired, rows_of, wraps_of
+from test_apollo import signature
+
+OLD, NEW = "the first encryption key, long enough for it", "the second encryption key, which is as long"
+SECRET, VALUES = "dev/shop/default/password.txt", "dev/shop/default/application.properties"
+PADDING = "".join(f"key{number}=a value that compresses well\n" for number in range(60))
+HOOK = "https://hooks.example.org/with-a-token"
+
+
+def fill(admin):
+    """One of each kind of encrypted item. Returns an encrypted value, a change request and an access key."""
+    value = admin.post("/v1/seal/dev/shop", b"correct-horse", expect=200).json()["sealed"]
+    for version in (1, 2):
+        admin.publish(SECRET, f"{version} {value}", secret="true")
+        admin.publish(VALUES, f"{PADDING}version={version}\npassword={value}\n")
+    admin.put(draft(SECRET), f"draft {value}".encode(), expect=200)
+    steps = {"percents": [50, 100], "every": "1h", "webhook": HOOK}
+    for key, content in ((SECRET, "gray"), (VALUES, f"password={value}\n")):
+        body = {"content": content, "percent": 10, "steps": steps}
+        admin.put("/v1/gray/" + key, body, query={"gray": "canary"}, expect=201)
+    request = change_requests.open_request(admin, "dev/shop/default/new.txt", "proposed\n", secret=True)
+    change_requests.review(admin, request, "comment", text="why?", key="dev/shop/default/new.txt", line=1)
+    subscription = {"environment": "prod", "form": "webhook", "address": HOOK, "secret": "signs the messages"}
+    admin.put("/v1/notifications/subscriptions/team", subscription, expect=201)
+    return value, request, admin.post("/v1/keys", {"application": "shop", "environment": "dev"}, expect=201).json()
+
+
+def stored_cells(node):
+    tables = [name for (name,) in rows_of(node, "SELECT name FROM sqlite_schema WHERE type = 'table'")]
+    cells = [cell for table in tables for row in rows_of(node, f"SELECT * FROM {table}") for cell in row]
+    return [cell.encode() if isinstance(cell, str) else cell for cell in cells if isinstance(cell, str | bytes)]
+
+
+def test_nothing_needs_the_old_key_after_a_rotation(make_node, tmp_path):
+    node = make_node(security_encryption_key=OLD)
+    admin = log_in(node)
+    value, request, access_key = fill(admin)
+    (before,) = admin.get("/v1/encryption", expect=200).json()["uses"]
+    assert (before["contents"], before["values"], before["credentials"]) == (8, 4, 6)
+    shown = change_requests.read(admin, request)
+    ((*_, old_keyring),) = wraps_of(node)
+    assert old_keyring in bytes_of(node)
+
+    node.restart(security_encryption_key=NEW, security_previous_encryption_key=OLD)
+    admin = log_in(node)
+    told = Command(tmp_path / "home", node, CONFIG_CENTER_TOKEN=admin.token)("cluster", "encryption", "rotate", "--yes")
+    assert "nothing needs an old key" in told.stdout
+    (after,) = retired(admin)["uses"]
+    assert after["id"] != before["id"] and after == before | {"id": after["id"]}
+    assert old_keyring not in bytes_of(node), "the old encryption key opens nothing in the files"
+    old_id = bytes.fromhex(before["id"])
+    marks = (MAGIC + old_id, base64.urlsafe_b64encode(MAGIC + old_id), value.encode())
+    assert not [cell for cell in stored_cells(node) if any(mark in cell for mark in marks)], "also in future tables"
+    assert "before a rotation" in admin.put(config(VALUES), f"password={value}\n".encode(), expect=400).error[1]
+    (renewed,) = re.findall(r"SEALED\(.*\)", admin.get(config(VALUES), headers={"X-Config-Values": "sealed"}).text)
+    assert renewed != value and admin.publish(VALUES, admin.read(VALUES).body)["unchanged"]
+
+    del node.settings["security_previous_encryption_key"]
+    node.restart()
+    admin = log_in(node)
+    assert retired(admin)["uses"] == [after]
+    assert admin.read(SECRET, version=1).text == "1 correct-horse"
+    assert admin.read(VALUES, version=1).text.endswith("version=1\npassword=correct-horse\n")
+    assert renewed in admin.get(draft(SECRET), expect=200).text
+    assert change_requests.read(admin, request) == shown
+    change_requests.publish(admin, request)
+    admin.post("/v1/gray/" + SECRET, {}, query={"gray": "canary"}, expect=200)
+    assert admin.read(SECRET).text == "gray"
+    target = "/apollo/dev/configs/shop/default/application"
+    Client(node, checked=False).get(target, headers=signature(access_key["key"], target), expect=200)
