@@ -150,7 +150,7 @@ def measure_one_user(folder, options):
         loaded = slowest_reads()
         secret = f"dev/reader/default/secret{number}.txt"
         admin.publish(secret, "a secret", secret="true")
-        admin.get(config(secret), query={"reveal": "true"}, expect=200)
+        admin.get(config(secret), expect=200)
         secrets.add(secret)
         stop.set()
         statuses = results.get()

@@ -104,8 +104,8 @@ def expensive_changes():
     return {
         "publish of small YAML": ("PUT", f"/v1/configs/{FOLDER}published.yaml", small),
         "publish of aliases": ("PUT", f"/v1/configs/{FOLDER}published.yaml", aliases(5)),
-        "check of aliases": ("POST", f"/v1/check/{FOLDER}checked.yaml", aliases(5)),
-        "check of 1 MB": ("POST", f"/v1/check/{FOLDER}checked.yaml", large),
+        "check of aliases": ("POST", "/v1/check", json.dumps({"key": FOLDER + "a.yaml", "content": aliases(5)})),
+        "check of 1 MB": ("POST", "/v1/check", json.dumps({"key": FOLDER + "a.yaml", "content": large})),
     }
 
 

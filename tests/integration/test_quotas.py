@@ -25,7 +25,7 @@ def test_keys_share_the_rate_limit_of_their_application(make_node):
 
 def test_document_that_becomes_too_large_is_refused(admin, key):
     assert "as flat keys" in admin.put(config(key), aliases(6), expect=400).error[1]
-    checked = admin.post(f"/v1/check/{key}", aliases(6), expect=200).json()
+    checked = admin.post("/v1/check", {"key": key, "content": aliases(6)}, expect=200).json()
     assert "as flat keys" in json.dumps(checked["problems"])
     admin.publish(key, aliases(3))
 

@@ -67,7 +67,8 @@ bool is_json_with_comments(std::string_view content) {
 namespace {
 
 // The checker is a parameter, so that config-center-agent links only that of YAML.
-Result<> check_content(std::string_view content, const std::function<SyntaxResult(std::string_view, FlatSize&)>& check_body) {
+Result<> check_content(std::string_view content,
+                       const std::function<SyntaxResult(std::string_view, FlatSize&)>& check_body) {
   const std::size_t mark = content.starts_with(kByteOrderMark) ? kByteOrderMark.size() : 0;
   const std::string_view body = content.substr(mark);
   SyntaxResult verdict;
@@ -92,7 +93,8 @@ Result<> check_content(std::string_view content, const std::function<SyntaxResul
 }  // namespace
 
 Result<> check_format(Format format, std::string_view content) {
-  return check_content(content, [&](std::string_view body, FlatSize& flat) { return check_syntax(format, body, flat); });
+  return check_content(content,
+                       [&](std::string_view body, FlatSize& flat) { return check_syntax(format, body, flat); });
 }
 
 Result<> visit_yaml(std::string_view content, YamlVisitor& nodes) {

@@ -95,7 +95,7 @@ class Keys {
     return add_value(closed);
   }
 
-  std::vector<Collection> collections_;                                 // the open ones
+  std::vector<Collection> collections_;                                // the open ones
   std::vector<std::map<std::string, std::size_t, std::less<>>> open_;  // per object: key → its number
   std::string key_;
   std::size_t count_ = 0;

@@ -366,7 +366,8 @@ Phrase clearer(const std::string& reason) {
 }
 
 // `blanks`: see Feed.
-SyntaxResult check_nodes(std::string_view content, FlatSize& flat, YamlVisitor* nodes, const std::vector<std::size_t>& blanks) {
+SyntaxResult check_nodes(std::string_view content, FlatSize& flat, YamlVisitor* nodes,
+                         const std::vector<std::size_t>& blanks) {
   try {
     Checker checker(content, nodes);
     Feed feed(content, checker, blanks);

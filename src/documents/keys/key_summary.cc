@@ -29,7 +29,8 @@ std::size_t bytes_of_changes(const std::vector<ChangedKey>& changes) {
 
 void KeySummarizer::add(Format old_format, std::string_view before, Format new_format, std::string_view after) {
   const std::uint64_t limit = bytes_ > kMaxSummarizedBytes ? 0 : kLargestSummarized;
-  const std::uint64_t old_cost = parsing_cost(old_format, before, limit), new_cost = parsing_cost(new_format, after, limit);
+  const std::uint64_t old_cost = parsing_cost(old_format, before, limit),
+                      new_cost = parsing_cost(new_format, after, limit);
   if (std::max(old_cost, new_cost) > limit) {
     add_other();
     return;

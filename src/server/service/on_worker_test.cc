@@ -96,10 +96,10 @@ TEST_F(OnWorker, EndsAWaitingRequestAtItsDeadline) {
 TEST_F(OnWorker, GivesAllKeysOfAnOwnerOneShare) {
   std::vector<Call> by_keys(2, call);
   for (Call& each : by_keys) {
-    each.caller = std::make_shared<const identity::Caller>(
-        identity::Caller{.kind = identity::Caller::Kind::access_key,
-                         .name = "key:" + std::to_string(occupants.size()),
-                         .key_owner = identity::Owner::of_user("ann")});
+    each.caller =
+        std::make_shared<const identity::Caller>(identity::Caller{.kind = identity::Caller::Kind::access_key,
+                                                                  .name = "key:" + std::to_string(occupants.size()),
+                                                                  .key_owner = identity::Owner::of_user("ann")});
     occupants.push_back(node.start(on_worker(node.context(), each, Work::parse, [this](const Deadline&) -> Result<int> {
       held.wait();
       return 0;

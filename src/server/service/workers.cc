@@ -1,8 +1,9 @@
 #include "server/service/workers.h"
 
+#include <system_error>
+
 #include <algorithm>
 #include <optional>
-#include <system_error>
 #include <thread>
 
 #include <boost/asio/associated_executor.hpp>
@@ -74,7 +75,7 @@ Workers::Workers() {
 }
 
 Task<> Workers::run(Work kind, identity::Owner owner, std::function<void()> work, std::stop_token stop,
-                        bool has_waited) {
+                    bool has_waited) {
   const auto job = std::make_shared<Job>();
   job->key = ShareKey(kind, std::move(owner));
   job->has_waited = has_waited;

@@ -54,8 +54,7 @@ PossibleSigners possible_signers(const service::Context& context, const http::Re
   return {.keys = std::move(keys), .is_open = is_open};
 }
 
-const AccessKey* find_signer(const http::Request& request,
-                             std::span<const AccessKey* const> keys, Wall now) {
+const AccessKey* find_signer(const http::Request& request, std::span<const AccessKey* const> keys, Wall now) {
   if (keys.empty()) return nullptr;
   const std::string_view authorization = request.header("Authorization");
   const auto targets = signed_targets(request, request.route.starts_with("/apollo/{") ? 2 : 0);
@@ -85,10 +84,13 @@ Result<service::SessionPtr> session_of_signer(service::Context& context, const h
 }  // namespace
 
 std::optional<Result<service::SessionPtr>> session_of_client(service::Context& context, const http::Request& request,
-                                                             std::string_view environment, std::string_view application) {
+                                                             std::string_view environment,
+                                                             std::string_view application) {
   const std::string_view authorization = request.header("Authorization");
   if (authorization.starts_with(kBearer)) {
-    return call_of(context, request, authorization).transform([](service::Call call) { return std::move(call.session); });
+    return call_of(context, request, authorization).transform([](service::Call call) {
+      return std::move(call.session);
+    });
   }
   const Wall now = context.clock.wall();
   const PossibleSigners possible = possible_signers(context, request, environment, application, now);
@@ -105,10 +107,10 @@ Task<Result<service::SessionPtr>> search_session_of_client(service::Context& con
   const PossibleSigners possible = possible_signers(context, request, environment, application, now);
   const service::Call stranger = call_without_caller(context, request);
   const AccessKey* signer = nullptr;
-  CO_TRYV(co_await service::run_on_worker(context, stranger, service::Work::check, [&](const Deadline&) {
-    signer = find_signer(request, possible.keys, now);
-  }));
-  co_return session_of_signer(context, request, signer, possible.is_open, environment, application, context.clock.wall());
+  CO_TRYV(co_await service::run_on_worker(context, stranger, service::Work::check,
+                                          [&](const Deadline&) { signer = find_signer(request, possible.keys, now); }));
+  co_return session_of_signer(context, request, signer, possible.is_open, environment, application,
+                              context.clock.wall());
 }
 
 Result<service::Call> call_of_client(service::Context& context, const http::Request& request,

@@ -21,7 +21,8 @@ namespace cc::api::apollo {
 // A signature does not name its key, so each key must be tried. This tries the few most likely ones. If there are more,
 // it returns nothing: then await search_session_of_client().
 std::optional<Result<service::SessionPtr>> session_of_client(service::Context& context, const http::Request& request,
-                                                             std::string_view environment, std::string_view application);
+                                                             std::string_view environment,
+                                                             std::string_view application);
 // The same with all keys, on a worker, and on the share of the client's address.
 Task<Result<service::SessionPtr>> search_session_of_client(service::Context& context, const http::Request& request,
                                                            std::string environment, std::string application);

@@ -170,9 +170,7 @@ class FuzzyWatches::Watch : public std::enable_shared_from_this<Watch> {
     return {};
   }
 
-  void remove(const std::string& name) {
-    memory_.remove(known_.erase(name) * service::WatchMemory::of(name));
-  }
+  void remove(const std::string& name) { memory_.remove(known_.erase(name) * service::WatchMemory::of(name)); }
 
   void push_sync(std::string_view pattern, std::string_view type, json::array contexts, std::size_t batch,
                  std::size_t batches) {
@@ -198,7 +196,7 @@ class FuzzyWatches::Watch : public std::enable_shared_from_this<Watch> {
   const service::SessionPtr session_;
   const Selection selection_;
   view::Interest interest_;
-  GroupKeys known_;        // by the client
+  GroupKeys known_;  // by the client
   service::WatchMemory::Use memory_{context_.watch_memory};
   std::size_t pushes_ = 0;
   bool has_lost_a_push_ = false;

@@ -68,7 +68,11 @@ constexpr std::string_view kGoElsewhere = R"({"headers":{},"requestId":"0","modu
 // --- Subscriber ---
 
 Subscriber::Subscriber(Subscriptions& all, grpc::Peer& peer, InstanceIdentity who)
-    : all_(all), peer_(peer), who_(std::move(who)), memory_(all.context_.watch_memory), heard_(all.context_.clock.now()) {
+    : all_(all),
+      peer_(peer),
+      who_(std::move(who)),
+      memory_(all.context_.watch_memory),
+      heard_(all.context_.clock.now()) {
   leaves_ = heard_ + (all.is_leaving_ ? Mono::duration(kLeavesWithin) : kStays + spread(this, kStays));
   all_.subscribers_.push_back(*this);
   if (++all_.clients_ == 1) all_.schedule(kOften);

@@ -46,18 +46,19 @@ InstanceSender instance_sender_of(const Context& context, const Requester& reque
   const IpAddress& own = requester.who.address;
   const bool is_named = !requester.name.empty() && !parse_ip(requester.name);
   const bool is_anonymous = requester.caller.kind == identity::Caller::Kind::anonymous;
-  InstanceSender sender{.member = is_named             ? std::string(requester.name.substr(0, kLongestName))
-                                  : own != IpAddress{} ? cc::to_string(own)
-                                                       : std::string(requester.address),
-                        .owner = is_anonymous ? "network " + identity::network_of(requester.address) : requester.caller.name,
-                        .quota_owner = requester.caller.owner(requester.address),
-                        .has_name = !requester.name.empty(),
-                        .traits = {.protocol = std::string(requester.protocol),
-                                   .client = std::string(requester.user_agent.substr(0, kLongestName)),
-                                   .is_anonymous = is_anonymous,
-                                   .reads_folders = requester.reads_folders,
-                                   .names = names_to_remember(*context.mappings, requester.names)},
-                        .who = requester.who};
+  InstanceSender sender{
+      .member = is_named             ? std::string(requester.name.substr(0, kLongestName))
+                : own != IpAddress{} ? cc::to_string(own)
+                                     : std::string(requester.address),
+      .owner = is_anonymous ? "network " + identity::network_of(requester.address) : requester.caller.name,
+      .quota_owner = requester.caller.owner(requester.address),
+      .has_name = !requester.name.empty(),
+      .traits = {.protocol = std::string(requester.protocol),
+                 .client = std::string(requester.user_agent.substr(0, kLongestName)),
+                 .is_anonymous = is_anonymous,
+                 .reads_folders = requester.reads_folders,
+                 .names = names_to_remember(*context.mappings, requester.names)},
+      .who = requester.who};
   sender.traits.application = application_of_credential(requester.caller);
   if (requester.waits_without_address && requester.name.empty()) {
     if (const auto connection = parse_ip(requester.address); connection && *connection != own)

@@ -324,7 +324,10 @@ void Instances::note_read(const InstanceSender& sender, std::string_view key, co
   record.has_read = true;
   table_->hold_content(record, content, now.time);
   if (sender.traits.waits_from.empty() || record.waiter_since != Wall{}) return;
-  InstanceSender proxy{.member = sender.traits.waits_from, .owner = sender.owner, .quota_owner = sender.quota_owner, .traits = sender.traits};
+  InstanceSender proxy{.member = sender.traits.waits_from,
+                       .owner = sender.owner,
+                       .quota_owner = sender.quota_owner,
+                       .traits = sender.traits};
   proxy.traits.waits_from.clear();
   Entry& of_proxy = table_->touch(position_of(key, proxy.member, proxy.owner), proxy, RecordDetail::report, now);
   of_proxy.record.is_proxy = true;

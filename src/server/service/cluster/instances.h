@@ -28,7 +28,7 @@ namespace cc::service {
 
 // An instance, as one request shows it.
 struct InstanceSender {
-  std::string member;  // Instance::member_name()
+  std::string member;   // Instance::member_name()
   std::string owner{};  // its user or access key, or without a login its network: no other one changes its records
   identity::Owner quota_owner{};  // whose share of the table it uses
   bool has_name = false;

@@ -345,8 +345,9 @@ TEST_F(InstanceAtThreeNodes, IsNotTouchedByAnotherCredential) {
 TEST_F(InstanceAtThreeNodes, TakesRoomFromTheOwnerThatHasMostEvenIfItWaits) {
   Instances small(4);
   const auto add = [&](const char* owner, const std::string& name) {
-    return small.note_question({.member = name, .owner = "key:" + name, .quota_owner = identity::Owner::of_user(owner), .has_name = true}, published.get(), {.after = 10},
-                               next());
+    return small.note_question(
+        {.member = name, .owner = "key:" + name, .quota_owner = identity::Owner::of_user(owner), .has_name = true},
+        published.get(), {.after = 10}, next());
   };
   std::vector<Instances::Hold> holds{add("bill", "bill-1")};
   for (int i = 0; i < 6; ++i)

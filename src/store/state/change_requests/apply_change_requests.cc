@@ -146,7 +146,7 @@ Result<log::ChangeItem> kept_item(const StoredChangeRequest& request, const log:
 
 // Refuses `items` as the contents of the change request if its owner would have too much open.
 Result<> check_room_of_owner(ApplyContext& context, const StoredChangeRequest& request,
-                              const std::vector<log::ChangeItem>& items) {
+                             const std::vector<log::ChangeItem>& items) {
   Rows others = context.db.query(
       "SELECT count(DISTINCT r.number), coalesce(sum(length(c.content)), 0) FROM change_request r "
       "LEFT JOIN change_content c ON c.request = r.number "

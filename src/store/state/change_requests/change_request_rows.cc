@@ -73,8 +73,9 @@ void store_new_events(Database& database, StoredChangeRequest& request) {
 
 void write_without_contents(Database& database, StoredChangeRequest& request) {
   store_new_events(database, request);
-  database.run("UPDATE change_request SET author = ?, owner = ?, updated = ?, due = ?, body = ? WHERE number = ?", request.author, request.owner,
-               request.updated, request.due, Blob{request.body.SerializeAsString()}, request.number);
+  database.run("UPDATE change_request SET author = ?, owner = ?, updated = ?, due = ?, body = ? WHERE number = ?",
+               request.author, request.owner, request.updated, request.due, Blob{request.body.SerializeAsString()},
+               request.number);
 }
 
 // Stands before the name of a deleted user. Names of users cannot contain '/'.
