@@ -275,6 +275,12 @@ def test_every_secret_setting_is_refused_in_the_config_map(tmp_path):
 OBSERVERS = EXAMPLES["observers.yaml"]
 
 
+def test_observers_get_only_the_raft_secret_of_the_voters():
+    volumes = node_pod(rendered("observers.yaml"))["spec"]["volumes"]
+    [sources] = [each["projected"]["sources"] for each in volumes if each["name"] == "secrets"]
+    assert {each["secret"]["items"][0]["key"]: each["secret"]["name"] for each in sources} == {"raft_secret": "voters"}
+
+
 @pytest.mark.parametrize(
     ("values", "words"),
     [

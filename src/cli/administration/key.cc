@@ -196,7 +196,7 @@ void add_key(CLI::App& root, Session& session) {
   issuer->needs(command
                     ->add_option("--claim", options->claims,
                                  "A claim that these tokens must have; may be repeated, also with other values for one "
-                                 "name. VALUE may end in /*")
+                                 "name. VALUE may contain one *")
                     ->allow_extra_args(false)
                     ->needs(issuer)
                     ->type_name("NAME=VALUE"));

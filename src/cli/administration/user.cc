@@ -120,7 +120,7 @@ Result<> set_password(Session& session, UserOptions options) {
 
 // Needs no login, only permission to read the node's data folder.
 Result<> reset_user_password(Session& session, const UserOptions& options, const NodeOptions& node) {
-  TRY(const node::Settings settings, node_settings(node));
+  TRY(const node::Settings settings, node_settings_without_vault(node));
   const bool given = options.password.from_input || !options.password.file.empty();
   std::string password = random_password(kGeneratedLength);
   if (given) {

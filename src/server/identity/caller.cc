@@ -179,7 +179,7 @@ Result<> Caller::require(Permission permission, std::string_view environment, st
       whole = whole->wider.get();
     if (whole->may(permission, environment, application))
       return fail(errors::WorkloadChangeNeedsOneKey{.name = key_ids_of(*this).front(), .action = wanted});
-    return fail(errors::WorkloadKeysLackPermission{.names = key_ids_of(*whole), .action = wanted});
+    return fail(errors::WorkloadKeysLackPermission{.action = wanted, .names = key_ids_of(*whole)});
   }
   if (kind == Kind::access_key) {
     return fail(errors::AccessKeyLacksPermission{

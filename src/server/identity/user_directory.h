@@ -47,7 +47,6 @@ struct Policy {
   // The public keys of the secrets whose tokens are accepted. None: those of the state, for an observer.
   std::vector<std::string> token_keys{};
   std::chrono::milliseconds token_lifetime = std::chrono::hours(24);  // the setting security.jwt_expiration
-  std::vector<std::string> key_secrets = {};  // decrypt access keys; the first is the current one
   bool anonymous_may_read = false;
   std::vector<std::string> allowed_hosts{};  // host names for anonymous reads, see is_allowed_host()
   std::string shared_application{};          // readable with every access key; empty if there is none

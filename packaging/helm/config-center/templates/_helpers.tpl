@@ -122,10 +122,6 @@ nacos-grpc: {container: 9848, service: {{ add $service.port 1000 }}, node: {{ if
 {{- range .Values.observer.enabled | ternary (list "raft_secret") (list "raft_secret" "security_jwt_secret" "security_encryption_key" "admin_password") }}
 {{- $_ := set $all . (dict "secret" ($.Values.existingSecret | default (include "config-center.name" $)) "key" . "generated" (not $.Values.existingSecret)) -}}
 {{- end }}
-{{- if .Values.observer.enabled }}
-{{- /* Observers have an encryption key of their own. */ -}}
-{{- $_ := set $all "security_encryption_key" (dict "secret" (include "config-center.name" .) "key" "security_encryption_key" "generated" true) -}}
-{{- end }}
 {{- range $name, $source := .Values.secrets }}
 {{- $_ := set $all $name (dict "secret" $source.existingSecret "key" ($source.key | default $name)) -}}
 {{- end }}

@@ -53,7 +53,7 @@
     {{- end }}
   {{- end }}
   {{- range $setting, $source := include "config-center.secrets" . | fromYaml }}
-    {{- if and $source.generated (eq $setting "raft_secret") }}
+    {{- if $source.generated }}
       {{- fail "Observers need the raft_secret of the voters. Copy only that key of their Secret, and set existingSecret." }}
     {{- end }}
     {{- if has $setting (list "security_jwt_secret" "security_previous_jwt_secret" "sso_client_secret") }}

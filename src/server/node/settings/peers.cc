@@ -1,12 +1,14 @@
 #include "server/node/settings/peers.h"
 
 #include <algorithm>
+#include <set>
 #include <string>
 
 #include <fnmatch.h>
 
 #include "base/system/host_port.h"
 #include "base/text/text.h"
+#include "model/types.h"
 #include "server/node/settings/errors.h"
 #include "store/consensus/errors.h"
 
@@ -47,6 +49,29 @@ bool matches_node(std::string_view patterns, const NodeId& node) {
   return std::ranges::any_of(split(patterns, ','), [&](std::string_view pattern) {
     return ::fnmatch(std::string(trim(pattern)).c_str(), node.text().c_str(), 0) == 0;
   });
+}
+
+Result<> check_observer_environments(std::string_view text) {
+  for (const std::string_view part : split(text, ';')) {
+    if (trim(part).empty()) continue;
+    const auto sides = split(part, '=');
+    if (sides.size() != 2 || trim(sides[0]).empty())
+      return fail(errors::ObserverEnvironmentsMalformed{.text = trim(part)});
+    for (const std::string_view environment : split(sides[1], ','))
+      TRYV(check_name(trim(environment), "environment"));
+  }
+  return {};
+}
+
+std::vector<std::string> environments_of_observer(std::string_view text, const NodeId& node) {
+  std::set<std::string> found;
+  for (const std::string_view part : split(text, ';')) {
+    const auto sides = split(part, '=');
+    if (sides.size() != 2 || !matches_node(sides[0], node)) continue;
+    for (const std::string_view environment : split(sides[1], ','))
+      found.emplace(trim(environment));
+  }
+  return {found.begin(), found.end()};
 }
 
 }  // namespace cc::node

@@ -1,6 +1,7 @@
 // Parses the nodes of a group: "node-a@10.0.0.1:7848,node-b@10.0.0.2:7848".
 #pragma once
 
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -17,5 +18,10 @@ Result<std::vector<consensus::Peer>> parse_peers(std::string_view text, const No
 
 // Whether one of the comma-separated shell patterns, such as "node-[0-9],paris-*", matches the whole ID.
 bool matches_node(std::string_view patterns, const NodeId& node);
+
+// For the value of raft.observer_environments: "PATTERNS=ENVIRONMENTS; …".
+Result<> check_observer_environments(std::string_view text);
+// Those of all parts that match the node, sorted; "*" stands for all. requires: the text passes the check
+std::vector<std::string> environments_of_observer(std::string_view text, const NodeId& node);
 
 }  // namespace cc::node

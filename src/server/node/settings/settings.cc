@@ -329,7 +329,7 @@ Result<> check_secrets(const Settings& settings) {
   if (settings.production()) needed = Phrase(errors::SecretNeededInProduction{});
   if (has_other_nodes(settings)) needed_by_group = Phrase(errors::SecretNeededByCluster{});
   TRYV(check_secret(settings, "security.jwt_secret", settings.is_observer() ? std::nullopt : needed));
-  TRYV(check_secret(settings, "security.encryption_key", needed));
+  TRYV(check_secret(settings, "security.encryption_key", settings.is_observer() ? std::nullopt : needed));
   TRYV(check_secret(settings, "security.previous_jwt_secret", std::nullopt));
   TRYV(check_secret(settings, "raft.previous_secret", std::nullopt));
   return check_secret(settings, "raft.secret", needed_by_group);
@@ -340,9 +340,9 @@ Result<> complete_secrets(Settings& settings) {
   for (const auto& [secret, previous, name] :
        {std::tuple(&security.jwt_secret, &security.previous_jwt_secret, "jwt_secret"),
         std::tuple(&security.encryption_key, &security.previous_encryption_key, "encryption_key")}) {
-    if (!secret->empty() || settings.production()) continue;
-    if (secret == &security.jwt_secret && settings.is_observer()) continue;
-    if (!settings.raft.secret.empty()) {
+    // An observer needs no secret of tokens, and has its own encryption key.
+    if (!secret->empty() || (settings.is_observer() ? secret == &security.jwt_secret : settings.production())) continue;
+    if (!settings.raft.secret.empty() && !settings.is_observer()) {
       *secret = secret_of_group(settings.raft.secret, name);
       if (previous->empty() && !settings.raft.previous_secret.empty())
         *previous = secret_of_group(settings.raft.previous_secret, name);

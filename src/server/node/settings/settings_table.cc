@@ -268,7 +268,8 @@ std::vector<Setting> make_table() {
            "nodes; a larger one is only copied for a node that needs it",
            AT(raft.copied_state)),
 
-      secret("security.jwt_secret", "signs tokens; at least 32 bytes. Only for voters: do not give it to observers", AT(security.jwt_secret)),
+      secret("security.jwt_secret", "signs tokens; at least 32 bytes. Only for voters: do not give it to observers",
+             AT(security.jwt_secret)),
       secret("security.previous_jwt_secret",
              "also accepted in tokens while security.jwt_secret is changed: first the new value, then the previous one",
              AT(security.previous_jwt_secret)),
@@ -276,7 +277,8 @@ std::vector<Setting> make_table() {
               "how long a login is valid; the console renews a login with a password up to 7 times this duration",
               AT(security.jwt_expiration), milliseconds(1s), milliseconds(24h * 365)),
       secret("security.encryption_key",
-             "encrypts secret configs, drafts and backups; the same on all voters, at least 32 bytes. An observer has its own, and generates it if it is empty",
+             "encrypts secret configs, drafts and backups; the same on all voters, at least 32 bytes. An observer has "
+             "its own, and generates it if it is empty",
              AT(security.encryption_key)),
       secret("security.previous_encryption_key",
              "previous value of security.encryption_key; needed until config-center cluster encryption rotate reports "
@@ -364,10 +366,11 @@ std::vector<Setting> make_table() {
                 return {};
               }),
 
-      bounded("limits.requests_per_user", "0",
-              "average number of requests per second for a user or an access key; short bursts may have twice as many. "
-              "0: unlimited",
-              AT(limits.requests_per_user), std::uint64_t{0}, std::uint64_t{1'000'000}),
+      bounded(
+          "limits.requests_per_user", "0",
+          "average number of requests per second for a user with its delegated access keys, or for all other access "
+          "keys of an application; short bursts may have twice as many. 0: unlimited",
+          AT(limits.requests_per_user), std::uint64_t{0}, std::uint64_t{1'000'000}),
       bounded("limits.requests_per_address", "0",
               "the same for an IP address; behind a load balancer, set server.trusted_proxies. 0: unlimited",
               AT(limits.requests_per_address), std::uint64_t{0}, std::uint64_t{1'000'000}),
@@ -493,10 +496,11 @@ std::vector<Setting> make_table() {
       one_of("backup.storage.addressing", "automatic",
              "for s3: bucket in the path or in the host name; automatic: in the path if endpoint is set",
              AT(backup.addressing), {"automatic", "path", "virtual"}),
-      secret("backup.storage.credentials",
-             "for s3 and gcs KEY_ID SECRET, for azure the connection string, for gcs also the JSON key of a service "
-             "account; empty: from the environment variables of the provider's own programs, or the identity of the pod",
-             AT(backup.credentials)),
+      secret(
+          "backup.storage.credentials",
+          "for s3 and gcs KEY_ID SECRET, for azure the connection string, for gcs also the JSON key of a service "
+          "account; empty: from the environment variables of the provider's own programs, or the identity of the pod",
+          AT(backup.credentials)),
       plain("backup.storage.ca_file", "", "PEM; CA certificates for the endpoint; empty: the system's CA certificates",
             AT(backup.ca_file)),
       bounded("backup.storage.timeout", "30s",

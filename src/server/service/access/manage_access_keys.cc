@@ -6,6 +6,7 @@
 
 #include "base/crypto/crypto.h"
 #include "model/name_check.h"
+#include "model/sealed.h"
 #include "server/identity/address.h"
 #include "server/identity/token.h"
 #include "server/identity/workload_rules.h"
@@ -68,11 +69,17 @@ Result<> check(const contract::KeyRequest& request, Role role, const Limits& lim
 // A key with a rule has no secret.
 Result<identity::NewAccessKey> make_workload_key(const Context& context, const WorkloadRule& rule) {
   const identity::WorkloadVerifier* const verifier = context.directory->policy().workloads;
-  const auto issuers = verifier != nullptr ? verifier->issuer_names() : std::vector<std::string>();
-  if (issuers.empty()) return fail(errors::NoWorkloadIssuers{});
-  if (std::ranges::find(issuers, rule.issuer) == issuers.end())
-    return fail(errors::UnknownWorkloadIssuer{.name = rule.issuer, .names = issuers});
-  TRYV(identity::check_workload_rule(rule));
+  if (verifier == nullptr || verifier->issuers().empty()) return fail(errors::NoWorkloadIssuers{});
+  const auto& issuers = verifier->issuers();
+  const auto issuer = std::ranges::find(issuers, rule.issuer, &identity::WorkloadVerifier::Issuer::name);
+  if (issuer == issuers.end()) {
+    std::vector<std::string> names;
+    names.reserve(issuers.size());
+    for (const auto& each : issuers)
+      names.push_back(each.name);
+    return fail(errors::UnknownWorkloadIssuer{.name = rule.issuer, .names = names});
+  }
+  TRYV(identity::check_workload_rule(rule, issuer->owner_claim));
   return identity::NewAccessKey{.id = identity::make_access_key_id(),
                                 .secret_hash = boost::json::serialize(stored_form(rule))};
 }
@@ -117,14 +124,16 @@ Task<Result<contract::CreatedKey>> create_key(Context& context, const Call& call
   if (request.workload) {
     CO_TRY(made, make_workload_key(context, *request.workload));
   } else {
-    CO_TRY(const std::string secret, co_await secret_for_access_keys(context, call));
-    made = identity::make_access_key(secret);
+    made = identity::make_access_key();
   }
   log::Command command;
   auto& what = *command.mutable_create_access_key();
   what.set_id(made.id);
   what.set_secret_hash(made.secret_hash);
-  what.set_sealed(made.sealed);
+  if (!request.workload) {
+    what.set_sealed(
+        seal_credential(context, place_of_access_key(made.id, request.environment, role == Role::viewer), made.text));
+  }
   what.set_description(request.description);
   for (const std::string& application : request.applications)
     what.add_applications(application);
@@ -142,13 +151,11 @@ Task<Result<contract::CreatedKey>> create_key(Context& context, const Call& call
   if (key != nullptr && request.workload) {
     co_return contract::CreatedKey{.key = *key, .text = key->id, .repeated = outcome.repeated_request()};
   }
-  auto text =
-      key != nullptr ? identity::text_of_access_key(context.directory->policy().key_secrets, *key) : std::nullopt;
-  if (!text) {
+  if (key == nullptr || key->text.empty()) {
     co_return fail(
         errors::AccessKeyAlreadyShown{.key = call.idempotency_key.empty() ? call.request_id : call.idempotency_key});
   }
-  co_return contract::CreatedKey{.key = *key, .text = *std::move(text), .repeated = outcome.repeated_request()};
+  co_return contract::CreatedKey{.key = *key, .text = key->text, .repeated = outcome.repeated_request()};
 }
 
 Task<Result<PutResult<contract::ShownKey>>> revoke_key(Context& context, const Call& call, std::string id) {
