@@ -33,7 +33,7 @@ set(CC_HOT_FILES
   server/service/configs/config_lookup server/service/configs/configs server/service/configs/property_sources
   server/service/context server/service/current server/service/propose server/service/watch
   server/api/authentication server/api/request_fingerprint server/api/shared_response server/api/native/handler
-  server/api/session_cookie server/api/native/body_check server/api/native/long_poll server/api/native/serve
+  server/api/forwarding server/api/session_cookie server/api/native/body_check server/api/native/long_poll server/api/native/serve
   server/api/native/responses server/api/native/configs/configs server/api/native/configs/merged
   server/api/native/configs/watch server/api/apollo/configs server/api/consul/read server/api/nacos/payload
   server/api/apollo/request server/api/consul/request server/api/spring/request)

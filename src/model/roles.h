@@ -63,7 +63,8 @@ struct Grant {
 struct User {
   std::string name;
   std::string display_name;
-  std::string password_hash;  // Argon2id, PHC string; never sent to clients. Empty: no password
+  // Argon2id, PHC string; never sent to clients. Encrypted in the state. Empty: none, or this node is an observer.
+  std::string password_hash;
   bool disabled = false;
   std::vector<Grant> grants;
   Wall created{};
@@ -77,7 +78,7 @@ struct User {
 struct AccessKey {
   std::string id;           // public part, "ck_…"
   std::string secret_hash;  // SHA-256 hex of the whole key text, or a rule (model/workload_rule.h)
-  std::string sealed;       // the text, encrypted (server/identity/token.h)
+  std::string text;         // the whole key. Encrypted in the state. Empty: this node cannot decrypt it
   std::string description;
   std::vector<std::string> applications;  // sorted; empty for all, and then there is an environment
   std::string environment;                // empty for all

@@ -83,7 +83,8 @@ def test_each_protocol_says_that_a_secret_is_not_served(group):
 
 def test_an_observer_follows_a_rotation_and_the_setting_of_the_voters(group):
     voter, site = group
-    old_parts = [box for *_, box in wait_until(lambda: len(wraps := wraps_of(voter)) == 2 and wraps, "it has a part")]
+    wait_until(lambda: len(wraps_of(voter)) == 2, "the state file has the part of the observer")
+    old_parts = [box for *_, box in wraps_of(voter)]
     voter.restart(raft_observer_environments="2=prod")
     wait_until(lambda: group.client(2).get(config(OTHER)).status == 200, "the site serves prod")
     group.client(1).post("/v1/encryption/rotate", expect=200)

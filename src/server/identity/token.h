@@ -1,6 +1,8 @@
-// Login tokens (JWT, HS256) and access keys.
+// Login tokens and access keys. A token is a JWT with an Ed25519 signature, whose key pair is derived from
+// security.jwt_secret. So an observer, which has only the public key, verifies tokens and cannot sign one.
 #pragma once
 
+#include <chrono>
 #include <optional>
 #include <span>
 #include <string>
@@ -17,18 +19,25 @@ namespace cc::identity {
 // `operator`.
 inline constexpr std::string_view kHolderOfSecret = "cluster:secret";
 
+// A login with a password ends after this many times the lifetime of a token, so that a stolen token ends, too.
+inline constexpr int kTokenLifetimesOfALogin = 7;
+
 struct Claims {
   std::string user;
   std::string token_id;
   Revision epoch = 0;  // User::token_epoch when the token was issued
   Wall issued{};
   Wall expires{};
-  Wall renewable_until{};  // the end of the login: no renewed token expires later
+  Wall renewable_until{};    // the end of the login: no renewed token expires later
+  std::string public_key{};  // that has verified the token; not part of it
 };
 
 std::string issue_token(const Claims& claims, std::string_view secret);
-// unauthenticated unless our signature is valid, the algorithm is HS256 and the token has not expired.
-Result<Claims> verify_token(std::string_view token, std::string_view secret, Wall now);
+// unauthenticated unless the signature is valid for one of `public_keys` (base/crypto/signature.h), and the token is
+// valid now. Whatever it claims, it expires at most `lifetime` after it was issued, and is renewable for at most
+// kTokenLifetimesOfALogin times as long.
+Result<Claims> verify_token(std::string_view token, std::span<const std::string> public_keys,
+                            std::chrono::milliseconds lifetime, Wall now);
 
 // Lets a server prove to a client that it has the secret with which the client's token was signed. Neither reveals
 // its part. `claims`: the token without its signature. The client compares the result with expected_proof(). Each
@@ -41,16 +50,10 @@ bool names_secret(std::string_view claims, std::string_view secret);
 
 struct NewAccessKey {
   std::string id, text, secret_hash;
-  std::string sealed;  // the text, encrypted with XChaCha20-Poly1305 under the installation's secret; bound to this id
 };
 std::string make_access_key_id();
-// Random: "ck_<id>_<secret>". `secret`: the installation's.
-NewAccessKey make_access_key(std::string_view secret);
-// Decrypts the text of an existing key: for repeated requests, and for protocols that sign with the key instead of
-// sending it. Nothing if none of `secrets` fits.
-std::optional<std::string> text_of_access_key(std::span<const std::string> secrets, const AccessKey& key);
-// Encrypts the text of an existing key, for NewAccessKey::sealed.
-std::string seal_access_key(std::string_view secret, std::string_view id, std::string_view text);
+// Random: "ck_<id>_<secret>".
+NewAccessKey make_access_key();
 std::string hash_access_key(std::string_view text);
 
 }  // namespace cc::identity

@@ -58,6 +58,7 @@ struct Shared {
   service::BackupList& backups;
   api::sso::SingleSignOn* sso = nullptr;  // null without single sign-on
   const notifications::Options& notifications;
+  std::function<bool()> has_retired_keys{};
 };
 
 class IoThread {
@@ -82,6 +83,8 @@ class IoThread {
 
   // Thread-safe. Publishes a scheduled change request; `then` is called on this thread, unless it stops.
   void publish(state::DueChangeRequest due, std::function<void(Result<>)> then);
+  // Thread-safe. A consensus::Log::ForwardHandler; do not call it after stop().
+  void answer_forwarded(const NodeId& observer, std::string request, consensus::Log::Answer answer);
   // Thread-safe. Runs service::check_gray_step(); `then` as above.
   void check_gray_step(std::string key, std::string name, std::function<void(Result<Revision>)> then);
 
@@ -126,6 +129,7 @@ class IoThread {
                                                           bool listens);
   void add_probe_of_metrics_port(const std::string& path);
   std::vector<http::Server*> api_servers() const;
+  Task<> handle_forwarded(std::string observer, std::string request, consensus::Log::Answer answer);
   Task<> accept_when_caught_up();
   Task<> send_nacos_clients_away(std::chrono::milliseconds after);
   void handle_message(const Message& message, Mono committed);

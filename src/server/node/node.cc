@@ -45,6 +45,7 @@
 #include "server/node/monitoring/alert_sender.h"
 #include "server/node/monitoring/metrics.h"
 #include "server/node/monitoring/metrics_sampler.h"
+#include "server/node/own_keys.h"
 #include "server/node/settings/initial_mappings.h"
 #include "server/node/settings/peers.h"
 #include "server/node/shared_limits.h"
@@ -125,6 +126,7 @@ struct Node::Impl {
     local_socket.reset();
     maintenance_thread = std::jthread();  // stops it and waits for it: it uses the log
     admission_thread = std::jthread();
+    keys_thread = std::jthread();
     jobs.stop();
     workers.join();
     metrics_worker.join();
@@ -171,6 +173,7 @@ struct Node::Impl {
   std::unique_ptr<StateMachine> machine;
   std::unique_ptr<consensus::Log> log;
   std::unique_ptr<service::RaftGroup> group;  // of `log`
+  std::optional<OwnKeys> own_keys;
   std::unique_ptr<state::Queries> queries;
   std::unique_ptr<state::Queries> committed_queries;  // they do not wait for the log thread
   std::optional<redis::Servers> redis;                // nothing without Redis
@@ -206,6 +209,7 @@ struct Node::Impl {
   bool stopped = false;
   std::jthread maintenance_thread;              // ends before the objects that it uses
   std::jthread admission_thread;                // likewise
+  std::jthread keys_thread;                     // likewise
   std::unique_ptr<ControlSocket> local_socket;  // likewise; null if it could not be created
 };
 
@@ -238,7 +242,7 @@ Result<> Node::Impl::open(const std::stop_token& stop, bool fetch_state) {
                                  .listen = settings.raft.listen,
                                  .secret = settings.raft.secret,
                                  .previous_secret = settings.raft.previous_secret,
-                                 .settings_id = to_hex(sealing::id_of(settings.security.encryption_key)),
+                                 .settings_id = sealing::public_key_of(settings.security.encryption_key),
                                  .tls_certificate_file = settings.raft.tls_certificate_file,
                                  .tls_key_file = settings.raft.tls_key_file,
                                  .tls_ca_file = settings.raft.tls_ca_file,
@@ -270,6 +274,7 @@ Result<> Node::Impl::open(const std::stop_token& stop, bool fetch_state) {
                                  .outvoted = [this](auto index) { outvoted(index); },
                                  .may_restore = events.may_restore}));
   group = service::group_of(*log);
+  own_keys.emplace(folder.path(), *machine, *log, clock);
   queries = std::make_unique<state::Queries>(state_file, service::Workers::kQueries + service::Workers::kScans,
                                              [this](auto timeout) { return flush_for_query(*log, timeout); });
   committed_queries = std::make_unique<state::Queries>(state_file, 1);
@@ -310,28 +315,33 @@ Result<> Node::Impl::listen() {
   metrics_usage.max_connections = 32;  // scrapes are rare, and their connections are counted separately
   backup_list.emplace(settings, backups.get(), clock.own());
   sso = make_sso(settings, clock);
-  shared.emplace(
-      Shared{.settings = settings,
-             .clock = clock,
-             .log = *log,
-             .queries = *queries,
-             .workers = workers,
-             .answer_cache = answer_cache,
-             .lockout = lockout,
-             .passwords = passwords,
-             .logins = login_queue,
-             .audit = *audit,
-             .archive = archive.get(),
-             .usage = usage,
-             .tls = std::move(tls),
-             .waits_for = [this] { return node::waits_for(log->status(), settings.raft.join && !join_as(settings)); },
-             .edge = edge.get(),
-             .rates = rates,
-             .instances = instances,
-             .recent_metrics = recent_metrics,
-             .backups = *backup_list,
-             .sso = sso.get(),
-             .notifications = notifications->options()});
+  shared.emplace(Shared{.settings = settings,
+                        .clock = clock,
+                        .log = *log,
+                        .queries = *queries,
+                        .workers = workers,
+                        .answer_cache = answer_cache,
+                        .lockout = lockout,
+                        .passwords = passwords,
+                        .logins = login_queue,
+                        .audit = *audit,
+                        .archive = archive.get(),
+                        .usage = usage,
+                        .tls = std::move(tls),
+                        .waits_for =
+                            [this] {
+                              return node::waits_for(
+                                  log->status(),
+                                  settings.raft.join && (!join_as(settings) || settings.raft.peers.empty()));
+                            },
+                        .edge = edge.get(),
+                        .rates = rates,
+                        .instances = instances,
+                        .recent_metrics = recent_metrics,
+                        .backups = *backup_list,
+                        .sso = sso.get(),
+                        .notifications = notifications->options(),
+                        .has_retired_keys = [this] { return own_keys->has_retired_keys(); }});
   const unsigned in_background = std::max(settings.server.workers / kThreadsForOneBackground, 1u);
   for (unsigned i = 0; i < in_background; ++i)
     TRYV(threads.emplace_back(std::make_unique<IoThread>(*shared))
@@ -382,6 +392,7 @@ Result<> Node::Impl::start_serving() {
     live.set_value(std::move(settled));
   });
   TRYV(live.get_future().get());
+  TRYV(own_keys->check_voter());
   instances.start(clock.wall(), has_served_before);
   log->answer_calls([this](std::string_view question) { return service::answer_question(survey_sources(), question); });
   TRY(const auto logins, queries->recent_logins(kKnownLogins));
@@ -536,7 +547,11 @@ Result<std::unique_ptr<Node>> Node::start(Settings settings, DataFolder folder, 
                                .backups = impl->backups.get(),
                                .notifications = *impl->notifications,
                                .edge = impl->edge.get(),
-                               .survey = impl->survey_sources()});
+                               .survey = impl->survey_sources(),
+                               .keyring = [node = impl.get()] { return node->machine->keyring(); }});
+  impl->keys_thread = std::jthread([node = impl.get()](const std::stop_token& stop) {
+    if (const auto ran = node->own_keys->run(stop); !ran) node->events.failed(ran.error());
+  });
   if (impl->maintenance) {
     impl->maintenance_thread = std::jthread([maintenance = &*impl->maintenance](const std::stop_token& stop) {
       set_background_priority();
@@ -550,7 +565,7 @@ Result<std::unique_ptr<Node>> Node::start(Settings settings, DataFolder folder, 
     });
   }
   if (auto socket = ControlSocket::open(
-          impl->folder.path(), *impl->log, impl->clock,
+          impl->folder.path(), *impl->log, *impl->machine, impl->clock,
           [thread = impl->threads.back().get()](HealthQuestion question) { return thread->check_health(question); })) {
     impl->local_socket = *std::move(socket);
   } else {

@@ -7,6 +7,7 @@
 #include <functional>
 #include <future>
 #include <memory>
+#include <mutex>
 #include <optional>
 #include <string>
 #include <vector>
@@ -49,8 +50,8 @@ using Broadcast = std::function<void(MessagePtr, std::move_only_function<void()>
 
 class StateMachine final : public consensus::StateMachine {
  public:
-  // `committed` is notified when the state file has new changes. One of the `encryption_keys` must decrypt the
-  // keyring.
+  // `committed` is notified when the state file has new changes. The node gets no cluster id, and so does not
+  // serve, until one of the `encryption_keys` decrypts the keyring, or the first decrypts the part for an observer.
   StateMachine(state::State& state, Counters& counters, EventNotifier& committed, identity::Policy policy,
                std::vector<std::string> encryption_keys = {})
       : state_(state),
@@ -67,6 +68,9 @@ class StateMachine final : public consensus::StateMachine {
   // once, on the log thread, after the log has been opened.
   Result<> start_serving(Broadcast broadcast);
 
+  // As of the last delivered command; null if there is none. Any thread.
+  sealing::KeyringPtr keyring() const;
+
   Applied applied() const override;
   std::string group() const override { return state_.position().cluster_id; }
   Versions versions() const override { return {.known = state_.known_version(), .used = state_.position().version}; }
@@ -76,8 +80,9 @@ class StateMachine final : public consensus::StateMachine {
   std::optional<std::string> with_leader_time(std::string_view command, Wall now) const override {
     return state::with_leader_time(command, now);
   }
-  Result<std::string> from_observer(std::string_view command, Wall now) const override {
-    return state::from_observer(command, now);
+  std::string stamp(const NodeId& node) const override { return state::stamp_of_node(node.text()); }
+  Result<std::string> from_observer(std::string_view command, const NodeId& observer, Wall now) const override {
+    return state::from_observer(command, observer.text(), now);
   }
   Result<> deliver(std::move_only_function<void()> then) override;
   Result<> commit() override;
@@ -90,9 +95,11 @@ class StateMachine final : public consensus::StateMachine {
   using Releases = std::vector<view::PackedPtr>;  // ordered by key
   Result<Releases> read_releases(const sealing::KeyringPtr& keyring) const;
   Result<Releases> read_or_take_releases();
-  Result<MessagePtr> message_of(const state::Changes& changes);
+  Result<MessagePtr> message_of(const state::Changes& changes, bool with_releases);
   Result<identity::UserDirectoryPtr> read_directory();
   Result<> read_keyring();
+  Result<bool> follow_keyring(const state::Changes& changes);
+  std::string cluster_id_to_serve() const;
   Result<std::shared_ptr<const state::Schemas>> read_schemas();
   Result<std::shared_ptr<const NameMappings>> read_mappings();
   void count(const std::vector<Event>& events);
@@ -102,7 +109,8 @@ class StateMachine final : public consensus::StateMachine {
   EventNotifier& committed_;
   identity::Policy policy_;
   std::vector<std::string> encryption_keys_;
-  sealing::KeyringPtr keyring_;  // null if there is none
+  mutable std::mutex keyring_mutex_;
+  sealing::KeyringPtr keyring_;  // null if there is none. Other threads than the log thread need keyring_mutex_
   Broadcast broadcast_;          // empty until start_serving()
   struct ReadAhead {
     consensus::Index applied;

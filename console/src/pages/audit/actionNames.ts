@@ -78,6 +78,8 @@ const recorded = {
   "archive.rebuild": "Rebuild archive",
   "encryption.begin": "Start encryption",
   "encryption.rotate": "Change encryption key",
+  "encryption.retire": "Delete old encryption keys",
+  "encryption.share": "Give data keys to observers",
 };
 
 // There are records of these only when they were refused.
@@ -217,6 +219,8 @@ export const zh: Names = {
   "archive.rebuild": "重建归档",
   "encryption.begin": "启用加密",
   "encryption.rotate": "更换加密密钥",
+  "encryption.retire": "删除旧的加密密钥",
+  "encryption.share": "向观察者分发数据密钥",
   "config.read": "读取配置",
   "config.list": "列出配置",
   "config.history": "查看发布历史",

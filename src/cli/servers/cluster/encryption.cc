@@ -65,8 +65,8 @@ void add_encryption(CLI::App& parent, Session& session) {
   });
   CLI::App* rotate = add_command(*group, "rotate",
                                  "Encrypt everything with a new key, and delete the old ones. To change "
-                                 "security.encryption_key, first restart all "
-                                 "voters with the new value, and with the old one in security.previous_encryption_key");
+                                 "security.encryption_key, first restart all voters with the new value, and with the "
+                                 "old one in security.previous_encryption_key");
   add_yes(*rotate, session);
   rotate->footer(examples({"config-center cluster encryption rotate"}));
   on_run(*rotate, session, [&session]() -> Result<> {

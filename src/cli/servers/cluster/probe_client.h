@@ -15,7 +15,7 @@ namespace cc::cli {
 
 class ProbeClient {
  public:
-  // `jwt_secret`: the setting security.jwt_secret of the nodes.
+  // `jwt_secret`: the setting security.jwt_secret of the voters, or raft.secret.
   static Result<ProbeClient> make(http::ClientOptions options, std::string jwt_secret);
 
   // Returns when the probe is committed. `id`: a new random_id(). Fails when a publish would fail.

@@ -27,6 +27,7 @@ std::string channel_binding(const x509_st* certificate_of_server, const boost::a
 }
 
 std::string Request::channel() const {
+  if (forwarded != nullptr) return forwarded->channel;
   if (transport == nullptr) return "";
   boost::system::error_code error;
   const auto here = transport->socket().local_endpoint(error);
@@ -34,6 +35,7 @@ std::string Request::channel() const {
 }
 
 bool Request::encrypted() const {
+  if (forwarded != nullptr) return forwarded->encrypted;
   return transport != nullptr && transport->encrypted();
 }
 

@@ -7,6 +7,7 @@
 #include <set>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "base/system/host_port.h"
 #include "base/text/text.h"
@@ -129,6 +130,17 @@ void add_proxies(NodeSettings& settings, const Topology& topology) {
   }
 }
 
+void add_environments_of_sites(NodeSettings& settings, const Topology& topology) {
+  std::vector<std::string> parts;
+  for (const Site& site : topology.sites) {
+    for (const std::string& host : site.observers) {
+      if (!site.environments.empty())
+        parts.push_back(fmt::format("{}={}", node_number(topology, host), fmt::join(site.environments, ",")));
+    }
+  }
+  if (!parts.empty()) settings["raft.observer_environments"] = fmt::format("{}", fmt::join(parts, "; "));
+}
+
 NodeSettings derived_settings(const Topology& topology, const Secrets& secrets, const Host& host) {
   NodeSettings settings{
       {"app_env", "production"},
@@ -138,11 +150,14 @@ NodeSettings derived_settings(const Topology& topology, const Secrets& secrets, 
       {"server.port", std::to_string(topology.app.port)},
       {"monitoring.prometheus_port", std::to_string(topology.app.metrics_port)},
       {"raft.secret", secrets.raft},
-      {"security.jwt_secret", secrets.jwt},
-      {"security.encryption_key", secrets.encryption},
   };
   if (!secrets.raft_also.empty()) settings["raft.previous_secret"] = secrets.raft_also;
-  if (!secrets.jwt_also.empty()) settings["security.previous_jwt_secret"] = secrets.jwt_also;
+  if (topology.app.site.empty()) {  // observers get the public keys and their data keys from the leader
+    settings["security.encryption_key"] = secrets.encryption;
+    add_environments_of_sites(settings, topology);
+    settings["security.jwt_secret"] = secrets.jwt;
+    if (!secrets.jwt_also.empty()) settings["security.previous_jwt_secret"] = secrets.jwt_also;
+  }
   if (topology.security.node_certificates) {
     settings["raft.tls.certificate_file"] = fmt::format("{}.pem", kRaftCertificate);
     settings["raft.tls.key_file"] = fmt::format("{}.key", kRaftCertificate);

@@ -79,6 +79,15 @@ TEST_F(Sites, GetNothingThatLogsUsersIn) {
   }
 }
 
+TEST_F(Sites, GetTheirEnvironmentsFromTheVotersAndNoEncryptionKey) {
+  EXPECT_THAT(text_of("app1", "/etc/config-center/config.yaml"),
+              HasSubstr(R"(observer_environments: "4=prod; 5=prod")"));
+  topology.app.settings["security.previous_encryption_key"] = "previousKeyOfTheVoters";
+  for (const auto& file : files_of(topology, secrets, topology.host("sg1")))
+    EXPECT_FALSE(file.content.contains(secrets.encryption) || file.content.contains("previousKeyOfTheVoters"))
+        << file.path;
+}
+
 TEST_F(Sites, HaveTheirGoldenFiles) {
   topology.app.settings["protocols.apollo_port"] = "8080";
   expect_golden("sites/config.yaml", text_of("sg1", "/etc/config-center/config.yaml"));

@@ -118,7 +118,8 @@ struct Exporters {
 // Observers far from the voters, with load balancers that use only them: see sites.h.
 struct Site {
   std::string name;
-  std::vector<std::string> observers;  // hosts; ports and data_dir are those of the voters
+  std::vector<std::string> observers;     // hosts; ports and data_dir are those of the voters
+  std::vector<std::string> environments;  // whose secrets they can decrypt; "*" stands for all
   std::optional<LoadBalancer> load_balancer;
   std::map<std::string, std::string> settings;  // of the observers, with priority over those for all nodes
   // In place of those in Tls.

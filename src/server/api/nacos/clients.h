@@ -5,6 +5,7 @@
 #include <memory>
 
 #include "net/grpc/server.h"
+#include "net/http/message/request_response.h"
 #include "server/api/nacos/credentials.h"
 #include "server/api/nacos/routes.h"
 #include "server/api/nacos/subscriptions.h"
@@ -19,6 +20,8 @@ class Clients {
 
   // The service for one connection. This and `peer` must outlive it.
   std::unique_ptr<grpc::Service> connect(grpc::Peer& peer);
+  // For a change that an observer has forwarded: kForwardedGrpc.
+  Task<http::Response> answer_forwarded(http::Request& request);
   // See Subscriptions::redirect_clients().
   void redirect_clients() { subscriptions_.redirect_clients(); }
   // Call it when the mappings of names have changed.

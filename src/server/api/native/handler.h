@@ -44,7 +44,7 @@ http::Handler authenticated(service::Context& context, Action act);
 http::Handler without_authentication(service::Context& context, Action act);
 
 // A handler whose `act` can make a change: it first waits until this node is current, and then authenticates, unless
-// the login is ignored.
+// the login is ignored. An observer forwards the request.
 http::Handler when_current(service::Context& context, Action act, contract::Login login,
                            Fingerprint fingerprint = Fingerprint::of_request);
 

@@ -89,8 +89,8 @@ TEST(AdmitLargeBody, AcceptsKnownCallersAndRecordsOthers) {
 TEST(AdmitLargeBody, AcceptsAnonymousCallersWithReadAccess) {
   TestApi api;
   service::Context& context = api.node.context();
-  context.directory = std::make_shared<const identity::UserDirectory>(
-      identity::UserDirectory::Content{}, identity::Policy{.jwt_secret = "secret", .anonymous_may_read = true});
+  context.directory = std::make_shared<const identity::UserDirectory>(identity::UserDirectory::Content{},
+                                                                      identity::Policy{.anonymous_may_read = true});
   EXPECT_TRUE(admit_large_body(context, upload(), ""));
   EXPECT_FALSE(admit_large_body(context, upload(), "Bearer nonsense"));
 }

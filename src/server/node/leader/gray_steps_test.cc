@@ -82,7 +82,7 @@ class GrayStepperTest : public testing::Test {
   Counters counters_;
   EventNotifier committed_;
   std::unique_ptr<state::State> state_ = state::State::open(folder_.path() / "state.db").value();
-  StateMachine machine_{*state_, counters_, committed_, {.jwt_secret = "a secret that is long enough for tests"}};
+  StateMachine machine_{*state_, counters_, committed_, identity::Policy{}};
   std::unique_ptr<consensus::Log> log_ =
       consensus::Log::open({.directory = folder_.path() / "raft", .min_free_disk = 0}, machine_).value();
   state::Queries queries_{folder_.path() / "state.db", 4, [this](auto timeout) { return log_->flush(timeout); }};

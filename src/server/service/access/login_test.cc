@@ -193,8 +193,8 @@ TEST_F(LoginTest, RejectsAUserWhoIsDisabledDuringTheCheck) {
   auto directory = identity::UserDirectory::Content{.users = node.context().directory->users()};
   for (User& user : directory.users)
     user.disabled = true;
-  replace_directory(node.context(), std::make_shared<identity::UserDirectory>(
-                                        std::move(directory), identity::Policy{.jwt_secret = "secret"}));
+  replace_directory(node.context(),
+                    std::make_shared<identity::UserDirectory>(std::move(directory), identity::Policy{}));
   EXPECT_EQ(trying->value().error().code, Code::unauthenticated);
 }
 
@@ -385,8 +385,8 @@ TEST_F(LoginTest, RejectsAPasswordChangeAfterALogoutDuringTheCheck) {
   EXPECT_FALSE(changing->done()) << "a worker looks at the password";
   auto content = identity::UserDirectory::Content{.users = node.context().directory->users()};
   content.revoked_tokens.emplace(ann.caller->token_id, ann.caller->expires);
-  replace_directory(node.context(), std::make_shared<identity::UserDirectory>(
-                                        std::move(content), identity::Policy{.jwt_secret = node.context().jwt_secret}));
+  replace_directory(node.context(),
+                    std::make_shared<identity::UserDirectory>(std::move(content), node.context().directory->policy()));
   EXPECT_EQ(changing->value().error().code, Code::unauthenticated);
   EXPECT_TRUE(log_in("ann", "password of ann"));
 }

@@ -108,7 +108,7 @@ void record_refused_sso(Context& context, const Call& call, const Error& refusal
 Task<Result<contract::Token>> log_in_by_sso(Context& context, const Call& call, SsoIdentity identity,
                                             const identity::GroupGrants& grants) {
   Call system = as_system(call);
-  // Like log_in(), it works in a site that is cut off, unless the user must be created or changed.
+  // Like log_in(), it works at a voter that is cut off, unless the user must be created or changed.
   if (const auto current = co_await await_current(context, {}, call.deadline)) current->give_to(system);
   const std::string account = sso_account_of(identity);
   if (!check_text(context.limits, identity.display_name, "display name") ||

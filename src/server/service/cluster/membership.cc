@@ -53,6 +53,12 @@ Result<> check(const GroupChange& change) {
   return fail(errors::InvalidMemberAddress{.address = change.address});
 }
 
+Result<> check_key_of_new_voter(const Context& context, const NodeId& node) {
+  if (!context.keyring || std::ranges::count(context.keyring->observers(), node.text(), &sealing::Observer::node) == 0)
+    return {};
+  return fail(errors::ObserverLacksKeyOfVoters{.node = node.text()});
+}
+
 // Whether the group is already in the requested state.
 bool is_so(const consensus::Status& status, const GroupChange& change) {
   if (change.kind == Kind::transfer) return !change.node.empty() && status.leader_id == change.node;
@@ -93,6 +99,7 @@ Task<Result<>> change_group(Context& context, const Call& call, consensus::Chang
   const std::string target = target_of(change);
   CO_TRYV(authorize(context, call, Permission::operate, action, target));
   CO_TRYV(check(change));
+  if (change.kind == Kind::promote) CO_TRYV(check_key_of_new_voter(context, change.node));
   auto done = co_await ask_group(context, call, change);
   record_audit(context, call, call.caller->name, action, target, done ? nullptr : &done.error());
   co_return done;

@@ -17,16 +17,13 @@ protocols:
 raft:
   address: 10.1.0.21:7848
   join: true
+  join_as: observer
   node_id: 4
   secret_file: /etc/config-center/secrets/raft.secret
   site: singapore
   tls.ca_file: /etc/config-center/tls/raft-ca.pem
   tls.certificate_file: /etc/config-center/tls/raft.pem
   tls.key_file: /etc/config-center/tls/raft.key
-
-security:
-  encryption_key_file: /etc/config-center/secrets/security.encryption_key
-  jwt_secret_file: /etc/config-center/secrets/security.jwt_secret
 
 server:
   host: 0.0.0.0
