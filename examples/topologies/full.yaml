@@ -94,6 +94,7 @@ components:
 # sites:
 #   singapore:
 #     observers: [far]
+#     environments: [prod]              # whose secrets they can decrypt
 #     settings: {log.level: info}       # of these observers
 #     load_balancer:                    # as in components
 #       hosts: [far]

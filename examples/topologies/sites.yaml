@@ -29,6 +29,7 @@ components:
 sites:
   singapore:
     observers: [sg1, sg2]   # with two, one serves while the other restarts
+    environments: [prod]    # whose secrets they can decrypt; "*": all
     load_balancer:          # as in components; sends only to these observers
       hosts: [sg1, sg2]
       virtual_address: 10.1.0.10/24

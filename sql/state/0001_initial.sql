@@ -270,10 +270,11 @@ CREATE TABLE change_request (
   updated INTEGER NOT NULL,
   revision INTEGER NOT NULL,  -- of the commit that set its contents
   due INTEGER NOT NULL,       -- when the leader publishes it; 0: it is not scheduled
-  body BLOB NOT NULL          -- log.ChangeRequest
+  body BLOB NOT NULL,         -- log.ChangeRequest
+  owner TEXT NOT NULL         -- whose quotas it uses: src/server/identity/owner.h
 ) STRICT;
 CREATE INDEX change_request_due ON change_request (due) WHERE due <> 0;
-CREATE INDEX change_request_open ON change_request (author) WHERE status IN ('open', 'sent_back');
+CREATE INDEX change_request_open ON change_request (owner) WHERE status IN ('open', 'sent_back');
 
 -- Comments, reviews and the other events of change requests.
 CREATE TABLE change_event (

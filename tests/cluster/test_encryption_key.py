@@ -1,6 +1,7 @@
 """Changes security.encryption_key on one node after the other while the cluster is used."""
 
 from client import Client, config, log_in
+from encryption import retired
 from group import SECRETS
 from nemesis import wait_for_changes
 from node import wait_until
@@ -28,6 +29,7 @@ def rotate(group, number):
     )
     for each in group.nodes:  # a rotation has no revision to wait for
         group.client(each).read(PASSWORD, consistency="strong")
+        retired(group.client(each))
     return answer.json()
 
 

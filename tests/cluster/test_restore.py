@@ -6,6 +6,7 @@ import json
 from client import Client, log_in
 from command import Command
 from group import SECRETS
+from encryption import retired
 from node import wait_until
 from publishing import publish
 from restoring import go_back, restore, restore_command, start
@@ -37,7 +38,7 @@ def test_restores_all_nodes_together(make_group, tmp_path):
         assert log_in(group[number]).read(key).body == b"then"
         assert Client(group[number], leaked.token).get("/v1/whoami").status == 401
     log_in(group[2], "li", "a sentence that is new")
-    assert log_in(group[3]).get("/v1/encryption", expect=200).json()["keys"] == 2
+    assert retired(log_in(group[3]))["keys"] == 1
     assert "argon2" not in str(json.loads((tmp_path / "since.json").read_text(), object_hook=decoded))
     for number in group.nodes:
         publish(group, number, f"by {number}")

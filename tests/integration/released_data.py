@@ -15,6 +15,7 @@ import yaml
 
 from client import config, draft, log_in, releases
 from command import Command, commands_below
+from encryption import retired
 from node import ADMIN_PASSWORD, Node
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
@@ -74,6 +75,7 @@ def add_secrets(admin):
     sealed = admin.post("/v1/seal/prod/shop", b"token of the bank", expect=200).json()["sealed"]
     admin.publish(SEALED, f"token: {sealed}\n")
     admin.post("/v1/encryption/rotate", expect=200)
+    retired(admin)
     admin.publish(SECRET, "password=second\n", secret="true")
 
 

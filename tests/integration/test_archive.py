@@ -9,6 +9,7 @@ import yaml
 
 from client import config, log_in, releases
 from command import Command
+from encryption import retired
 from node import wait_until
 
 KEY = "dev/shop/default/application.yaml"
@@ -83,6 +84,22 @@ def place(make_postgres, make_node):
         return postgres, node, log_in(node)
 
     return make
+
+
+def test_rotation_encrypts_what_only_the_archive_has(place, tmp_path):
+    _, _, admin = place(**FORGETFUL)
+    value = admin.post("/v1/seal/dev/shop", b"correct-horse", expect=200).json()["sealed"]
+    admin.publish(KEY, f"a: {value}\n")
+    admin.publish(KEY, "a: secret\n", secret="true")
+    admin.put("/v1/gray/" + KEY, {"content": "a: gray\n"}, query={"gray": "canary"}, expect=201)
+    admin.delete("/v1/gray/" + KEY, query={"gray": "canary"}, expect=200)
+    publish(admin, 3, 4)
+    wait_until_forgotten(admin, 2)
+    admin.post("/v1/encryption/rotate", expect=200)
+    (use,) = retired(admin)["uses"]
+    assert use["archived"] == 5
+    assert [admin.read(KEY, version=each).text for each in (1, 2)] == ['a: "correct-horse"\n', "a: secret\n"]
+    assert verified(admin, tmp_path)["equal"]
 
 
 def test_keeps_how_a_release_was_published(place, tmp_path):

@@ -10,6 +10,7 @@ import pytest
 
 from client import Client, log_in
 from command import Command
+from encryption import retired, rows_of
 from node import SANITIZER, free_port, wait_until
 from receivers import Hook
 from shifted_clock import DAY
@@ -237,6 +238,7 @@ def test_restores_a_backup_from_before_the_encryption_key_was_changed(make_node,
     node.restart(security_encryption_key=new, security_previous_encryption_key=old)
     admin = log_in(node)
     admin.post("/v1/encryption/rotate", expect=200)
+    retired(admin)
     admin.publish("dev/shop/default/a", b"now")
     node.stop()
     backup = (made["file"], "--data-dir", node.data)
@@ -249,7 +251,7 @@ def test_restores_a_backup_from_before_the_encryption_key_was_changed(make_node,
     node.start()
     admin = log_in(node)
     assert admin.read("dev/shop/default/a").body == b"then"
-    assert admin.get("/v1/encryption", expect=200).json() == {"keys": 2, "current": True}
+    assert retired(admin)["current"] and admin.read("dev/shop/default/a").body == b"then"
 
 
 def test_single_node_keeps_ended_access_without_a_comparison(cli, make_node, tmp_path):
@@ -274,14 +276,16 @@ def test_single_node_keeps_ended_access_without_a_comparison(cli, make_node, tmp
 
 
 def test_creates_new_keys_after_a_restore_without_the_encryption_key(cli, node, make_node, tmp_path):
-    """Nothing in the backup is encrypted, so its keyring is not needed."""
+    """Only the passwords in the backup are encrypted."""
     log_in(node).publish("dev/shop/default/a", b"then")
     backup = tmp_path / "plain.ccbackup"
     cli("backup", "create", backup, "--data-dir", node.data, "--unencrypted")
     there = make_node(start=False, name="there")
-    cli("backup", "restore", backup, "--data-dir", there.data, "--yes")
-    admin = log_in(there.start())
-    wait_until(lambda: admin.get("/v1/encryption", expect=200).json() == {"keys": 1, "current": True}, "it has a key")
+    assert "reset-password admin" in cli("backup", "restore", backup, "--data-dir", there.data, "--yes").stderr
+    there.start()
+    reset = ("user", "reset-password", "admin", "--data-dir", there.data)
+    wait_until(lambda: rows_of(there, "SELECT length(wrapped) FROM keyring") != [(0,)], "it has a key")
+    admin = log_in(there, password=cli.json(*reset)["password"])
     admin.publish("dev/shop/default/password", b"correct-horse", secret="true")
     assert admin.read("dev/shop/default/password").body == b"correct-horse"
     there.stop()

@@ -64,6 +64,23 @@ def test_audit_log_contains_each_reveal_to_a_user(admin, viewer, application, se
     assert reveals(admin, secret) == {"admin"}
 
 
+def test_lists_and_overviews_record_no_reveal(admin, make_user, app, secret):
+    admin.publish(secret.replace("dev/", "staging/"), b"password: other\n", secret="true")
+    user = make_user("admin", application=app)
+    for path in ("/v1/configs", "/v1/changes", releases(secret)):
+        user.get(path, expect=200)
+    places = {"left": f"dev/{app}", "right": f"staging/{app}", "skip_secrets": "true"}
+    assert user.get("/v1/compare", query=places, expect=200).json()["configs"][0]["difference"] == "hidden"
+    admin.get(config(secret), expect=200)
+    assert wait_until(lambda: reveals(admin, secret), "the later reveal is recorded") == {"admin"}
+
+
+def test_applications_get_secrets_that_no_cache_may_keep(node, application, app, secret):
+    application = Client(node, application.token, checked=False)
+    for path in (config(secret), "/v1/kv/" + secret, f"/v1/merged/dev/{app}/default"):
+        assert "no-store" in application.get(path, expect=200).headers["Cache-Control"], path
+
+
 def test_lists_history_and_differences_reveal_nothing_to_others(admin, viewer, app, secret):
     admin.publish(secret, b"password: second\n")
     for path, query in [
@@ -155,11 +172,12 @@ def test_authors_see_their_drafts(admin, make_user, app, secret):
     assert admin.get(draft(secret), expect=200).body == b"password: of the draft\n"
 
 
-def test_watchers_get_no_checksums(admin, viewer, app, secret):
+def test_only_applications_get_checksums_when_they_watch(admin, viewer, application, app, secret):
     items = {"items": [{"prefix": f"dev/{app}/", "revision": 0}]}
-    (change,) = viewer.post("/v1/watch", items, expect=200).json()["changes"]
-    assert (change["secret"], change["size"], change["md5"], change["sha256"]) == (True, 0, "", "")
-    (change,) = admin.post("/v1/watch", items, expect=200).json()["changes"]
+    for user in (viewer, admin):
+        (change,) = user.post("/v1/watch", items, expect=200).json()["changes"]
+        assert (change["secret"], change["size"], change["md5"], change["sha256"]) == (True, 0, "", "")
+    (change,) = application.post("/v1/watch", items, expect=200).json()["changes"]
     assert change["size"] == len(SECRET) and change["md5"]
     assert viewer.get(config(secret), query={"after": "0", "wait": "1s"}, expect=200).body == MASK
 
@@ -328,7 +346,7 @@ def test_encryption_key_can_be_changed_while_the_node_runs(make_node, tmp_path):
     admin = log_in(node)
     key = "dev/shop/default/password.txt"
     admin.publish(key, b"correct-horse-1", secret="true")
-    assert admin.get("/v1/encryption", expect=200).json() == {"keys": 1, "current": True}
+    assert admin.get("/v1/encryption", expect=200).json()["current"]
     node.stop()
     node.settings["security_encryption_key"] = new
     refused = node.start(wait=False)
@@ -340,7 +358,6 @@ def test_encryption_key_can_be_changed_while_the_node_runs(make_node, tmp_path):
     assert (
         "security.previous_encryption_key can be removed" in command("cluster", "encryption", "rotate", "--yes").stdout
     )
-    assert admin.get("/v1/encryption", expect=200).json() == {"keys": 2, "current": True}
     assert admin.publish(key, b"correct-horse-1")["unchanged"], "though it is encrypted to other bytes now"
     assert admin.publish(key, b"correct-horse-1", force="true")["version"] == 2
     admin.post(releases(key), query={"rollback": "2"}, expect=200)

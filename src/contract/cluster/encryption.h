@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "contract/cluster/nodes.h"
 #include "contract/common.h"
 #include "model/node_id.h"
 

@@ -1,14 +1,12 @@
 #include "server/identity/signed_request.h"
 
 #include <array>
-#include <optional>
 
 #include <openssl/evp.h>
 #include <openssl/hmac.h>
 
 #include "base/crypto/crypto.h"
 #include "base/text/text.h"
-#include "server/identity/token.h"
 
 namespace cc::identity {
 
@@ -21,18 +19,16 @@ std::string sign_target(std::string_view key, std::string_view timestamp, std::s
   return to_base64(std::string_view(reinterpret_cast<const char*>(digest.data()), size));
 }
 
-const AccessKey* find_signer(const SignedRequest& request, std::span<const AccessKey* const> keys,
-                             std::span<const std::string> secrets, Wall now) {
+const AccessKey* find_signer(const SignedRequest& request, std::span<const AccessKey* const> keys, Wall now) {
   const auto sent = parse_uint(request.timestamp, "Timestamp");
   constexpr std::uint64_t kLatest = 1ull << 53;
   if (!sent || *sent > kLatest) return nullptr;
   const auto age = now.time_since_epoch() - std::chrono::milliseconds(*sent);
   if (age > kSignatureTime || age < -kSignatureTime) return nullptr;
   for (const AccessKey* key : keys) {
-    const auto text = text_of_access_key(secrets, *key);
-    if (!text) continue;
+    if (key->text.empty()) continue;
     for (const std::string& target : request.targets) {
-      if (equal_in_constant_time(sign_target(*text, request.timestamp, target), request.signature)) return key;
+      if (equal_in_constant_time(sign_target(key->text, request.timestamp, target), request.signature)) return key;
     }
   }
   return nullptr;

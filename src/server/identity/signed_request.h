@@ -24,8 +24,6 @@ constexpr std::chrono::seconds kSignatureTime{60};
 std::string sign_target(std::string_view key, std::string_view timestamp, std::string_view target);
 
 // The key among `keys` that has signed one of the targets; null if there is none or the timestamp is too old.
-// `secrets`: for decrypting the access keys.
-const AccessKey* find_signer(const SignedRequest& request, std::span<const AccessKey* const> keys,
-                             std::span<const std::string> secrets, Wall now);
+const AccessKey* find_signer(const SignedRequest& request, std::span<const AccessKey* const> keys, Wall now);
 
 }  // namespace cc::identity

@@ -9,19 +9,17 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr std::string_view kInstallation = "a secret of at least thirty-two bytes";
 constexpr std::string_view kTimestamp = "1700000000000";
 const Wall kSigned = Wall(1'700'000'000'000ms);
 
 class SignedRequestTest : public testing::Test {
  protected:
   const AccessKey* signer(const std::string& signature, Wall now = kSigned, std::string_view timestamp = kTimestamp) {
-    return find_signer({.timestamp = timestamp, .signature = signature, .targets = targets}, keys,
-                       std::vector{std::string(kInstallation)}, now);
+    return find_signer({.timestamp = timestamp, .signature = signature, .targets = targets}, keys, now);
   }
 
-  NewAccessKey made = make_access_key(kInstallation);
-  AccessKey key{.id = made.id, .secret_hash = made.secret_hash, .sealed = made.sealed};
+  NewAccessKey made = make_access_key();
+  AccessKey key{.id = made.id, .secret_hash = made.secret_hash, .text = made.text};
   std::vector<const AccessKey*> keys{&key};
   std::vector<std::string> targets{"/apollo/prod/configs/shop/default/application",
                                    "/configs/shop/default/application"};
@@ -52,7 +50,8 @@ TEST_F(SignedRequestTest, ExpiresAfterAMinute) {
 }
 
 TEST_F(SignedRequestTest, RejectsAKeyThatCannotBeDecrypted) {
-  key.sealed = make_access_key("another secret of this installation").sealed;
+  key.text.clear();
+  EXPECT_EQ(signer(sign_target("", kTimestamp, targets[0])), nullptr);
   EXPECT_EQ(signer(sign_target(made.text, kTimestamp, targets[0])), nullptr);
 }
 

@@ -5,7 +5,6 @@
 
 #include <boost/json.hpp>
 #include <fmt/format.h>
-#include <sodium.h>
 
 #include "base/crypto/crypto.h"
 #include "base/crypto/signature.h"
@@ -54,28 +53,6 @@ std::optional<json::object> object_in(std::string_view part) {
   json::value value = json::parse(*bytes, error);
   if (error || !value.is_object()) return std::nullopt;
   return std::move(value).as_object();
-}
-
-const unsigned char* bytes_of(std::string_view text) {
-  return reinterpret_cast<const unsigned char*>(text.data());
-}
-
-constexpr std::size_t kNonce = crypto_aead_xchacha20poly1305_ietf_NPUBBYTES,
-                      kTag = crypto_aead_xchacha20poly1305_ietf_ABYTES;
-static_assert(crypto_aead_xchacha20poly1305_ietf_KEYBYTES == 32, "as many bytes as HMAC-SHA256 has");
-
-std::string key_for_sealing(std::string_view secret) {
-  return hmac_sha256(secret, "sealed access keys");
-}
-
-std::optional<std::string> unseal(std::string_view secret, std::string_view id, std::string_view sealed) {
-  if (sealed.size() < kNonce + kTag) return std::nullopt;
-  std::string text(sealed.size() - kNonce - kTag, '\0');
-  const int failed = crypto_aead_xchacha20poly1305_ietf_decrypt(
-      reinterpret_cast<unsigned char*>(text.data()), nullptr, nullptr, bytes_of(sealed) + kNonce,
-      sealed.size() - kNonce, bytes_of(id), id.size(), bytes_of(sealed), bytes_of(key_for_sealing(secret)));
-  if (failed != 0) return std::nullopt;
-  return text;
 }
 
 // The beginning of each token of this key, with the dot. No other header is accepted.
@@ -149,36 +126,17 @@ std::string expected_proof(std::string_view token, std::string_view challenge) {
   return proof(token.substr(std::min(token.size(), token.rfind('.') + 1)), challenge);
 }
 
-// Begins with the nonce. Can be decrypted only for the same `id`.
-std::string seal_access_key(std::string_view secret, std::string_view id, std::string_view text) {
-  std::string out = random_bytes(kNonce);
-  out.resize(kNonce + text.size() + kTag);
-  auto* to = reinterpret_cast<unsigned char*>(out.data());
-  crypto_aead_xchacha20poly1305_ietf_encrypt(to + kNonce, nullptr, bytes_of(text), text.size(), bytes_of(id), id.size(),
-                                             nullptr, to, bytes_of(key_for_sealing(secret)));
-  return out;
-}
-
 std::string make_access_key_id() {
   return "ck_" + to_hex(random_bytes(8));
 }
 
-NewAccessKey make_access_key(std::string_view secret) {
+NewAccessKey make_access_key() {
   NewAccessKey key;
   // Only letters, digits and underscores, so that a double click selects the whole key.
   key.id = make_access_key_id();
   key.text = key.id + "_" + to_hex(random_bytes(32));
   key.secret_hash = hash_access_key(key.text);
-  key.sealed = seal_access_key(secret, key.id, key.text);
   return key;
-}
-
-std::optional<std::string> text_of_access_key(std::span<const std::string> secrets, const AccessKey& key) {
-  for (const std::string& secret : secrets) {
-    std::optional<std::string> text = unseal(secret, key.id, key.sealed);
-    if (text && hash_access_key(*text) == key.secret_hash) return text;
-  }
-  return std::nullopt;
 }
 
 std::string hash_access_key(std::string_view text) {

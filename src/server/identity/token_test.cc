@@ -137,28 +137,15 @@ TEST(Token, RejectsOtherText) {
 }
 
 TEST(AccessKey, ShowsItsIdAndIsHashedCompletely) {
-  const NewAccessKey key = make_access_key(kSecret);
+  const NewAccessKey key = make_access_key();
   EXPECT_TRUE(key.id.starts_with("ck_"));
   EXPECT_TRUE(key.text.starts_with(key.id + "_"));
   EXPECT_GE(key.text.size() - key.id.size(), 64u);
   EXPECT_EQ(key.secret_hash, hash_access_key(key.text));
   EXPECT_EQ(key.secret_hash.size(), 64u);
-  const NewAccessKey other = make_access_key(kSecret);
+  const NewAccessKey other = make_access_key();
   EXPECT_NE(key.id, other.id);
   EXPECT_NE(key.text, other.text);
-}
-
-TEST(AccessKey, IsEncryptedWithTheSecretOfTheInstallation) {
-  const NewAccessKey made = make_access_key(kSecret);
-  AccessKey key{.id = made.id, .secret_hash = made.secret_hash, .sealed = made.sealed};
-  EXPECT_FALSE(key.sealed.contains(made.text.substr(made.id.size() + 1, 16)));
-  EXPECT_EQ(text_of_access_key(std::vector{std::string(kSecret)}, key), made.text);
-  EXPECT_EQ(text_of_access_key(std::vector<std::string>{"another secret"}, key), std::nullopt);
-  key.id = "ck_0000000000000000";
-  EXPECT_EQ(text_of_access_key(std::vector{std::string(kSecret)}, key), std::nullopt) << "it is of its id alone";
-  key.id = made.id;
-  key.sealed.resize(10);
-  EXPECT_EQ(text_of_access_key(std::vector{std::string(kSecret)}, key), std::nullopt);
 }
 
 TEST(Proof, MatchesWhatTheClientComputesFromItsToken) {

@@ -56,7 +56,7 @@ class DirectoryTest : public testing::Test {
                                  .keys = {},
                                  .revoked_tokens = {},
                                  .departments = std::make_shared<const Departments>(Departments{{"shop", "sales"}})};
-  const NewAccessKey key = make_access_key(kDirectorySecret);
+  const NewAccessKey key = make_access_key();
 };
 
 TEST_F(DirectoryTest, ResolvesATokenToItsUserWithCurrentGrants) {
@@ -159,7 +159,7 @@ TEST_F(DirectoryTest, RejectsUnknownAccessKeys) {
   expect_refused("Bearer ck_");
   expect_refused("Bearer " + key.id);
   expect_refused("Bearer " + key.text + "0");
-  expect_refused("Bearer " + make_access_key(kDirectorySecret).text);
+  expect_refused("Bearer " + make_access_key().text);
 }
 
 TEST_F(DirectoryTest, AllowsAnonymousReadsOnlyIfConfigured) {

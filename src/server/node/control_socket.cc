@@ -18,10 +18,13 @@
 #include "base/error_json.h"
 #include "base/system/descriptor.h"
 #include "base/text/text.h"
+#include "model/sealed.h"
 #include "server/identity/password.h"
 #include "server/node/errors.h"
 #include "server/node/leader/wait_for_log.h"
 #include "server/node/logger.h"
+#include "server/node/state_machine.h"
+#include "server/service/secrets/key_rotation.h"
 #include "store/proto/command.pb.h"
 
 namespace cc::node {
@@ -65,6 +68,7 @@ Result<std::string> receive_packet(int socket) {
 
 struct ControlContext {
   consensus::Log& log;
+  const StateMachine& machine;
   const Clock& clock;
   const HealthCheck& check_health;
   uid_t by;
@@ -81,7 +85,11 @@ Result<> carry_out_reset(const ControlContext& asked, std::string_view user, std
   log::SetPassword& what = *command.mutable_set_password();
   what.set_name(std::string(user));
   what.set_reset(true);
-  TRY(*what.mutable_password_hash(), identity::hash_password(std::string(password)));
+  TRY(const std::string hash, identity::hash_password(std::string(password)));
+  const sealing::KeyringPtr keyring = asked.machine.keyring();
+  if (!keyring) return fail(service::no_encryption_yet());
+  command.set_key_id(keyring->newest_id());
+  what.set_password_hash(keyring->seal(place_of_password(user), hash));
   TRYV(propose_and_wait(asked.log, command.SerializeAsString(), kToCommit, stop));
   kLog.warn("a password was reset locally, without a login", {{"user", user}, {"by_uid", asked.by}});
   return {};
@@ -99,7 +107,8 @@ Result<> answer_to(const ControlContext& asked, std::string_view request, const 
 }  // namespace
 
 Result<std::unique_ptr<ControlSocket>> ControlSocket::open(const Path& data_dir, consensus::Log& log,
-                                                           const Clock& clock, HealthCheck check_health) {
+                                                           const StateMachine& machine, const Clock& clock,
+                                                           HealthCheck check_health) {
   const Descriptor folder(::open(data_dir.c_str(), O_PATH | O_DIRECTORY | O_CLOEXEC));
   if (folder.get() < 0) return socket_failure(errors::ControlSocketOpen{}, data_dir);
   // A killed node may have left its socket.
@@ -112,13 +121,15 @@ Result<std::unique_ptr<ControlSocket>> ControlSocket::open(const Path& data_dir,
     return socket_failure(errors::ControlSocketListen{}, data_dir);
   }
   return std::unique_ptr<ControlSocket>(
-      new ControlSocket(socket.release(), data_dir / kSocketName, log, clock, std::move(check_health)));
+      new ControlSocket(socket.release(), data_dir / kSocketName, log, machine, clock, std::move(check_health)));
 }
 
-ControlSocket::ControlSocket(int socket, Path file, consensus::Log& log, const Clock& clock, HealthCheck check_health)
+ControlSocket::ControlSocket(int socket, Path file, consensus::Log& log, const StateMachine& machine,
+                             const Clock& clock, HealthCheck check_health)
     : socket_(socket),
       file_(std::move(file)),
       log_(log),
+      machine_(machine),
       clock_(clock),
       check_health_(std::move(check_health)),
       thread_([this](const std::stop_token& stop) { run(stop); }) {}
@@ -147,7 +158,8 @@ void ControlSocket::run(const std::stop_token& stop) {
     const auto request = receive_packet(caller.get());
     if (!request) continue;
     const auto done =
-        answer_to({.log = log_, .clock = clock_, .check_health = check_health_, .by = who.uid}, *request, stop);
+        answer_to({.log = log_, .machine = machine_, .clock = clock_, .check_health = check_health_, .by = who.uid},
+                  *request, stop);
     const std::string answer = done ? "ok" : boost::json::serialize(error_json(done.error()));
     ::send(caller.get(), answer.data(), answer.size(), MSG_NOSIGNAL);
   }

@@ -19,6 +19,8 @@
 
 namespace cc::node {
 
+class StateMachine;
+
 struct PasswordReset {
   std::string user, password;
 };
@@ -29,19 +31,22 @@ using HealthCheck = std::function<Result<>(HealthQuestion)>;  // may block
 class ControlSocket {
  public:
   // Serves requests on its own thread until it is destroyed.
-  static Result<std::unique_ptr<ControlSocket>> open(const Path& data_dir, consensus::Log& log, const Clock& clock,
+  static Result<std::unique_ptr<ControlSocket>> open(const Path& data_dir, consensus::Log& log,
+                                                     const StateMachine& machine, const Clock& clock,
                                                      HealthCheck check_health);
   ~ControlSocket();
   ControlSocket(const ControlSocket&) = delete;
   ControlSocket& operator=(const ControlSocket&) = delete;
 
  private:
-  ControlSocket(int socket, Path file, consensus::Log& log, const Clock& clock, HealthCheck check_health);
+  ControlSocket(int socket, Path file, consensus::Log& log, const StateMachine& machine, const Clock& clock,
+                HealthCheck check_health);
   void run(const std::stop_token& stop);
 
   const int socket_;
   const Path file_;
   consensus::Log& log_;
+  const StateMachine& machine_;
   const Clock& clock_;
   const HealthCheck check_health_;
   std::jthread thread_;

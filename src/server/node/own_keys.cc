@@ -35,7 +35,7 @@ Result<> OwnKeys::check_voter() const {
   const consensus::Status status = log_.status();
   const auto self = std::ranges::find(status.servers, status.node_id, &consensus::Status::Server::id);
   if (self == status.servers.end() || self->membership == consensus::Membership::observer) return {};
-  return fail(sealing::errors::WrongEncryptionKey{});
+  return fail(errors::WrongEncryptionKey{});
 }
 
 bool OwnKeys::has_retired_keys() const {

@@ -8,6 +8,7 @@
 
 #include "base/system/resources.h"
 #include "server/service/access/load_user_directory.h"
+#include "server/service/secrets/content_encryption.h"
 #include "store/sealing/sealed_values_in_text.h"
 
 namespace cc::node {

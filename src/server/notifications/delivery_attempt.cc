@@ -7,6 +7,7 @@
 
 #include "base/text/text.h"
 #include "model/quote.h"
+#include "model/sealed.h"
 #include "server/notifications/cloud_event.h"
 #include "server/notifications/detail_lines.h"
 #include "server/notifications/errors.h"
@@ -15,11 +16,6 @@ namespace cc::notifications {
 namespace {
 
 constexpr std::size_t kMaxRecipients = 50, kLongestAnswer = 200;
-
-// No config can have this key, so encrypted values of configs and subscriptions cannot be exchanged.
-std::string sealing_place(std::string_view subscription, std::string_view what) {
-  return fmt::format("subscription/{}/{}", subscription, what);
-}
 
 // A mail address that cannot inject a header.
 Result<> check_mail_address(std::string_view address) {
@@ -64,20 +60,20 @@ std::string actuator_url(const std::string& address, std::string_view endpoint) 
 Result<Receiver> open_receiver(const sealing::Keyring* keyring, const Subscription& subscription) {
   if (keyring == nullptr) return fail(errors::ReceiverKeysNotReady{});
   Receiver receiver{.form = subscription.form, .language = subscription.language, .address = {}, .secret = {}};
-  TRY(auto address, keyring->open(sealing_place(subscription.name, "address"), subscription.address));
+  TRY(auto address, keyring->open(place_of_receiver(subscription.name, "address"), subscription.address));
   receiver.address = std::move(address.content);
   if (subscription.secret.empty()) return receiver;
-  TRY(auto secret, keyring->open(sealing_place(subscription.name, "secret"), subscription.secret));
+  TRY(auto secret, keyring->open(place_of_receiver(subscription.name, "secret"), subscription.secret));
   receiver.secret = std::move(secret.content);
   return receiver;
 }
 
 std::string seal_address(const sealing::Keyring& keyring, std::string_view subscription, std::string_view address) {
-  return keyring.seal(sealing_place(subscription, "address"), address);
+  return keyring.seal(place_of_receiver(subscription, "address"), address);
 }
 
 std::string seal_secret(const sealing::Keyring& keyring, std::string_view subscription, std::string_view secret) {
-  return keyring.seal(sealing_place(subscription, "secret"), secret);
+  return keyring.seal(place_of_receiver(subscription, "secret"), secret);
 }
 
 Result<> check_receiver(const Options& options, const Receiver& receiver) {

@@ -37,6 +37,9 @@ Error with_nothing_changed(Error why) {
 
 }  // namespace
 
+Current::Current(const Context& context, Mono deadline, bool confirmed)
+    : deadline_(deadline), is_confirmed_(confirmed), key_id_(context.keyring ? context.keyring->newest_id() : "") {}
+
 void Current::give_to(Call& call) const {
   call.current = *this;
   call.deadline = std::min(call.deadline, deadline_);
@@ -44,7 +47,7 @@ void Current::give_to(Call& call) const {
 
 Task<Result<Current>> await_current(Context& context, Sender sender, std::optional<Mono> until) {
   const Mono deadline = until.value_or(context.clock.now() + context.timeout);
-  if (knows_that_it_is_current(*context.group)) co_return Current(deadline);
+  if (knows_that_it_is_current(*context.group)) co_return Current(context, deadline);
   Result<Current> current = co_await confirm_current(context, deadline);
   if (current || is_known_sender(context, sender)) co_return current;
   co_return fail(with_nothing_changed(errors::NodeMayBeBehind{}));
@@ -52,7 +55,7 @@ Task<Result<Current>> await_current(Context& context, Sender sender, std::option
 
 Task<Result<Current>> confirm_current(Context& context, Mono deadline) {
   Result<> reached = co_await await_what_is_acknowledged(context, deadline, GiveUp::when_left_behind);
-  if (reached) co_return Current(deadline, true);
+  if (reached) co_return Current(context, deadline, true);
   // After `timeout` a client cannot know whether its change was made.
   const bool is_unavailable = reached.error().code == Code::unavailable;
   co_return fail(with_nothing_changed(is_unavailable ? std::move(reached).error() : Error(errors::NodeMayBeBehind{})));

@@ -7,6 +7,7 @@
 #pragma once
 
 #include <optional>
+#include <string>
 #include <string_view>
 
 #include "base/async/task.h"
@@ -31,15 +32,18 @@ class Current {
   void give_to(Call& call) const;
   // Whether the leader was asked, as for a strong read.
   bool is_confirmed() const { return is_confirmed_; }
+  // The key that encrypted at that time: log::Command::key_id.
+  const std::string& key_id() const { return key_id_; }
 
  private:
   friend Task<Result<Current>> confirm_current(Context& context, Mono deadline);
   friend Task<Result<Current>> await_current(Context& context, Sender sender, std::optional<Mono> until);
   friend class TestNode;
-  explicit Current(Mono deadline, bool confirmed = false) : deadline_(deadline), is_confirmed_(confirmed) {}
+  Current(const Context& context, Mono deadline, bool confirmed = false);
 
   Mono deadline_;
   bool is_confirmed_;
+  std::string key_id_;
 };
 
 // Returns at once if this node knows that it is current. Otherwise it asks the leader, and waits for what it lacks,

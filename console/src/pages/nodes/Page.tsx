@@ -9,6 +9,7 @@ import { Page as Frame } from "../../components/Page";
 import { useTexts } from "../../i18n";
 import { AddNode } from "./AddNode";
 import { Copies } from "./Copies";
+import { Encryption } from "./Encryption";
 import { nodeName } from "./group";
 import { LastHour } from "./LastHour";
 import { Members } from "./Members";
@@ -53,6 +54,7 @@ function Nodes() {
           <Members status={status} />
           <LastHour members={status.members} />
           <Copies />
+          <Encryption />
         </>
       )}
       {adds && <AddNode close={() => setAdds(false)} isFirst={isAlone === true} />}

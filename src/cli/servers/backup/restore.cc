@@ -181,6 +181,12 @@ Result<> restore_node(Session& session, const RestoreOptions& options) {
   TRYV(session.confirm(what));
   StateProgress progress(translated("restoring"));
   TRY(const node::Restored done, node::restore_data(settings, how, kClock, progress.teller()));
+  if (done.lacks_passwords) {
+    fmt::print(stderr, "{}\n",
+               translated("warning: the passwords were not restored, because they need the security.encryption_key of "
+                          "the backup. Restore again with it, or start the node and run: config-center user "
+                          "reset-password admin"));
+  }
   boost::json::object output = json_of(done.manifest);
   output["restored_revision"] = done.position.revision;
   output["aside"] = done.aside.string();

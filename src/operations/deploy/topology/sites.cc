@@ -11,7 +11,9 @@ namespace {
 
 // The leader writes the archive and the edge copy, makes the backups and sends the mails. Only voters log users in.
 bool is_only_for_voters(std::string_view setting) {
-  constexpr std::array<std::string_view, 7> kSections = {"backup.",
+  constexpr std::array<std::string_view, 9> kSections = {"security.encryption_key",
+                                                         "security.previous_encryption_key",
+                                                         "backup.",
                                                          "cache.",
                                                          "database.",
                                                          "notifications.mail.",

@@ -238,6 +238,7 @@ void read_tls_identity(YamlFields& fields, std::vector<std::string>& names, std:
 void read_site(YamlFields& fields, Site& site) {
   fields.require("observers", "[far1, far2]");
   fields.read("observers", site.observers);
+  fields.read("environments", site.environments);
   read_component<LoadBalancer>(fields, "load_balancer", site.load_balancer, read_load_balancer);
   read_node_settings(fields, "settings", site.settings);
   fields.section("tls",

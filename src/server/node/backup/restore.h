@@ -62,6 +62,7 @@ struct Restored {
   state::Position position;  // the revision after the restore
   Path aside;                // where the previous data are; empty if there were none
   std::optional<RestoredHistory> history;
+  bool lacks_passwords = false;  // they were encrypted with a key that this node does not have
 };
 // What restore_data() will know of the time after the backup.
 struct KnownToRestore {

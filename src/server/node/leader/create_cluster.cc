@@ -2,6 +2,7 @@
 
 #include "base/crypto/crypto.h"
 #include "base/text/text.h"
+#include "model/sealed.h"
 #include "server/identity/password.h"
 #include "server/node/errors.h"
 #include "server/node/leader/wait_for_log.h"
@@ -76,7 +77,8 @@ Result<> propose(const CreateClusterOptions& start, const GeneratedPassword& fir
   auto& what = *command.mutable_initialize_cluster();
   what.set_cluster_id(first.cluster_id);
   what.set_version(static_cast<std::uint32_t>(start.log.status().version_known_by_all));
-  what.set_keyring(sealing::Keyring::create().wrap(start.encryption_keys));
+  const sealing::Keyring keyring = sealing::Keyring::create();
+  what.set_keyring(keyring.wrap(start.encryption_keys));
   add_environment(what, "dev", "green");
   add_environment(what, "staging", "orange");
   add_environment(what, "prod", "red").set_production(true);
@@ -88,7 +90,8 @@ Result<> propose(const CreateClusterOptions& start, const GeneratedPassword& fir
   }
   what.mutable_token_keys()->mutable_public_keys()->Add(start.token_keys.begin(), start.token_keys.end());
   what.set_admin_name("admin");
-  TRY(*what.mutable_admin_password_hash(), identity::hash_password(first.password));
+  TRY(const std::string hash, identity::hash_password(first.password));
+  what.set_admin_password_hash(keyring.seal(place_of_password(what.admin_name()), hash));
 
   LogFuture<std::string> answer;
   start.log.propose(command.SerializeAsString(), kLogTimeout, answer.callback());

@@ -8,10 +8,10 @@
 #include "server/node/leader/gray_health_check.h"
 #include "server/node/leader/gray_steps.h"
 #include "server/node/leader/history_retention.h"
+#include "server/node/leader/maintain_keyring.h"
 #include "server/node/leader/name_timeline.h"
 #include "server/node/leader/notification_job.h"
 #include "server/node/leader/publish_watcher.h"
-#include "server/node/leader/replace_keyring.h"
 #include "server/node/leader/scheduled_changes.h"
 #include "server/node/leader/store_token_keys.h"
 #include "server/node/leader/wait_for_log.h"
@@ -22,23 +22,16 @@ namespace cc::node {
 namespace {
 
 Result<Verdict> ask_guard_of(const JobContext& context, const GrayRelease& release, const std::stop_token& stop) {
-  TRY(const state::Sealing stored, context.queries.sealing());
-  const auto keys = encryption_keys(context.settings);
-  TRY(const sealing::Keyring keyring, sealing::Keyring::unwrap(stored.wrapped, keys));
-  TRY(const service::GuardAccess guard, service::open_guard(keyring, release.steps));
+  const sealing::KeyringPtr keyring = context.keyring();
+  TRY(const service::GuardAccess guard, service::open_guard(keyring ? *keyring : sealing::Keyring(), release.steps));
   return GuardClient(notification_options(context.settings)).ask(release, guard, stop);
 }
 
 }  // namespace
 
 void add_leader_jobs(LeaderJobs& jobs, const JobContext& context) {
-  jobs.add("replace a dropped keyring", [context](const std::stop_token& stop, consensus::Term) {
-    replace_dropped_keyring({.log = context.log,
-                             .queries = context.queries,
-                             .clock = context.clock,
-                             .encryption_keys = encryption_keys(context.settings)},
-                            stop);
-  });
+  jobs.add("maintain the keyring",
+           [context](const std::stop_token& stop, consensus::Term) { maintain_keyring(context, stop); });
   jobs.add("store the keys of tokens",
            [context](const std::stop_token& stop, consensus::Term) { store_token_keys(context, stop); });
   jobs.add("name a new timeline",

@@ -14,6 +14,7 @@
 #include "server/redis/edge_copy.h"
 #include "server/service/cluster/survey.h"
 #include "store/consensus/log.h"
+#include "store/sealing/keyring.h"
 #include "store/state/queries/queries.h"
 
 namespace cc::node {
@@ -31,6 +32,7 @@ struct JobContext {
   notifications::RetryingSender& notifications;
   redis::EdgeCopy* edge;  // null without Redis
   service::SurveySources survey;
+  std::function<sealing::KeyringPtr()> keyring{};  // StateMachine::keyring()
 };
 
 // Call it before LeaderJobs::start(). Node adds the job that creates the cluster.

@@ -9,6 +9,7 @@
 
 #include "base/crypto/crypto.h"
 #include "base/crypto/signature.h"
+#include "model/sealed.h"
 #include "server/identity/device_token.h"
 #include "server/identity/password.h"
 #include "server/identity/password_checker.h"
@@ -19,6 +20,7 @@
 #include "server/service/authorization.h"
 #include "server/service/cluster/audit_writer.h"
 #include "server/service/on_worker.h"
+#include "server/service/secrets/key_rotation.h"
 #include "store/proto/command.pb.h"
 #include "store/state/errors.h"
 
@@ -187,6 +189,7 @@ Task<Result<CommitResult>> set_password(Context& context, const Call& call, std:
   CO_TRY(*setting.mutable_password_hash(), co_await on_worker(context, call, Work::password, [&](const Deadline&) {
     return identity::hash_password(password);
   }));
+  setting.set_password_hash(seal_credential(context, place_of_password(user), setting.password_hash()));
   // The caller's token may have been revoked while the password was hashed.
   if (call.session) CO_TRYV(call.session->caller(context.directory, context.clock.wall()));
   co_return co_await propose_done(context, call, std::move(command));

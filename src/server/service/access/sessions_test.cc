@@ -44,7 +44,7 @@ TEST(Sessions, RejectARevokedTokenAlsoFromTheCache) {
 
 TEST(Sessions, RejectAKeyFromAnotherAddressAlsoFromTheCache) {
   TestNode node;
-  const auto key = identity::make_access_key("a secret");
+  const auto key = identity::make_access_key();
   log::Command command;
   auto& create = *command.mutable_create_access_key();
   create.set_id(key.id);
@@ -64,7 +64,7 @@ TEST(Sessions, RejectAKeyFromAnotherAddressAlsoFromTheCache) {
 
 TEST(Sessions, OfSignedRequestsAreNotFoundByTheIdOfTheirKey) {
   TestNode node;
-  const auto key = identity::make_access_key("a secret");
+  const auto key = identity::make_access_key();
   log::Command command;
   auto& create = *command.mutable_create_access_key();
   create.set_id(key.id);

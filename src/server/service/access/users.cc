@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "model/name_check.h"
+#include "model/sealed.h"
 #include "server/identity/password.h"
 #include "server/service/access/errors.h"
 #include "server/service/access/user_names.h"
@@ -11,6 +12,7 @@
 #include "server/service/checks/content_check.h"
 #include "server/service/on_worker.h"
 #include "server/service/propose.h"
+#include "server/service/secrets/key_rotation.h"
 #include "store/proto/command.pb.h"
 
 namespace cc::service {
@@ -82,6 +84,7 @@ Task<Result<CommitResult>> put_user(Context& context, const Call& call, contract
     CO_TRY(*what.mutable_password_hash(), co_await on_worker(context, call, Work::password, [&](const Deadline&) {
       return identity::hash_password(*change.password);
     }));
+    what.set_password_hash(seal_credential(context, place_of_password(change.name), what.password_hash()));
   }
   co_return co_await propose_done(context, call, std::move(command));
 }

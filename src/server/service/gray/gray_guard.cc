@@ -5,6 +5,7 @@
 
 #include "base/crypto/crypto.h"
 #include "base/text/text.h"
+#include "model/sealed.h"
 #include "server/notifications/http_and_mail_client.h"
 #include "server/notifications/options.h"
 #include "server/service/gray/errors.h"
@@ -14,7 +15,6 @@ namespace cc::service {
 namespace {
 
 // In place of the key of a config, which has another form. The gray releases of a change request share their guard.
-constexpr std::string_view kGuardScope = "guard of a gray release";
 constexpr std::string_view kHiddenPartOfGuard = "/…";
 
 // Other characters could end a line of the request.
@@ -60,7 +60,7 @@ Result<> seal_guard(const Context& context, const GraySteps& before, const std::
     return fail(errors::InvalidGrayGuardAddress{});
   if (context.notifications != nullptr) TRYV(check_guard_host(context.notifications->guard_hosts, address));
   if (!context.keyring) return fail(no_encryption_yet());
-  steps.sealed_guard = to_base64url(context.keyring->seal(kGuardScope, address + '\n' + token));
+  steps.sealed_guard = to_base64url(context.keyring->seal(kPlaceOfGuard, address + '\n' + token));
   const std::string server = notifications::server_of(address);
   const bool hides_something = !token.empty() || (address != server && address != server + '/');
   address = hides_something ? server + std::string(kHiddenPartOfGuard) : server;
@@ -68,7 +68,7 @@ Result<> seal_guard(const Context& context, const GraySteps& before, const std::
 }
 
 Result<GuardAccess> open_guard(const sealing::Keyring& keyring, const GraySteps& steps) {
-  const auto opened = keyring.open(kGuardScope, from_base64url(steps.sealed_guard).value_or(""));
+  const auto opened = keyring.open(kPlaceOfGuard, from_base64url(steps.sealed_guard).value_or(""));
   if (!opened) return fail(errors::GrayGuardNotDecryptable{});
   const std::string& text = opened->content;
   const std::size_t end = text.find('\n');

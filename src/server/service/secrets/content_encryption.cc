@@ -1,6 +1,7 @@
 #include "server/service/secrets/content_encryption.h"
 
 #include "base/crypto/crypto.h"
+#include "model/sealed.h"
 #include "server/service/on_worker.h"
 #include "server/service/secrets/secret_visibility.h"
 
@@ -137,6 +138,17 @@ std::optional<std::string> decrypt_unguarded(const sealing::Keyring* keyring, st
   if (keyring == nullptr) return std::nullopt;
   auto opened = keyring->open(config, content);
   return opened ? std::optional(std::move(opened->content)) : std::nullopt;
+}
+
+void open_credentials(const sealing::Keyring& keyring, state::Identity& identity) {
+  const auto open = [&](const std::string& place, std::string& bytes) {
+    const bool can_open = !bytes.empty() && keyring.serves(place.substr(0, place.find('/')));
+    bytes = can_open ? keyring.open(place, bytes).value_or(sealing::Opened{}).content : "";
+  };
+  for (User& user : identity.users)
+    open(place_of_password(user.name), user.password_hash);
+  for (AccessKey& key : identity.keys)
+    open(place_of_access_key(key.id, key.environment, key.role == Role::viewer), key.text);
 }
 
 }  // namespace cc::service

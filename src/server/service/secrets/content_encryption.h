@@ -11,6 +11,7 @@
 #include "server/service/context.h"
 #include "store/proto/command.pb.h"
 #include "store/sealing/sealed_values_in_text.h"
+#include "store/state/state.h"
 
 namespace cc::service {
 
@@ -66,5 +67,8 @@ std::optional<std::string> open_text(const sealing::Keyring* keyring, const Call
 // Without a check and a note; nullopt if that fails. script/check_layers.py lists the files that may call it.
 std::optional<std::string> decrypt_unguarded(const sealing::Keyring* keyring, std::string_view config,
                                              std::string_view content);
+
+// Decrypts the hashes of passwords and the access keys. Those that the keyring cannot decrypt become empty.
+void open_credentials(const sealing::Keyring& keyring, state::Identity& identity);
 
 }  // namespace cc::service

@@ -116,8 +116,7 @@ Task<Result<PutResult<contract::EncryptionStatus>>> rotate_encryption(Context& c
   if (!keyring) co_return fail(no_encryption_yet());
   if (!keyring->is_complete()) co_return fail(errors::EncryptionStatusAtObserver{});
   // An older keyring than the stored one would lose a key. For a newer one, the log refuses the command.
-  if (!key_ids_in(stored.wrapped).ends_with(keyring->newest_id()))
-    co_return fail(state::errors::KeyringChangedMeanwhile{});
+  if (!key_ids_in(stored.wrapped).ends_with(keyring->newest_id())) co_return fail(errors::KeyringChangedMeanwhile{});
   if (keyring->size() >= sealing::Keyring::kMaxKeys) co_return fail(errors::TooManyOldKeys{.count = keyring->size()});
   if (const auto others = nodes_with_other_key(context, *keyring); !others.empty())
     co_return fail(errors::RotationNodesNotReady{.nodes = others});

@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "base/compression.h"
+#include "model/sealed.h"
 
 namespace cc::state {
 namespace {
@@ -63,8 +64,12 @@ std::optional<ContentRow> find_dependent(Database& db, std::uint64_t id) {
 
 }  // namespace
 
-bool is_stored_compressed(std::uint64_t size, bool secret) {
+bool may_be_compressed(std::uint64_t size, bool secret) {
   return size >= kSmallestCompressed && !secret;
+}
+
+bool is_stored_compressed(std::string_view content, bool secret) {
+  return may_be_compressed(content.size(), secret) && !content.contains(kSealedValueBegin);
 }
 
 void add_compressed_content(Database& db, std::uint64_t id, std::string_view content,

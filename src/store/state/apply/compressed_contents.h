@@ -18,7 +18,9 @@ namespace cc::state {
 constexpr std::uint64_t kMaxDifferences = 31;
 
 // Whether its content belongs into this table. A secret is never compressed: the size would tell something about it.
-bool is_stored_compressed(std::uint64_t size, bool secret);
+bool may_be_compressed(std::uint64_t size, bool secret);
+// Nor is a content with encrypted values: a rotation finds and replaces them in the table `release`.
+bool is_stored_compressed(std::string_view content, bool secret);
 
 // Adds the content of the release `id`.
 // `previous`: the release before it in the same config, if that may have a row. It becomes a difference if that is

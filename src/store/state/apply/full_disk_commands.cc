@@ -19,6 +19,7 @@ bool is_essential(std::string_view bytes) {
     case log::Command::kSetPassword:
     case log::Command::kRevokeAccessKey:
     case log::Command::kRevokeToken:
+    case log::Command::kPutTokenKeys:
     case log::Command::kDeleteSubscription:
       return true;
     case log::Command::kEndGrayRelease:
@@ -40,6 +41,7 @@ bool is_essential(std::string_view bytes) {
     case log::Command::kRaiseVersion:
     case log::Command::kWriteProbe:
     case log::Command::kPutKeyring:
+    case log::Command::kReencrypt:
     case log::Command::kPutChangeRequest:
     case log::Command::kReviewChangeRequest:
     case log::Command::kPublishChangeRequest:

@@ -37,8 +37,8 @@ Result<StateSummary> verify_state(const Path& file, const std::stop_token& stop 
 // drop_unused_keyring().
 Result<std::string> keyring_in(const Path& file);
 
-// Empties the keyring if nothing is encrypted with it, so that the next leader creates a new one. Until then, secret
-// contents are refused. Returns false if it is in use and was kept.
+// Empties the keyring if it encrypts only passwords and access keys: users then have no password, and access keys
+// cannot sign. The next leader creates a new one; until then, secrets are refused. Returns false if it was kept.
 Result<bool> drop_unused_keyring(const Path& file);
 
 // The published configs whose keys begin with `prefix`, by key.

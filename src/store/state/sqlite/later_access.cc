@@ -1,6 +1,8 @@
 // Access is ended by the handlers of the usual commands, so all that depends on a user or a key ends with it.
 #include "store/state/sqlite/later_access.h"
 
+#include <array>
+
 #include "base/crypto/crypto.h"
 #include "store/proto/command.pb.h"
 #include "store/state/apply/apply_context.h"
@@ -39,12 +41,13 @@ std::map<std::string, LaterAccess::Key> unrevoked_keys_in(Database& database) {
 }
 
 // By the name of the subscription.
-std::map<std::string, std::string> receiver_hashes_in(Database& database) {
-  std::map<std::string, std::string> all;
+// The second hash is for a rotation, which changes the bytes of the receiver but not the revision.
+std::map<std::string, std::array<std::string, 2>> receiver_hashes_in(Database& database) {
+  std::map<std::string, std::array<std::string, 2>> all;
   for (Rows rows = database.query("SELECT name, name || '/' || made || '/' || shows_values || '/' || hex(address) || "
-                                  "'/' || hex(secret) FROM subscription");
+                                  "'/' || hex(secret), name || '/' || made || '/' || revision FROM subscription");
        rows.next();) {
-    all[rows.text(0)] = sha256_hex(rows.view(1));
+    all[rows.text(0)] = {sha256_hex(rows.view(1)), sha256_hex(rows.view(2))};
   }
   return all;
 }
@@ -140,7 +143,7 @@ Result<> limit_keys_to(ApplyContext& context, const LaterAccess& later) {
       what.set_id(id);
       TRYV(apply(context, what));
     } else if (found->second != key) {
-      // A rotation has encrypted it with another security.encryption_key, or one of its applications was deleted.
+      // A rotation has encrypted it with another key, or one of its applications was deleted.
       context.db.run("UPDATE access_key SET sealed = ?, applications = ? WHERE id = ?", Blob{found->second.sealed},
                      found->second.applications, id);
     }
@@ -149,8 +152,8 @@ Result<> limit_keys_to(ApplyContext& context, const LaterAccess& later) {
 }
 
 Result<> limit_subscriptions_to(ApplyContext& context, const LaterAccess& later) {
-  for (const auto& [name, hash] : receiver_hashes_in(context.db)) {
-    if (later.subscriptions.contains(hash)) continue;
+  for (const auto& [name, hashes] : receiver_hashes_in(context.db)) {
+    if (later.subscriptions.contains(hashes[0]) || later.subscriptions.contains(hashes[1])) continue;
     log::DeleteSubscription what;
     what.set_name(name);
     TRYV(apply(context, what));
@@ -184,8 +187,8 @@ LaterAccess read_later_access(Database& database, Revision backup) {
   // Not by token_epoch: the restore of an older backup raises it, and that backup has older passwords.
   for (Rows rows = database.query("SELECT name FROM user WHERE revision <= ?", backup); rows.next();)
     later.users.at(rows.text(0)).password_hash.clear();
-  for (const auto& [name, hash] : receiver_hashes_in(database))
-    later.subscriptions.insert(hash);
+  for (const auto& [name, hashes] : receiver_hashes_in(database))
+    later.subscriptions.insert(hashes.begin(), hashes.end());
   return later;
 }
 

@@ -24,7 +24,7 @@ struct LaterAccess {
     std::string password_hash;  // empty: it has not changed since the backup
   };
   struct Key {
-    std::string sealed;        // AccessKey::sealed
+    std::string sealed;        // AccessKey::text
     std::string applications;  // one per line
     bool operator==(const Key&) const = default;
   };
@@ -35,7 +35,7 @@ struct LaterAccess {
   std::map<std::string, Account> users;  // by name
   std::set<RoleGrant> grants;
   std::map<std::string, Key> keys;      // those that are not revoked, by id
-  std::set<std::string> subscriptions;  // for each one, a hash of its name and its receiver
+  std::set<std::string> subscriptions;  // for each one, hashes of its name and its receiver
   // Numbers of the change requests whose approvals have ended.
   std::set<std::uint64_t> withdrawn, sent_back;
   std::string keyring;  // wrapped (store/sealing/keyring.h); empty: there is none

@@ -1,6 +1,7 @@
 #include "store/state/sqlite/maintenance.h"
 
 #include <chrono>
+#include <shared_mutex>
 
 #include <sqlite3.h>
 
@@ -46,6 +47,19 @@ Result<FileSpace> maintain_file(const Path& file, const std::stop_token& stop) {
       interruptible_sleep(kPause, stop);
     }
     return space_of(database);
+  });
+}
+
+Result<bool> empty_write_ahead_log(const Path& file) {
+  return guarded(file, [&]() -> Result<bool> {
+    const std::shared_lock in_place(state_file_mutex());
+    Database database(file, Database::Access::checkpoint);
+    static_cast<void>(database.number("SELECT revision FROM position"));  // opens the write-ahead log
+    sqlite3_busy_timeout(database.handle(), 0);
+    // The second step blocks commits, so the first one does the copying.
+    sqlite3_wal_checkpoint_v2(database.handle(), "main", SQLITE_CHECKPOINT_PASSIVE, nullptr, nullptr);
+    return sqlite3_wal_checkpoint_v2(database.handle(), "main", SQLITE_CHECKPOINT_TRUNCATE, nullptr, nullptr) ==
+           SQLITE_OK;
   });
 }
 

@@ -21,4 +21,7 @@ Result<FileSpace> file_space(const Path& file);
 // is requested.
 Result<FileSpace> maintain_file(const Path& file, const std::stop_token& stop);
 
+// Empties the write-ahead log, which has earlier contents of the pages. Does not wait: false while it is in use.
+Result<bool> empty_write_ahead_log(const Path& file);
+
 }  // namespace cc::state

@@ -3,14 +3,14 @@
 #include <map>
 #include <random>
 #include <string>
-#include <vector>
 #include <utility>
+#include <vector>
 
+#include "base/crypto/crypto.h"
 #include "model/change_request.h"
 #include "model/sealed.h"
 #include "store/state/sqlite/inspect_file.h"
 #include "store/state/state_fixture.h"
-#include "base/crypto/crypto.h"
 
 namespace cc::state {
 namespace {
@@ -48,6 +48,7 @@ class RestoreTest : public StateTest {
     log::Command command = commands.make();
     command.mutable_create_access_key()->set_id(id);
     command.mutable_create_access_key()->add_applications("shop");
+    command.mutable_create_access_key()->set_sealed("with the old key");
     done(command);
   }
   void delete_user(const std::string& name) {
