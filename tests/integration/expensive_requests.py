@@ -18,6 +18,7 @@ def create_application(admin):
     files = {f"default/{number}.txt": b"x" * 256 for number in range(OWN)}
     for name in ("application", "application-eu", "large"):
         files[f"default/{name}.yaml"] = "".join(f"{name}{number}: value\n" for number in range(KEYS)).encode()
+    files["default/list.yaml"] = b"items:\n" + b"- name: value\n" * KEYS
     files["default/application-aliases.yaml"] = aliases(5).encode()
     files["default/application-documents.yaml"] = b"---\na: 1\n" * 9_000
     admin.post("/v1/import/dev/costly", zipped({**files, "default/small.yaml": b"a: 1\n"}), expect=200)
@@ -91,7 +92,7 @@ def expensive_requests():
         "schema of large configs": (
             "POST",
             "/v1/schemas/propose",
-            json.dumps({"configs": [FOLDER + "large.yaml"] * 5}),
+            json.dumps({"configs": [FOLDER + "list.yaml"] * 5}),
         ),
         "instances": ("GET", "/v1/instances?limit=1", None),
     }

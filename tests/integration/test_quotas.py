@@ -34,7 +34,7 @@ def test_document_that_becomes_too_large_is_refused(admin, key):
 def test_work_for_people_ends_at_its_deadline_and_delays_no_application(make_node):
     node = make_node()
     admin = log_in(node)
-    admin.publish("dev/costly/default/a.yaml", "".join(f"key{number}: value\n" for number in range(9000)))
+    admin.publish("dev/costly/default/a.yaml", "items:\n" + "- name: value\n" * 15_000)
     admin.publish("dev/shop/default/application.yaml", "".join(f"key{number}: value\n" for number in range(1200)))
     keys = [key for user in ("ann", "bob") for key in delegated_keys(node, admin, user, 2)]
     shop = key_of(admin, "shop")
@@ -45,11 +45,12 @@ def test_work_for_people_ends_at_its_deadline_and_delays_no_application(make_nod
 
     with concurrent.futures.ThreadPoolExecutor(len(keys)) as threads:
         proposals = [threads.submit(propose, key) for key in keys]
-        Client(node, shop).get("/spring/dev/shop/default", expect=200)
+        Client(node, shop, checked=False).get("/spring/dev/shop/default", expect=200)
         assert [each.result().error[0] for each in proposals] == ["timeout"] * len(keys)
 
 
-def test_each_of_many_keys_can_sign_for_apollo(node, admin, anyone):
+def test_each_of_many_keys_can_sign_for_apollo(node, admin):
+    anyone = Client(node, checked=False)
     admin.publish("dev/costly/default/application.properties", "a=1\n")
     poll = "notifications/v2?appId=costly&notifications=%5B%7B%22namespaceName%22:%22application%22%7D%5D"
     targets = ["/apollo/dev/configs/costly/default/application", f"/apollo/dev/{poll}"]

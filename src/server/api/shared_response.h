@@ -17,8 +17,8 @@ namespace cc::api {
 // Makes a text from what is in `key`, and from nothing else.
 struct SharedBody {
   service::AnswerKey key;
-  std::string_view maker = service::kMadeForAll;  // see service::shared_answer()
-  std::uint64_t work = 0;                         // the estimated size of the text
+  identity::Owner maker = service::kMadeForAll;  // see service::shared_answer()
+  std::uint64_t work = 0;                        // the estimated size of the text
   std::function<Result<std::string>()> make;
 };
 

@@ -30,6 +30,18 @@ Result<std::vector<std::size_t>> keys_for(const std::vector<AccessKey>& keys, Wo
       [&](std::size_t key) { return !keys[key].revoked; });
 }
 
+TEST(WorkloadRules, FollowTheKeysWhenTheyReuseParsedRules) {
+  std::vector<AccessKey> keys{key_with_rule({{"repository", {"acme/shop"}}})};
+  keys[0].id = "ck_shop";
+  auto before = std::make_unique<WorkloadRules>(keys);
+  keys.insert(keys.begin(), key_with_rule({{"repository", {"acme/bill"}}}));
+  const WorkloadRules after(keys, before.get());
+  before.reset();
+  const auto found =
+      after.find_keys({.issuer = "github", .claims = {{"repository", "acme/shop"}}}, [](std::size_t) { return true; });
+  EXPECT_EQ(found.value(), std::vector<std::size_t>{1});
+}
+
 TEST(WorkloadRules, MustNameTheOwner) {
   EXPECT_EQ(reason_against({}), errors::WorkloadRuleWithoutOwner::kReason);
   for (const char* claim : {"ref", "aud", "iss", "job_workflow_ref", "kubernetes.io/serviceaccount/name"})

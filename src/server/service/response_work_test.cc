@@ -47,8 +47,8 @@ TEST(ShortWork, LetsOthersGoFirstWhenTheTimeOfItsOwnerIsUsedUp) {
 
   std::string order;
   TaskGroup requests(context.io.get_executor());
-  const auto request = [](Context& on, const Call& by, std::string& log, char name) -> Task<> {
-    EXPECT_TRUE(co_await run_short_work(on, by, [&] { log += name; }));
+  const auto request = [](Context& on, const Call& by, std::string& into, char name) -> Task<> {
+    EXPECT_TRUE(co_await run_short_work(on, by, [&] { into += name; }));
   };
   for (int i = 0; i < 3; ++i)
     requests.spawn("busy", request(context, busy, order, 'b'));

@@ -18,15 +18,14 @@ namespace cc::api::apollo {
 std::string incremental_release_key(const Found& given);
 
 struct IncrementalRequest {
-  std::string_view caller;  // its name
+  identity::Owner owner;  // of the request
   const InstanceIdentity& who;
   std::string_view release_key;  // of the client
   std::string_view members;      // those that the response has in any case, as JSON: "appId":"shop",…
 };
 
 // The body with the changes that lead to `given`. Nothing if the base is unknown or they do not pay: then send all
-// keys. requires: the caller may read `given`, and the namespace has keys, not a text. The result refers to
-// `request.caller`.
+// keys. requires: the caller may read `given`, and the namespace has keys, not a text.
 Task<std::optional<SharedBody>> incremental_body(service::Context& context, const Found& given,
                                                  const IncrementalRequest& request);
 

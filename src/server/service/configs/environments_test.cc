@@ -194,8 +194,8 @@ TEST_F(EnvironmentsTest, RequiresPermissionForChanges) {
 }
 
 TEST_F(EnvironmentsTest, ChecksPermissionBeforeAnyQuery) {
-  for (unsigned& working : node.context().working)
-    working = 1000;  // all callers are rejected
+  for (QueuePlaces& working : node.context().working)
+    working.taken = 10'000;  // all callers are rejected
   const Call nobody = node.nobody();
   EXPECT_EQ(put_env(nobody, {.name = "test"}).error().code, Code::unauthenticated);
   EXPECT_EQ(put_app(nobody, {.name = "shop", .department = "sales"}).error().code, Code::unauthenticated);

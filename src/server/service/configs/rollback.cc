@@ -505,7 +505,8 @@ ReleasePtr undone_by(const Call& call, const Reversal& reversal) {
   return gray ? gray : reversal.now;
 }
 
-Result<> summarize_plan(const Call& call, const RollbackPlan& plan, const Deadline& until, contract::RollbackPreview& preview) {
+Result<> summarize_plan(const Call& call, const RollbackPlan& plan, const Deadline& until,
+                        contract::RollbackPreview& preview) {
   std::size_t room = kPreviewedBytes;
   for (const Reversal& reversal : plan.configs) {
     if (until.passed()) return fail(errors::CompareTimeout{});

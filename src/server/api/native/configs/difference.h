@@ -19,8 +19,8 @@ struct Dictionary {
 std::optional<Dictionary> dictionary_of(const http::Request& request);
 
 // The result of `whole`. If that is the content of a release, a difference takes its place where this is possible and
-// pays. `caller`: the name of who has been permitted to read it.
-Task<http::Response> as_difference(service::Context& context, std::string caller, InstanceIdentity who,
+// pays. `owner`: of the request.
+Task<http::Response> as_difference(service::Context& context, identity::Owner owner, InstanceIdentity who,
                                    Dictionary dictionary, Task<http::Response> whole);
 
 }  // namespace cc::api::native

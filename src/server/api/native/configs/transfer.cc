@@ -12,8 +12,8 @@
 namespace cc::api::native {
 namespace {
 
-Task<Result<http::Chunk>> next_of(service::Context& context, service::ExportPtr exporting) {
-  CO_TRY(std::string bytes, co_await service::next_piece(context, *exporting, http::Chunk::kEnough));
+Task<Result<http::Chunk>> next_of(service::Context& context, identity::Owner owner, service::ExportPtr exporting) {
+  CO_TRY(std::string bytes, co_await service::next_piece(context, std::move(owner), *exporting, http::Chunk::kEnough));
   co_return http::Chunk{.bytes = std::move(bytes), .last = exporting->finished()};
 }
 
@@ -25,8 +25,8 @@ Task<Result<http::Response>> send_export(service::Context& context, const servic
   CO_TRYV(request.reserve_answer(2 * http::Chunk::kEnough + exporting->largest()));
   http::Response response(200);
   response.header("Content-Type", "application/zip");
-  co_return co_await http::stream_chunks(std::move(response),
-                                         [&context, exporting] { return next_of(context, exporting); });
+  co_return co_await http::stream_chunks(
+      std::move(response), [&context, owner = call.owner(), exporting] { return next_of(context, owner, exporting); });
 }
 
 std::vector<std::string> printable_names(std::vector<std::string> names) {

@@ -77,10 +77,9 @@ Task<http::Response> changes_answer(service::Context& context, http::Request& re
   head.header(contract::kTimelineHeader, context.timeline);
   head.header("X-Config-Revision", std::to_string(context.view.revision()));
   if (!is_shared) co_return head;
-  const identity::CallerPtr caller = watch.caller();
   auto response = co_await shared_response(context, request, std::move(head),
                                            {.key = key_of_changes(found),
-                                            .maker = caller->name,
+                                            .maker = watch.caller()->owner(request.remote_address),
                                             .work = found.releases.size() * service::kResponseBytesPerItem,
                                             .make = [&] { return changes_json(found); }});
   co_return response ? *std::move(response) : http::Response::error(response.error(), request.request_id);
