@@ -18,13 +18,13 @@ inline constexpr auto kReleaseTable = table_of<ReleaseInfo, 1>(
     column("emergency", &ReleaseInfo::emergency), column("source", &ReleaseInfo::source));
 
 // The state has two tables, each with a part of these columns: store/state/queries/read_audit.h.
-inline constexpr auto kAuditTable = table_of<AuditRecord, 1>(
-    "audit", column("id", &AuditRecord::id), column("time", &AuditRecord::time), column("actor", &AuditRecord::actor),
-    column("address", &AuditRecord::address), column("request_id", &AuditRecord::request_id),
-    column("action", &AuditRecord::action), column("target", &AuditRecord::target),
-    column("outcome", &AuditRecord::outcome), column("message", &AuditRecord::message),
-    column("before", &AuditRecord::before), column("after", &AuditRecord::after),
-    column("revision", &AuditRecord::revision), column("count", &AuditRecord::count),
-    column("node", &AuditRecord::node));
+inline constexpr auto kAuditTable =
+    table_of<AuditRecord, 1>("audit", column("id", &AuditRecord::id), column("time", &AuditRecord::time),
+                             column("actor", &AuditRecord::actor), column("address", &AuditRecord::address),
+                             column("request_id", &AuditRecord::request_id), column("action", &AuditRecord::action),
+                             column("target", &AuditRecord::target), column("outcome", &AuditRecord::outcome),
+                             column("message", &AuditRecord::message), column("before", &AuditRecord::before),
+                             column("after", &AuditRecord::after), column("revision", &AuditRecord::revision),
+                             column("count", &AuditRecord::count), column("node", &AuditRecord::node));
 
 }  // namespace cc::state
