@@ -540,6 +540,15 @@ def test_agent_writes_files_once(reader, admin, key, app, tmp_path):
         reader("agent", *wrong, expect=2)
 
 
+def test_agent_writes_no_value_that_it_may_not_decrypt(node, admin, key, app, tmp_path):
+    sealed = admin.post(f"/v1/seal/dev/{app}", b"correct horse", expect=200).json()["sealed"]
+    admin.publish(key, f"password: {sealed}\n")
+    token = admin.post("/v1/keys", {"application": app, "secrets": False}, expect=201).json()["key"]
+    command = Command(tmp_path / "other-home", node, CONFIG_CENTER_TOKEN=token)
+    refused = command("agent", "--once", "--file", f"{key}={tmp_path}/a.yaml", expect=1)
+    assert "no permission to decrypt" in refused.stderr and not (tmp_path / "a.yaml").exists()
+
+
 def test_agent_updates_files_and_runs_a_command_once_per_change(start, admin, app, tmp_path):
     admin.post(
         f"/v1/import/dev/{app}",

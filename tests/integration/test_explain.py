@@ -265,8 +265,12 @@ def test_secret_values_are_shown_only_on_request_and_audited(admin, cli, make_us
     assert "value" not in explain(viewer, place, "password", reveal="true")["source"]
 
     assert explain(admin, place, "password", reveal="true")["source"]["value"] == 'a: "b"'
-    [record] = wait_until(lambda: reveals(admin, place), "it is audited")
-    assert (record["target"], record.get("count", 1)) == (key, 1)
+    wait_until(lambda: key in {each["target"] for each in reveals(admin, place)}, "it is audited")
+    # The keys of a secret config are secret, too. An encrypted value counts only if it is shown.
+    assert {(each["target"], each.get("count", 1)) for each in reveals(admin, place)} == {
+        (f"{place}/application-eu.yaml", 1),
+        (key, 1),
+    }
 
     application = place.rsplit("/", 1)[0]
     assert cli("secret", "decrypt", application, sealed).stdout == 'a: "b"\n'

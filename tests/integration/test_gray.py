@@ -340,7 +340,7 @@ def test_survives_restarts_and_restores(make_node, tmp_path):
 def test_secret_configs_have_secret_gray_releases(node, admin, instance, key, make_user):
     admin.publish(key, b"password=old\n", secret="true")
     started = start(admin, key, content=b"password=new\n", percent=50)
-    assert started["secret"] and started["size"] == len(b"password=new\n")
+    assert started["secret"] and started["size"] == 0
     publisher = make_user("publisher")
     [shown] = publisher.get("/v1/gray", query={"key": key}, expect=200).json()["items"]
     assert (shown["size"], shown["md5"], shown["sha256"]) == (0, "", "")

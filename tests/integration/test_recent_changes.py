@@ -83,7 +83,7 @@ def test_shows_nothing_that_the_caller_may_not_read(admin, make_user, app):
     assert seen[0]["configs"][0]["keys"] == [{"key": "password", "left": "***", "right": "***"}]
     assert seen[2]["configs"][0]["difference"] == "hidden"
     assert changes(publisher, emergency="true") == []
-    assert changes(admin, application=app)[2]["configs"][0]["keys"] == [{"key": "token", "left": "***", "right": "***"}]
+    assert changes(admin, application=app)[2]["configs"][0]["difference"] == "hidden", "a list records no reveal"
 
     publisher.get("/v1/rollback", query={"place": "dev", "to": revision}, expect=403)
     publisher.post("/v1/rollback", query={"revision": revision}, expect=403)

@@ -123,7 +123,7 @@ class Twin:
     def content(self, place, number):
         if self.kind == "configs":
             return self.secrets[number]
-        value = self.secrets[number].removeprefix("a: ").strip().replace("\n", " ")
+        value = self.secrets[number].split()[-1]  # short ones are padded to the same size
         return f"a: {self.admin.post('/v1/seal/' + place, value, expect=200).json()['sealed']}\n"
 
     def new_application(self):
