@@ -44,8 +44,7 @@ IMPORT = zipped({"default/a.yaml": GUESS.encode()})
 MORE = {
     ("GET", "/v1/configs"): [
         request("/v1/configs", application="app1", q=text, **{"in": place})
-        for text in ("a: 1", "b")
-        for place in ("content", "keys", "all")
+        for text, place in (("a: 1", "content"), ("b: [", "content"), ("b", "keys"), ("b: [", "all"))
     ],
     ("GET", "/v1/compare"): [
         request("/v1/compare", left="dev/app1", right="staging/app1", ignore_environment_keys=ignore)
