@@ -8,6 +8,7 @@
 
 #include "base/text/text.h"
 #include "documents/formats/format.h"
+#include "documents/keys/shortened_values.h"
 #include "server/service/authorization.h"
 #include "server/service/cluster/cluster_instances.h"
 #include "server/service/configs/compare.h"
@@ -21,7 +22,6 @@ namespace cc::service {
 namespace {
 
 constexpr std::size_t kMaxRecentChanges = 100, kListedPlaces = 10, kKeysOfRecentChange = 5;
-constexpr std::size_t kLongestSummaryText = 200;  // bytes
 
 state::ChangeFilter change_filter(const identity::Caller& caller, const contract::RecentChangesQuery& query) {
   state::ChangeFilter filter{
@@ -127,8 +127,9 @@ void summarize_keys(const Call& call, const Release& before, const Release& afte
     key.key = printable(key.key, kLongestSummaryText);
     key.item = sealing::has_sealed_values(key.item) ? "" : printable(key.item, kLongestSummaryText);
     for (std::optional<std::string>* value : {&key.left, &key.right}) {
-      if (*value) *value = is_encrypted ? std::string(kMask) : printable(**value, kLongestSummaryText);
+      if (*value && is_encrypted) *value = std::string(kMask);
     }
+    shorten_values(key.left, key.right, kLongestSummaryText);
     into.keys.push_back(std::move(key));
   }
 }
