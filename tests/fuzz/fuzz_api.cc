@@ -146,8 +146,8 @@ class World {
     ::close(client);
     must(usage.connections == 0, "connections are counted down");
     must(node_.view().waiters() == 0, "no request is waiting");
-    for (const unsigned working : node_.context().working)
-      must(working == 0, "no work is left");
+    for (const service::QueuePlaces& working : node_.context().working)
+      must(working.taken == 0, "no work is left");
     return answer;
   }
 

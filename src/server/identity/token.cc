@@ -16,7 +16,7 @@ namespace {
 namespace json = boost::json;
 
 constexpr std::size_t kLongestToken = 4096;
-constexpr std::chrono::minutes kIssuerMayBeAhead{5};
+constexpr std::chrono::minutes kVoterMayBeAhead{5};
 
 // Seconds with three decimal places, as RFC 7519 allows.
 double numeric_date(Wall time) {
@@ -92,7 +92,7 @@ Result<Claims> verify_token(std::string_view token, std::span<const std::string>
   const auto user = text_in(*body, "sub"), id = text_in(*body, "jti");
   const auto epoch = revision_in(*body, "epoch");
   const auto issued = time_in(*body, "iat"), claimed_end = time_in(*body, "exp");
-  if (!user || !id || !epoch || !issued || !claimed_end || *issued > now + kIssuerMayBeAhead) return refused;
+  if (!user || !id || !epoch || !issued || !claimed_end || *issued > now + kVoterMayBeAhead) return refused;
   const Wall expires = std::min<Wall>(*claimed_end, *issued + lifetime);
   if (expires <= now) return refused;
   return Claims{.user = *user,

@@ -88,9 +88,8 @@ std::optional<Result<service::SessionPtr>> session_of_client(service::Context& c
                                                              std::string_view application) {
   const std::string_view authorization = request.header("Authorization");
   if (authorization.starts_with(kBearer)) {
-    return call_of(context, request, authorization).transform([](service::Call call) {
-      return std::move(call.session);
-    });
+    TRY(service::Call call, call_of(context, request, authorization));
+    return Result<service::SessionPtr>(std::move(call.session));
   }
   const Wall now = context.clock.wall();
   const PossibleSigners possible = possible_signers(context, request, environment, application, now);

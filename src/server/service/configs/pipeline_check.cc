@@ -262,8 +262,10 @@ class PipelineCheck {
     const auto draft = here_.draft(current.key);
     if (!draft && draft.error().code == Code::not_found) return std::nullopt;
     if (!draft) return fail(draft.error());
-    const bool hidden = (draft->secret || current.secret) && !may_reveal(caller_, current.key);
-    if (draft->author != caller_.name && (hidden || !is_access_key(draft->author))) return std::nullopt;
+    if (draft->author != caller_.name) {
+      if (!is_access_key(draft->author)) return std::nullopt;
+      if ((draft->secret || current.secret) && !try_open(call_, current.key_text, 0)) return std::nullopt;
+    }
     if (file.draft_md5.empty()) return open(file.stored);
     return draft->md5 == file.draft_md5 ? open(draft->content) : std::nullopt;
   }

@@ -332,7 +332,8 @@ Result<> PromotionPlanner::compare_with_target(const ReleasePtr& target, const P
     config.result = Promoted::unchanged;
     return {};
   } else {
-    TRY(config.keys, promoted_rows(config, target->format, before, planned.format, planned.content, false, stays_, until_));
+    TRY(config.keys,
+        promoted_rows(config, target->format, before, planned.format, planned.content, false, stays_, until_));
     config.result = config.keys.empty() ? Promoted::text : Promoted::keys;
     // In the place of a missing value, the content has that of the source.
     const std::set<std::string> missing(config.missing.begin(), config.missing.end());

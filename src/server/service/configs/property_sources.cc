@@ -114,16 +114,19 @@ Task<Result<SelectedSources>> select_and_load(Context& context, const Call& call
       missing.emplace(key, std::move(release));
       return &not_loaded;
     };
-    Result<SelectedSources> selected;
+    std::optional<Result<SelectedSources>> selected;  // nothing while configs are missing
     CO_TRYV(co_await run_short_work(context, call, [&] {
       auto selection = select_sources(query, find);
       if (!missing.empty()) return;
-      selected = std::move(selection).transform(
-          [&](SourceSelection made) { return sources_of_selection(context, std::move(made), loaded); });
+      if (selection) {
+        selected.emplace(sources_of_selection(context, *std::move(selection), loaded));
+      } else {
+        selected.emplace(fail(std::move(selection).error()));
+      }
     }));
-    if (missing.empty()) {
-      if (selected) selected->by_caller.assign(by_caller.begin(), by_caller.end());
-      co_return selected;
+    if (selected) {
+      if (*selected) (*selected)->by_caller.assign(by_caller.begin(), by_caller.end());
+      co_return *std::move(selected);
     }
     for (auto& [key, found] : missing) {
       CO_TRY(FlatConfigPtr config, co_await load(context, call, std::move(found)));

@@ -613,13 +613,12 @@ Result<std::vector<ChangeRequest>> scheduled_requests(const state::Queries& quer
 
 // Names the scheduled publishes in the place; without a place, in the applications of the rollback. A request cannot be
 // published once one of its configs has a newer release, so these are left out.
-void name_schedules(const Context& context, const identity::Caller& caller, const RollbackTarget& target,
-                    const RollbackPlan& plan, const std::vector<ChangeRequest>& scheduled,
-                    contract::RollbackPreview& preview) {
+void name_schedules(const Context& context, const Call& call, const RollbackTarget& target, const RollbackPlan& plan,
+                    const std::vector<ChangeRequest>& scheduled, contract::RollbackPreview& preview) {
   std::set<std::string> released;
   std::set<std::pair<std::string, std::string>> applications;
   for (const Reversal& reversal : plan.configs) {
-    if (reversal.changes_release_for(caller)) released.insert(reversal.now->key_text);
+    if (reversal.changes_release_for(call)) released.insert(reversal.now->key_text);
     applications.emplace(reversal.now->key.environment, reversal.now->key.application);
   }
   std::set<std::pair<std::uint64_t, Revision>> stopped;  // requests and their contents
@@ -676,7 +675,7 @@ Task<Result<contract::RollbackPreview>> preview_rollback(Context& context, const
     return {};
   }));
   // Without a config, a note would mean that instances do not read what they read then.
-  if (preview.config_count != 0) name_schedules(context, *call.caller, target, plan, scheduled, preview);
+  if (preview.config_count != 0) name_schedules(context, call, target, plan, scheduled, preview);
   limit_notes(preview.not_undone);
   limit_notes(preview.old_passwords);
   for (contract::ConfigSummary& config : preview.configs) {

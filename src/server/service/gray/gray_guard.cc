@@ -14,7 +14,6 @@
 namespace cc::service {
 namespace {
 
-// In place of the key of a config, which has another form. The gray releases of a change request share their guard.
 constexpr std::string_view kHiddenPartOfGuard = "/…";
 
 // Other characters could end a line of the request.

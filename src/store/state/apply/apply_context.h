@@ -59,6 +59,8 @@ class ApplyContext {
 
   // Who the history names for the releases of this command.
   const std::string& author() const { return on_behalf_of.empty() ? command.actor() : on_behalf_of; }
+  // Whose quotas and shares the command uses.
+  const std::string& owner() const { return command.owner().empty() ? command.actor() : command.owner(); }
   // ReleaseInfo::source for a content of this command.
   const std::string& source_of(const std::string& key) const {
     return reviewed && reviewed->sources.contains(key) ? reviewed->sources.at(key) : command.source();
@@ -88,7 +90,6 @@ class ApplyContext {
   AuditRecord record() const;  // of this command, with the action and the target of set_action()
 
  private:
-  const std::string& owner() const { return command.owner().empty() ? command.actor() : command.owner(); }
   void count_record(const std::string& share);
 
   AuditAction action_ = AuditAction::request;
