@@ -5,7 +5,7 @@
 set(names_base asio_impl async/deadline clock compression
   crypto/certificate crypto/crypto error log system/file system/host_port system/local_addresses
   text/table text/text)
-set(names_model noun quote types)
+set(names_model noun quote sealed types)
 set(names_documents formats/format formats/format_check formats/format_yaml formats/yaml_cpp_workarounds
   keys/flat_json keys/flat_keys keys/flat_properties keys/flat_scalar keys/flat_toml keys/flat_yaml keys/nested_keys
   keys/properties_text keys/document_tree keys/merged_document keys/source_selection settings/yaml_fields)
