@@ -75,7 +75,9 @@ test("a password in clear text leads to its config, which says that it comes fro
   await page.getByRole("link", { name: "a.yaml:2" }).click();
   const commit = page.getByRole("link", { name: "acme/configs@4ed1a48" });
   assert.equal(await commit.getAttribute("href"), `${source.repository}/commit/${source.commit}`);
-  await page.locator(".cm-content").fill("db:\n  password: ${PASSWORD}\n");
+  await page.locator(".cm-content").click();
+  await page.keyboard.press("Control+End");
+  await page.keyboard.type("pool: 1");
   await page.keyboard.press("Control+Enter");
   await page.getByText("A pipeline publishes this config").waitFor();
 });

@@ -99,7 +99,11 @@ export function ConfigActions({ app, matrix }: { app: string; matrix: Matrix }) 
             {mayDelete && (
               <>
                 <Menu.Divider />
-                <Menu.Item color="red" leftSection={<IconTrash size={15} />} onClick={() => setDialog("delete")}>
+                <Menu.Item
+                  c="var(--danger-text)"
+                  leftSection={<IconTrash size={15} />}
+                  onClick={() => setDialog("delete")}
+                >
                   {t("delete_application")}
                 </Menu.Item>
               </>
