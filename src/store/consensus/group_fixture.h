@@ -111,8 +111,10 @@ class GroupTest : public LogFixture {
     ASSERT_TRUE(ask(log(leads), "the end " + std::to_string(++ends)).get());
     for (auto& [id, node] : nodes) {
       if (!node.log) continue;
-      const auto reached = barrier(id);
-      ASSERT_TRUE(reached) << "node " << id << ": " << reached.error().message;
+      // A node that has just started refuses at once, if it has heard of no leader for an election timeout.
+      Result<> reached;
+      const auto is_reached = [&] { return (reached = barrier(id)).has_value(); };
+      ASSERT_TRUE(eventually(is_reached)) << "node " << id << ": " << reached.error().message;
       ASSERT_TRUE(node.log->flush());
     }
     for (auto& [id, node] : nodes) {
