@@ -21,6 +21,7 @@ def test_mappings_name_only_what_the_caller_reads(node, admin, make_user, app):
 
 def test_an_administrator_sees_only_the_roles_that_apply_to_its_application(admin, make_user, app):
     admin.put(f"/v1/applications/{app}", {"department": f"of-{app}"}, expect=201)
+    admin.put("/v1/environments/foreign", {}, expect=201)
     insider, local = make_user(), make_user("admin", environment="dev", application=app)
     seen = [{"application": app}, {"environment": "dev"}, {"department": f"of-{app}"}]
     hidden = [{"application": "foreign"}, {"environment": "foreign"}, {"department": "foreign"}]

@@ -181,8 +181,9 @@ def test_second_node_is_rejected_before_it_changes_the_folder(make_node):
     for path in left:  # as a crash in the middle of a restore leaves them
         path.write_bytes((node.data / "state.db").read_bytes())
 
-    def files():  # files in the folder, except those that the running node prepares for its log
-        return {path: path.stat().st_ino for path in node.data.rglob("*") if not path.name.startswith("open-")}
+    def files():  # files in the folder, except those that the running node prepares for its log, and its audit journal
+        paths = (path for path in node.data.rglob("*") if not path.name.startswith("open-"))
+        return {path: path.stat().st_ino for path in paths if not path.is_relative_to(node.data / "audit")}
 
     before = files()
     second = make_node(start=False, name="second", variables={"DATA_DIR": str(node.data)})

@@ -193,6 +193,7 @@ constexpr auto kLabels = std::to_array<LabelInfo>({
     {"peer", "the other nodes of the cluster", 0},
     {"leader", "the nodes of the cluster, one at a time", 1},
     {"use", "clients, nodes", 2},
+    {"at", "disk, cluster, audit_file", 3},
     {"address", "the virtual address", 1},
     {"le", "the upper bounds of a histogram's buckets", 16},
 });

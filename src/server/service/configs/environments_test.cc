@@ -327,7 +327,7 @@ TEST_F(EnvironmentsTest, ReportsANodeAsHealthyUntilItStops) {
   Health now = health(node.context());
   EXPECT_TRUE(now.serves_reads);
   EXPECT_FALSE(now.degraded);
-  EXPECT_EQ(now.checks.size(), 3u);
+  EXPECT_EQ(now.checks.size(), 4u);
   node.context().stopping = true;
   now = health(node.context());
   EXPECT_FALSE(now.serves_reads);
