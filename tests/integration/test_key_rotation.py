@@ -2,6 +2,7 @@
 
 import base64
 import re
+import shutil
 
 import change_requests
 from client import Client, config, draft, log_in
@@ -28,7 +29,7 @@ def fill(admin):
         admin.put("/v1/gray/" + key, body, query={"gray": "canary"}, expect=201)
     request = change_requests.open_request(admin, "dev/shop/default/new.txt", "proposed\n", secret=True)
     change_requests.review(admin, request, "comment", text="why?", key="dev/shop/default/new.txt", line=1)
-    subscription = {"environment": "prod", "form": "webhook", "address": HOOK, "secret": "signs the messages"}
+    subscription = {"environment": "prod", "form": "webhook", "address": HOOK}
     admin.put("/v1/notifications/subscriptions/team", subscription, expect=201)
     return value, request, admin.post("/v1/keys", {"application": "shop", "environment": "dev"}, expect=201).json()
 
@@ -37,6 +38,13 @@ def stored_cells(node):
     tables = [name for (name,) in rows_of(node, "SELECT name FROM sqlite_schema WHERE type = 'table'")]
     cells = [cell for table in tables for row in rows_of(node, f"SELECT * FROM {table}") for cell in row]
     return [cell.encode() if isinstance(cell, str) else cell for cell in cells if isinstance(cell, str | bytes)]
+
+
+def first_release(admin, key):
+    """With its value decrypted: old releases are sent as they are stored."""
+    text = admin.read(key, version=1).text
+    (value,) = re.findall(r"SEALED\(.*\)", text)
+    return text.replace(value, admin.post("/v1/unseal/dev/shop", {"sealed": value}, expect=200).json()["value"])
 
 
 def test_nothing_needs_the_old_key_after_a_rotation(make_node, tmp_path):
@@ -67,8 +75,8 @@ def test_nothing_needs_the_old_key_after_a_rotation(make_node, tmp_path):
     node.restart()
     admin = log_in(node)
     assert retired(admin)["uses"] == [after]
-    assert admin.read(SECRET, version=1).text == "1 correct-horse"
-    assert admin.read(VALUES, version=1).text.endswith("version=1\npassword=correct-horse\n")
+    assert first_release(admin, SECRET) == "1 correct-horse"
+    assert first_release(admin, VALUES).endswith("version=1\npassword=correct-horse\n")
     assert renewed in admin.get(draft(SECRET), expect=200).text
     assert change_requests.read(admin, request) == shown
     change_requests.publish(admin, request)
@@ -76,3 +84,30 @@ def test_nothing_needs_the_old_key_after_a_rotation(make_node, tmp_path):
     assert admin.read(SECRET).text == "gray"
     target = "/apollo/dev/configs/shop/default/application"
     Client(node, checked=False).get(target, headers=signature(access_key["key"], target), expect=200)
+
+
+def test_a_backup_restores_with_the_key_of_its_time(make_node, tmp_path):
+    node = make_node(security_encryption_key=OLD)
+    fill(log_in(node))
+    backups = {OLD: tmp_path / "before.ccbackup", NEW: tmp_path / "after.ccbackup"}
+
+    def backup(key, *arguments, **more):
+        return Command(tmp_path / "home", CONFIG_CENTER_SECURITY_ENCRYPTION_KEY=key)("backup", *arguments, **more)
+
+    backup(OLD, "create", backups[OLD], "--data-dir", node.data)
+    node.restart(security_encryption_key=NEW, security_previous_encryption_key=OLD)
+    admin = log_in(node)
+    admin.post("/v1/encryption/rotate", expect=200)
+    retired(admin)
+    backup(NEW, "create", backups[NEW], "--data-dir", node.data)
+
+    del node.settings["security_previous_encryption_key"]
+    for key, file in backups.items():
+        node.stop()
+        shutil.rmtree(node.data)
+        backup(key, "restore", file, "--data-dir", node.data, "--yes")
+        node.settings["security_encryption_key"] = key
+        node.start()
+        admin = log_in(node)
+        assert first_release(admin, SECRET) == "1 correct-horse"
+        assert admin.read(VALUES).text.endswith("password=correct-horse\n")
