@@ -20,6 +20,19 @@ TEST(LruCache, RemovesTheLeastRecentlyUsedEntry) {
   EXPECT_EQ(cache.find("d"), nullptr);
 }
 
+TEST(LruCache, OneOwnerDoesNotReplaceTheValuesOfAnother) {
+  LruCache<int> cache(100);
+  cache.put("kept", 1, 10, "ann");
+  for (const std::size_t bytes : {30U, 40U, 50U, 95U, 30U, 90U, 10U}) {
+    cache.put(std::to_string(bytes), 2, bytes, "bob");
+    EXPECT_LE(cache.bytes(), 100U);
+  }
+  cache.put("large", 2, 80, "bob");
+  cache.put("new", 3, 10, "cay");
+  EXPECT_NE(cache.find("kept"), nullptr);
+  EXPECT_NE(cache.find("new"), nullptr);
+}
+
 TEST(LruCache, IgnoresEntriesLargerThanItsCapacity) {
   LruCache<int> cache(30);
   cache.put("a", 1, 10);

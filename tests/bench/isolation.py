@@ -127,7 +127,7 @@ def measure_one_user(folder, options):
     reader = admin.post("/v1/keys", {"application": "reader"}, expect=201).json()["key"]
     keys = delegated_keys(node, admin, "costly", KEYS, roles=("publisher",), role="publisher")
     refused = ("GET", "/v1/configs/dev/reader/default/{n}.txt", None)  # each makes a record
-    requests = {**expensive_requests(), **expensive_changes(), "refused reads": refused}
+    requests = {**expensive_requests(), **expensive_changes(admin), "refused reads": refused}
     loads = {"all kinds": list(requests.values())}
     loads |= {
         name: [requests[name]] for name in requests if name.startswith(("Spring,", "publish", "check", "refused"))

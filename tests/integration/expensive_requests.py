@@ -21,6 +21,9 @@ def create_application(admin):
     files["default/list.yaml"] = b"items:\n" + b"- name: value\n" * KEYS
     files["default/application-aliases.yaml"] = aliases(5).encode()
     files["default/application-documents.yaml"] = b"---\na: 1\n" * 9_000
+    files["default/application-conditions.properties"] = b"spring.config.activate.on-profile=" + b"a," * 500_000 + b"a"
+    imports = ",".join(f"d{number}/" for number in range(300))
+    files["default/application-imports.properties"] = f"spring.config.import={imports}".encode()
     admin.post("/v1/import/dev/costly", zipped({**files, "default/small.yaml": b"a: 1\n"}), expect=200)
     return admin.post("/v1/keys", {"application": "costly"}, expect=201).json()["key"]
 
@@ -47,7 +50,7 @@ def transaction(verb, key, count):
 
 
 def expensive_requests():
-    """{name: (method, target, body)}. {n} in a target is a new number for each request."""
+    """{name: (method, target, body)}. {n} in a target or body is a new number for each request."""
     names = ",".join(f"p{number}" for number in range(95))
     polled = json.dumps([{"namespaceName": "large", "notificationId": -1}], separators=(",", ":"))[:-1]
     polled += "".join(f',{{"namespaceName":"n{number}"}}' for number in range(200)) + "]"
@@ -67,6 +70,8 @@ def expensive_requests():
         "Spring, many profiles as YAML": ("GET", f"/spring/dev/costly-{names},p{{n}},eu.yml", None),
         "Spring, aliases": ("GET", "/spring/dev/costly/aliases,p{n}", None),
         "Spring, many documents": ("GET", "/spring/dev/costly/documents,p{n}", None),
+        "Spring, many conditions": ("GET", "/spring/dev/costly/conditions,p{n}", None),
+        "Spring, many imports": ("GET", "/spring/dev/costly/imports,p{n}", None),
         "merged keys": ("GET", f"/v1/merged/dev/costly/default?resolve=true&profiles={names},p{{n}},eu", None),
         "Apollo, a new data center": ("GET", "/apollo/dev/configs/costly/default/large?dataCenter=d{n}", None),
         "Apollo, 200 unknown namespaces": (
@@ -98,13 +103,23 @@ def expensive_requests():
     }
 
 
-def expensive_changes():
-    """The same for an access key that may publish."""
+def expensive_changes(admin):
+    """The same for an access key that may publish. Publishes the configs that they need."""
+    sealed = admin.post("/v1/seal/dev/costly", b"correct horse", expect=200).json()["sealed"]
+    with_value = f"password: {sealed}\n" + "".join(f"key{number}: value\n" for number in range(4_100))  # nearly 64 KiB
+    for name in ("sealed", "kept"):
+        admin.publish(f"{FOLDER}{name}.yaml", with_value)
+    in_set = aliases(5) + "set: !!set\n  ? [" + ",".join(["*l4"] * 9) + "]\n"
     small = "".join(f"k{number}: 1\n" for number in range(90))
     large = "".join(f"key{number}: value\n" for number in range(55_000))
+    too_large = f"password: {sealed}\n{large}"
     return {
         "publish of small YAML": ("PUT", f"/v1/configs/{FOLDER}published.yaml", small),
         "publish of aliases": ("PUT", f"/v1/configs/{FOLDER}published.yaml", aliases(5)),
+        "publish of aliases in a set": ("PUT", f"/v1/configs/{FOLDER}published.yaml", in_set),
+        "publish with an encrypted value": ("PUT", f"/v1/configs/{FOLDER}sealed.yaml", with_value + "n: {n}\n"),
+        "publish over an encrypted value": ("PUT", f"/v1/configs/{FOLDER}kept.yaml", "password: other\n"),
+        "publish of 1 MB with an encrypted value": ("PUT", f"/v1/configs/{FOLDER}kept.yaml", too_large),
         "check of aliases": ("POST", "/v1/check", json.dumps({"key": FOLDER + "a.yaml", "content": aliases(5)})),
         "check of 1 MB": ("POST", "/v1/check", json.dumps({"key": FOLDER + "a.yaml", "content": large})),
     }
@@ -118,7 +133,8 @@ def responses_to(request, port, key, statuses=(200, 409)):
     if body and body[0] in "[{":
         headers["Content-Type"] = "application/json"
     while True:
-        connection.request(method, target.replace("{n}", str(time.monotonic_ns())), body, headers)
+        number = str(time.monotonic_ns())
+        connection.request(method, target.replace("{n}", number), body and body.replace("{n}", number), headers)
         response = connection.getresponse()
         text = response.read()
         assert response.status in statuses, f"{target[:80]}: {response.status} {text[:200]}"

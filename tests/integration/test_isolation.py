@@ -1,12 +1,16 @@
 """Expensive requests take their time from other threads than those that answer reads."""
 
 import collections
+import contextlib
+import os
 import pathlib
+import select
+import socket
 
 import pytest
 
 from client import log_in
-from expensive_requests import FOLDER, create_application, expensive_requests, responses_to
+from expensive_requests import FOLDER, create_application, expensive_changes, expensive_requests, responses_to
 from node import Node
 from zip_files import zipped
 
@@ -34,7 +38,8 @@ def processor_time(node):
     """Nanoseconds by name of the thread."""
     used = collections.Counter()
     for thread in pathlib.Path(f"/proc/{node.process.pid}/task").iterdir():
-        used[(thread / "comm").read_text().strip()] += int((thread / "schedstat").read_text().split()[0])
+        with contextlib.suppress(FileNotFoundError, ProcessLookupError):  # work at a low priority has its own thread
+            used[(thread / "comm").read_text().strip()] += int((thread / "schedstat").read_text().split()[0])
     return used
 
 
@@ -47,6 +52,53 @@ def test_io_thread_does_little_of_the_work(node, access_key, name):
     while (used := processor_time(node) - before).total() < 50e6:
         next(responses)
     assert 0 < used["cc-io"] < used.total() / 3, used
+
+
+@pytest.mark.release
+def test_io_thread_does_not_parse_the_published_config_for_a_small_publish(node, admin, access_key):
+    responses = responses_to(expensive_changes(admin)["publish over an encrypted value"], node.port, admin.token, [400])
+    before = processor_time(node)
+    while (used := processor_time(node) - before).total() < 50e6:
+        next(responses)
+    assert used["cc-io"] < used.total() / 3, used
+
+
+def test_search_on_a_worker_finds_the_same_sources(node):
+    admin = log_in(node, checked=False)
+    files = {
+        "default/application.yaml": "spring.config.import: db.yaml, missing.yaml\nspring.profiles.include: eu\n",
+        "default/application-eu.properties": "a=eu\n",
+        "default/db.yaml": "spring.config.import: hidden.yaml\n",
+        "default/hidden.yaml": "a: hidden\n",
+        "north/db.yaml": "spring.config.import: pool.yaml\n",
+        "default/pool.yaml": "size: 1\n---\nspring.config.activate.on-profile: us\nsize: 2\n",
+    }
+    admin.post("/v1/import/dev/sources", zipped({name: text.encode() for name, text in files.items()}), expect=200)
+    quick, slow = (
+        admin.get(f"/spring/dev/sources/{profiles}/north", expect=200).json()["propertySources"]
+        for profiles in ("p0", ",".join(f"p{number}" for number in range(95)))
+    )
+    assert "dev/sources/default/pool.yaml" in [one["name"] for one in quick]
+    assert slow == quick
+
+
+@pytest.mark.release
+def test_compression_does_not_wait_for_that_of_another_application(node, admin):
+    def overtakes(attempt):
+        keys = [f"dev/zipped/default/{attempt}-{number}.txt" for number in range(12)]
+        for key in keys:
+            admin.publish(key, os.urandom(500_000).hex())
+        admin.publish(f"dev/other/default/{attempt}.txt", os.urandom(20_000).hex())
+        with contextlib.ExitStack() as stack:
+            waiting = [stack.enter_context(socket.create_connection((node.host, node.port))) for _ in keys]
+            fields = f"Host: a\r\nAuthorization: Bearer {admin.token}\r\nAccept-Encoding: gzip\r\n"
+            for key, connection in zip(keys, waiting):
+                connection.sendall(f"GET /v1/configs/{key} HTTP/1.1\r\n{fields}\r\n".encode())
+            select.select(waiting, [], [])
+            next(responses_to(("GET", f"/v1/configs/dev/other/default/{attempt}.txt", None), node.port, admin.token))
+            return len(select.select(waiting, [], [], 0)[0]) < len(waiting)
+
+    assert any(overtakes(attempt) for attempt in range(5))  # in one queue it never does
 
 
 def time_of_io_thread(node, access_key, request):

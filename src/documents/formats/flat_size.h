@@ -5,6 +5,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <string_view>
 
 namespace cc {
 
@@ -21,5 +22,10 @@ struct FlatSize {
     bytes += item.bytes + (name + 1) * item.keys;
   }
 };
+
+// False if the text has no alias of YAML.
+constexpr bool may_have_aliases(std::string_view content) noexcept {
+  return content.contains('&') && content.contains('*');
+}
 
 }  // namespace cc

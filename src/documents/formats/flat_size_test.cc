@@ -38,6 +38,7 @@ TEST(FlatSize, IsLimitedInEachFormat) {
   FormattedTexts refused = lists_below_a_long_key(1000, 17'000);
   refused.emplace_back(Format::yaml, levels_of_aliases(6));
   refused.emplace_back(Format::yaml, repeat("---\n" + levels_of_aliases(5), 3));
+  refused.emplace_back(Format::yaml, levels_of_aliases(5) + "set: !!set\n  ? [" + repeat("*l4,", 8) + "*l4]\n");
   for (const auto& [format, text] : refused)
     EXPECT_THAT(verdict(format, text), testing::HasSubstr("the limit is 16 MiB")) << to_string(format);
   for (const auto& [format, text] : lists_below_a_long_key(1000, 15'000))

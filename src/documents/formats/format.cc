@@ -53,7 +53,7 @@ std::uint64_t parsing_cost(Format format, std::string_view content, std::uint64_
 
 bool is_quick_to_parse(std::string_view content) noexcept {
   constexpr std::size_t kLargestQuick = 2048;
-  return content.size() <= kLargestQuick && !(content.contains('&') && content.contains('*'));
+  return content.size() <= kLargestQuick && !may_have_aliases(content);
 }
 
 bool is_json_with_comments(std::string_view content) {

@@ -247,6 +247,7 @@ class Checker : public YAML::EventHandler {
     if (around.is_map && around.key_is_next) {
       around.key_offset = is_scalar && !text ? std::string_view::npos : at;
       around.key_size = size;
+      if (!is_scalar) around.flat.add(FlatSize::kIndex, flat);  // the keys of a !!set become the items of a list
     } else {
       around.flat.add(around.key_size, flat);
     }

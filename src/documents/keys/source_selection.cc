@@ -19,13 +19,15 @@
 namespace cc {
 namespace {
 
-// The selection runs on the server's I/O threads, so its work is limited.
+// Limits on the work of one selection.
 constexpr std::size_t kMaxActiveProfiles = 200;
 constexpr std::size_t kMaxSearchedConfigs = 10'000;
 constexpr std::size_t kMaxSelectedDocuments = 10'000;
 constexpr std::size_t kDeepestImport = 10;
 constexpr std::size_t kLargestDirective = 16u << 10;   // in bytes, with its placeholders replaced
 constexpr std::size_t kMaxDirectiveSteps = 2'000'000;  // bytes of directives, and keys compared with placeholders
+constexpr std::size_t kStepsOfNode = 200;              // to search for a config, or to add a document
+constexpr std::size_t kStepsOfName = 8;                // to copy or evaluate one, apart from its bytes
 
 // In Spring Boot's order of precedence.
 constexpr std::array<std::string_view, 5> kSourceEndings{".properties", ".yml", ".yaml", ".json", ".toml"};
@@ -113,7 +115,10 @@ Result<std::vector<SourceLocation>> locations_of_import(std::string_view locatio
 // profiles, and then reads the configs for these profiles.
 class SourceSelector {
  public:
-  SourceSelector(const SourceQuery& query, const FindDocuments& find) : query_(query), find_(find) {}
+  SourceSelector(const SourceQuery& query, const FindDocuments& find, const MayGoOn& may_go_on)
+      : query_(query), find_(find), may_go_on_(may_go_on) {}
+
+  bool has_given_up() const { return has_given_up_; }  // the result of select() then has no meaning
 
   Result<SourceSelection> select() {
     TRYV(import_all(root_, 0));
@@ -134,9 +139,28 @@ class SourceSelector {
  private:
   using Names = std::vector<std::string>;
 
-  bool is_active(const SourceNode& node) const {
+  Result<> spend(std::size_t steps) {
+    other_steps_ += steps;
+    has_given_up_ = has_given_up_ || !may_go_on_(steps_ + other_steps_);
+    if (has_given_up_) return fail(errors::SpringDirectivesTooLarge{});
+    return {};
+  }
+
+  // For one pass over the conditions and directives. Their number comes first, because adding their sizes is work, too.
+  Result<> spend_on(const FlatDocument& document) {
+    TRYV(spend(kStepsOfName * (document.on_profile.size() + document.directives.size())));
+    std::size_t steps = 0;
+    for (const std::string& expression : document.on_profile)
+      steps += (expression.size() + 1) * (1 + profiles_.size() / 8);
+    for (const FlatKey& one : document.directives)
+      steps += one.key.size() + one.value.size();
+    return spend(steps);
+  }
+
+  bool is_active(const SourceNode& node) {
     const FlatDocument* const document = node.selected.document;
-    return document != nullptr && (profiles_known_ || document->on_profile.empty()) && applies(*document, profiles_);
+    return document != nullptr && (profiles_known_ || document->on_profile.empty()) && spend_on(*document) &&
+           applies(*document, profiles_);
   }
 
   static Error error_in(const SourceNode& node, Error error) {
@@ -156,20 +180,24 @@ class SourceSelector {
       if (steps_ > kMaxDirectiveSteps || !is_active(node)) return;
       const FlatKeys& keys = node.selected.document->keys;
       steps_ += keys.size();
+      if (!spend(0)) return;
       if (const auto at = std::ranges::find(keys, key, &FlatKey::key); at != keys.end()) found = &*at;
     });
-    return found;
+    return spend(found == nullptr ? 0 : found->value.size()) ? found : nullptr;
   }
 
   // Adds the names in one key: "a, b" or an item of a list.
   Result<> add_names(Names& names, const SourceNode& node, const FlatKey& one) {
-    const auto find = [this](std::string_view key) { return steps_ > kMaxDirectiveSteps ? nullptr : find_key(key); };
+    const auto find = [this](std::string_view key) {
+      return has_given_up_ || steps_ > kMaxDirectiveSteps ? nullptr : find_key(key);
+    };
     auto value = resolve_placeholders_in(one.value, find, kLargestDirective);
     if (!value) return fail(error_in(node, std::move(value).error().with_context(one.key)));
     steps_ += value->size();
     if (steps_ > kMaxDirectiveSteps) {
       return fail(error_in(node, errors::SpringDirectivesTooLarge{}));
     }
+    TRYV(spend(kStepsOfName * value->size()));
     for (const std::string_view name : split(*value, ',')) {
       if (!trim(name).empty()) names.emplace_back(trim(name));
     }
@@ -235,8 +263,10 @@ class SourceSelector {
 
   // --- configs ---
 
-  Result<> check_document(const SourceNode& node) const {
+  Result<> check_document(const SourceNode& node) {
     const FlatDocument& document = *node.selected.document;
+    TRYV(spend(kStepsOfNode));
+    TRYV(spend_on(document));
     if (auto valid = check_profile_expressions(document); !valid) return fail(error_in(node, std::move(valid).error()));
     if (std::ranges::any_of(document.on_profile, [](const std::string& one) { return one.contains("${"); }))
       return fail(error_in(node, errors::ProfileExpressionHasPlaceholder{}));
@@ -251,6 +281,7 @@ class SourceSelector {
     if (++searches_ > kMaxSearchedConfigs) {
       return fail(errors::SpringTooManyPossibleConfigs{.limit = kMaxSearchedConfigs});
     }
+    TRYV(spend(kStepsOfNode + place.selected.config.size()));
     if (place.selected.config.size() > Limits{}.key()) return false;
     const auto [known, is_new] = exists_.try_emplace(place.selected.config, false);
     if (!is_new) return known->second;
@@ -322,6 +353,7 @@ class SourceSelector {
     for (const std::string& group : std::views::reverse(imports)) {
       std::vector<SourceLocation> locations;
       for (const std::string_view location : split(group, ';')) {
+        TRYV(spend(kStepsOfNode));
         auto named = locations_of_import(trim(location), node);
         if (!named) return fail(error_in(node, std::move(named).error()));
         std::ranges::move(*named, std::back_inserter(locations));
@@ -366,11 +398,14 @@ class SourceSelector {
 
   const SourceQuery& query_;
   const FindDocuments& find_;
+  const MayGoOn& may_go_on_;
   SourceNode root_;
   Names profiles_;  // empty until they are known
   bool profiles_known_ = false;
   std::map<std::string, bool> exists_;  // by key, of all configs that were searched for
-  std::size_t documents_ = 0, searches_ = 0, steps_ = 0;
+  std::size_t documents_ = 0, searches_ = 0;
+  std::size_t steps_ = 0, other_steps_ = 0;  // those that kMaxDirectiveSteps limits, and the rest
+  bool has_given_up_ = false;
 };
 
 }  // namespace
@@ -386,7 +421,15 @@ std::string source_name(const SelectedDocument& selected) {
 }
 
 Result<SourceSelection> select_sources(const SourceQuery& query, const FindDocuments& find) {
-  return SourceSelector(query, find).select();
+  return *select_sources_while([](std::size_t) { return true; }, query, find);
+}
+
+std::optional<Result<SourceSelection>> select_sources_while(const MayGoOn& may_go_on, const SourceQuery& query,
+                                                            const FindDocuments& find) {
+  SourceSelector selector(query, find, may_go_on);
+  Result<SourceSelection> selection = selector.select();
+  if (selector.has_given_up()) return std::nullopt;
+  return selection;
 }
 
 FlatKeys merge_documents(std::span<const FlatDocument* const> documents) {

@@ -61,6 +61,11 @@ struct SourceSelection {
 // locations, such as `classpath:`, are skipped. Returns invalid_argument for what Spring's server refuses too, such as
 // spring.profiles.include in a config for one profile, and for too many profiles or imports.
 Result<SourceSelection> select_sources(const SourceQuery& query, const FindDocuments& find);
+// The same with a limit on its work; nullopt as soon as `may_go_on` returns false. That is called before each piece of
+// work, with the steps up to its end. A step takes about 5 ns.
+using MayGoOn = std::function<bool(std::size_t steps)>;
+std::optional<Result<SourceSelection>> select_sources_while(const MayGoOn& may_go_on, const SourceQuery& query,
+                                                            const FindDocuments& find);
 
 // Each key once, with the value of the first document that has it. A list is taken completely from the first document
 // that has items of it. Leaves out `spring.profiles`, with which Spring Boot 3 does not start.

@@ -31,6 +31,28 @@ class SourceSelectionTest : public testing::Test {
   std::map<std::string, FlatDocuments> configs;
 };
 
+TEST_F(SourceSelectionTest, CountsEachKindOfWork) {
+  const auto is_quick = [this](const std::string& yaml) {
+    put("shop/application.yml", yaml);
+    const FindDocuments find = [this](const std::string& key) {
+      return configs.contains(key) ? &configs.at(key) : nullptr;
+    };
+    return select_sources_while([](std::size_t steps) { return steps < 100'000; }, {.applications = {{"shop/"}}}, find)
+        .has_value();
+  };
+  const auto repeated = [](std::string_view text, int count) {
+    std::string all;
+    for (int i = 0; i < count; ++i)
+      all += text;
+    return all;
+  };
+  EXPECT_TRUE(is_quick("spring.config.import: a/, b/\n---\nspring.config.activate.on-profile: a, b\n"));
+  EXPECT_FALSE(is_quick("spring.config.activate.on-profile: " + repeated("a,", 20'000) + "a"));
+  EXPECT_FALSE(is_quick("spring.config.activate.on-profile: " + repeated("a|", 60'000) + "a"));
+  EXPECT_FALSE(is_quick("spring.config.import: " + repeated("d/,", 200)));
+  EXPECT_FALSE(is_quick(repeated("---\na: 1\n", 1000)));
+}
+
 TEST_F(SourceSelectionTest, ReadsTheOldProfileKeyAsAConditionAndLeavesItOut) {
   put("shop/application.yml", "db: local\n---\nspring.profiles: dev\ndb: d\n---\nspring.profiles: [prod]\ndb: p\n");
   EXPECT_THAT(names({"dev"}), ElementsAre("shop/application.yml (document #1)", "shop/application.yml (document #0)"));

@@ -20,10 +20,14 @@ struct HttpBackground : ServerTest {
     add_routes(router, "home");
     add_routes(background_router, "background");
     background = Server::for_background(background_io, options, background_router, usage, clock);
+    add_routes(reads_router, "reads");
+    for_reads = Server::for_background(reads_io, options, reads_router, usage, clock);
     server = Server::listen(io, options, router, usage, clock).value();
-    server->use_background(*background);
+    server->use_background(*background, *for_reads);
     server->start();
     background->start();
+    for_reads->start();
+    reads_thread = std::thread([this] { reads_io.run(); });
     thread = std::thread([this] { io.run(); });
     background_thread = std::thread([this] { background_io.run(); });
   }
@@ -33,6 +37,8 @@ struct HttpBackground : ServerTest {
     stop(std::chrono::seconds(0));
     background_work.reset();
     background_thread.join();
+    reads_work.reset();
+    reads_thread.join();
     work.reset();
     thread.join();
   }
@@ -64,23 +70,27 @@ struct HttpBackground : ServerTest {
   void go_on() {
     if (!unblocked.try_wait()) unblocked.count_down();
   }
-  void stop_background() { asio::co_spawn(background_io, background->stop(clock.now()), asio::use_future).get(); }
+  void stop_background() {
+    asio::co_spawn(background_io, background->stop(clock.now()), asio::use_future).get();
+    asio::co_spawn(reads_io, for_reads->stop(clock.now()), asio::use_future).get();
+  }
 
   const std::shared_ptr<const std::string> large = std::make_shared<const std::string>(500'000, 'x');
   std::atomic<bool> is_blocked{false};
   std::latch unblocked{1};
-  asio::io_context background_io{1};
-  asio::executor_work_guard<asio::io_context::executor_type> background_work{background_io.get_executor()};
-  Router background_router;
-  std::unique_ptr<Server> background;
-  std::thread background_thread;
+  asio::io_context background_io{1}, reads_io{1};
+  asio::executor_work_guard<asio::io_context::executor_type> background_work{background_io.get_executor()},
+      reads_work{reads_io.get_executor()};
+  Router background_router, reads_router;
+  std::unique_ptr<Server> background, for_reads;
+  std::thread background_thread, reads_thread;
 };
 
 TEST_F(HttpBackground, OneConnectionGetsEachResponseFromTheRightThreadInOrder) {
   RawClient client(port());
   client.send(request_for("/expensive") + request_for("/cheap") + request_for("/deferred") +
               request_for("/cheap?" + std::string(Server::kSmallRequest, 'a')) + request_for("/cheap"));
-  for (const char* expected : {"background", "home", "background", "background", "home"})
+  for (const char* expected : {"background", "home", "reads", "reads", "home"})
     EXPECT_EQ(client.answer().body, expected);
 }
 
@@ -89,6 +99,9 @@ TEST_F(HttpBackground, RequestThatHoldsItsThreadDelaysNoCheapOne) {
   block_background(expensive);
   EXPECT_EQ(cheap.ask(request_for("/cheap")).body, "home");
   EXPECT_EQ(cheap.ask(request_for("/large")).body, *large);
+  EXPECT_EQ(cheap.ask(request_for("/deferred")).body, "reads");
+  EXPECT_EQ(cheap.ask(request_for("/cheap?" + std::string(Server::kSmallRequest, 'a'))).body, "reads");
+  EXPECT_EQ(decode_gzip(cheap.ask(request_for("/large", "Accept-Encoding: gzip\r\n")).body), *large);
   go_on();
   EXPECT_EQ(expensive.answer().body, "done");
 }

@@ -36,6 +36,7 @@ class Connection final : private WaitObserver {
   // For moving between threads, while no coroutine of the connection runs.
   ConnectionManager& home() const { return home_; }  // the manager that has accepted it
   bool has_unanswered_request() const { return moved_ && request_ && !aborted_; }
+  bool has_bounded_read() const { return bounded_read_; }  // which background server that request is for
   void move_to(ConnectionManager& manager, asio::io_context& context);
   bool is_aborted() const { return aborted_; }
   void give_up() { aborted_ = true; }
@@ -144,9 +145,10 @@ class Connection final : private WaitObserver {
   bool leaves_ = false;  // closed in favour of a new connection
   bool expired_ = false;
   bool aborted_ = false;
-  bool waited_ = false;    // see has_long_waited()
-  bool moved_ = false;     // the current request goes to the background thread, or has been there
-  bool admitted_ = false;  // the client may send a large body
+  bool waited_ = false;        // see has_long_waited()
+  bool moved_ = false;         // the current request goes to the background thread, or has been there
+  bool bounded_read_ = false;  // see has_bounded_read()
+  bool admitted_ = false;      // the client may send a large body
 };
 
 }  // namespace cc::http

@@ -103,7 +103,7 @@ void ConnectionManager::ended(std::list<Connection>::iterator connection) {
   if (&connection->home() != this) return send(connection, connection->home());
   if (!connection->has_unanswered_request()) return remove(connection);
   ++in_background_;
-  send(connection, *background_);
+  send(connection, connection->has_bounded_read() ? *for_reads_ : *background_);
 }
 
 // Moves the node of the list, so the connection keeps its address.
@@ -135,7 +135,7 @@ Task<> ConnectionManager::compress(const Request& request, Response& response) {
     http::compress(response, request.coding);
     return []() -> Task<> { co_return; }();
   }
-  return run_on(background_->context_.get_executor(), [&] {
+  return run_on(for_reads_->context_.get_executor(), [&] {
     try {
       http::compress(response, request.coding);
     } catch (const std::bad_alloc&) {

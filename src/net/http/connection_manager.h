@@ -41,7 +41,10 @@ class ConnectionManager {
   Task<> run_disconnects();  // likewise
   void use(const Router& router) { router_ = &router; }
   // See Server.
-  void use_background(ConnectionManager& background) { background_ = &background; }
+  void use_background(ConnectionManager& background, ConnectionManager& for_reads) {
+    background_ = &background;
+    for_reads_ = &for_reads;
+  }
   void close_after_answers() { last_answers_ = true; }
   Task<> stop(Mono deadline);
   std::size_t size() const { return connections_.size(); }
@@ -96,8 +99,9 @@ class ConnectionManager {
   const std::chrono::milliseconds period_;
   std::list<Connection> connections_;
   ConnectionManager* background_ = nullptr;
-  std::size_t in_background_ = 0;  // connections of this manager that are there, or on their way
-  asio::steady_timer ended_;       // cancelled when a connection ends while stop() waits
+  ConnectionManager* for_reads_ = nullptr;  // null if background_ is
+  std::size_t in_background_ = 0;           // connections of this manager that are there, or on their way
+  asio::steady_timer ended_;                // cancelled when a connection ends while stop() waits
   std::string id_prefix_;
   std::uint64_t id_count_ = 0;
   bool last_answers_ = false, stopping_ = false, aborted_ = false;

@@ -63,6 +63,7 @@ const Handler* Connection::route() {
   const Router::Match match = all_->router().match(*request_);
   if (match.handler != nullptr) {
     if (moved_ || !all_->has_background()) return match.handler;
+    bounded_read_ = match.cost == Cost::bounded && request_->method != Method::put;  // long polls can be POST
     moved_ = match.cost == Cost::unbounded || request_->target.size() + request_->body.size() > Server::kSmallRequest;
     if (moved_) return nullptr;
     request_->deferral_ = Request::Deferral::possible;

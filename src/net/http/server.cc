@@ -42,8 +42,8 @@ void Server::use(const Router& router) {
   impl_->connections.use(router);
 }
 
-void Server::use_background(Server& background) {
-  impl_->connections.use_background(background.impl_->connections);
+void Server::use_background(Server& background, Server& for_reads) {
+  impl_->connections.use_background(background.impl_->connections, for_reads.impl_->connections);
 }
 
 void Server::start() {

@@ -6,7 +6,8 @@
 // A request that may need much time must not delay the other connections of the thread. So a server can have a
 // background server on another thread, with the same routes. The connection moves there for one request, and returns
 // after the response. This happens if the route is not Cost::bounded, if the request is larger than kSmallRequest, or
-// if the handler calls Request::defer(). The background thread also compresses large responses.
+// if the handler calls Request::defer(). The reads among the bounded routes are those of applications: they have a
+// second background server, so that they do not wait for other work. That one also compresses large responses.
 #pragma once
 
 #include <chrono>
@@ -101,8 +102,8 @@ class Server {
   std::uint16_t port() const;
   // Replaces the router, which must outlive the server, as must the previous one. On the I/O thread, or before it runs.
   void use(const Router& router);
-  // Before the threads run. Several servers can share one. Its thread must run until this server has stopped.
-  void use_background(Server& background);
+  // Before the threads run. Several servers can share them. Their threads must run until this server has stopped.
+  void use_background(Server& background, Server& for_reads);
   void start();  // starts accepting; on the I/O thread, or before it runs
 
   // On the I/O thread. From now on each connection is closed after its next response, with Connection: close. Before a

@@ -3,6 +3,7 @@
 #include <memory>
 #include <utility>
 
+#include "model/roles.h"
 #include "net/http/message/compression.h"
 
 namespace cc::api {
@@ -10,7 +11,6 @@ namespace {
 
 // Compressing a text takes about as long as making one of this many times its size.
 constexpr std::uint64_t kWorkOfCompression = 2;
-const identity::Owner kMadeForHistory = identity::Owner::of_user("/history");  // not the name of a user
 
 http::Coding coding_of_body(const http::Request& request, const service::AnswerKey& key) {
   return key.has_secrets() ? http::Coding::identity : request.coding;
@@ -26,6 +26,13 @@ void set_made_body(const service::Context& context, const http::Request& request
 }
 
 }  // namespace
+
+identity::Owner owner_of_application(const ConfigKey& config) {
+  AccessKey key;
+  key.environment = config.environment;
+  key.applications = {config.application};
+  return identity::Owner::of_key(key);
+}
 
 void set_shared_body(const service::Context& context, http::Response& response, service::AnswerPtr answer) {
   // The server counts the memory of a body that no other response has.
@@ -65,10 +72,8 @@ Task<> compress_content(service::Context& context, const http::Request& request,
   service::AnswerKey key("content");
   key.add_source(&release).set_encoding(std::to_underlying(request.coding));
   if (key.has_secrets()) co_return;
-  // Reads of the history must not replace the answers for published releases, or wait in the same queue.
   const bool is_from_history = release.created == 0;
   if (is_from_history) key.add(release.etag);
-  const identity::Owner& maker = is_from_history ? kMadeForHistory : service::kMadeForAll;
   service::AnswerPtr answer = service::find_answer(context, key);
   if (!answer) {
     const service::MakeAnswer make = [&]() -> Result<service::MadeAnswer> {
@@ -77,6 +82,10 @@ Task<> compress_content(service::Context& context, const http::Request& request,
       return service::MadeAnswer{.bytes = std::move(bytes), .compressed = compressed};
     };
     const std::uint64_t work = response.bytes().size() * kWorkOfCompression;
+    // The caller is not known here. A published release is compressed once, so its application can pay. Reads of the
+    // history have no such limit: they must not replace the answers of the application, or wait in its queue.
+    const identity::Owner maker =
+        is_from_history ? identity::Owner::of_address(request.remote_address) : owner_of_application(release.key);
     answer = (co_await service::shared_answer(context, maker, key, work, make)).value_or(nullptr);
   }
   if (!answer || !answer->compressed) co_return;

@@ -17,10 +17,13 @@ namespace cc::api {
 // Makes a text from what is in `key`, and from nothing else.
 struct SharedBody {
   service::AnswerKey key;
-  identity::Owner maker = service::kMadeForAll;  // see service::shared_answer()
-  std::uint64_t work = 0;                        // the estimated size of the text
+  identity::Owner maker;   // see service::shared_answer()
+  std::uint64_t work = 0;  // the estimated size of the text
   std::function<Result<std::string>()> make;
 };
+
+// The owner of its access keys. The maker of what is made once for a published release, if the caller is not known.
+identity::Owner owner_of_application(const ConfigKey& config);
 
 // `response`, which has the status and the headers for this request, with the body in the encoding that the client
 // accepts. A body with secrets is not compressed: its size would help someone who can write another part of it to guess

@@ -183,11 +183,12 @@ Result<> IoThread::create_api_servers(std::optional<std::uint16_t> port) {
   return {};
 }
 
-Result<std::uint16_t> IoThread::listen(std::uint16_t port, IoThread& background) {
+Result<std::uint16_t> IoThread::listen(std::uint16_t port, IoThread& background, IoThread& for_reads) {
   TRYV(create_api_servers(port));
-  const std::vector<http::Server*> own = api_servers(), theirs = background.api_servers();
+  const std::vector<http::Server*> own = api_servers(), theirs = background.api_servers(),
+                                   readers = for_reads.api_servers();
   for (std::size_t i = 0; i < own.size(); ++i)
-    own[i]->use_background(*theirs[i]);
+    own[i]->use_background(*theirs[i], *readers[i]);
   return server_->port();
 }
 
@@ -242,7 +243,7 @@ Result<std::uint16_t> IoThread::listen_metrics(const std::function<void(http::Ro
   TRY(metrics_server_, http::Server::listen(io_, options, metrics_router_, usage, shared_.clock));
   background.metrics_server_ =
       http::Server::for_background(background.io_, options, background.metrics_router_, usage, shared_.clock);
-  metrics_server_->use_background(*background.metrics_server_);
+  metrics_server_->use_background(*background.metrics_server_, *background.metrics_server_);
   return metrics_server_->port();
 }
 

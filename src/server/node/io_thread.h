@@ -68,8 +68,8 @@ class IoThread {
 
   // Opens the listening sockets of the API and of the protocols with a separate port. Port 0 takes a free one. Call
   // it before run().
-  Result<std::uint16_t> listen(std::uint16_t port, IoThread& background);
-  // Instead of listen(): makes this the background thread of so many others.
+  Result<std::uint16_t> listen(std::uint16_t port, IoThread& background, IoThread& for_reads);
+  // Instead of listen(): makes this a background thread of so many others.
   Result<> serve_in_background(unsigned threads);
   // Opens the listening socket for the gRPC clients of Nacos. Port 0 takes a free one. Call it before run().
   Result<std::uint16_t> listen_nacos(std::uint16_t port, std::string_view port_setting);

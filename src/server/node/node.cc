@@ -66,7 +66,7 @@ std::uint32_t known_version() {
   return std::getenv("CC_TEST_NEXT_RELEASE") != nullptr ? state::kTestVersion : state::kNewestVersion;
 }
 
-// Expensive requests can occupy only a quarter of the cores.
+// Expensive requests can occupy only a quarter of the cores, and large reads of applications another quarter.
 constexpr unsigned kThreadsForOneBackground = 4;
 
 constexpr std::size_t kKnownLogins = 10'000;  // logins from before the start that are remembered
@@ -343,12 +343,13 @@ Result<> Node::Impl::listen() {
                         .notifications = notifications->options(),
                         .has_retired_keys = [this] { return own_keys->has_retired_keys(); }});
   const unsigned in_background = std::max(settings.server.workers / kThreadsForOneBackground, 1u);
-  for (unsigned i = 0; i < in_background; ++i)
+  for (unsigned i = 0; i < 2 * in_background; ++i)  // the second half is for the reads of applications
     TRYV(threads.emplace_back(std::make_unique<IoThread>(*shared))
              ->serve_in_background(settings.server.workers / in_background));
   for (unsigned i = 0; i < settings.server.workers; ++i) {
     auto& thread = threads.emplace_back(std::make_unique<IoThread>(*shared));
-    TRY(port, thread->listen(i == 0 ? settings.server.port : port, *threads[i % in_background]));
+    TRY(port, thread->listen(i == 0 ? settings.server.port : port, *threads[i % in_background],
+                             *threads[in_background + i % in_background]));
   }
   if (settings.protocols.nacos) TRYV(listen_nacos());
   if (settings.monitoring.enabled) {
@@ -394,7 +395,10 @@ Result<> Node::Impl::start_serving() {
   TRYV(live.get_future().get());
   TRYV(own_keys->check_voter());
   instances.start(clock.wall(), has_served_before);
-  log->answer_calls([this](std::string_view question) { return service::answer_question(survey_sources(), question); });
+  log->answer_calls([this](const NodeId& asker, std::string_view question) {
+    return service::answer_question(survey_sources(), question,
+                                    service::environments_served_by(asker, group->status(), machine->keyring().get()));
+  });
   TRY(const auto logins, queries->recent_logins(kKnownLogins));
   for (const state::LoginAddress& login : std::views::reverse(logins))
     lockout.mark_known(login.user, login.address);

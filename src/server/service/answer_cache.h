@@ -40,11 +40,10 @@ using MakeAnswer = std::function<Result<MadeAnswer>()>;
 
 // The answer with this key. If there is none, one request calls `make`, and the others with this key wait for it, on
 // all threads. `work`: the estimated size of the answer; from kLargeResponse on, a worker makes it. `maker`: whose
-// share of the workers and of the memory is used; kMadeForAll if the key has no text that a caller can choose. timeout
-// if the maker's other large answers take longer than a request may.
+// share of the workers and of the memory is used. timeout if the maker's other large answers take longer than a request
+// may.
 Task<Result<AnswerPtr>> shared_answer(Context& context, const identity::Owner& maker, const AnswerKey& key,
                                       std::uint64_t work, const MakeAnswer& make);
-inline const identity::Owner kMadeForAll;
 // A smaller content is encoded in less time than its answer is found. In bytes.
 inline constexpr std::size_t kLargestUnshared = 512;
 // Null unless shared_answer() would return an answer at once.

@@ -151,6 +151,7 @@ struct Context : ServiceSettings, SharedParts {
   std::shared_ptr<const void> barriers = std::make_shared<char>();  // each read barrier in the log holds a copy
   std::unique_ptr<RaftGroup> group = group_of(log);
   ResponseQueues response_queues{};
+  ResponseQueues selection_queues{};  // a slow search for sources keeps its turn while it uses response_queues
   ThreadTime thread_time{};
   WatchMemory watch_memory{};
 

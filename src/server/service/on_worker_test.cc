@@ -1,5 +1,7 @@
 #include "server/service/on_worker.h"
 
+#include <sys/resource.h>
+
 #include <latch>
 
 #include <gmock/gmock.h>
@@ -107,6 +109,28 @@ TEST_F(OnWorker, GivesAllKeysOfAnOwnerOneShare) {
   }
   EXPECT_TRUE(start(Work::parse, call)->value());
   release();
+}
+
+TEST_F(OnWorker, ReadsForApplicationsWhileSeveralOwnersAreBusy) {
+  std::vector<Call> owners(4, call);
+  for (Call& each : owners) {
+    each.caller = std::make_shared<const identity::Caller>(
+        identity::Caller{.kind = identity::Caller::Kind::access_key,
+                         .name = "key:1",
+                         .key_owner = identity::Owner::of_user(std::to_string(occupants.size()))});
+    occupants.push_back(node.start(on_worker(node.context(), each, Work::read, [this](const Deadline&) -> Result<int> {
+      held.wait();
+      return 0;
+    })));
+  }
+  EXPECT_TRUE(start(Work::read, call)->value());
+  release();
+}
+
+TEST_F(OnWorker, RunsTheJobsOfOneRequestAtTheUsualPriority) {
+  const auto priority = [](const Deadline&) -> Result<int> { return ::getpriority(PRIO_PROCESS, 0); };
+  for (int i = 0; i < 500; ++i)
+    ASSERT_EQ(node.start(on_worker(node.context(), call, Work::parse, priority))->value().value(), *priority({}));
 }
 
 TEST_F(OnWorker, DoesNotStartTheJobOfADisconnectedClient) {

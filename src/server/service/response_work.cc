@@ -15,14 +15,18 @@
 namespace cc::service {
 
 ResponseTurn::ResponseTurn(Context& context, const identity::Owner& owner)
+    : ResponseTurn(context, owner, context.response_queues) {}
+
+ResponseTurn::ResponseTurn(Context& context, const identity::Owner& owner, ResponseQueues& queues)
     : context_(context),
-      queue_(context.response_queues.try_emplace(owner).first),
+      queues_(queues),
+      queue_(queues.try_emplace(owner).first),
       timer_(queue_->second.emplace(queue_->second.end(), context.io)) {}
 
 ResponseTurn::~ResponseTurn() {
   queue_->second.erase(timer_);
   if (queue_->second.empty()) {
-    context_.response_queues.erase(queue_);
+    queues_.erase(queue_);
   } else {
     queue_->second.front().cancel();
   }

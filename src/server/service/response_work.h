@@ -33,6 +33,7 @@ using ResponseQueues = std::map<identity::Owner, std::list<asio::steady_timer>>;
 class ResponseTurn {
  public:
   ResponseTurn(Context& context, const identity::Owner& owner);
+  ResponseTurn(Context& context, const identity::Owner& owner, ResponseQueues& queues);
   ResponseTurn(const ResponseTurn&) = delete;
   ResponseTurn& operator=(const ResponseTurn&) = delete;
   ~ResponseTurn();
@@ -49,6 +50,7 @@ class ResponseTurn {
   bool is_first() const { return timer_ == queue_->second.begin(); }
 
   Context& context_;
+  ResponseQueues& queues_;
   ResponseQueues::iterator queue_;
   std::list<asio::steady_timer>::iterator timer_;
   bool has_waited_ = false;

@@ -9,6 +9,7 @@
 
 #include "base/lru_cache.h"
 #include "base/system/resources.h"
+#include "server/identity/owner.h"
 
 namespace cc::service {
 
@@ -26,9 +27,11 @@ class SelectionCache {
   }
 
   // `bytes`: of all that the selection keeps alive.
-  void put(std::string_view name, std::uint64_t changes, Ptr selection, std::size_t bytes) {
+  void put(std::string_view name, std::uint64_t changes, Ptr selection, std::size_t bytes,
+           const identity::Owner& owner) {
     constexpr std::size_t kOverhead = 512;
-    kept_.put(name, {.changes = changes, .selection = std::move(selection)}, kOverhead + name.size() + bytes);
+    kept_.put(name, {.changes = changes, .selection = std::move(selection)}, kOverhead + name.size() + bytes,
+              owner.text());
   }
 
  private:

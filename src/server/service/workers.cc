@@ -17,9 +17,12 @@
 namespace cc::service {
 namespace {
 
+// One user can act as several owners: with a login, with the keys of an application, and without a login.
+constexpr std::size_t kReadersForOthers = 4;
+
 std::size_t threads_for(Work kind) {
-  // Half of the cores stay free for the I/O threads.
-  static const std::size_t kReads = std::max(parallel_threads() / 2, 2u);
+  // Half of the cores stay free for the I/O threads while one owner is busy.
+  static const std::size_t kReads = std::max(parallel_threads() / 2, 2u) - 1 + kReadersForOthers;
   switch (kind) {
     case Work::query:
       return Workers::kQueries;
@@ -40,6 +43,10 @@ std::size_t threads_for(Work kind) {
       break;
   }
   return 2;
+}
+
+std::size_t threads_for_one_owner(Work kind) {
+  return threads_for(kind) - (kind == Work::read ? kReadersForOthers : 1);
 }
 
 bool needs_processor(Work kind) {
@@ -64,8 +71,8 @@ void run_at_low_priority(const std::function<void()>& work) {
 struct Workers::Job {
   ShareKey key;
   bool has_waited = false;
-  // Resumes the request, after the work if it runs. Guarded by mutex_; null when it was taken.
-  std::move_only_function<void(bool runs)> finish;
+  const std::function<void()>* work = nullptr;       // valid until the request is resumed
+  std::move_only_function<void()> resume;            // guarded by mutex_; null when it was taken
   std::optional<std::list<JobPtr>::iterator> place;  // in Share::waiting; guarded by mutex_
 };
 
@@ -79,21 +86,19 @@ Task<> Workers::run(Work kind, identity::Owner owner, std::function<void()> work
   const auto job = std::make_shared<Job>();
   job->key = ShareKey(kind, std::move(owner));
   job->has_waited = has_waited;
+  job->work = &work;
   std::optional<std::stop_callback<std::function<void()>>> on_stop;
   // The handler `resume` owns the frame of this coroutine, so the references stay valid.
   co_await asio::async_initiate<const asio::use_awaitable_t<>, void()>(
       [&](auto resume) {
-        job->finish = [&work, &admitted = *job, resume = std::move(resume)](bool runs) mutable {
-          if (runs && admitted.has_waited && needs_processor(admitted.key.first)) {
-            run_at_low_priority(work);
-          } else if (runs) {
-            work();
-          }
+        job->resume = [resume = std::move(resume)]() mutable {
           const auto home = asio::get_associated_executor(resume);
           asio::post(home, [resume = std::move(resume)]() mutable { std::move(resume)(); });
         };
         admit(job);
-        on_stop.emplace(stop, [&] { finish(*job, false); });
+        on_stop.emplace(stop, [&] {
+          if (auto taken = take(*job)) taken();
+        });
       },
       asio::use_awaitable);
 }
@@ -102,7 +107,7 @@ void Workers::admit(const JobPtr& job) {
   {
     const std::lock_guard lock(mutex_);
     Share& share = shares_[job->key];
-    if (share.in_pool == threads_for(job->key.first) - 1) {
+    if (share.in_pool == threads_for_one_owner(job->key.first)) {
       job->has_waited = true;
       job->place = share.waiting.insert(share.waiting.end(), job);
       return;
@@ -115,20 +120,22 @@ void Workers::admit(const JobPtr& job) {
 void Workers::start(JobPtr job) {
   asio::thread_pool& threads = of(job->key.first);
   asio::post(threads, [this, job = std::move(job)] {
-    finish(*job, true);
-    start_next(job->key);
+    auto resume = take(*job);
+    if (resume && job->has_waited && needs_processor(job->key.first)) {
+      run_at_low_priority(*job->work);
+    } else if (resume) {
+      (*job->work)();
+    }
+    start_next(job->key);  // first: otherwise the next job of this request could find the share still in use
+    if (resume) resume();
   });
 }
 
-// Only the first call for a job has an effect.
-void Workers::finish(Job& job, bool runs) {
-  std::move_only_function<void(bool)> taken;
-  {
-    const std::lock_guard lock(mutex_);
-    taken = std::exchange(job.finish, nullptr);
-    if (const auto place = std::exchange(job.place, std::nullopt)) shares_.at(job.key).waiting.erase(*place);
-  }
-  if (taken) taken(runs);
+// Returns what resumes the request; null for all but the first call.
+std::move_only_function<void()> Workers::take(Job& job) {
+  const std::lock_guard lock(mutex_);
+  if (const auto place = std::exchange(job.place, std::nullopt)) shares_.at(job.key).waiting.erase(*place);
+  return std::exchange(job.resume, nullptr);
 }
 
 void Workers::start_next(const ShareKey& key) {

@@ -1,8 +1,8 @@
 // Thread pools for blocking work: SQL, parsing, password hashing.
 //
 // One pool for each type of work: slow searches do not delay logins and publishes, no work for people delays the reads
-// of applications, and the number of concurrent tasks with much memory is limited. One owner gets all threads of a pool
-// but one, so that others do not wait for it.
+// of applications, and the number of concurrent tasks with much memory is limited. One owner never gets all threads of
+// a pool, so that others do not wait for it.
 #pragma once
 
 #include <array>
@@ -31,7 +31,7 @@ enum class Work : unsigned char {
   sso,            // requests to the single sign-on provider, which may be slow
   outgoing,       // requests to servers whose addresses users have configured, which may be slow
   survey,         // questions to the other nodes, which may be slow: up to 100 MiB of memory each
-  check,          // checking one small document or one signature: usually a few milliseconds
+  check,          // checking one small document: usually a few milliseconds
   read,           // parsing configs and building responses for applications: server/service/response_work.h
 };
 inline constexpr std::size_t kKindsOfWork = 10;
@@ -70,7 +70,7 @@ class Workers {
   void admit(const JobPtr& job);
   void start(JobPtr job);
   void start_next(const ShareKey& key);
-  void finish(Job& job, bool runs);
+  std::move_only_function<void()> take(Job& job);
 
   std::mutex mutex_;
   std::map<ShareKey, Share> shares_;  // guarded by mutex_; only owners with tasks

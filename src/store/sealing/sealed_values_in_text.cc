@@ -222,6 +222,12 @@ std::optional<std::string> resealed(std::string_view text, const std::vector<Kno
   return out == text ? std::nullopt : std::optional(std::move(out));
 }
 
+// Between the passes over a document.
+Result<> check_time_to_seal(const Deadline& until) {
+  if (until.passed()) return fail(errors::SealingTimeout{});
+  return {};
+}
+
 }  // namespace
 
 bool has_sealed_values(std::string_view content) {
@@ -275,6 +281,8 @@ Result<> check_values(const Keyring& keyring, const ConfigKey& place, Format for
     if (open_value(keyring, place, one)) continue;
     return wrong(errors::SealedValueOutOfScope{.line = line_of(content, one), .scope = scope_of(place)});
   }
+  if (format != Format::text && parsing_cost(format, content, kLargestWithValues) > kLargestWithValues)
+    return fail(errors::TooLargeForSealedValues{.limit = format_size(kLargestWithValues)});
   return check_places(format, content);
 }
 
@@ -294,7 +302,8 @@ std::string move_values(const Keyring& keyring, const ConfigKey& from, std::stri
   return replace_values(content, moved).value_or(std::string(content));
 }
 
-Result<> check_still_sealed(const ConfigKey& place, Document before, Document now) {
+Result<> check_still_sealed(const ConfigKey& place, Document before, Document now, const Deadline& until) {
+  TRYV(check_time_to_seal(until));
   // The same document can also be declared as text.
   if (!has_flat_keys(now.format) && has_flat_keys(before.format) && check_format(before.format, now.content))
     now.format = before.format;
@@ -305,6 +314,7 @@ Result<> check_still_sealed(const ConfigKey& place, Document before, Document no
   for (const FlatKey& each : old) {
     const auto sealed = values_in(each.value);
     if (sealed.empty()) continue;
+    TRYV(check_time_to_seal(until));
     const auto same = std::ranges::find(current, each.key, &FlatKey::key);
     if (same == current.end() || same->value.empty() || values_in(same->value).size() >= sealed.size()) continue;
     // Values can also move to other keys, for example in a list with a new item.
@@ -316,11 +326,12 @@ Result<> check_still_sealed(const ConfigKey& place, Document before, Document no
 }
 
 Result<std::string> reseal_values(const Keyring& keyring, const ConfigKey& place, Document before, Document now,
-                                  PlaintextPolicy in_clear) {
+                                  PlaintextPolicy in_clear, const Deadline& until) {
   const std::vector<Known> known = known_values(keyring, place, before.content);
   std::string out(now.content);
   if (before.format == now.format || now.format == Format::text)
     out = with_lines_of_before(displayed_lines(keyring, place, before), out);
+  TRYV(check_time_to_seal(until));
   if (has_flat_keys(now.format)) {
     auto sealed = change_texts(now.format, out, [&](std::string_view text) { return resealed(text, known); });
     if (!sealed && in_clear == PlaintextPolicy::refused) return sealed;
@@ -328,12 +339,13 @@ Result<std::string> reseal_values(const Keyring& keyring, const ConfigKey& place
   } else {
     for (const Known& one : known) {
       if (one.value.size() < kShortestRecognized) continue;
+      TRYV(check_time_to_seal(until));
       for (const Format format : {Format::text, before.format, now.format})
         out = replace_all(out, as_written(format, one.value), one.sealed);
     }
   }
   if (in_clear == PlaintextPolicy::refused)
-    TRYV(check_still_sealed(place, before, {.format = now.format, .content = out}));
+    TRYV(check_still_sealed(place, before, {.format = now.format, .content = out}, until));
   return out;
 }
 

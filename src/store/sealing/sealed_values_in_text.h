@@ -13,6 +13,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/async/deadline.h"
 #include "base/result.h"
 #include "model/types.h"
 #include "store/sealing/keyring.h"
@@ -20,6 +21,8 @@
 namespace cc::sealing {
 
 inline constexpr std::size_t kMaxValues = 100;  // per config
+// The parsing_cost() of a document with such values. The log of each node parses it, and all changes wait meanwhile.
+inline constexpr std::size_t kLargestWithValues = 64u << 10;
 
 // Also true for an incomplete value.
 bool has_sealed_values(std::string_view content);
@@ -33,7 +36,8 @@ std::string seal_value(const Keyring& keyring, const ConfigKey& place, std::stri
 std::string open_values(const Keyring& keyring, const ConfigKey& place, Format format, std::string_view content);
 
 // invalid_argument if a value was sealed for another application or environment, or is at a position where
-// open_values() cannot write it, or if there are too many values. requires: `content` passes check_format()
+// open_values() cannot write it, or if there are too many values, or the document is too large. requires: `content`
+// passes check_format()
 Result<> check_values(const Keyring& keyring, const ConfigKey& place, Format format, std::string_view content);
 
 // Converts the content of a config of `from` for a config of `to`: its sealed values are encrypted again for that
@@ -56,7 +60,7 @@ struct Document {
 
 // Refuses a plain-text value under a key whose sealed value in `before` has disappeared. The result does not depend on
 // the sealed value, so that a user who may not see it cannot verify a guess.
-Result<> check_still_sealed(const ConfigKey& place, Document before, Document now);
+Result<> check_still_sealed(const ConfigKey& place, Document before, Document now, const Deadline& until = {});
 
 // What to do with a plain-text value that was sealed before and cannot be sealed again.
 enum class PlaintextPolicy { refused, taken };
@@ -64,6 +68,6 @@ enum class PlaintextPolicy { refused, taken };
 // For a document from a user who may see the values of `before`: seals values again that it contains in plain text,
 // whatever else has changed. Returns the new content. Unless `in_clear` is `taken`, also calls check_still_sealed().
 Result<std::string> reseal_values(const Keyring& keyring, const ConfigKey& place, Document before, Document now,
-                                  PlaintextPolicy in_clear);
+                                  PlaintextPolicy in_clear, const Deadline& until = {});
 
 }  // namespace cc::sealing

@@ -67,6 +67,30 @@ TEST(SealedValues, AreRejectedByPositionAndNeverByValue) {
   EXPECT_THAT(refused(Format::properties, many), testing::HasSubstr("make all of the config secret"));
 }
 
+TEST(SealedValues, AreRefusedInADocumentThatIsSlowToParse) {
+  const std::string line = "password: " + sealed("x") + "\n";
+  const std::string largest = line + std::string(kLargestWithValues - line.size(), '#');
+  EXPECT_TRUE(check_values(kKeys, kPlace, Format::yaml, largest));
+  EXPECT_TRUE(check_values(kKeys, kPlace, Format::text, largest + "#"));
+  std::string aliases = line + "l0: &l0 [1, 1]\n";
+  for (int level = 1; level < 14; ++level)
+    aliases += fmt::format("l{0}: &l{0} [*l{1}, *l{1}]\n", level, level - 1);
+  for (const std::string& content : {largest + "#", aliases}) {
+    const Result<> checked = check_values(kKeys, kPlace, Format::yaml, content);
+    ASSERT_FALSE(checked);
+    EXPECT_THAT(checked.error().message, testing::HasSubstr("at most 64 KiB"));
+  }
+}
+
+TEST(SealedValues, AreNotSealedAgainAfterTheDeadline) {
+  const SystemClock clock;
+  const Deadline passed(clock, clock.now() - std::chrono::seconds(1));
+  const std::string content = "password: " + sealed("correct-horse") + "\n";
+  const Document same{.format = Format::yaml, .content = content};
+  EXPECT_EQ(reseal_values(kKeys, kPlace, same, same, PlaintextPolicy::taken, passed).error().code, Code::timeout);
+  EXPECT_EQ(check_still_sealed(kPlace, same, same, passed).error().code, Code::timeout);
+}
+
 TEST(SealedValues, AreBoundToAnApplicationAndEnvironment) {
   const std::string content = "a: 1\npassword: " + sealed("correct-horse") + "\n";
   for (const ConfigKey& other : {ConfigKey{.environment = "prod", .application = "shop"},

@@ -106,7 +106,7 @@ Task<Result<service::SessionPtr>> search_session_of_client(service::Context& con
   const PossibleSigners possible = possible_signers(context, request, environment, application, now);
   const service::Call stranger = call_without_caller(context, request);
   const AccessKey* signer = nullptr;
-  CO_TRYV(co_await service::run_on_worker(context, stranger, service::Work::check,
+  CO_TRYV(co_await service::run_on_worker(context, stranger, service::Work::read,
                                           [&](const Deadline&) { signer = find_signer(request, possible.keys, now); }));
   co_return session_of_signer(context, request, signer, possible.is_open, environment, application,
                               context.clock.wall());

@@ -66,7 +66,7 @@ Selections::Ptr select_namespace(const service::Context& context, Selections& se
   std::size_t bytes = sizeof(Selected) + (1 + selected->name.configs.size()) * name.size();
   for (const ReleasePtr& release : {own, shared})
     bytes += release ? sizeof(Release) + release->content.size() : 0;
-  selections.put(name, changes, selected, bytes);
+  selections.put(name, changes, selected, bytes, call.owner());
   return selected;
 }
 

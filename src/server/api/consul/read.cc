@@ -40,6 +40,7 @@ std::string value_json(const http::Request& request, const Release& release, boo
 Task<http::Response> shared_value_answer(service::Context& context, http::Request& request, ReleasePtr release,
                                          bool pretty) {
   SharedBody body{.key = service::AnswerKey(pretty ? "consul pretty value" : "consul value"),
+                  .maker = owner_of_application(release->key),
                   .work = release->content.size(),
                   .make = [&] { return value_json(request, *release, pretty); }};
   body.key.add_source(release.get());

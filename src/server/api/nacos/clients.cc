@@ -350,9 +350,8 @@ Task<Result<std::string>> Client::query(const service::Call& call, const json::o
   answer_key.add_source(&config);
   service::AnswerPtr members = service::find_answer(all_.context_, answer_key);
   if (!members) {
-    CO_TRY(members,
-           co_await service::shared_answer(all_.context_, service::kMadeForAll, answer_key, config.content.size(),
-                                           [&] { return service::MadeAnswer{config_members(call, config)}; }));
+    CO_TRY(members, co_await service::shared_answer(all_.context_, call.owner(), answer_key, config.content.size(),
+                                                    [&] { return service::MadeAnswer{config_members(call, config)}; }));
   }
   co_return config_reply(request_id, members->bytes);
 }

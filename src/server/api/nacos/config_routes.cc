@@ -41,6 +41,7 @@ Task<Result<http::Response>> get_config(Exchange& exchange) {
   if (release && version != Version::v1 && release->content.size() > service::kLargestUnshared) {
     SharedBody body{
         .key = service::AnswerKey(version == Version::v2 ? "nacos v2" : "nacos v3"),
+        .maker = call.owner(),
         .work = release->content.size(),
         .make = [&] { return std::string(config_answer(exchange.call, exchange.version, release).bytes()); }};
     body.key.add_source(release.get());

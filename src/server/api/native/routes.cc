@@ -8,9 +8,10 @@ namespace {
 
 // All threads have the same routes, so the key needs no more than a name.
 SharedBody description_of(const std::vector<const contract::OperationInfo*>& operations) {
-  return {.key = service::AnswerKey("openapi"), .work = service::kLargeResponse, .make = [&operations] {
-            return json::serialize(contract::openapi_document(operations));
-          }};
+  return {.key = service::AnswerKey("openapi"),
+          .maker = identity::Owner(),
+          .work = service::kLargeResponse,
+          .make = [&operations] { return json::serialize(contract::openapi_document(operations)); }};
 }
 
 }  // namespace

@@ -4,6 +4,7 @@
 
 #include "base/crypto/crypto.h"
 #include "base/text/text.h"
+#include "documents/formats/flat_size.h"
 #include "documents/formats/format.h"
 #include "model/name_check.h"
 #include "model/noun.h"
@@ -69,7 +70,7 @@ bool is_large(std::string_view content) {
 }
 
 Work work_to_parse(std::string_view content) {
-  return content.size() < kLarge ? Work::check : Work::parse;
+  return content.size() < kLarge && !may_have_aliases(content) ? Work::check : Work::parse;
 }
 
 Work work_to_check(const ContentPolicy& policy, std::string_view content) {

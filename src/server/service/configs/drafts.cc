@@ -64,11 +64,11 @@ Task<Result<SavedDraft>> save_draft(Context& context, const Call& call, NewDraft
   // Other users can read the draft: values that were decrypted for its author are encrypted again.
   if (published && published->with_values && try_open(call, published->key_text, published->version)) {
     CO_TRY(draft.content,
-           co_await on_worker(context, call, Work::parse, [&, keyring = context.keyring](const Deadline&) {
+           co_await on_worker(context, call, Work::parse, [&, keyring = context.keyring](const Deadline& until) {
              const sealing::Document before{.format = published->format, .content = open_content(call, *published)};
              // Invalid content is treated as text.
              const sealing::Document now{.format = sums ? *draft.format : Format::text, .content = draft.content};
-             return sealing::reseal_values(*keyring, key, before, now, sealing::PlaintextPolicy::taken);
+             return sealing::reseal_values(*keyring, key, before, now, sealing::PlaintextPolicy::taken, until);
            }));
   }
   const std::string md5 = md5_hex(draft.content);
@@ -120,7 +120,9 @@ Task<Result<Page<Draft>>> list_drafts(Context& context, const Call& call, state:
          }));
   for (Draft& draft : found.items) {
     const ConfigKey key = ConfigKey::of(parts_of(draft.key));
-    if (draft.author != call.caller->name && is_secret(context, key, draft) && !lists_secrets_for(*call.caller, key))
+    const bool secret = is_secret(context, key, draft), own = call.caller->is(draft.author);
+    if (secret && own) note_private(call);
+    if (!can_decrypt(context.keyring.get(), draft.key) || (secret && !own && !lists_secrets_for(call, key)))
       mask(draft);
   }
   co_return found;

@@ -23,8 +23,12 @@ std::size_t size_of(const FlatConfig& config) {
   std::size_t bytes =
       sizeof(FlatConfig) + config.release->content.size() + config.documents.size() * sizeof(FlatDocument);
   for (const FlatDocument& document : config.documents) {
-    for (const auto& [key, value, type] : document.keys)
-      bytes += sizeof(FlatKey) + key.size() + value.size();
+    for (const FlatKeys* keys : {&document.keys, &document.directives, &document.empty_maps}) {
+      for (const auto& [key, value, type] : *keys)
+        bytes += sizeof(FlatKey) + key.size() + value.size();
+    }
+    for (const std::string& expression : document.on_profile)
+      bytes += sizeof(std::string) + expression.size();
   }
   return bytes;
 }
@@ -52,7 +56,8 @@ void FlatConfigCache::keep(std::string_view key, const ReleasePtr& release, cons
   const Kept* newer = configs_.find(key);
   if (newer != nullptr && newer->release->revision > release->revision) return;
   configs_.put(key, {.release = release, .config = config},
-               *config ? (**config)->bytes : sizeof(Kept) + release->content.size());
+               *config ? (**config)->bytes : sizeof(Kept) + release->content.size(),
+               release->key.environment + '/' + release->key.application);
 }
 
 // A request begins only in its owner's turn. Otherwise an owner with a long queue would delay all others who need the

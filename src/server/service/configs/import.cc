@@ -281,8 +281,9 @@ Result<> check_all(const Limits& limits, const sealing::Keyring* keyring, const 
       TRYV(check_in_time(until));
       faults.add(file.name, sums.error());
     } else if (auto sealed = keep_values_sealed(keyring, call, file.published, file.key, file.format, file.content,
-                                                in_clear(force));
+                                                in_clear(force), until);
                !sealed) {
+      TRYV(check_in_time(until));
       faults.add(file.name, sealed.error());
     } else {
       file.sums = {.md5 = md5_hex(*sealed),

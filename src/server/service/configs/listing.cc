@@ -114,7 +114,7 @@ bool is_slow_to_list(Context& context, const Call& call, std::string_view prefix
       unfinished->too_many = true;
       listing = std::move(unfinished);
     }
-    context.listings.put(name.name(), changes, listing, bytes_of_listing(*listing));
+    context.listings.put(name.name(), changes, listing, bytes_of_listing(*listing), call.owner());
   }
   return listing->too_many || listing->count >= kMaxListedQuickly;
 }
@@ -131,7 +131,7 @@ ListingPtr find_listing(Context& context, const Call& call, std::string_view pre
   }
   listing =
       make_listing(context, call, prefix, list_readable(context.view, *call.caller, prefix, view::Tombstones::include));
-  context.listings.put(name.name(), changes, listing, bytes_of_listing(*listing));
+  context.listings.put(name.name(), changes, listing, bytes_of_listing(*listing), call.owner());
   return listing;
 }
 
@@ -148,6 +148,12 @@ void record_listing_read(Context& context, const Call& call, const Listing& list
   for (const auto& [environment, count] : listing.by_environment)
     context.reads->add(environment, count);
   if (!listing.secrets.empty()) note_private(call);
+  if (context.keyring && !context.keyring->is_complete()) {
+    for (const Reveal& secret : listing.secrets) {
+      if (!context.keyring->serves(parts_of(secret.target).environment))
+        return note_not_decrypted(call, sealing::not_served(secret.target));
+    }
+  }
   if (call.caller->kind != identity::Caller::Kind::user) return;  // no record is written for the others
   for (const Reveal& secret : listing.secrets)
     try_open(call, secret.target, secret.version);

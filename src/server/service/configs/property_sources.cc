@@ -2,7 +2,9 @@
 
 #include <algorithm>
 #include <array>
+#include <functional>
 #include <map>
+#include <optional>
 #include <set>
 #include <string_view>
 #include <utility>
@@ -14,6 +16,8 @@
 #include "server/service/authorization.h"
 #include "server/service/configs/config_lookup.h"
 #include "server/service/configs/errors.h"
+#include "server/service/errors.h"
+#include "server/service/on_worker.h"
 #include "server/service/response_work.h"
 #include "server/service/secrets/secret_visibility.h"
 
@@ -23,6 +27,7 @@ namespace {
 constexpr std::size_t kMaxNames = 100;         // maximum number of applications, profiles and configs in one request
 constexpr std::size_t kMaxCombinations = 250;  // of these names; each is looked up in all formats
 constexpr std::size_t kMaxQuickCombinations = 32;  // more than applications use; less than a millisecond
+constexpr std::size_t kMaxQuickSteps = 100'000;    // of one selection on this thread: about 0.5 ms
 
 std::size_t combinations_of(const SourcesRequest& request) {
   return request.applications.size() * request.profiles.size() * request.configs.size();
@@ -67,7 +72,8 @@ bool has_placeholders(const PropertySource& source) {
   return std::ranges::any_of(source.document->keys, [](const FlatKey& one) { return one.value.contains("${"); });
 }
 
-SelectedSources sources_of_selection(const Context& context, SourceSelection selection, const LoadedConfigs& loaded) {
+SelectedSources sources_of_selection(SourceSelection selection, const LoadedConfigs& loaded,
+                                     const std::function<bool(const std::string&)>& exists) {
   SelectedSources found;
   for (SelectedDocument& one : selection.documents) {
     const FlatConfigPtr& config = loaded.at(one.config);
@@ -75,8 +81,7 @@ SelectedSources sources_of_selection(const Context& context, SourceSelection sel
     found.key.add_source(is_next_document ? nullptr : config->release.get()).add(std::to_string(one.number));
     found.sources.push_back({.config = config, .document = one.document, .name = source_name(one)});
   }
-  std::erase_if(selection.configs,
-                [&](const ConfigPlace& place) { return context.view.look_up(place.key) == nullptr; });
+  std::erase_if(selection.configs, [&](const ConfigPlace& place) { return !exists(place.key); });
   found.configs = std::move(selection.configs);
   for (const ConfigPlace& place : found.configs)
     found.key.add(place.key).add_version(place.end);
@@ -93,47 +98,132 @@ Task<Result<FlatConfigPtr>> load_for_client(Context& context, const Call& call, 
 
 using LoadConfig = Task<Result<FlatConfigPtr>> (*)(Context&, const Call&, ReleasePtr);
 
-// A config can name further ones, and parsing may need a worker. So the selection is repeated until it asks for no
-// config that is not loaded.
-Task<Result<SelectedSources>> select_and_load(Context& context, const Call& call, const SourcesRequest& request,
-                                              LoadConfig load) {
-  const SourceQuery query = source_query_of(context, call, request);
-  LoadedConfigs loaded;
-  std::map<std::string, ReleasePtr> by_caller;
-  const FlatDocuments not_loaded;
-  for (;;) {
-    std::map<std::string, ReleasePtr> missing;
-    const FindDocuments find = [&](const std::string& key) -> const FlatDocuments* {
-      if (const auto known = loaded.find(key); known != loaded.end()) return &known->second->documents;
-      const view::PackedRelease* const published = context.view.look_up(key);
-      if (published == nullptr) return nullptr;
-      ReleasePtr release = find_source_release(context, call, key);
-      if (published->gray() != nullptr || published->secret() || published->has_values())
-        by_caller[key] = with_values_for(*call.caller, release);
-      if (!release) return nullptr;
-      missing.emplace(key, std::move(release));
-      return &not_loaded;
-    };
-    std::optional<Result<SelectedSources>> selected;  // nothing while configs are missing
-    CO_TRYV(co_await run_short_work(context, call, [&] {
-      auto selection = select_sources(query, find);
-      if (!missing.empty()) return;
-      if (selection) {
-        selected.emplace(sources_of_selection(context, *std::move(selection), loaded));
-      } else {
-        selected.emplace(fail(std::move(selection).error()));
-      }
-    }));
-    if (selected) {
-      if (*selected) (*selected)->by_caller.assign(by_caller.begin(), by_caller.end());
-      co_return *std::move(selected);
-    }
-    for (auto& [key, found] : missing) {
-      CO_TRY(FlatConfigPtr config, co_await load(context, call, std::move(found)));
-      loaded.emplace(key, std::move(config));
+// One search for the sources of a request. A config can name further ones, and parsing may need a worker. So the
+// selection is repeated until it asks for no config that is not loaded.
+//
+// A worker may not use the view. There the selection takes an unknown config as absent and notes its key; it is also
+// repeated if one of these exists.
+class SourceSearch {
+ public:
+  SourceSearch(Context& context, const Call& call, const SourcesRequest& request, LoadConfig load)
+      : context_(context), call_(call), query_(source_query_of(context, call, request)), load_(load) {}
+
+  // Null if that needs more than kMaxQuickSteps.
+  Task<Result<SelectedSourcesPtr>> run_here() {
+    const MayGoOn is_quick = [](std::size_t steps) { return steps <= kMaxQuickSteps; };
+    const auto in_view = [this](const std::string& key) { return look_up(key); };
+    const auto exists = [this](const std::string& key) { return context_.view.look_up(key) != nullptr; };
+    for (;;) {
+      CO_TRYV(co_await run_short_work(context_, call_, [&] { select(is_quick, in_view, exists); }));
+      if (!selected_) co_return SelectedSourcesPtr();
+      if (missing_.empty()) co_return *std::move(selected_);
+      CO_TRYV(co_await load_missing());
     }
   }
-}
+
+  // In `turn` for an application; null for a person.
+  Task<Result<SelectedSourcesPtr>> run_on_workers(ResponseTurn* turn) {
+    const auto noted = [this](const std::string& key) {
+      const auto [at, is_new] = noted_.try_emplace(key);
+      if (is_new) unknown_.push_back(&*at);
+      return at->second;
+    };
+    const auto exists = [&](const std::string& key) { return loaded_.contains(key) || noted(key).exists; };
+    const auto job = [&](const Deadline& end) { select([&](std::size_t) { return !end.passed(); }, noted, exists); };
+    const Deadline until(context_.clock, call_.deadline);
+    for (;;) {
+      auto running =
+          turn != nullptr ? turn->run([&] { job(until); }) : run_on_worker(context_, call_, Work::parse, job);
+      CO_TRYV(co_await std::move(running));
+      if (!selected_) co_return fail(errors::SourceSelectionTimeout{});
+      CO_TRY(const bool has_found_more, co_await look_up_unknown());
+      if (has_found_more) continue;
+      if (missing_.empty()) co_return *std::move(selected_);
+      CO_TRYV(co_await load_missing());
+    }
+  }
+
+ private:
+  struct InView {
+    bool exists = false, differs_by_caller = false;
+    ReleasePtr release{};  // see find_source_release()
+  };
+
+  InView look_up(const std::string& key) const {
+    const view::PackedRelease* const published = context_.view.look_up(key);
+    if (published == nullptr) return {};
+    return {.exists = true,
+            .differs_by_caller = published->gray() != nullptr || published->secret() || published->has_values(),
+            .release = find_source_release(context_, call_, key)};
+  }
+
+  // Sets missing_ and selected_.
+  void select(const MayGoOn& may_go_on, const std::function<InView(const std::string&)>& in_view,
+              const std::function<bool(const std::string&)>& exists) {
+    const FlatDocuments not_loaded;
+    std::map<std::string, ReleasePtr> by_caller;
+    missing_.clear();
+    selected_.reset();
+    const FindDocuments find = [&](const std::string& key) -> const FlatDocuments* {
+      if (const auto known = loaded_.find(key); known != loaded_.end()) return &known->second->documents;
+      InView found = in_view(key);
+      if (!found.release) {
+        if (found.differs_by_caller) by_caller.emplace(key, nullptr);
+        return nullptr;
+      }
+      missing_.emplace(key, std::move(found));
+      return &not_loaded;
+    };
+    auto selection = select_sources_while(may_go_on, query_, find);
+    if (!selection) return;
+    if (!missing_.empty()) {
+      selected_.emplace();
+    } else if (!*selection) {
+      selected_.emplace(fail(selection->error()));
+    } else {
+      SelectedSources sources = sources_of_selection(**std::move(selection), loaded_, exists);
+      by_caller.insert(loaded_by_caller_.begin(), loaded_by_caller_.end());
+      sources.by_caller.assign(by_caller.begin(), by_caller.end());
+      selected_.emplace(std::make_shared<const SelectedSources>(std::move(sources)));
+    }
+  }
+
+  // Returns whether one of them exists.
+  Task<Result<bool>> look_up_unknown() {
+    constexpr int kKeysInOneTurn = 256;
+    bool exists = false;
+    const auto look_up_some = [&] {
+      for (int i = 0; i < kKeysInOneTurn && !unknown_.empty(); ++i, unknown_.pop_back()) {
+        auto& [key, found] = *unknown_.back();
+        found = look_up(key);
+        exists = exists || found.exists;
+      }
+    };
+    while (!unknown_.empty())
+      CO_TRYV(co_await run_short_work(context_, call_, look_up_some));
+    co_return exists;
+  }
+
+  Task<Result<>> load_missing() {
+    for (const auto& [key, found] : missing_) {
+      if (found.differs_by_caller) loaded_by_caller_[key] = with_values_for(*call_.caller, found.release);
+      CO_TRY(FlatConfigPtr config, co_await load_(context_, call_, found.release));
+      loaded_.emplace(key, std::move(config));
+    }
+    co_return Result<>{};
+  }
+
+  Context& context_;
+  const Call& call_;
+  const SourceQuery query_;
+  const LoadConfig load_;
+  LoadedConfigs loaded_;
+  std::map<std::string, ReleasePtr> loaded_by_caller_;
+  std::map<std::string, InView> missing_;                       // those that the last selection has lacked
+  std::optional<Result<SelectedSourcesPtr>> selected_;          // nothing if it gave up; null while configs are missing
+  std::map<std::string, InView> noted_;                         // all that workers have asked for
+  std::vector<std::pair<const std::string, InView>*> unknown_;  // those of noted_ that were not looked up yet
+};
 
 AnswerKey name_of_selection(const SourcesRequest& request, std::string_view shared) {
   AnswerKey name(request.environment);
@@ -213,23 +303,33 @@ Result<> authorize_sources(Context& context, const Call& call, const SourcesRequ
 }
 
 Task<Result<SelectedSourcesPtr>> find_sources(Context& context, const Call& call, const SourcesRequest& request) {
-  const std::string_view shared = readable_shared_application(context, call, request.environment);
-  const std::uint64_t changes = changes_of_sources(context.view, request, shared);
-  AnswerKey name = name_of_selection(request, shared);
-  SelectedSourcesPtr selected = context.selected_sources.find(name.name(), changes);
-  // Callers who get other releases than the first one have a selection of their own, which may have other imports.
-  while (selected && !fits_caller(context, call, *selected)) {
-    for (const auto& [key, used] : selected->by_caller)
-      name.add_source(source_for_caller(context, call, key).get());
+  SelectedSourcesPtr selected;
+  // For a slow search. All instances of an application may ask at once: those that have waited find it in the cache.
+  std::optional<ResponseTurn> turn;
+  while (!selected) {
+    const std::string_view shared = readable_shared_application(context, call, request.environment);
+    const std::uint64_t changes = changes_of_sources(context.view, request, shared);
+    AnswerKey name = name_of_selection(request, shared);
     selected = context.selected_sources.find(name.name(), changes);
-  }
-  if (selected) {
-    for (const auto& [key, used] : selected->by_caller)
-      CO_TRYV(reveal(context, call, find_source_release(context, call, key)));
-  } else {
-    CO_TRY(SelectedSources made, co_await select_and_load(context, call, request, load_for_client));
-    selected = std::make_shared<const SelectedSources>(std::move(made));
-    context.selected_sources.put(name.name(), changes, selected, bytes_kept_by(*selected));
+    // Callers who get other releases than the first one have a selection of their own, which may have other imports.
+    while (selected && !fits_caller(context, call, *selected)) {
+      for (const auto& [key, used] : selected->by_caller)
+        name.add_source(source_for_caller(context, call, key).get());
+      selected = context.selected_sources.find(name.name(), changes);
+    }
+    if (selected) {
+      for (const auto& [key, used] : selected->by_caller)
+        CO_TRYV(reveal(context, call, find_source_release(context, call, key)));
+      break;
+    }
+    SourceSearch search(context, call, request, load_for_client);
+    auto searching = turn ? search.run_on_workers(&*turn) : search.run_here();
+    CO_TRY(selected, co_await std::move(searching));
+    if (selected) {
+      context.selected_sources.put(name.name(), changes, selected, bytes_kept_by(*selected), call.owner());
+    } else {
+      CO_TRYV(co_await turn.emplace(context, call.owner(), context.selection_queues).wait(call.deadline));
+    }
   }
   if (!selected->sources.empty()) context.reads->add(request.environment);
   co_return selected;
@@ -245,8 +345,12 @@ Task<Result<FlatConfigPtr>> inspect_config(Context& context, const Call& call, R
 }
 
 Task<Result<PropertySources>> inspect_sources(Context& context, const Call& call, const SourcesRequest& request) {
-  CO_TRY(SelectedSources selected, co_await select_and_load(context, call, request, inspect_config));
-  co_return std::move(selected.sources);
+  SourceSearch search(context, call, request, inspect_config);
+  CO_TRY(SelectedSourcesPtr selected, co_await search.run_here());
+  if (!selected) {
+    CO_TRY(selected, co_await search.run_on_workers(nullptr));
+  }
+  co_return selected->sources;
 }
 
 std::uint64_t bytes_to_merge(const SelectedSources& selected, bool resolves) {

@@ -91,10 +91,10 @@ Task<Result<>> seal_values_again(Context& context, const Call& call, const GrayC
   const ReleasePtr gray = find_gray(context, change.key, change.name);
   if (!context.keyring || !gray || !gray->with_values) co_return Result<>{};
   const auto seal = [&, keyring = context.keyring,
-                     published = context.view.find(change.key.to_string())](const Deadline&) -> Result<> {
+                     published = context.view.find(change.key.to_string())](const Deadline& until) -> Result<> {
     if (!check_format(format, content)) return {};  // invalid content is refused later
-    TRY(content, seal_values_of(*keyring, call, *published, format, content, sealing::PlaintextPolicy::taken));
-    TRY(content, seal_values_of(*keyring, call, *gray, format, content, in_clear(change.force)));
+    TRY(content, seal_values_of(*keyring, call, *published, format, content, sealing::PlaintextPolicy::taken, until));
+    TRY(content, seal_values_of(*keyring, call, *gray, format, content, in_clear(change.force), until));
     return {};
   };
   co_return co_await on_worker(context, call, Work::parse, seal);
@@ -227,10 +227,10 @@ Task<Result<log::Outcome>> propose_end(Context& context, const Call& call, const
 
 // For secret configs the stored size and checksums are those of the encrypted bytes. Replaces them by those of the
 // content, if lists_secrets_for() the caller.
-void show_sums(const Context& context, const identity::Caller& caller, GrayRelease& release) {
+void show_sums(const Context& context, const Call& call, GrayRelease& release) {
   if (release.secret) {
     const ConfigKey key = ConfigKey::of(parts_of(release.key));
-    const ReleasePtr gray = lists_secrets_for(caller, key) ? find_gray(context, key, release.name) : nullptr;
+    const ReleasePtr gray = lists_secrets_for(call, key) ? find_gray(context, key, release.name) : nullptr;
     const bool shown = gray && gray->revision == release.content_revision;
     release.size = shown ? gray->content.size() : 0;
     release.md5 = shown ? gray->md5 : "";
@@ -238,7 +238,7 @@ void show_sums(const Context& context, const identity::Caller& caller, GrayRelea
   }
   release.steps.sealed_guard.clear();
   const KeyParts place = parts_of(release.key);
-  if (!caller.may(Permission::publish, place.environment, place.application))
+  if (!call.caller->may(Permission::publish, place.environment, place.application))
     release.steps.prometheus = release.steps.query = release.steps.webhook = "";
 }
 
@@ -283,7 +283,7 @@ Task<Result<ChangedGray>> put_gray_release(Context& context, const Call& call, G
   if (call.dry_run) co_return changed;
   CO_TRY(changed.release, co_await stored_gray_release(context, call, key, change.name));
   if (changed.release.name.empty()) co_return no_gray_release(key, change.name);  // it was ended meanwhile
-  show_sums(context, *call.caller, changed.release);
+  show_sums(context, call, changed.release);
   co_return changed;
 }
 
@@ -364,7 +364,7 @@ Task<Result<std::vector<GrayRelease>>> list_gray_releases(Context& context, cons
       each.together_with.clear();  // it can contain secret configs
   }
   for (GrayRelease& each : found)
-    show_sums(context, *call.caller, each);
+    show_sums(context, call, each);
   co_return found;
 }
 

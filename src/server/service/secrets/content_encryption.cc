@@ -60,24 +60,26 @@ void put_content(const sealing::Keyring* keyring, const ConfigKey& key, std::str
 }
 
 Result<std::string> seal_values_of(const sealing::Keyring& keyring, const Call& call, const Release& before,
-                                   Format format, std::string content, sealing::PlaintextPolicy in_clear) {
+                                   Format format, std::string content, sealing::PlaintextPolicy in_clear,
+                                   const Deadline& until) {
   if (!before.with_values) return content;
   const sealing::Document old{.format = before.format, .content = before.content.unguarded()};
   const sealing::Document now{.format = format, .content = content};
   if (try_open(call, before.key_text, before.version))
-    return sealing::reseal_values(keyring, before.key, old, now, in_clear);
+    return sealing::reseal_values(keyring, before.key, old, now, in_clear, until);
   // The caller sees no key of a secret config, and the error would name one.
   if (in_clear == sealing::PlaintextPolicy::refused && !before.secret)
-    TRYV(sealing::check_still_sealed(before.key, old, now));
+    TRYV(sealing::check_still_sealed(before.key, old, now, until));
   return content;
 }
 
 Result<std::string> keep_values_sealed(const sealing::Keyring* keyring, const Call& call, const ReleasePtr& published,
                                        const ConfigKey& key, Format format, std::string content,
-                                       sealing::PlaintextPolicy in_clear) {
+                                       sealing::PlaintextPolicy in_clear, const Deadline& until) {
   if (keyring == nullptr) return content;
   if (published) {
-    TRY(content, seal_values_of(*keyring, call, *published, format, std::move(content), in_clear));
+    TRY(content, seal_values_of(*keyring, call, *published, format, std::move(content), in_clear, until));
+    TRYV(check_in_time(until));
   }
   if (sealing::has_sealed_values(content)) TRYV(sealing::check_values(*keyring, key, format, content));
   return content;
@@ -93,15 +95,12 @@ Task<Result<CheckedContent>> check_and_seal(Context& context, const Call& call, 
   if (!context.keyring || !((newest != nullptr && newest->has_values()) || sealing::has_sealed_values(content)))
     co_return sums;
   const ReleasePtr published = context.view.find(key.to_string());
-  const auto seal = [&, keyring = context.keyring] {
-    return keep_values_sealed(keyring.get(), call, published, key, format, content, in_clear);
+  const auto seal = [&, keyring = context.keyring](const Deadline& until) {
+    return keep_values_sealed(keyring.get(), call, published, key, format, content, in_clear, until);
   };
-  Result<std::string> sealed;
-  if (is_large(content)) {
-    sealed = co_await on_worker(context, call, work_to_parse(content), [&](const Deadline&) { return seal(); });
-  } else {
-    sealed = seal();
-  }
+  // Both contents are parsed, and several times.
+  const bool is_slow = is_large(content) || (published && is_large(published->content.unguarded()));
+  Result<std::string> sealed = co_await on_worker(context, call, is_slow ? Work::parse : Work::check, seal);
   if (!sealed) co_return fail(std::move(sealed).error().with_context(name));
   sums.md5 = md5_hex(*sealed);
   sums.sha256 = sha256_hex(*sealed);
@@ -112,7 +111,7 @@ Task<Result<CheckedContent>> check_and_seal(Context& context, const Call& call, 
 Result<Draft> open_draft(const sealing::Keyring* keyring, const Call& call, Draft stored, bool is_config_secret) {
   stored.secret = stored.secret || is_config_secret;
   if (stored.secret) note_private(call);
-  if (!stored.secret || stored.author == call.caller->name || try_open(call, stored.key, 0))
+  if (!stored.secret || call.caller->is(stored.author) || try_open(call, stored.key, 0))
     return sealing::open_draft(keyring, std::move(stored));
   mask(stored);
   return stored;
@@ -120,16 +119,25 @@ Result<Draft> open_draft(const sealing::Keyring* keyring, const Call& call, Draf
 
 Result<Draft> open_draft_for_check(const sealing::Keyring* keyring, const Call& call, Draft stored,
                                    bool is_config_secret) {
-  if ((stored.secret || is_config_secret) && stored.author != call.caller->name) begin_check(call, stored.key, 0);
+  if ((stored.secret || is_config_secret) && !call.caller->is(stored.author)) begin_check(call, stored.key, 0);
   return sealing::open_draft(keyring, std::move(stored));
 }
 
 std::optional<std::string> open_text(const sealing::Keyring* keyring, const Call& call, const StoredText& stored) {
   if (stored.is_secret) {
-    if (stored.author != call.caller->name && !try_open(call, stored.config, stored.version)) return std::nullopt;
+    if (!call.caller->is(stored.author) && !try_open(call, stored.config, stored.version)) return std::nullopt;
     note_private(call);
   }
-  return decrypt_unguarded(keyring, stored.config, stored.content);
+  if (!is_sealed(stored.content)) return std::string(stored.content);
+  auto opened = keyring != nullptr ? keyring->open(stored.config, stored.content)
+                                   : sealing::Keyring().open(stored.config, stored.content);
+  if (opened) return std::move(opened->content);
+  note_not_decrypted(call, std::move(opened).error());
+  return std::nullopt;
+}
+
+bool can_decrypt(const sealing::Keyring* keyring, std::string_view config) {
+  return keyring == nullptr || keyring->serves(parts_of(config).environment);
 }
 
 std::optional<std::string> decrypt_unguarded(const sealing::Keyring* keyring, std::string_view config,

@@ -37,12 +37,13 @@ constexpr sealing::PlaintextPolicy in_clear(bool force) {
 // the encrypted text, and keep it. Unless `in_clear` is `taken`, both get invalid_argument for a plain-text value in
 // place of an encrypted one. Blocks. requires: `content` passes check_format()
 Result<std::string> seal_values_of(const sealing::Keyring& keyring, const Call& call, const Release& before,
-                                   Format format, std::string content, sealing::PlaintextPolicy in_clear);
+                                   Format format, std::string content, sealing::PlaintextPolicy in_clear,
+                                   const Deadline& until);
 // seal_values_of() the published release (null: none). Also checks the encrypted values of the content.
 Result<std::string> keep_values_sealed(const sealing::Keyring* keyring, const Call& call, const ReleasePtr& published,
                                        const ConfigKey& key, Format format, std::string content,
-                                       sealing::PlaintextPolicy in_clear);
-// The same with the published release, on a worker thread if the content is large. Returns its checksums. `name` is the
+                                       sealing::PlaintextPolicy in_clear, const Deadline& until);
+// The same with the published release, on a worker thread. Returns its checksums. `name` is the
 // prefix of error messages.
 Task<Result<CheckedContent>> check_and_seal(Context& context, const Call& call, const ContentPolicy& policy,
                                             std::string_view name, Format format, std::string& content,
@@ -62,8 +63,10 @@ struct StoredText {
   std::string_view author{};
   Version version = 0;
 };
-// nullopt if it is hidden from the caller, or cannot be decrypted.
+// nullopt if it is hidden from the caller. Also if it cannot be decrypted, and then the request fails.
 std::optional<std::string> open_text(const sealing::Keyring* keyring, const Call& call, const StoredText& stored);
+// False at an observer without the key for this config. For lists, which go on without such contents.
+bool can_decrypt(const sealing::Keyring* keyring, std::string_view config);
 // Without a check and a note; nullopt if that fails. script/check_layers.py lists the files that may call it.
 std::optional<std::string> decrypt_unguarded(const sealing::Keyring* keyring, std::string_view config,
                                              std::string_view content);
