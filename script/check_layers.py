@@ -26,9 +26,8 @@ MAY_BE_UNGUARDED = (
     "src/server/service/configs/flat_config_cache.cc",  # parses for all callers; get() opens for each
     "src/server/service/configs/explain.cc",  # one value, after try_open()
     "src/server/service/configs/drafts.cc",  # checksums for a list, which masks them
-    "src/server/service/configs/pipeline_check.cc",  # the contents of a command, for comparisons
-    "src/server/service/gray/rollouts.cc",  # the same
-    "src/server/service/change_requests/",  # the same, and comments after mask_comments()
+    "src/server/service/gray/rollouts.cc",  # the contents of a command, for comparisons
+    "src/server/service/change_requests/",  # the same
     "src/server/service/gray/gray_guard.cc",  # the address of a health check, for the leader
 )
 

@@ -2,7 +2,8 @@
 
 import pytest
 
-from client import Client, config
+from change_requests import REQUESTS, open_request
+from client import Client, config, draft
 from encryption import bytes_of, data_keys, decrypts, retired, rows_of, wraps_of
 from group import SECRETS
 from node import wait_until
@@ -72,7 +73,7 @@ def test_each_protocol_says_that_a_secret_is_not_served(group):
         for client in (Client(group[2], token, checked=False), Client(group[2], group.token, checked=False)):
             for path in (
                 config(key),
-                config(key) + "?version=1",
+                config(OTHER) + "?version=1" if key == OTHER else config(key) + "?consistency=strong",
                 "/v1/kv/" + key,
                 f"/v1/kv/prod/{application}?recurse",
                 f"/apollo/prod/configs/{application}/default/application",
@@ -94,3 +95,31 @@ def test_an_observer_follows_a_rotation_and_the_setting_of_the_voters(group):
     group.client(2).get(config(SERVED), expect=403)
     assert opened_places(site) == {OTHER}
     assert not any(part in bytes_of(node) for part in old_parts for node in group)
+
+
+def test_what_is_not_served_is_never_shown_as_empty_or_masked(group):
+    admin, site = group.client(1), Client(group[2], group.token, checked=False)
+    served, other = (open_request(admin, f"{place}/shop/default/new.yaml", "evil: 1\n") for place in ("dev", "prod"))
+    admin.put(draft(OTHER), b"a=1\n", expect=200)
+    shown = site.get(f"{REQUESTS}/{served['number']}", query={"consistency": "strong"}, expect=200)
+    assert "evil: 1" in shown.text
+    for path in (f"{REQUESTS}/{other['number']}", "/v1/export/prod/shop"):
+        assert "does not serve the environment prod" in site.get(path, expect=403).text, path
+    site.get("/v1/export/dev/shop", expect=200)
+    site.get(REQUESTS, expect=200)
+    assert not site.get("/v1/drafts", expect=200).json()["items"][0].get("md5")
+    assert SERVED in site.get("/v1/configs", query={"q": "horse", "in": "content"}, expect=200).text
+
+
+def test_an_observer_gets_no_reason_that_can_quote_a_secret_of_others(group):
+    plain = "prod/shop/default/plain.properties"
+    group.client(1).publish(plain, b"a=1\n")
+    client = Client(group[1], create_key(group, application="shop")["key"], checked=False)
+    instance = {"X-Config-Instance": "one"}
+    for key, is_told in ((SERVED, True), (plain, True), (OTHER, False)):
+        revision = client.get(config(key), headers=instance, expect=200).revision
+        report = {"state": "refused", "reason": "bad value horse", "configs": [{"key": key, "revision": revision}]}
+        client.post("/v1/instances/reports", report, headers=instance)
+        at_voter, at_site = (group.client(n).get("/v1/instances", query={"key": key}, expect=200).text for n in (1, 2))
+        assert "horse" in at_voter and "refused" in at_site
+        assert ("horse" in at_site) == is_told, key

@@ -3,7 +3,10 @@
 src/store/state/apply/observer_commands_test.cc tries each command of the log."""
 
 import json
+import os
+import struct
 import urllib.parse
+import zlib
 
 import pytest
 
@@ -11,6 +14,7 @@ from api_operations import OPERATIONS
 from authority import Authority
 from client import Client, config, log_in
 from command import Command
+from encryption import retired
 from group import SECRETS
 from nacos_grpc import NacosGrpc
 from node import ADMIN_PASSWORD, free_port, wait_until
@@ -29,7 +33,7 @@ READS += ("/v1/instances/reports",)
 def group(make_group, tmp_path):
     """Voter 1 and observer 2, which has only the settings that `deploy` gives to a site."""
     authority = Authority(tmp_path / "authority")
-    group = make_group(1, start=False, raft_secret=SECRETS["raft_secret"])
+    group = make_group(1, start=False, raft_secret=SECRETS["raft_secret"], protocols_nacos="true")
     group[1].settings.update(certified(authority, 1))
     group.start()
     add_observer(
@@ -38,6 +42,7 @@ def group(make_group, tmp_path):
         raft_join_as="observer",
         security_jwt_secret=None,
         security_encryption_key="the observer has an encryption key of its own",
+        protocols_nacos="true",
         protocols_nacos_grpc_port=free_port(),
         **certified(authority, 2, "observer"),
     )
@@ -129,3 +134,54 @@ def test_node_without_the_secret_for_tokens_gets_no_vote(make_group):
     add_observer(group, 2, raft_join_as="observer", security_jwt_secret=None)
     refused = group.client(1).put("/v1/cluster/members/2", {"membership": "voter"}, expect=400)
     assert "no security.jwt_secret" in refused.error[1]
+
+
+def test_the_command_line_works_through_an_observer(group, tmp_path):
+    command = Command(tmp_path / "home", group[2], CONFIG_CENTER_TOKEN=log_in(group[2]).token)
+    (tmp_path / "a.txt").write_text("from the site")
+    command("publish", KEY, "--file", tmp_path / "a.txt")
+    assert "from the site" in command("get", KEY).stdout
+    assert group.client(1).read(KEY).body == b"from the site"
+
+
+def field(number, value):
+    """A field of a protobuf message."""
+
+    def varint(rest):
+        return bytes([rest & 127 | 128]) + varint(rest >> 7) if rest > 127 else bytes([rest])
+
+    if isinstance(value, int):
+        return varint(number << 3) + varint(value % 2**64)
+    return varint(number << 3 | 2) + varint(len(value)) + value
+
+
+def invent_reveals(site, reveals):
+    """Puts each into a file of the audit journal. `reveals`: further fields of RecordAudit.One."""
+    site.stop()
+    (site.data / "audit").mkdir(exist_ok=True)
+    for number, fields in enumerate(reveals, 900):
+        record = field(1, field(5, b"config.reveal") + field(7, b"done") + field(12, 1) + fields)
+        (site.data / f"audit/{number:012}-x").write_bytes(struct.pack("<II", len(record), zlib.crc32(record)) + record)
+    site.start()
+
+
+def test_no_record_of_an_observer_stops_the_archive(make_group, make_postgres):
+    group = make_group(1, start=False, raft_secret=SECRETS["raft_secret"])
+    group[1].settings.update(make_postgres(replicas=0).settings())
+    group.start()
+    site = add_observer(group, 2, raft_join_as="observer", security_jwt_secret=None, security_encryption_key=None)
+    endless = os.urandom(4000).hex().encode()
+    invent_reveals(site, [field(2, endless) + field(6, endless), field(1, -(2**62)), field(9, -1) + field(8, b"\xff")])
+    wait_until(lambda: len(records(group, "config.reveal")) == 3, "the leader has the records")
+    group.client(1).publish(KEY, b"1", secret="true")
+    group.client(1).post("/v1/encryption/rotate", expect=200)
+    retired(group.client(1))  # it waits for the archive
+
+
+def test_the_leader_slows_an_observer_with_very_many_records(group):
+    site = group[2]
+    invent_reveals(site, [field(8, b"x" * 3_000_000)] * 7)
+    wait_until(lambda: "too many audit records" in site.log(), "the leader refuses a record")
+    assert len(records(group, "config.reveal")) == 6
+    assert (site.data / "audit/000000000906-x").exists()
+    log_in(site).publish(KEY, b"1")

@@ -10,8 +10,8 @@ import time
 
 import pytest
 
-from change_requests import open_request, publish, review
-from client import Client, config, log_in
+from change_requests import open_request, publish, read, review
+from client import Client, config, draft, log_in
 from command import Command
 from node import SLOWNESS, Node, free_port, wait_until
 from token_issuer import GITHUB, RUNNER_TOKEN, Issuer, Key, answer_with_keys, encoded, pod
@@ -202,6 +202,22 @@ def test_a_rule_of_another_application_takes_nothing_away(node, admin, make_user
     job.get(config(key), expect=403)
 
 
+def test_a_job_is_the_author_under_each_of_its_keys(node, admin, issuer, app):
+    admin.put(f"/v1/environments/{app}", {}, expect=201)
+    key = f"{app}/{app}/default/a.yaml"
+    admin.publish(key, "a: 1\n", secret="true")
+    create_key(admin, f"toy-{app}", {"sub": app}, environment="dev", role="publisher")
+    own = create_key(admin, app, {"sub": app}, environment=app, role="publisher")
+    job = Client(node, issuer.token(sub=app))
+    job.put(draft(key), b"a: 5\n", expect=200)
+    assert "a: 5" in job.get(draft(key), expect=200).text
+    request = open_request(job, key, "a: 6\n")
+    assert read(job, request)["configs"][0]["content"] == "a: 6\n"
+    review(job, request, "comment", text="ready")
+    review(job, read(job, request), "withdraw")
+    assert {event["user"] for event in read(admin, request)["events"]} == {f"key:{own['id']}"}
+
+
 def test_the_creator_of_the_key_that_allows_a_change_cannot_approve_it(node, admin, make_user, issuer, app):
     admin.put(f"/v1/environments/{app}", {"approvals": 1}, expect=201)
     owner = make_user("admin")
@@ -221,7 +237,7 @@ def test_a_job_reads_with_one_key_and_changes_with_another(node, admin, issuer, 
     for application in (app, "other"):
         create_key(admin, application, {"sub": app}, environment=app, role="publisher")
     job = Command(tmp_path, node, CONFIG_CENTER_TOKEN=issuer.token(sub=app))
-    job("promote", f"dev/{app}", app, "--yes")
+    job("promote", f"dev/{app}", app)
 
     for application in (app, "other"):
         (tmp_path / "files" / application / "default").mkdir(parents=True)

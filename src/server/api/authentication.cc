@@ -238,6 +238,7 @@ ReleasePtr try_fast_read(service::Context& context, const http::Request& request
   }
   if (release->secret || release->with_values) {
     if ((*caller)->kind != identity::Caller::Kind::access_key) return nullptr;
+    if (!service::check_served(release->with_values ? *release->with_values : *release)) return nullptr;
     service::Call call;
     call.caller = *caller;
     call.note = &request.note;

@@ -132,6 +132,10 @@ std::vector<Grant> grants_of_keys(const std::vector<CallerPtr>& keys) {
 
 }  // namespace
 
+bool Caller::is(std::string_view actor) const {
+  return name == actor || std::ranges::find(names_of_keys, actor) != names_of_keys.end();
+}
+
 bool Caller::may(Permission permission, std::string_view environment, std::string_view application) const {
   if (kind == Kind::system || (anonymous_may_read && permission == Permission::read)) return true;
   return is_given(*this, permission, [&](const Scope& granted) {

@@ -35,7 +35,11 @@ struct Caller {
   // Of a workload that several access keys accept: the caller of each, by priority. It has the name of the first, and
   // the grants of all.
   std::vector<std::shared_ptr<const Caller>> keys{};
-  std::shared_ptr<const Caller> wider{};  // what narrow_to_keys_that_allow() has made this one from
+  std::shared_ptr<const Caller> wider{};     // what narrow_to_keys_that_allow() has made this one from
+  std::vector<std::string> names_of_keys{};  // of a workload: all that accept it, also those that add no right
+
+  // Whether this caller is the author or actor with that name. A workload acts under each of its access keys.
+  bool is(std::string_view actor) const;
 
   // Whose quotas its requests from this address use.
   Owner owner(std::string_view address) const {

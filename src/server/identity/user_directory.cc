@@ -123,16 +123,19 @@ Result<CallerPtr> UserDirectory::caller_of_workload(const Workload& workload, st
   std::map<std::string_view, std::size_t> scopes;
   std::set<std::pair<bool, std::vector<Grant>>> rights;
   std::vector<CallerPtr> keys;
+  std::vector<std::string> names;
   for (const std::size_t index : found) {
     const AccessKey& key = content_.keys[index];
     std::size_t& used = scopes[key.created_by];
     if (used >= kMaxScopesOfCreator) continue;
     used += std::max<std::size_t>(key.applications.size(), 1);
     Caller one = caller_of(key);
+    names.push_back(one.name);
     if (rights.emplace(one.reveals_what_it_reads, one.grants).second)
       keys.push_back(std::make_shared<const Caller>(std::move(one)));
   }
   Caller caller = join_keys(std::move(keys));
+  caller.names_of_keys = std::move(names);
   if (caller.expires == Wall{} || workload.expires < caller.expires) caller.expires = workload.expires;
   caller.workload = workload.description;
   caller.source = workload.source;

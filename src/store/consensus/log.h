@@ -288,6 +288,7 @@ struct PeerQuestion {
   NodeId to;
   std::string bytes;
   std::size_t max_answer_bytes = 0;  // a longer answer counts as none
+  NodeId asker{};                    // set by the nodes that receive it
 };
 
 class LogThread;
@@ -358,7 +359,7 @@ class Log {
   void call(PeerQuestion question, Timeout timeout, Answer answer);
   // Sets what answers the calls of other members; until then they fail. It runs on a thread of its own, for one call at
   // a time, until the log is destroyed.
-  using Responder = std::function<Result<std::string>(std::string_view question)>;
+  using Responder = std::function<Result<std::string>(const NodeId& asker, std::string_view question)>;
   void answer_calls(Responder responder);
 
   // Waits until the machine has committed everything that was delivered before the call: under load it commits many

@@ -96,10 +96,16 @@ Result<MessageContent> decode_voter_list(const peer::VoterList& in) {
 
 Result<MessageContent> decode_call_request(const peer::CallRequest& in, std::string_view payload) {
   TRY(NodeId to, NodeId::parse(in.to(), "a node"));
-  return CallRequest{
-      .id = in.id(),
-      .timeout = Log::Timeout(in.timeout_ms()),
-      .question = {.to = std::move(to), .bytes = std::string(payload), .max_answer_bytes = in.max_answer_bytes()}};
+  NodeId asker;
+  if (!in.asker().empty()) {
+    TRY(asker, NodeId::parse(in.asker(), "a node"));
+  }
+  return CallRequest{.id = in.id(),
+                     .timeout = Log::Timeout(in.timeout_ms()),
+                     .question = {.to = std::move(to),
+                                  .bytes = std::string(payload),
+                                  .max_answer_bytes = in.max_answer_bytes(),
+                                  .asker = std::move(asker)}};
 }
 
 Result<MessageContent> decode_progress_report(const peer::ProgressReport& in) {
@@ -208,6 +214,7 @@ std::string encode(const CallRequest& request) {
   out.set_id(request.id);
   out.set_timeout_ms(static_cast<std::uint32_t>(request.timeout.count()));
   out.set_to(request.question.to.text());
+  if (!request.question.asker.empty()) out.set_asker(request.question.asker.text());
   out.set_max_answer_bytes(static_cast<std::uint32_t>(request.question.max_answer_bytes));
   return with_payload(message, request.question.bytes);
 }

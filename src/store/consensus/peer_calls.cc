@@ -101,6 +101,7 @@ void PeerCalls::handle_request(const NodeId& from, CallRequest request, Mono now
     send_(from, encode(response));
   };
   const Mono until = now + std::min(request.timeout, kLongestCall);
+  if (request.question.asker.empty()) request.question.asker = from;
   if (request.question.to != self_)
     return add({.question = std::move(request.question), .until = until, .answer = respond, .relayed = true});
 
@@ -113,11 +114,11 @@ void PeerCalls::handle_request(const NodeId& from, CallRequest request, Mono now
     return respond(call_not_answered(self_));
   if (!answering_) answering_ = std::make_unique<boost::asio::thread_pool>(1);
   ++unanswered_;
-  boost::asio::post(*answering_, [this, respond, until, responder = std::move(responder),
-                                  question = std::move(request.question.bytes)] {
-    if (std::chrono::steady_clock::now() < until) respond(responder(question));
-    --unanswered_;
-  });
+  boost::asio::post(*answering_,
+                    [this, respond, until, responder = std::move(responder), question = std::move(request.question)] {
+                      if (std::chrono::steady_clock::now() < until) respond(responder(question.asker, question.bytes));
+                      --unanswered_;
+                    });
 }
 
 void PeerCalls::handle_response(const NodeId& from, CallResponse response) {

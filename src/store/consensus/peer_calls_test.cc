@@ -30,9 +30,10 @@ class CallsBetweenNodes : public testing::Test {
         wire.push_back({.from = node, .to = to, .bytes = std::move(bytes)});
         arrived.notify_one();
       };
-      nodes.try_emplace(node, node, kSilence, send, 1).first->second.answer_with([node](std::string_view question) {
-        return Result<std::string>(std::to_string(node) + " answers " + std::string(question));
-      });
+      nodes.try_emplace(node, node, kSilence, send, 1)
+          .first->second.answer_with([node](const NodeId&, std::string_view question) {
+            return Result<std::string>(std::to_string(node) + " answers " + std::string(question));
+          });
     }
   }
 

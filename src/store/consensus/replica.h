@@ -163,7 +163,7 @@ class Replica final : RaftNode::Owner, public Network::Receiver {
   // Whether the message is to be handled. Removes from it what its sender may not say.
   bool admit(const NodeId& from, Received& received);
   // `bytes` gets the command to which the request refers afterwards.
-  Result<> limit_request(const NodeId& from, Request& request, std::shared_ptr<const std::string>& bytes) const;
+  Result<> limit_request(const NodeId& from, Request& request, std::shared_ptr<const std::string>& bytes);
   void warn_of_untrusted(const NodeId& from);
   void note_voters(Mono now);
   void report_voters(Mono now);
@@ -256,7 +256,8 @@ class Replica final : RaftNode::Owner, public Network::Receiver {
   Mono voters_reported_at_{};
   unsigned dropped_ = 0;  // messages of untrusted nodes since dropping_since_
   Mono dropping_since_{};
-  std::map<NodeId, Mono> voted_until_;  // of the nodes that vote, or did a moment ago
+  std::map<NodeId, Mono> voted_until_;     // of the nodes that vote, or did a moment ago
+  std::map<NodeId, Mono> budget_full_at_;  // of the observers that have proposed commands
 };
 
 }  // namespace cc::consensus

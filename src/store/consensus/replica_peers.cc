@@ -112,7 +112,10 @@ void Replica::handle_message(const NodeId& from, Received received) {
     if (corrected) request->command = *corrected;
     leader_requests_.handle_request(*raft_, from, *request, now);
   } else if (auto* call = std::get_if<CallRequest>(&received.what)) {
-    if (raft_->members().find(member_of(from)) != nullptr) peer_calls_.handle_request(from, std::move(*call), now);
+    const Member* const sender = raft_->members().find(member_of(from));
+    if (sender == nullptr) return;
+    if (sender->membership != Membership::voter) call->question.asker = from;  // only a leader asks for others
+    peer_calls_.handle_request(from, std::move(*call), now);
   } else if (auto* response = std::get_if<CallResponse>(&received.what)) {
     peer_calls_.handle_response(from, std::move(*response));
   } else if (auto* progress = std::get_if<ProgressReport>(&received.what)) {

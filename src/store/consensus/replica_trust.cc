@@ -1,5 +1,6 @@
 // Replica: what it accepts from nodes that are not voters (decisions 0047 and 0070). Only certificates prove their
 // names.
+#include <algorithm>
 #include <memory>
 #include <utility>
 
@@ -35,13 +36,20 @@ bool Replica::is_trusted(const NodeId& node) const {
   return raft_ && trust_.is_voter(node, raft_->members(), raft_->members_index());
 }
 
-Result<> Replica::limit_request(const NodeId& from, Request& request, std::shared_ptr<const std::string>& bytes) const {
+Result<> Replica::limit_request(const NodeId& from, Request& request, std::shared_ptr<const std::string>& bytes) {
   if (request.kind == Request::Kind::forward) return {};  // it is authenticated like any other request of a client
   if (request.kind == Request::Kind::change)
     return has_certificates() ? Result<>(fail(errors::ObserverCannotChangeMembers{})) : Result<>();
   if (voted_until_.contains(from)) return {};  // it has begun this command before it was demoted
   const Wall now = options_.clock != nullptr ? options_.clock->wall() : clock_.wall();
   TRY(std::string command, machine_.from_observer(request.command, from, now));
+  // Its audit records last, and could fill the disks of all nodes. It keeps refused ones, and proposes them again.
+  constexpr std::chrono::microseconds kRefillOfByte{125};  // 8 kB in a second
+  constexpr auto kBudget = kRefillOfByte * 16'000'000;
+  const Mono moment = clock_.now();
+  Mono& full_at = budget_full_at_.try_emplace(from, moment).first->second;
+  if (full_at - moment > kBudget) return fail(errors::ObserverProposesTooMuch{});
+  full_at = std::max(full_at, moment) + kRefillOfByte * static_cast<std::int64_t>(command.size());
   bytes = std::make_shared<const std::string>(std::move(command));
   request.command = *bytes;
   return {};

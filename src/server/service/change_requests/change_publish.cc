@@ -93,7 +93,7 @@ Task<Result<log::PublishConfigs::One>> one_of(Context& context, const Call& call
     co_return one;
   }
   // The policy hides the errors from all callers. One who may see the content gets its checksums.
-  if (is_secret_now(context, config) && config.author != call.caller->name) try_open(call, name, 0);
+  if (is_secret_now(context, config) && !call.caller->is(config.author)) try_open(call, name, 0);
   auto content = decrypt_unguarded(context.keyring.get(), name, config.content);
   if (!content) co_return fail(errors::ProposedContentNotDecryptable{.name = name});
   const bool secret = config.secret.value_or(is_secret(context, key));

@@ -203,7 +203,7 @@ Result<ChangeRequest> find_equal_request(const state::Queries& queries, const se
   const auto is_comparable = [&](const log::ChangeItem& item, const ProposedConfig& old) {
     // The result must not confirm a guess of a secret content.
     const bool is_known = (!old.hidden && !secret.contains(old.key)) || may_reveal(caller, old.key) ||
-                          (old.author == caller.name && item.draft() == 0);
+                          (caller.is(old.author) && item.draft() == 0);
     return is_known && item.remove() == old.remove && item.rolled_back_from() == 0 && old.rolled_back_from == 0 &&
            (item.has_secret() ? std::optional(item.secret()) : std::nullopt) == old.secret &&
            (old.remove || item.format() == to_string(old.format));
@@ -222,7 +222,7 @@ Result<ChangeRequest> find_equal_request(const state::Queries& queries, const se
       .environment = what.items(0).key().environment(), .application = {}, .author = {}, .status = {}};
   TRY(const auto open, queries.change_requests(filter, {.limit = PageRequest::kMaxItems, .cursor = {}}, editable));
   for (const ChangeRequest& each : open.items) {
-    const bool is_of_pipeline = caller.kind == identity::Caller::Kind::access_key && each.author == caller.name;
+    const bool is_of_pipeline = caller.kind == identity::Caller::Kind::access_key && caller.is(each.author);
     if ((each.status != "sent_back" && !is_of_pipeline) || !all_pairs(what, each, is_comparable)) continue;
     TRY(ChangeRequest request, queries.change_request(each.number, editable));
     if (all_pairs(what, request, is_equal)) return request;
@@ -245,11 +245,24 @@ void keep_equal_contents(const sealing::Keyring* keyring, const ChangeRequest& t
   }
 }
 
+// The state compares the new contents with those of `there`, and the answer tells whether they were equal.
+void open_replaced_contents(const Context& context, const Call& call, const ChangeRequest& there,
+                            const log::PutChangeRequest& what) {
+  std::set<ConfigKey> replaced;
+  for (const log::ChangeItem& item : what.items()) {
+    if (!item.keep()) replaced.insert(key_of_item(item));
+  }
+  for (const ProposedConfig& old : there.configs) {
+    if (replaced.contains(old.key) && !call.caller->is(old.author) && (old.hidden || is_secret(context, old.key)))
+      try_open(call, old.key.to_string(), 0);
+  }
+}
+
 // Makes the command that would open a request an update of `there`. That of another author keeps its texts.
 void put_as_update(const Call& call, const ChangeRequest& there, log::PutChangeRequest& what) {
   what.set_number(there.number);
   what.mutable_expected()->set_revision(there.revision);
-  if (there.author == call.caller->name) return;
+  if (call.caller->is(there.author)) return;
   what.clear_title();
   what.clear_description();
 }
@@ -454,6 +467,7 @@ Task<Result<ChangeRequestDone>> put_change_request(Context& context, const Call&
                                          }));
       if (there.number != 0) put_as_update(call, there, what);
     }
+    open_replaced_contents(context, call, there, what);
     if (was_rotated && there.number != 0) {
       CO_TRYV(
           co_await on_worker(context, call, Work::parse, [&, keyring = context.keyring](const Deadline&) -> Result<> {
@@ -477,9 +491,14 @@ Task<Result<ChangeRequestDone>> review_change_request(Context& context, const Ca
   CO_TRY(const ChangeRequest request, co_await find_request(context, call, number, has_comment));
   const auto action = find_review_action(review.verdict);
   if (!action) co_return fail(errors::UnknownReviewVerdict{.verdict = review.verdict});
-  const bool own = request.author == call.caller->name;
+  const bool own = call.caller->is(request.author);
   if (review.verdict == "approve" || review.verdict == "send_back" || (review.verdict == "withdraw" && !own)) {
     CO_TRYV(authorize_all(context, call, Permission::publish, *action, request));
+  } else {
+    // The actor of a workload must be a key that sees the request. Each role that reads drafts may also edit them.
+    for (const ProposedConfig& config : request.configs)
+      identity::narrow_to_keys_that_allow(call.caller, Permission::edit_draft, config.key.environment,
+                                          config.key.application);
   }
   CO_TRYV(check_text(context.limits, review.text, "comment"));
   if (trim(review.text).empty() && (review.verdict == "comment" || review.verdict == "send_back"))
@@ -551,7 +570,7 @@ Task<Result<contract::ChangeRequestWithContent>> read_change_request_with_conten
         }
         if (!request.is_closed()) shown.summary = summary_of_open(shown.configs, secret);
         TRY(shown.possible_approvers, queries.possible_approvers(number, kMaxPossibleApprovers));
-        open_comments(keyring.get(), request.events);
+        open_comments(keyring.get(), call, request.events);
         return {};
       }));
   if (request.is_closed()) {

@@ -73,7 +73,7 @@ bool is_secret_now(const Context& context, const ProposedConfig& config) {
 }
 
 bool hides(const Context& context, const Call& call, const ProposedConfig& config) {
-  return config.author != call.caller->name && is_secret_now(context, config) && !may_reveal(*call.caller, config.key);
+  return !call.caller->is(config.author) && is_secret_now(context, config) && !may_reveal(*call.caller, config.key);
 }
 
 Result<> put_comment(const Context& context, const Call& call, const ChangeRequest& request,
@@ -121,7 +121,7 @@ Task<Result<>> put_moved_comments(Context& context, const Call& call, const Chan
     const auto config = configs.find(event.key);
     if (event.current_line == 0 || config == configs.end()) continue;
     const ProposedConfig& proposed = *config->second;
-    if (proposed.author == call.caller->name || !is_secret_now(context, proposed) || try_open(call, event.key, 0))
+    if (call.caller->is(proposed.author) || !is_secret_now(context, proposed) || try_open(call, event.key, 0))
       comments[event.key].emplace(event.current_line, event.id);
   }
   if (comments.empty() || into.items().empty()) co_return Result<>{};
@@ -149,7 +149,7 @@ Task<Result<>> put_moved_comments(Context& context, const Call& call, const Chan
 
 void mask_comments(const Context& context, const Call& call, ChangeRequest& request) {
   const auto configs = proposed_by_key(request);
-  const std::string& caller = call.caller->name;
+  const identity::Caller& caller = *call.caller;
   for (ReviewEvent& event : request.events) {
     const auto key = ConfigKey::parse(event.key);
     if (!key) continue;
@@ -160,7 +160,7 @@ void mask_comments(const Context& context, const Call& call, ChangeRequest& requ
       event.current_line = 0;
       event.outdated = false;
     }
-    const bool is_own = !request.is_closed() && (event.user == caller || event.content_author == caller);
+    const bool is_own = !request.is_closed() && (caller.is(event.user) || caller.is(event.content_author));
     const bool is_about_one = is_about_secret(context, event, config);
     if (is_about_one) note_private(call);
     event.hidden = is_about_one && !is_own && !try_open(call, event.key, 0);
@@ -171,10 +171,10 @@ void mask_comments(const Context& context, const Call& call, ChangeRequest& requ
   }
 }
 
-void open_comments(const sealing::Keyring* keyring, std::vector<ReviewEvent>& events) {
+void open_comments(const sealing::Keyring* keyring, const Call& call, std::vector<ReviewEvent>& events) {
   for (ReviewEvent& event : events) {
-    event.text = decrypt_unguarded(keyring, event.key, event.text).value_or(std::string(kMask));
-    event.quote = decrypt_unguarded(keyring, event.key, event.quote).value_or("");
+    for (std::string* text : {&event.text, &event.quote})  // mask_comments() has checked the permission
+      *text = open_text(keyring, call, {.config = event.key, .content = *text, .is_secret = false}).value_or("");
   }
 }
 

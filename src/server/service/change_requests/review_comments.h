@@ -34,6 +34,6 @@ Task<Result<>> put_moved_comments(Context& context, const Call& call, const Chan
 // Removes from the events what the caller may not see. Opens the other comments on secrets.
 void mask_comments(const Context& context, const Call& call, ChangeRequest& request);
 // Decrypts the others. Blocks.
-void open_comments(const sealing::Keyring* keyring, std::vector<ReviewEvent>& events);
+void open_comments(const sealing::Keyring* keyring, const Call& call, std::vector<ReviewEvent>& events);
 
 }  // namespace cc::service

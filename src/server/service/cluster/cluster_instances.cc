@@ -363,7 +363,8 @@ std::vector<std::string> survey_changed_configs(const SurveySources& sources) {
   return {keys.begin(), keys.end()};
 }
 
-std::string answer_about_instances(const SurveySources& sources, const peer::InstancesQuestion& question) {
+std::string answer_about_instances(const SurveySources& sources, const peer::InstancesQuestion& question,
+                                   const std::vector<std::string>& served) {
   if (sources.instances == nullptr) return {};
   const std::size_t max = std::min<std::size_t>(question.max_bytes(), consensus::PeerQuestion::kMaxBytes);
   Instances::Scopes scopes;
@@ -376,8 +377,18 @@ std::string answer_about_instances(const SurveySources& sources, const peer::Ins
   out.set_started(age_of_time(sources.instances->started(), now));
   out.set_is_filling(sources.instances->is_filling(now));
   RecordEncoder encoder(out, now, question.is_brief());
+  // The node that asks checks may_see_reason() for its caller, but an observer is not trusted with that.
+  const auto withholds_reason = [&](const InstanceRecord& each) {
+    if (!each.reports || each.reports->reason.empty()) return false;
+    const HeldContentPtr& refused = each.reports->refused;
+    if (refused && refused->id != 0 && !refused->is_secret) return false;
+    return std::ranges::none_of(served, [&](std::string_view environment) {
+      return environment == sealing::kAllEnvironments || environment == parts_of(each.key()).environment;
+    });
+  };
   const auto add = [&](const InstanceRecord& each) {
     encoder.add(each);
+    if (withholds_reason(each)) out.mutable_records(out.records_size() - 1)->mutable_reports()->clear_reason();
     return std::cmp_not_equal(out.records_size(), question.limit()) &&
            encoder.bytes() + 2 * kRoomForPosition < max;  // also room for a further record
   };

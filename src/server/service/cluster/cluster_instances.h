@@ -99,7 +99,8 @@ std::vector<std::string> survey_changed_configs(const SurveySources& sources);
 
 // --- for answer_question() ---
 
-std::string answer_about_instances(const SurveySources& sources, const peer::InstancesQuestion& question);
+std::string answer_about_instances(const SurveySources& sources, const peer::InstancesQuestion& question,
+                                   const std::vector<std::string>& served);
 std::string answer_about_changed_configs(const SurveySources& sources, const peer::ChangedConfigsQuestion& question);
 
 }  // namespace cc::service

@@ -14,7 +14,17 @@
 
 namespace cc::service {
 
-Result<std::string> answer_question(const SurveySources& sources, std::string_view question) {
+std::vector<std::string> environments_served_by(const NodeId& node, const consensus::Status& status,
+                                                const sealing::Keyring* keyring) {
+  const auto server = std::ranges::find(status.servers, node, &consensus::Status::Server::id);
+  if (keyring == nullptr || (server != status.servers.end() && server->membership == consensus::Membership::voter))
+    return {std::string(sealing::kAllEnvironments)};
+  const auto observer = std::ranges::find(keyring->observers(), node.text(), &sealing::Observer::node);
+  return observer == keyring->observers().end() ? std::vector<std::string>() : observer->environments;
+}
+
+Result<std::string> answer_question(const SurveySources& sources, std::string_view question,
+                                    const std::vector<std::string>& served) {
   const auto in = consensus::parse_as<peer::Question>(question);
   if (!in) return consensus::not_understood();
   switch (in->topic_case()) {
@@ -23,7 +33,7 @@ Result<std::string> answer_question(const SurveySources& sources, std::string_vi
     case peer::Question::kMetrics:
       return answer_about_metrics(sources, in->metrics());
     case peer::Question::kInstances:
-      return answer_about_instances(sources, in->instances());
+      return answer_about_instances(sources, in->instances(), served);
     case peer::Question::kChangedConfigs:
       return answer_about_changed_configs(sources, in->changed_configs());
     case peer::Question::TOPIC_NOT_SET:  // also a topic of a later release
@@ -72,7 +82,7 @@ std::vector<Survey::Answer> Survey::ask(const QuestionFor& question_for,
     };
     std::string question = question_for(server.id, max).SerializeAsString();
     if (server.id == self_) {
-      keep(answer_question(own_, question));
+      keep(answer_question(own_, question, {std::string(sealing::kAllEnvironments)}));
     } else {
       own_.group.call({.to = server.id, .bytes = std::move(question), .max_answer_bytes = max}, timeout,
                       std::move(keep));

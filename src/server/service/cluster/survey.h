@@ -19,6 +19,10 @@ namespace cc::peer {
 class Question;
 }  // namespace cc::peer
 
+namespace cc::sealing {
+class Keyring;
+}  // namespace cc::sealing
+
 namespace cc::service {
 
 class Instances;
@@ -32,8 +36,14 @@ struct SurveySources {
   const Instances* instances = nullptr;    // null: it has none
   const RecentMetrics* metrics = nullptr;  // likewise
 };
-// The consensus::Log::Responder of a node. It checks no permissions: the node that asks has done that.
-Result<std::string> answer_question(const SurveySources& sources, std::string_view question);
+// The environments whose secrets this node knows the other one to have; sealing::kAllEnvironments stands for all.
+// `keyring`: null if contents are not encrypted.
+std::vector<std::string> environments_served_by(const NodeId& node, const consensus::Status& status,
+                                                const sealing::Keyring* keyring);
+// The consensus::Log::Responder of a node. It checks no permissions: the node that asks has done that. `served`:
+// environments_served_by() that node.
+Result<std::string> answer_question(const SurveySources& sources, std::string_view question,
+                                    const std::vector<std::string>& served);
 
 // The questions of one request, in one or more rounds. It blocks: use it on a worker for Work::survey, or in a job.
 class Survey {

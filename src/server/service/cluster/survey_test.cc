@@ -41,7 +41,7 @@ class SurveyOfThree : public testing::Test {
       TRY(std::string answer,
           answer_question(
               {.clock = clock_of(id), .group = node.group(), .instances = &tables.at(id), .metrics = &metrics.at(id)},
-              question.bytes + unknown_field));
+              question.bytes + unknown_field, {"*"}));
       answer += unknown_field;
       if (rewrite) answer = rewrite(answer);
       EXPECT_LE(answer.size(), question.max_answer_bytes);
@@ -262,8 +262,8 @@ TEST_F(SurveyOfThree, IgnoresFieldsOfALaterRelease) {
   peer::Question members;
   members.mutable_members();
   const SurveySources own{.clock = node.clock(), .group = node.group()};
-  EXPECT_TRUE(answer_question(own, members.SerializeAsString() + unknown_field));
-  EXPECT_FALSE(answer_question(own, unknown_field)) << "an unknown topic";
+  EXPECT_TRUE(answer_question(own, members.SerializeAsString() + unknown_field, {}));
+  EXPECT_FALSE(answer_question(own, unknown_field, {})) << "an unknown topic";
 }
 
 TEST_F(SurveyOfThree, FindsTheSeriesOfAnotherReleaseByTheirNames) {

@@ -180,7 +180,9 @@ Task<Result<Page<state::FoundConfig>>> list_configs(Context& context, const Call
                                                     PageRequest page) {
   CO_TRYV(authorize_somewhere(context, call, Permission::read, AuditAction::config_list, filter.environment,
                               filter.application));
-  filter.open = [&, keyring = context.keyring](std::string_view key, Version version, std::string_view content) {
+  filter.open = [&, keyring = context.keyring](std::string_view key, Version version,
+                                               std::string_view content) -> std::optional<std::string> {
+    if (!can_decrypt(keyring.get(), key)) return std::nullopt;
     return open_text(keyring.get(), call, {.config = key, .content = content, .is_secret = true, .version = version});
   };
   filter.without_secrets = call.caller->kind == identity::Caller::Kind::anonymous;
@@ -188,7 +190,7 @@ Task<Result<Page<state::FoundConfig>>> list_configs(Context& context, const Call
            return queries.configs(filter, page, visible_to(call, Permission::read));
          }));
   for (state::FoundConfig& config : found.items)
-    hide_checksums(context, *call.caller, config);
+    hide_checksums(context, call, config);
   co_return found;
 }
 

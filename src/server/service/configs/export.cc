@@ -12,19 +12,25 @@
 #include "server/service/configs/readable_configs.h"
 #include "server/service/configs/transfer_scope.h"
 #include "server/service/on_worker.h"
+#include "server/service/secrets/content_encryption.h"
 #include "server/service/secrets/secret_visibility.h"
 
 namespace cc::service {
 namespace {
 
 // Masks contents that the caller may not see.
-void show_all(const Call& call, std::vector<view::PackedPtr>& releases) {
+Result<> show_all(const sealing::Keyring* keyring, const Call& call, std::vector<view::PackedPtr>& releases) {
   if (call.caller->kind == identity::Caller::Kind::anonymous)
     std::erase_if(releases, [](const view::PackedPtr& release) { return release->secret(); });
   for (view::PackedPtr& release : releases) {
-    if (release->secret() && !try_open(call, release->key(), release->version()))
+    if (!release->secret()) continue;
+    if (!try_open(call, release->key(), release->version())) {
       release = view::PackedRelease::pack(masked_for(*call.caller, release->unpack()));
+    } else if (!can_decrypt(keyring, release->key())) {
+      TRYV(check_served(*release->unpack()));
+    }
   }
+  return {};
 }
 
 // An import has the same limit, and holds everything in memory.
@@ -82,7 +88,7 @@ Task<Result<ExportPtr>> export_configs(Context& context, const Call& call, const
   CO_TRYV(check_name(environment, "environment"));
   if (!application.empty()) CO_TRYV(check_name(application, "application"));
   std::vector<view::PackedPtr> releases = list_readable(context.view, *call.caller, prefix);
-  show_all(call, releases);
+  CO_TRYV(show_all(context.keyring.get(), call, releases));
   if (releases.empty()) {
     CO_TRYV(authorize(context, call, Permission::read, AuditAction::config_export, prefix, environment, application));
     CO_TRYV(co_await query_state(context, call, Work::query, [&](const state::Queries& queries) {

@@ -256,13 +256,14 @@ class PipelineCheck {
   Result<std::optional<std::string>> content_of(const PipelineFile& file) const {
     const Release& current = *file.current;
     const auto open = [&](std::string_view stored) {
-      return std::optional(decrypt_unguarded(keyring_, current.key_text, stored).value_or(""));
+      return std::optional(
+          open_text(keyring_, call_, {.config = current.key_text, .content = stored, .is_secret = false}).value_or(""));
     };
     if (!file.from_draft) return open(file.stored);
     const auto draft = here_.draft(current.key);
     if (!draft && draft.error().code == Code::not_found) return std::nullopt;
     if (!draft) return fail(draft.error());
-    if (draft->author != caller_.name) {
+    if (!caller_.is(draft->author)) {
       if (!is_access_key(draft->author)) return std::nullopt;
       if ((draft->secret || current.secret) && !try_open(call_, current.key_text, 0)) return std::nullopt;
     }
@@ -273,7 +274,7 @@ class PipelineCheck {
   // The caller knows only the secret contents that it wrote itself. The author of a rollback has written nothing.
   bool is_own(const ReleaseInfo& release) const {
     return !release.rolled_back_from &&
-           (release.draft_author.empty() ? release.author : release.draft_author) == caller_.name;
+           caller_.is(release.draft_author.empty() ? release.author : release.draft_author);
   }
 
   // The release itself, or the one that it has rolled back to; null unless the caller wrote that.
@@ -334,11 +335,11 @@ class PipelineCheck {
     for (auto each = periods.rbegin(); each != periods.rend() && count < kMaxReplacedContents; ++each) {
       if (each->ended <= after || each->ended_how != AuditAction::gray_abandon) continue;
       const bool is_by_hand = !start_of_rollout(each->name) && each->ended_by != "system";
-      if (is_by_hand && each->ended_by == caller_.name) continue;
+      if (is_by_hand && caller_.is(each->ended_by)) continue;
       ++count;
       TRY(ReleasePtr content, history_.gray_content(current.key, each->content));
       if (is_by_hand && content->source.empty()) continue;
-      if (content->change_request != 0 && each->ended_by == caller_.name) continue;  // it has updated its own request
+      if (content->change_request != 0 && caller_.is(each->ended_by)) continue;  // it has updated its own request
       replaced.push_back({std::move(content),
                           errors::PipelineRolloutStopped{
                               .name = each->name, .author = each->ended_by, .time = format_time(each->ended_time)}});

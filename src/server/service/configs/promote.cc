@@ -79,7 +79,7 @@ Result<> check_complete(const Promotion& promotion, const PromotionRequest& requ
 
 Result<> check_drafts_of_others(const Call& call, const Promotion& promotion) {
   for (const PromotedConfig& config : promotion.configs) {
-    if (!config.draft || config.draft->author == call.caller->name || !config.changes()) continue;
+    if (!config.draft || call.caller->is(config.draft->author) || !config.changes()) continue;
     const std::string time = format_time(config.draft->time);
     return fail(
         errors::PromotionWouldReplaceDraft{.author = config.draft->author, .key = config.key.to_string(), .time = time},
@@ -192,7 +192,7 @@ Task<Result<Promotion>> plan_promotion(Context& context, const Call& call, const
         for (auto& [key, job] : jobs) {
           if (const auto draft = known.drafts.find(key); draft != known.drafts.end()) {
             job.draft = draft->second;
-            job.is_own_draft = draft->second.author == call.caller->name;
+            job.is_own_draft = call.caller->is(draft->second.author);
           }
           if (job.is_own_draft && job.source) TRYV(read_own_draft(call, queries, keyring.get(), job));
           planner.use_patterns(patterns_for(known.keys, job.key.application));

@@ -1,5 +1,6 @@
 #include "server/service/secrets/open_secrets.h"
 
+#include <optional>
 #include <set>
 #include <utility>
 #include <vector>
@@ -7,12 +8,12 @@
 #include <fmt/format.h>
 
 #include "documents/formats/format.h"
+#include "model/sealed.h"
 #include "server/service/checks/errors.h"
 #include "server/service/checks/lint_and_schema_policy.h"
 #include "server/service/cluster/record_reveals.h"
 #include "server/service/context.h"
 #include "server/service/secrets/errors.h"
-#include "model/sealed.h"
 #include "store/sealing/keyring.h"
 
 namespace cc::service {
@@ -24,7 +25,7 @@ struct SecretNote {
   std::vector<Reveal> unrecorded{};  // those of `opened` that are not on a disk yet
   std::string checked{};             // the hidden config that is being checked; "": none
   std::string refused{};             // a hidden config that was opened; "": none
-  bool is_not_served = false;        // the reason for `refused`: see check_served()
+  std::optional<Error> not_decrypted{};
   bool is_closed = false;
 };
 
@@ -66,10 +67,7 @@ bool needs_opening(const Release& release) {
 
 bool note_not_served(const Call& call, const Release& release) {
   if (!is_sealed(release.content.unguarded())) return false;
-  if (SecretNote* const note = note_of(call)) {
-    note->refused = release.key_text;
-    note->is_not_served = true;
-  }
+  note_not_decrypted(call, sealing::not_served(release.key_text));
   return true;
 }
 
@@ -160,10 +158,24 @@ void note_private(const Call& call) {
   note_of(call);
 }
 
+void note_not_decrypted(const Call& call, Error error) {
+  if (SecretNote* const note = note_of(call)) note->not_decrypted = std::move(error);
+}
+
+std::vector<std::string> opened_unpublished(const Call& call) {
+  std::vector<std::string> configs;
+  if (const SecretNote* const note = existing_note(call)) {
+    for (const Reveal& each : note->opened) {
+      if (each.version == 0) configs.push_back(each.target);
+    }
+  }
+  return configs;
+}
+
 Task<Result<>> record_note(Context& context, const Call& call) {
   SecretNote* const note = existing_note(call);
   if (note == nullptr) co_return Result<>{};
-  if (note->is_not_served) co_return fail(sealing::not_served(note->refused));
+  if (note->not_decrypted) co_return fail(Error(*note->not_decrypted));
   if (!note->refused.empty()) co_return fail(errors::SecretNotOpened{.key = note->refused});
   if (note->unrecorded.empty()) co_return Result<>{};
   // They stay after a failure: a handler could ignore it.

@@ -9,6 +9,7 @@
 #include <any>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "base/async/task.h"
 #include "base/result.h"
@@ -23,7 +24,8 @@ struct Context;
 inline constexpr std::string_view kMask = "***";
 // Whether the release is a masked copy: see masked_for().
 bool is_masked(const Release& release);
-// sealing::not_served() if this node is an observer that cannot decrypt the content. Such a content opens as a hidden one.
+// sealing::not_served() if this node is an observer that cannot decrypt the content. Such a content opens as a hidden
+// one.
 Result<> check_served(const Release& release);
 // Whether the caller may not see the content.
 bool hides(const Call& call, const Release& release);
@@ -58,6 +60,11 @@ bool try_open_values(const Call& call, std::string_view environment, std::string
 void begin_check(const Call& call, std::string_view config, Version version);
 // The answer has a secret that needs no record, such as the caller's own draft. It must not be cached or compressed.
 void note_private(const Call& call);
+// The configs, sorted, that a user's request has opened with version 0: for drafts, proposed contents or gray releases.
+std::vector<std::string> opened_unpublished(const Call& call);
+
+// A content that the request needs cannot be decrypted. The request fails with this error.
+void note_not_decrypted(const Call& call, Error error);
 
 // Waits until the accesses of a user so far are on a disk. Fails if that is not possible (record_reveals()), or if the
 // request has opened a hidden content. A change needs it first, because it can copy a secret.

@@ -32,20 +32,30 @@ ReleasePtr masked_copy(ReleasePtr release) {
   return masked;
 }
 
+bool gets_checksums(const identity::Caller& caller, const ConfigKey& key) {
+  return caller.kind != identity::Caller::Kind::user && may_reveal(caller, key);
+}
+
 }  // namespace
 
 bool may_reveal(const identity::Caller& caller, const ConfigKey& key) {
   return caller.may(Permission::reveal, key.environment, key.application);
 }
 
-bool lists_secrets_for(const identity::Caller& caller, const ConfigKey& key) {
-  return caller.kind != identity::Caller::Kind::user && may_reveal(caller, key);
+bool lists_secrets_for(const Call& call, const ConfigKey& key) {
+  if (!gets_checksums(*call.caller, key)) return false;
+  note_private(call);
+  return true;
 }
 
 ReleasePtr listed_for(const identity::Caller& caller, ReleasePtr release) {
   if (!release->secret && !release->with_values) return release;
-  if (!lists_secrets_for(caller, release->key)) return masked_copy(std::move(release));
+  if (!gets_checksums(caller, release->key)) return masked_copy(std::move(release));
   return with_values_for(caller, std::move(release));
+}
+
+bool tells_secret(const ReleasePtr& listed) {
+  return listed->is_guarded() && !is_masked(*listed);
 }
 
 ReleasePtr masked_for(const identity::Caller& caller, ReleasePtr release) {
@@ -107,7 +117,7 @@ bool is_secret(const Context& context, const ConfigKey& key, const Draft& draft)
 }
 
 bool hides_draft(const Context& context, const Call& call, const ConfigKey& key, const Draft& draft) {
-  return draft.author != call.caller->name && is_secret(context, key, draft) && !may_reveal(*call.caller, key);
+  return !call.caller->is(draft.author) && is_secret(context, key, draft) && !may_reveal(*call.caller, key);
 }
 
 void mask(Draft& draft) {
@@ -116,13 +126,13 @@ void mask(Draft& draft) {
   draft.md5.clear();
 }
 
-void hide_checksums(const Context& context, const identity::Caller& caller, ReleaseInfo& info) {
+void hide_checksums(const Context& context, const Call& call, ReleaseInfo& info) {
   const view::PackedRelease* const newest = context.view.look_up(info.key_text);
   if (newest != nullptr && newest->secret()) info.secret = true;
   if (!info.secret || info.deleted) return;
   info.warnings.clear();
   const ReleasePtr published = context.view.find(info.key_text);
-  const bool shown = published && published->revision == info.revision && lists_secrets_for(caller, published->key);
+  const bool shown = published && published->revision == info.revision && lists_secrets_for(call, published->key);
   info.size = shown ? published->content.size() : 0;
   info.md5 = shown ? published->md5 : "";
   info.sha256 = shown ? published->sha256 : "";

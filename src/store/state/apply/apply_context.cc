@@ -1,11 +1,13 @@
 #include "store/state/apply/apply_context.h"
 
+#include <algorithm>
 #include <utility>
 
 #include <boost/json/serialize.hpp>
 #include <boost/json/string.hpp>
 #include <fmt/format.h>
 
+#include "base/text/text.h"
 #include "model/workload_rule.h"
 #include "store/state/apply/audit_shares.h"
 #include "store/state/apply/json_text.h"
@@ -13,6 +15,30 @@
 #include "store/state/errors.h"
 
 namespace cc::state {
+namespace {
+
+// The archive takes the records in their order, so one that PostgreSQL refuses would stop it for ever. Each record is
+// stored through this function.
+AuditRecord within_archive_limits(AuditRecord record) {
+  const auto limit = [](std::string& text, std::size_t longest) {
+    if (text.size() > longest || text.contains('\0') || find_invalid_utf8(text) != std::string_view::npos)
+      text = printable(text, longest);
+  };
+  // One index has these four, and its rows have at most 2,704 bytes.
+  limit(record.actor, 320);
+  limit(record.action, 64);
+  limit(record.outcome, 64);
+  limit(record.target, 2000);
+  for (std::string* text : {&record.address, &record.request_id, &record.node})
+    limit(*text, 512);
+  limit(record.message, 4096);
+  constexpr Wall kLatest = std::chrono::sys_days(std::chrono::year(9999) / 1 / 1);
+  record.time = std::clamp(record.time, Wall{}, kLatest);
+  record.count = std::min<std::uint64_t>(record.count, std::uint64_t{1} << 32);
+  return record;
+}
+
+}  // namespace
 
 ApplyContext::ApplyContext(Database& database, ApplyCursor& so_far, const Options& given, const log::Command& what)
     : db(database), cursor(so_far), options(given), command(what) {}
@@ -59,13 +85,16 @@ void ApplyContext::audit_change(AuditAction action, const std::string& target, c
     how += fmt::format(R"({}"emergency":true,"reason":{})", how.empty() ? "" : ",",
                        boost::json::serialize(boost::json::string(command.emergency())));
   }
-  const std::string message = audit_message("", command.workload());
+  AuditRecord given = record();
+  given.action = to_string(action);
+  given.target = target;
+  const AuditRecord change = within_archive_limits(std::move(given));
   const std::string extended = how.empty() ? std::string() : with_members(after, how);
   const std::string_view values = how.empty() ? after : extended;
   const std::string share = share_of_change(owner(), action, target, before, values);
-  db.insert_later("audit", {++cursor.last_audit, command.time_ms(), command.actor(), command.address(),
-                            command.request_id(), to_string(action), target, std::string_view("done"), message, before,
-                            values, revision(), node_of(command), share});
+  db.insert_later("audit", {++cursor.last_audit, milliseconds(change.time), change.actor, change.address,
+                            change.request_id, change.action, change.target, change.outcome, change.message, before,
+                            values, revision(), change.node, share});
   count_record(share);
 }
 
@@ -81,9 +110,10 @@ void ApplyContext::audit_refusal(const Error& error) {
 }
 
 void ApplyContext::audit_attempt(const AuditRecord& record, const std::string& share) {
-  db.insert_later("attempt", {++cursor.last_audit, milliseconds(record.time), record.actor, record.address,
-                              record.request_id, record.action, record.target, record.outcome, record.message,
-                              record.after, record.count, record.node, share});
+  const AuditRecord attempt = within_archive_limits(record);
+  db.insert_later("attempt", {++cursor.last_audit, milliseconds(attempt.time), attempt.actor, attempt.address,
+                              attempt.request_id, attempt.action, attempt.target, attempt.outcome, attempt.message,
+                              attempt.after, attempt.count, attempt.node, share});
   count_record(share);
 }
 

@@ -390,6 +390,26 @@ TEST_F(Audit, RecordsAttemptsWithoutARevision) {
   EXPECT_GT(records[0].id, records[1].id);
 }
 
+TEST_F(Audit, StoresOnlyWhatTheArchiveAccepts) {
+  auto command = commands.make();
+  auto& one = *command.mutable_record_audit()->add_records();
+  const std::string endless(8000, 'x');
+  one.set_actor(endless);
+  one.set_action(endless);
+  one.set_outcome(endless);
+  one.set_target(std::string(1000, '\xff'));
+  one.set_message("\xff");
+  one.set_time_ms(-(std::int64_t{1} << 62));
+  one.set_count(~std::uint64_t{0});
+  apply(command);
+  commit();
+  const AuditRecord stored = audit().front();
+  EXPECT_LT(stored.actor.size() + stored.action.size() + stored.outcome.size() + stored.target.size(), 2500u);
+  EXPECT_EQ(stored.message, R"(\xFF)");
+  EXPECT_EQ(stored.time, Wall{});
+  EXPECT_EQ(stored.count, std::uint64_t{1} << 32);
+}
+
 TEST_F(Audit, KnowsWhereUsersHaveLoggedIn) {
   const auto login = [&](const char* actor, const char* address, const char* outcome) {
     auto command = commands.make();
