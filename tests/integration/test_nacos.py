@@ -438,3 +438,18 @@ def test_one_connection_gets_more_pushes_than_fit_in_a_default_flow_control_wind
         admin.publish(f"dev/{app}/default/a", str(number))
         assert listener.push()["dataId"] == "a"
         assert listener.request("ConfigQueryRequest", name)["content"] == str(number)
+
+
+def test_push_does_not_confirm_a_guess_of_a_secret(admin, make_user, grpc, app):
+    key, publisher = f"dev/{app}/default/a.yaml", make_user("publisher", application=app)
+    admin.publish(key, b"pin: 4711\n", secret="true")
+    publisher.delete(f"/v1/configs/{key}", expect=200)
+    client, address = grpc(publisher.token), {"dataId": "a.yaml", "group": app, "tenant": "dev"}
+    listen = {"listen": True, "configListenContexts": [{**address, "md5": ""}]}
+    client.request("ConfigBatchListenRequest", listen)
+    publisher.post("/v1/rollback", query={"place": key, "version": 1}, expect=200)
+    assert client.push()["dataId"] == "a.yaml"
+    client.request("ConfigBatchListenRequest", listen)  # ends the repetition of the push
+    client.pushed = b""
+    publisher.publish(key, b"pin: 4711\n")
+    assert client.push()["dataId"] == "a.yaml"

@@ -375,3 +375,13 @@ def test_a_gray_release_by_hand_cannot_name_most_instances(node, admin, everybod
     assert "at most 50 %" in admin.put(path, {"content": NEW.decode(), **everybody}, query=query, expect=403).error[1]
     admin.put(path, {"content": NEW.decode(), "members": ["shop-0"]}, query=query, expect=201)
     admin.put(path, everybody, query=query, expect=403)
+
+
+def test_who_starts_the_rollout_of_a_hidden_draft_cannot_confirm_a_guess(node, admin, make_user):
+    place = Place(node, admin, SLOW, secret="true")
+    publisher = make_user("publisher", environment=place.name)
+    admin.put(draft(place.key), NEW, expect=200)
+    for _ in range(2):  # the second one joins it
+        publisher.put(config(place.key), query={"from": "draft"}, expect=202)
+    for guess in (b"a: 3\n", NEW):
+        publisher.put(config(place.key), guess, query={"dry_run": "true"}, expect=412)

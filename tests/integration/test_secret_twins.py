@@ -1,6 +1,7 @@
 """Two nodes differ only in their secrets, and get the same requests: each operation of openapi.json with each of its
 parameters, and each route of the other protocols. A caller without the permission `reveal` must get equal answers. For
-a user with it, each difference needs an audit record, and must be neither cached nor compressed.
+a user with it, each difference needs an audit record, and must be neither cached nor compressed. The second
+also holds for the reads of an access key.
 
 A search for a marked value cannot show this: a count, an error or a status can tell a secret, too."""
 
@@ -54,6 +55,9 @@ MORE = {
         request("/v1/promote", {"from": "dev/app1", "to": "staging", "dry_run": True, **more})
         for more in ({}, {"keys": ["b"]})
     ],
+    ("PUT", "/v1/change-requests/{number}"): [
+        request("/v1/change-requests/{number}", {"configs": [{"key": CONFIG, "content": SECRETS[0][2]}]})
+    ],
     ("POST", "/v1/watch"): [request("/v1/watch", {"items": [{"prefix": FOLDER, "revision": 0}]})],
     ("PUT", "/v1/schemas/{env}/{app}/{cluster}/{name}"): [
         request("/v1/schemas/" + CONFIG, {"additionalProperties": False}, dry_run="true")
@@ -82,6 +86,10 @@ def is_compared(route, kind):
     if route in NOT_COMPARED or refuses_all:
         return False
     return kind == "configs" or method == "GET" or path.startswith(DECRYPT_VALUES)
+
+
+def is_read(route):
+    return route[0] == "GET" or route == ("POST", "/v1/watch")
 
 
 def values_of(parameter):
@@ -125,7 +133,7 @@ class Twin:
         value = self.secrets[number].split()[-1]  # short ones are padded to the same size
         return f"a: {self.admin.post('/v1/seal/' + place, value, expect=200).json()['sealed']}\n"
 
-    def new_application(self):
+    def new_application(self, with_key):
         """With a secret in each place that can have one."""
         admin, name = self.admin, f"app{next(self.applications)}"
         key, secret = CONFIG.replace("app1", name), {"secret": "true"} if self.kind == "configs" else {}
@@ -140,6 +148,8 @@ class Twin:
         admin.put("/v1/gray/" + key, {"content": proposed}, query={"gray": "canary"}, expect=201)
         # Too late for the secrets, so that each check of one fails, and could name its keys.
         admin.put("/v1/schemas/" + key.replace("a.yaml", "application.yaml"), {"additionalProperties": False})
+        if with_key:
+            self.tokens["key"] = admin.post("/v1/keys", {"application": name}, expect=201).json()["key"]
         self.names = {"app1": name, "{revision}": revision, "{number}": number, "{prepared}": now[3:].strip()}
 
     def revision(self):
@@ -182,7 +192,7 @@ class Twin:
 
     def comparable(self, text):
         text = re.sub(r'"Value": ?"([^"]*)"', lambda found: base64.b64decode(found[1]).decode(), text)
-        text = re.sub(r"\d{4}-\d\d-\d\dT[\d:.]+(Z|[+-][\d:]+)?|\b\d{13}\b|SEALED\([\w-]+\)", "", text)
+        text = re.sub(r"\d{4}-\d\d-\d\dT[\d:.]+(Z|[+-][\d:]+)?|\b\d{13}\b|SEALED\([\w-]+\)|ck_\w+", "", text)
         text = re.sub(
             rf"""(Timeline', '|cluster_id": ?"|timeline": ?"|connectionId": ")[^'"]*|:{self.node.port}\b""", "", text
         )
@@ -202,14 +212,16 @@ def differences(twins):
     cases += [(("gRPC", kind), body) for kind, bodies in GRPC_REQUESTS.items() for body in bodies]
     # Reads come first: a right guess publishes nothing, so the histories differ after it.
     runs = sorted(itertools.product(("without", "with"), cases), key=lambda run: run[1][0][0] not in ("GET", "HEAD"))
+    runs += [("key", case) for case in cases if is_read(case[0])]
     before, may_have_changed = None, True
     for number, (caller, (route, sent)) in enumerate(runs, 256):
-        if may_have_changed:
+        needs_key = caller == "key" and "key" not in twins[0].tokens
+        if may_have_changed or needs_key:
             revisions = [twin.revision() for twin in twins]
-            if revisions != before:  # each change meets untouched secrets
+            if revisions != before or needs_key:  # each change meets untouched secrets
                 for twin in twins:
                     twin.catch_up(max(revisions))
-                    twin.new_application()
+                    twin.new_application(with_key=caller == "key")
                 before = [twin.revision() for twin in twins]
         # The records of a request are found by its address.
         address = f"127.1.{number // 250}.{number % 250 + 1}"
@@ -260,6 +272,6 @@ def test_an_answer_that_tells_a_secret_is_neither_cached_nor_compressed(compared
         described(route, sent, answers)
         for _, _, route, sent, answers in compared[1]
         for _, headers in answers
-        if route[0] == "GET" and ("no-store" not in headers.get("Cache-Control", "") or "Content-Encoding" in headers)
+        if is_read(route) and ("no-store" not in headers.get("Cache-Control", "") or "Content-Encoding" in headers)
     ]
     assert not exposed, "\n".join(exposed)

@@ -128,6 +128,21 @@ def test_change_request_does_not_confirm_a_guess(admin, make_user, app, secret):
             assert request["revision"] > before["revision"], guess
 
 
+def test_comparison_with_a_proposed_secret_is_a_reveal(admin, make_user, app, secret):
+    change = {"title": "x", "configs": [{"key": secret, "content": "password: new\n"}]}
+    before = admin.post("/v1/change-requests", change, expect=201).json()
+    other = make_user("admin", application=app)
+    after = other.put(f"/v1/change-requests/{before['number']}", change, expect=200).json()
+    assert after["revision"] == before["revision"]
+    wait_until(lambda: admin.items("/v1/audit", actor=other.name, action="config.reveal"), "the record")
+
+
+def test_own_secret_draft_is_listed_without_caching(make_user, app, secret):
+    developer = make_user("developer", application=app)
+    developer.put(draft(secret), b"password: new\n", expect=200)
+    assert "no-store" in developer.get("/v1/drafts", expect=200).headers.get("Cache-Control", "")
+
+
 def zip_of(files):
     out = io.BytesIO()
     with zipfile.ZipFile(out, "w") as archive:

@@ -7,8 +7,10 @@
 namespace cc::identity {
 
 Owner Owner::of_key(const AccessKey& key) {
-  if (key.delegated) return of_user(key.created_by);
-  return Owner(key.applications.empty() ? "env/" + key.environment : "app/" + key.applications.front());
+  // With the environment: an access key of dev must not use up anything that prod needs.
+  const std::string place = key.environment.empty() ? "" : key.environment + "/";
+  if (key.delegated) return place.empty() ? of_user(key.created_by) : Owner("user/" + place + key.created_by);
+  return Owner(key.applications.empty() ? "env/" + key.environment : "app/" + place + key.applications.front());
 }
 
 Owner Owner::of_address(std::string_view address) {

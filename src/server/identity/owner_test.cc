@@ -14,10 +14,23 @@ TEST(Owner, OfADelegatedKeyIsItsCreator) {
 
 TEST(Owner, OfOtherKeysIsTheirApplicationWhoeverCreatedThem) {
   const Owner shop = Owner::of_key({.id = "ck_1", .applications = {"shop"}, .environment = "dev", .created_by = "ann"});
-  EXPECT_EQ(shop, Owner::of_key({.id = "ck_2", .applications = {"shop", "till"}, .created_by = "bob"}));
-  EXPECT_NE(shop, Owner::of_key({.applications = {"bill"}, .created_by = "ann"}));
+  EXPECT_EQ(shop,
+            Owner::of_key({.id = "ck_2", .applications = {"shop", "till"}, .environment = "dev", .created_by = "bob"}));
+  EXPECT_NE(shop, Owner::of_key({.applications = {"bill"}, .environment = "dev", .created_by = "ann"}));
   EXPECT_NE(shop, Owner::of_user("shop"));
   EXPECT_NE(shop, Owner::of_key({.environment = "shop"}));
+}
+
+TEST(Owner, OfAKeyOfOneEnvironmentHasNothingInOthers) {
+  for (const bool delegated : {false, true}) {
+    const auto in = [&](const char* environment) {
+      return Owner::of_key(
+          {.applications = {"shop"}, .environment = environment, .created_by = "ann", .delegated = delegated});
+    };
+    EXPECT_NE(in("dev"), in("prod"));
+    EXPECT_NE(in("dev"), in(""));
+    EXPECT_NE(in("dev"), Owner::of_user("ann"));
+  }
 }
 
 TEST(Owner, WithoutALoginIsTheNetwork) {

@@ -1,11 +1,13 @@
 #include "server/service/propose.h"
 
+#include <algorithm>
 #include <utility>
 
 #include <fmt/format.h>
 
 #include "base/crypto/crypto.h"
 #include "model/errors.h"
+#include "model/gray.h"
 #include "model/noun.h"
 #include "server/service/await_log.h"
 #include "server/service/change_requests/emergency.h"
@@ -44,9 +46,38 @@ Result<log::Outcome> outcome_of(Result<std::string> answer, std::string_view ide
 }
 
 // Its caller is not slowed by the budget of audit records: a stolen access key can use up that of its creator.
-bool ends_access(const log::Command& command) {
+// Each of these needs an earlier change that was counted, or an administrator of all users.
+bool ends_access(const Call& call, const log::Command& command) {
+  const bool resets_password = command.has_set_password() && command.set_password().name() != call.caller->name;
   return command.has_revoke_access_key() || command.has_delete_user() || command.put_user().disabled() ||
-         command.change_grant().revoke();
+         command.change_grant().revoke() || resets_password;
+}
+
+// The budget of audit records that pays for the command. Logouts and changes of one's password have their own. A thief
+// of a token cannot use it up: his first logout ends the token.
+std::string budget_of_command(const Call& call, const log::Command& command) {
+  if (command.has_revoke_token() || command.has_set_password()) return call.owner().text() + " (sessions)";
+  return audit_budget_of(call, !command.emergency().empty());
+}
+
+// The state compares a new content with the gray releases of its config, and the answer or the notifications tell
+// whether they were equal.
+void open_gray_releases(const Context& context, const Call& call, const log::Command& command) {
+  if (call.caller->kind != identity::Caller::Kind::user) return;
+  const auto open = [&](const log::Key& key) {
+    const std::string config =
+        fmt::format("{}/{}/{}/{}", key.environment(), key.application(), key.cluster(), key.name());
+    const view::PackedRelease* const published = context.view.look_up(config);
+    if (published == nullptr || published->gray() == nullptr) return;
+    const auto is_hidden = [&](const ReleasePtr& gray) { return gray->secret && !call.caller->is(gray->author); };
+    if (std::ranges::any_of(published->gray()->contents(), is_hidden)) try_open(call, config, 0);
+  };
+  for (const log::PublishConfigs* what : {&command.publish_configs(), &command.publish_change_request().configs()}) {
+    for (const log::PublishConfigs::One& one : what->configs()) {
+      if (!one.remove() && one.rolled_back_from() == 0) open(one.key());
+    }
+  }
+  if (command.put_gray_release().has_content()) open(command.put_gray_release().key());
 }
 
 // The outcome of a dry run that was accepted.
@@ -83,13 +114,17 @@ Task<Result<log::Outcome>> propose(Context& context, const Call& call, log::Comm
     co_return fail(errors::ExpiredBeforeProposal{});
   }
   const std::string owner = call.owner().text();
-  if (!call.dry_run && !ends_access(command) && call.caller->kind != identity::Caller::Kind::system)
-    CO_TRYV(context.audit.check_budget(owner));
   if (!call.emergency.empty()) CO_TRYV(put_emergency(context, call, command));
+  const std::string budget = budget_of_command(call, command);
+  if (!call.dry_run && !ends_access(call, command) && call.caller->kind != identity::Caller::Kind::system)
+    CO_TRYV(context.audit.check_budget(budget));
   if (call.pipeline || !call.caller->source.empty()) command.set_source(source_of(call));
   if (needs_pipeline_check(context, call, command)) CO_TRYV(co_await check_pipeline(context, call, command));
   if (call.emergency.empty() && !context.directory->content_rules().with_steps.empty())
     co_await add_rollout_facts(context, call, command);
+  open_gray_releases(context, call, command);
+  for (std::string& config : opened_unpublished(call))
+    command.add_opened(std::move(config));
   if (call.note != nullptr && call.note->has_value() && !call.dry_run) CO_TRYV(co_await record_note(context, call));
   command.set_request_id(call.request_id);
   // If the client sent no key, a random one is used, because the log proposes a command again when the leader changes.
@@ -120,7 +155,7 @@ Task<Result<log::Outcome>> propose(Context& context, const Call& call, log::Comm
                                                  context.log.propose(std::move(bytes), timeout, std::move(answer));
                                                }),
                             key);
-  if (outcome && !outcome->repeated_request()) context.audit.charge(owner, outcome->lasting_records());
+  if (outcome && !outcome->repeated_request()) context.audit.charge(budget, outcome->lasting_records());
   co_return outcome;
 }
 

@@ -1,6 +1,7 @@
 #include "server/api/nacos/subscriptions.h"
 
 #include <algorithm>
+#include <optional>
 #include <utility>
 
 #include <boost/asio/post.hpp>
@@ -14,11 +15,11 @@ namespace cc::api::nacos {
 
 struct Topic {
   Address address;
-  std::string key;        // the key of the config
-  std::string md5;        // the last one sent to clients; "" when the config does not exist
-  Revision seen = 0;      // revision of the view at that time
-  Revision woken = 0;     // revision of the view when it was added to Subscriptions::changed_
-  bool was_gray = false;  // there were gray releases at that time
+  std::string key;                 // the key of the config
+  std::optional<std::string> md5;  // published_md5() when clients were last told
+  Revision seen = 0;               // revision of the view at that time
+  Revision woken = 0;              // revision of the view when it was added to Subscriptions::changed_
+  bool was_gray = false;           // there were gray releases at that time
   view::Waiter waiter;
   boost::intrusive::list<Subscription, boost::intrusive::constant_time_size<false>> subscriptions;
 };
@@ -42,9 +43,11 @@ constexpr auto kSilent = 20s, kGone = 40s;
 constexpr auto kStays = 1h;
 constexpr auto kLeavesWithin = 1s;  // when the node is stopping
 
-std::string published_md5(const view::View& view, std::string_view key) {
+// "" if the config does not exist. Nothing for a secret: a push that is left out would confirm a guess.
+std::optional<std::string> published_md5(const view::View& view, std::string_view key) {
   const ReleasePtr release = view.find(key);
-  return release && !release->deleted ? release->md5 : "";
+  if (!release || release->deleted) return "";
+  return release->secret ? std::nullopt : std::optional(release->md5);
 }
 
 // Whether different clients may get different content.
@@ -279,10 +282,10 @@ void Subscriptions::push_changes() {
       continue;
     }
     wait(*topic);
-    std::string md5 = published_md5(context_.view, topic->key);
+    std::optional<std::string> md5 = published_md5(context_.view, topic->key);
     const Revision seen = std::exchange(topic->seen, context_.view.revision());
     const bool was_gray = std::exchange(topic->was_gray, is_gray(context_.view, topic->key));
-    if (!topic->was_gray && !was_gray && md5 == topic->md5) {  // the same text was published again
+    if (!topic->was_gray && !was_gray && md5 && md5 == topic->md5) {  // the same text was published again
       for (Subscription& one : topic->subscriptions) {
         if (!one.is_due) one.instance_wait.note_delivery(topic->key);
       }

@@ -63,7 +63,8 @@ http::Response event_stream(service::Context& context, Waiting waiting) {
   auto watch = std::make_shared<service::Watch>(context, std::move(waiting.session), std::move(waiting.instance),
                                                 std::move(waiting.interests), std::move(waiting.instance_wait));
   http::Response response(200);
-  response.header("Content-Type", "text/event-stream").header("Cache-Control", "no-cache");
+  // A later event can have the checksums of a secret.
+  response.header("Content-Type", "text/event-stream").header("Cache-Control", "no-cache, no-store, no-transform");
   mark_stale(context, response);
   response.stream(
       [&context, watch = std::move(watch)](http::StreamWriter& writer) { return tell(context, watch, writer); });

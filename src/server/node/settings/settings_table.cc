@@ -366,11 +366,10 @@ std::vector<Setting> make_table() {
                 return {};
               }),
 
-      bounded(
-          "limits.requests_per_user", "0",
-          "average number of requests per second for a user with its delegated access keys, or for all other access "
-          "keys of an application; short bursts may have twice as many. 0: unlimited",
-          AT(limits.requests_per_user), std::uint64_t{0}, std::uint64_t{1'000'000}),
+      bounded("limits.requests_per_user", "0",
+              "average number of requests per second for each owner: a user, or the access keys of a creator or of an "
+              "application in one environment; short bursts may have twice as many. 0: unlimited",
+              AT(limits.requests_per_user), std::uint64_t{0}, std::uint64_t{1'000'000}),
       bounded("limits.requests_per_address", "0",
               "the same for an IP address; behind a load balancer, set server.trusted_proxies. 0: unlimited",
               AT(limits.requests_per_address), std::uint64_t{0}, std::uint64_t{1'000'000}),

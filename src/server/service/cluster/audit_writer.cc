@@ -176,8 +176,10 @@ void AuditWriter::take_repeats(bool all) {
   while (!expiry_.empty() && expiry_.front().first <= now) {
     const auto known = recent_.find(expiry_.front().second);
     expiry_.pop_front();
-    if (known->second) {
-      take(known->second);
+    // Repeats are admitted without a budget. With an empty one that must end, or they would cause records for ever.
+    const bool goes_on = known->second && budget_left(known->second->owner).has_value();
+    if (known->second) take(known->second);
+    if (goes_on) {
       expiry_.emplace_back(now + kRepeatsCountedFor, known->first);
     } else {
       recent_.erase(known);
@@ -342,6 +344,10 @@ void AuditWriter::write(std::unique_lock<std::mutex>& lock, const std::vector<Jo
   lock.lock();
 }
 
+std::string audit_budget_of(const Call& call, bool is_emergency) {
+  return call.owner().text() + (is_emergency ? " (emergencies)" : "");
+}
+
 void record_audit(const Context& context, const Call& call, std::string_view actor, AuditAction action,
                   std::string_view target, const Error* refusal) {
   // At a login the caller is not the actor yet.
@@ -354,9 +360,11 @@ Task<Result<>> record_reveals(Context& context, const Call& call, std::vector<Re
   if (reveals.empty() || call.caller->kind != identity::Caller::Kind::user) co_return Result<>{};
   std::ranges::sort(reveals);
   reveals.erase(std::ranges::unique(reveals).begin(), reveals.end());
+  // An emergency can open secrets, such as the content to which it returns.
+  const bool is_emergency = !call.emergency.empty() && call.caller->may_somewhere(Permission::emergency);
   const JournalRecord common{
       .record = audit_record_of(context, call, call.caller->name, AuditAction::config_reveal, "", nullptr),
-      .owner = call.owner().text(),
+      .owner = audit_budget_of(call, is_emergency),
       .through = call.through};
   const auto recorded = co_await await_log(context, call.deadline, [&](auto, consensus::Log::Answer answer) {
     context.audit.record_durably(common, reveals, [answer = std::move(answer)](Result<> written) mutable {

@@ -132,6 +132,10 @@ class AuditWriter {
   std::thread thread_;
 };
 
+// The name of the budget that pays for the lasting records of a request. The emergencies of an owner have their own, so
+// that they work when the other one is empty, and still cannot fill the log.
+std::string audit_budget_of(const Call& call, bool is_emergency);
+
 // Records what `actor` did, or why it was refused. Not for changes that were made: their commands are audited.
 void record_audit(const Context& context, const Call& call, std::string_view actor, AuditAction action,
                   std::string_view target, const Error* refusal = nullptr);

@@ -161,6 +161,50 @@ TEST(AuditWriter, ChargesLastingChangesAndStillLetsAccessBeEnded) {
   EXPECT_TRUE(set_user("one", true));
 }
 
+TEST(AuditWriter, EndsRepeatsOfAnOwnerWithAnEmptyBudget) {
+  TestNode node;
+  OwnWriter trail(node, {.budget = 10, .repeats = 0});
+  ASSERT_TRUE(look_at(trail, "vera", 1, 1));
+  trail.charge("vera", 100'000);
+  ASSERT_TRUE(look_at(trail, "vera", 1, 1));
+  node.clock().advance(std::chrono::minutes(11));
+  flush(node, trail);
+  const Result<> shown = look_at(trail, "vera", 1, 1);
+  EXPECT_TRUE(!shown && shown.error().is<errors::AuditBudgetUsed>());
+}
+
+TEST(AuditWriter, HasOwnBudgetsForEmergenciesAndLogouts) {
+  TestNode node;
+  AuditWriter& trail = node.context().audit;
+  trail.charge("admin", 2 * AuditLimits{}.budget);
+  Call urgent = node.admin();
+  urgent.emergency = "the shop is down";
+  const auto publish = [&](Call call) {
+    log::Command command;
+    log::PublishConfigs::One& one = *command.mutable_publish_configs()->add_configs();
+    one.mutable_key()->set_environment("dev");
+    one.mutable_key()->set_application("shop");
+    one.mutable_key()->set_cluster("default");
+    one.mutable_key()->set_name("a.txt");
+    one.set_format("text");
+    one.set_content(call.idempotency_key = random_id());
+    return node.run(propose(node.context(), call, command)).has_value();
+  };
+  EXPECT_FALSE(publish(node.admin()));
+  EXPECT_TRUE(publish(urgent));
+  EXPECT_TRUE(node.run(record_reveals(node.context(), urgent, {{.target = "dev/shop/default/a.txt", .version = 1}})));
+  trail.charge(audit_budget_of(urgent, true), 2 * AuditLimits{}.budget);
+  EXPECT_FALSE(publish(urgent)) << "a loop of emergencies";
+
+  log::Command logout, password;
+  logout.mutable_revoke_token()->set_token_id("a token");
+  logout.mutable_revoke_token()->set_user("admin");
+  EXPECT_TRUE(node.run(propose(node.context(), node.admin(), logout)));
+  password.mutable_set_password()->set_name("admin");
+  password.mutable_set_password()->set_password_hash("another");
+  EXPECT_TRUE(node.run(propose(node.context(), node.admin(), password)));
+}
+
 TEST(AuditWriter, GivesAllAccessKeysOfAnOwnerOneShareOfRefusals) {
   TestNode node;
   OwnWriter trail(node);

@@ -96,7 +96,7 @@ Task<Result<Answer<Page<ReleaseInfo>>>> history(Context& context, const Call& ca
   CO_TRY(auto found, co_await query_history(context, call, Work::query,
                                             [&](const HistorySource& source) { return source.history(key, page); }));
   for (ReleaseInfo& info : found.value.items)
-    hide_checksums(context, *call.caller, info);
+    hide_checksums(context, call, info);
   if (call.caller->kind == identity::Caller::Kind::anonymous)
     std::erase_if(found.value.items, [](const ReleaseInfo& info) { return info.secret; });
   co_return found;

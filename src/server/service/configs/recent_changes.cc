@@ -40,7 +40,7 @@ state::ChangeFilter change_filter(const identity::Caller& caller, const contract
 
 contract::ConfigSummary summary_of_change(const Call& call, const sealing::Keyring* keyring, std::uint64_t& room,
                                           const state::ChangedConfig& config) {
-  const bool is_hidden = config.secret && !lists_secrets_for(*call.caller, ConfigKey::of(parts_of(config.key)));
+  const bool is_hidden = config.secret && !lists_secrets_for(call, ConfigKey::of(parts_of(config.key)));
   auto summary = summary_of_versions(config.key, config.version_before, config.version_after, is_hidden);
   summary.changed_since = config.changed_since;
   if (is_hidden || !config.before || !config.after) return summary;

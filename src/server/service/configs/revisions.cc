@@ -35,7 +35,7 @@ Task<Result<std::vector<state::ConfigChange>>> read_revision(Context& context, c
   });
   if (changes.empty()) co_return fail(errors::RevisionWithoutVisibleChange{.revision = revision});
   for (state::ConfigChange& change : changes)
-    hide_checksums(context, *call.caller, change.after);
+    hide_checksums(context, call, change.after);
   co_return changes;
 }
 

@@ -19,10 +19,11 @@ inline constexpr std::string_view kMaskedTag = "-masked";
 // Only selects the form of an answer: it opens nothing.
 bool may_reveal(const identity::Caller& caller, const ConfigKey& key);
 // Whether lists and events tell the checksums, sizes and changed keys of secrets. Never to a user: each look at a list
-// would need a record.
-bool lists_secrets_for(const identity::Caller& caller, const ConfigKey& key);
-// The release for a list or an event, without its content.
+// would need a record. If so, the answer is neither cached nor compressed.
+bool lists_secrets_for(const Call& call, const ConfigKey& key);
+// The release for an event, without its content. An answer with one that tells_secret() needs note_private().
 ReleasePtr listed_for(const identity::Caller& caller, ReleasePtr release);
+bool tells_secret(const ReleasePtr& listed);
 
 // The release, or a masked copy if the caller may not see it. Null and tombstones are returned unchanged.
 ReleasePtr masked_for(const identity::Caller& caller, ReleasePtr release);
@@ -54,7 +55,7 @@ void mask(Draft& draft);
 
 // Removes size and checksums of secret releases from a list. With lists_secrets_for(), those of the published
 // release stay.
-void hide_checksums(const Context& context, const identity::Caller& caller, ReleaseInfo& info);
+void hide_checksums(const Context& context, const Call& call, ReleaseInfo& info);
 
 // invalid_argument when the content of a secret config has a line with kMask: a masked response was edited.
 Result<> check_not_masked(std::string_view content, std::string_view name);

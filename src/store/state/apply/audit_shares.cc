@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "model/sealed.h"
 #include "store/state/apply/apply_context.h"
 #include "store/state/apply/change_log.h"
 #include "store/state/apply/json_text.h"
@@ -15,6 +16,7 @@ namespace cc::state {
 namespace {
 
 constexpr std::string_view kShareOfChanges = "changes of ";
+constexpr std::string_view kEncryptedValues = R"("encrypted_values":true)";
 
 bool is_ordinary_change(AuditAction action) {
   using enum AuditAction;
@@ -30,9 +32,15 @@ std::string share_of_change(std::string_view owner, AuditAction action, std::str
                             std::string_view before, std::string_view after) {
   // Quotes in the texts of users are escaped, so they cannot look like these members.
   constexpr std::string_view kSecret = R"("secret":true)", kEmergency = R"("emergency":true)";
-  if (!is_ordinary_change(action) || before.contains(kSecret) || after.contains(kSecret) || after.contains(kEmergency))
+  if (!is_ordinary_change(action) || before.contains(kSecret) || after.contains(kSecret) ||
+      after.contains(kEmergency) || after.contains(kEncryptedValues))
     return std::string(kLastingShare);
   return fmt::format("{}{} in {}", kShareOfChanges, owner, target.substr(0, target.find('/')));
+}
+
+std::string mark_encrypted_values(std::string after, std::string_view content) {
+  if (is_sealed(content) || find_sealed_value(content).empty()) return after;
+  return with_members(after, std::string(kEncryptedValues));
 }
 
 std::string share_of_attempt(std::string_view owner) {

@@ -21,6 +21,8 @@ inline constexpr std::string_view kLastingShare = "";
 // `before` and `after` as in the record. Actions that are not known to be ordinary are lasting.
 std::string share_of_change(std::string_view owner, AuditAction action, std::string_view target,
                             std::string_view before, std::string_view after);
+// `after` of a change to this content. If it has encrypted values, with a member that makes the record a lasting one.
+std::string mark_encrypted_values(std::string after, std::string_view content);
 std::string share_of_attempt(std::string_view owner);
 
 // The table audit_share.

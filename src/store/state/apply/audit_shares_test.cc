@@ -59,6 +59,13 @@ TEST(AuditShare, IsLastingForAccessRulesEmergenciesAndSecrets) {
   EXPECT_EQ(share_of_change("li", config_delete, "dev/a", R"({"secret":true})", ""), kLastingShare);
 }
 
+TEST_F(FullAuditLog, KeepsChangesOfEncryptedValues) {
+  const std::string key = "dev/shop/default/a.txt";
+  done(commands.publish(key, "first", "text"));  // creates the application
+  EXPECT_EQ(done(commands.publish(key, "SEALED(x)", "text")).lasting_records(), 0u);
+  EXPECT_EQ(done(commands.publish(key, "SEALED(" + std::string(80, 'x') + ")", "text")).lasting_records(), 1u);
+}
+
 TEST_F(FullAuditLog, LosesOnlyOrdinaryChangesOfTheOwnerWhoFillsItInThatEnvironment) {
   log::Command prod = commands.make();
   prod.mutable_put_environment()->set_name("live");
@@ -94,7 +101,7 @@ TEST_F(FullAuditLog, KeepsAllRevealsAndLoginsAndTheRefusalsOfOthers) {
   done(sent_records(30, "li", "config.publish", "permission_denied"));
   done(sent_records(30, "anonymous", "authenticate", "unauthenticated"));
   EXPECT_THAT(audit({.actor = "li", .outcome = "done"}), testing::SizeIs(40));
-  EXPECT_THAT(audit({.actor = "wang"}), testing::SizeIs(1));
+  EXPECT_THAT(audit({.actor = "wang", .outcome = "permission_denied"}), testing::SizeIs(1));
   EXPECT_EQ(audit({.outcome = "permission_denied"}).size() + audit({.actor = "anonymous"}).size(), 4u);
 }
 

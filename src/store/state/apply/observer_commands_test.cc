@@ -46,8 +46,12 @@ TEST(ObserverCommands, KeepNoTextOfTheObserverExceptTheRequestId) {
   log::Command sent, expected;
   const auto* const fields = log::Command::descriptor();
   for (int i = 0; i < fields->field_count(); ++i) {
-    if (fields->field(i)->cpp_type() == google::protobuf::FieldDescriptor::CPPTYPE_STRING)
+    if (fields->field(i)->cpp_type() != google::protobuf::FieldDescriptor::CPPTYPE_STRING) continue;
+    if (fields->field(i)->is_repeated()) {
+      sent.GetReflection()->AddString(&sent, fields->field(i), "forged");
+    } else {
       sent.GetReflection()->SetString(&sent, fields->field(i), "forged");
+    }
   }
   sent.set_time_ms(1);
   sent.mutable_record_audit();

@@ -8,6 +8,7 @@
 #include <sqlite3.h>
 
 #include "base/crypto/crypto.h"
+#include "store/state/apply/audit_shares.h"
 #include "store/state/apply/change_log.h"
 #include "store/state/apply/json_text.h"
 #include "store/state/gray/gray_periods.h"
@@ -222,7 +223,9 @@ std::string describe(const std::optional<LatestRelease>& current) {
 
 std::string describe(const Release& release) {
   if (release.deleted) return "";
-  return describe_release(release, to_string(release.format), release.content.size(), release.rolled_back_from);
+  return mark_encrypted_values(
+      describe_release(release, to_string(release.format), release.content.size(), release.rolled_back_from),
+      release.content.unguarded());
 }
 
 }  // namespace cc::state

@@ -78,9 +78,15 @@ std::vector<std::string> valid_approvals(Database& database, const log::ChangeRe
 
 bool may_compare(const ApplyContext& context, const ConfigKey& key, const std::string& author,
                  const std::string& other_author) {
-  if (author == other_author) return true;
-  return is_granted(context.db, grants_of(context.db, context.command.actor()), Permission::reveal, key.environment,
-                    key.application);
+  if (!author.empty() && author == other_author) return true;
+  const auto& opened = context.command.opened();
+  return std::binary_search(opened.begin(), opened.end(), key.to_string());
+}
+
+std::string author_of_content(const ApplyContext& context, const Release& release) {
+  if (!release.draft_author.empty()) return release.draft_author;
+  const bool may_be_copy = release.rolled_back_from || context.command.publish_configs().by_other_protocol();
+  return may_be_copy && !context.reviewed ? std::string() : context.author();
 }
 
 ReviewedChange review_of(ApplyContext& context, const StoredChangeRequest& request) {

@@ -34,9 +34,13 @@ bool waits_for_user(Database& database, const ChangeRequest& request, const log:
 std::vector<std::string> valid_approvals(Database& database, const log::ChangeRequest& request);
 
 // Whether the command may depend on whether two hidden contents of the config are equal: they have the same author, or
-// its user may see them. Otherwise, the user could find out a secret by guessing. An access key may see none.
+// its request has opened them, which leaves a record. Otherwise, the user could find out a secret by guessing. An
+// access key opens none. An empty author is unknown.
 bool may_compare(const ApplyContext& context, const ConfigKey& key, const std::string& author,
                  const std::string& other_author);
+// Who has written the content that the command publishes. Empty if its user need not know the content: for a
+// rollback, and for other protocols, since Apollo's Open API can release the published content again.
+std::string author_of_content(const ApplyContext& context, const Release& release);
 
 // The value for ApplyContext::reviewed.
 ReviewedChange review_of(ApplyContext& context, const StoredChangeRequest& request);

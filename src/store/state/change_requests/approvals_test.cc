@@ -1,4 +1,5 @@
 // li may publish, but cannot see secret contents. Results must not tell whether li has guessed one.
+#include "model/gray.h"
 #include "model/sealed.h"
 #include "store/state/change_requests/change_request_fixture.h"
 
@@ -13,6 +14,11 @@ class ComparedContents : public ChangeRequests {
     command.mutable_put_keyring()->set_wrapped("keys");
     done(command);
     return std::string(kSealedMagic);
+  }
+  // As the service sends it for a user who may see the contents.
+  log::Command opened(log::Command command) {
+    command.add_opened(std::string(kKey));
+    return command;
   }
   log::Command publish_as_canary(const std::string& actor, const std::string& content) {
     log::Command command = publish(actor, content);
@@ -45,8 +51,10 @@ TEST_F(ComparedContents, DoNotConfirmAGuessOfADraft) {
   done(put("li", "pin: 5\n", 1));
   const Revision own = request().revision;
   done(put("li", "pin: 5\n", 1));
-  done(put("admin", "pin: 5\n", 1));
+  done(opened(put("admin", "pin: 5\n", 1)));
   EXPECT_EQ(request().revision, own) << "li knows the own content, and admin can see it";
+  done(put("admin", "pin: 5\n", 1));
+  EXPECT_GT(request().revision, own) << "the permission alone leaves no record";
 }
 
 TEST_F(ComparedContents, DoNotConfirmAGuessOfAGrayRelease) {
@@ -63,7 +71,27 @@ TEST_F(ComparedContents, DoNotConfirmAGuessOfAGrayRelease) {
   done(other);
   done(put("li", sealed + "4711"));
   EXPECT_THAT(run(publish_as_canary("li", sealed + "4711")), IsRefused(Code::conflict)) << "as for a wrong guess";
-  done(publish_as_canary("admin", sealed + "4711"));
+  done(opened(publish_as_canary("admin", sealed + "4711")));
+}
+
+TEST_F(ComparedContents, DoNotConfirmAGuessByARollback) {
+  const std::string sealed = encrypt();
+  done(ask_for(0));
+  done(publish_as(true, sealed + "4711"));
+  log::Command back = commands.roll_back(kKey, release(kKey)->version);
+  back.set_actor("li");
+  done(publish_as(true, sealed + "2"));
+  log::Command guess = commands.make();
+  guess.set_actor("li");
+  log::PutGrayRelease& what = *guess.mutable_put_gray_release();
+  set_key(*what.mutable_key(), kKey);
+  what.set_name("canary");
+  log::PublishConfigs content;
+  *what.mutable_content() = Commands::add(content, kKey, sealed + "4711");
+  done(guess);
+  done(back);
+  const ReleasePtr now = release(kKey);
+  EXPECT_EQ(now->gray->published_content(), now->revision) << "instances are notified as for another content";
 }
 
 TEST_F(ComparedContents, DoNotConfirmAGuessOfAFormerContent) {

@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "store/state/apply/apply_context.h"
+#include "store/state/apply/audit_shares.h"
 #include "store/state/apply/change_log.h"
 #include "store/state/apply/change_rules.h"
 #include "store/state/apply/conflicts.h"
@@ -205,8 +206,9 @@ void store_gray_release(ApplyContext& context, PlannedGrayRelease& planned) {
   context.outcome.set_created(starts);
   log_gray_change(context, starts ? AuditAction::gray_start : AuditAction::gray_change, gray, gray.comment);
   tell_of_gray_releases(context, gray.key, planned.content != nullptr);
+  const std::string_view content = planned.content != nullptr ? planned.content->content() : std::string_view();
   context.audit_change(starts ? AuditAction::gray_start : AuditAction::gray_change, gray.key,
-                       starts ? "" : describe(*planned.before), describe(gray));
+                       starts ? "" : describe(*planned.before), mark_encrypted_values(describe(gray), content));
 }
 
 Result<> apply(ApplyContext& context, const log::PutGrayRelease& what) {

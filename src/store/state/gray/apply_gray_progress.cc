@@ -7,6 +7,7 @@
 
 #include "model/rollout.h"
 #include "store/state/apply/apply_context.h"
+#include "store/state/apply/audit_shares.h"
 #include "store/state/apply/change_log.h"
 #include "store/state/apply/json_text.h"
 #include "store/state/apply/release_rows.h"
@@ -75,7 +76,8 @@ void promote(ApplyContext& context, const log::EndGrayRelease& what, PlannedProm
   boost::json::object after = describe_end(what);
   after["version"] = made.version;
   after["revision"] = made.revision;
-  context.audit_change(AuditAction::gray_promote, gray.key, state::describe(gray), json_text(after));
+  context.audit_change(AuditAction::gray_promote, gray.key, state::describe(gray),
+                       mark_encrypted_values(json_text(after), made.content.unguarded()));
 }
 
 void abandon(ApplyContext& context, const log::EndGrayRelease& what, const GrayRelease& gray) {

@@ -83,13 +83,8 @@ ReleasePtr content_of(Database& database, const GrayRelease& gray, const Release
 
 // Whether the gray release has the content of this release, as far as the user of the command may know.
 bool has_same_content(const ApplyContext& context, const GrayRelease& gray, const Release& release) {
-  const std::string* author = &context.command.actor();
-  if (context.reviewed) {
-    const auto reviewed = context.reviewed->authors.find(release.key_text);
-    if (reviewed != context.reviewed->authors.end()) author = &reviewed->second;
-  }
   return gray.sha256 == release.sha256 && gray.format == release.format &&
-         (!release.secret || may_compare(context, release.key, gray.author, *author));
+         (!release.secret || may_compare(context, release.key, gray.author, author_of_content(context, release)));
 }
 
 // Ends the gray releases with contents of a change request that is published now. Returns the content id of the gray

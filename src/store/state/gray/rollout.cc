@@ -51,7 +51,7 @@ bool rolls_out_the_same(const ApplyContext& context, const GrayRelease& running,
   if (release.deleted || running.sha256 != release.sha256 || running.format != release.format) return false;
   // Another change request would stay open.
   if (context.reviewed && context.reviewed->contents != running.reviewed) return false;
-  return !running.secret || may_compare(context, release.key, running.started_by, context.command.actor());
+  return !running.secret || may_compare(context, release.key, running.author, author_of_content(context, release));
 }
 
 void add_rolling_out(log::Outcome& outcome, const Release& release, Revision start) {

@@ -4,11 +4,13 @@
 #include <limits>
 #include <utility>
 
+#include "server/api/authentication.h"
 #include "server/api/native/handler.h"
 #include "server/api/native/long_poll.h"
 #include "server/api/native/responses.h"
 #include "server/api/native/routes.h"
 #include "server/api/shared_response.h"
+#include "server/service/secrets/secret_visibility.h"
 
 namespace cc::api::native {
 namespace {
@@ -72,6 +74,11 @@ service::AnswerKey key_of_changes(const service::Watch::Changes& found) {
 
 Task<http::Response> changes_answer(service::Context& context, http::Request& request, service::Watch& watch) {
   const auto found = watch.changes(kChangesPerAnswer);
+  if (std::ranges::any_of(found.releases, service::tells_secret)) {
+    service::Call call = call_without_caller(context, request);
+    call.caller = watch.caller();
+    service::note_private(call);
+  }
   const bool is_shared = found.releases.size() > kMaxUnsharedChanges;
   http::Response head = http::Response::json(200, is_shared ? std::string() : changes_json(found));
   head.header(contract::kTimelineHeader, context.timeline);
