@@ -7,9 +7,9 @@
 namespace cc::identity {
 
 Owner Owner::of_key(const AccessKey& key) {
-  // With the environment: an access key of dev must not use up anything that prod needs.
+  if (key.delegated) return of_user(key.created_by);
+  // With the environment: who administers the application only in dev must not use up anything that prod needs.
   const std::string place = key.environment.empty() ? "" : key.environment + "/";
-  if (key.delegated) return place.empty() ? of_user(key.created_by) : Owner("user/" + place + key.created_by);
   return Owner(key.applications.empty() ? "env/" + key.environment : "app/" + place + key.applications.front());
 }
 

@@ -21,7 +21,7 @@ class Owner {
 
   static Owner of_user(std::string_view name) { return Owner(std::string(name)); }
   // The creator of a delegated key. Otherwise its first application, or its environment if it is for all applications.
-  // Each of them is another owner in each environment to which a key is limited.
+  // An application is another owner in each environment to which a key is limited.
   static Owner of_key(const AccessKey& key);
   // For a caller without a login: the network of its address (network_of()).
   static Owner of_address(std::string_view address);
@@ -29,7 +29,7 @@ class Owner {
   // rule could use up the quotas of all workloads that it matches. requires: not empty
   static Owner of_all(const std::set<Owner>& owners);
 
-  // "ann", "user/dev/ann", "app/dev/shop", "env/prod" or "net/10.0.0.7"; a name has no '/'. The same on all nodes.
+  // "ann", "app/dev/shop", "env/prod" or "net/10.0.0.7"; a name has no '/'. The same on all nodes.
   const std::string& text() const { return text_; }
   auto operator<=>(const Owner&) const = default;
 

@@ -10,6 +10,7 @@ namespace {
 
 TEST(Owner, OfADelegatedKeyIsItsCreator) {
   EXPECT_EQ(Owner::of_key({.applications = {"shop"}, .created_by = "ann", .delegated = true}), Owner::of_user("ann"));
+  EXPECT_EQ(Owner::of_key({.environment = "dev", .created_by = "ann", .delegated = true}), Owner::of_user("ann"));
 }
 
 TEST(Owner, OfOtherKeysIsTheirApplicationWhoeverCreatedThem) {
@@ -22,15 +23,11 @@ TEST(Owner, OfOtherKeysIsTheirApplicationWhoeverCreatedThem) {
 }
 
 TEST(Owner, OfAKeyOfOneEnvironmentHasNothingInOthers) {
-  for (const bool delegated : {false, true}) {
-    const auto in = [&](const char* environment) {
-      return Owner::of_key(
-          {.applications = {"shop"}, .environment = environment, .created_by = "ann", .delegated = delegated});
-    };
-    EXPECT_NE(in("dev"), in("prod"));
-    EXPECT_NE(in("dev"), in(""));
-    EXPECT_NE(in("dev"), Owner::of_user("ann"));
-  }
+  const auto in = [](const char* environment) {
+    return Owner::of_key({.applications = {"shop"}, .environment = environment, .created_by = "ann"});
+  };
+  EXPECT_NE(in("dev"), in("prod"));
+  EXPECT_NE(in("dev"), in(""));
 }
 
 TEST(Owner, WithoutALoginIsTheNetwork) {

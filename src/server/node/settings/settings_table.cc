@@ -367,7 +367,7 @@ std::vector<Setting> make_table() {
               }),
 
       bounded("limits.requests_per_user", "0",
-              "average number of requests per second for each owner: a user, or the access keys of a creator or of an "
+              "average number of requests per second for each owner: a user with the delegated access keys, or an "
               "application in one environment; short bursts may have twice as many. 0: unlimited",
               AT(limits.requests_per_user), std::uint64_t{0}, std::uint64_t{1'000'000}),
       bounded("limits.requests_per_address", "0",
