@@ -1,4 +1,5 @@
 // Nodes that come back, or whose clocks are wrong: what they know about themselves.
+#include <algorithm>
 #include <atomic>
 #include <chrono>
 #include <functional>
@@ -6,7 +7,6 @@
 #include <map>
 #include <memory>
 #include <thread>
-#include <algorithm>
 
 #include "store/consensus/group_fixture.h"
 
@@ -102,7 +102,9 @@ TEST_F(CatchUpTest, NodeThatReachesAMajorityIsNotReadyWithoutALeader) {
   nodes[1].options.listen = free_address();
   nodes[2].options.settings_id = "a";
   start(2);
-  const auto is_connected = [&] { return std::ranges::count(log(1).status().servers, "a", &Status::Server::settings_id) == 1; };
+  const auto is_connected = [&] {
+    return std::ranges::count(log(1).status().servers, "a", &Status::Server::settings_id) == 1;
+  };
   // On a busy machine it may give up before it is connected. Then it starts again, with twice the time.
   while (true) {
     start(1);

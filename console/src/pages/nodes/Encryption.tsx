@@ -59,7 +59,7 @@ export function Encryption() {
           </ConfirmPopover>
         </Group>
       </Group>
-      {error && <Failure error={error} mt="xs" />}
+      {error && <Failure error={error} />}
       {status && (
         <>
           <Text size="sm" mt="xs">

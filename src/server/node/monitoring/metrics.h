@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "net/http/router.h"
-#include "server/node/backup/scheduled_backups.h"
 #include "server/node/audit_file.h"
+#include "server/node/backup/scheduled_backups.h"
 #include "server/node/io_thread.h"
 #include "server/node/maintenance.h"
 #include "server/node/monitoring/counters.h"

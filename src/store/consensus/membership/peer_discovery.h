@@ -6,8 +6,8 @@
 #include <optional>
 #include <set>
 #include <string>
-#include <vector>
 #include <string_view>
+#include <vector>
 
 #include "base/clock.h"
 #include "store/consensus/log.h"
