@@ -41,7 +41,7 @@ set(CC_HOT_FILES
 set(CC_WARM_FILES
   documents/diff/* documents/keys/* documents/lint/* documents/schema/*
   contract/operation contract/record contract/type contract/configs/published contract/configs/releases
-  server/node/admission server/node/io_thread server/node/state_machine
+  server/node/admission server/node/io_thread server/node/state_machine server/node/wake_up_policy
   cli/servers/cluster/bench/latencies cli/servers/cluster/bench/load* cli/servers/cluster/bench/reply_reader)
 
 foreach(level HOT WARM)

@@ -34,6 +34,13 @@ def access_key(admin):
     return create_application(admin)
 
 
+@pytest.fixture
+def changes(admin, access_key):
+    yield expensive_changes(admin)
+    for name in ("sealed", "kept"):  # lists with a secret are not compressed, and take longer to send
+        admin.delete(f"/v1/configs/{FOLDER}{name}.yaml", expect=200)
+
+
 def processor_time(node):
     """Nanoseconds by name of the thread."""
     used = collections.Counter()
@@ -55,12 +62,21 @@ def test_io_thread_does_little_of_the_work(node, access_key, name):
 
 
 @pytest.mark.release
-def test_io_thread_does_not_parse_the_published_config_for_a_small_publish(node, admin, access_key):
-    responses = responses_to(expensive_changes(admin)["publish over an encrypted value"], node.port, admin.token, [400])
+def test_io_thread_does_not_parse_the_published_config_for_a_small_publish(node, admin, changes):
+    responses = responses_to(changes["publish over an encrypted value"], node.port, admin.token, [400])
     before = processor_time(node)
     while (used := processor_time(node) - before).total() < 50e6:
         next(responses)
     assert used["cc-io"] < used.total() / 3, used
+
+
+@pytest.mark.release
+def test_io_thread_leaves_the_checks_of_many_small_publishes_to_a_worker(node, admin, changes):
+    responses = responses_to(changes["publish of small YAML"], node.port, admin.token, [200, 201])
+    before = processor_time(node)
+    while (used := processor_time(node) - before).total() < 300e6:
+        next(responses)
+    assert used["cc-io"] < used.total() / 2, used
 
 
 def test_search_on_a_worker_finds_the_same_sources(node):

@@ -1,10 +1,12 @@
 #include "base/system/thread_priority.h"
 
 #include <sys/resource.h>
+#include <sys/syscall.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <chrono>
+#include <cstdint>
 #include <thread>
 
 #include <sched.h>
@@ -58,6 +60,22 @@ void set_idle_priority() {
   const sched_param none{};
   ::sched_setscheduler(::gettid(), SCHED_IDLE, &none);
   mine = work_so_far();
+}
+
+void set_preemption(bool preempts) {
+  constexpr std::uint64_t kShortestSlice = 100'000;  // nanoseconds
+  struct {                                           // sched_attr, which glibc declares only from 2.41 on
+    std::uint32_t size, policy;
+    std::uint64_t flags;
+    std::int32_t nice;
+    std::uint32_t priority;
+    std::uint64_t runtime, deadline, period;
+  } attributes{};
+  attributes.size = sizeof attributes;
+  attributes.policy = preempts ? SCHED_OTHER : SCHED_BATCH;
+  attributes.nice = ::getpriority(PRIO_PROCESS, static_cast<id_t>(::gettid()));
+  attributes.runtime = preempts ? kShortestSlice : 0;
+  ::syscall(SYS_sched_setattr, 0, &attributes, 0);
 }
 
 bool throttle_background_work() {

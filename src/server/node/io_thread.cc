@@ -153,9 +153,12 @@ Result<std::unique_ptr<http::Server>> IoThread::create_api_server(std::uint16_t 
       .tls = shared_.tls,
       .admit = [this](const http::Request& request) { return admit(request); },
       .on_answered =
-          [this](std::string_view route, http::Method method, unsigned status,
-                 std::optional<std::chrono::nanoseconds> took) {
+          [this, listens](std::string_view route, http::Method method, unsigned status,
+                          std::optional<std::chrono::nanoseconds> took) {
             requests_.add(route, http::to_string(method), status, took);
+            const Mono now = shared_.clock.now();
+            if (took) wake_up_.note_request(now, *took);
+            if (listens) wake_up_.apply(now);
           },
       .on_refusal = [this](http::Response& response) { api::mark_stale_refusal(context_, response); },
       .probes = {"/livez", "/readyz", "/healthz"},

@@ -25,6 +25,7 @@
 #include "server/node/control_socket.h"
 #include "server/node/settings/settings.h"
 #include "server/node/state_machine.h"
+#include "server/node/wake_up_policy.h"
 #include "server/notifications/options.h"
 #include "server/service/cluster/backup_list.h"
 #include "server/service/cluster/recent_metrics.h"
@@ -59,6 +60,7 @@ struct Shared {
   api::sso::SingleSignOn* sso = nullptr;  // null without single sign-on
   const notifications::Options& notifications;
   std::function<bool()> has_retired_keys{};
+  WakeUpPolicy::Shared& preempts_until;
 };
 
 class IoThread {
@@ -143,6 +145,7 @@ class IoThread {
   http::Router router_, waiting_router_, metrics_router_;
   bool serving_ = false;
   monitor::RequestCounts requests_;
+  WakeUpPolicy wake_up_{shared_.preempts_until};
   monitor::Histogram watch_latency_;  // from a commit until the last watcher that it woke was answered
   std::unique_ptr<http::Server> server_, metrics_server_;
   std::list<OwnPort> own_ports_;

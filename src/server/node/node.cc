@@ -51,6 +51,7 @@
 #include "server/node/shared_limits.h"
 #include "server/node/state_machine.h"
 #include "server/node/waiting_for_cluster.h"
+#include "server/node/wake_up_policy.h"
 #include "server/service/access/login_queue.h"
 #include "server/service/cluster/audit_writer.h"
 #include "server/service/cluster/status.h"
@@ -186,6 +187,7 @@ struct Node::Impl {
   identity::Lockout lockout;
   service::RateLimiters rates;
   service::Instances instances;
+  WakeUpPolicy::Shared preempts_until{};
   service::RecentMetrics recent_metrics;
   std::optional<StoredBackupList> backup_list;
   std::unique_ptr<api::sso::SingleSignOn> sso;  // null without single sign-on
@@ -341,7 +343,8 @@ Result<> Node::Impl::listen() {
                         .backups = *backup_list,
                         .sso = sso.get(),
                         .notifications = notifications->options(),
-                        .has_retired_keys = [this] { return own_keys->has_retired_keys(); }});
+                        .has_retired_keys = [this] { return own_keys->has_retired_keys(); },
+                        .preempts_until = preempts_until});
   const unsigned in_background = std::max(settings.server.workers / kThreadsForOneBackground, 1u);
   for (unsigned i = 0; i < 2 * in_background; ++i)  // the second half is for the reads of applications
     TRYV(threads.emplace_back(std::make_unique<IoThread>(*shared))

@@ -351,8 +351,8 @@ RemoveIPC=yes
 SystemCallArchitectures=native
 SystemCallFilter=@system-service
 SystemCallFilter=~@privileged @resources
-# For SCHED_BATCH, which is an eighth more publishes.
-SystemCallFilter=sched_setscheduler
+# For SCHED_BATCH, which is an eighth more publishes, and to let reads go before expensive work.
+SystemCallFilter=sched_setscheduler sched_setattr setpriority
 SystemCallErrorNumber=EPERM
 {capabilities}
 [Install]

@@ -91,9 +91,11 @@ Task<Result<CheckedContent>> check_content_async(Context& context, const Call& c
                                                  Format format, std::string_view content, std::string_view name) {
   if (needs_no_parser(policy, format) && content.size() < kLarge)
     co_return check_content(policy, format, content, name);
-  if (policy.schemas.empty() && !is_large(content)) {
+  // A check can take milliseconds. Turns would not do: each read of another owner would wait for one.
+  const identity::Owner owner = call.owner();
+  if (policy.schemas.empty() && !is_large(content) && !context.thread_time.is_used_up(context.clock, owner)) {
     Result<CheckedContent> checked;
-    CO_TRYV(co_await run_short_work(context, call, [&] { checked = check_content(policy, format, content, name); }));
+    context.thread_time.run(context.clock, owner, [&] { checked = check_content(policy, format, content, name); });
     co_return checked;
   }
   co_return co_await on_worker(context, call, work_to_check(policy, content), [&](const Deadline& until) {
