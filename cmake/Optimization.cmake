@@ -15,6 +15,7 @@ set(CC_HOT_FILES
   net/grpc/* net/monitor/request_counts
   store/view/*
   store/state/state store/state/cluster_clock store/state/apply/apply store/state/apply/apply_configs
+  store/state/apply/audit_shares
   store/state/apply/apply_context store/state/apply/apply_cursor store/state/apply/change_log
   store/state/apply/change_rules store/state/apply/compressed_contents store/state/apply/conflicts
   store/state/apply/idempotency_keys store/state/apply/release_rows store/state/sqlite/database
@@ -24,6 +25,7 @@ set(CC_HOT_FILES
   store/consensus/* store/sealing/*
   server/identity/*
   server/service/cluster/raft_group server/service/secrets/content_encryption server/service/secrets/secret_visibility
+  server/service/secrets/open_secrets
   server/service/access/rate_limits server/service/access/sessions server/service/answer_* server/service/authorization
   server/service/await_log server/service/checks/content_check server/service/checks/lint_and_schema_policy
   server/service/cluster/cluster_instances server/service/cluster/instance_*
@@ -31,7 +33,7 @@ set(CC_HOT_FILES
   server/service/configs/config_lookup server/service/configs/configs server/service/configs/property_sources
   server/service/context server/service/current server/service/propose server/service/watch
   server/api/authentication server/api/request_fingerprint server/api/shared_response server/api/native/handler
-  server/api/session_cookie server/api/native/body_check server/api/native/long_poll server/api/native/serve
+  server/api/forwarding server/api/session_cookie server/api/native/body_check server/api/native/long_poll server/api/native/serve
   server/api/native/responses server/api/native/configs/configs server/api/native/configs/merged
   server/api/native/configs/watch server/api/apollo/configs server/api/consul/read server/api/nacos/payload
   server/api/apollo/request server/api/consul/request server/api/spring/request)
@@ -39,7 +41,7 @@ set(CC_HOT_FILES
 set(CC_WARM_FILES
   documents/diff/* documents/keys/* documents/lint/* documents/schema/*
   contract/operation contract/record contract/type contract/configs/published contract/configs/releases
-  server/node/admission server/node/io_thread server/node/state_machine
+  server/node/admission server/node/io_thread server/node/state_machine server/node/wake_up_policy
   cli/servers/cluster/bench/latencies cli/servers/cluster/bench/load* cli/servers/cluster/bench/reply_reader)
 
 foreach(level HOT WARM)

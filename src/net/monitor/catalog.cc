@@ -47,6 +47,10 @@ constexpr auto kCatalog = std::to_array<MetricInfo>({
      "locked out, or another error code"},
     {"config_center_permission_denials_total", counter, "requests", "", always,
      "What callers asked for and were not permitted"},
+    {"config_center_audit_backlog_records", gauge, "records", "", always,
+     "Audit records on the disk of this node that the cluster does not have yet; at 200,000 users get no secrets"},
+    {"config_center_audit_blocked", gauge, "bool", "at", always,
+     "1 if audit records cannot be written: to the disk of this node, to the cluster for a minute, or to audit_file"},
     {"config_center_commit_duration_seconds", histogram, "seconds", "", always,
      "From proposing a command to its commit"},
     {"config_center_log_write_duration_seconds", histogram, "seconds", "", always,
@@ -189,6 +193,7 @@ constexpr auto kLabels = std::to_array<LabelInfo>({
     {"peer", "the other nodes of the cluster", 0},
     {"leader", "the nodes of the cluster, one at a time", 1},
     {"use", "clients, nodes", 2},
+    {"at", "disk, cluster, audit_file", 3},
     {"address", "the virtual address", 1},
     {"le", "the upper bounds of a histogram's buckets", 16},
 });

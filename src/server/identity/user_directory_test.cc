@@ -5,6 +5,7 @@
 #include <gtest/gtest.h>
 
 #include "base/crypto/crypto.h"
+#include "base/crypto/signature.h"
 #include "model/workload_rule.h"
 #include "server/identity/token.h"
 
@@ -20,7 +21,7 @@ class DirectoryTest : public testing::Test {
  protected:
   UserDirectory directory(bool anonymous_may_read = false) const {
     return {content,
-            {.jwt_secret = std::string(kDirectorySecret),
+            {.token_keys = {public_key_of_secret(kDirectorySecret)},
              .anonymous_may_read = anonymous_may_read,
              .shared_application = "common"}};
   }
@@ -55,7 +56,7 @@ class DirectoryTest : public testing::Test {
                                  .keys = {},
                                  .revoked_tokens = {},
                                  .departments = std::make_shared<const Departments>(Departments{{"shop", "sales"}})};
-  const NewAccessKey key = make_access_key(kDirectorySecret);
+  const NewAccessKey key = make_access_key();
 };
 
 TEST_F(DirectoryTest, ResolvesATokenToItsUserWithCurrentGrants) {
@@ -158,7 +159,7 @@ TEST_F(DirectoryTest, RejectsUnknownAccessKeys) {
   expect_refused("Bearer ck_");
   expect_refused("Bearer " + key.id);
   expect_refused("Bearer " + key.text + "0");
-  expect_refused("Bearer " + make_access_key(kDirectorySecret).text);
+  expect_refused("Bearer " + make_access_key().text);
 }
 
 TEST_F(DirectoryTest, AllowsAnonymousReadsOnlyIfConfigured) {

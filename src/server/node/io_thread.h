@@ -25,6 +25,7 @@
 #include "server/node/control_socket.h"
 #include "server/node/settings/settings.h"
 #include "server/node/state_machine.h"
+#include "server/node/wake_up_policy.h"
 #include "server/notifications/options.h"
 #include "server/service/cluster/backup_list.h"
 #include "server/service/cluster/recent_metrics.h"
@@ -58,6 +59,8 @@ struct Shared {
   service::BackupList& backups;
   api::sso::SingleSignOn* sso = nullptr;  // null without single sign-on
   const notifications::Options& notifications;
+  std::function<bool()> has_retired_keys{};
+  WakeUpPolicy::Shared& preempts_until;
 };
 
 class IoThread {
@@ -67,8 +70,8 @@ class IoThread {
 
   // Opens the listening sockets of the API and of the protocols with a separate port. Port 0 takes a free one. Call
   // it before run().
-  Result<std::uint16_t> listen(std::uint16_t port, IoThread& background);
-  // Instead of listen(): makes this the background thread of so many others.
+  Result<std::uint16_t> listen(std::uint16_t port, IoThread& background, IoThread& for_reads);
+  // Instead of listen(): makes this a background thread of so many others.
   Result<> serve_in_background(unsigned threads);
   // Opens the listening socket for the gRPC clients of Nacos. Port 0 takes a free one. Call it before run().
   Result<std::uint16_t> listen_nacos(std::uint16_t port, std::string_view port_setting);
@@ -82,6 +85,8 @@ class IoThread {
 
   // Thread-safe. Publishes a scheduled change request; `then` is called on this thread, unless it stops.
   void publish(state::DueChangeRequest due, std::function<void(Result<>)> then);
+  // Thread-safe. A consensus::Log::ForwardHandler; do not call it after stop().
+  void answer_forwarded(const NodeId& observer, std::string request, consensus::Log::Answer answer);
   // Thread-safe. Runs service::check_gray_step(); `then` as above.
   void check_gray_step(std::string key, std::string name, std::function<void(Result<Revision>)> then);
 
@@ -126,6 +131,7 @@ class IoThread {
                                                           bool listens);
   void add_probe_of_metrics_port(const std::string& path);
   std::vector<http::Server*> api_servers() const;
+  Task<> handle_forwarded(std::string observer, std::string request, consensus::Log::Answer answer);
   Task<> accept_when_caught_up();
   Task<> send_nacos_clients_away(std::chrono::milliseconds after);
   void handle_message(const Message& message, Mono committed);
@@ -139,6 +145,7 @@ class IoThread {
   http::Router router_, waiting_router_, metrics_router_;
   bool serving_ = false;
   monitor::RequestCounts requests_;
+  WakeUpPolicy wake_up_{shared_.preempts_until};
   monitor::Histogram watch_latency_;  // from a commit until the last watcher that it woke was answered
   std::unique_ptr<http::Server> server_, metrics_server_;
   std::list<OwnPort> own_ports_;

@@ -24,6 +24,7 @@
 #include "server/archive/archive.h"
 #include "server/identity/password_checker.h"
 #include "server/node/admission.h"
+#include "server/node/audit_file.h"
 #include "server/node/backup/backup_list.h"
 #include "server/node/backup/postgres_history_backup.h"
 #include "server/node/backup/restore.h"
@@ -44,11 +45,13 @@
 #include "server/node/monitoring/alert_sender.h"
 #include "server/node/monitoring/metrics.h"
 #include "server/node/monitoring/metrics_sampler.h"
+#include "server/node/own_keys.h"
 #include "server/node/settings/initial_mappings.h"
 #include "server/node/settings/peers.h"
 #include "server/node/shared_limits.h"
 #include "server/node/state_machine.h"
 #include "server/node/waiting_for_cluster.h"
+#include "server/node/wake_up_policy.h"
 #include "server/service/access/login_queue.h"
 #include "server/service/cluster/audit_writer.h"
 #include "server/service/cluster/status.h"
@@ -64,7 +67,7 @@ std::uint32_t known_version() {
   return std::getenv("CC_TEST_NEXT_RELEASE") != nullptr ? state::kTestVersion : state::kNewestVersion;
 }
 
-// Expensive requests can occupy only a quarter of the cores.
+// Expensive requests can occupy only a quarter of the cores, and large reads of applications another quarter.
 constexpr unsigned kThreadsForOneBackground = 4;
 
 constexpr std::size_t kKnownLogins = 10'000;  // logins from before the start that are remembered
@@ -124,12 +127,14 @@ struct Node::Impl {
     local_socket.reset();
     maintenance_thread = std::jthread();  // stops it and waits for it: it uses the log
     admission_thread = std::jthread();
+    keys_thread = std::jthread();
     jobs.stop();
     workers.join();
     metrics_worker.join();
     // The log sends commits to the I/O threads and answers on them, so they are destroyed last.
     audit.reset();
     log.reset();
+    audit_file.reset();
     shared_limits.reset();
     threads.clear();
   }
@@ -169,17 +174,20 @@ struct Node::Impl {
   std::unique_ptr<StateMachine> machine;
   std::unique_ptr<consensus::Log> log;
   std::unique_ptr<service::RaftGroup> group;  // of `log`
+  std::optional<OwnKeys> own_keys;
   std::unique_ptr<state::Queries> queries;
   std::unique_ptr<state::Queries> committed_queries;  // they do not wait for the log thread
   std::optional<redis::Servers> redis;                // nothing without Redis
   std::unique_ptr<redis::EdgeCopy> edge;              // null without Redis
   std::unique_ptr<service::AuditWriter> audit;
+  std::unique_ptr<AuditFile> audit_file;      // null without log.audit_file
   std::unique_ptr<archive::Archive> archive;  // null without an archive
   std::unique_ptr<ScheduledBackups> backups;  // null if scheduled backups are disabled
   std::unique_ptr<notifications::RetryingSender> notifications;
   identity::Lockout lockout;
   service::RateLimiters rates;
   service::Instances instances;
+  WakeUpPolicy::Shared preempts_until{};
   service::RecentMetrics recent_metrics;
   std::optional<StoredBackupList> backup_list;
   std::unique_ptr<api::sso::SingleSignOn> sso;  // null without single sign-on
@@ -203,6 +211,7 @@ struct Node::Impl {
   bool stopped = false;
   std::jthread maintenance_thread;              // ends before the objects that it uses
   std::jthread admission_thread;                // likewise
+  std::jthread keys_thread;                     // likewise
   std::unique_ptr<ControlSocket> local_socket;  // likewise; null if it could not be created
 };
 
@@ -229,12 +238,13 @@ Result<> Node::Impl::open(const std::stop_token& stop, bool fetch_state) {
                                  .peers = std::move(peers),
                                  .join = settings.raft.join,
                                  .join_as = join_as(settings),
+                                 .observer_only = settings.security.jwt_secret.empty(),
                                  .restore = !settings.backup.restore_from.empty(),
                                  .fetch_state = fetch_state,
                                  .listen = settings.raft.listen,
                                  .secret = settings.raft.secret,
                                  .previous_secret = settings.raft.previous_secret,
-                                 .settings_id = to_hex(sealing::id_of(settings.security.encryption_key)),
+                                 .settings_id = sealing::public_key_of(settings.security.encryption_key),
                                  .tls_certificate_file = settings.raft.tls_certificate_file,
                                  .tls_key_file = settings.raft.tls_key_file,
                                  .tls_ca_file = settings.raft.tls_ca_file,
@@ -266,10 +276,12 @@ Result<> Node::Impl::open(const std::stop_token& stop, bool fetch_state) {
                                  .outvoted = [this](auto index) { outvoted(index); },
                                  .may_restore = events.may_restore}));
   group = service::group_of(*log);
+  own_keys.emplace(folder.path(), *machine, *log, clock);
   queries = std::make_unique<state::Queries>(state_file, service::Workers::kQueries + service::Workers::kScans,
                                              [this](auto timeout) { return flush_for_query(*log, timeout); });
   committed_queries = std::make_unique<state::Queries>(state_file, 1);
-  audit = std::make_unique<service::AuditWriter>(*log, clock);
+  audit = std::make_unique<service::AuditWriter>(folder.path() / "audit", *log, clock);
+  if (!settings.log.audit_file.empty()) audit_file = std::make_unique<AuditFile>(settings, committed);
   if (recovered) {
     audit->record({.time = clock.wall(),
                    .actor = "system",
@@ -305,35 +317,42 @@ Result<> Node::Impl::listen() {
   metrics_usage.max_connections = 32;  // scrapes are rare, and their connections are counted separately
   backup_list.emplace(settings, backups.get(), clock.own());
   sso = make_sso(settings, clock);
-  shared.emplace(
-      Shared{.settings = settings,
-             .clock = clock,
-             .log = *log,
-             .queries = *queries,
-             .workers = workers,
-             .answer_cache = answer_cache,
-             .lockout = lockout,
-             .passwords = passwords,
-             .logins = login_queue,
-             .audit = *audit,
-             .archive = archive.get(),
-             .usage = usage,
-             .tls = std::move(tls),
-             .waits_for = [this] { return node::waits_for(log->status(), settings.raft.join && !join_as(settings)); },
-             .edge = edge.get(),
-             .rates = rates,
-             .instances = instances,
-             .recent_metrics = recent_metrics,
-             .backups = *backup_list,
-             .sso = sso.get(),
-             .notifications = notifications->options()});
+  shared.emplace(Shared{.settings = settings,
+                        .clock = clock,
+                        .log = *log,
+                        .queries = *queries,
+                        .workers = workers,
+                        .answer_cache = answer_cache,
+                        .lockout = lockout,
+                        .passwords = passwords,
+                        .logins = login_queue,
+                        .audit = *audit,
+                        .archive = archive.get(),
+                        .usage = usage,
+                        .tls = std::move(tls),
+                        .waits_for =
+                            [this] {
+                              return node::waits_for(
+                                  log->status(),
+                                  settings.raft.join && (!join_as(settings) || settings.raft.peers.empty()));
+                            },
+                        .edge = edge.get(),
+                        .rates = rates,
+                        .instances = instances,
+                        .recent_metrics = recent_metrics,
+                        .backups = *backup_list,
+                        .sso = sso.get(),
+                        .notifications = notifications->options(),
+                        .has_retired_keys = [this] { return own_keys->has_retired_keys(); },
+                        .preempts_until = preempts_until});
   const unsigned in_background = std::max(settings.server.workers / kThreadsForOneBackground, 1u);
-  for (unsigned i = 0; i < in_background; ++i)
+  for (unsigned i = 0; i < 2 * in_background; ++i)  // the second half is for the reads of applications
     TRYV(threads.emplace_back(std::make_unique<IoThread>(*shared))
              ->serve_in_background(settings.server.workers / in_background));
   for (unsigned i = 0; i < settings.server.workers; ++i) {
     auto& thread = threads.emplace_back(std::make_unique<IoThread>(*shared));
-    TRY(port, thread->listen(i == 0 ? settings.server.port : port, *threads[i % in_background]));
+    TRY(port, thread->listen(i == 0 ? settings.server.port : port, *threads[i % in_background],
+                             *threads[in_background + i % in_background]));
   }
   if (settings.protocols.nacos) TRYV(listen_nacos());
   if (settings.monitoring.enabled) {
@@ -377,8 +396,12 @@ Result<> Node::Impl::start_serving() {
     live.set_value(std::move(settled));
   });
   TRYV(live.get_future().get());
+  TRYV(own_keys->check_voter());
   instances.start(clock.wall(), has_served_before);
-  log->answer_calls([this](std::string_view question) { return service::answer_question(survey_sources(), question); });
+  log->answer_calls([this](const NodeId& asker, std::string_view question) {
+    return service::answer_question(survey_sources(), question,
+                                    service::environments_served_by(asker, group->status(), machine->keyring().get()));
+  });
   TRY(const auto logins, queries->recent_logins(kKnownLogins));
   for (const state::LoginAddress& login : std::views::reverse(logins))
     lockout.mark_known(login.user, login.address);
@@ -389,6 +412,9 @@ Result<> Node::Impl::start_serving() {
   threads.front()->run_task("metrics", sample_metrics(metrics(), recent_metrics, clock));
   for (const auto& thread : threads)
     thread->run();
+  log->handle_forwarded([this](const NodeId& from, std::string request, consensus::Log::Answer answer) {
+    threads.front()->answer_forwarded(from, std::move(request), std::move(answer));  // a background thread
+  });
   return {};
 }
 
@@ -407,7 +433,8 @@ MetricsSources Node::Impl::metrics() {
           .edge = edge.get(),
           .backups = backups.get(),
           .maintenance = maintenance ? &*maintenance : nullptr,
-          .notifications = notifications.get()};
+          .notifications = notifications.get(),
+          .audit_file = audit_file.get()};
 }
 
 Result<> Node::Impl::begin_alerting() {
@@ -472,7 +499,8 @@ void Node::Impl::make_cluster(const std::stop_token& stop) {
                                    .given_password = settings.admin_password,
                                    .cluster_id = [this] { return cluster_id(); },
                                    .encryption_keys = encryption_keys(settings),
-                                   .mappings = initial_mappings(settings)};
+                                   .mappings = initial_mappings(settings),
+                                   .token_keys = token_keys(settings)};
   while (!stop.stop_requested() && cluster_id().empty()) {
     const auto made = create_cluster(first, stop);
     if (made || stop.stop_requested()) return;
@@ -488,6 +516,7 @@ void Node::Impl::make_cluster(const std::stop_token& stop) {
 void Node::Impl::stop() {
   if (std::exchange(stopped, true)) return;
   if (alerting) alerting->stop_evaluating();
+  if (log) log->handle_forwarded(nullptr);
   if (!threads.empty() && shared) {
     std::latch all(static_cast<std::ptrdiff_t>(threads.size()));
     const Mono deadline = clock.now() + settings.server.stop_timeout;
@@ -525,7 +554,11 @@ Result<std::unique_ptr<Node>> Node::start(Settings settings, DataFolder folder, 
                                .backups = impl->backups.get(),
                                .notifications = *impl->notifications,
                                .edge = impl->edge.get(),
-                               .survey = impl->survey_sources()});
+                               .survey = impl->survey_sources(),
+                               .keyring = [node = impl.get()] { return node->machine->keyring(); }});
+  impl->keys_thread = std::jthread([node = impl.get()](const std::stop_token& stop) {
+    if (const auto ran = node->own_keys->run(stop); !ran) node->events.failed(ran.error());
+  });
   if (impl->maintenance) {
     impl->maintenance_thread = std::jthread([maintenance = &*impl->maintenance](const std::stop_token& stop) {
       set_background_priority();
@@ -539,7 +572,7 @@ Result<std::unique_ptr<Node>> Node::start(Settings settings, DataFolder folder, 
     });
   }
   if (auto socket = ControlSocket::open(
-          impl->folder.path(), *impl->log, impl->clock,
+          impl->folder.path(), *impl->log, *impl->machine, impl->clock,
           [thread = impl->threads.back().get()](HealthQuestion question) { return thread->check_health(question); })) {
     impl->local_socket = *std::move(socket);
   } else {

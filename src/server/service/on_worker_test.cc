@@ -1,5 +1,7 @@
 #include "server/service/on_worker.h"
 
+#include <sys/resource.h>
+
 #include <latch>
 
 #include <gmock/gmock.h>
@@ -80,6 +82,55 @@ TEST_F(OnWorker, DoesNotStartAJobAfterItsDeadline) {
   EXPECT_THAT(refused.error().message, HasSubstr("nothing was done"));
   EXPECT_TRUE(in_time->value());
   EXPECT_EQ(begun, 1);
+}
+
+TEST_F(OnWorker, EndsAWaitingRequestAtItsDeadline) {
+  occupy_searches();
+  Call hurried = call, in_pool = node.nobody();
+  hurried.deadline = in_pool.deadline = node.clock().now() + 1ms;
+  in_pool.address = "192.0.2.99";
+  EXPECT_EQ(start(Work::scan, hurried)->value().error().code, Code::timeout);
+  EXPECT_EQ(start(Work::scan, in_pool)->value().error().code, Code::timeout);
+  release();
+  EXPECT_EQ(start(Work::scan, call)->value().value(), 1) << "they were never started";
+}
+
+TEST_F(OnWorker, GivesAllKeysOfAnOwnerOneShare) {
+  std::vector<Call> by_keys(2, call);
+  for (Call& each : by_keys) {
+    each.caller =
+        std::make_shared<const identity::Caller>(identity::Caller{.kind = identity::Caller::Kind::access_key,
+                                                                  .name = "key:" + std::to_string(occupants.size()),
+                                                                  .key_owner = identity::Owner::of_user("ann")});
+    occupants.push_back(node.start(on_worker(node.context(), each, Work::parse, [this](const Deadline&) -> Result<int> {
+      held.wait();
+      return 0;
+    })));
+  }
+  EXPECT_TRUE(start(Work::parse, call)->value());
+  release();
+}
+
+TEST_F(OnWorker, ReadsForApplicationsWhileSeveralOwnersAreBusy) {
+  std::vector<Call> owners(4, call);
+  for (Call& each : owners) {
+    each.caller = std::make_shared<const identity::Caller>(
+        identity::Caller{.kind = identity::Caller::Kind::access_key,
+                         .name = "key:1",
+                         .key_owner = identity::Owner::of_user(std::to_string(occupants.size()))});
+    occupants.push_back(node.start(on_worker(node.context(), each, Work::read, [this](const Deadline&) -> Result<int> {
+      held.wait();
+      return 0;
+    })));
+  }
+  EXPECT_TRUE(start(Work::read, call)->value());
+  release();
+}
+
+TEST_F(OnWorker, RunsTheJobsOfOneRequestAtTheUsualPriority) {
+  const auto priority = [](const Deadline&) -> Result<int> { return ::getpriority(PRIO_PROCESS, 0); };
+  for (int i = 0; i < 500; ++i)
+    ASSERT_EQ(node.start(on_worker(node.context(), call, Work::parse, priority))->value().value(), *priority({}));
 }
 
 TEST_F(OnWorker, DoesNotStartTheJobOfADisconnectedClient) {

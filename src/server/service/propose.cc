@@ -1,19 +1,23 @@
 #include "server/service/propose.h"
 
+#include <algorithm>
 #include <utility>
 
 #include <fmt/format.h>
 
 #include "base/crypto/crypto.h"
 #include "model/errors.h"
+#include "model/gray.h"
 #include "model/noun.h"
 #include "server/service/await_log.h"
 #include "server/service/change_requests/emergency.h"
+#include "server/service/cluster/audit_writer.h"
 #include "server/service/cluster/read_consistency.h"
 #include "server/service/configs/pipeline_check.h"
 #include "server/service/errors.h"
 #include "server/service/gray/rollouts.h"
 #include "server/service/on_worker.h"
+#include "server/service/secrets/open_secrets.h"
 #include "store/proto/command.pb.h"
 #include "store/state/errors.h"
 #include "store/state/refusal.h"
@@ -39,6 +43,41 @@ Result<log::Outcome> outcome_of(Result<std::string> answer, std::string_view ide
   }
   if (outcome.code() != 0) return fail(state::refusal_of(outcome));
   return outcome;
+}
+
+// Its caller is not slowed by the budget of audit records: a stolen access key can use up that of its creator.
+// Each of these needs an earlier change that was counted, or an administrator of all users.
+bool ends_access(const Call& call, const log::Command& command) {
+  const bool resets_password = command.has_set_password() && command.set_password().name() != call.caller->name;
+  return command.has_revoke_access_key() || command.has_delete_user() || command.put_user().disabled() ||
+         command.change_grant().revoke() || resets_password;
+}
+
+// The budget of audit records that pays for the command. Logouts and changes of one's password have their own. A thief
+// of a token cannot use it up: his first logout ends the token.
+std::string budget_of_command(const Call& call, const log::Command& command) {
+  if (command.has_revoke_token() || command.has_set_password()) return call.owner().text() + " (sessions)";
+  return audit_budget_of(call, !command.emergency().empty());
+}
+
+// The state compares a new content with the gray releases of its config, and the answer or the notifications tell
+// whether they were equal.
+void open_gray_releases(const Context& context, const Call& call, const log::Command& command) {
+  if (call.caller->kind != identity::Caller::Kind::user) return;
+  const auto open = [&](const log::Key& key) {
+    const std::string config =
+        fmt::format("{}/{}/{}/{}", key.environment(), key.application(), key.cluster(), key.name());
+    const view::PackedRelease* const published = context.view.look_up(config);
+    if (published == nullptr || published->gray() == nullptr) return;
+    const auto is_hidden = [&](const ReleasePtr& gray) { return gray->secret && !call.caller->is(gray->author); };
+    if (std::ranges::any_of(published->gray()->contents(), is_hidden)) try_open(call, config, 0);
+  };
+  for (const log::PublishConfigs* what : {&command.publish_configs(), &command.publish_change_request().configs()}) {
+    for (const log::PublishConfigs::One& one : what->configs()) {
+      if (!one.remove() && one.rolled_back_from() == 0) open(one.key());
+    }
+  }
+  if (command.put_gray_release().has_content()) open(command.put_gray_release().key());
 }
 
 // The outcome of a dry run that was accepted.
@@ -74,21 +113,32 @@ Task<Result<log::Outcome>> propose(Context& context, const Call& call, log::Comm
   if (now >= call.deadline) {
     co_return fail(errors::ExpiredBeforeProposal{});
   }
+  const std::string owner = call.owner().text();
   if (!call.emergency.empty()) CO_TRYV(put_emergency(context, call, command));
+  const std::string budget = budget_of_command(call, command);
+  if (!call.dry_run && !ends_access(call, command) && call.caller->kind != identity::Caller::Kind::system)
+    CO_TRYV(context.audit.check_budget(budget));
   if (call.pipeline || !call.caller->source.empty()) command.set_source(source_of(call));
   if (needs_pipeline_check(context, call, command)) CO_TRYV(co_await check_pipeline(context, call, command));
   if (call.emergency.empty() && !context.directory->content_rules().with_steps.empty())
     co_await add_rollout_facts(context, call, command);
+  open_gray_releases(context, call, command);
+  for (std::string& config : opened_unpublished(call))
+    command.add_opened(std::move(config));
+  if (call.note != nullptr && call.note->has_value() && !call.dry_run) CO_TRYV(co_await record_note(context, call));
   command.set_request_id(call.request_id);
   // If the client sent no key, a random one is used, because the log proposes a command again when the leader changes.
   // A dry run is not proposed.
   const std::string key = call.idempotency_key.empty() && !call.dry_run ? random_id() : call.idempotency_key;
   command.set_idempotency_key(key);
+  if (call.current) command.set_key_id(call.current->key_id());
   command.set_fingerprint(call.fingerprint);
   command.set_previous_fingerprint(call.previous_fingerprint);
   command.set_actor(call.caller->name);
   if (!call.caller->workload.empty()) command.set_workload(call.caller->workload);
+  if (owner != call.caller->name) command.set_owner(owner);
   command.set_address(call.address);
+  if (!call.through.empty()) command.set_through(call.through);
   command.set_time_ms(context.clock.wall().time_since_epoch().count());
 
   std::string bytes = command.SerializeAsString();
@@ -100,11 +150,13 @@ Task<Result<log::Outcome>> propose(Context& context, const Call& call, log::Comm
     co_return outcome_of_dry_run(context, command, partial);
   }
   command.Clear();
-  co_return outcome_of(co_await await_log(context, call.deadline,
-                                          [&](auto timeout, consensus::Log::Answer answer) {
-                                            context.log.propose(std::move(bytes), timeout, std::move(answer));
-                                          }),
-                       key);
+  auto outcome = outcome_of(co_await await_log(context, call.deadline,
+                                               [&](auto timeout, consensus::Log::Answer answer) {
+                                                 context.log.propose(std::move(bytes), timeout, std::move(answer));
+                                               }),
+                            key);
+  if (outcome && !outcome->repeated_request()) context.audit.charge(budget, outcome->lasting_records());
+  co_return outcome;
 }
 
 Task<bool> ProposalRetry::must_retry(Context& context, const Call& call, const Result<log::Outcome>& outcome) {

@@ -78,6 +78,8 @@ const recorded = {
   "archive.rebuild": "Rebuild archive",
   "encryption.begin": "Start encryption",
   "encryption.rotate": "Change encryption key",
+  "encryption.retire": "Delete old encryption keys",
+  "encryption.share": "Give data keys to observers",
 };
 
 // There are records of these only when they were refused.
@@ -137,6 +139,7 @@ const refused = {
   "audit.read": "Read audit log",
   "audit.record": "Write audit log",
   "audit.overflow": "Too many records",
+  "audit.remove": "Remove old records",
   request: "Repeat request",
 };
 
@@ -216,6 +219,8 @@ export const zh: Names = {
   "archive.rebuild": "重建归档",
   "encryption.begin": "启用加密",
   "encryption.rotate": "更换加密密钥",
+  "encryption.retire": "删除旧的加密密钥",
+  "encryption.share": "向观察者分发数据密钥",
   "config.read": "读取配置",
   "config.list": "列出配置",
   "config.history": "查看发布历史",
@@ -271,6 +276,7 @@ export const zh: Names = {
   "audit.read": "查看审计日志",
   "audit.record": "写入审计日志",
   "audit.overflow": "记录过多",
+  "audit.remove": "删除旧记录",
   request: "重复请求",
 };
 

@@ -1,6 +1,7 @@
 #include "server/api/nacos/subscriptions.h"
 
 #include <algorithm>
+#include <optional>
 #include <utility>
 
 #include <boost/asio/post.hpp>
@@ -14,11 +15,11 @@ namespace cc::api::nacos {
 
 struct Topic {
   Address address;
-  std::string key;        // the key of the config
-  std::string md5;        // the last one sent to clients; "" when the config does not exist
-  Revision seen = 0;      // revision of the view at that time
-  Revision woken = 0;     // revision of the view when it was added to Subscriptions::changed_
-  bool was_gray = false;  // there were gray releases at that time
+  std::string key;                 // the key of the config
+  std::optional<std::string> md5;  // published_md5() when clients were last told
+  Revision seen = 0;               // revision of the view at that time
+  Revision woken = 0;              // revision of the view when it was added to Subscriptions::changed_
+  bool was_gray = false;           // there were gray releases at that time
   view::Waiter waiter;
   boost::intrusive::list<Subscription, boost::intrusive::constant_time_size<false>> subscriptions;
 };
@@ -42,9 +43,11 @@ constexpr auto kSilent = 20s, kGone = 40s;
 constexpr auto kStays = 1h;
 constexpr auto kLeavesWithin = 1s;  // when the node is stopping
 
-std::string published_md5(const view::View& view, std::string_view key) {
+// "" if the config does not exist. Nothing for a secret: a push that is left out would confirm a guess.
+std::optional<std::string> published_md5(const view::View& view, std::string_view key) {
   const ReleasePtr release = view.find(key);
-  return release && !release->deleted ? release->md5 : "";
+  if (!release || release->deleted) return "";
+  return release->secret ? std::nullopt : std::optional(release->md5);
 }
 
 // Whether different clients may get different content.
@@ -68,7 +71,11 @@ constexpr std::string_view kGoElsewhere = R"({"headers":{},"requestId":"0","modu
 // --- Subscriber ---
 
 Subscriber::Subscriber(Subscriptions& all, grpc::Peer& peer, InstanceIdentity who)
-    : all_(all), peer_(peer), who_(std::move(who)), heard_(all.context_.clock.now()) {
+    : all_(all),
+      peer_(peer),
+      who_(std::move(who)),
+      memory_(all.context_.watch_memory),
+      heard_(all.context_.clock.now()) {
   leaves_ = heard_ + (all.is_leaving_ ? Mono::duration(kLeavesWithin) : kStays + spread(this, kStays));
   all_.subscribers_.push_back(*this);
   if (++all_.clients_ == 1) all_.schedule(kOften);
@@ -98,9 +105,9 @@ Result<> Subscriber::listen(const service::SessionPtr& session, const Address& a
   at->second.subscriber = this;
   topic.subscriptions.push_back(at->second);
   const std::size_t bytes = service::WatchMemory::of(topic.key);
-  service::WatchMemory& memory = all_.context_.watch_memory;
-  auto listens = memory.check(subscriptions_.size() * bytes, bytes);
-  memory.used += bytes;
+  const identity::Owner owner = session->owner();
+  auto listens = memory_.check(owner, bytes);
+  memory_.add(owner, bytes);
   if (subscriptions_.size() > service::kMaxInterests)
     listens = fail(Code::exhausted, fmt::format("a client may listen to {} configs", service::kMaxInterests));
   if (!listens) forget(at);
@@ -156,7 +163,7 @@ bool Subscriber::lacks_wait(const Address& address) {
 void Subscriber::forget(std::map<Topic*, Subscription>::iterator at) {
   Topic& topic = *at->first;
   if (at->second.is_due) --due_;
-  all_.context_.watch_memory.used -= service::WatchMemory::of(topic.key);
+  memory_.remove(service::WatchMemory::of(topic.key));
   subscriptions_.erase(at);  // also removes it from the topic's list
   if (!topic.subscriptions.empty()) return;
   std::ranges::replace(all_.changed_, &topic, nullptr);
@@ -217,7 +224,8 @@ void Subscriptions::follow_mappings(const NameMapping& names) {
     std::string text = key ? key->to_string() : "";
     if (text == topic->key) continue;
     for (Subscription& one : topic->subscriptions) {
-      context_.watch_memory.used += service::WatchMemory::of(text) - service::WatchMemory::of(topic->key);
+      one.subscriber->memory_.add(one.subscriber->session_->owner(), service::WatchMemory::of(text));
+      one.subscriber->memory_.remove(service::WatchMemory::of(topic->key));
       one.subscriber->permitted_.reset();
       one.instance_wait.set_pending(false);
       one.instance_wait = {};
@@ -274,10 +282,10 @@ void Subscriptions::push_changes() {
       continue;
     }
     wait(*topic);
-    std::string md5 = published_md5(context_.view, topic->key);
+    std::optional<std::string> md5 = published_md5(context_.view, topic->key);
     const Revision seen = std::exchange(topic->seen, context_.view.revision());
     const bool was_gray = std::exchange(topic->was_gray, is_gray(context_.view, topic->key));
-    if (!topic->was_gray && !was_gray && md5 == topic->md5) {  // the same text was published again
+    if (!topic->was_gray && !was_gray && md5 && md5 == topic->md5) {  // the same text was published again
       for (Subscription& one : topic->subscriptions) {
         if (!one.is_due) one.instance_wait.note_delivery(topic->key);
       }

@@ -80,7 +80,7 @@ Task<Result<>> take_draft(Context& context, const Call& call, WantedConfig& want
   if (draft.secret && !wanted.secret) wanted.secret = true;
   hidden = hides_draft(context, call, wanted.key, draft);
   author = draft.author;
-  CO_TRY(draft, sealing::open_draft(context.keyring.get(), std::move(draft)));
+  CO_TRY(draft, open_draft_for_check(context.keyring.get(), call, std::move(draft), is_secret(context, wanted.key)));
   wanted.content = std::move(draft.content);
   wanted.format = draft.format;
   co_return Result<>{};
@@ -116,6 +116,7 @@ Task<Result<log::ChangeItem>> item_of(Context& context, const Call& call, Wanted
   const Format format = wanted.format ? *wanted.format : format_of(context, key);
   const auto checked = co_await check_and_seal(context, call, content_policy(context, key, secret), name, format,
                                                content, in_clear(wanted.rolled_back_from != 0));
+  end_check(call);
   if (!checked && hidden) {
     co_return fail(checked.error().code, errors::HiddenDraftInvalid{.name = name, .author = author});
   }
@@ -202,7 +203,7 @@ Result<ChangeRequest> find_equal_request(const state::Queries& queries, const se
   const auto is_comparable = [&](const log::ChangeItem& item, const ProposedConfig& old) {
     // The result must not confirm a guess of a secret content.
     const bool is_known = (!old.hidden && !secret.contains(old.key)) || may_reveal(caller, old.key) ||
-                          (old.author == caller.name && item.draft() == 0);
+                          (caller.is(old.author) && item.draft() == 0);
     return is_known && item.remove() == old.remove && item.rolled_back_from() == 0 && old.rolled_back_from == 0 &&
            (item.has_secret() ? std::optional(item.secret()) : std::nullopt) == old.secret &&
            (old.remove || item.format() == to_string(old.format));
@@ -210,14 +211,18 @@ Result<ChangeRequest> find_equal_request(const state::Queries& queries, const se
   const auto is_equal = [&](const log::ChangeItem& item, const ProposedConfig& old) {
     if (!is_comparable(item, old)) return false;
     const std::string name = old.key.to_string();
-    return old.remove || open_text(keyring, name, old.content) == open_text(keyring, name, item.content());
+    const StoredText stored{.config = name,
+                            .content = old.content,
+                            .is_secret = old.hidden || secret.contains(old.key),
+                            .author = old.author};
+    return old.remove || open_text(keyring, call, stored) == decrypt_unguarded(keyring, name, item.content());
   };
   const state::Visible editable = visible_to(call, Permission::edit_draft);
   const ChangeRequestFilter filter{
       .environment = what.items(0).key().environment(), .application = {}, .author = {}, .status = {}};
   TRY(const auto open, queries.change_requests(filter, {.limit = PageRequest::kMaxItems, .cursor = {}}, editable));
   for (const ChangeRequest& each : open.items) {
-    const bool is_of_pipeline = caller.kind == identity::Caller::Kind::access_key && each.author == caller.name;
+    const bool is_of_pipeline = caller.kind == identity::Caller::Kind::access_key && caller.is(each.author);
     if ((each.status != "sent_back" && !is_of_pipeline) || !all_pairs(what, each, is_comparable)) continue;
     TRY(ChangeRequest request, queries.change_request(each.number, editable));
     if (all_pairs(what, request, is_equal)) return request;
@@ -232,10 +237,24 @@ void keep_equal_contents(const sealing::Keyring* keyring, const ChangeRequest& t
     const auto old = std::ranges::find(there.configs, key_of_item(item), &ProposedConfig::key);
     if (old == there.configs.end() || old->content.empty() || old->content == item.content()) continue;
     const std::string name = old->key.to_string();
-    if (item.content().empty() || open_text(keyring, name, old->content) != open_text(keyring, name, item.content()))
+    if (item.content().empty() ||
+        decrypt_unguarded(keyring, name, old->content) != decrypt_unguarded(keyring, name, item.content()))
       continue;
     item.set_content(old->content);
     item.set_md5(md5_hex(old->content));
+  }
+}
+
+// The state compares the new contents with those of `there`, and the answer tells whether they were equal.
+void open_replaced_contents(const Context& context, const Call& call, const ChangeRequest& there,
+                            const log::PutChangeRequest& what) {
+  std::set<ConfigKey> replaced;
+  for (const log::ChangeItem& item : what.items()) {
+    if (!item.keep()) replaced.insert(key_of_item(item));
+  }
+  for (const ProposedConfig& old : there.configs) {
+    if (replaced.contains(old.key) && !call.caller->is(old.author) && (old.hidden || is_secret(context, old.key)))
+      try_open(call, old.key.to_string(), 0);
   }
 }
 
@@ -243,7 +262,7 @@ void keep_equal_contents(const sealing::Keyring* keyring, const ChangeRequest& t
 void put_as_update(const Call& call, const ChangeRequest& there, log::PutChangeRequest& what) {
   what.set_number(there.number);
   what.mutable_expected()->set_revision(there.revision);
-  if (there.author == call.caller->name) return;
+  if (call.caller->is(there.author)) return;
   what.clear_title();
   what.clear_description();
 }
@@ -270,7 +289,7 @@ ChangeRequest as_shown(const Context& context, const Call& call, ChangeRequest r
 }
 
 contract::ShownConfig show_config(const Call& call, const sealing::Keyring* keyring, const ProposedConfig& config,
-                                  const ReleasePtr& published, bool masked, bool closed) {
+                                  const ReleasePtr& published, bool secret, bool masked, bool closed) {
   const std::string name = config.key.to_string();
   const bool is_there = published && !published->deleted;
   contract::ShownConfig shown{contract::listed_config(config), is_there ? published->version : 0};
@@ -289,8 +308,11 @@ contract::ShownConfig show_config(const Call& call, const sealing::Keyring* keyr
     shown.diff = "";
     return shown;
   }
-  std::string content = open_text(keyring, name, config.content).value_or("");
-  std::string before = is_there ? masked_for(*call.caller, published)->content : "";
+  std::string content =
+      open_text(keyring, call,
+                {.config = name, .content = config.content, .is_secret = secret, .author = config.author})
+          .value_or("");
+  std::string before = is_there ? open_content(call, *masked_for(*call.caller, published)) : "";
   shown.diff = unified_diff(before, content,
                             is_there ? fmt::format("{} (release {})", name, published->version) : "(nothing published)",
                             config.remove ? "(deleted)" : name);
@@ -331,7 +353,7 @@ Result<std::pair<ReleasePtr, ReleasePtr>> releases_around(const HistorySource& s
 // The other arguments are those of put_published_changes(). Blocks.
 void put_withdrawn_changes(const Call& call, const HistorySource& source, const sealing::Keyring* keyring,
                            const ChangeRequest& request, const std::vector<bool>& secret, std::uint64_t room,
-                           contract::ChangeRequestWithContent& shown, std::set<std::string>& revealed) {
+                           contract::ChangeRequestWithContent& shown) {
   for (std::size_t i = 0; i < shown.configs.size(); ++i) {
     const ProposedConfig& proposed = request.configs[i];
     const std::string name = proposed.key.to_string();
@@ -344,27 +366,24 @@ void put_withdrawn_changes(const Call& call, const HistorySource& source, const 
       base = std::move(found->value);
     }
     contract::ShownConfig& config = shown.configs[i];
-    if (secret[i] || base->secret) {
-      config.masked = !may_reveal(*call.caller, proposed.key);
-      if (config.masked) continue;
-      revealed.insert(name);
-    }
-    std::string content = open_text(keyring, name, proposed.content).value_or("");
+    const StoredText stored{.config = name, .content = proposed.content, .is_secret = secret[i] || base->secret};
+    config.masked = stored.is_secret && !may_reveal(*call.caller, proposed.key);
+    if (config.masked) continue;
+    std::string content = open_text(keyring, call, stored).value_or("");
     room -= std::min<std::uint64_t>(room, base->content.size() + content.size());
     config.diff =
-        unified_diff(base->content, content,
+        unified_diff(open_content(call, *base), content,
                      base->version != 0 ? fmt::format("{} (release {})", name, base->version) : "(nothing published)",
                      proposed.remove ? "(deleted)" : name);
     config.content = std::move(content);
-    config.published_content = base->content;
+    config.published_content = open_content(call, *base);
   }
 }
 
 // Adds the differences and the summary of a published change request, as far as the history has them, and up to `room`
-// bytes of contents. Adds the configs whose differences need `reveal` to `revealed`. Blocks.
+// bytes of contents. Blocks.
 void put_published_changes(const Call& call, const HistorySource& source, const std::vector<bool>& secret,
-                           std::uint64_t room, contract::ChangeRequestWithContent& shown,
-                           std::set<std::string>& revealed) {
+                           std::uint64_t room, contract::ChangeRequestWithContent& shown) {
   KeySummarizer summarizer;
   for (std::size_t i = 0; i < shown.configs.size(); ++i) {
     contract::ShownConfig& config = shown.configs[i];
@@ -387,12 +406,11 @@ void put_published_changes(const Call& call, const HistorySource& source, const 
       summarizer.add_other();
       config.masked = !reveals;
       if (config.masked) continue;
-      revealed.insert(name);
     } else {
-      summarizer.add(before->format, before->content, after->format, after->content);
+      summarizer.add(before->format, public_content(*before), after->format, public_content(*after));
     }
     config.diff = unified_diff(
-        before->content, after->content,
+        open_content(call, *before), open_content(call, *after),
         config.base_version == 0 ? "(nothing published)" : fmt::format("{} (release {})", name, config.base_version),
         config.remove ? "(deleted)" : fmt::format("{} (release {})", name, config.version));
   }
@@ -449,6 +467,7 @@ Task<Result<ChangeRequestDone>> put_change_request(Context& context, const Call&
                                          }));
       if (there.number != 0) put_as_update(call, there, what);
     }
+    open_replaced_contents(context, call, there, what);
     if (was_rotated && there.number != 0) {
       CO_TRYV(
           co_await on_worker(context, call, Work::parse, [&, keyring = context.keyring](const Deadline&) -> Result<> {
@@ -472,9 +491,14 @@ Task<Result<ChangeRequestDone>> review_change_request(Context& context, const Ca
   CO_TRY(const ChangeRequest request, co_await find_request(context, call, number, has_comment));
   const auto action = find_review_action(review.verdict);
   if (!action) co_return fail(errors::UnknownReviewVerdict{.verdict = review.verdict});
-  const bool own = request.author == call.caller->name;
+  const bool own = call.caller->is(request.author);
   if (review.verdict == "approve" || review.verdict == "send_back" || (review.verdict == "withdraw" && !own)) {
     CO_TRYV(authorize_all(context, call, Permission::publish, *action, request));
+  } else {
+    // The actor of a workload must be a key that sees the request. Each role that reads drafts may also edit them.
+    for (const ProposedConfig& config : request.configs)
+      identity::narrow_to_keys_that_allow(call.caller, Permission::edit_draft, config.key.environment,
+                                          config.key.application);
   }
   CO_TRYV(check_text(context.limits, review.text, "comment"));
   if (trim(review.text).empty() && (review.verdict == "comment" || review.verdict == "send_back"))
@@ -528,15 +552,12 @@ Task<Result<contract::ChangeRequestWithContent>> read_change_request_with_conten
   CO_TRY(ChangeRequest request, co_await find_request(context, call, number, visible_to(call, Permission::read_draft)));
   std::vector<ReleasePtr> published;
   std::vector<bool> masked, secret;
-  std::set<std::string> revealed;
   for (const ProposedConfig& config : request.configs) {
     published.push_back(with_sealed_values(context.view.find(config.key.to_string())));
     masked.push_back(hides(context, call, config));
     secret.push_back(is_secret_now(context, config));
-    if (!request.is_closed() && !masked.back() && secret.back() && config.author != call.caller->name)
-      revealed.insert(config.key.to_string());
   }
-  mask_comments(context, call, request, revealed);
+  mask_comments(context, call, request);
   contract::ChangeRequestWithContent shown;
   std::uint32_t needed = 0;
   CO_TRYV(co_await query_state(
@@ -544,28 +565,26 @@ Task<Result<contract::ChangeRequestWithContent>> read_change_request_with_conten
         TRY(const auto environments, queries.environments());
         needed = needed_in(environments, request.environment);
         for (std::size_t i = 0; i < request.configs.size(); ++i) {
-          shown.configs.push_back(
-              show_config(call, keyring.get(), request.configs[i], published[i], masked[i], request.is_closed()));
+          shown.configs.push_back(show_config(call, keyring.get(), request.configs[i], published[i], secret[i],
+                                              masked[i], request.is_closed()));
         }
         if (!request.is_closed()) shown.summary = summary_of_open(shown.configs, secret);
         TRY(shown.possible_approvers, queries.possible_approvers(number, kMaxPossibleApprovers));
-        open_comments(keyring.get(), request.events);
+        open_comments(keyring.get(), call, request.events);
         return {};
       }));
   if (request.is_closed()) {
     const auto put_changes = [&, keyring = context.keyring,
                               room = context.limits.transfer](const HistorySource& source) -> Result<> {
       if (request.status == "published") {
-        put_published_changes(call, source, secret, room, shown, revealed);
+        put_published_changes(call, source, secret, room, shown);
       } else {
-        put_withdrawn_changes(call, source, keyring.get(), request, secret, room, shown, revealed);
+        put_withdrawn_changes(call, source, keyring.get(), request, secret, room, shown);
       }
       return {};
     };
     CO_TRYV(co_await query_history(context, call, Work::parse, put_changes));
   }
-  for (const std::string& key : revealed)
-    record_reveal(context, call, key);
   shown.events = std::exchange(request.events, {});
   shown.request = as_shown(context, call, std::move(request), needed);
   co_return shown;

@@ -201,22 +201,24 @@ void follow_promotion(const Context& context, const std::string& key, Revision c
 }
 
 // A reason can quote the content. If that is not known, it may be any.
-bool may_see_reason(const Context& context, const identity::Caller& caller, const std::string& key,
-                    const HeldContent& refused) {
+bool may_see_reason(const Context& context, const Call& call, const std::string& key, const HeldContent& refused) {
+  const identity::Caller& caller = *call.caller;
   if (caller.kind == identity::Caller::Kind::anonymous && (refused.id == 0 || refused.is_secret)) return false;
   const ConfigKey config = ConfigKey::of(parts_of(key));
   if ((refused.id == 0 || !refused.gray.empty()) &&
       !caller.may(Permission::read_draft, config.environment, config.application))
     return false;
-  return (refused.id != 0 && !refused.is_secret && !is_secret(context, config)) || may_reveal(caller, config);
+  if (refused.is_secret || is_secret(context, config)) return try_open(call, key, refused.version);
+  return refused.id != 0 || may_reveal(caller, config);
 }
 
-void prepare_for_caller(const Context& context, const identity::Caller& caller, MergedInstance& instance) {
+void prepare_for_caller(const Context& context, const Call& call, MergedInstance& instance) {
   follow_promotion(context, instance.key, instance.content, instance);
   follow_promotion(context, instance.key, instance.runs.id, instance.runs);
   if (!instance.refusal) return;
   follow_promotion(context, instance.key, instance.refusal->content.id, instance.refusal->content);
-  if (!may_see_reason(context, caller, instance.key, instance.refusal->content)) instance.refusal->reason.clear();
+  if (!instance.refusal->reason.empty() && !may_see_reason(context, call, instance.key, instance.refusal->content))
+    instance.refusal->reason.clear();
 }
 
 struct SurveyedCounts {
@@ -273,7 +275,7 @@ Task<Result<InstanceListing>> list_instances(Context& context, const Call& call,
   };
   CO_TRY(InstanceListing listing, co_await on_worker(context, call, Work::survey, ask_nodes));
   for (MergedInstance& each : listing.items)
-    prepare_for_caller(context, *call.caller, each);
+    prepare_for_caller(context, call, each);
   co_return listing;
 }
 
@@ -361,7 +363,8 @@ std::vector<std::string> survey_changed_configs(const SurveySources& sources) {
   return {keys.begin(), keys.end()};
 }
 
-std::string answer_about_instances(const SurveySources& sources, const peer::InstancesQuestion& question) {
+std::string answer_about_instances(const SurveySources& sources, const peer::InstancesQuestion& question,
+                                   const std::vector<std::string>& served) {
   if (sources.instances == nullptr) return {};
   const std::size_t max = std::min<std::size_t>(question.max_bytes(), consensus::PeerQuestion::kMaxBytes);
   Instances::Scopes scopes;
@@ -374,8 +377,18 @@ std::string answer_about_instances(const SurveySources& sources, const peer::Ins
   out.set_started(age_of_time(sources.instances->started(), now));
   out.set_is_filling(sources.instances->is_filling(now));
   RecordEncoder encoder(out, now, question.is_brief());
+  // The node that asks checks may_see_reason() for its caller, but an observer is not trusted with that.
+  const auto withholds_reason = [&](const InstanceRecord& each) {
+    if (!each.reports || each.reports->reason.empty()) return false;
+    const HeldContentPtr& refused = each.reports->refused;
+    if (refused && refused->id != 0 && !refused->is_secret) return false;
+    return std::ranges::none_of(served, [&](std::string_view environment) {
+      return environment == sealing::kAllEnvironments || environment == parts_of(each.key()).environment;
+    });
+  };
   const auto add = [&](const InstanceRecord& each) {
     encoder.add(each);
+    if (withholds_reason(each)) out.mutable_records(out.records_size() - 1)->mutable_reports()->clear_reason();
     return std::cmp_not_equal(out.records_size(), question.limit()) &&
            encoder.bytes() + 2 * kRoomForPosition < max;  // also room for a further record
   };

@@ -128,14 +128,14 @@ void add_likenesses(const std::vector<ChangedKey>& rows, ValueEffects& effects) 
 }
 
 // `content`: nullopt for a deletion. `is_exact`: values that only resemble each other have different effects.
-Result<ValueEffects> effects_on(const Release& current, Format format, std::optional<std::string_view> content,
-                                bool is_exact, const Deadline& until) {
+Result<ValueEffects> effects_on(const Call& call, const Release& current, Format format,
+                                std::optional<std::string_view> content, bool is_exact, const Deadline& until) {
   ValueEffects effects;
   if (current.deleted == content.has_value())
     effects.insert({content ? EffectKind::comes : EffectKind::is_removed, "/", "", "", ""});
   if (current.deleted) return effects;
-  const auto rows =
-      changed_keys(current.format, current.content, content ? format : current.format, content.value_or(""), until);
+  const auto rows = changed_keys(current.format, open_for_check(call, current), content ? format : current.format,
+                                 content.value_or(""), until);
   if (!rows) return fail(errors::PipelineCheckTimeout{});
   const bool has_notations = format == Format::yaml || format == Format::json;
   for (const ChangedKey& row : *rows) {
@@ -192,7 +192,8 @@ class PipelineCheck {
   // `is_reviewed`: people will see the differences before they are published.
   PipelineCheck(const Call& call, const HistorySource& history, const state::Queries& here,
                 const sealing::Keyring* keyring, bool is_reviewed)
-      : caller_(*call.caller),
+      : call_(call),
+        caller_(*call.caller),
         history_(history),
         here_(here),
         keyring_(keyring),
@@ -207,7 +208,7 @@ class PipelineCheck {
       TRY(content, content_of(file));
       if (!content) return std::nullopt;
     }
-    const bool is_equal = current.deleted ? !content : content == current.content;
+    const bool is_equal = current.deleted ? !content : content == open_for_check(call_, current);
     if (is_equal && !is_hidden(current)) return std::nullopt;
     TRY(const Interventions since, interventions(current));
     if (since.replaced.empty()) return std::nullopt;
@@ -219,7 +220,7 @@ class PipelineCheck {
     const Release& now = known ? *known : current;
     // Without `known`, all contents but the hidden one would resemble the old one, which would confirm a guess, too.
     const bool is_exact = !known;
-    TRY(const ValueEffects wanted, effects_on(now, file.format, content, is_exact, history_.until()));
+    TRY(const ValueEffects wanted, effects_on(call_, now, file.format, content, is_exact, history_.until()));
     bool keeps_newer = since.has_base && !is_reviewed_;
     for (const auto& [old, what, by_hand] : since.replaced) {
       const bool hidden = is_hidden(current) || (old && is_hidden(*old));
@@ -229,8 +230,9 @@ class PipelineCheck {
         return std::optional<Error>(Error(what).with_advice(errors::PipelineCannotCompare{}));
       keeps_newer = keeps_newer && by_hand && !hidden;
       TRY(const ValueEffects back,
-          effects_on(now, old ? old->format : now.format,
-                     old ? std::optional<std::string_view>(old->content) : std::nullopt, is_exact, history_.until()));
+          effects_on(call_, now, old ? old->format : now.format,
+                     old ? std::optional<std::string_view>(open_for_check(call_, *old)) : std::nullopt, is_exact,
+                     history_.until()));
       const auto key = undone_key(wanted, back, keeps_newer);
       if (!key) continue;
       if (hidden || key->empty()) return std::optional<Error>(what);
@@ -248,20 +250,23 @@ class PipelineCheck {
     ReleaseInfo latest{};                   // the newest release that is not the copy of a restore
   };
 
-  bool is_hidden(const Release& release) const { return release.secret && !may_reveal(caller_, release.key); }
+  bool is_hidden(const Release& release) const { return hides(call_, release); }
 
   // nullopt for a draft that is not to be checked: that of a person, a hidden one, or one that the state will refuse.
   Result<std::optional<std::string>> content_of(const PipelineFile& file) const {
     const Release& current = *file.current;
     const auto open = [&](std::string_view stored) {
-      return std::optional(open_text(keyring_, current.key_text, stored).value_or(""));
+      return std::optional(
+          open_text(keyring_, call_, {.config = current.key_text, .content = stored, .is_secret = false}).value_or(""));
     };
     if (!file.from_draft) return open(file.stored);
     const auto draft = here_.draft(current.key);
     if (!draft && draft.error().code == Code::not_found) return std::nullopt;
     if (!draft) return fail(draft.error());
-    const bool hidden = (draft->secret || current.secret) && !may_reveal(caller_, current.key);
-    if (draft->author != caller_.name && (hidden || !is_access_key(draft->author))) return std::nullopt;
+    if (!caller_.is(draft->author)) {
+      if (!is_access_key(draft->author)) return std::nullopt;
+      if ((draft->secret || current.secret) && !try_open(call_, current.key_text, 0)) return std::nullopt;
+    }
     if (file.draft_md5.empty()) return open(file.stored);
     return draft->md5 == file.draft_md5 ? open(draft->content) : std::nullopt;
   }
@@ -269,7 +274,7 @@ class PipelineCheck {
   // The caller knows only the secret contents that it wrote itself. The author of a rollback has written nothing.
   bool is_own(const ReleaseInfo& release) const {
     return !release.rolled_back_from &&
-           (release.draft_author.empty() ? release.author : release.draft_author) == caller_.name;
+           caller_.is(release.draft_author.empty() ? release.author : release.draft_author);
   }
 
   // The release itself, or the one that it has rolled back to; null unless the caller wrote that.
@@ -330,11 +335,11 @@ class PipelineCheck {
     for (auto each = periods.rbegin(); each != periods.rend() && count < kMaxReplacedContents; ++each) {
       if (each->ended <= after || each->ended_how != AuditAction::gray_abandon) continue;
       const bool is_by_hand = !start_of_rollout(each->name) && each->ended_by != "system";
-      if (is_by_hand && each->ended_by == caller_.name) continue;
+      if (is_by_hand && caller_.is(each->ended_by)) continue;
       ++count;
       TRY(ReleasePtr content, history_.gray_content(current.key, each->content));
       if (is_by_hand && content->source.empty()) continue;
-      if (content->change_request != 0 && each->ended_by == caller_.name) continue;  // it has updated its own request
+      if (content->change_request != 0 && caller_.is(each->ended_by)) continue;  // it has updated its own request
       replaced.push_back({std::move(content),
                           errors::PipelineRolloutStopped{
                               .name = each->name, .author = each->ended_by, .time = format_time(each->ended_time)}});
@@ -342,6 +347,7 @@ class PipelineCheck {
     return {};
   }
 
+  const Call& call_;
   const identity::Caller& caller_;
   const HistorySource& history_;
   const state::Queries& here_;
@@ -418,6 +424,7 @@ Task<Result<>> check_pipeline(Context& context, const Call& call, log::Command& 
           stop["name"] = file.current->key_text;
           listed.push_back(std::move(stop));
         }
+        end_check(call);  // undone_by() names no key of a hidden content
         if (count == 0) return {};
         return fail(errors::PipelineUndoesChanges{.count = count, .first = first},
                     boost::json::serialize(boost::json::object{{"count", count}, {"errors", listed}}));

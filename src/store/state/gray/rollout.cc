@@ -51,7 +51,7 @@ bool rolls_out_the_same(const ApplyContext& context, const GrayRelease& running,
   if (release.deleted || running.sha256 != release.sha256 || running.format != release.format) return false;
   // Another change request would stay open.
   if (context.reviewed && context.reviewed->contents != running.reviewed) return false;
-  return !running.secret || may_compare(context, release.key, running.started_by, context.command.actor());
+  return !running.secret || may_compare(context, release.key, running.author, author_of_content(context, release));
 }
 
 void add_rolling_out(log::Outcome& outcome, const Release& release, Revision start) {
@@ -189,7 +189,7 @@ Result<> RolloutGate::plan_start() {
     one.mutable_key()->set_cluster(release.key.cluster);
     one.mutable_key()->set_name(release.key.name);
     one.set_format(std::string(to_string(release.format)));
-    one.set_content(release.content);
+    one.set_content(release.content.unguarded());
     one.set_md5(release.md5);
     one.set_sha256(release.sha256);
     one.set_schemas(context_.cursor.schemas);  // the publish has checked them
