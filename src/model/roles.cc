@@ -101,7 +101,7 @@ std::string Scope::to_string() const {
   };
   add("environment", environment);
   add("application", application);
-  add("department", department);
+  add("team", team);
   return text.empty() ? "everywhere" : text;
 }
 
@@ -122,11 +122,11 @@ bool lacks_permission_for(const AccessKey& key, const std::function<bool(Permiss
 }
 
 std::vector<Scope> scopes_of_key(const std::string& environment, const std::vector<std::string>& applications) {
-  if (applications.empty()) return {Scope{.environment = environment, .application = {}, .department = {}}};
+  if (applications.empty()) return {Scope{.environment = environment, .application = {}, .team = {}}};
   std::vector<Scope> scopes;
   scopes.reserve(applications.size());
   for (const std::string& application : applications)
-    scopes.push_back({.environment = environment, .application = application, .department = {}});
+    scopes.push_back({.environment = environment, .application = application, .team = {}});
   return scopes;
 }
 

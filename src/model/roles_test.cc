@@ -47,7 +47,7 @@ TEST(Scopes, DescribeWhereTheyApply) {
   EXPECT_EQ((Scope{.environment = "prod"}).to_string(), R"(environment "prod")");
   EXPECT_EQ((Scope{.environment = "prod", .application = "shop"}).to_string(),
             R"(environment "prod", application "shop")");
-  EXPECT_EQ((Scope{.department = "支付"}).to_string(), "department \"支付\"");
+  EXPECT_EQ((Scope{.team = "支付"}).to_string(), "team \"支付\"");
 }
 
 }  // namespace

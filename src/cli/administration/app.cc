@@ -31,9 +31,9 @@ Result<> list_applications(Session& session, const AppOptions& options) {
   TRY(const auto items, session.list(contract::kListApplications, {}, options.page));
   const ApplicationNames names(session);
   return session.print_list(
-      items, columns({"NAME", "DEPARTMENT", "OWNER", "DESCRIPTION", "CREATED"}),
+      items, columns({"NAME", "TEAM", "OWNER", "DESCRIPTION", "CREATED"}),
       [&](const Application& each) {
-        return cells(names.marked(each.name), each.department, each.owner, each.description, each.created);
+        return cells(names.marked(each.name), each.team, each.owner, each.description, each.created);
       },
       translated("no applications; the first publish creates one. To add one: config-center app add NAME"));
 }
@@ -62,7 +62,7 @@ Result<> add_application(Session& session, const AppOptions& options) {
 Result<> set_application(Session& session, const AppOptions& options) {
   const contract::ApplicationChange change = application_change(options);
   if (contract::to_json(change).as_object().empty())
-    return wrong_usage(translated("give the changes: --department, --owner, --description or --reader"));
+    return wrong_usage(translated("give the changes: --team, --owner, --description or --reader"));
   TRYV(session.call(contract::kReadApplication, {change.name}));
   return session.change(contract::kPutApplication, change, translated("change the application \"{}\"", change.name),
                         translated("changed the application \"{}\"\n", change.name));
@@ -119,7 +119,7 @@ void add_app(CLI::App& root, Session& session) {
   auto options = std::make_shared<AppOptions>();
   CLI::App* group =
       add_command(root, "app", "Manage applications, their clusters, and mappings")->require_subcommand(1);
-  group->footer(examples({"config-center app list", "config-center app add shop --department sales --owner lilei",
+  group->footer(examples({"config-center app list", "config-center app add shop --team sales --owner lilei",
                           "config-center app cluster add dev shop beijing"}));
   const auto named = [&](const std::string& name, const std::string& meaning) {
     CLI::App* command = add_command(*group, name, meaning);
@@ -137,14 +137,14 @@ void add_app(CLI::App& root, Session& session) {
   on_run(*command, session, [&session, options] { return show_application(session, options->change.name); });
 
   command = named("add", "Add an application");
-  command->add_option("--department", options->change.department, "Department of the application")->type_name("NAME");
+  command->add_option("--team", options->change.team, "Team of the application")->type_name("NAME");
   add_members(*command, *options);
   add_dry_run(*command, session);
-  command->footer(examples({"config-center app add shop --department sales --owner lilei"}));
+  command->footer(examples({"config-center app add shop --team sales --owner lilei"}));
   on_run(*command, session, [&session, options] { return add_application(session, *options); });
 
-  command = named("set", "Change department, owner, description or readers; omitted options stay unchanged");
-  command->add_option("--department", options->change.department, "Department of the application; \"\": none")
+  command = named("set", "Change team, owner, description or readers; omitted options stay unchanged");
+  command->add_option("--team", options->change.team, "Team of the application; \"\": none")
       ->type_name("NAME");
   add_members(*command, *options);
   add_dry_run(*command, session);

@@ -173,7 +173,7 @@ void add_grant_options(CLI::App& command, UserOptions& options) {
       ->type_name("ROLE");
   command.add_option("--environment", options.scope.environment, "Only in this environment")->type_name("ENV");
   command.add_option("--application", options.scope.application, "Only in this application")->type_name("APP");
-  command.add_option("--department", options.scope.department, "Only in applications of this department")
+  command.add_option("--team", options.scope.team, "Only in applications of this team")
       ->type_name("NAME");
 }
 
@@ -269,7 +269,7 @@ void add_user(CLI::App& root, Session& session) {
   command->footer(examples({"config-center user delete lilei --yes"}));
   on_run(*command, session, [&session, options] { return remove_user(session, *options); });
 
-  command = named("grant", "Grant a role: everywhere, or within an environment, an application or a department");
+  command = named("grant", "Grant a role: everywhere, or within an environment, an application or a team");
   add_grant_options(*command, *options);
   add_dry_run(*command, session);
   command->footer(examples({"config-center user grant lilei developer",

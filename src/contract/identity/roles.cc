@@ -27,7 +27,7 @@ Record scope_table(Field::Presence presence) {
   Record table =
       record(Of<T>(), {}, member<&T::environment>("environment", "Only in this environment; empty: in all"),
              member<&T::application>("application", "Only for this application; empty: for all"),
-             member<&T::department>("department", "Only for the applications of this department; empty: for all"));
+             member<&T::team>("team", "Only for the applications of this team; empty: for all"));
   for (Field& field : table.fields)
     field.presence = presence;
   return table;

@@ -16,7 +16,7 @@ Record describe(Of<User> of) {
   return record(of, {}, member<&T::name>("name"), member<&T::display_name>("display_name"), hidden<&T::password_hash>(),
                 member<&T::disabled>("disabled", "A disabled user cannot log in, and the user's tokens are invalid"),
                 member<&T::grants>("grants"), member<&T::created>("created"), hidden<&T::token_epoch>(),
-                hidden<&T::revision>(), hidden<&T::sso_account>());
+                hidden<&T::revision>(), hidden<&T::account>());
 }
 
 Record describe(Of<ShownUser> of) {
@@ -24,7 +24,7 @@ Record describe(Of<ShownUser> of) {
   return record(
       of, {.name = "User", .example = R"({"name": "zhang", "display_name": "Zhang Wei", "disabled": false,
                    "grants": [{"role": "publisher", "environment": "prod", "application": "order-service",
-                   "department": ""}], "created": "2026-01-02T03:04:05.678Z", "failed_logins": 0})"},
+                   "team": ""}], "created": "2026-01-02T03:04:05.678Z", "failed_logins": 0})"},
       base<User>(of),
       member<&T::failed_logins>("failed_logins", "Recent wrong passwords, from all addresses, counted by this node"),
       member<&T::locked_until>("locked_until",
@@ -81,7 +81,7 @@ Record describe(Of<GrantRequest> of) {
   using T = GrantRequest;
   return record(of,
                 {.name = "GrantRequest",
-                 .description = "A role and its scope: everything, an environment, an application or a department, or "
+                 .description = "A role and its scope: everything, an environment, an application or a team, or "
                                 "one of the latter two in an environment",
                  .example = R"({"role": "publisher", "environment": "prod",
                    "application": "order-service"})"},

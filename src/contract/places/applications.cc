@@ -12,10 +12,10 @@ constexpr std::string_view kAboutReaders =
 Record describe(Of<Application> of) {
   using T = Application;
   return record(
-      of, {.name = "Application", .example = R"({"name": "order-service", "department": "sales", "owner": "zhang",
+      of, {.name = "Application", .example = R"({"name": "order-service", "team": "sales", "owner": "zhang",
                    "description": "takes orders", "created": "2026-01-02T03:04:05.678Z"})"},
       member<&T::name>("name"),
-      member<&T::department>("department", "Roles can be granted for all applications of a department"),
+      member<&T::team>("team", "Roles can be granted for all applications of a team"),
       member<&T::owner>("owner"), member<&T::description>("description"), member<&T::created>("created"),
       member<&T::readers>("readers", kAboutReaders).if_set(),
       member<&T::changed>("changed", "Only in lists: the time of the last change of a config that the caller may read"),
@@ -31,9 +31,9 @@ Record describe(Of<ApplicationChange> of) {
   return record(of,
                 {.name = "ApplicationChange",
                  .description = "Absent members stay unchanged",
-                 .example = R"({"department": "sales", "owner": "zhang"})"},
+                 .example = R"({"team": "sales", "owner": "zhang"})"},
                 application_in_path<&T::name>(),
-                member<&T::department>("department", "One line, without control characters"),
+                member<&T::team>("team", "One line, without control characters"),
                 member<&T::owner>("owner", "One line, without control characters"),
                 member<&T::description>("description"), member<&T::readers>("readers", kAboutReaders));
 }

@@ -20,7 +20,7 @@ Record describe(Of<ApplicationName>);
 // Absent members stay as they are.
 struct ApplicationChange {
   std::string name;
-  std::optional<std::string> department{}, owner{}, description{};
+  std::optional<std::string> team{}, owner{}, description{};
   std::optional<std::vector<std::string>> readers{};
 };
 Record describe(Of<ApplicationChange>);

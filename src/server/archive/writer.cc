@@ -17,7 +17,7 @@ constexpr auto kArchivedEnvironments = state::partial_table_of<Environment>(
     "environment", column("name", &Environment::name), column("description", &Environment::description),
     column("revision", &Environment::revision), column("created", &Environment::created));
 constexpr auto kArchivedApplications = state::partial_table_of<Application>(
-    "application", column("name", &Application::name), column("department", &Application::department),
+    "application", column("name", &Application::name), column("team", &Application::team),
     column("owner", &Application::owner), column("description", &Application::description),
     column("revision", &Application::revision), column("created", &Application::created));
 constexpr auto kArchivedClusters = state::partial_table_of<Cluster>(

@@ -40,7 +40,7 @@ state::LaterAccess read_access(const json::object& object) {
                                                        .role = text_of(grant, "role"),
                                                        .environment = text_of(grant, "environment"),
                                                        .application = text_of(grant, "application"),
-                                                       .department = text_of(grant, "department")});
+                                                       .team = text_of(grant, "team")});
   }
   for (const json::value& each : object.at("keys").as_array()) {
     const json::object& key = each.as_object();
@@ -72,7 +72,7 @@ json::object access_json(const state::LaterAccess& access) {
                                   {"role", grant.role},
                                   {"environment", grant.environment},
                                   {"application", grant.application},
-                                  {"department", grant.department}});
+                                  {"team", grant.team}});
   }
   for (const auto& [id, key] : access.keys)
     keys.push_back(json::object{{"id", id}, {"sealed", to_base64(key.sealed)}, {"applications", key.applications}});

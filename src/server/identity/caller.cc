@@ -10,16 +10,10 @@
 namespace cc::identity {
 namespace {
 
-std::string_view department_of(const Caller& caller, std::string_view application) {
-  if (!caller.departments || application.empty()) return {};
-  const auto at = caller.departments->find(std::string(application));
-  return at == caller.departments->end() ? std::string_view() : std::string_view(at->second);
-}
-
-// Whether the application belongs to the department of a grant. Most grants have no department and need no
+// Whether the application belongs to the team of a grant. Most grants have no team and need no
 // lookup.
 bool belongs(const Caller& caller, std::string_view application, std::string_view wanted) {
-  return wanted.empty() || wanted == department_of(caller, application);
+  return wanted.empty() || wanted == caller.team_of(application);
 }
 
 // Whether a grant for `wanted` ("": any) covers `given` ("": the request concerns no specific one).
@@ -136,11 +130,17 @@ bool Caller::is(std::string_view actor) const {
   return name == actor || std::ranges::find(names_of_keys, actor) != names_of_keys.end();
 }
 
+std::string_view Caller::team_of(std::string_view application) const {
+  if (!application_teams || application.empty()) return {};
+  const auto at = application_teams->find(std::string(application));
+  return at == application_teams->end() ? std::string_view() : std::string_view(at->second);
+}
+
 bool Caller::may(Permission permission, std::string_view environment, std::string_view application) const {
   if (kind == Kind::system || (anonymous_may_read && permission == Permission::read)) return true;
   return is_given(*this, permission, [&](const Scope& granted) {
     return holds(granted.environment, environment) && holds(granted.application, application) &&
-           belongs(*this, application, granted.department);
+           belongs(*this, application, granted.team);
   });
 }
 
@@ -148,17 +148,17 @@ bool Caller::may_somewhere(Permission permission, std::string_view environment, 
   if (kind == Kind::system || (anonymous_may_read && permission == Permission::read)) return true;
   return is_given(*this, permission, [&](const Scope& granted) {
     return may_hold(granted.environment, environment) && may_hold(granted.application, application) &&
-           (application.empty() || belongs(*this, application, granted.department));
+           (application.empty() || belongs(*this, application, granted.team));
   });
 }
 
 bool Caller::may_throughout(Permission permission, const Scope& scope) const {
   if (kind == Kind::system) return true;
-  const std::string_view department =
-      scope.department.empty() ? department_of(*this, scope.application) : scope.department;
+  const std::string_view team =
+      scope.team.empty() ? team_of(scope.application) : scope.team;
   return is_given(*this, permission, [&](const Scope& granted) {
     return holds(granted.environment, scope.environment) && holds(granted.application, scope.application) &&
-           holds(granted.department, department);
+           holds(granted.team, team);
   });
 }
 
@@ -170,7 +170,7 @@ ErrorValue Caller::phrase_of(const Scope& scope) const {
 
 Result<> Caller::require(Permission permission, std::string_view environment, std::string_view application) const {
   if (may(permission, environment, application)) return {};
-  const Scope scope{.environment = std::string(environment), .application = std::string(application), .department = {}};
+  const Scope scope{.environment = std::string(environment), .application = std::string(application), .team = {}};
   const bool everywhere = scope == Scope{};
   const ErrorValue action = phrase(permission), where = phrase_of(scope);
   if (kind == Kind::anonymous) {

@@ -33,7 +33,7 @@ bool is_usable_from(const AccessKey& key, std::string_view address, Wall now) {
 void add_shared_application(std::vector<Grant>& grants, const Policy& policy, const std::string& environment) {
   if (policy.shared_application.empty()) return;
   Grant shared{.role = Role::viewer,
-               .scope = {.environment = environment, .application = policy.shared_application, .department = {}}};
+               .scope = {.environment = environment, .application = policy.shared_application, .team = {}}};
   if (std::ranges::find(grants, shared) == grants.end()) grants.push_back(std::move(shared));
 }
 
@@ -72,7 +72,7 @@ UserDirectory::UserDirectory(Content content, Policy policy, const UserDirectory
       keys_by_application_.emplace(std::move(scope.application), i);
   }
   anonymous_ = std::make_shared<const Caller>(Caller{
-      .name = "anonymous", .departments = content_.departments, .anonymous_may_read = policy_.anonymous_may_read});
+      .name = "anonymous", .application_teams = content_.application_teams, .anonymous_may_read = policy_.anonymous_may_read});
 }
 
 Result<CallerPtr> UserDirectory::authenticate(std::string_view authorization, std::string_view address,
@@ -161,7 +161,7 @@ Caller UserDirectory::caller_of(const AccessKey& key) const {
           .grants = std::move(grants),
           .token_id = {},
           .expires = key.expires.value_or(Wall{}),
-          .departments = content_.departments,
+          .application_teams = content_.application_teams,
           .anonymous_may_read = policy_.anonymous_may_read,
           .reveals_what_it_reads = secrets && !key.delegated,
           .shared_application = policy_.shared_application,
@@ -180,7 +180,7 @@ CallerPtr UserDirectory::caller_of_token(const Claims& claims, Wall now, const R
                                                  .name = claims.user,
                                                  .grants = {{.role = Role::operator_, .scope = {}}},
                                                  .expires = claims.expires,
-                                                 .departments = content_.departments});
+                                                 .application_teams = content_.application_teams});
   }
   const User* user = find_user(claims.user);
   // Tokens are compared by epoch, not by time, since clocks differ between nodes. A user who was deleted and created
@@ -203,7 +203,7 @@ Caller UserDirectory::caller_of(const User& user) const {
           .name = user.name,
           .grants = std::move(grants),
           .token_id = {},
-          .departments = content_.departments,
+          .application_teams = content_.application_teams,
           .anonymous_may_read = policy_.anonymous_may_read,
           .shared_application = policy_.shared_application};
 }

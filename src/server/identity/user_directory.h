@@ -14,6 +14,7 @@
 #include "base/clock.h"
 #include "base/result.h"
 #include "model/roles.h"
+#include "model/team.h"
 #include "model/types.h"
 #include "server/identity/caller.h"
 #include "server/identity/token.h"
@@ -59,7 +60,7 @@ class UserDirectory {
     std::vector<User> users;      // ordered by name
     std::vector<AccessKey> keys;  // ordered by id
     RevokedTokens revoked_tokens;
-    std::shared_ptr<const Departments> departments = std::make_shared<const Departments>();
+    std::shared_ptr<const ApplicationTeams> application_teams = std::make_shared<const ApplicationTeams>();
     ContentRules rules{};
   };
   // `before`: the directory that it replaces, whose parsed rules of workloads it shares.
@@ -86,7 +87,7 @@ class UserDirectory {
   std::vector<const AccessKey*> valid_keys(std::string_view environment, std::string_view application, Wall now) const;
   const std::vector<User>& users() const { return content_.users; }     // by name
   const std::vector<AccessKey>& keys() const { return content_.keys; }  // by id
-  const std::shared_ptr<const Departments>& departments() const { return content_.departments; }
+  const std::shared_ptr<const ApplicationTeams>& application_teams() const { return content_.application_teams; }
   const ContentRules& content_rules() const { return content_.rules; }
   const Policy& policy() const { return policy_; }
 

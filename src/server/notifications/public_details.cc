@@ -26,7 +26,7 @@ constexpr auto kPublicMembers = std::to_array<PublicMember>({
     {"color", "颜色"},
     {"comment", "备注"},
     {"configs", "配置"},
-    {"department", "部门"},
+    {"team", "团队"},
     {"description", "描述"},
     {"disabled", "已禁用"},
     {"display_name", "显示名称"},

@@ -214,7 +214,7 @@ void TestNode::grant(const std::string& name, const Grant& grant, bool revoke) {
   change.set_role(std::string(to_string(grant.role)));
   change.mutable_scope()->set_environment(grant.scope.environment);
   change.mutable_scope()->set_application(grant.scope.application);
-  change.mutable_scope()->set_department(grant.scope.department);
+  change.mutable_scope()->set_team(grant.scope.team);
   change.set_revoke(revoke);
   must(std::move(command));
 }

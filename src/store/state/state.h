@@ -72,7 +72,7 @@ struct Identity {
   std::vector<User> users;
   std::vector<AccessKey> keys;
   std::vector<RevokedToken> revoked_tokens;
-  std::vector<Application> applications;  // needed for grants by department; include their parsers
+  std::vector<Application> applications;  // needed for grants by team; include their parsers
   std::vector<Environment> environments;  // needed for the warnings that they refuse
   std::vector<std::string> token_keys{};  // public keys, sorted
 };

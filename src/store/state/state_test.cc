@@ -219,7 +219,7 @@ std::vector<std::string> random_log(unsigned seed) {
           command.mutable_delete_application()->set_name("app" + std::to_string(pick(3)));
         } else {
           command.mutable_put_application()->set_name("app" + std::to_string(pick(3)));
-          if (pick(2) == 0) command.mutable_put_application()->set_department(std::to_string(pick(3)));
+          if (pick(2) == 0) command.mutable_put_application()->set_team(std::to_string(pick(3)));
         }
         break;
       default:

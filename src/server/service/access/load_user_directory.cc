@@ -6,7 +6,7 @@ namespace cc::service {
 
 identity::UserDirectoryPtr make_user_directory(state::Identity identity, identity::Policy policy,
                                                const identity::UserDirectoryPtr& before) {
-  identity::Departments departments;
+  identity::ApplicationTeams teams;
   identity::ContentRules rules;
   for (Environment& environment : identity.environments) {
     if (environment.steps) rules.with_steps.push_back(environment.name);
@@ -15,17 +15,17 @@ identity::UserDirectoryPtr make_user_directory(state::Identity identity, identit
   }
   for (Application& application : identity.applications) {
     if (!application.readers.empty()) rules.readers.emplace(application.name, std::move(application.readers));
-    if (!application.department.empty())
-      departments.emplace(std::move(application.name), std::move(application.department));
+    if (!application.team.empty())
+      teams.emplace(std::move(application.name), std::move(application.team));
   }
   if (policy.token_keys.empty()) policy.token_keys = std::move(identity.token_keys);
-  const bool same_departments = before && *before->departments() == departments;
+  const bool same_application_teams = before && *before->application_teams() == teams;
   identity::UserDirectory::Content content{
       .users = std::move(identity.users),
       .keys = std::move(identity.keys),
       .revoked_tokens = make_revoked(identity.revoked_tokens),
-      .departments = same_departments ? before->departments()
-                                      : std::make_shared<const identity::Departments>(std::move(departments)),
+      .application_teams = same_application_teams ? before->application_teams()
+                                      : std::make_shared<const identity::ApplicationTeams>(std::move(teams)),
       .rules = std::move(rules)};
   return std::make_shared<const identity::UserDirectory>(std::move(content), std::move(policy), before.get());
 }

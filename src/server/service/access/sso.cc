@@ -16,8 +16,8 @@
 namespace cc::service {
 namespace {
 
-// For User::sso_account.
-std::string sso_account_of(const SsoIdentity& identity) {
+// For User::account.
+std::string account_of(const SsoIdentity& identity) {
   return sha256_hex(identity.issuer + "\n" + identity.subject);
 }
 
@@ -33,7 +33,7 @@ Call as_system(const Call& call) {
 
 const User* find_sso_user(const Context& context, const std::string& account) {
   const std::vector<User>& users = context.directory->users();
-  const auto at = std::ranges::find(users, account, &User::sso_account);
+  const auto at = std::ranges::find(users, account, &User::account);
   return at == users.end() ? nullptr : &*at;
 }
 
@@ -56,7 +56,7 @@ Task<Result<>> create_sso_user(Context& context, const Call& call, const SsoIden
   log::Command command;
   log::PutUser& what = *command.mutable_put_user();
   what.set_name(identity.name);
-  what.set_sso_account(account);
+  what.set_account(account);
   what.set_create_only(true);
   what.set_display_name(identity.display_name);
   const auto done = co_await propose_done(context, call, std::move(command));
@@ -110,7 +110,7 @@ Task<Result<contract::Token>> log_in_by_sso(Context& context, const Call& call, 
   Call system = as_system(call);
   // Like log_in(), it works at a voter that is cut off, unless the user must be created or changed.
   if (const auto current = co_await await_current(context, {}, call.deadline)) current->give_to(system);
-  const std::string account = sso_account_of(identity);
+  const std::string account = account_of(identity);
   if (!check_text(context.limits, identity.display_name, "display name") ||
       !check_label(identity.display_name, "display name")) {
     identity.display_name.clear();

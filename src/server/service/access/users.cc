@@ -24,15 +24,15 @@ Result<> authorize_seeing(Context& context, const Call& call, AuditAction action
 }
 
 bool administers_part_of(const identity::Caller& caller, const Scope& scope) {
-  if (scope.department.empty())
+  if (scope.team.empty())
     return caller.may_somewhere(Permission::manage_users, scope.environment, scope.application);
   return std::ranges::any_of(caller.grants, [&](const Grant& own) {
     if (!allows(own.role, Permission::manage_users)) return false;
     const Scope& has = own.scope;
     if (!has.environment.empty() && !scope.environment.empty() && has.environment != scope.environment) return false;
-    if (has.application.empty()) return has.department.empty() || has.department == scope.department;
-    const auto at = caller.departments->find(has.application);
-    return at != caller.departments->end() && at->second == scope.department;
+    if (has.application.empty()) return has.team.empty() || has.team == scope.team;
+    const auto at = caller.application_teams->find(has.application);
+    return at != caller.application_teams->end() && at->second == scope.team;
   });
 }
 
@@ -116,12 +116,12 @@ Task<Result<CommitResult>> change_grant(Context& context, const Call& call, std:
   CO_TRYV(check_user_name(user, context.limits));
   for (const auto& [name, what] :
        {std::pair(&scope.environment, "environment"), std::pair(&scope.application, "application"),
-        std::pair(&scope.department, "department")}) {
+        std::pair(&scope.team, "team")}) {
     if (name->empty()) continue;
     CO_TRYV(revoke ? check_name(*name, what, context.limits.name) : check_new_name(*name, what, context.limits.name));
   }
-  if (!scope.department.empty() && !scope.application.empty()) {
-    co_return fail(errors::GrantApplicationAndDepartment{});
+  if (!scope.team.empty() && !scope.application.empty()) {
+    co_return fail(errors::GrantApplicationAndTeam{});
   }
   log::Command command;
   auto& what = *command.mutable_change_grant();
@@ -129,7 +129,7 @@ Task<Result<CommitResult>> change_grant(Context& context, const Call& call, std:
   what.set_role(std::string(to_string(grant.role)));
   what.mutable_scope()->set_environment(scope.environment);
   what.mutable_scope()->set_application(scope.application);
-  what.mutable_scope()->set_department(scope.department);
+  what.mutable_scope()->set_team(scope.team);
   what.set_revoke(revoke);
   co_return co_await propose_done(context, call, std::move(command));
 }

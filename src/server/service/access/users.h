@@ -18,7 +18,7 @@ namespace cc::service {
 Result<Page<User>> list_users(Context& context, const Call& call, const PageRequest& page);
 Result<User> read_user(Context& context, const Call& call, const std::string& name);  // also the caller
 // The roles of this user that the caller may see: all of its own, and those that apply somewhere in what it
-// administers. The others would name applications and departments.
+// administers. The others would name applications and teams.
 std::vector<Grant> visible_grants(const identity::Caller& caller, const User& user);
 
 // This cannot change the caller's own password.

@@ -138,12 +138,12 @@ Task<Result<bool>> has_history(Context& context, const Call& call, const std::st
   co_return !found.value.items.empty();
 }
 
-// For a caller without permission for the application. With the permission for its new department, the caller may
+// For a caller without permission for the application. With the permission for its new team, the caller may
 // create it, but not change an existing one, and not get access to the history of a deleted one.
 Task<Result<>> authorize_new_application(Context& context, const Call& call, const log::PutApplication& what) {
   bool was_deleted = false;
   if (call.caller->may_throughout(Permission::manage_applications,
-                                  {.environment = {}, .application = what.name(), .department = what.department()})) {
+                                  {.environment = {}, .application = what.name(), .team = what.team()})) {
     CO_TRYV(check_new_name(what.name(), "application", context.limits.name));
     CO_TRY(const auto there, co_await find_application(context, call, what.name()));
     if (!there) {
@@ -157,14 +157,14 @@ Task<Result<>> authorize_new_application(Context& context, const Call& call, con
   co_return fail(errors::ApplicationNameHasHistory{.name = what.name()});
 }
 
-// All applications read the shared one, and the administrators of its department may publish there. So creating it in a
-// department, or changing its department, requires the permission for all applications.
+// All applications read the shared one, and the administrators of its team may publish there. So creating it in a
+// team, or changing its team, requires the permission for all applications.
 Result<> authorize_shared_application(Context& context, const Call& call, const ApplicationChange& change) {
   if (change.name != context.directory->policy().shared_application) return {};
-  const identity::Departments& departments = *context.directory->departments();
-  const auto at = departments.find(change.name);
-  const std::string department = at == departments.end() ? std::string() : at->second;
-  if (change.department.value_or(department) == department) return {};
+  const identity::ApplicationTeams& teams = *context.directory->application_teams();
+  const auto at = teams.find(change.name);
+  const std::string team = at == teams.end() ? std::string() : at->second;
+  if (change.team.value_or(team) == team) return {};
   return authorize(context, call, Permission::manage_applications, AuditAction::application_put, change.name);
 }
 
@@ -391,7 +391,7 @@ Task<Result<PutResult<Application>>> put_application(Context& context, const Cal
   log::Command command;
   auto& what = *command.mutable_put_application();
   what.set_name(change.name);
-  if (change.department) what.set_department(*change.department);
+  if (change.team) what.set_team(*change.team);
   if (change.owner) what.set_owner(*change.owner);
   if (change.description) what.set_description(*change.description);
   CO_TRYV(authorize_shared_application(context, call, change));
@@ -400,7 +400,7 @@ Task<Result<PutResult<Application>>> put_application(Context& context, const Cal
     what.set_create_only(true);  // another user may create it before this is committed
   }
   CO_TRYV(check_new_name(change.name, "application", context.limits.name));
-  if (!what.department().empty()) CO_TRYV(check_new_name(what.department(), "department", context.limits.name));
+  if (!what.team().empty()) CO_TRYV(check_new_name(what.team(), "team", context.limits.name));
   CO_TRYV(check_text(context.limits, what.owner(), "owner"));
   if (change.owner) CO_TRYV(check_label(*change.owner, "owner"));
   CO_TRYV(check_text(context.limits, what.description(), "description"));
@@ -410,7 +410,7 @@ Task<Result<PutResult<Application>>> put_application(Context& context, const Cal
     what.set_readers(fmt::format("{}", fmt::join(*change.readers, ",")));
   }
   const Application given{.name = change.name,
-                          .department = what.department(),
+                          .team = what.team(),
                           .owner = what.owner(),
                           .description = what.description(),
                           .created = context.clock.wall(),

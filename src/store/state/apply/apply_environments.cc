@@ -70,7 +70,7 @@ constexpr auto kEnvironmentTable = table_of<Environment>(
     column<NameLinesCodec>("exempt", &Environment::exempt));
 
 constexpr auto kApplicationTable = table_of<Application, 1>(
-    "application", column("name", &Application::name), column("department", &Application::department),
+    "application", column("name", &Application::name), column("team", &Application::team),
     column("owner", &Application::owner), column("description", &Application::description),
     column("revision", &Application::revision), column("created", &Application::created),
     column<CommasCodec>("readers", &Application::readers));
@@ -142,7 +142,7 @@ std::string describe(const Environment& environment, const std::vector<std::stri
 
 std::string describe(const Application& application) {
   boost::json::object object{
-      {"department", application.department}, {"owner", application.owner}, {"description", application.description}};
+      {"team", application.team}, {"owner", application.owner}, {"description", application.description}};
   if (!application.readers.empty()) object["readers"] = CommasCodec::write(application.readers);
   return json_text(object);
 }
@@ -431,7 +431,7 @@ Result<> apply(ApplyContext& context, const log::PutApplication& what) {
   if (before && what.create_only()) return fail(errors::ApplicationExists{.name = what.name()});
   context.outcome.set_created(!before);
   Application after = before.value_or(new_record<Application>(context, what.name()));
-  if (what.has_department()) after.department = what.department();
+  if (what.has_team()) after.team = what.team();
   if (what.has_owner()) after.owner = what.owner();
   if (what.has_description()) after.description = what.description();
   if (what.has_readers()) after.readers = CommasCodec::parse(what.readers());
@@ -440,8 +440,8 @@ Result<> apply(ApplyContext& context, const log::PutApplication& what) {
     return {};
   }
   save_record<kApplicationTable>(context, after);
-  context.cursor.changes.identity = true;                  // permissions can depend on its department
-  if (before && before->department != after.department) {  // can pause or resume them
+  context.cursor.changes.identity = true;                  // permissions can depend on its team
+  if (before && before->team != after.team) {  // can pause or resume them
     context.db.run("UPDATE subscription SET revision = ? WHERE application = ?", context.revision(), what.name());
   }
   context.audit_change(before ? describe(*before) : "", describe(after));

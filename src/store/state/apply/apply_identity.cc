@@ -19,18 +19,18 @@ struct StoredUser {
   std::string display_name, password_hash;
   bool disabled = false;
   Revision token_epoch = 0;
-  std::string sso_account;
+  std::string account;
 };
 
 std::optional<StoredUser> find_user(Database& db, const std::string& name) {
   Rows rows =
-      db.query("SELECT display_name, password_hash, disabled, token_epoch, sso_account FROM user WHERE name = ?", name);
+      db.query("SELECT display_name, password_hash, disabled, token_epoch, account FROM user WHERE name = ?", name);
   if (!rows.next()) return std::nullopt;
   return StoredUser{.display_name = rows.text(0),
                     .password_hash = rows.text(1),
                     .disabled = rows.flag(2),
                     .token_epoch = rows.number(3),
-                    .sso_account = rows.text(4)};
+                    .account = rows.text(4)};
 }
 
 Result<StoredUser> require_user(ApplyContext& context, const std::string& name) {
@@ -44,7 +44,7 @@ Result<> require_other_administrator(ApplyContext& context, const std::string& u
   bool is_one = false, is_another = false;
   Rows rows = context.db.query(
       "SELECT g.user FROM role_grant g JOIN user u ON u.name = g.user WHERE g.role = 'admin' AND g.environment = '' "
-      "AND g.application = '' AND g.department = '' AND u.disabled = 0");
+      "AND g.application = '' AND g.team = '' AND u.disabled = 0");
   while (rows.next())
     (rows.view(0) == user ? is_one : is_another) = true;
   if (!is_one || is_another) return {};
@@ -52,11 +52,11 @@ Result<> require_other_administrator(ApplyContext& context, const std::string& u
 }
 
 void add_user(ApplyContext& context, const std::string& name, const std::string& display_name,
-              const std::string& password_hash, bool disabled, const std::string& sso_account = {}) {
+              const std::string& password_hash, bool disabled, const std::string& account = {}) {
   // Revisions are unique, so tokens of an earlier user with the same name stay invalid.
   const Revision token_epoch = context.revision();
   context.db.run("INSERT INTO user VALUES (?, ?, ?, ?, ?, ?, ?, ?)", name, display_name, Blob{password_hash}, disabled,
-                 context.command.time_ms(), token_epoch, context.revision(), sso_account);
+                 context.command.time_ms(), token_epoch, context.revision(), account);
   context.cursor.changes.identity = true;
 }
 
@@ -95,7 +95,7 @@ std::string describe(const Grant& grant) {
   return json_text({{"role", to_string(grant.role)},
                     {"environment", grant.scope.environment},
                     {"application", grant.scope.application},
-                    {"department", grant.scope.department}});
+                    {"team", grant.scope.team}});
 }
 
 std::string lines(const google::protobuf::RepeatedPtrField<std::string>& items) {
@@ -140,10 +140,10 @@ Result<> apply(ApplyContext& context, const log::PutUser& what) {
   context.set_action(before && !what.create_only() ? AuditAction::user_update : AuditAction::user_create, what.name());
   TRYV(check_credential_is_sealed(context, what.password_hash()));
   if (!before) {
-    const std::string& account = what.sso_account();
+    const std::string& account = what.account();
     if (what.password_hash().empty() && account.empty())
       return fail(errors::CreatedUserWithoutPassword{.name = what.name()});
-    if (!account.empty() && context.db.query("SELECT 1 FROM user WHERE sso_account = ?", account).next())
+    if (!account.empty() && context.db.query("SELECT 1 FROM user WHERE account = ?", account).next())
       return fail(errors::ProviderAccountHasUser{});
     add_user(context, what.name(), what.display_name(), what.password_hash(), what.disabled(), account);
     if (!account.empty()) recognise_sso_author(context.db, what.name(), account);
@@ -188,7 +188,7 @@ Result<> apply(ApplyContext& context, const log::DeleteUser& what) {
   context.db.run("DELETE FROM revoked_token WHERE user = ?", what.name());
   context.cursor.changes.identity = true;
   context.audit_change(describe(before.display_name, before.disabled, false), "");
-  if (!before.sso_account.empty()) remember_sso_author(context.db, what.name(), before.sso_account);
+  if (!before.account.empty()) remember_sso_author(context.db, what.name(), before.account);
   end_dependents_of_user(context, what.name(), UserEnd::deleted);
   return {};
 }
@@ -215,13 +215,13 @@ Result<> apply(ApplyContext& context, const log::ChangeGrant& what) {
   context.set_action(what.revoke() ? AuditAction::grant_revoke : AuditAction::grant_add, what.user());
   TRYV(require_user(context, what.user()));
   TRY(const Role role, parse_role(what.role()));
-  const Grant grant{role, {what.scope().environment(), what.scope().application(), what.scope().department()}};
+  const Grant grant{role, {what.scope().environment(), what.scope().application(), what.scope().team()}};
   const bool there =
       context.db
           .query(
               "SELECT 1 FROM role_grant WHERE user = ? AND role = ? AND environment = ? AND "
-              "application = ? AND department = ?",
-              what.user(), what.role(), grant.scope.environment, grant.scope.application, grant.scope.department)
+              "application = ? AND team = ?",
+              what.user(), what.role(), grant.scope.environment, grant.scope.application, grant.scope.team)
           .next();
   if (what.revoke()) {
     if (!there) {
@@ -230,8 +230,8 @@ Result<> apply(ApplyContext& context, const log::ChangeGrant& what) {
     if (role == Role::admin && grant.scope == Scope{}) TRYV(require_other_administrator(context, what.user()));
     list_dependents_of_grant(context, what.user(), grant);
     context.db.run(
-        "DELETE FROM role_grant WHERE user = ? AND role = ? AND environment = ? AND application = ? AND department = ?",
-        what.user(), what.role(), grant.scope.environment, grant.scope.application, grant.scope.department);
+        "DELETE FROM role_grant WHERE user = ? AND role = ? AND environment = ? AND application = ? AND team = ?",
+        what.user(), what.role(), grant.scope.environment, grant.scope.application, grant.scope.team);
   } else {
     if (!grant.scope.environment.empty()) TRYV(require_environment(context, grant.scope.environment));
     if (there) {
@@ -239,7 +239,7 @@ Result<> apply(ApplyContext& context, const log::ChangeGrant& what) {
       return {};
     }
     context.db.run("INSERT INTO role_grant VALUES (?, ?, ?, ?, ?)", what.user(), what.role(), grant.scope.environment,
-                   grant.scope.application, grant.scope.department);
+                   grant.scope.application, grant.scope.team);
     context.outcome.set_created(true);
   }
   context.db.run("UPDATE user SET revision = ? WHERE name = ?", context.revision(), what.user());

@@ -190,7 +190,7 @@ TEST_F(ChangeRequests, DoNotPassToANewUserWithTheNameOfADeletedOne) {
 TEST_F(ChangeRequests, AreNotApprovedByAnotherUserOfTheAuthorsAccount) {
   const auto sign_on = [&](const std::string& name) {
     log::Command command = commands.put_user(name, "");
-    command.mutable_put_user()->set_sso_account("account 1");
+    command.mutable_put_user()->set_account("account 1");
     return command;
   };
   done(sign_on("mei"));

@@ -22,13 +22,13 @@ std::map<std::string, LaterAccess::Account> accounts_in(Database& database) {
 
 std::set<LaterAccess::RoleGrant> role_grants_in(Database& database) {
   std::set<LaterAccess::RoleGrant> all;
-  for (Rows rows = database.query("SELECT user, role, environment, application, department FROM role_grant");
+  for (Rows rows = database.query("SELECT user, role, environment, application, team FROM role_grant");
        rows.next();) {
     all.insert(LaterAccess::RoleGrant{.user = rows.text(0),
                                       .role = rows.text(1),
                                       .environment = rows.text(2),
                                       .application = rows.text(3),
-                                      .department = rows.text(4)});
+                                      .team = rows.text(4)});
   }
   return all;
 }
@@ -73,14 +73,14 @@ void remove_ended_grants(ApplyContext& context, const LaterAccess& later, const 
   for (const LaterAccess::RoleGrant& grant : role_grants_in(context.db)) {
     if (later.grants.contains(grant) && !deleted_users.contains(grant.user)) continue;
     context.db.run(
-        "DELETE FROM role_grant WHERE user = ? AND role = ? AND environment = ? AND application = ? AND department = ?",
-        grant.user, grant.role, grant.environment, grant.application, grant.department);
+        "DELETE FROM role_grant WHERE user = ? AND role = ? AND environment = ? AND application = ? AND team = ?",
+        grant.user, grant.role, grant.environment, grant.application, grant.team);
     context.db.run("UPDATE user SET revision = ? WHERE name = ?", context.revision(), grant.user);
     context.audit_change(AuditAction::grant_revoke, grant.user,
                          json_text({{"role", grant.role},
                                     {"environment", grant.environment},
                                     {"application", grant.application},
-                                    {"department", grant.department}}),
+                                    {"team", grant.team}}),
                          "");
   }
 }

@@ -29,7 +29,7 @@ struct LaterAccess {
     bool operator==(const Key&) const = default;
   };
   struct RoleGrant {
-    std::string user, role, environment, application, department;
+    std::string user, role, environment, application, team;
     auto operator<=>(const RoleGrant&) const = default;
   };
   std::map<std::string, Account> users;  // by name

@@ -25,7 +25,7 @@ constexpr auto kUserTable =
     table_of<User, 1>("user", column("name", &User::name), column("display_name", &User::display_name),
                       column("password_hash", &User::password_hash), column("disabled", &User::disabled),
                       column("created", &User::created), column("token_epoch", &User::token_epoch),
-                      column("revision", &User::revision), column("sso_account", &User::sso_account));
+                      column("revision", &User::revision), column("account", &User::account));
 
 // Without `paused`.
 constexpr auto kAccessKeyTable = table_of<AccessKey, 1>(
@@ -44,8 +44,8 @@ Result<std::vector<User>> load_users(Database& database) {
   for (std::size_t i = 0; i < users.size(); ++i)
     place.emplace(users[i].name, i);
   Rows grants = database.query(
-      "SELECT user, role, environment, application, department FROM role_grant "
-      "ORDER BY user, role, environment, application, department");
+      "SELECT user, role, environment, application, team FROM role_grant "
+      "ORDER BY user, role, environment, application, team");
   while (grants.next()) {
     const auto user = place.find(grants.text(0));
     if (user == place.end()) continue;

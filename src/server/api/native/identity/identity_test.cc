@@ -158,7 +158,7 @@ TEST_F(IdentityApi, MarksAChangeRepeatedWithItsIdempotencyKey) {
 TEST_F(IdentityApi, GrantsAndRevokesRoles) {
   const std::string grant = R"({"role":"publisher","environment":"dev","application":"shop"})";
   const json::array wanted{
-      json::object{{"role", "publisher"}, {"environment", "dev"}, {"application", "shop"}, {"department", ""}}};
+      json::object{{"role", "publisher"}, {"environment", "dev"}, {"application", "shop"}, {"team", ""}}};
   EXPECT_EQ(json_of(api.post("/v1/users/ann/grants", grant)).at("grants"), wanted);
   EXPECT_EQ(json_of(api.send(Method::delete_, "/v1/users/ann/grants", grant)).at("grants"), json::array());
   EXPECT_EQ(api.send(Method::delete_, "/v1/users/ann/grants", grant).status, 404u);
@@ -216,10 +216,10 @@ TEST_F(IdentityApi, ManagesEnvironmentsApplicationsAndClusters) {
   EXPECT_EQ(api.send(Method::delete_, "/v1/environments/test").status, 200u);
   EXPECT_EQ(api.get("/v1/environments/test").status, 404u);
 
-  EXPECT_EQ(api.put("/v1/applications/%E5%95%86%E5%BA%97", R"({"department":"sales"})").status, 201u);
+  EXPECT_EQ(api.put("/v1/applications/%E5%95%86%E5%BA%97", R"({"team":"sales"})").status, 201u);
   const json::object shop = json_of(api.put("/v1/applications/%E5%95%86%E5%BA%97", R"({"owner":"ann"})"));
   EXPECT_EQ(shop.at("name").as_string(), "商店");
-  EXPECT_EQ(shop.at("department").as_string(), "sales");
+  EXPECT_EQ(shop.at("team").as_string(), "sales");
   EXPECT_EQ(shop.at("owner").as_string(), "ann");
   EXPECT_EQ(api.put("/v1/applications/x", R"({"name":"y"})").status, 400u);
 
