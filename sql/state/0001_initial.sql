@@ -93,7 +93,8 @@ CREATE TABLE application (
   description TEXT NOT NULL,
   revision INTEGER NOT NULL,
   created INTEGER NOT NULL,
-  readers TEXT NOT NULL DEFAULT ''  -- the parsers that read its configs (src/documents/lint/check.h), separated by commas
+  readers TEXT NOT NULL DEFAULT '',  -- the parsers that read its configs (src/documents/lint/check.h), separated by commas
+  config_teams TEXT NOT NULL DEFAULT ''  -- of the shared application: a line "team/name" for each config that a team owns
 ) STRICT, WITHOUT ROWID;
 
 -- Its environment and its application always exist.
@@ -384,7 +385,8 @@ CREATE TABLE user (
   token_epoch INTEGER NOT NULL,
   revision INTEGER NOT NULL,
   account TEXT NOT NULL DEFAULT '',     -- identifies it at the provider of single sign-on or in the directory; '': none
-  group_names TEXT NOT NULL DEFAULT ''  -- of that account, sorted, one per line
+  group_names TEXT NOT NULL DEFAULT '',  -- of that account, sorted, one per line
+  password_reset INTEGER NOT NULL DEFAULT 0  -- when the password was set on the machine of a node; 0: it was not
 ) STRICT, WITHOUT ROWID;
 
 CREATE TABLE role_grant (

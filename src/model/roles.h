@@ -41,12 +41,19 @@ inline constexpr std::array kPermissions{
     Permission::read,         Permission::reveal,      Permission::read_draft,          Permission::edit_draft,
     Permission::publish,      Permission::remove,      Permission::manage_applications, Permission::manage_environments,
     Permission::manage_users, Permission::manage_keys, Permission::read_audit,          Permission::operate,
-    Permission::emergency, Permission::inspect};
+    Permission::emergency,    Permission::inspect};
 
 // admin: all permissions. publisher: read, drafts, publish, remove. developer: read, drafts. viewer: read. operator:
 // operate, read_audit; can read only the status, no configs. auditor: inspect, read_audit. The others are additions
 // to these roles, with one permission each: emergency, secrets (reveal), keys (manage_keys).
 bool allows(Role role, Permission permission) noexcept;
+
+// Whether a role for the applications of a team has the permission also for the shared configs that the team owns.
+// Not `reveal`: an encrypted value of another shared config could be copied into one of them.
+constexpr bool extends_to_owned_configs(Permission permission) noexcept {
+  return permission == Permission::read_draft || permission == Permission::edit_draft ||
+         permission == Permission::publish || permission == Permission::remove;
+}
 
 // The scope of a grant. Empty fields match everything. Environment and application may be combined.
 struct Scope {
@@ -75,6 +82,7 @@ struct User {
   Revision revision = 0;
   std::string account{};  // identifies the account at the provider of single sign-on or in the directory; empty: none
   std::vector<std::string> groups{};  // of that account at its last login or check; sorted
+  Wall password_reset{};  // when its password was set on the machine of a node; 0: it was set in another way
 };
 
 // A credential for programs. With the role viewer, the usual case: reads and watches its applications and the shared

@@ -10,6 +10,7 @@ export interface Session {
   sso: null | { name: string };
   version: string;
   shared_application?: string;
+  development?: boolean;
 }
 
 // A page belongs to the user who opened it. If another user logs in on another tab, with the same cookie, that user gets

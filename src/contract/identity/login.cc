@@ -57,7 +57,8 @@ Record describe(Of<SessionUser> of) {
 
 Record describe(Of<SsoProvider> of) {
   using T = SsoProvider;
-  return record(of, {}, member<&T::name>("name"));
+  return record(of, {}, member<&T::name>("name"),
+                member<&T::url>("url", "The address at which browsers must log in; absent: any").if_set());
 }
 
 Record describe(Of<ConsoleSession> of) {
@@ -73,7 +74,8 @@ Record describe(Of<ConsoleSession> of) {
       member<&T::version>("version", "The version of the node"),
       member<&T::shared_application>(
           "shared_application", "The name of the shared application; absent if there is none, or if a login is missing")
-          .if_set());
+          .if_set(),
+      member<&T::development>("development", "The setting app_env is development").if_set());
 }
 
 Record describe(Of<FromConsole> of) {

@@ -13,10 +13,15 @@ auto user_in_path() {
 
 Record describe(Of<User> of) {
   using T = User;
-  return record(of, {}, member<&T::name>("name"), member<&T::display_name>("display_name"), hidden<&T::password_hash>(),
-                member<&T::disabled>("disabled", "A disabled user cannot log in, and the user's tokens are invalid"),
-                member<&T::grants>("grants"), member<&T::created>("created"), hidden<&T::token_epoch>(),
-                hidden<&T::revision>(), hidden<&T::account>());
+  return record(
+      of, {}, member<&T::name>("name"), member<&T::display_name>("display_name"), hidden<&T::password_hash>(),
+      member<&T::disabled>("disabled", "A disabled user cannot log in, and the user's tokens are invalid"),
+      member<&T::grants>("grants", "The user's own; teams give more"), member<&T::created>("created"),
+      hidden<&T::token_epoch>(), hidden<&T::password_reset>(), hidden<&T::revision>(), hidden<&T::account>(),
+      member<&T::groups>(
+          "groups",
+          "In the directory or at the provider; only for the user, and for those who administer or audit everything")
+          .if_set());
 }
 
 Record describe(Of<ShownUser> of) {
@@ -33,7 +38,8 @@ Record describe(Of<ShownUser> of) {
       member<&T::dependents>("dependents",
                              "What depends on the user; only in the response to a request that disables the user or "
                              "revokes a role. Its dry run returns them with the status 200 and the unchanged user")
-          .if_set());
+          .if_set(),
+      member<&T::teams>("teams", "Those of the user's teams that the caller may see").if_set());
 }
 
 Record describe(Of<UserName> of) {

@@ -70,7 +70,9 @@ IoThread::IoThread(const Shared& shared)
                 .encryption_key = shared.settings.security.encryption_key,
                 .timeout = shared.settings.server.timeout,
                 .jwt_expiration = shared.settings.security.jwt_expiration,
-                .node_version = CC_VERSION},
+                .node_version = CC_VERSION,
+                .local_passwords = shared.settings.security.local_passwords,
+                .development = !shared.settings.production()},
                {.clock = shared.clock,
                 .log = shared.log,
                 .queries = shared.queries,
@@ -96,6 +98,7 @@ IoThread::IoThread(const Shared& shared)
   context_.flat = service::FlatConfigCache(cache_size(service::FlatConfigCache::kMaxBytes));
   if (shared.settings.limits.requests_per_user != 0 || shared.settings.limits.requests_per_address != 0)
     context_.sessions.limit(shared.rates);
+  context_.sessions.note_uses_in(shared.key_uses);
   api::native::add_all_routes(router_, context_);
   api::probe::add_routes(router_, context_);
   const api::ProtocolOptions options{.https = shared.tls != nullptr,

@@ -23,6 +23,7 @@
 #include "net/http/transport/plain_http.h"
 #include "server/archive/archive.h"
 #include "server/identity/password_checker.h"
+#include "server/identity/provider_claims.h"
 #include "server/node/admission.h"
 #include "server/node/audit_file.h"
 #include "server/node/backup/backup_list.h"
@@ -96,18 +97,19 @@ Result<> flush_for_query(consensus::Log& of_node, std::chrono::milliseconds time
 std::unique_ptr<api::sso::SingleSignOn> make_sso(const Settings& settings, const Clock& clock) {
   const auto& sso = settings.sso;
   if (sso.issuer.empty()) return nullptr;
-  return std::unique_ptr<api::sso::SingleSignOn>(new api::sso::SingleSignOn{
-      .provider = {{.issuer = sso.issuer,
-                    .client_id = sso.client_id,
-                    .client_secret = sso.client_secret,
-                    .ca_file = sso.ca_file},
-                   clock},
-      .options = {.name = sso.name,
-                  .scopes = sso.scopes,
-                  .user_claim = sso.user_claim,
-                  .groups_claim = sso.groups_claim,
-                  .grants = identity::parse_group_grants(sso.grants).value_or(identity::GroupGrants{}),
-                  .url = sso.url}});
+  return std::unique_ptr<api::sso::SingleSignOn>(
+      new api::sso::SingleSignOn{.provider = {{.issuer = sso.issuer,
+                                               .client_id = sso.client_id,
+                                               .client_secret = sso.client_secret,
+                                               .ca_file = sso.ca_file},
+                                              clock},
+                                 .options = {.name = sso.name,
+                                             .scopes = sso.scopes,
+                                             .user_claim = sso.user_claim,
+                                             .groups_claim = sso.groups_claim,
+                                             .required_acr = identity::accepted_values(sso.required_acr),
+                                             .required_amr = identity::accepted_values(sso.required_amr),
+                                             .url = sso.url}});
 }
 
 }  // namespace
@@ -154,7 +156,8 @@ struct Node::Impl {
         fmt::format("the results of the log up to entry {} differ from those of the majority of the nodes", index));
   }
   service::SurveySources survey_sources() {
-    return {.clock = clock, .group = *group, .instances = &instances, .metrics = &recent_metrics};
+    return {
+        .clock = clock, .group = *group, .instances = &instances, .metrics = &recent_metrics, .key_uses = &key_uses};
   }
   std::string cluster_id() {
     const std::lock_guard lock(cluster_mutex);
@@ -187,6 +190,7 @@ struct Node::Impl {
   identity::Lockout lockout;
   service::RateLimiters rates;
   service::Instances instances;
+  service::KeyUses key_uses;
   WakeUpPolicy::Shared preempts_until{};
   service::RecentMetrics recent_metrics;
   std::optional<StoredBackupList> backup_list;
@@ -339,6 +343,7 @@ Result<> Node::Impl::listen() {
                         .edge = edge.get(),
                         .rates = rates,
                         .instances = instances,
+                        .key_uses = key_uses,
                         .recent_metrics = recent_metrics,
                         .backups = *backup_list,
                         .sso = sso.get(),
@@ -420,6 +425,7 @@ Result<> Node::Impl::start_serving() {
 
 MetricsSources Node::Impl::metrics() {
   return {.settings = settings,
+          .clock = clock,
           .log = *log,
           .queries = *committed_queries,
           .counters = counters,

@@ -103,6 +103,8 @@ struct ServiceSettings {
   std::vector<std::string> node_keys{};  // the public keys of raft.secret and of its previous value, for probes
   std::string sso_url{};                 // the setting sso.url
   std::string sso_name{};                // display name of the single sign-on provider; empty: none
+  bool local_passwords = true;           // the setting security.local_passwords
+  bool development = false;              // the setting app_env
 };
 
 // The parts of the node that all I/O threads share. They are thread-safe, and outlive the threads.

@@ -11,7 +11,6 @@
 #include "server/backup/cron.h"
 #include "server/identity/address.h"
 #include "server/identity/allowed_hosts.h"
-#include "server/identity/group_grants.h"
 #include "server/node/settings/errors.h"
 #include "server/node/settings/issuers.h"
 #include "server/node/settings/peers.h"
@@ -299,6 +298,10 @@ std::vector<Setting> make_table() {
             "application whose configs every access key can read, and which clients of Apollo and Spring also receive; "
             "empty: none. The same on all nodes",
             AT(security.shared_application)),
+      plain("security.local_passwords", "true",
+            "false: passwords that config-center stores are refused in all protocols, except for one hour after "
+            "config-center user reset-password. The same on all nodes",
+            AT(security.local_passwords)),
       bounded("security.login_failures", "5",
               "wrong passwords of a user from one address before the next attempt must wait",
               AT(security.login_failures), 1u, 1000u),
@@ -335,14 +338,14 @@ std::vector<Setting> make_table() {
       plain("sso.scopes", "openid profile email", "scopes to request from the provider", AT(sso.scopes)),
       plain("sso.user_claim", "preferred_username", "claim that contains the user name", AT(sso.user_claim)),
       plain("sso.groups_claim", "groups", "claim that contains the groups", AT(sso.groups_claim)),
-      checked(plain("sso.grants", "",
-                    "roles by group: platform=admin, shop=publisher@dev/shop, shop=viewer. Each login grants the roles "
-                    "of the user's groups, and revokes the other roles in this list",
-                    AT(sso.grants)),
-              [](std::string_view text) -> Result<> {
-                TRYV(identity::parse_group_grants(text));
-                return {};
-              }),
+      plain("sso.required_acr", "",
+            "requires a second factor: the claim acr must be one of these values, which are also requested from the "
+            "provider; empty: not checked",
+            AT(sso.required_acr)),
+      plain("sso.required_amr", "",
+            "requires a second factor: the claim amr must contain one of these values, such as mfa,otp,hwk; empty: "
+            "not checked",
+            AT(sso.required_amr)),
       plain("sso.ca_file", "", "PEM; CA certificates for the provider; empty: the system's CA certificates",
             AT(sso.ca_file)),
       plain("sso.url", "",

@@ -19,9 +19,14 @@ using SessionReply = Reply<contract::ConsoleSession>;
 // `user`: null without a login.
 SessionReply session_reply(const Context& context, const User* user, Wall expires) {
   contract::ConsoleSession session{.version = std::string(context.node_version)};
-  if (!context.sso_name.empty()) session.sso = {.name = context.sso_name};
+  session.password = context.local_passwords;
+  session.development = context.development;
+  if (!context.sso_name.empty()) session.sso = {.name = context.sso_name, .url = context.sso_url};
   if (user != nullptr) {
-    session.user = {.name = user->name, .display_name = user->display_name, .expires = expires, .grants = user->grants};
+    session.user = {.name = user->name,
+                    .display_name = user->display_name,
+                    .expires = expires,
+                    .grants = context.directory->memberships().effective_grants(*user)};
     session.shared_application = context.directory->policy().shared_application;
   }
   return {std::move(session), {.headers = {{"Cache-Control", "no-store"}}}};
