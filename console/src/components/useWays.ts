@@ -37,11 +37,14 @@ export function useWays(places: readonly { env: string; app: string }[], mayPubl
   const t = useTexts(texts);
   const may = useMay();
   const rulesOf = useRules();
-  const rules = [...new Set(places.map(({ env }) => env))].map((env) => ({ env, ...rulesOf(env) }));
+  const appsIn = (env: string) => places.filter((place) => place.env === env).map(({ app }) => app);
+  const rules = [...new Set(places.map(({ env }) => env))].map((env) => ({ env, ...rulesOf(env, ...appsIn(env)) }));
   const isBlocked = rules.some((one) => one.isBlocked);
   const mayEmergency =
     mayPublish &&
-    places.every(({ env, app }) => !rulesOf(env).isBlocked || may("emergency", { environment: env, application: app }));
+    places.every(
+      ({ env, app }) => !rulesOf(env, app).isBlocked || may("emergency", { environment: env, application: app }),
+    );
   const [chosen, choose] = useState<Way>();
   const first: Way = mayPublish && !isBlocked ? "publish" : "request";
   const way = chosen ?? first;

@@ -203,7 +203,7 @@ export default function Promote({ app, cluster, configs, from: givenFrom, to: gi
             />
           </>
         )}
-        {to && <StepsNotice environments={[to]} />}
+        {to && <StepsNotice environments={[to]} apps={changed.map(({ key }) => parseKey(key).app)} />}
         {error && <Failure error={error} />}
         <Group justify="end">
           <Button variant="default" onClick={review ? () => setReview(undefined) : close}>

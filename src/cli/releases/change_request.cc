@@ -254,17 +254,41 @@ std::string events_text(const std::vector<ReviewEvent>& events) {
   return table_text(table);
 }
 
+// Which configs still need approvals, unless that is all of them; and which cannot get them.
+std::string parts_text(const ChangeRequestWithContent& shown) {
+  const std::size_t others = shown.request.other_configs;
+  std::string text;
+  if (others != 0) {
+    text += translated_plural(others, "it also has {} config that you may not read\n",
+                              "it also has {} configs that you may not read\n", others);
+  }
+  if (shown.request.status != "open") return text;
+  std::vector<std::string> waiting;
+  for (const ShownConfig& config : shown.configs) {
+    if (config.approvals.size() < config.approvals_needed) waiting.push_back(config.key.to_string());
+  }
+  if (waiting.empty() && !is_approved(shown.request)) {
+    text += translated("your part has its approvals; the request waits for those of the other configs\n");
+  } else if (!waiting.empty() && waiting.size() < shown.configs.size()) {
+    text += translated("waiting for approvals: {}\n", list_text(waiting));
+  }
+  const auto stuck = std::ranges::find_if(shown.configs, [](const ShownConfig& each) { return each.lacks_approvers; });
+  if (stuck != shown.configs.end()) text += too_few_approvers_text(stuck->key, stuck->approvals_needed) + "\n";
+  return text;
+}
+
 std::string request_text(const ChangeRequestWithContent& shown) {
   const ChangeRequest& request = shown.request;
   std::string text = visible(request.title) + "\n" +
                      translated("{}, {}\n", summary_of(request, shown.configs.size()), request_status(request));
   if (!request.ignored_approvals.empty()) {
-    text += translated("not counted: {}, who lack the permission to publish all configs or to read the secret ones\n",
+    text += translated("not counted: {}, who have lost the permission to publish or to read what they approved\n",
                        list_text(request.ignored_approvals));
   }
   if (!request.reviewers.empty()) text += translated("reviewers: {}\n", list_text(request.reviewers));
   if (!request.approvals.empty()) text += translated("approved by: {}\n", list_text(request.approvals));
   if (!shown.possible_approvers.empty()) text += translated("can approve: {}\n", list_text(shown.possible_approvers));
+  text += parts_text(shown);
   if (request.published_revision != 0) text += translated("published in revision {}\n", request.published_revision);
   if (!request.description.empty()) text += fmt::format("\n{}\n", escape_lines_for_terminal(request.description));
   text += '\n';
@@ -300,6 +324,11 @@ std::string next_command(const ChangeRequestWithContent& shown) {
     if (start_of_rollout(name))
       return translated("it is rolling out as {}; to follow it: config-center gray list", name);
   }
+  const auto needs_approval = [](const ShownConfig& config) {
+    return config.approvals.size() < config.approvals_needed;
+  };
+  if (request.other_configs != 0 && std::ranges::none_of(shown.configs, needs_approval))
+    return translated("a user or pipeline with the permission for all its configs publishes it");
   return is_approved(request) ? translated("to publish it: config-center change publish {} --if-match {}",
                                            request.number, request.revision)
                               : translated("to approve it: config-center change approve {} --if-match {}",

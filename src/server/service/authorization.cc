@@ -1,10 +1,59 @@
 #include "server/service/authorization.h"
 
+#include <cstddef>
 #include <utility>
+#include <vector>
 
+#include "model/team.h"
 #include "server/service/cluster/audit_writer.h"
+#include "server/service/errors.h"
 
 namespace cc::service {
+namespace {
+
+bool can_be_proposed(AuditAction action) {
+  using enum AuditAction;
+  return action == config_publish || action == config_delete || action == config_rollback || action == config_import ||
+         action == gray_change || action == gray_promote;
+}
+
+// The first users and groups that run the team.
+std::vector<ErrorValue> administrators_to_ask(const Team& team) {
+  constexpr std::size_t kNamed = 3;
+  std::vector<ErrorValue> names;
+  for (const TeamMember& user : team.members) {
+    if (user.admin && names.size() < kNamed) names.emplace_back(user.name);
+  }
+  for (const TeamMember& group : team.groups) {
+    if (group.admin && names.size() < kNamed) names.emplace_back(errors::GroupToAsk{.name = group.name});
+  }
+  return names;
+}
+
+// Adds what the caller can do instead. Only one who may read the application learns its team.
+Error with_open_way(const Context& context, const identity::Caller& caller, Error refusal, Permission permission,
+                    AuditAction action, std::string_view environment, std::string_view application) {
+  if (refusal.code != Code::permission_denied || application.empty()) return refusal;
+  const bool is_user = caller.kind == identity::Caller::Kind::user;
+  const bool publishes = permission == Permission::publish || permission == Permission::remove;
+  if (publishes && caller.may(Permission::edit_draft, environment, application)) {
+    if (action == AuditAction::change_request_publish || action == AuditAction::change_request_approve)
+      return std::move(refusal).with_advice(errors::AskPublisherAdvice{});
+    if (can_be_proposed(action)) {
+      if (!is_user) return std::move(refusal).with_advice(errors::ProposeInsteadAdvice{});
+      const Scope scope{.environment = std::string(environment), .application = std::string(application)};
+      return Error(errors::UserMayOnlyPropose{.name = caller.name, .scope = caller.phrase_of(scope)})
+          .with_advice(errors::ProposeInsteadAdvice{});
+    }
+  }
+  if (!is_user || !caller.may(Permission::read, environment, application)) return refusal;
+  const Team* const team = context.directory->find_team(caller.team_of(application));
+  const std::vector<ErrorValue> names = team != nullptr ? administrators_to_ask(*team) : std::vector<ErrorValue>();
+  if (names.empty()) return refusal;
+  return std::move(refusal).with_advice(errors::AskTeamAdvice{.team = team->name, .names = names});
+}
+
+}  // namespace
 
 Result<> authorize(Context& context, const Call& call, Permission permission, AuditAction action,
                    std::string_view target, std::string_view environment, std::string_view application) {
@@ -12,13 +61,14 @@ Result<> authorize(Context& context, const Call& call, Permission permission, Au
   auto allowed = call.caller->require(permission, environment, application);
   if (allowed) return allowed;
   record_audit(context, call, call.caller->name, action, target, &allowed.error());
-  return allowed;
+  return fail(
+      with_open_way(context, *call.caller, std::move(allowed).error(), permission, action, environment, application));
 }
 
 Result<> authorize(Context& context, const Call& call, Permission permission, AuditAction action,
                    const ConfigKey& key) {
   identity::narrow_to_keys_that_allow(call.caller, permission, key.environment, key.application);
-  if (call.caller->may(permission, key.environment, key.application)) return {};
+  if (call.caller->may(permission, key)) return {};
   return authorize(context, call, permission, action, key.to_string(), key.environment, key.application);
 }
 

@@ -47,7 +47,7 @@ export function Actions({ configKey, newest, sheet, mayEdit, mayPublish, panels,
   const navigate = useNavigate();
   const { env, app, cluster, name } = configKey;
   const isLive = newest !== null && !newest.deleted;
-  const { isBlocked } = useRules()(env);
+  const { isBlocked } = useRules()(env, app);
   const isSame = isLive ? !sheet.isUnsaved && !sheet.draft : sheet.text.trim() === "";
   const promote = usePromote(configKey);
 

@@ -28,7 +28,7 @@ export function DeletePanel({ configKey, newest, close }: Props) {
   const [comment, setComment] = useState("");
   const [error, setError] = useState<unknown>();
   const { env, name } = configKey;
-  const { approvals, isBlocked } = useRules()(env);
+  const { approvals, isBlocked } = useRules()(env, configKey.app);
 
   const remove = async () => {
     await deleteConfig(configKey, comment, { revision: newest.revision, exists: true });

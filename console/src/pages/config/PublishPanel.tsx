@@ -133,7 +133,7 @@ export function PublishPanel({
           {t("from_pipeline")}
         </Alert>
       )}
-      {way !== "emergency" && origin.exists && <StepsNotice environments={[env]} />}
+      {way !== "emergency" && origin.exists && <StepsNotice environments={[env]} apps={[configKey.app]} />}
       <form
         ref={form}
         onSubmit={(event) => void (stop || hasErrors || isSame || isOutdated ? event.preventDefault() : submit(event))}

@@ -1,7 +1,10 @@
 #include "server/service/cluster/audit_queries.h"
 
+#include <algorithm>
+
 #include <boost/json.hpp>
 
+#include "model/change_request.h"
 #include "server/service/authorization.h"
 #include "server/service/cluster/errors.h"
 #include "server/service/on_worker.h"
@@ -39,6 +42,15 @@ Result<> add_comments(const state::Queries& queries, const Call& call, std::vect
   return {};
 }
 
+// "key:ID" also finds the records of an access key with a name.
+std::string whole_actor(const Context& context, const std::string& actor) {
+  const KeyActor given = key_of_actor(actor);
+  if (given.id.empty() || !given.name.empty()) return actor;
+  const std::vector<AccessKey>& keys = context.directory->keys();
+  const auto key = std::ranges::find(keys, given.id, &AccessKey::id);
+  return key == keys.end() ? actor : actor_of_key(key->id, key->name);
+}
+
 }  // namespace
 
 void remove_checksums(AuditRecord& record) {
@@ -62,10 +74,16 @@ Task<Result<Answer<Page<AuditRecord>>>> audit_records(Context& context, const Ca
     }
     CO_TRYV(allowed);
   }
+  filter.actor = whole_actor(context, filter.actor);
   CO_TRY(auto found, co_await query_history(context, call, Work::scan,
                                             [&](const HistorySource& source) { return source.audit(filter, page); }));
-  for (AuditRecord& record : found.value.items)
+  const bool reads_only_application =
+      !place.application.empty() && !call.caller->may(Permission::read_audit, place.environment);
+  for (AuditRecord& record : found.value.items) {
     hide_checksums(context, record);
+    if (reads_only_application && record.action.starts_with("change_request."))
+      keep_part_of_application(record, std::string(place.application));
+  }
   CO_TRYV(co_await query_state(context, call, Work::scan, [&](const state::Queries& queries) {
     return add_comments(queries, call, found.value.items);
   }));

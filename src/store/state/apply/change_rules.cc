@@ -1,27 +1,33 @@
 #include "store/state/apply/change_rules.h"
 
+#include <algorithm>
+#include <set>
+
 #include "base/text/text.h"
+#include "model/team.h"
+#include "model/weakened_rules.h"
 #include "store/state/apply/apply_context.h"
 #include "store/state/apply/environment_rows.h"
 #include "store/state/apply/errors.h"
 #include "store/state/apply/json_text.h"
+#include "store/state/queries/read_teams.h"
 
 namespace cc::state {
 namespace {
 
-std::unexpected<Error> frozen(const std::string& environment, const Frozen& freeze) {
+std::unexpected<Error> frozen(const ChangeRules& rules, const Frozen& freeze) {
   const std::string until = format_time(freeze.until);
   ErrorValue end = until;
   if (!freeze.reason.empty()) end = errors::FreezeEndWithReason{.time = until, .reason = printable(freeze.reason)};
-  return fail(errors::EnvironmentFrozen{.environment = environment, .until = end},
+  return fail(errors::EnvironmentFrozen{.environment = place_of_rules(rules), .until = end},
               json_text({{"rule", "freeze"}, {"until", until}, {"reason", freeze.reason}}));
 }
 
-std::unexpected<Error> not_approved(const ApplyContext& context, const std::string& environment, std::uint32_t needed) {
-  const std::uint32_t approvals = context.reviewed ? context.reviewed->approvals : 0;
+std::unexpected<Error> not_approved(const ApplyContext& context, const ChangeRules& rules, std::uint32_t approvals) {
+  const std::uint32_t needed = rules.approvals;
   const std::string details = json_text({{"rule", "approvals"}, {"approvals", approvals}, {"needed", needed}});
   if (!context.reviewed)
-    return fail(errors::ChangeRequestRequired{.environment = environment, .needed = needed}, details);
+    return fail(errors::ChangeRequestRequired{.environment = place_of_rules(rules), .needed = needed}, details);
   const std::uint64_t number = context.reviewed->number;
   if (context.reviewed->hidden)
     return fail(errors::ApprovalsOfSecretsMissing{.number = number, .approvals = approvals, .needed = needed}, details);
@@ -30,25 +36,70 @@ std::unexpected<Error> not_approved(const ApplyContext& context, const std::stri
 
 }  // namespace
 
-AllChangeRules read_change_rules(Database& database) {
-  AllChangeRules all;
-  for (const Environment& each : all_environments(database)) {
-    if (each.approvals == 0 && each.freezes.empty() && !each.steps) continue;
-    all.emplace(
-        each.name,
-        ChangeRules{.approvals = each.approvals, .freezes = each.freezes, .steps = each.steps, .exempt = each.exempt});
+const ChangeRules& ChangeRulesCache::of(Database& database, const std::string& environment,
+                                        const std::string& application) {
+  auto team = teams_.find(application);
+  if (team == teams_.end()) {
+    const auto found = find_application(database, application);
+    if (!found) return of_team(database, environment, "");
+    team = teams_.emplace(application, found->team).first;
   }
-  return all;
+  return of_team(database, environment, team->second);
 }
 
-Result<> check_change_allowed(const ApplyContext& context, const std::string& environment, std::optional<Wall> when) {
-  const auto rules = context.cursor.change_rules.find(environment);
-  if (rules == context.cursor.change_rules.end() || !context.command.emergency().empty()) return {};
-  const auto freeze = frozen_at(rules->second.freezes, when.value_or(context.now()));
-  if (freeze) return frozen(environment, *freeze);
-  const std::uint32_t approvals = context.reviewed ? context.reviewed->approvals : 0;
-  if (approvals < rules->second.approvals) return not_approved(context, environment, rules->second.approvals);
+const ChangeRules& ChangeRulesCache::of_team(Database& database, const std::string& environment,
+                                             const std::string& team) {
+  static const ChangeRules kNoRules{};
+  if (const auto by_team = rules_.find(environment); by_team != rules_.end()) {
+    if (const auto known = by_team->second.find(team); known != by_team->second.end()) return known->second;
+  }
+  for (const Environment& each : all_environments(database)) {
+    if (each.name != environment) continue;
+    const std::vector<TeamRules> all = rules_of_team(database, team);
+    const auto added = std::ranges::find(all, environment, &TeamRules::environment);
+    ChangeRules& rules = rules_[environment][team];
+    rules = added != all.end() ? rules_with_team(each, team, *added) : ChangeRules{each};
+    return rules;
+  }
+  return kNoRules;
+}
+
+const ChangeRules& rules_for(const ApplyContext& context, const std::string& environment,
+                             const std::string& application) {
+  return context.cursor.change_rules.of(context.db, environment, application);
+}
+
+ErrorValue place_of_rules(const ChangeRules& rules) {
+  if (rules.team.empty()) return rules.name;
+  return errors::EnvironmentOfTeam{.environment = rules.name, .team = rules.team};
+}
+
+std::uint32_t approvals_for(const ApplyContext& context, const std::string& key) {
+  if (!context.reviewed) return 0;
+  const auto found = context.reviewed->approvers.find(key);
+  return found == context.reviewed->approvers.end() ? 0 : static_cast<std::uint32_t>(found->second.size());
+}
+
+Result<> check_change_allowed(const ApplyContext& context, const ConfigKey& key, std::optional<Wall> when) {
+  if (!context.command.emergency().empty()) return {};
+  const ChangeRules& rules = rules_for(context, key.environment, key.application);
+  if (const auto freeze = frozen_at(rules.freezes, when.value_or(context.now()))) return frozen(rules, *freeze);
+  if (rules.approvals == 0) return {};
+  const std::uint32_t approvals = approvals_for(context, key.to_string());
+  if (approvals < rules.approvals) return not_approved(context, rules, approvals);
   return {};
+}
+
+std::vector<std::string> rules_weakened_by_move(const ApplyContext& context, const std::string& from,
+                                                const std::string& to) {
+  ChangeRulesCache& cache = context.cursor.change_rules;
+  std::set<std::string> names;
+  for (const Environment& each : all_environments(context.db)) {
+    const std::vector<std::string> here = weakened_rules(cache.of_team(context.db, each.name, from),
+                                                         cache.of_team(context.db, each.name, to), context.now());
+    names.insert(here.begin(), here.end());
+  }
+  return std::vector<std::string>(names.begin(), names.end());
 }
 
 }  // namespace cc::state

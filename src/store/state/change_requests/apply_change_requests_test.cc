@@ -21,7 +21,7 @@ TEST_F(ChangeRequests, RequireTheApprovalsOfTheEnvironment) {
   EXPECT_THAT(request().configs.at(0).content, IsEmpty()) << "the release has it";
   EXPECT_THAT(run(publish("li")), IsRefused(Code::conflict));
   EXPECT_THAT(audit()[1].after, HasSubstr(R"("status":"published")"));
-  EXPECT_THAT(audit()[2].after, HasSubstr(R"("change_request":1})"));
+  EXPECT_THAT(audit()[2].after, HasSubstr(R"("approved_by":["zhang"],"change_request":1})"));
 }
 
 TEST_F(ChangeRequests, ReadOnlyTheWantedContents) {

@@ -17,7 +17,7 @@ export function GrayActions({ gray }: { gray: Gray }) {
   const [asked, setAsked] = useState<"promote" | "abandon">();
   const key = parseKey(gray.key);
   // Where steps are required, only a rollout that the leader has paused leaves the decision to a person.
-  const mayPromote = !useRules()(key.env).steps || (isRollout(gray) && gray.held && Boolean(gray.problem));
+  const mayPromote = !useRules()(key.env, key.app).steps || (isRollout(gray) && gray.held && Boolean(gray.problem));
   const isTested = gray.instances > 0 && gray.states.refused + gray.states.lost === 0 && !gray.problem;
   const show = () => client.invalidateQueries({ predicate: (query) => query.meta?.["live"] !== false });
 

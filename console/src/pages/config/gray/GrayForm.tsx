@@ -32,7 +32,7 @@ export default function GrayForm({ configKey, gray, text: given, format, close }
   const navigate = useNavigate();
   const may = useMay();
   const { env, app } = configKey;
-  const { approvals, frozenUntil, steps: required } = useRules()(env);
+  const { approvals, frozenUntil, steps: required } = useRules()(env, app);
   // The approvals of a change request also count for changes of its gray release.
   const needsApprovals = approvals > 0 && gray?.change_request === undefined;
   const isBlocked = needsApprovals || frozenUntil !== undefined;
