@@ -11,7 +11,7 @@ const password = "correct horse battery";
 const console = useConsole({
   settings: { CONFIG_CENTER_SECURITY_LOGIN_LOCK: "24h" }, // a locked user stays locked during the test
   prepare: async (node) => {
-    await node.addApplication("shop", { department: "<b>trade", owner: "li" });
+    await node.addApplication("shop", { team: "<b>trade" });
     await node.publish("prod/shop/default/application.yaml", "port: 8080\n", "comment=first");
     await node.publish("prod/shop/default/application.yaml", "port: 8081\n");
     await node.addUser("zhang", password);
@@ -147,6 +147,7 @@ test("an access key is shown once", async () => {
   await page.getByRole("button", { name: "I have copied it" }).click();
   assert.equal(await page.getByText(key).count(), 0);
   await page.getByRole("button", { name: /^Revoke ck_/ }).click();
+  await page.getByRole("dialog").getByText("This access key is in use.").waitFor();
   await page.getByRole("dialog").getByRole("button", { name: "Revoke" }).click();
   await eventually("the key is refused", async () =>
     console.node.ask("GET", "configs/prod/shop/default/application.yaml", undefined, key).then(

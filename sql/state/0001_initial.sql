@@ -386,7 +386,8 @@ CREATE TABLE user (
   revision INTEGER NOT NULL,
   account TEXT NOT NULL DEFAULT '',     -- identifies it at the provider of single sign-on or in the directory; '': none
   group_names TEXT NOT NULL DEFAULT '',  -- of that account, sorted, one per line
-  password_reset INTEGER NOT NULL DEFAULT 0  -- when the password was set on the machine of a node; 0: it was not
+  password_reset INTEGER NOT NULL DEFAULT 0,  -- when the password was set on the machine of a node; 0: it was not
+  disabled_by_directory INTEGER NOT NULL DEFAULT 0
 ) STRICT, WITHOUT ROWID;
 
 CREATE TABLE role_grant (

@@ -83,6 +83,7 @@ struct User {
   std::string account{};  // identifies the account at the provider of single sign-on or in the directory; empty: none
   std::vector<std::string> groups{};  // of that account at its last login or check; sorted
   Wall password_reset{};  // when its password was set on the machine of a node; 0: it was set in another way
+  bool disabled_by_directory = false;  // and not by an administrator; so it ends when the account is active again
 };
 
 // A credential for programs. With the role viewer, the usual case: reads and watches its applications and the shared

@@ -47,6 +47,8 @@ constexpr auto kCatalog = std::to_array<MetricInfo>({
      "locked out, or another error code"},
     {"config_center_permission_denials_total", counter, "requests", "", always,
      "What callers asked for and were not permitted"},
+    {"config_center_access_keys_expiring", gauge, "keys", "", always,
+     "Access keys in their last 14 days, or in the last third of a shorter life"},
     {"config_center_audit_backlog_records", gauge, "records", "", always,
      "Audit records on the disk of this node that the cluster does not have yet; at 200,000 users get no secrets"},
     {"config_center_audit_blocked", gauge, "bool", "at", always,

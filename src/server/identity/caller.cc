@@ -54,14 +54,16 @@ ErrorValue phrase(Permission permission) {
       return errors::ActionOperate{};
     case Permission::emergency:
       return errors::ActionEmergency{};
+    case Permission::inspect:
+      return errors::ActionInspect{};
   }
   return to_string(permission);
 }
 
 // The role with the fewest permissions that includes this one.
 Role least_role(Permission permission) {
-  for (const Role role :
-       {Role::viewer, Role::developer, Role::publisher, Role::operator_, Role::emergency, Role::secrets, Role::keys}) {
+  for (const Role role : {Role::viewer, Role::developer, Role::publisher, Role::operator_, Role::emergency,
+                          Role::secrets, Role::keys, Role::auditor}) {
     if (allows(role, permission)) return role;
   }
   return Role::admin;
@@ -76,6 +78,23 @@ bool is_given(const Caller& caller, Permission permission, const Applies& applie
   };
   if (permission != Permission::reveal) return is_granted(permission);
   return is_granted(Permission::read) && (caller.reveals_what_it_reads || is_granted(Permission::reveal));
+}
+
+// Whether a grant for a team gives the permission for a config of the application that this team owns. `config`: "" for
+// any.
+bool is_given_as_owner(const Caller& caller, Permission permission, std::string_view environment,
+                       std::string_view application, const std::string& config) {
+  if (!caller.config_teams || application != caller.shared_application || !extends_to_owned_configs(permission))
+    return false;
+  const auto owns = [&](const std::string& team) {
+    if (config.empty())
+      return std::ranges::any_of(*caller.config_teams, [&](const auto& one) { return one.second == team; });
+    const auto at = caller.config_teams->find(config);
+    return at != caller.config_teams->end() && at->second == team;
+  };
+  return is_given(caller, permission, [&](const Scope& granted) {
+    return !granted.team.empty() && may_hold(granted.environment, environment) && owns(granted.team);
+  });
 }
 
 // Why an access key lacks a permission, and which credential has it.
@@ -106,7 +125,7 @@ std::vector<std::string> key_ids_of(const Caller& workload) {
 
 bool is_permission_to_change(Permission permission) {
   return permission != Permission::read && permission != Permission::reveal && permission != Permission::read_draft &&
-         permission != Permission::read_audit;
+         permission != Permission::read_audit && permission != Permission::inspect;
 }
 
 // In the order of the keys, each once.
@@ -136,6 +155,19 @@ std::string_view Caller::team_of(std::string_view application) const {
   return at == application_teams->end() ? std::string_view() : std::string_view(at->second);
 }
 
+std::string_view Caller::only_application() const {
+  if (kind != Kind::access_key) return {};
+  std::string_view found;
+  for (const Grant& grant : grants) {
+    const std::string& application = grant.scope.application;
+    if (application.empty()) return {};
+    if (application == shared_application) continue;
+    if (!found.empty() && found != application) return {};
+    found = application;
+  }
+  return found;
+}
+
 bool Caller::may(Permission permission, std::string_view environment, std::string_view application) const {
   if (kind == Kind::system || (anonymous_may_read && permission == Permission::read)) return true;
   return is_given(*this, permission, [&](const Scope& granted) {
@@ -144,8 +176,15 @@ bool Caller::may(Permission permission, std::string_view environment, std::strin
   });
 }
 
+bool Caller::may(Permission permission, const ConfigKey& key) const {
+  if (may(permission, key.environment, key.application)) return true;
+  return !key.environment.empty() && !key.name.empty() &&
+         is_given_as_owner(*this, permission, key.environment, key.application, key.name);
+}
+
 bool Caller::may_somewhere(Permission permission, std::string_view environment, std::string_view application) const {
   if (kind == Kind::system || (anonymous_may_read && permission == Permission::read)) return true;
+  if (is_given_as_owner(*this, permission, environment, application, {})) return true;
   return is_given(*this, permission, [&](const Scope& granted) {
     return may_hold(granted.environment, environment) && may_hold(granted.application, application) &&
            (application.empty() || belongs(*this, application, granted.team));
@@ -154,11 +193,19 @@ bool Caller::may_somewhere(Permission permission, std::string_view environment, 
 
 bool Caller::may_throughout(Permission permission, const Scope& scope) const {
   if (kind == Kind::system) return true;
-  const std::string_view team =
-      scope.team.empty() ? team_of(scope.application) : scope.team;
+  const std::string_view team = scope.team.empty() ? team_of(scope.application) : scope.team;
   return is_given(*this, permission, [&](const Scope& granted) {
     return holds(granted.environment, scope.environment) && holds(granted.application, scope.application) &&
            holds(granted.team, team);
+  });
+}
+
+bool Caller::may_in_part_of(Permission permission, const Scope& scope) const {
+  if (kind == Kind::system) return true;
+  if (scope.team.empty()) return may_somewhere(permission, scope.environment, scope.application);
+  return is_given(*this, permission, [&](const Scope& granted) {
+    if (!may_hold(granted.environment, scope.environment)) return false;
+    return granted.application.empty() ? holds(granted.team, scope.team) : team_of(granted.application) == scope.team;
   });
 }
 

@@ -71,6 +71,7 @@ IoThread::IoThread(const Shared& shared)
                 .timeout = shared.settings.server.timeout,
                 .jwt_expiration = shared.settings.security.jwt_expiration,
                 .node_version = CC_VERSION,
+                .has_ldap = !shared.settings.ldap.servers.empty(),
                 .local_passwords = shared.settings.security.local_passwords,
                 .development = !shared.settings.production()},
                {.clock = shared.clock,
@@ -88,7 +89,9 @@ IoThread::IoThread(const Shared& shared)
                 .recent_metrics = &shared.recent_metrics,
                 .backups = &shared.backups,
                 .notifications = &shared.notifications,
-                .has_retired_keys = shared.has_retired_keys},
+                .has_retired_keys = shared.has_retired_keys,
+                .ldap = shared.ldap,
+                .ldap_logins = shared.ldap_logins},
                io_,
                view_,
                service::make_user_directory({}, policy_of(shared.settings))} {

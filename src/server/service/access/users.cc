@@ -6,6 +6,7 @@
 #include "model/sealed.h"
 #include "server/identity/password.h"
 #include "server/service/access/errors.h"
+#include "server/service/access/ldap_login.h"
 #include "server/service/access/user_names.h"
 #include "server/service/admin_helpers.h"
 #include "server/service/authorization.h"
@@ -61,6 +62,8 @@ Task<Result<CommitResult>> put_user(Context& context, const Call& call, contract
   if (change.password && call.caller->kind == identity::Caller::Kind::user && call.caller->name == change.name) {
     co_return fail(errors::OwnPasswordNeedsCurrent{.name = "{name}"});
   }
+  if (there != nullptr && change.password && is_for_ldap(context, change.name))
+    co_return fail(errors::PasswordIsInLdap{.name = change.name});
   if (there == nullptr && !change.password) {
     co_return fail(errors::NewUserNeedsPassword{.name = change.name});
   }

@@ -24,18 +24,24 @@ struct StoredUser {
   Revision token_epoch = 0;
   std::string account;
   std::vector<std::string> groups;
+  Revision revision = 0;
+  bool disabled_by_directory = false;
 };
 
 std::optional<StoredUser> find_user(Database& db, const std::string& name) {
   Rows rows = db.query(
-      "SELECT display_name, password_hash, disabled, token_epoch, account, group_names FROM user WHERE name = ?", name);
+      "SELECT display_name, password_hash, disabled, token_epoch, account, group_names, revision, "
+      "disabled_by_directory FROM user WHERE name = ?",
+      name);
   if (!rows.next()) return std::nullopt;
   return StoredUser{.display_name = rows.text(0),
                     .password_hash = rows.text(1),
                     .disabled = rows.flag(2),
                     .token_epoch = rows.number(3),
                     .account = rows.text(4),
-                    .groups = LinesCodec::parse(rows.view(5))};
+                    .groups = LinesCodec::parse(rows.view(5)),
+                    .revision = rows.number(6),
+                    .disabled_by_directory = rows.flag(7)};
 }
 
 Result<StoredUser> require_user(ApplyContext& context, const std::string& name) {
@@ -60,7 +66,7 @@ void add_user(ApplyContext& context, const std::string& name, const std::string&
               const std::string& password_hash, bool disabled, const std::string& account = {}) {
   // Revisions are unique, so tokens of an earlier user with the same name stay invalid.
   const Revision token_epoch = context.revision();
-  context.db.run("INSERT INTO user VALUES (?, ?, ?, ?, ?, ?, ?, ?, '', 0)", name, display_name, Blob{password_hash},
+  context.db.run("INSERT INTO user VALUES (?, ?, ?, ?, ?, ?, ?, ?, '', 0, 0)", name, display_name, Blob{password_hash},
                  disabled, context.command.time_ms(), token_epoch, context.revision(), account);
   context.cursor.changes.identity = true;
 }
@@ -91,8 +97,9 @@ Result<> check_room_for_delegated_key(ApplyContext& context) {
 }
 
 std::string describe(const std::string& display_name, bool disabled, bool password_changed,
-                     const std::vector<std::string>& groups = {}) {
+                     const std::vector<std::string>& groups = {}, bool by_directory = false) {
   boost::json::object object{{"display_name", display_name}, {"disabled", disabled}};
+  if (by_directory) object["disabled_by_directory"] = true;
   if (password_changed) object["password"] = "changed";
   if (!groups.empty()) object["groups"] = boost::json::array(groups.begin(), groups.end());
   return json_text(object);
@@ -153,6 +160,8 @@ Result<> apply(ApplyContext& context, const log::PutUser& what) {
   const auto before = find_user(context.db, what.name());
   context.set_action(before && !what.create_only() ? AuditAction::user_update : AuditAction::user_create, what.name());
   TRYV(check_credential_is_sealed(context, what.password_hash()));
+  if (what.expected_revision() != 0 && (!before || before->revision != what.expected_revision()))
+    return fail(errors::UserChangedMeanwhile{.user = what.name()});
   if (!before) {
     const std::string& account = what.account();
     if (what.password_hash().empty() && account.empty())
@@ -172,17 +181,19 @@ Result<> apply(ApplyContext& context, const log::PutUser& what) {
   const std::string display_name = what.has_display_name() ? what.display_name() : before->display_name;
   const bool disabled = what.has_disabled() ? what.disabled() : before->disabled;
   const std::vector<std::string> groups = what.has_groups() ? groups_in(what) : before->groups;
+  const bool by_directory = what.has_disabled() ? disabled && what.by_directory() : before->disabled_by_directory;
   if (!new_password && display_name == before->display_name && disabled == before->disabled &&
-      groups == before->groups) {
+      groups == before->groups && by_directory == before->disabled_by_directory) {
     context.audit_unchanged();
     return {};
   }
   if (disabled && !before->disabled) {
-    TRYV(require_other_administrator(context, what.name()));
+    if (!by_directory) TRYV(require_other_administrator(context, what.name()));  // a person who has left keeps nothing
     list_dependents_of_user(context, what.name(), UserEnd::disabled);
   }
-  context.db.run("UPDATE user SET display_name = ?, disabled = ?, revision = ? WHERE name = ?", display_name, disabled,
-                 context.revision(), what.name());
+  context.db.run(
+      "UPDATE user SET display_name = ?, disabled = ?, disabled_by_directory = ?, revision = ? WHERE name = ?",
+      display_name, disabled, by_directory, context.revision(), what.name());
   if (new_password)
     context.db.run("UPDATE user SET password_hash = ?, password_reset = 0 WHERE name = ?", Blob{what.password_hash()},
                    what.name());
@@ -191,8 +202,9 @@ Result<> apply(ApplyContext& context, const log::PutUser& what) {
   if (new_password || (disabled && !before->disabled)) revoke_all_tokens(context, what.name());
   if (new_password || (!disabled && before->disabled)) context.cursor.changes.unlocked_users.push_back(what.name());
   context.cursor.changes.identity = true;
-  context.audit_change(describe(before->display_name, before->disabled, false, before->groups),
-                       describe(display_name, disabled, new_password, groups));
+  context.audit_change(
+      describe(before->display_name, before->disabled, false, before->groups, before->disabled_by_directory),
+      describe(display_name, disabled, new_password, groups, by_directory));
   if (disabled && !before->disabled) end_dependents_of_user(context, what.name(), UserEnd::disabled);
   if (!disabled && before->disabled) touch_owned_subscriptions(context, what.name());
   return {};

@@ -9,6 +9,7 @@
 
 #include "store/state/change_requests/change_request_rows.h"
 #include "store/state/queries/read_grants.h"
+#include "store/state/queries/read_teams.h"
 #include "store/state/sqlite/columns.h"
 #include "store/state/subscriptions/read_subscriptions.h"
 
@@ -32,6 +33,11 @@ void list_dependent(ApplyContext& context, std::string_view kind, const std::str
   one.set_name(name);
   one.set_scope(scope);
   one.set_effect(std::string(effect));
+}
+
+std::string stored_key_actor(ApplyContext& context, const std::string& id) {
+  Rows rows = context.db.query("SELECT name FROM access_key WHERE id = ?", id);
+  return actor_of_key(id, rows.next() ? rows.view(0) : std::string_view());
 }
 
 std::string dependent_scope(std::string_view environment, std::string_view application) {
@@ -95,7 +101,8 @@ void list_created_keys(ApplyContext& context, const std::string& user, const Per
     list_dependent(context, "access_key", key.id, scopes, key.depends_on_creator() ? loss.dependent_keys : "kept");
   }
   for (const AccessKey& key : keys) {
-    if (key.depends_on_creator()) list_automatic_changes(context, "key:" + key.id, {.schedules = loss.schedules});
+    if (key.depends_on_creator())
+      list_automatic_changes(context, stored_key_actor(context, key.id), {.schedules = loss.schedules});
   }
 }
 
@@ -124,6 +131,22 @@ void list_dependents(ApplyContext& context, const std::string& user, const Permi
   }
 }
 
+// `changed` and `teams`: as the command will leave them.
+void list_dependents_of_change(ApplyContext& context, const User& changed, const std::vector<Team>& teams) {
+  const std::string& user = changed.name;
+  const std::vector<Grant> before = grants_of(context.db, user);
+  const std::vector<Grant> after = Memberships(teams).effective_grants(changed);
+  const auto is_lost = [&](Permission permission, std::string_view environment, std::string_view application) {
+    return is_granted(context.db, before, permission, environment, application) &&
+           !is_granted(context.db, after, permission, environment, application);
+  };
+  const auto lacked = [&](Permission permission, const Scope& scope) {
+    return !is_granted(context.db, before, permission, scope.environment, scope.application);
+  };
+  // Nothing is cancelled, because a role is often revoked just before another one is granted.
+  list_dependents(context, user, {.includes = is_lost, .lacked = lacked, .schedules = "paused"});
+}
+
 // `how`: "deleted", "disabled" or "revoked".
 void cancel_schedules_of(ApplyContext& context, const std::string& actor, std::string_view how) {
   cancel_publishes_scheduled_by(context, actor, fmt::format("{}, who scheduled it, was {}", actor, how));
@@ -139,22 +162,23 @@ void list_dependents_of_user(ApplyContext& context, const std::string& user, Use
 
 void list_dependents_of_key(ApplyContext& context, const std::string& id) {
   list_dependent(context, "sessions", id, "", "ended");
-  list_automatic_changes(context, "key:" + id, {});
+  list_automatic_changes(context, stored_key_actor(context, id), {});
 }
 
 void list_dependents_of_grant(ApplyContext& context, const std::string& user, const Grant& revoked) {
-  const std::vector<Grant> before = grants_of(context.db, user);
-  std::vector<Grant> after = before;
-  std::erase(after, revoked);
-  const auto is_lost = [&](Permission permission, std::string_view environment, std::string_view application) {
-    return is_granted(context.db, before, permission, environment, application) &&
-           !is_granted(context.db, after, permission, environment, application);
-  };
-  const auto lacked = [&](Permission permission, const Scope& scope) {
-    return !is_granted(context.db, before, permission, scope.environment, scope.application);
-  };
-  // Nothing is cancelled, because a role is often revoked just before another one is granted.
-  list_dependents(context, user, {.includes = is_lost, .lacked = lacked, .schedules = "paused"});
+  std::optional<User> after = find_enabled_user(context.db, user);
+  if (!after) return;
+  std::erase(after->grants, revoked);
+  list_dependents_of_change(context, *after, teams_of_user(context.db, *after));
+}
+
+void list_dependents_of_member(ApplyContext& context, const std::string& user, const Team& changed) {
+  const std::optional<User> found = find_enabled_user(context.db, user);
+  if (!found) return;
+  std::vector<Team> teams = teams_of_user(context.db, *found);
+  std::erase_if(teams, [&](const Team& team) { return team.name == changed.name; });
+  teams.push_back(changed);
+  list_dependents_of_change(context, *found, teams);
 }
 
 Revision list_dependents_of_application(ApplyContext& context, const std::string& application) {
@@ -187,6 +211,11 @@ Revision list_dependents_of_application(ApplyContext& context, const std::string
                         "u.revision FROM role_grant g JOIN user u ON u.name = g.user WHERE application = ?1 "
                         "ORDER BY 1, 2",
                         application));
+  list("role",
+       db.query("SELECT 'team ' || holder || ': ' || role, iif(environment = '', '*', environment) || '/' || ?1, "
+                "'ended', t.revision FROM team_grant g JOIN team t ON t.name = g.holder WHERE application = ?1 "
+                "ORDER BY 1, 2",
+                application));
   list("subscription", db.query("SELECT name, iif(environment = '', '*', environment) || '/' || ?1, 'ended', made FROM "
                                 "subscription WHERE application = ?1 AND until = 0 ORDER BY name",
                                 application));
@@ -207,7 +236,7 @@ void end_dependents_of_user(ApplyContext& context, const std::string& user, User
       context.db.run("UPDATE access_key SET revoked = 1, revision = ? WHERE id = ?", context.revision(), key.id);
       context.audit_change(AuditAction::key_revoke, key.id, R"({"revoked":false})", R"({"revoked":true})");
     }
-    cancel_schedules_of(context, "key:" + key.id, is_deleted ? "revoked" : "disabled");
+    cancel_schedules_of(context, stored_key_actor(context, key.id), is_deleted ? "revoked" : "disabled");
   }
   touch_owned_subscriptions(context, user);
   cancel_schedules_of(context, user, is_deleted ? "deleted" : "disabled");
@@ -215,7 +244,7 @@ void end_dependents_of_user(ApplyContext& context, const std::string& user, User
 }
 
 void end_dependents_of_key(ApplyContext& context, const std::string& id) {
-  cancel_schedules_of(context, "key:" + id, "revoked");
+  cancel_schedules_of(context, stored_key_actor(context, id), "revoked");
 }
 
 void touch_owned_subscriptions(ApplyContext& context, const std::string& user) {

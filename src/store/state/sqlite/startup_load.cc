@@ -27,7 +27,7 @@ constexpr auto kUserTable = table_of<User, 1>(
     column("password_hash", &User::password_hash), column("disabled", &User::disabled),
     column("created", &User::created), column("token_epoch", &User::token_epoch), column("revision", &User::revision),
     column("account", &User::account), column<LinesCodec>("group_names", &User::groups),
-    column("password_reset", &User::password_reset));
+    column("password_reset", &User::password_reset), column("disabled_by_directory", &User::disabled_by_directory));
 
 // Without `paused`.
 constexpr auto kAccessKeyTable = table_of<AccessKey, 1>(
@@ -39,23 +39,6 @@ constexpr auto kAccessKeyTable = table_of<AccessKey, 1>(
     column("created", &AccessKey::created), column("revision", &AccessKey::revision),
     column<RoleCodec>("role", &AccessKey::role), column("secrets", &AccessKey::secrets),
     column("delegated", &AccessKey::delegated), column("name", &AccessKey::name));
-
-Result<std::vector<User>> load_users(Database& database) {
-  std::vector<User> users = all_rows<kUserTable, "ORDER BY name">(database);
-  std::unordered_map<std::string, std::size_t> place;
-  for (std::size_t i = 0; i < users.size(); ++i)
-    place.emplace(users[i].name, i);
-  Rows grants = database.query(
-      "SELECT user, role, environment, application, team, config FROM role_grant "
-      "ORDER BY user, role, environment, application, team, config");
-  while (grants.next()) {
-    const auto user = place.find(grants.text(0));
-    if (user == place.end()) continue;
-    TRY(const Role role, parse_role(grants.view(1)));
-    users[user->second].grants.push_back({role, {grants.text(2), grants.text(3), grants.text(4), grants.text(5)}});
-  }
-  return users;
-}
 
 std::vector<AccessKey> load_keys(Database& database) {
   std::vector<AccessKey> keys = all_rows<kAccessKeyTable, "ORDER BY id">(database);
@@ -116,6 +99,23 @@ Result<> load_part(const Path& file, const Part& part, std::size_t number, const
 }
 
 }  // namespace
+
+Result<std::vector<User>> load_users(Database& database) {
+  std::vector<User> users = all_rows<kUserTable, "ORDER BY name">(database);
+  std::unordered_map<std::string, std::size_t> place;
+  for (std::size_t i = 0; i < users.size(); ++i)
+    place.emplace(users[i].name, i);
+  Rows grants = database.query(
+      "SELECT user, role, environment, application, team, config FROM role_grant "
+      "ORDER BY user, role, environment, application, team, config");
+  while (grants.next()) {
+    const auto user = place.find(grants.text(0));
+    if (user == place.end()) continue;
+    TRY(const Role role, parse_role(grants.view(1)));
+    users[user->second].grants.push_back({role, {grants.text(2), grants.text(3), grants.text(4), grants.text(5)}});
+  }
+  return users;
+}
 
 Result<> load_all_releases(const Path& file, std::size_t parts, const State::EachRelease& each) {
   std::vector<Part> all;

@@ -5,7 +5,7 @@ import { IconPlus, IconSearch } from "@tabler/icons-react";
 import { getRouteApi } from "@tanstack/react-router";
 
 import type { Schemas } from "../../../api/client";
-import { useMayEverywhere } from "../../../api/rights";
+import { useMay, useMayEverywhere } from "../../../api/rights";
 import { useUser } from "../../../api/session";
 import { usersQuery } from "../../../api/users";
 import { DataTable, type Column } from "../../../components/DataTable";
@@ -33,7 +33,9 @@ function Grants({ user }: { user: User }) {
   const nameOf = useGrantName();
   const notifyDependents = useNotifyDependents();
   const [withAll, setWithAll] = useState(false);
-  if (user.grants.length === 0) {
+  const mayRevoke = useMay()("manage_users");
+  const teams = user.teams && <Text size="sm">{t("member_of", { names: user.teams.join(", ") })}</Text>;
+  if (user.grants.length === 0 && !teams) {
     return (
       <Text size="sm" c="dimmed">
         {t("no_roles")}
@@ -56,7 +58,7 @@ function Grants({ user }: { user: User }) {
           <Pill
             key={name}
             className={classes.role}
-            withRemoveButton
+            withRemoveButton={mayRevoke}
             onRemove={() => void revoke(grant).catch(notifyFailed)}
             removeButtonProps={{
               "aria-label": t("revoke", { grant: name, user: user.name }),
@@ -68,6 +70,7 @@ function Grants({ user }: { user: User }) {
           </Pill>
         );
       })}
+      {teams}
       {!withAll && left > 0 && (
         <Anchor component="button" size="sm" onClick={() => setWithAll(true)}>
           {t("more", { count: left })}
@@ -127,6 +130,7 @@ export function Users() {
   const t = useTexts(texts);
   const nameOf = useGrantName();
   const manages = useMayEverywhere()("manage_users");
+  const mayGrant = useMay()("manage_users");
   const { q = "", new: adding } = route.useSearch();
   const navigate = route.useNavigate();
   const users = useQuery(usersQuery);
@@ -156,7 +160,7 @@ export function Users() {
         leave={t("password_leave")}
         done={done}
       />
-      <GrantRow users={users.data} people={people} setPeople={setPeople} />
+      {mayGrant && <GrantRow users={users.data} people={people} setPeople={setPeople} />}
       <Group justify="space-between" mb="xs">
         <TextInput
           aria-label={t("find")}

@@ -5,6 +5,7 @@
 
 #include "base/crypto/crypto.h"
 #include "base/text/text.h"
+#include "model/roles.h"
 #include "server/api/authentication.h"
 #include "server/api/native/cluster/errors.h"
 #include "server/api/native/routes.h"
@@ -16,12 +17,14 @@ namespace {
 
 contract::Instance shown_instance(const service::Context& context, const service::MergedInstance& instance) {
   const view::PackedRelease* const newest = context.view.look_up(instance.key);
+  const KeyActor credential = key_of_actor(instance.owner);
   contract::Instance shown{
       .key = instance.key,
       .address = instance.address,
       .client = printable(instance.client),
       .name = printable(instance.name),
       .protocol = instance.protocol,
+      .application = printable(instance.who.application),
       .version = instance.runs.version,
       .revision = instance.runs.revision,
       .gray = instance.runs.gray,
@@ -30,7 +33,9 @@ contract::Instance shown_instance(const service::Context& context, const service
       .got = instance.got,
       .seen = instance.seen,
       .node = instance.node,
-      .site = instance.site};
+      .site = instance.site,
+      .access_key = std::string(credential.id),
+      .access_key_name = printable(credential.name)};
   if (const auto& refusal = instance.refusal) {
     shown.refusal = contract::InstanceRefusal{.version = refusal->content.version,
                                               .gray = refusal->content.gray,
@@ -63,13 +68,17 @@ Task<Result<contract::InstanceCounts>> instance_counts(service::Context& context
   for (const service::InstanceCount& each : found.items)
     counts.items.push_back(
         {.version = each.version, .gray = each.gray, .instances = each.states.total(), .states = each.states});
+  for (const auto& [application, states] : found.by_application)
+    counts.applications.push_back(
+        {.application = printable(application), .instances = states.total(), .states = states});
   co_return counts;
 }
 
 Result<contract::Nothing> take_report(service::Context& context, const service::Call& call,
                                       const contract::InstanceReport& report, const http::Request& request) {
   // Also for a user: clients of Nacos log in as users.
-  const service::Requester requester = requester_of(request, *call.caller, kNativeProtocol, instance_of(request));
+  const service::Requester requester =
+      requester_of(request, *call.caller, kNativeProtocol, instance_of_program(request, *call.caller));
   TRYV(service::report_instance(context, call, requester, report));
   return contract::Nothing{};
 }

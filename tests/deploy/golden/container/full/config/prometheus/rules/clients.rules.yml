@@ -100,3 +100,13 @@ groups:
           summary: "Receivers that do not accept notifications: {{ $value }}"
           description: "Messages are retried, and marked as failed after notifications.give_up_after. For receivers and reasons: config-center notify list"
           runbook_url: "https://localhost:8848/docs/runbooks.html#configcenternotificationsfail"
+
+      - alert: ConfigCenterAccessKeyExpiring
+        expr: max by (job) (config_center_access_keys_expiring) > 0
+        for: 1h
+        labels:
+          severity: warning
+        annotations:
+          summary: "Access keys that expire soon: {{ $value }}"
+          description: "Programs with such an access key lose access when it expires. For the access keys: config-center key list --replace"
+          runbook_url: "https://localhost:8848/docs/runbooks.html#configcenteraccesskeyexpiring"
