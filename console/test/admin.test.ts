@@ -275,3 +275,23 @@ test("markup in names is shown as text", async () => {
   assert.equal(await page.locator("img[src=x]").count(), 0);
   assert.notEqual(await page.title(), "run");
 });
+
+test("a team gets a member, a role, an application and a rule on its page", async () => {
+  const page = await console.open("/access?tab=teams");
+  await page.getByRole("textbox", { name: "Name of a new team" }).fill("mail");
+  await page.getByRole("button", { name: "New team" }).click();
+  const section = (name: string) => page.getByRole("region", { name, exact: true });
+  await section("Members").getByRole("textbox", { name: "Group" }).fill("postmasters");
+  await section("Members").getByRole("button", { name: "Add", exact: true }).click();
+  await section("Members").getByText("group postmasters").waitFor();
+  await section("Roles").getByRole("button", { name: "Grant", exact: true }).click();
+  await section("Roles").getByText("Developer · team mail").waitFor();
+  await section("Applications").getByRole("combobox", { name: "Application" }).fill("outbox");
+  await section("Applications").getByRole("button", { name: "Add", exact: true }).click();
+  await section("Applications").getByRole("button", { name: "Remove outbox" }).waitFor();
+  await section("Rules")
+    .getByRole("combobox", { name: /mail in prod/ })
+    .selectOption("2");
+  const stored = () => console.node.ask<{ rules: { approvals?: number }[] }>("GET", "teams/mail");
+  await eventually("the rule is stored", async () => (await stored()).rules[0]?.approvals === 2);
+});

@@ -13,15 +13,15 @@ const grant = (role: Schemas["Role"], place: Partial<Schemas["Grant"]>) => ({
   role,
   environment: "",
   application: "",
-  department: "",
+  team: "",
   ...place,
 });
-const app = (name: string, department: string) => ({ name, department, owner: "", description: "", created: "" });
+const app = (name: string, team: string) => ({ name, team, description: "", created: "" });
 
-test("grants are for environments, applications and departments", () => {
+test("grants are for environments, applications and teams", () => {
   const grants = [
     grant("publisher", { environment: "prod", application: "shop" }),
-    grant("viewer", { department: "trade" }),
+    grant("viewer", { team: "trade" }),
   ];
   const may = mayWith(grants, roles, [app("shop", ""), app("cart", "trade")]);
   assert.ok(may("publish"));

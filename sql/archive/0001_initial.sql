@@ -22,7 +22,6 @@ CREATE TABLE environment (
 CREATE TABLE application (
   name text PRIMARY KEY,
   team text NOT NULL,
-  owner text NOT NULL,
   description text NOT NULL,
   revision bigint NOT NULL,
   created timestamptz NOT NULL

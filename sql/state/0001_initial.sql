@@ -393,11 +393,10 @@ CREATE TABLE user (
 CREATE TABLE role_grant (
   user TEXT NOT NULL,
   role TEXT NOT NULL,
-  environment TEXT NOT NULL,  -- '': any; the same in the next three columns
+  environment TEXT NOT NULL,  -- '': any; the same in the next two columns
   application TEXT NOT NULL,
   team TEXT NOT NULL,
-  config TEXT NOT NULL DEFAULT '',
-  PRIMARY KEY (user, role, environment, application, team, config)
+  PRIMARY KEY (user, role, environment, application, team)
 ) STRICT, WITHOUT ROWID;
 
 -- Its revision also changes with its rows in the next three tables.
@@ -424,8 +423,7 @@ CREATE TABLE team_grant (
   environment TEXT NOT NULL,
   application TEXT NOT NULL,
   team TEXT NOT NULL,
-  config TEXT NOT NULL,
-  PRIMARY KEY (holder, role, environment, application, team, config)
+  PRIMARY KEY (holder, role, environment, application, team)
 ) STRICT, WITHOUT ROWID;
 
 -- What a team requires in addition to an environment, with the columns of that table. No row: nothing.

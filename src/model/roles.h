@@ -58,8 +58,7 @@ constexpr bool extends_to_owned_configs(Permission permission) noexcept {
 // The scope of a grant. Empty fields match everything. Environment and application may be combined.
 struct Scope {
   std::string environment, application;
-  std::string team{};    // the applications of this team; not together with `application`
-  std::string config{};  // only with the shared application: the configs with this name, in every cluster
+  std::string team{};  // the applications of this team; not together with `application`
   auto operator<=>(const Scope&) const = default;
   std::string to_string() const;  // "everywhere", "environment prod", "environment prod, application shop"
 };

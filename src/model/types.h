@@ -3,6 +3,7 @@
 
 #include <compare>
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -159,6 +160,8 @@ struct EnvironmentChange {
   std::optional<StepsChange> steps{};
   std::optional<std::vector<std::string>> exempt{};  // replaces all
 };
+using ConfigTeams =
+    std::map<std::string, std::string>;  // the name of a config, in all clusters → the team that owns it
 struct Application {
   std::string name;
   std::string team;  // empty: none
@@ -166,6 +169,7 @@ struct Application {
   Revision revision = 0;
   Wall created{};
   std::vector<std::string> readers{};  // the parsers that read its configs, such as "spring-boot@3.5"; empty if unknown
+  ConfigTeams config_teams{};          // only the shared application has any
   std::optional<Wall> changed{};       // not stored; in lists: the last change of a config that the caller may read
   bool operator==(const Application&) const = default;
 };

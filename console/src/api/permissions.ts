@@ -17,7 +17,7 @@ export function mayWith(
   applications: Schemas["Application"][] = [],
 ): May {
   const permissions = new Map(roles.map((role) => [role.name, role.permissions]));
-  const departments = new Map(applications.map(({ name, department }) => [name, department]));
+  const teams = new Map(applications.map(({ name, team }) => [name, team]));
   // "publish": all; "publish shop": for this application; "publish ": for no single one
   const found = new Map<string, Grant[]>();
   const add = (key: string, grant: Grant) => void (found.get(key)?.push(grant) ?? found.set(key, [grant]));
@@ -31,7 +31,7 @@ export function mayWith(
   return (permission, { environment, application } = {}) => {
     const fits = (grant: Grant) =>
       (!environment || !grant.environment || grant.environment === environment) &&
-      (!application || !grant.department || grant.department === departments.get(application));
+      (!application || !grant.team || grant.team === teams.get(application));
     const has = (wanted: string) =>
       (application ? [`${wanted} ${application}`, `${wanted} `] : [wanted]).some((key) => found.get(key)?.some(fits));
     return has(permission) && (permission !== "reveal" || has("read"));

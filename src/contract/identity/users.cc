@@ -18,6 +18,10 @@ Record describe(Of<User> of) {
       member<&T::disabled>("disabled", "A disabled user cannot log in, and the user's tokens are invalid"),
       member<&T::grants>("grants", "The user's own; teams give more"), member<&T::created>("created"),
       hidden<&T::token_epoch>(), hidden<&T::password_reset>(), hidden<&T::revision>(), hidden<&T::account>(),
+      member<&T::disabled_by_directory>(
+          "disabled_by_directory",
+          "Present if the user is disabled because the account in the LDAP directory is deleted, disabled or expired")
+          .if_set(),
       member<&T::groups>(
           "groups",
           "In the directory or at the provider; only for the user, and for those who administer or audit everything")

@@ -18,8 +18,8 @@ constexpr auto kArchivedEnvironments = state::partial_table_of<Environment>(
     column("revision", &Environment::revision), column("created", &Environment::created));
 constexpr auto kArchivedApplications = state::partial_table_of<Application>(
     "application", column("name", &Application::name), column("team", &Application::team),
-    column("owner", &Application::owner), column("description", &Application::description),
-    column("revision", &Application::revision), column("created", &Application::created));
+    column("description", &Application::description), column("revision", &Application::revision),
+    column("created", &Application::created));
 constexpr auto kArchivedClusters = state::partial_table_of<Cluster>(
     "cluster", column("environment", &Cluster::environment), column("application", &Cluster::application),
     column("name", &Cluster::name), column("description", &Cluster::description),

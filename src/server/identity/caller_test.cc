@@ -9,17 +9,32 @@ namespace {
 using testing::HasSubstr;
 
 Grant grant(Role role, std::string environment = {}, std::string application = {}, std::string team = {}) {
-  return {.role = role,
-          .scope = {.environment = std::move(environment),
-                    .application = std::move(application),
-                    .team = std::move(team)}};
+  return {
+      .role = role,
+      .scope = {.environment = std::move(environment), .application = std::move(application), .team = std::move(team)}};
 }
 
 Caller user_with(std::vector<Grant> grants) {
   return {.kind = Caller::Kind::user,
           .name = "ann",
           .grants = std::move(grants),
-          .application_teams = std::make_shared<const ApplicationTeams>(ApplicationTeams{{"shop", "sales"}, {"ledger", "finance"}})};
+          .application_teams =
+              std::make_shared<const ApplicationTeams>(ApplicationTeams{{"shop", "sales"}, {"ledger", "finance"}})};
+}
+
+TEST(Caller, ChangesTheSharedConfigsThatItsTeamOwns) {
+  Caller ann = user_with({grant(Role::admin, "dev", "", "sales")});
+  ann.shared_application = "common";
+  ann.config_teams = std::make_shared<const ConfigTeams>(ConfigTeams{{"a.yaml", "sales"}, {"b.yaml", "finance"}});
+  const ConfigKey owned{"dev", "common", "east", "a.yaml"};
+  EXPECT_TRUE(ann.may(Permission::publish, owned));
+  EXPECT_TRUE(ann.may_somewhere(Permission::read_draft, "dev", "common"));
+  EXPECT_FALSE(ann.may(Permission::reveal, owned));
+  EXPECT_FALSE(ann.may(Permission::publish, "dev", "common"));
+  EXPECT_FALSE(ann.may_somewhere(Permission::manage_keys, "dev", "common"));
+  for (const char* other :
+       {"dev/common/east/b.yaml", "prod/common/east/a.yaml", "dev/ledger/east/a.yaml", "dev/common/"})
+    EXPECT_FALSE(ann.may(Permission::publish, ConfigKey::of(parts_of(other)))) << other;
 }
 
 TEST(Caller, HasAPermissionWithinTheScopeOfItsGrant) {

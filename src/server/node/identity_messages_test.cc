@@ -58,6 +58,7 @@ TEST_F(IdentityMessages, SendNothingWithoutChangesOfUsers) {
 }
 
 TEST_F(IdentityMessages, ReuseUnchangedTeams) {
+  deliver({commands_.put_team("sales"), commands_.put_team("finance")});
   const auto first = deliver({put_application("shop", "sales")})->directory->application_teams();
   EXPECT_EQ(first->at("shop"), "sales");
   EXPECT_EQ(deliver({put_user("li")})->directory->application_teams(), first);

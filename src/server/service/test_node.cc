@@ -198,6 +198,14 @@ Call TestNode::system() {
       identity::Caller{.kind = identity::Caller::Kind::system, .name = "system"}));
 }
 
+void TestNode::teams(const std::vector<std::string>& names) {
+  for (const std::string& name : names) {
+    log::Command put;
+    put.mutable_put_team()->set_name(name);
+    must(std::move(put));
+  }
+}
+
 void TestNode::user(const std::string& name, const std::vector<Grant>& grants) {
   log::Command put;
   put.mutable_put_user()->set_name(name);

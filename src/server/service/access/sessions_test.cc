@@ -128,12 +128,13 @@ TEST(Sessions, WakeWaitingRequestsOnlyForChangesOfTheirOwnPermissions) {
 
 TEST(Sessions, WakeWaitingRequestsForChangesOfTeams) {
   TestNode node;
+  node.teams({"sales", "finance"});
   node.user("vera", {{.role = Role::viewer, .scope = {.team = "sales"}}});
   Waiting vera(node.as(node.token("vera")).session);
-  const auto put = [&](const std::string& owner, const std::string& team) {
+  const auto put = [&](const std::string& description, const std::string& team) {
     log::Command command;
     command.mutable_put_application()->set_name("shop");
-    command.mutable_put_application()->set_owner(owner);
+    command.mutable_put_application()->set_description(description);
     command.mutable_put_application()->set_team(team);
     node.must(std::move(command));
   };

@@ -6,6 +6,7 @@
 
 #include "base/crypto/crypto.h"
 #include "base/text/text.h"
+#include "server/ldap/syntax.h"
 #include "server/service/access/errors.h"
 #include "server/service/access/user_names.h"
 #include "server/service/admin_helpers.h"
@@ -82,6 +83,8 @@ Task<Result<CommitResult>> update_sso_user(Context& context, const Call& call, c
 // As User::groups has them. The state has one in each line, so a line break would make two groups of one.
 void normalize_sso_groups(std::vector<std::string>& groups) {
   std::erase_if(groups, [](const std::string& group) { return group.empty() || printable(group) != group; });
+  for (std::string& group : groups)
+    group = ldap::normal_group(group);
   std::ranges::sort(groups);
   groups.erase(std::unique(groups.begin(), groups.end()), groups.end());
 }

@@ -111,22 +111,32 @@ TEST_F(EnvironmentsTest, AcceptsOnlyKnownColors) {
 }
 
 TEST_F(EnvironmentsTest, KeepsOmittedFieldsOfAnApplication) {
-  EXPECT_TRUE(put_app(node.admin(), {.name = "shop", .team = "sales", .owner = "ann"}).value().created);
-  const auto changed =
-      put_app(node.admin(), {.name = "shop", .team = {}, .owner = {}, .description = "d"}).value();
+  node.teams({"sales", "finance"});
+  EXPECT_TRUE(put_app(node.admin(), {.name = "shop", .team = "sales"}).value().created);
+  const auto changed = put_app(node.admin(), {.name = "shop", .team = {}, .description = "d"}).value();
   EXPECT_FALSE(changed.created);
   EXPECT_EQ(changed.item.team, "sales");
-  EXPECT_EQ(changed.item.owner, "ann");
   EXPECT_EQ(changed.item.description, "d");
   EXPECT_EQ(node.context().directory->application_teams()->at("shop"), "sales");
   EXPECT_TRUE(node.run(delete_application(node.context(), node.admin(), {"shop"})));
   EXPECT_EQ(node.run(read_application(node.context(), node.admin(), "shop")).error().code, Code::not_found);
 }
 
-TEST_F(EnvironmentsTest, RejectsControlCharactersInAnOwner) {
-  const auto refused = node.run(put_application(node.context(), node.admin(), {.name = "shop", .owner = "a\nb"}));
+TEST_F(EnvironmentsTest, RejectsATeamThatDoesNotExist) {
+  const auto refused = put_app(node.admin(), {.name = "shop", .team = "sales"});
   ASSERT_FALSE(refused);
-  EXPECT_EQ(refused.error().code, Code::invalid_argument);
+  EXPECT_EQ(refused.error().code, Code::not_found);
+}
+
+TEST_F(EnvironmentsTest, MovesAnApplicationOnlyWithThePermissionForBothTeams) {
+  node.teams({"sales", "finance"});
+  ASSERT_TRUE(put_app(node.admin(), {.name = "shop", .team = "sales"}));
+  const Call of_shop = user("ann", {.role = Role::admin, .scope = {.application = "shop"}});
+  EXPECT_EQ(put_app(of_shop, {.name = "shop", .team = ""}).error().code, Code::permission_denied);
+  const Call of_sales = user("bob", {.role = Role::admin, .scope = {.team = "sales"}});
+  EXPECT_EQ(put_app(of_sales, {.name = "shop", .team = "finance"}).error().code, Code::permission_denied);
+  node.grant("bob", {.role = Role::admin, .scope = {.team = "finance"}});
+  EXPECT_TRUE(put_app(node.as(node.token("bob")), {.name = "shop", .team = "finance"}));
 }
 
 TEST_F(EnvironmentsTest, CreatesListsAndDeletesClusters) {
@@ -156,6 +166,7 @@ TEST_F(EnvironmentsTest, RejectsDeletionOfInvalidNames) {
 }
 
 TEST_F(EnvironmentsTest, ListsOnlyPlacesWithReadableConfigs) {
+  node.teams({"sales", "finance"});
   ASSERT_TRUE(put_app(node.admin(), {.name = "shop", .team = "sales"}));
   ASSERT_TRUE(put_app(node.admin(), {.name = "ledger", .team = "finance"}));
   ASSERT_TRUE(node.run(put_cluster(node.context(), node.admin(), {"dev", "shop", "a"}, {})));
@@ -207,17 +218,19 @@ TEST_F(EnvironmentsTest, ChecksPermissionBeforeAnyQuery) {
 }
 
 TEST_F(EnvironmentsTest, LetsATeamAdministratorManageOnlyItsApplications) {
+  node.teams({"sales", "finance"});
   ASSERT_TRUE(put_app(node.admin(), {.name = "ledger", .team = "finance"}));
   node.user("ann", {{.role = Role::admin, .scope = {.team = "sales"}}});
   const std::string ann = node.token("ann");
   EXPECT_TRUE(put_app(node.as(ann), {.name = "shop", .team = "sales"}));
-  EXPECT_TRUE(put_app(node.as(ann), {.name = "shop", .team = {}, .owner = "ann"}));
+  EXPECT_TRUE(put_app(node.as(ann), {.name = "shop", .team = {}, .description = "ann"}));
   EXPECT_EQ(put_app(node.as(ann), {.name = "other", .team = "finance"}).error().code, Code::permission_denied);
   EXPECT_EQ(put_app(node.as(ann), {.name = "other"}).error().code, Code::permission_denied);
   EXPECT_EQ(put_app(node.as(ann), {.name = "ledger", .team = "sales"}).error().code, Code::permission_denied);
 }
 
 TEST_F(EnvironmentsTest, LetsOnlyAnAdministratorOfAllApplicationsGiveTheSharedOneATeam) {
+  node.teams({"sales", "finance"});
   node.user("ann", {{.role = Role::admin, .scope = {.team = "sales"}}});
   const std::string ann = node.token("ann");
   const auto ann_puts_it_in = [&](const std::string& team) {
@@ -230,6 +243,7 @@ TEST_F(EnvironmentsTest, LetsOnlyAnAdministratorOfAllApplicationsGiveTheSharedOn
 }
 
 TEST_F(EnvironmentsTest, HidesTheHistoryOfADeletedApplicationFromOtherTeams) {
+  node.teams({"sales", "finance"});
   node.user("ann", {{.role = Role::admin, .scope = {.team = "sales"}}});
   const auto put_in_sales = [&](const std::string& name) {
     return put_app(node.as(node.token("ann")), {.name = name, .team = "sales"});
@@ -266,13 +280,14 @@ TEST_F(EnvironmentsTest, HidesTheHistoryOfADeletedApplicationFromOtherTeams) {
 }
 
 TEST_F(EnvironmentsTest, DoesNotChangeAnApplicationThatIsCreatedMeanwhile) {
+  node.teams({"sales", "finance"});
   node.user("ann", {{.role = Role::admin, .scope = {.team = "sales"}}});
   const std::string token = node.token("ann");
   for (int i = 0; i < 10; ++i) {
     const std::string name = "shop" + std::to_string(i);
     const Call ann = node.as(token), admin = node.admin();
     const auto hers =
-        node.start(put_application(node.context(), ann, {.name = name, .team = "sales", .owner = "ann"}));
+        node.start(put_application(node.context(), ann, {.name = name, .team = "sales", .description = "ann"}));
     const auto other = node.start(put_application(node.context(), admin, {.name = name, .team = "finance"}));
     ASSERT_TRUE(other->value());
     // The result depends on the order of the requests: this one has either created the item, or changed nothing.
@@ -280,7 +295,7 @@ TEST_F(EnvironmentsTest, DoesNotChangeAnApplicationThatIsCreatedMeanwhile) {
       EXPECT_TRUE(made->created);
     } else {
       EXPECT_THAT(made.error().code, testing::AnyOf(Code::already_exists, Code::permission_denied));
-      EXPECT_EQ(node.run(read_application(node.context(), node.admin(), name)).value().owner, "");
+      EXPECT_EQ(node.run(read_application(node.context(), node.admin(), name)).value().description, "");
     }
     EXPECT_EQ(node.context().directory->application_teams()->at(name), "finance");
   }

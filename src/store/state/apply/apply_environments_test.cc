@@ -139,8 +139,8 @@ TEST_F(ApplyEnvironments, CreateChangeAndDeleteAnEnvironment) {
 }
 
 TEST_F(ApplyEnvironments, KeepOmittedFieldsAtTheTimeOfTheCommand) {
+  done(commands.put_team("sales"));
   auto application = put_application("shop", "sales"), cluster = put_cluster("dev", "shop", "beijing", "the site");
-  application.mutable_put_application()->set_owner("ann");
   done(application);
   done(cluster);
   done(put_environment("test", "for tests"));
@@ -151,10 +151,8 @@ TEST_F(ApplyEnvironments, KeepOmittedFieldsAtTheTimeOfTheCommand) {
   done(change);
   const Application shop = queries.application("shop").value();
   EXPECT_EQ(shop.team, "sales");
-  EXPECT_EQ(shop.owner, "ann");
   EXPECT_EQ(shop.description, "sells");
-  EXPECT_EQ(audit({.action = "application.update"}).at(0).after,
-            R"({"team":"sales","owner":"ann","description":"sells"})");
+  EXPECT_EQ(audit({.action = "application.update"}).at(0).after, R"({"description":"sells","team":"sales"})");
 
   const auto was = revision();
   change = commands.make();
@@ -169,6 +167,7 @@ TEST_F(ApplyEnvironments, KeepOmittedFieldsAtTheTimeOfTheCommand) {
 }
 
 TEST_F(ApplyEnvironments, CreateAnApplicationWithoutChangingAnExistingOne) {
+  done(commands.put_team("finance"));
   done(put_application("shop", "finance"));
   auto command = put_application("shop", "sales");
   command.mutable_put_application()->set_create_only(true);
@@ -210,6 +209,8 @@ TEST_F(ApplyEnvironments, DistinguishNamesWithACommonPrefix) {
 }
 
 TEST_F(ApplyEnvironments, AddTheTeamOfAnApplicationToTheIdentity) {
+  done(commands.put_team("sales"));
+  done(commands.put_team("logistics"));
   EXPECT_TRUE(apply(put_application("shop", "sales")).created());
   EXPECT_TRUE(commit().identity);
   const auto applications = state->identity().value().applications;

@@ -148,7 +148,7 @@ Result<> apply(ApplyContext& context, const log::InitializeCluster& what) {
   for (const log::PutMapping& mapping : what.mappings())
     store_mapping(context, mapping);
   add_user(context, what.admin_name(), "Administrator", what.admin_password_hash(), false);
-  context.db.run("INSERT INTO role_grant VALUES (?, 'admin', '', '', '', '')", what.admin_name());
+  context.db.run("INSERT INTO role_grant VALUES (?, 'admin', '', '', '')", what.admin_name());
   context.outcome.set_created(true);
   context.audit_change(
       "", json_text({{"administrator", what.admin_name()},
@@ -253,13 +253,13 @@ Result<> apply(ApplyContext& context, const log::ChangeGrant& what) {
   TRYV(require_user(context, what.user()));
   TRY(const Role role, parse_role(what.role()));
   const Grant grant{role, scope_of_command(what.scope())};
-  const bool there = context.db
-                         .query(
-                             "SELECT 1 FROM role_grant WHERE user = ? AND role = ? AND environment = ? AND "
-                             "application = ? AND team = ? AND config = ?",
-                             what.user(), what.role(), grant.scope.environment, grant.scope.application,
-                             grant.scope.team, grant.scope.config)
-                         .next();
+  const bool there =
+      context.db
+          .query(
+              "SELECT 1 FROM role_grant WHERE user = ? AND role = ? AND environment = ? AND "
+              "application = ? AND team = ?",
+              what.user(), what.role(), grant.scope.environment, grant.scope.application, grant.scope.team)
+          .next();
   if (what.revoke()) {
     if (!there) {
       return fail(errors::GrantNotFound{.user = what.user(), .role = what.role(), .scope = scope_phrase(grant.scope)});
@@ -267,18 +267,16 @@ Result<> apply(ApplyContext& context, const log::ChangeGrant& what) {
     if (role == Role::admin && grant.scope == Scope{}) TRYV(require_other_administrator(context, what.user()));
     list_dependents_of_grant(context, what.user(), grant);
     context.db.run(
-        "DELETE FROM role_grant WHERE user = ? AND role = ? AND environment = ? AND application = ? AND team = ? AND "
-        "config = ?",
-        what.user(), what.role(), grant.scope.environment, grant.scope.application, grant.scope.team,
-        grant.scope.config);
+        "DELETE FROM role_grant WHERE user = ? AND role = ? AND environment = ? AND application = ? AND team = ?",
+        what.user(), what.role(), grant.scope.environment, grant.scope.application, grant.scope.team);
   } else {
     TRYV(require_scope(context, grant.scope));
     if (there) {
       context.audit_unchanged();
       return {};
     }
-    context.db.run("INSERT INTO role_grant VALUES (?, ?, ?, ?, ?, ?)", what.user(), what.role(),
-                   grant.scope.environment, grant.scope.application, grant.scope.team, grant.scope.config);
+    context.db.run("INSERT INTO role_grant VALUES (?, ?, ?, ?, ?)", what.user(), what.role(), grant.scope.environment,
+                   grant.scope.application, grant.scope.team);
     context.outcome.set_created(true);
   }
   context.db.run("UPDATE user SET revision = ? WHERE name = ?", context.revision(), what.user());

@@ -151,6 +151,7 @@ TEST_F(Dependents, PauseWhileTheirUserLacksTheRole) {
 
 TEST_F(Dependents, PauseWhenTheirApplicationLeavesTheTeam) {
   const auto move_to = [&](const std::string& team) {
+    done(commands.put_team(team));
     log::Command command = commands.make();
     command.mutable_put_application()->set_name("shop");
     command.mutable_put_application()->set_team(team);

@@ -60,8 +60,8 @@ Reviewer find_reviewer(Database& database, const std::string& user, const log::C
   };
   const std::vector<Grant> grants =
       names_user(request.authors(), user) ? std::vector<Grant>() : grants_of(database, user);
-  const bool names_configs =
-      std::ranges::any_of(grants, [](const Grant& grant) { return !grant.scope.config.empty(); });
+  // A role for a team also covers the single shared configs that the team owns.
+  const bool names_configs = std::ranges::any_of(grants, [](const Grant& grant) { return !grant.scope.team.empty(); });
   std::map<std::pair<std::string, std::string>, Rights> by_place;  // a change request is for one environment
   Reviewer reviewer;
   for (const log::ChangeItem& item : request.items()) {

@@ -106,13 +106,13 @@ Result<std::vector<User>> load_users(Database& database) {
   for (std::size_t i = 0; i < users.size(); ++i)
     place.emplace(users[i].name, i);
   Rows grants = database.query(
-      "SELECT user, role, environment, application, team, config FROM role_grant "
-      "ORDER BY user, role, environment, application, team, config");
+      "SELECT user, role, environment, application, team FROM role_grant "
+      "ORDER BY user, role, environment, application, team");
   while (grants.next()) {
     const auto user = place.find(grants.text(0));
     if (user == place.end()) continue;
     TRY(const Role role, parse_role(grants.view(1)));
-    users[user->second].grants.push_back({role, {grants.text(2), grants.text(3), grants.text(4), grants.text(5)}});
+    users[user->second].grants.push_back({role, {grants.text(2), grants.text(3), grants.text(4)}});
   }
   return users;
 }

@@ -19,7 +19,7 @@ using SessionReply = Reply<contract::ConsoleSession>;
 // `user`: null without a login.
 SessionReply session_reply(const Context& context, const User* user, Wall expires) {
   contract::ConsoleSession session{.version = std::string(context.node_version)};
-  session.password = context.local_passwords;
+  session.password = context.local_passwords || context.has_ldap;
   session.development = context.development;
   if (!context.sso_name.empty()) session.sso = {.name = context.sso_name, .url = context.sso_url};
   if (user != nullptr) {
