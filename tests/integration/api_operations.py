@@ -356,6 +356,7 @@ DOES = {
     ("PUT", "/v1/teams/{name}/rules/{env}"): Operation(
         "/v1/teams/team{n}/rules/dev", {"approvals": 1}, prepare=make_team, absent="/v1/teams/none/rules/dev"
     ),
+    ("GET", "/v1/ldap/check"): Operation("/v1/ldap/check", query={"name": "zhang"}),
     ("GET", "/v1/roles"): Operation("/v1/roles"),
     ("GET", "/v1/keys"): Operation("/v1/keys"),
     ("POST", "/v1/keys"): Operation("/v1/keys", {"application": "app{n}"}, prepare=make_application),

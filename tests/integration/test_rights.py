@@ -119,6 +119,7 @@ MAY = {
     ("POST", "/v1/teams/{name}/grants"): ADMINS,
     ("DELETE", "/v1/teams/{name}/grants"): ADMINS,
     ("PUT", "/v1/teams/{name}/rules/{env}"): ADMINS,
+    ("GET", "/v1/ldap/check"): ADMINS,
     ("GET", "/v1/roles"): LOGGED_IN,
     ("GET", "/v1/keys"): ADMINS_SOMEWHERE,
     ("POST", "/v1/keys"): ADMINS,

@@ -75,7 +75,8 @@ Record describe(Of<ConsoleSession> of) {
       member<&T::shared_application>(
           "shared_application", "The name of the shared application; absent if there is none, or if a login is missing")
           .if_set(),
-      member<&T::development>("development", "The setting app_env is development").if_set());
+      member<&T::development>("development", "The setting app_env is development").if_set(),
+      member<&T::ldap>("ldap", "People log in with an LDAP directory; absent without a login").if_set());
 }
 
 Record describe(Of<FromConsole> of) {

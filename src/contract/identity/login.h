@@ -104,6 +104,7 @@ struct ConsoleSession {
   std::string version;
   std::string shared_application{};
   bool development = false;
+  bool ldap = false;
 };
 Record describe(Of<ConsoleSession>);
 

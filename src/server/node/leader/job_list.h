@@ -6,6 +6,7 @@
 
 #include "base/clock.h"
 #include "server/archive/archive.h"
+#include "server/ldap/client.h"
 #include "server/node/backup/scheduled_backups.h"
 #include "server/node/io_thread.h"
 #include "server/node/leader/leader_jobs.h"
@@ -33,6 +34,7 @@ struct JobContext {
   redis::EdgeCopy* edge;  // null without Redis
   service::SurveySources survey;
   std::function<sealing::KeyringPtr()> keyring{};  // StateMachine::keyring()
+  ldap::Client* ldap = nullptr;                    // null without a directory
 };
 
 // Call it before LeaderJobs::start(). Node adds the job that creates the cluster.

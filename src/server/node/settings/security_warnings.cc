@@ -27,6 +27,8 @@ std::vector<ErrorValue> security_warnings(const Settings& settings) {
   if (settings.security.anonymous_read && !is_loopback(server.host)) {
     all.emplace_back(errors::WarningAnonymousRead{});
   }
+  if (settings.ldap.plain_text && settings.ldap.servers.contains("ldap://"))
+    all.emplace_back(errors::WarningLdapPlainText{});
   for (const ErrorValue& weak : guessable_secrets(settings))
     all.push_back(weak);
   return all;

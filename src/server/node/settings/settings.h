@@ -91,6 +91,12 @@ struct Settings {
     std::string required_acr, required_amr;
   } sso;
   struct {
+    std::string servers, preset, base, bind_dn, bind_password, ca_file;
+    bool plain_text;
+    std::string user_filter, name_attribute, id_attribute, display_name_attribute, group_base, group_filter;
+    std::chrono::milliseconds timeout, check_interval;
+  } ldap;
+  struct {
     std::string issuers, audiences;  // issuers.h
   } workloads;
   struct {

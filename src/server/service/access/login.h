@@ -22,6 +22,8 @@ namespace cc::service {
 //
 // Without Context::local_passwords, a stored password is wrong unless it was reset locally within the last hour.
 //
+// The LDAP directory checks the password if is_for_ldap() (ldap_login.h).
+//
 // `device_token` is from an earlier login of the user on the same device. With it, wrong passwords from other clients
 // at the same address do not lock the user out.
 Task<Result<contract::Token>> log_in(Context& context, const Call& call, std::string user, std::string password,

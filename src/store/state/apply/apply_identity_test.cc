@@ -166,6 +166,30 @@ TEST_F(Users, KeepTheLastEnabledAdministrator) {
   EXPECT_THAT(run(delete_user("li")), IsRefused(Code::conflict));
 }
 
+TEST_F(Users, AreDisabledByTheDirectoryEvenAsTheLastAdministratorUntilAnAdministratorDecides) {
+  auto command = disable("admin");
+  command.mutable_put_user()->set_by_directory(true);
+  done(command);
+  EXPECT_TRUE(user("admin").disabled_by_directory);
+
+  done(disable("admin"));
+  EXPECT_TRUE(user("admin").disabled);
+  EXPECT_FALSE(user("admin").disabled_by_directory);
+}
+
+TEST_F(Users, RejectAChangeBasedOnAnOldRevision) {
+  const auto disable_at = [&](Revision expected) {
+    auto command = disable("li");
+    command.mutable_put_user()->set_expected_revision(expected);
+    return command;
+  };
+  EXPECT_THAT(run(disable_at(1)), IsRefused(Code::conflict));
+  done(commands.put_user("li"));
+  const Revision created = user("li").revision;
+  done(disable_at(created));
+  EXPECT_THAT(run(disable_at(created)), IsRefused(Code::conflict));
+}
+
 TEST_F(Users, KeepPasswordHashesOutOfTheAuditLog) {
   done(commands.put_user("li", "$argon2id$secret"));
   done(set_password("li", "$argon2id$secret"));

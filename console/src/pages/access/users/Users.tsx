@@ -6,7 +6,7 @@ import { getRouteApi } from "@tanstack/react-router";
 
 import type { Schemas } from "../../../api/client";
 import { useMay, useMayEverywhere } from "../../../api/rights";
-import { useUser } from "../../../api/session";
+import { useHasLdap, useUser } from "../../../api/session";
 import { usersQuery } from "../../../api/users";
 import { DataTable, type Column } from "../../../components/DataTable";
 import { useNotifyDependents } from "../../../components/dependents";
@@ -17,6 +17,7 @@ import { Time } from "../../../components/Time";
 import { useTexts } from "../../../i18n";
 import { GrantRow } from "./GrantRow";
 import { addGrant, revokeGrant, useGrantName, type Grant } from "./grants";
+import { LdapCheck } from "./LdapCheck";
 import { NewUser } from "./NewUser";
 import { texts } from "./texts";
 import { UserMenu } from "./UserMenu";
@@ -98,7 +99,7 @@ function useColumns(showPassword: (name: string, password: string) => void): Col
           <Text size="xs" c="dimmed" truncate title={user.display_name}>
             {user.display_name}
           </Text>
-          {user.disabled && <Badge color="gray">{t("disabled")}</Badge>}
+          {user.disabled && <Badge color="gray">{t(user.disabled_by_directory ? "ldap_left" : "disabled")}</Badge>}
           {user.locked_until && (
             <Badge color="orange" title={t("locked_why")}>
               {t("locked")}
@@ -135,6 +136,8 @@ export function Users() {
   const navigate = route.useNavigate();
   const users = useQuery(usersQuery);
   const [people, setPeople] = useState<string[]>([]);
+  const hasLdap = useHasLdap();
+  const [checksLdap, setChecksLdap] = useState(false);
   const setNew = (isNew: boolean) =>
     void navigate({ search: (before) => ({ ...before, new: isNew ? "user" : undefined }), replace: true });
   const { secrets, show, done } = useSecrets();
@@ -174,6 +177,11 @@ export function Users() {
           w={320}
           maw="100%"
         />
+        {manages && hasLdap && (
+          <Button variant="default" ml="auto" onClick={() => setChecksLdap(true)}>
+            {t("ldap_check")}
+          </Button>
+        )}
         {manages && (
           <Button variant="default" leftSection={<IconPlus size={16} />} onClick={() => setNew(true)}>
             {t("new")}
@@ -193,6 +201,7 @@ export function Users() {
           {t("none")}
         </Text>
       )}
+      {checksLdap && <LdapCheck close={() => setChecksLdap(false)} />}
       {adding && manages && (
         <NewUser
           close={() => setNew(false)}

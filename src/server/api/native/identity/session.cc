@@ -23,6 +23,7 @@ SessionReply session_reply(const Context& context, const User* user, Wall expire
   session.development = context.development;
   if (!context.sso_name.empty()) session.sso = {.name = context.sso_name, .url = context.sso_url};
   if (user != nullptr) {
+    session.ldap = context.has_ldap;
     session.user = {.name = user->name,
                     .display_name = user->display_name,
                     .expires = expires,
