@@ -1,4 +1,4 @@
-// The rules for changes of the published configs of one application in one environment.
+// The rules for changes of the published configs of one application, or of one shared config, in one environment.
 #pragma once
 
 #include <string>

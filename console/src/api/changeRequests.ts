@@ -2,7 +2,7 @@
 import { useQuery } from "@tanstack/react-query";
 
 import { api, ask, askAll, type Schemas } from "./client";
-import { formatKey, parseKey, type ConfigKey } from "./keys";
+import { formatKey, inApplication, parseKey, placeOfConfig, type ConfigKey } from "./keys";
 import { useMay } from "./rights";
 import { emergencyHeader } from "./rules";
 
@@ -50,6 +50,8 @@ export const approvalsGiven = ({ approvals, approvals_needed: needed, approvals_
 
 export const applicationsOf = ({ configs }: ChangeRequest) => [...new Set(configs.map(({ key }) => parseKey(key).app))];
 
+export const configsOf = ({ configs }: ChangeRequest) => configs.map(({ key }) => inApplication(parseKey(key)));
+
 export const changes = ({ configs }: ChangeRequest, key: ConfigKey) =>
   configs.some((config) => config.key === formatKey(key));
 
@@ -95,10 +97,8 @@ export function useRequestRights(user: string) {
   const may = useMay();
   return (request: ChangeRequest) => {
     type Config = ChangeRequest["configs"][number];
-    const mayFor = (permission: Schemas["Permission"], config: Config) => {
-      const { env, app } = parseKey(config.key);
-      return may(permission, { environment: env, application: app });
-    };
+    const mayFor = (permission: Schemas["Permission"], config: Config) =>
+      may(permission, placeOfConfig(parseKey(config.key)));
     const everywhere = (permission: (config: Config) => Schemas["Permission"]) =>
       !request.other_configs && request.configs.every((config) => mayFor(permission(config), config));
     const mayPublish = everywhere((config) => (config.delete ? "remove" : "publish"));

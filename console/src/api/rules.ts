@@ -14,12 +14,15 @@ export interface Rules {
   steps: RequiredSteps | undefined; // in which each change is rolled out
 }
 
-// For a change of these applications. The node has added the rules of the environment to those of each team.
+// For a change of these applications, or of these configs as inApplication() names them.
+// The node has added the rules of the environment to those of each team.
 export function useRules(): (environment: string, ...applications: string[]) => Rules {
   const environments = useQuery(environmentsQuery).data ?? [];
   return (name, ...applications) => {
     const found = environments.find((one) => one.name === name);
-    const teams = (found?.teams ?? []).filter((team) => applications.some((app) => team.applications.includes(app)));
+    const teams = (found?.teams ?? []).filter((team) =>
+      applications.some((one) => team.applications.includes(one.split("/")[0] ?? "") || team.configs?.includes(one)),
+    );
     const all = [...teams, ...(found ? [found] : [])];
     const approvals = Math.max(0, ...all.map((one) => one.approvals ?? 0));
     const frozen = all.find((one) => one.frozen_until !== undefined);

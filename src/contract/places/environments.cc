@@ -122,6 +122,7 @@ Record describe(Of<TeamRulesNow> of) {
       {.name = "RulesInEffect",
        .description = "The rules for the applications of a team: the stricter of its own and the environment's"},
       member<&T::team>("team"), member<&T::applications>("applications", "Those that the caller may read"),
+      member<&T::configs>("configs", "The shared configs that the team owns, as application/name").if_set(),
       member<&T::approvals>("approvals"), member<&T::steps>("steps"),
       member<&T::frozen_until>("frozen_until", "During a freeze time: when it ends"),
       member<&T::frozen_reason>("frozen_reason", "During a freeze time: its reason, if it has one").if_set());

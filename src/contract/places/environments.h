@@ -20,6 +20,7 @@ Record describe(Of<EnvironmentChange>);
 struct TeamRulesNow {
   std::string team;
   std::vector<std::string> applications;
+  std::vector<std::string> configs{};
   std::uint32_t approvals = 0;
   std::optional<RequiredSteps> steps{};
   std::optional<Wall> frozen_until{};

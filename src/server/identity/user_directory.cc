@@ -249,11 +249,14 @@ const Team* UserDirectory::find_team(std::string_view name) const {
   return at == teams_->end() || at->name != name ? nullptr : &*at;
 }
 
-bool UserDirectory::needs_steps(const std::string& environment, const std::string& application) const {
+bool UserDirectory::needs_steps(const std::string& environment, const std::string& application,
+                                const std::string& config) const {
   const auto required = content_.rules.with_steps.find(environment);
   if (required == content_.rules.with_steps.end()) return false;
   const auto owner = content_.application_teams->find(application);
+  const ConfigTeams* const shared = application == policy_.shared_application ? content_.config_teams.get() : nullptr;
   return std::ranges::any_of(required->second, [&](const std::string& team) {
+    if (shared != nullptr && shared->contains(config) && shared->at(config) == team) return true;
     return team.empty() || (owner != content_.application_teams->end() && owner->second == team);
   });
 }

@@ -97,8 +97,8 @@ class UserDirectory {
   const std::vector<AccessKey>& keys() const { return content_.keys; }  // by id
   const std::shared_ptr<const ApplicationTeams>& application_teams() const { return content_.application_teams; }
   const ContentRules& content_rules() const { return content_.rules; }
-  bool needs_steps(const std::string& environment,
-                   const std::string& application) const;  // by ContentRules::with_steps
+  // By ContentRules::with_steps. `config`: its name.
+  bool needs_steps(const std::string& environment, const std::string& application, const std::string& config) const;
   const Policy& policy() const { return policy_; }
 
  private:

@@ -3,7 +3,7 @@ import { Alert, Button, Group, Modal, SegmentedControl, Stack, Text, TextInput }
 import { useMutation, useQueryClient } from "@tanstack/react-query";
 import defaultSteps from "virtual:default-steps";
 
-import { applicationsOf, publishRequest, type OpenedRequest } from "../../api/changeRequests";
+import { configsOf, publishRequest, type OpenedRequest } from "../../api/changeRequests";
 import { useRules } from "../../api/rules";
 import { Failure } from "../../components/Failure";
 import { StepsNotice, useFollowRollout } from "../../components/gray/rollouts";
@@ -34,7 +34,7 @@ export function Publish({ request, mayEmergency, close }: Props) {
   const isLater = when === "later";
   const [at, setAt] = useState("");
   const followRollout = useFollowRollout();
-  const apps = applicationsOf(request);
+  const apps = configsOf(request);
   const { steps } = useRules()(request.environment, ...apps);
   const [typed, setRule] = useState(ruleOf(undefined, steps ?? defaultSteps));
   const lacksApprovals = Boolean(request.approvals_missing); // automatic steps need them

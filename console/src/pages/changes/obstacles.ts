@@ -1,4 +1,4 @@
-import { applicationsOf, approvalsGiven, type OpenedRequest } from "../../api/changeRequests";
+import { approvalsGiven, configsOf, type OpenedRequest } from "../../api/changeRequests";
 import { useRules } from "../../api/rules";
 import { exactTime } from "../../components/Time";
 import { useTexts } from "../../i18n";
@@ -7,7 +7,7 @@ import { texts } from "./texts";
 // Why it cannot be published now; none: it can.
 export function useObstacles(request: OpenedRequest): string[] {
   const t = useTexts(texts);
-  const { frozenUntil } = useRules()(request.environment, ...applicationsOf(request));
+  const { frozenUntil } = useRules()(request.environment, ...configsOf(request));
   const { environment, approvals_needed: needed } = request;
   const given = approvalsGiven(request);
   return [

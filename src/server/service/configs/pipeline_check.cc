@@ -398,7 +398,7 @@ bool needs_pipeline_check(const Context& context, const Call& call, const log::C
     return false;
   // Most publishes need no look at the history.
   return std::ranges::any_of(publishing.configs(), [&](const log::PublishConfigs::One& one) {
-    if (context.directory->needs_steps(one.key().environment(), one.key().application())) return true;
+    if (context.directory->needs_steps(one.key().environment(), one.key().application(), one.key().name())) return true;
     const ReleasePtr current = context.view.find(address_of(one.key()));
     return current && current->rolled_back_from;
   });

@@ -23,7 +23,7 @@ namespace {
 
 // The published release, if its changes need steps.
 ReleasePtr published_with_steps(const Context& context, const log::Key& key) {
-  if (!context.directory->needs_steps(key.environment(), key.application())) return nullptr;
+  if (!context.directory->needs_steps(key.environment(), key.application(), key.name())) return nullptr;
   ReleasePtr release =
       context.view.find(fmt::format("{}/{}/{}/{}", key.environment(), key.application(), key.cluster(), key.name()));
   return release && !release->deleted ? release : nullptr;
@@ -75,7 +75,7 @@ Task<> add_rollout_facts(Context& context, const Call& call, log::Command& comma
 
 Task<Result<>> check_reach(Context& context, Call call, const ConfigKey& key, GrayRule rule, std::uint32_t share) {
   constexpr std::size_t kSample = 10'000;
-  const bool needs_steps = context.directory->needs_steps(key.environment, key.application);
+  const bool needs_steps = context.directory->needs_steps(key.environment, key.application, key.name);
   if (!needs_steps || !call.emergency.empty() || (!rule.has_audience() && rule.members.empty())) co_return Result<>{};
   CO_TRYV(allot(rule, share, {}));
   const InstanceRange range{.key = key.to_string()};

@@ -137,6 +137,22 @@ std::string describe(const Environment& environment, const std::vector<std::stri
   return json_text(object);
 }
 
+std::vector<std::string> rules_weakened_by_new_teams(const ApplyContext& context, const Application& before,
+                                                     const Application& after) {
+  std::set<std::string> names;
+  const auto compare = [&](const std::string& from, const std::string& to) {
+    if (from == to) return;
+    const std::vector<std::string> found = rules_weakened_by_move(context, from, to);
+    names.insert(found.begin(), found.end());
+  };
+  compare(before.team, after.team);
+  for (const auto& [config, team] : before.config_teams) {
+    const auto now = after.config_teams.find(config);
+    compare(team, now == after.config_teams.end() ? std::string() : now->second);
+  }
+  return std::vector<std::string>(names.begin(), names.end());
+}
+
 std::string describe(const Application& application, const std::vector<std::string>& weakened = {}) {
   boost::json::object object{{"description", application.description}};
   if (!application.team.empty()) object["team"] = application.team;
@@ -241,9 +257,9 @@ Result<> check_cluster_change_allowed(ApplyContext& context, const std::string& 
   if (!has_alternative) return {};
   Result<> allowed = check_change_allowed(context, ConfigKey{environment, application, name, {}});
   if (!allowed && lacks_approvals(allowed.error()))
-    return fail(
-        errors::EmptyClusterNeedsApprovals{.environment = place_of_rules(rules_for(context, environment, application))},
-        allowed.error().details);
+    return fail(errors::EmptyClusterNeedsApprovals{.environment = place_of_rules(rules_for(
+                                                       context, ConfigKey{environment, application, {}, {}}))},
+                allowed.error().details);
   return allowed;
 }
 
@@ -489,9 +505,8 @@ Result<> apply(ApplyContext& context, const log::PutApplication& what) {
     context.audit_unchanged();
     return {};
   }
-  const std::vector<std::string> weakened = before && before->team != after.team
-                                                ? rules_weakened_by_move(context, before->team, after.team)
-                                                : std::vector<std::string>();
+  const std::vector<std::string> weakened =
+      before ? rules_weakened_by_new_teams(context, *before, after) : std::vector<std::string>();
   save_record<kApplicationTable>(context, after);
   context.cursor.changes.identity = true;      // permissions can depend on its team
   if (before && before->team != after.team) {  // can pause or resume them

@@ -62,9 +62,9 @@ Result<> check_rules_for_mapping(const ApplyContext& context, MappingKind kind, 
                     !leads_to_configs(context.db, kind, after, environment, application)))
       continue;
     // A change request cannot contain a mapping, so the usual advice does not apply.
-    return fail(
-        errors::MappingNeedsEmergency{.environment = place_of_rules(rules_for(context, environment, application))},
-        allowed.error().details);
+    return fail(errors::MappingNeedsEmergency{.environment = place_of_rules(
+                                                  rules_for(context, ConfigKey{environment, application, {}, {}}))},
+                allowed.error().details);
   }
   return {};
 }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <set>
+#include <utility>
 
 #include "base/text/text.h"
 #include "model/team.h"
@@ -36,15 +37,33 @@ std::unexpected<Error> not_approved(const ApplyContext& context, const ChangeRul
 
 }  // namespace
 
-const ChangeRules& ChangeRulesCache::of(Database& database, const std::string& environment,
-                                        const std::string& application) {
-  auto team = teams_.find(application);
-  if (team == teams_.end()) {
-    const auto found = find_application(database, application);
-    if (!found) return of_team(database, environment, "");
-    team = teams_.emplace(application, found->team).first;
+const ChangeRules& ChangeRulesCache::of(Database& database, const ConfigKey& key) {
+  auto known = applications_.find(key.application);
+  if (known == applications_.end()) {
+    const auto found = find_application(database, key.application);
+    if (!found) return of_team(database, key.environment, "");
+    known = applications_.emplace(key.application, *found).first;
   }
-  return of_team(database, environment, team->second);
+  const ConfigTeams& owners = known->second.config_teams;
+  const ChangeRules& usual = of_team(database, key.environment, known->second.team);
+  const auto owner = owners.find(key.name);
+  if (usual.name.empty() || (key.name.empty() ? owners.empty() : owner == owners.end())) return usual;
+
+  const std::string wanted = key.name.empty() ? std::string() : owner->second;
+  const std::tuple<std::string, std::string, std::string> place(key.environment, key.application, wanted);
+  if (const auto at = with_owners_.find(place); at != with_owners_.end()) return at->second;
+  ChangeRules rules = usual;
+  std::set<std::string> done{known->second.team};
+  for (const auto& [config, team] : owners) {
+    if ((!wanted.empty() && team != wanted) || !done.insert(team).second) continue;
+    for (const TeamRules& added : rules_of_team(database, team)) {
+      if (added.environment != key.environment) continue;
+      const bool had_steps = rules.team_has_steps;
+      rules = rules_with_team(static_cast<const Environment&>(rules), team, added);
+      rules.team_has_steps = rules.team_has_steps || had_steps;
+    }
+  }
+  return with_owners_.emplace(place, std::move(rules)).first->second;
 }
 
 const ChangeRules& ChangeRulesCache::of_team(Database& database, const std::string& environment,
@@ -64,9 +83,8 @@ const ChangeRules& ChangeRulesCache::of_team(Database& database, const std::stri
   return kNoRules;
 }
 
-const ChangeRules& rules_for(const ApplyContext& context, const std::string& environment,
-                             const std::string& application) {
-  return context.cursor.change_rules.of(context.db, environment, application);
+const ChangeRules& rules_for(const ApplyContext& context, const ConfigKey& key) {
+  return context.cursor.change_rules.of(context.db, key);
 }
 
 ErrorValue place_of_rules(const ChangeRules& rules) {
@@ -82,7 +100,7 @@ std::uint32_t approvals_for(const ApplyContext& context, const std::string& key)
 
 Result<> check_change_allowed(const ApplyContext& context, const ConfigKey& key, std::optional<Wall> when) {
   if (!context.command.emergency().empty()) return {};
-  const ChangeRules& rules = rules_for(context, key.environment, key.application);
+  const ChangeRules& rules = rules_for(context, key);
   if (const auto freeze = frozen_at(rules.freezes, when.value_or(context.now()))) return frozen(rules, *freeze);
   if (rules.approvals == 0) return {};
   const std::uint32_t approvals = approvals_for(context, key.to_string());

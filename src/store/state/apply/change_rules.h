@@ -1,10 +1,12 @@
 // Decides which rules apply to changes of published configs: the required approvals, freeze times and steps of the
-// environment, and those of the application's team.
+// environment, those of the application's team, and those of the team that owns a shared config.
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
+#include <tuple>
 #include <unordered_map>
 #include <vector>
 
@@ -22,18 +24,19 @@ class Database;
 // environments and applications that exist, and must be replaced when one of them or the rules of a team change.
 class ChangeRulesCache {
  public:
-  // The references are valid as long as this object.
-  const ChangeRules& of(Database& database, const std::string& environment, const std::string& application);
+  // The references are valid as long as this object. A key without a name stands for all configs of its application.
+  const ChangeRules& of(Database& database, const ConfigKey& key);
   // For all applications of the team; "": for those without one.
   const ChangeRules& of_team(Database& database, const std::string& environment, const std::string& team);
 
  private:
-  std::unordered_map<std::string, std::string> teams_;                                   // by application
+  std::unordered_map<std::string, Application> applications_;  // by name
+  // Of shared configs: by environment, application and owner; "" for all owners.
+  std::map<std::tuple<std::string, std::string, std::string>, ChangeRules> with_owners_;
   std::unordered_map<std::string, std::unordered_map<std::string, ChangeRules>> rules_;  // by environment and team
 };
 
-const ChangeRules& rules_for(const ApplyContext& context, const std::string& environment,
-                             const std::string& application);
+const ChangeRules& rules_for(const ApplyContext& context, const ConfigKey& key);
 // For errors: the name of the environment, with that of the team if it adds rules.
 ErrorValue place_of_rules(const ChangeRules& rules);
 

@@ -18,8 +18,9 @@ namespace {
 
 // What a command takes from a user or key.
 struct PermissionLoss {
-  std::function<bool(Permission, std::string_view environment, std::string_view application)> includes =
-      [](Permission, std::string_view, std::string_view) { return true; };
+  // `config`: its name; empty for the whole application.
+  std::function<bool(Permission, std::string_view environment, std::string_view application, std::string_view config)>
+      includes = [](Permission, std::string_view, std::string_view, std::string_view) { return true; };
   // Whether the user lacked a permission before the command.
   std::function<bool(Permission, const Scope&)> lacked = [](Permission, const Scope&) { return false; };
   // The effects that depend on the command.
@@ -48,7 +49,7 @@ std::string dependent_scope(std::string_view environment, std::string_view appli
 bool loses_request(const PermissionLoss& loss, const StoredChangeRequest& request) {
   return std::ranges::any_of(request.body.items(), [&](const log::ChangeItem& item) {
     const log::Key& key = item.key();
-    return loss.includes(Permission::publish, key.environment(), key.application());
+    return loss.includes(Permission::publish, key.environment(), key.application(), key.name());
   });
 }
 
@@ -63,7 +64,7 @@ void list_automatic_changes(ApplyContext& context, const std::string& actor, con
       "SELECT name, key FROM gray_release WHERE steps_by = ? AND steps <> '' ORDER BY key, name", actor);
   while (rows.next()) {
     const KeyParts place = parts_of(rows.view(1));
-    if (loss.includes(Permission::publish, place.environment, place.application))
+    if (loss.includes(Permission::publish, place.environment, place.application, place.name))
       list_dependent(context, "gray_steps", rows.text(0), rows.text(1), "paused");
   }
 }
@@ -89,7 +90,7 @@ std::vector<AccessKey> find_keys_created_by(ApplyContext& context, const std::st
 void list_created_keys(ApplyContext& context, const std::string& user, const PermissionLoss& loss) {
   std::vector<AccessKey> keys = find_keys_created_by(context, user);
   const auto is_lost = [&](Permission permission, const Scope& scope) {
-    return loss.includes(permission, scope.environment, scope.application);
+    return loss.includes(permission, scope.environment, scope.application, {});
   };
   std::erase_if(keys, [&](const AccessKey& key) {
     return !lacks_permission_for(key, is_lost) || lacks_permission_for(key, loss.lacked);
@@ -111,7 +112,7 @@ void list_owned_subscriptions(ApplyContext& context, const std::string& user, co
                                " FROM subscription WHERE owner = ? AND until = 0 ORDER BY name",
                                user);
   while (rows.next()) {
-    if (!loss.includes(Permission::manage_applications, rows.view(1), rows.view(2))) continue;
+    if (!loss.includes(Permission::manage_applications, rows.view(1), rows.view(2), {})) continue;
     list_dependent(context, "subscription", rows.text(0), dependent_scope(rows.view(1), rows.view(2)),
                    rows.flag(3) ? "paused" : "kept");
   }
@@ -124,7 +125,7 @@ void list_dependents(ApplyContext& context, const std::string& user, const Permi
   for (const StoredChangeRequest& request : find_approved_by(context.db, user)) {
     // The approval of a hidden content also needs the permission to see it.
     const auto loses_sight = [&](const log::ChangeItem& item) {
-      return item.hidden() && loss.includes(Permission::reveal, item.key().environment(), item.key().application());
+      return item.hidden() && loss.includes(Permission::reveal, item.key().environment(), item.key().application(), {});
     };
     if (loses_request(loss, request) || std::ranges::any_of(request.body.items(), loses_sight))
       list_dependent(context, "approval", std::to_string(request.number), request.environment, loss.approvals);
@@ -136,9 +137,10 @@ void list_dependents_of_change(ApplyContext& context, const User& changed, const
   const std::string& user = changed.name;
   const std::vector<Grant> before = grants_of(context.db, user);
   const std::vector<Grant> after = Memberships(teams).effective_grants(changed);
-  const auto is_lost = [&](Permission permission, std::string_view environment, std::string_view application) {
-    return is_granted(context.db, before, permission, environment, application) &&
-           !is_granted(context.db, after, permission, environment, application);
+  const auto is_lost = [&](Permission permission, std::string_view environment, std::string_view application,
+                           std::string_view config) {
+    return is_granted(context.db, before, permission, environment, application, config) &&
+           !is_granted(context.db, after, permission, environment, application, config);
   };
   const auto lacked = [&](Permission permission, const Scope& scope) {
     return !is_granted(context.db, before, permission, scope.environment, scope.application);

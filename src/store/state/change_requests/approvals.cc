@@ -25,7 +25,11 @@ std::set<std::string> find_likely_publishers(Database& database, const StoredCha
   std::set<std::string> applications{""}, owners{""};
   for (const log::ChangeItem& item : request.body.items()) {
     if (!applications.insert(item.key().application()).second) continue;
-    if (const auto application = find_application(database, item.key().application())) owners.insert(application->team);
+    const auto application = find_application(database, item.key().application());
+    if (!application) continue;
+    owners.insert(application->team);
+    for (const auto& [config, team] : application->config_teams)
+      owners.insert(team);
   }
   const auto may_help = [&](const Grant& grant) {
     const Scope& scope = grant.scope;
@@ -96,8 +100,7 @@ PossibleApprovers find_possible_approvers(Database& database, const StoredChange
   std::vector<Part> parts;
   for (std::size_t i = 0; const log::ChangeItem& item : request.body.items()) {
     const ConfigKey key = key_of(item.key());
-    if (!visible || visible(key))
-      parts.push_back({i, key, rules.of(database, key.environment, key.application).approvals});
+    if (!visible || visible(key)) parts.push_back({i, key, rules.of(database, key).approvals});
     ++i;
   }
   const auto wants_more = [](const Part& part) { return part.wanted != 0; };

@@ -383,7 +383,7 @@ void put_review(Database& database, ChangeRulesCache& rules, const log::ChangeRe
   std::set<std::string> counted;
   for (std::size_t i = 0; ProposedConfig & config : into.configs) {
     config.approvals = std::move(approvals[i++]);
-    config.approvals_needed = rules.of(database, config.key.environment, config.key.application).approvals;
+    config.approvals_needed = rules.of(database, config.key).approvals;
     counted.insert(config.approvals.begin(), config.approvals.end());
     into.approvals_needed = std::max(into.approvals_needed, config.approvals_needed);
     const auto given = static_cast<std::uint32_t>(config.approvals.size());

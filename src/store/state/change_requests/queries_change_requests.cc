@@ -2,7 +2,11 @@
 #include <algorithm>
 #include <limits>
 #include <map>
+#include <utility>
 
+#include <fmt/format.h>
+
+#include "store/state/apply/environment_rows.h"
 #include "store/state/change_requests/approvals.h"
 #include "store/state/change_requests/change_request_rows.h"
 #include "store/state/errors.h"
@@ -85,13 +89,25 @@ Result<std::vector<RulesOfApplications>> Queries::rules_of_teams(const Visible& 
              db.query("SELECT team, name FROM application WHERE team IN (SELECT team FROM team_rule) ORDER BY name");
          rows.next();)
       applications[rows.text(0)].push_back(rows.text(1));
+    std::multimap<std::string, std::pair<std::string, std::string>> owned;  // by team: application and config
+    for (Rows rows = db.query("SELECT name FROM application WHERE config_teams <> '' ORDER BY name"); rows.next();) {
+      const Application shared = find_application(db, rows.text(0)).value_or(Application{});
+      for (const auto& [config, owner] : shared.config_teams)
+        owned.emplace(owner, std::pair(shared.name, config));
+    }
     ChangeRulesCache rules;
     std::vector<RulesOfApplications> all;
     for (Rows rows = db.query("SELECT environment, team FROM team_rule ORDER BY environment, team"); rows.next();) {
       const std::string environment = rows.text(0), team = rows.text(1);
       std::vector<std::string> names = applications[team];
       std::erase_if(names, [&](const std::string& name) { return !visible(ConfigKey{environment, name, {}, {}}); });
-      if (!names.empty()) all.push_back({rules.of_team(db, environment, team), std::move(names)});
+      std::vector<std::string> configs;
+      for (auto [at, end] = owned.equal_range(team); at != end; ++at) {
+        const auto& [shared, config] = at->second;
+        if (visible(ConfigKey{environment, shared, {}, {}})) configs.push_back(fmt::format("{}/{}", shared, config));
+      }
+      if (!names.empty() || !configs.empty())
+        all.push_back({rules.of_team(db, environment, team), std::move(names), std::move(configs)});
     }
     return all;
   });

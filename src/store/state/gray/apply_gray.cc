@@ -24,13 +24,12 @@ constexpr std::string_view kNotApproved =
     "publish --gray), or change the percentage by hand";
 
 bool lacks_approvals(const ApplyContext& context, const ConfigKey& key) {
-  return approvals_for(context, key.to_string()) < rules_for(context, key.environment, key.application).approvals;
+  return approvals_for(context, key.to_string()) < rules_for(context, key).approvals;
 }
 
 Result<> check_steps_allowed(const ApplyContext& context, const log::PutGrayRelease& what, const ConfigKey& key) {
   if (what.steps().empty() || !lacks_approvals(context, key)) return {};
-  return fail(errors::GrayStepsWithoutApprovals{
-      .environment = place_of_rules(rules_for(context, key.environment, key.application))});
+  return fail(errors::GrayStepsWithoutApprovals{.environment = place_of_rules(rules_for(context, key))});
 }
 
 // Whether the command only pauses the steps, which is always allowed.

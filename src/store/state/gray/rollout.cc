@@ -22,12 +22,12 @@ constexpr const char* kRuleOfSteps = R"({"rule":"steps"})";
 
 // Null if the config needs no steps, or the command is an emergency.
 const ChangeRules* rules_with_steps(const ApplyContext& context, const ConfigKey& key) {
-  const ChangeRules& rules = rules_for(context, key.environment, key.application);
+  const ChangeRules& rules = rules_for(context, key);
   return rules.steps && context.command.emergency().empty() ? &rules : nullptr;
 }
 
 std::unexpected<Error> refuse_other_protocol(const ApplyContext& context, const ConfigKey& key) {
-  const ChangeRules& rules = rules_for(context, key.environment, key.application);
+  const ChangeRules& rules = rules_for(context, key);
   if (rules.team_has_steps)
     return fail(errors::TeamStepsRequiredOfOtherProtocol{.environment = place_of_rules(rules)}, kRuleOfSteps);
   return fail(errors::StepsRequiredOfOtherProtocol{.environment = key.environment, .application = key.application},

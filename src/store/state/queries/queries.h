@@ -104,6 +104,7 @@ struct PossibleApprovers {
 struct RulesOfApplications {
   ChangeRules rules;
   std::vector<std::string> applications;
+  std::vector<std::string> configs;  // the shared ones that the team owns: "application/name"
 };
 
 // Whether the caller may see a config; lists omit the others. Empty function: all are visible.

@@ -82,7 +82,7 @@ export function MatrixTable({ app, environments, rows, selected, select }: Props
         row={row}
         environment={environment}
         before={environments[at - 1]}
-        mayCreate={may("edit_draft", { environment, application: app })}
+        mayCreate={may("edit_draft", { environment, application: app, config: row.name })}
         marks={marks.get(`${environment}/${app}/${rowId(row)}`)}
         t={t}
       />

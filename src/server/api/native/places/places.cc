@@ -23,6 +23,7 @@ Task<Result<Page<EnvironmentNow>>> list_environments(Context& context, const Cal
       const EnvironmentNow now = contract::environment_at(one.rules, context.clock.wall());
       shown.items.back().teams.push_back({.team = one.rules.team,
                                           .applications = one.applications,
+                                          .configs = one.configs,
                                           .approvals = now.approvals,
                                           .steps = now.steps,
                                           .frozen_until = now.frozen_until,
