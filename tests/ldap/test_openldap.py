@@ -16,6 +16,7 @@ from logins import attempt, person, user, wait_for_audit, wait_for_logout
 from node import ADMIN_PASSWORD, BINARY, free_port, wait_until
 
 ROOT = pathlib.Path(__file__).parent.parent.parent
+FAILING = "config_center_ldap_check_failing"
 
 
 def failed_rounds(node):
@@ -187,9 +188,20 @@ def test_directory_with_a_fault_removes_nobody(slapd, make_node, fault):
         "wrong password": lambda: node.restart(ldap_bind_password="not " + SERVICE_PASSWORD),
     }[fault]()
     wait_until(lambda: failed_rounds(node) >= 2, "the leader has tried twice")
+    assert node.metrics()[FAILING] == 1
     for token in tokens:
         Client(node, token).get("/v1/whoami", expect=200)
     assert user(log_in(node), "bert")["groups"] == [group]
+
+
+def test_metric_shows_an_outage_until_it_ends(slapd, make_node):
+    slapd.add_person("anna")
+    node = make_node(slapd, ldap_timeout="1s")
+    person(node, "anna")
+    slapd.pause()
+    wait_until(lambda: node.metrics()[FAILING] == 1, "the check fails")
+    slapd.resume()
+    wait_until(lambda: node.metrics()[FAILING] == 0, "the check works")
 
 
 # --- servers ---

@@ -84,7 +84,7 @@ Record describe(Of<ShownKey> of) {
       member<&T::in_use>("in_use", "Present if it is valid, and its last use is less than 7 days ago").if_set(),
       member<&T::missing_nodes>("missing_nodes", "Nodes that did not answer, and may know a later use").if_set(),
       member<&T::replace>("replace",
-                          "Why it should be replaced. creator_left: its creator may have a copy, and is deleted, "
+                          "Why it should be replaced. creator_left: its creator may still use it, and is deleted, "
                           "disabled or no longer allowed to create it.")
           .if_set()
           .schema(R"({"enum": ["creator_left", "expires_soon"]})"),

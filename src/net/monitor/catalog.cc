@@ -49,6 +49,8 @@ constexpr auto kCatalog = std::to_array<MetricInfo>({
      "What callers asked for and were not permitted"},
     {"config_center_access_keys_expiring", gauge, "keys", "", always,
      "Access keys in their last 14 days, or in the last third of a shorter life"},
+    {"config_center_ldap_check_failing", gauge, "bool", "", always,
+     "1 on the leader while it cannot compare all users with the LDAP directory"},
     {"config_center_audit_backlog_records", gauge, "records", "", always,
      "Audit records on the disk of this node that the cluster does not have yet; at 200,000 users get no secrets"},
     {"config_center_audit_blocked", gauge, "bool", "at", always,

@@ -570,6 +570,7 @@ Result<std::unique_ptr<Node>> Node::start(Settings settings, DataFolder folder, 
                                .notifications = *impl->notifications,
                                .edge = impl->edge.get(),
                                .survey = impl->survey_sources(),
+                               .counters = impl->counters,
                                .keyring = [node = impl.get()] { return node->machine->keyring(); },
                                .ldap = impl->ldap.get()});
   impl->keys_thread = std::jthread([node = impl.get()](const std::stop_token& stop) {

@@ -26,6 +26,7 @@ class LdapUserCheck {
   // Leavers come first, and cost one search for hundreds of users. Groups cost searches for each user: what is not done
   // at `next_round` is continued then, so a slow directory delays no leaver.
   Result<> run_round(Mono next_round) {
+    has_skipped_ = false;
     TRY(std::vector<User> users, checking_.queries.users());
     std::erase_if(users, [](const User& user) {
       return !ldap::is_ldap_account(user.account) || (user.disabled && !user.disabled_by_directory);
@@ -44,11 +45,14 @@ class LdapUserCheck {
     });
   }
 
+  // Whether an error has left a user of the last round unchanged.
+  bool has_skipped() const { return has_skipped_; }
+
  private:
   using Accounts = std::map<std::string, ldap::Person>;
 
   // A change that is refused is made again in the next round.
-  bool propose(log::PutUser what) const {
+  bool propose(log::PutUser what) {
     if (stop_.stop_requested()) return false;
     const std::string user = what.name();
     log::Command command;
@@ -57,17 +61,19 @@ class LdapUserCheck {
     command.set_actor("system");
     *command.mutable_put_user() = std::move(what);
     const auto done = propose_and_wait(checking_.log, command.SerializeAsString(), std::chrono::seconds(10), stop_);
-    if (!done && done.error().code != Code::conflict && !stop_.stop_requested())
+    if (!done && done.error().code != Code::conflict && !stop_.stop_requested()) {
+      has_skipped_ = true;
       kLog.warn("cannot change a user of the directory; retrying", {{"user", user}, {"reason", done.error()}});
+    }
     return done.has_value();
   }
 
-  void disable_if_left(User& user, const Accounts& found) const {
+  void disable_if_left(User& user, const Accounts& found) {
     const auto person = found.find(user.account);
     if (user.disabled || (person != found.end() && !person->second.inactive)) return;
     log::PutUser what;
     what.set_name(user.name);
-    what.set_expected_revision(user.revision);
+    what.set_expected_account(user.account);
     what.set_disabled(true);
     what.set_by_directory(true);
     what.mutable_groups();  // none
@@ -97,6 +103,7 @@ class LdapUserCheck {
       } else if (groups.error().is<errors::LdapNoAnswer>() || groups.error().is<errors::LdapTooSlow>()) {
         return fail(groups.error());
       } else if (!std::exchange(has_warned, true)) {
+        has_skipped_ = true;
         kLog.warn("cannot read the groups of a user; they stay as they are",
                   {{"user", user.name}, {"reason", groups.error()}});
       }
@@ -108,6 +115,7 @@ class LdapUserCheck {
   const LdapChecking& checking_;
   const std::stop_token stop_;
   std::string last_updated_;  // the name of a user
+  bool has_skipped_ = false;
 };
 
 }  // namespace
@@ -116,7 +124,9 @@ void check_ldap_users(const LdapChecking& checking, const std::stop_token& stop)
   LdapUserCheck check(checking, stop);
   while (!stop.stop_requested()) {
     const Mono next_round = checking.clock.now() + checking.interval;
-    if (const auto done = check.run_round(next_round); done) {
+    const Result<> done = check.run_round(next_round);
+    checking.failing = !done || check.has_skipped();
+    if (done) {
       kLog.debug("checked the users of the directory");
     } else if (!stop.stop_requested()) {
       kLog.warn("cannot check the users of the directory; people who have left keep their access until it works",
@@ -126,6 +136,7 @@ void check_ldap_users(const LdapChecking& checking, const std::stop_token& stop)
     const auto left = std::chrono::duration_cast<std::chrono::milliseconds>(next_round - checking.clock.now());
     interruptible_sleep(std::max(left, checking.interval / 10), stop);
   }
+  checking.failing = false;  // the next leader reports it
 }
 
 }  // namespace cc::node

@@ -1,10 +1,11 @@
 // Compares the users of the LDAP directory with their accounts. A user whose account is deleted, disabled or expired is
 // disabled, which ends the logins and pauses the personal access keys. The others get their current groups.
 //
-// Only a complete answer changes a user. Each change names the revision of the user that it is based on, so the jobs of
-// two leaders and a login cannot overwrite a newer one.
+// Only a complete answer changes a user. A change can overwrite a newer one of a login until the next round, but never
+// that of an administrator who has disabled the user.
 #pragma once
 
+#include <atomic>
 #include <chrono>
 #include <stop_token>
 
@@ -21,6 +22,7 @@ struct LdapChecking {
   const state::Queries& queries;
   const Clock& clock;
   std::chrono::milliseconds interval;  // the setting ldap.check_interval
+  std::atomic<bool>& failing;          // gets whether the last round had an error; false when the job ends
 };
 // Runs until a stop is requested.
 void check_ldap_users(const LdapChecking& checking, const std::stop_token& stop);

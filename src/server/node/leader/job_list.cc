@@ -110,7 +110,8 @@ void add_leader_jobs(LeaderJobs& jobs, const JobContext& context) {
                         .log = context.log,
                         .queries = context.queries,
                         .clock = context.clock,
-                        .interval = context.settings.ldap.check_interval},
+                        .interval = context.settings.ldap.check_interval,
+                        .failing = context.counters.ldap_check_failing},
                        stop);
     });
   }

@@ -10,6 +10,7 @@
 #include "server/node/backup/scheduled_backups.h"
 #include "server/node/io_thread.h"
 #include "server/node/leader/leader_jobs.h"
+#include "server/node/monitoring/counters.h"
 #include "server/node/settings/settings.h"
 #include "server/notifications/retrying_sender.h"
 #include "server/redis/edge_copy.h"
@@ -33,6 +34,7 @@ struct JobContext {
   notifications::RetryingSender& notifications;
   redis::EdgeCopy* edge;  // null without Redis
   service::SurveySources survey;
+  Counters& counters;
   std::function<sealing::KeyringPtr()> keyring{};  // StateMachine::keyring()
   ldap::Client* ldap = nullptr;                    // null without a directory
 };

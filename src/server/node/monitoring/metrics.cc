@@ -276,6 +276,7 @@ void add_security(monitor::Exposition& page, const MetricsSources& sources) {
       std::ranges::count_if(sources.queries.key_times(now).value_or(std::vector<state::KeyTimes>()),
                             [&](const state::KeyTimes& key) { return expires_soon(key.created, key.expires, now); });
   page.add("config_center_access_keys_expiring", static_cast<double>(expiring));
+  page.add("config_center_ldap_check_failing", sources.counters.ldap_check_failing ? 1 : 0);
   const service::AuditWriter::Status audit = sources.audit.status();
   page.add("config_center_audit_backlog_records", static_cast<double>(audit.backlog));
   page.add("config_center_audit_blocked", audit.disk_fails ? 1 : 0, {{"at", "disk"}});

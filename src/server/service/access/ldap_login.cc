@@ -154,7 +154,7 @@ std::optional<log::PutUser> update_from_ldap(const User& user, const ldap::Authe
     return std::nullopt;
   log::PutUser what;
   what.set_name(user.name);
-  what.set_expected_revision(user.revision);
+  what.set_expected_account(user.account);
   what.set_display_name(display_name);
   what.mutable_groups()->mutable_names()->Add(account.groups.begin(), account.groups.end());
   if (user.disabled_by_directory) what.set_disabled(false);

@@ -25,7 +25,7 @@ Task<Result<std::string>> user_of_ldap(Context& context, const Call& call, std::
                                        std::string password);
 
 // The change after which the user agrees with the active account; nothing if it does. It enables a user whom the
-// directory has disabled. The state refuses it if the user has changed meanwhile.
+// directory has disabled. The state refuses it if an administrator has deleted or disabled the user meanwhile.
 std::optional<log::PutUser> update_from_ldap(const User& user, const ldap::Authenticated& account);
 
 // Requires the permission `manage_users` everywhere.

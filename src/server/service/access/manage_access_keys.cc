@@ -51,9 +51,10 @@ bool may_manage_key(const identity::Caller& caller, const AccessKey& key) {
          (key.created_by == caller.name && may_in_all(caller, Permission::manage_keys, scopes));
 }
 
-// The other keys end or pause with the permissions of their creator, or have no secret of which it could have a copy.
+// The other keys end or pause with the permissions of their creator. The rule of a workload has no secret, but can name
+// a repository or a namespace of the creator.
 bool has_lost_creator(const identity::UserDirectory& directory, const AccessKey& key, Wall now) {
-  if (key.depends_on_creator() || is_stored_workload_rule(key.secret_hash)) return false;
+  if (key.depends_on_creator()) return false;
   const identity::CallerPtr creator = directory.find_by_name(key.created_by, now);
   return !creator || !may_in_all(*creator, Permission::manage_keys, scopes_of_key(key.environment, key.applications));
 }

@@ -1,7 +1,6 @@
 #include "server/service/access/sso.h"
 
 #include <algorithm>
-#include <memory>
 #include <utility>
 
 #include "base/crypto/crypto.h"
@@ -20,16 +19,6 @@ namespace {
 // For User::account.
 std::string account_of(const SsoIdentity& identity) {
   return sha256_hex(identity.issuer + "\n" + identity.subject);
-}
-
-// The steps after a login need no permissions of the user.
-Call as_system(const Call& call) {
-  auto caller = std::make_shared<identity::Caller>();
-  caller->kind = identity::Caller::Kind::system;
-  caller->name = "system";
-  Call out = call;
-  out.caller = std::move(caller);
-  return out;
 }
 
 const User* find_sso_user(const Context& context, const std::string& account) {
@@ -73,6 +62,7 @@ Task<Result<CommitResult>> update_sso_user(Context& context, const Call& call, c
   log::Command command;
   log::PutUser& what = *command.mutable_put_user();
   what.set_name(user);
+  what.set_expected_account(account_of(identity));  // another user may have got the name meanwhile
   what.set_display_name(identity.display_name);
   log::PutUser::Groups& groups = *what.mutable_groups();
   for (const std::string& group : identity.groups)
@@ -96,7 +86,8 @@ void record_refused_sso(Context& context, const Call& call, const Error& refusal
 }
 
 Task<Result<User>> user_of_sso(Context& context, const Call& call, SsoIdentity identity) {
-  Call system = as_system(call);
+  Call system = call;
+  system.caller = system_caller();  // the steps after a login need no permissions of the user
   // Like log_in(), it works at a voter that is cut off, unless the user must be created or changed.
   if (const auto current = co_await await_current(context, {}, call.deadline)) current->give_to(system);
   const std::string account = account_of(identity);

@@ -24,14 +24,13 @@ struct StoredUser {
   Revision token_epoch = 0;
   std::string account;
   std::vector<std::string> groups;
-  Revision revision = 0;
   bool disabled_by_directory = false;
 };
 
 std::optional<StoredUser> find_user(Database& db, const std::string& name) {
   Rows rows = db.query(
-      "SELECT display_name, password_hash, disabled, token_epoch, account, group_names, revision, "
-      "disabled_by_directory FROM user WHERE name = ?",
+      "SELECT display_name, password_hash, disabled, token_epoch, account, group_names, disabled_by_directory "
+      "FROM user WHERE name = ?",
       name);
   if (!rows.next()) return std::nullopt;
   return StoredUser{.display_name = rows.text(0),
@@ -40,8 +39,7 @@ std::optional<StoredUser> find_user(Database& db, const std::string& name) {
                     .token_epoch = rows.number(3),
                     .account = rows.text(4),
                     .groups = LinesCodec::parse(rows.view(5)),
-                    .revision = rows.number(6),
-                    .disabled_by_directory = rows.flag(7)};
+                    .disabled_by_directory = rows.flag(6)};
 }
 
 Result<StoredUser> require_user(ApplyContext& context, const std::string& name) {
@@ -160,8 +158,10 @@ Result<> apply(ApplyContext& context, const log::PutUser& what) {
   const auto before = find_user(context.db, what.name());
   context.set_action(before && !what.create_only() ? AuditAction::user_update : AuditAction::user_create, what.name());
   TRYV(check_credential_is_sealed(context, what.password_hash()));
-  if (what.expected_revision() != 0 && (!before || before->revision != what.expected_revision()))
+  if (!what.expected_account().empty() &&
+      (!before || before->account != what.expected_account() || (before->disabled && !before->disabled_by_directory))) {
     return fail(errors::UserChangedMeanwhile{.user = what.name()});
+  }
   if (!before) {
     const std::string& account = what.account();
     if (what.password_hash().empty() && account.empty())
