@@ -35,6 +35,14 @@ test("grants are for environments, applications and teams", () => {
   assert.ok(!may("read", { environment: "dev", application: "shop" }));
 });
 
+test("a role for a team also changes the shared configs that it owns", () => {
+  const shared = { ...app("application", ""), config_teams: { "redis.yaml": "cache" } };
+  const may = mayWith([grant("publisher", { team: "cache" })], roles, [shared]);
+  assert.ok(may("publish", { application: "application", config: "redis.yaml" }));
+  assert.ok(!may("publish", { application: "application", config: "other.yaml" }));
+  assert.ok(!may("publish", { application: "application" }));
+});
+
 test("asking about 10,000 applications does not go through all grants and applications each time", () => {
   let reads = 0;
   const counted = <T extends object>(all: T[]) =>

@@ -72,6 +72,15 @@ def test_each_team_approves_its_part(admin, make_user, app, shop, travel, keys, 
         assert admin.items("/v1/audit", target=keys[name])[0]["after"]["approved_by"] == [approver.name]
 
 
+def test_a_role_that_is_granted_during_the_review_approves_nothing_unseen(admin, make_user, shop, travel, keys, both):
+    li = make_user("publisher", application=shop)
+    seen = [each["key"] for each in read(li, both)["configs"]]
+    admin.post(f"/v1/users/{li.name}/grants", {"role": "publisher", "application": travel}, expect=200)
+    review(li, both, configs=[keys[shop] + ".other"], expect=403)
+    assert review(li, both, configs=seen).json()["approvals_missing"] == 1
+    assert "approvals_missing" not in review(li, both, configs=list(keys.values())).json()
+
+
 def test_a_team_learns_no_names_of_the_other_configs(admin, make_user, app, shop, travel, keys, both):
     li = make_user("publisher", application=shop)
     path = f"{REQUESTS}/{both['number']}"
@@ -116,6 +125,14 @@ def test_the_rules_of_a_team_apply_to_its_applications_in_all_protocols(admin, a
     require(shop, approvals=0, freezes=[FREEZE])
     assert "sale" in admin.put(config(keys[shop]), b"a: 2\n", expect=403).error[1]
     admin.publish(keys[travel], "a: 2\n")
+
+
+def test_notices_and_hints_know_the_rules_of_a_team(cli, admin, app, shop, travel, require):
+    require(shop, freezes=[FREEZE])
+    assert f"{app} is frozen for the team {shop}" in cli("history", app).stdout
+    for name, hint in ((shop, "change open"), (travel, "draft publish")):
+        admin.publish(f"dev/{name}/default/new.yaml", "a: 1\n")
+        assert hint in cli("promote", f"dev/{name}", app).stdout
 
 
 def test_the_steps_of_a_team_make_a_rollout(node, admin, app, shop, travel, keys, require):

@@ -83,6 +83,23 @@ def test_the_rules_of_the_team_apply_to_its_config_and_members_approve(admin, te
     assert admin.read(team.owned).body == b"a: 2\n"
 
 
+def test_owners_with_the_role_secrets_approve_their_secret_config(admin, make_user, team, env):
+    reviewer = make_user("publisher", team=team.name)  # no member
+    assert reviewer.read(team.owned).body == b"a: 1\n"
+    request = open_request(team.li, team.owned, secret=True)
+    review(reviewer, request, expect=403)
+    admin.post(f"/v1/users/{reviewer.name}/grants", {"role": "secrets", "application": SHARED}, expect=200)
+    assert review(reviewer, request).json()["approvals"] == [reviewer.name]
+
+
+def test_other_teams_do_not_see_the_access_keys_that_read_a_shared_config(node, admin, team, env, app):
+    made = admin.post("/v1/keys", {"application": f"{app}-other", "environment": env}, expect=201).json()
+    for key in (team.owned, team.other):
+        Client(node, made["key"]).get(config(key), headers={"X-Config-Instance": "other-1"}, expect=200)
+    for key, shown in ((team.owned, made["id"]), (team.other, None)):
+        assert [each.get("access_key") for each in team.li.items("/v1/instances", key=key)] == [shown]
+
+
 def test_a_team_is_deleted_only_after_its_config_was_taken_away(admin, cli, team, app):
     assert cli.json("app", "show", SHARED)["config_teams"][f"{app}.yaml"] == team.name
     admin.delete(f"/v1/teams/{team.name}", expect=409)

@@ -6,6 +6,7 @@ import pytest
 
 from change_requests import open_request, read, review
 from client import Client, config
+from command import Command
 
 
 def add_key(creator, app, **more):
@@ -22,13 +23,18 @@ def auditor(make_user):
     return make_user("auditor")
 
 
-def test_auditor_sees_a_change_request_without_its_contents(admin, auditor, key):
+def test_auditor_sees_a_change_request_without_its_contents(node, admin, auditor, key, app, tmp_path):
     admin.publish(key, b"pool: old-value\n")
     request = open_request(admin, key, "pool: new-value\n")
     review(admin, request, "comment", text="why new-value?", key=key, line=1)
     shown = read(auditor, request)
     assert (shown["title"], [each["key"] for each in shown["configs"]]) == (request["title"], [key])
     assert "-value" not in str(shown) + str(auditor.items("/v1/change-requests"))
+    comments = {"target": f"dev/{app}", "action": "change_request.comment"}
+    assert "-value" in str(admin.items("/v1/audit", **comments))
+    assert "-value" not in str(auditor.items("/v1/audit", **comments))
+    cli = Command(tmp_path / "auditor", node, CONFIG_CENTER_TOKEN=auditor.token)
+    assert f"{key}: you may not see its content" in cli("change", "show", request["number"]).stdout
     auditor.get(config(key), expect=403)
     review(auditor, request, "comment", text="no", expect=403)
 

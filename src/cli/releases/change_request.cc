@@ -195,11 +195,18 @@ std::string changes_besides_text(const ShownConfig& config) {
                                 : translated("{}: stops being secret; all readers will see its content\n", key));
 }
 
+// An auditor gets no content of any config. Whether that of a closed request was secret is not known.
+std::string masked_config_text(const ShownConfig& config) {
+  const std::string key = config.key.to_string();
+  if (config.secret.value_or(false) || config.published_secret.value_or(false)) return hidden_diff(key);
+  return translated("{}: you may not see its content\n", key);
+}
+
 std::string config_text(const ShownConfig& config) {
   const std::string key = config.key.to_string();
   if (config.version != 0) {
     return translated("{}: release {}\n", key, config.version) +
-           (config.masked ? hidden_diff(key) : printed_diff(config.diff.value_or("")));
+           (config.masked ? masked_config_text(config) : printed_diff(config.diff.value_or("")));
   }
   std::string text;
   if (config.outdated.value_or(false)) {
@@ -210,7 +217,7 @@ std::string config_text(const ShownConfig& config) {
   }
   const std::string others = changes_besides_text(config);
   text += others;
-  if (config.masked) return text + hidden_diff(key);
+  if (config.masked) return text + masked_config_text(config);
   if (!config.diff) return text + translated("{}: the contents are no longer kept\n", key);
   if (!config.diff->empty()) return text + printed_diff(*config.diff);
   return others.empty() ? text + translated("{}: no difference\n", key) : text;
@@ -329,6 +336,9 @@ std::string next_command(const ChangeRequestWithContent& shown) {
   };
   if (request.other_configs != 0 && std::ranges::none_of(shown.configs, needs_approval))
     return translated("a user or pipeline with the permission for all its configs publishes it");
+  // With --if-match, it would also approve parts for which the user gets a role until then.
+  if (request.other_configs != 0)
+    return translated("to approve your part: config-center change approve {}", request.number);
   return is_approved(request) ? translated("to publish it: config-center change publish {} --if-match {}",
                                            request.number, request.revision)
                               : translated("to approve it: config-center change approve {} --if-match {}",
@@ -355,8 +365,9 @@ void put_place(const std::string& on, contract::Review& review) {
 }
 
 // An approval is only valid for contents that the user has seen: the revision of --if-match, or the one that is shown
-// now.
-Result<std::uint64_t> revision_to_approve(Session& session, const ChangeOptions& options) {
+// now. The configs that it shows are added to `configs`.
+Result<std::uint64_t> revision_to_approve(Session& session, const ChangeOptions& options,
+                                          std::vector<std::string>& configs) {
   if (options.if_match) return *options.if_match;
   if (!input_is_terminal()) {
     return wrong_usage(
@@ -367,6 +378,9 @@ Result<std::uint64_t> revision_to_approve(Session& session, const ChangeOptions&
   TRY(const auto shown, session.call(contract::kReadChangeRequest, {options.number}));
   fmt::print(stderr, "{}", request_text(shown));
   TRYV(session.confirm(translated("approve change request {}", options.number)));
+  for (const ShownConfig& config : shown.configs) {
+    if (!config.masked || config.remove) configs.push_back(config.key.to_string());
+  }
   return shown.request.revision;
 }
 
@@ -381,13 +395,15 @@ std::string review_text(std::string_view verdict, const std::string& request) {
 
 Result<> review(Session& session, const ChangeOptions& options, std::string_view verdict) {
   std::optional<std::uint64_t> seen = options.if_match;
+  std::vector<std::string> configs;
   if (verdict == "approve") {
-    TRY(seen, revision_to_approve(session, options));
+    TRY(seen, revision_to_approve(session, options, configs));
   }
   contract::Review wanted{.request = contract::seen_at(options.number, seen),
                           .verdict = std::string(verdict),
                           .text = options.text,
-                          .thread = options.thread};
+                          .thread = options.thread,
+                          .configs = std::move(configs)};
   put_place(options.on, wanted);
   TRY(const auto request, session.call(contract::kReviewChangeRequest, wanted));
   return session.print(request.json, [&] { return review_text(verdict, summary_of(request)); });

@@ -351,7 +351,11 @@ Record describe(Of<Review> of) {
              member<&T::line>("line", "The line of its new content").schema(kFromOne),
              member<&T::thread>("thread", "The id of a comment, to reply to its thread or to resolve it")
                  .if_set()
-                 .schema(kFromOne)));
+                 .schema(kFromOne),
+             member<&T::configs>("configs",
+                                 "For approve: the configs that the user has seen. It counts for no other, also if the "
+                                 "user has got a role since. Absent: all that the user may read now")
+                 .if_set()));
 }
 
 Record describe(Of<NamedTargeting> of) {

@@ -133,6 +133,7 @@ struct Review {
   std::string key{};                    // the config of a comment; "": the whole change request
   std::optional<std::uint32_t> line{};  // of its content, from 1
   std::uint32_t thread = 0;             // the id of a comment, to reply to its thread or to resolve it
+  std::vector<std::string> configs{};   // of an approval: those that the user has seen; empty: all that are visible
 };
 Record describe(Of<Review>);
 

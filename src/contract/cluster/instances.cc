@@ -90,7 +90,11 @@ Record describe(Of<Instance> of) {
       member<&T::seen>("seen", "The time of its latest request"),
       member<&T::node>("node", "The node that got this request").if_set(),
       member<&T::site>("site", "The site of that node; absent: the default site").if_set(),
-      member<&T::access_key>("access_key", "The ID of its access key; absent: it has none").if_set(),
+      member<&T::access_key>(
+          "access_key",
+          "The ID of its access key; absent: it has none, or the config is shared and the caller may neither "
+          "edit it nor read the application of that access key")
+          .if_set(),
       member<&T::access_key_name>("access_key_name", "The name of that access key").if_set());
 }
 

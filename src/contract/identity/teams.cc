@@ -34,8 +34,9 @@ Record describe(Of<ShownTeam> of) {
                    "applications": ["order-service"]})"},
                 base<Team>(of), member<&T::applications>("applications", "Those that the caller may see"),
                 member<&T::dependents>("dependents",
-                                       "What depends on the roles that a user loses; only in the response to a change "
-                                       "of that member. Its dry run returns them with the status 200")
+                                       "What depends on the roles that users lose, and the own roles that they keep; "
+                                       "only in the response to a change of members or roles. Its dry run returns them "
+                                       "with the status 200")
                     .if_set());
 }
 

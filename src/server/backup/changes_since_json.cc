@@ -58,10 +58,14 @@ state::LaterAccess read_access(const json::object& object) {
     access.users[text_of(user, "name")] = {.created = user.at("created_ms").to_number<std::int64_t>(),
                                            .disabled = user.at("disabled").as_bool(),
                                            .password_hash = base64_member(user, "sealed"),
-                                           .groups = text_of(user, "groups")};
+                                           .groups = text_of(user, "groups"),
+                                           .disabled_by_directory = user.at("disabled_by_directory").as_bool()};
   }
   access.grants = read_role_grants(object.at("grants").as_array());
   access.team_grants = read_role_grants(object.at("team_grants").as_array());
+  const json::object& owners = object.at("owners").as_object();
+  for (const auto& each : owners)
+    access.owners.emplace(std::string(each.key()), text_of(owners, each.key()));
   for (const json::value& each : object.at("team_members").as_array()) {
     const json::object& member = each.as_object();
     access.team_members.insert(state::LaterAccess::Member{.team = text_of(member, "team"),
@@ -92,6 +96,7 @@ json::object access_json(const state::LaterAccess& access) {
     users.push_back(json::object{{"name", name},
                                  {"created_ms", user.created},
                                  {"disabled", user.disabled},
+                                 {"disabled_by_directory", user.disabled_by_directory},
                                  {"groups", user.groups},
                                  {"sealed", to_base64(user.password_hash)}});
   }
@@ -106,6 +111,10 @@ json::object access_json(const state::LaterAccess& access) {
   out["grants"] = role_grants_json(access.grants);
   out["team_grants"] = role_grants_json(access.team_grants);
   out["team_members"] = std::move(members);
+  json::object owners;
+  for (const auto& [owned, team] : access.owners)
+    owners[owned] = team;
+  out["owners"] = std::move(owners);
   out["keys"] = std::move(keys);
   out["subscriptions"] = json::array(access.subscriptions.begin(), access.subscriptions.end());
   out["withdrawn"] = json::array(access.withdrawn.begin(), access.withdrawn.end());

@@ -203,9 +203,14 @@ Caller UserDirectory::caller_of(const User& user) const {
   // Each key reads the shared application, and a key must not read more than its creator.
   for (const std::string& environment : environments_of_delegated_keys(grants))
     add_shared_application(grants, policy_, environment);
-  // The members of a team see what its applications get.
+  // The members of a team see what its applications get, and whoever has a role for it sees the configs that it owns.
+  const auto owns_config = [&](const std::string& team) {
+    return content_.config_teams &&
+           std::ranges::any_of(*content_.config_teams, [&](const auto& one) { return one.second == team; });
+  };
   for (const HeldGrant& held : memberships_.held_by(user)) {
-    if (!held.team.empty() && held.grant.scope.team == held.team && allows(held.grant.role, Permission::read))
+    const std::string& team = held.grant.scope.team;
+    if (!team.empty() && allows(held.grant.role, Permission::read) && (team == held.team || owns_config(team)))
       add_shared_application(grants, policy_, held.grant.scope.environment);
   }
   return {.kind = Caller::Kind::user,

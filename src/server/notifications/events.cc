@@ -105,8 +105,16 @@ Place place_of(const AuditRecord& record, std::string_view group) {
   return place;
 }
 
+// Whether it concerns the applications of one team. The record does not say which these are.
+bool is_for_one_team(const AuditRecord& record, std::string_view group) {
+  if (group != "access") return false;
+  return record.action == AuditAction::team_rules ||
+         object_in(record.after.empty() ? record.before : record.after).contains("team");
+}
+
 bool is_in_place(const Subscription& to, const AuditRecord& record, std::string_view group) {
   if (to.environment.empty() && to.application.empty()) return true;
+  if (!to.application.empty() && is_for_one_team(record, group)) return false;
   const Place place = place_of(record, group);
   if (const auto of_key =
           record.action.starts_with("key.") ? applications_of_event(record.after) : std::set<std::string>();

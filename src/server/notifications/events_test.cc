@@ -153,6 +153,16 @@ TEST(Events, RejectUnknownGroupsAndListTheKnownOnes) {
   EXPECT_TRUE(check_events(usual_events()));
 }
 
+TEST(Events, OfATeamReachNoSubscriptionOfOneApplication) {
+  for (const AuditRecord& record :
+       {record_of("team.rules", "travel", R"({"environment":"prod","weakened":["approvals"]})"),
+        record_of("team.grant", "travel", R"({"environment":"prod","application":"","team":"travel"})"),
+        record_of("grant.add", "li", R"({"environment":"prod","application":"","team":"travel"})")}) {
+    EXPECT_FALSE(is_for(subscription_to({"all"}, "prod", "shop"), record)) << record.action;
+    EXPECT_TRUE(is_for(subscription_to({"all"}, "prod"), record)) << record.action;
+  }
+}
+
 TEST(KeyExpiry, IsAUsualEventForTheApplicationsOfTheAccessKey) {
   const AuditRecord expiring =
       record_of("key.expiring", "ck_1", R"({"environment":"","applications":["mail","shop"]})");

@@ -68,6 +68,16 @@ Result<> authorize_any(Context& context, const Call& call, Permission permission
                    (first != request.configs.end() ? *first : request.configs.front()).key);
 }
 
+// Any administrator can give the reviewer a role for another part, between the look at the request and its approval.
+void put_seen_configs(const ChangeRequest& request, const contract::Review& review,
+                      log::ReviewChangeRequest::Seen& into) {
+  const std::set<std::string> named(review.configs.begin(), review.configs.end());
+  for (const ProposedConfig& config : request.configs) {
+    const std::string key = config.key.to_string();
+    if (named.empty() || named.contains(key)) into.add_keys(key);
+  }
+}
+
 // Reads only the contents that `with_content` selects.
 Task<Result<ChangeRequest>> find_request(Context& context, const Call& call, std::uint64_t number,
                                          state::Visible with_content = no_content) {
@@ -469,6 +479,7 @@ Task<Result<std::optional<contract::ChangeRequestWithContent>>> inspect_request(
     shown.configs.back().masked = true;
   }
   for (ReviewEvent& event : request.events) {
+    if (event.what == "fail" || event.what.starts_with("gray_")) event.text.clear();  // errors can quote a content
     if (event.key.empty() && !event.hidden) continue;
     event.hidden = true;
     event.text = kMask;
@@ -581,6 +592,7 @@ Task<Result<ChangeRequestDone>> review_change_request(Context& context, const Ca
   what.set_number(number);
   what.set_verdict(review.verdict);
   if (seen) what.set_revision(*seen);
+  if (review.verdict == "approve") put_seen_configs(request, review, *what.mutable_seen());
   CO_TRYV(put_comment(context, call, request, review, seen, what));
   CO_TRY(const log::Outcome outcome, co_await propose(context, call, std::move(command)));
   co_return done_of(outcome);

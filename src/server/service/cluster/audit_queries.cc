@@ -4,6 +4,7 @@
 
 #include <boost/json.hpp>
 
+#include "base/error_json.h"
 #include "model/change_request.h"
 #include "server/service/authorization.h"
 #include "server/service/cluster/errors.h"
@@ -28,6 +29,24 @@ void remove_sums(std::string& object) {
 void hide_checksums(const Context& context, AuditRecord& record) {
   const view::PackedRelease* const published = context.view.look_up(record.target);
   if (record.action.starts_with("draft.") || (published != nullptr && published->secret())) remove_checksums(record);
+}
+
+// A comment on a config, and the error of a scheduled publish, can quote a content of the change request.
+void hide_quotes_of_drafts(const identity::Caller& caller, AuditRecord& record) {
+  boost::json::object details = object_in(record.after);
+  std::size_t removed = 0;
+  if (const boost::json::value* const key = details.if_contains("key"); key != nullptr && key->is_string()) {
+    const ConfigKey config = ConfigKey::of(parts_of(std::string_view(key->get_string())));
+    if (!caller.may(Permission::read_draft, config)) removed += details.erase("text");
+  }
+  if (record.action == AuditAction::change_request_fail) {
+    const std::string_view environment = parts_of(record.target).environment;
+    const auto is_readable = [&](const std::string& application) {
+      return caller.may(Permission::read_draft, environment, application);
+    };
+    if (!std::ranges::all_of(applications_of_event(record.after), is_readable)) removed += details.erase("why");
+  }
+  if (removed != 0) record.after = boost::json::serialize(details);
 }
 
 // A comment belongs to the history of a config, and needs the same permission.
@@ -81,8 +100,9 @@ Task<Result<Answer<Page<AuditRecord>>>> audit_records(Context& context, const Ca
       !place.application.empty() && !call.caller->may(Permission::read_audit, place.environment);
   for (AuditRecord& record : found.value.items) {
     hide_checksums(context, record);
-    if (reads_only_application && record.action.starts_with("change_request."))
-      keep_part_of_application(record, std::string(place.application));
+    if (!record.action.starts_with("change_request.")) continue;
+    if (reads_only_application) keep_part_of_application(record, std::string(place.application));
+    hide_quotes_of_drafts(*call.caller, record);
   }
   CO_TRYV(co_await query_state(context, call, Work::scan, [&](const state::Queries& queries) {
     return add_comments(queries, call, found.value.items);

@@ -119,15 +119,16 @@ Result<> apply(ApplyContext& context, const log::DeleteTeam& what) {
 
 Result<> apply(ApplyContext& context, const log::ChangeTeamMember& what) {
   context.set_action(what.remove() ? AuditAction::team_remove_member : AuditAction::team_add_member, what.team());
-  TRY(Team team, existing_team(context, what.team()));
-  std::vector<TeamMember>& all = what.group() ? team.groups : team.members;
+  TRY(const Team team, existing_team(context, what.team()));
+  Team changed = team;
+  std::vector<TeamMember>& all = what.group() ? changed.groups : changed.members;
   const auto at = std::ranges::find(all, what.name(), &TeamMember::name);
   const std::optional<TeamMember> before = at == all.end() ? std::nullopt : std::optional(*at);
   const TeamMember after{.name = what.name(), .admin = what.admin()};
   if (what.remove()) {
     if (!before) return fail(errors::TeamMemberNotFound{.team = team.name, .name = what.name()});
     all.erase(at);
-    if (!what.group()) list_dependents_of_member(context, what.name(), team);
+    list_dependents_of_team(context, team, changed);
     touch_subscriptions_of_members(context, team.name);
     context.db.run("DELETE FROM team_member WHERE team = ? AND is_group = ? AND name = ?", team.name, what.group(),
                    what.name());
@@ -137,9 +138,9 @@ Result<> apply(ApplyContext& context, const log::ChangeTeamMember& what) {
       context.audit_unchanged();
       return {};
     }
-    if (before && !what.group()) {
+    if (before && before->admin) {
       *at = after;
-      list_dependents_of_member(context, what.name(), team);
+      list_dependents_of_team(context, team, changed);
     }
     context.db.run("REPLACE INTO team_member VALUES (?, ?, ?, ?)", team.name, what.group(), what.name(), what.admin());
     touch_subscriptions_of_members(context, team.name);
@@ -160,6 +161,9 @@ Result<> apply(ApplyContext& context, const log::ChangeTeamGrant& what) {
   if (what.revoke()) {
     if (!there)
       return fail(errors::TeamGrantNotFound{.name = team.name, .role = what.role(), .scope = scope_phrase(scope)});
+    Team changed = team;
+    std::erase(changed.grants, grant);
+    list_dependents_of_team(context, team, changed);
     context.db.run(
         "DELETE FROM team_grant WHERE holder = ? AND role = ? AND environment = ? AND application = ? AND team = ?",
         team.name, what.role(), scope.environment, scope.application, scope.team);

@@ -76,6 +76,50 @@ TEST_F(ApplyTeams, ListWhatDependsOnARemovedMember) {
   EXPECT_TRUE(key_is_paused());
 }
 
+TEST_F(ApplyTeams, ListWhatDependsOnARemovedGroup) {
+  done(add_administrator("leads", true));
+  done(groups_of_li({"leads"}));
+  create_pipeline_key();
+  log::Command removal = add_administrator("leads", true);
+  removal.mutable_change_team_member()->set_remove(true);
+  const log::Outcome outcome = done(removal);
+  ASSERT_EQ(outcome.dependents_size(), 1);
+  EXPECT_EQ(outcome.dependents(0).name(), "ck_ci");
+  EXPECT_TRUE(key_is_paused());
+}
+
+TEST_F(ApplyTeams, ListWhatDependsOnARevokedRole) {
+  log::Command member = add_administrator("li", false);
+  member.mutable_change_team_member()->set_admin(false);
+  done(member);
+  const auto change_role = [&](bool revoke) {
+    log::Command command = grant_viewer("");
+    command.mutable_change_team_grant()->set_role("admin");
+    command.mutable_change_team_grant()->set_revoke(revoke);
+    return done(command);
+  };
+  change_role(false);
+  create_pipeline_key();
+  const log::Outcome outcome = change_role(true);
+  ASSERT_EQ(outcome.dependents_size(), 1);
+  EXPECT_EQ(outcome.dependents(0).name(), "ck_ci");
+  EXPECT_TRUE(key_is_paused());
+}
+
+TEST_F(ApplyTeams, ListTheOwnRolesThatARemovedAdministratorKeeps) {
+  done(add_administrator("li", false));
+  done(commands.grant("li", "viewer", "staging"));
+  log::Command own = commands.grant("li", "admin");
+  own.mutable_change_grant()->mutable_scope()->set_application("shop");
+  done(own);
+  log::Command removal = add_administrator("li", false);
+  removal.mutable_change_team_member()->set_remove(true);
+  const log::Outcome outcome = done(removal);
+  ASSERT_EQ(outcome.dependents_size(), 1) << "the other role is not for the team";
+  EXPECT_EQ(outcome.dependents(0).name(), "li: admin");
+  EXPECT_EQ(outcome.dependents(0).effect(), "kept");
+}
+
 TEST_F(ApplyTeams, RefuseAMemberAfterARoleThatWasNotChecked) {
   done(grant_viewer(""));
   EXPECT_THAT(run(add_administrator("li", false)), IsRefused(Code::conflict));

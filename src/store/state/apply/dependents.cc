@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <functional>
+#include <set>
 #include <string_view>
 #include <vector>
 
@@ -125,7 +126,8 @@ void list_dependents(ApplyContext& context, const std::string& user, const Permi
   for (const StoredChangeRequest& request : find_approved_by(context.db, user)) {
     // The approval of a hidden content also needs the permission to see it.
     const auto loses_sight = [&](const log::ChangeItem& item) {
-      return item.hidden() && loss.includes(Permission::reveal, item.key().environment(), item.key().application(), {});
+      const log::Key& key = item.key();
+      return item.hidden() && loss.includes(Permission::reveal, key.environment(), key.application(), key.name());
     };
     if (loses_request(loss, request) || std::ranges::any_of(request.body.items(), loses_sight))
       list_dependent(context, "approval", std::to_string(request.number), request.environment, loss.approvals);
@@ -147,6 +149,33 @@ void list_dependents_of_change(ApplyContext& context, const User& changed, const
   };
   // Nothing is cancelled, because a role is often revoked just before another one is granted.
   list_dependents(context, user, {.includes = is_lost, .lacked = lacked, .schedules = "paused"});
+}
+
+// Includes all users who have a dependent or a role of their own. Most members of a large group have neither.
+std::set<std::string> find_users_with_dependents(Database& database) {
+  std::set<std::string> names;
+  for (Rows rows =
+           database.query("SELECT created_by FROM access_key WHERE revoked = 0 UNION SELECT owner FROM "
+                          "subscription UNION SELECT steps_by FROM gray_release UNION SELECT user FROM role_grant");
+       rows.next();)
+    names.insert(rows.text(0));
+  for (const StoredChangeRequest& request : find_open_requests(database)) {
+    names.insert(request.body.scheduled_by());
+    names.insert(request.body.approvals().begin(), request.body.approvals().end());
+  }
+  return names;
+}
+
+// An administrator of a team can grant roles to itself. They do not end with its membership.
+void list_own_roles_for_team(ApplyContext& context, const User& user, const std::string& team) {
+  for (const Grant& grant : user.grants) {
+    const Scope& scope = grant.scope;
+    if (scope.team != team &&
+        !context.db.query("SELECT 1 FROM application WHERE name = ? AND team = ?", scope.application, team).next())
+      continue;
+    list_dependent(context, "role", fmt::format("{}: {}", user.name, to_string(grant.role)),
+                   dependent_scope(scope.environment, scope.team.empty() ? scope.application : "team " + team), "kept");
+  }
 }
 
 // `how`: "deleted", "disabled" or "revoked".
@@ -174,13 +203,22 @@ void list_dependents_of_grant(ApplyContext& context, const std::string& user, co
   list_dependents_of_change(context, *after, teams_of_user(context.db, *after));
 }
 
-void list_dependents_of_member(ApplyContext& context, const std::string& user, const Team& changed) {
-  const std::optional<User> found = find_enabled_user(context.db, user);
-  if (!found) return;
-  std::vector<Team> teams = teams_of_user(context.db, *found);
-  std::erase_if(teams, [&](const Team& team) { return team.name == changed.name; });
-  teams.push_back(changed);
-  list_dependents_of_change(context, *found, teams);
+void list_dependents_of_team(ApplyContext& context, const Team& before, const Team& after) {
+  const std::vector<Team> only_before(1, before), only_after(1, after);
+  const Memberships earlier(only_before), later(only_after);
+  for (const std::string& name : find_users_with_dependents(context.db)) {
+    const std::optional<User> user = find_enabled_user(context.db, name);
+    if (!user) continue;
+    const std::vector<Memberships::One> had = earlier.of(*user), has = later.of(*user);
+    const bool is_demoted = (!had.empty() && has.empty()) || (std::ranges::any_of(had, &Memberships::One::admin) &&
+                                                              std::ranges::none_of(has, &Memberships::One::admin));
+    if (!is_demoted && (had.empty() || before.grants == after.grants)) continue;
+    std::vector<Team> teams = teams_of_user(context.db, *user);
+    std::erase_if(teams, [&](const Team& team) { return team.name == after.name; });
+    teams.push_back(after);
+    list_dependents_of_change(context, *user, teams);
+    if (is_demoted) list_own_roles_for_team(context, *user, after.name);
+  }
 }
 
 Revision list_dependents_of_application(ApplyContext& context, const std::string& application) {

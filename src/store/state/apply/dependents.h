@@ -30,8 +30,9 @@ enum class UserEnd { disabled, deleted };
 void list_dependents_of_user(ApplyContext& context, const std::string& user, UserEnd end);
 void list_dependents_of_key(ApplyContext& context, const std::string& id);
 void list_dependents_of_grant(ApplyContext& context, const std::string& user, const Grant& revoked);
-// `changed`: the team after the user has left it, or no longer runs it.
-void list_dependents_of_member(ApplyContext& context, const std::string& user, const Team& changed);
+// For all users who lose roles by this change of a team. Of those who leave it or no longer run it, it also lists their
+// own roles for its applications.
+void list_dependents_of_team(ApplyContext& context, const Team& before, const Team& after);
 // Returns the revision of the newest change of those that end with the application.
 Revision list_dependents_of_application(ApplyContext& context, const std::string& application);
 

@@ -347,7 +347,8 @@ void finish(ApplyContext& context, StoredChangeRequest& request, AuditAction act
 // --- reviews ---
 
 // What the actor approves; an error if that is nothing.
-Result<Reviewer> check_approval(ApplyContext& context, const StoredChangeRequest& request) {
+Result<Reviewer> check_approval(ApplyContext& context, const StoredChangeRequest& request,
+                                const log::ReviewChangeRequest& what) {
   const std::string& user = context.command.actor();
   if (!context.db.query("SELECT 1 FROM user WHERE name = ?", user).next())
     return fail(errors::AccessKeyCannotApprove{});
@@ -356,9 +357,18 @@ Result<Reviewer> check_approval(ApplyContext& context, const StoredChangeRequest
     return fail(errors::AuthorCannotApprove{.user = user, .number = request.number});
   }
   Reviewer reviewer = find_reviewer(context.db, user, request.body);
-  if (reviewer.approves_any()) return reviewer;
-  if (reviewer.hidden.empty()) return fail(errors::ApproverCannotPublish{.user = user, .number = request.number});
-  return fail(errors::ApproverCannotReveal{.user = user, .key = reviewer.hidden, .number = request.number});
+  if (!reviewer.approves_any()) {
+    if (reviewer.hidden.empty()) return fail(errors::ApproverCannotPublish{.user = user, .number = request.number});
+    return fail(errors::ApproverCannotReveal{.user = user, .key = reviewer.hidden, .number = request.number});
+  }
+  if (!what.has_seen()) return reviewer;
+  const std::set<std::string> seen(what.seen().keys().begin(), what.seen().keys().end());
+  for (std::size_t i = 0; const log::ChangeItem& item : request.body.items()) {
+    if (!seen.contains(key_of(item.key()).to_string())) reviewer.approves[i] = false;
+    ++i;
+  }
+  if (!reviewer.approves_any()) return fail(errors::ApprovalOfOtherConfigs{.user = user, .number = request.number});
+  return reviewer;
 }
 
 // Replaces the named reviewers if the command says so, and removes those who have become authors. Writes nothing.
@@ -537,7 +547,7 @@ Result<> apply(ApplyContext& context, const log::ReviewChangeRequest& what) {
   TRY(const log::ChangeRequest::Event event, plan_review_event(context, request, what));
   if (verdict == "approve") {
     TRYV(require_not_sent_back(request));
-    TRY(const Reviewer reviewer, check_approval(context, request));
+    TRY(const Reviewer reviewer, check_approval(context, request, what));
     if (!add_approval(request.body, context.command.actor(), reviewer)) {
       context.outcome.set_id(std::to_string(request.number));
       context.audit_unchanged();

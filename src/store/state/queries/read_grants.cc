@@ -49,7 +49,9 @@ bool is_granted(Database& database, const std::vector<Grant>& grants, Permission
     return found->team == team ||
            (extends_to_owned_configs(permission) && owner != found->config_teams.end() && owner->second == team);
   };
-  if (permission == Permission::reveal && !is_granted(database, grants, Permission::read, environment, application))
+  // The owners of a shared config read it without a grant for its application.
+  if (permission == Permission::reveal && !is_granted(database, grants, Permission::read, environment, application) &&
+      !is_granted(database, grants, Permission::read_draft, environment, application, config))
     return false;
   return std::ranges::any_of(grants, [&](const Grant& grant) {
     return allows(grant.role, permission) && covers(grant.scope.environment, environment) &&

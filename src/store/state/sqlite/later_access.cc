@@ -7,6 +7,7 @@
 #include "base/crypto/crypto.h"
 #include "store/proto/command.pb.h"
 #include "store/state/apply/apply_context.h"
+#include "store/state/apply/environment_rows.h"
 #include "store/state/apply/grant_change.h"
 #include "store/state/record_table.h"
 #include "store/state/sqlite/database.h"
@@ -202,6 +203,35 @@ Result<> limit_teams_to(ApplyContext& context, const LaterAccess& later) {
   return {};
 }
 
+std::map<std::string, std::string> owners_in(Database& database) {
+  std::map<std::string, std::string> all;
+  for (const Application& each : all_applications(database)) {
+    all.emplace(each.name, each.team);
+    for (const auto& [config, team] : each.config_teams)
+      all.emplace(each.name + "/" + config, team);
+  }
+  return all;
+}
+
+// What has left its team does not return to it. The new team does not get it either: that could be an intruder's.
+Result<> limit_owners_to(ApplyContext& context, const LaterAccess& later) {
+  const auto still_owns = [&](const std::string& team, const std::string& owned) {
+    const auto found = later.owners.find(owned);
+    return found != later.owners.end() && found->second == team;
+  };
+  for (const Application& each : all_applications(context.db)) {
+    if (!later.owners.contains(each.name)) continue;  // a deleted one returns with its team
+    log::PutApplication what;
+    what.set_name(each.name);
+    if (!each.team.empty() && !still_owns(each.team, each.name)) what.set_team("");
+    for (const auto& [config, team] : each.config_teams) {
+      if (!still_owns(team, each.name + "/" + config)) what.add_config_teams()->set_config(config);
+    }
+    if (what.has_team() || what.config_teams_size() != 0) TRYV(apply(context, what));
+  }
+  return {};
+}
+
 Result<> limit_keys_to(ApplyContext& context, const LaterAccess& later) {
   for (const auto& [id, key] : unrevoked_keys_in(context.db)) {
     const auto found = later.keys.find(id);
@@ -252,7 +282,8 @@ LaterAccess read_later_access(Database& database, Revision backup) {
                     .sent_back = request_numbers_in(database, "sent_back"),
                     .keyring = wrapped_keyring_in(database),
                     .team_members = team_members_in(database),
-                    .team_grants = team_grants_in(database)};
+                    .team_grants = team_grants_in(database),
+                    .owners = owners_in(database)};
   // Not by token_epoch: the restore of an older backup raises it, and that backup has older passwords.
   for (Rows rows = database.query("SELECT name FROM user WHERE revision <= ?", backup); rows.next();)
     later.users.at(rows.text(0)).password_hash.clear();
@@ -264,6 +295,7 @@ LaterAccess read_later_access(Database& database, Revision backup) {
 Result<> limit_access_to(ApplyContext& context, const LaterAccess& later) {
   TRYV(limit_users_to(context, later));
   TRYV(limit_teams_to(context, later));
+  TRYV(limit_owners_to(context, later));
   TRYV(limit_keys_to(context, later));
   TRYV(limit_subscriptions_to(context, later));
   TRYV(repeat_verdict(context, "open", later.sent_back, "send_back"));

@@ -50,6 +50,8 @@ struct LaterAccess {
   std::string keyring;  // wrapped (store/sealing/keyring.h); empty: there is none
   std::set<Member> team_members{};
   std::set<RoleGrant> team_grants{};  // `user` is the team that has the role
+  // The team of each application, "" for none; and by "application/name" that of each shared config that has one.
+  std::map<std::string, std::string> owners{};
 };
 
 // `backup`: the revision of the backup.

@@ -5,6 +5,7 @@ import { useMutation, useQuery } from "@tanstack/react-query";
 import { api, ask, type Schemas } from "../../../api/client";
 import { applicationsQuery, environmentsQuery, useMay, useMayEverywhere } from "../../../api/rights";
 import { useApplicationLabel } from "../../../components/ApplicationName";
+import { useNotifyDependents } from "../../../components/dependents";
 import { Failure } from "../../../components/Failure";
 import { notifyDone, notifyFailed } from "../../../components/notify";
 import { useTexts } from "../../../i18n";
@@ -80,10 +81,12 @@ function Add({ team }: { team: string }) {
 export function Grants({ team, runs }: { team: Schemas["Team"]; runs: boolean }) {
   const t = useTexts(texts);
   const nameOf = useGrantName();
+  const notifyDependents = useNotifyDependents();
   const items = team.grants.map((body) => ({
     label: nameOf(body),
     remove: async () => {
-      await ask(api.DELETE("/v1/teams/{name}/grants", { params: { path: { name: team.name } }, body }));
+      const after = await ask(api.DELETE("/v1/teams/{name}/grants", { params: { path: { name: team.name } }, body }));
+      notifyDependents(nameOf(body), after?.dependents);
       notifyDone(t("removed", { name: nameOf(body) }), {
         label: t("undo"),
         act: () => void grant(team.name, body).catch(notifyFailed),

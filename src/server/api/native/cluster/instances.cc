@@ -15,9 +15,19 @@
 namespace cc::api::native {
 namespace {
 
-contract::Instance shown_instance(const service::Context& context, const service::MergedInstance& instance) {
+// All teams read the shared configs. They do not see each other's access keys there.
+bool may_see_access_key(const service::Context& context, const identity::Caller& caller,
+                        const service::MergedInstance& instance) {
+  const ConfigKey config = ConfigKey::of(parts_of(instance.key));
+  return config.application != context.directory->policy().shared_application ||
+         caller.may(Permission::read_draft, config) ||
+         caller.may(Permission::read, config.environment, instance.key_application);
+}
+
+contract::Instance shown_instance(const service::Context& context, const identity::Caller& caller,
+                                  const service::MergedInstance& instance) {
   const view::PackedRelease* const newest = context.view.look_up(instance.key);
-  const KeyActor credential = key_of_actor(instance.owner);
+  const KeyActor credential = may_see_access_key(context, caller, instance) ? key_of_actor(instance.owner) : KeyActor{};
   contract::Instance shown{
       .key = instance.key,
       .address = instance.address,
@@ -56,7 +66,7 @@ Task<Result<contract::InstancePage>> instance_page(service::Context& context, co
   contract::InstancePage page{
       .next = to_base64url(found.next), .missing_nodes = std::move(found.missing_nodes), .filling = found.is_filling};
   for (const service::MergedInstance& each : found.items)
-    page.items.push_back(shown_instance(context, each));
+    page.items.push_back(shown_instance(context, *call.caller, each));
   co_return page;
 }
 

@@ -24,10 +24,11 @@ SessionReply session_reply(const Context& context, const User* user, Wall expire
   if (!context.sso_name.empty()) session.sso = {.name = context.sso_name, .url = context.sso_url};
   if (user != nullptr) {
     session.ldap = context.has_ldap;
+    const identity::CallerPtr caller = context.directory->find_by_name(user->name, context.clock.wall());
     session.user = {.name = user->name,
                     .display_name = user->display_name,
                     .expires = expires,
-                    .grants = context.directory->memberships().effective_grants(*user)};
+                    .grants = caller ? caller->grants : std::vector<Grant>()};
     session.shared_application = context.directory->policy().shared_application;
   }
   return {std::move(session), {.headers = {{"Cache-Control", "no-store"}}}};
