@@ -56,7 +56,8 @@ struct WatchMemory {
       if (less == 0) return;
       bytes_ -= less;
       memory_.used -= less;
-      if ((own_->second -= less) == 0) memory_.by_owner.erase(own_);
+      own_->second -= less;
+      if (own_->second == 0) memory_.by_owner.erase(own_);
     }
     std::size_t bytes() const { return bytes_; }
 
