@@ -15,6 +15,7 @@ script/test --release          all suites. Records each result in build/results.
 --dry-run                      only says which suites would run, and why
 """
 
+import contextlib
 import dataclasses
 import datetime
 import fnmatch
@@ -175,9 +176,29 @@ def succeeds(*command, **options):
     return subprocess.run(command, cwd=ROOT, **options).returncode == 0
 
 
+def configure(preset):
+    return succeeds("cmake", "--preset", preset, "--log-level=WARNING", stdout=subprocess.DEVNULL)
+
+
 def build(preset, targets):
-    configured = succeeds("cmake", "--preset", preset, "--log-level=WARNING", stdout=subprocess.DEVNULL)
-    return configured and succeeds("cmake", "--build", f"build/{preset}", "--target", *targets)
+    return configure(preset) and succeeds("cmake", "--build", f"build/{preset}", "--target", *targets)
+
+
+@contextlib.contextmanager
+def building_ahead(suites):
+    """Builds for these suites of one preset meanwhile, with the processor time that other tests leave while they wait.
+    Each suite still builds what is missing, and reports the errors."""
+    sets = sorted({name for suite in suites for name in suite.install})
+    if not suites or not succeeds("script/bootstrap", *sets) or not configure(suites[0].preset):
+        yield
+        return
+    targets = [target for suite in suites for target in suite.targets]
+    command = ["chrt", "--idle", "0", "ninja", "-C", f"build/{suites[0].preset}", f"-j{os.cpu_count()}", *targets]
+    with subprocess.Popen(command, cwd=ROOT, stdout=subprocess.DEVNULL) as ninja:
+        try:
+            yield
+        finally:
+            ninja.terminate()
 
 
 def folder_in_memory():
@@ -311,17 +332,29 @@ def main(words):
         refuse(f"--{needing[0]} needs root: run it with sudo")
 
     rows = [(each.name, "passed", f"on {results.by_suite[each.name]['commit']}") for each in valid]
-    for number, run in enumerate(runs, 1):
-        print(f"\n===== [{number}/{len(runs)}] {run}: {run.suite.what}{run.why and f' ({run.why})'} =====")
+    sanitized = [run for run in runs if run.suite.preset == "asan" and selection == "changed"]
+    others = [run for run in runs if run not in sanitized]
+    runs = others + sanitized
+
+    def perform(run):
+        print(f"\n===== [{runs.index(run) + 1}/{len(runs)}] {run}: {run.suite.what}{run.why and f' ({run.why})'} =====")
         began = time.monotonic()
 
-        def attempt(run=run):
+        def attempt():
             return execute(run, suites, options.get("--preset"), arguments)
 
         passed = results.record(run.suite, attempt) if results else attempt()
         rows.append(
             (" ".join([str(run), *arguments]), "passed" if passed else "FAILED", f"{time.monotonic() - began:.0f} s")
         )
+
+    for run in others[:1]:  # it builds, which leaves no time
+        perform(run)
+    with building_ahead([] if "--preset" in options else [run.suite for run in sanitized]):
+        for run in others[1:]:
+            perform(run)
+    for run in sanitized:
+        perform(run)
 
     whole = [*valid, *(run.suite for run in runs if run.part is None)]
     if not_run := [each for each in suites.values() if each not in whole]:
