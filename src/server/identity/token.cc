@@ -92,7 +92,9 @@ Result<Claims> verify_token(std::string_view token, std::span<const std::string>
   const auto user = text_in(*body, "sub"), id = text_in(*body, "jti");
   const auto epoch = revision_in(*body, "epoch");
   const auto issued = time_in(*body, "iat"), claimed_end = time_in(*body, "exp");
-  if (!user || !id || !epoch || !issued || !claimed_end || *issued > now + kVoterMayBeAhead) return refused;
+  if (!user || !id || !epoch || !issued || !claimed_end) return refused;
+  // A date far ahead would extend its life. But a node whose clock is hours behind must not refuse all new tokens.
+  if (*issued > now + std::max<std::chrono::milliseconds>(lifetime, kVoterMayBeAhead)) return refused;
   const Wall expires = std::min<Wall>(*claimed_end, *issued + lifetime);
   if (expires <= now) return refused;
   return Claims{.user = *user,

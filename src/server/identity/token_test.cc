@@ -66,6 +66,12 @@ TEST(Token, ExpiresAtItsTime) {
   EXPECT_TRUE(refused(token, kSecret, kNow + 24h));
 }
 
+TEST(Token, IsAcceptedByAClockThatIsAtMostItsLifetimeBehind) {
+  const std::string token = issue_token(claims(), kSecret);
+  EXPECT_TRUE(verified(token, kSecret, kNow - 24h));
+  EXPECT_TRUE(refused(token, kSecret, kNow - 24h - 1ms));
+}
+
 TEST(Token, RejectsAnotherSecret) {
   EXPECT_TRUE(refused(issue_token(claims(), "another secret of at least 32 bytes"), kSecret));
   EXPECT_FALSE(verify_token(issue_token(claims(), ""), {}, 24h, kNow));
@@ -85,7 +91,7 @@ TEST(Token, CountsOnlyAsLongAsTheSettingsAllow) {
   EXPECT_EQ(read.expires, kNow + 24h);
   EXPECT_EQ(read.renewable_until, kNow + 7 * 24h);
   EXPECT_TRUE(refused(issue_token(forged, kSecret), kSecret, kNow + 24h));
-  forged.issued = kNow + 1h;
+  forged.issued = kNow + 25h;
   EXPECT_TRUE(refused(issue_token(forged, kSecret)));
 }
 
