@@ -90,7 +90,7 @@ def test_rotation_encrypts_what_only_the_archive_has(place, tmp_path):
     _, _, admin = place(**FORGETFUL)
     value = admin.post("/v1/seal/dev/shop", b"correct-horse", expect=200).json()["sealed"]
     admin.publish(KEY, f"a: {value}\n")
-    admin.publish(KEY, "a: secret\n", secret="true")
+    admin.publish(KEY, "a: secret\n", secret="true", force="true")
     admin.put("/v1/gray/" + KEY, {"content": "a: gray\n"}, query={"gray": "canary"}, expect=201)
     admin.delete("/v1/gray/" + KEY, query={"gray": "canary"}, expect=200)
     publish(admin, 3, 4)
@@ -98,7 +98,9 @@ def test_rotation_encrypts_what_only_the_archive_has(place, tmp_path):
     admin.post("/v1/encryption/rotate", expect=200)
     (use,) = retired(admin)["uses"]
     assert use["archived"] == 5
-    assert [admin.read(KEY, version=each).text for each in (1, 2)] == ['a: "correct-horse"\n', "a: secret\n"]
+    renewed = admin.read(KEY, version=1).text.split()[1]
+    assert admin.post("/v1/unseal/dev/shop", {"sealed": renewed}, expect=200).json()["value"] == "correct-horse"
+    assert admin.read(KEY, version=2).text == "a: secret\n"
     assert verified(admin, tmp_path)["equal"]
 
 
@@ -425,7 +427,7 @@ def test_reports_each_difference_and_repairs_it_in_a_rebuild(place, tmp_path):
         "UPDATE config_center.release SET secret = true WHERE id = 3",
         "UPDATE config_center.audit SET actor = 'li' WHERE id = 3",
         "INSERT INTO config_center.audit SELECT id, time + interval '1 second', actor, address, request_id, action, target, "
-        "outcome, message, before, after, revision, count FROM config_center.audit WHERE id = 4",
+        "outcome, message, before, after, revision, count, node FROM config_center.audit WHERE id = 4",
     ):
         postgres.sql(statement)
     report = verified(admin, tmp_path)
