@@ -59,7 +59,7 @@ def test_all_tours_work_in_one_shell(home):  # noqa: F811
     assert status == 0, f"the tours end with status {status}:\n{output[-6000:]}"
 
     printed = dict(re.findall(r"=== ([^\n]*)\n(.*?)(?==== |\Z)", output, re.S))
-    assert printed[FIRST].count("warning:") == 1
+    assert printed[FIRST].count("warning:") == 2 and "clear text" in printed[FIRST]
     assert "redis.host=redis.dev\nredis.timeout=500\n" in printed["docs/users/shared-configs.md"]
     annas, administrators = printed["docs/users/secrets.md"].split(" as admin ")
     assert "permission reveal" in annas and "exit status 1" in annas and "SEALED(" in annas
