@@ -27,6 +27,7 @@
 #include "net/http/connection_manager.h"
 #include "server/api/apollo/open_api.h"
 #include "server/api/apollo/routes.h"
+#include "server/api/guard_secrets.h"
 #include "server/api/native/routes.h"
 #include "server/api/spring/routes.h"
 #include "server/service/configs/configs.h"
@@ -109,6 +110,9 @@ class World {
   std::string answer_to(std::string_view message, unsigned& status) {
     http::ResourceUsage usage;
     http::Server::Options options;
+    options.guard_secrets = [&](const http::Request& request, http::Response& response) {
+      return api::guard_secrets(node_.context(), request, response);
+    };
     options.on_answered = [&](std::string_view, http::Method, unsigned answered,
                               std::optional<std::chrono::nanoseconds>) { status = answered; };
     int sockets[2];
