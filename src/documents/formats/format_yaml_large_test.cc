@@ -20,7 +20,7 @@ TEST(CheckYaml, LimitsItemsInATreeToAboutTwoHundredThousand) {
 
 TEST(CheckYaml, AcceptsAnyNumberOfItemsInAVisitor) {
   EXPECT_EQ(yaml("a: [" + repeat("123456,", 400'000) + "]"), "accepted");
-  EXPECT_EQ(yaml(repeat("- [alpha, beta, 123]\n", 100'000)), "accepted");
+  EXPECT_EQ(yaml(repeat("- [alphabetical, beta, 123]\n", 100'000)), "accepted");
   EXPECT_EQ(yaml("csv: |\n" + repeat("  1,2,3,4,5,6,7,8\n", 50'000)), "accepted");
 }
 
