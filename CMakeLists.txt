@@ -55,6 +55,7 @@ pkg_check_modules(absl_throw_delegate REQUIRED IMPORTED_TARGET absl_throw_delega
 pkg_check_modules(sqlite3 REQUIRED IMPORTED_TARGET sqlite3)
 pkg_check_modules(pqxx REQUIRED IMPORTED_TARGET libpqxx)
 pkg_check_modules(hiredis REQUIRED IMPORTED_TARGET hiredis)
+pkg_check_modules(ldap REQUIRED IMPORTED_TARGET ldap)
 pkg_check_modules(jemalloc REQUIRED IMPORTED_TARGET jemalloc)
 if(BUILD_TESTING)
   find_package(GTest)

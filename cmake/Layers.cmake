@@ -14,7 +14,7 @@ set(CC_FOLDERS
   net/http net/curl net/grpc net/monitor
   store/proto store/state store/consensus store/view store/sealing
   contract
-  server/identity server/archive server/redis server/backup server/notifications server/service server/api server/node
+  server/identity server/ldap server/archive server/redis server/backup server/notifications server/service server/api server/node
   client client/agent client/importers
   operations/deploy operations/playground operations/drill
   cli)
@@ -35,13 +35,14 @@ set(CC_LAYER_view base model)
 set(CC_LAYER_sealing base model documents)
 set(CC_LAYER_contract base model documents lint http)
 set(CC_LAYER_identity base model)
+set(CC_LAYER_ldap base)
 set(CC_LAYER_archive base model state)
 set(CC_LAYER_redis base model state)
 set(CC_LAYER_backup base model curl proto state sealing)
 set(CC_LAYER_notifications base model documents curl state sealing identity)
-set(CC_LAYER_service base model documents lint schema proto state consensus view sealing identity archive redis notifications contract)
-set(CC_LAYER_api base model documents http curl grpc proto state consensus view sealing identity archive redis notifications service lint contract)
-set(CC_LAYER_node base model documents http curl grpc monitor proto state consensus view sealing identity archive redis backup notifications service api contract)
+set(CC_LAYER_service base model documents lint schema proto state consensus view sealing identity ldap archive redis notifications contract)
+set(CC_LAYER_api base model documents http curl grpc proto state consensus view sealing identity ldap archive redis notifications service lint contract)
+set(CC_LAYER_node base model documents http curl grpc monitor proto state consensus view sealing identity ldap archive redis backup notifications service api contract)
 set(CC_LAYER_client base model http contract)
 set(CC_LAYER_agent base model documents http contract client)
 set(CC_LAYER_importers base model documents http curl contract client)
@@ -63,6 +64,7 @@ set(CC_EXTERNAL_consensus openssl/ boost/asio/ssl google/protobuf/io/)
 set(CC_EXTERNAL_view absl/)
 set(CC_EXTERNAL_sealing sodium)
 set(CC_EXTERNAL_identity sodium openssl/ cjose/ zxcvbn)
+set(CC_EXTERNAL_ldap ldap.h openldap.h openssl/)
 set(CC_EXTERNAL_archive pqxx zlib)
 set(CC_EXTERNAL_redis hiredis/ openssl/)
 set(CC_EXTERNAL_backup archive.h archive_entry.h sodium absl/ openssl/ pugixml)

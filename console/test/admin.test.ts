@@ -11,7 +11,7 @@ const password = "correct horse battery";
 const console = useConsole({
   settings: { CONFIG_CENTER_SECURITY_LOGIN_LOCK: "24h" }, // a locked user stays locked during the test
   prepare: async (node) => {
-    await node.addApplication("shop", { department: "<b>trade", owner: "li" });
+    await node.addApplication("shop", { team: "<b>trade" });
     await node.publish("prod/shop/default/application.yaml", "port: 8080\n", "comment=first");
     await node.publish("prod/shop/default/application.yaml", "port: 8081\n");
     await node.addUser("zhang", password);
@@ -147,6 +147,7 @@ test("an access key is shown once", async () => {
   await page.getByRole("button", { name: "I have copied it" }).click();
   assert.equal(await page.getByText(key).count(), 0);
   await page.getByRole("button", { name: /^Revoke ck_/ }).click();
+  await page.getByRole("dialog").getByText("This access key is in use.").waitFor();
   await page.getByRole("dialog").getByRole("button", { name: "Revoke" }).click();
   await eventually("the key is refused", async () =>
     console.node.ask("GET", "configs/prod/shop/default/application.yaml", undefined, key).then(
@@ -273,4 +274,24 @@ test("markup in names is shown as text", async () => {
   await page.getByText("<img src=x").waitFor();
   assert.equal(await page.locator("img[src=x]").count(), 0);
   assert.notEqual(await page.title(), "run");
+});
+
+test("a team gets a member, a role, an application and a rule on its page", async () => {
+  const page = await console.open("/access?tab=teams");
+  await page.getByRole("textbox", { name: "Name of a new team" }).fill("mail");
+  await page.getByRole("button", { name: "New team" }).click();
+  const section = (name: string) => page.getByRole("region", { name, exact: true });
+  await section("Members").getByRole("textbox", { name: "Group" }).fill("postmasters");
+  await section("Members").getByRole("button", { name: "Add", exact: true }).click();
+  await section("Members").getByText("group postmasters").waitFor();
+  await section("Roles").getByRole("button", { name: "Grant", exact: true }).click();
+  await section("Roles").getByText("Developer · team mail").waitFor();
+  await section("Applications").getByRole("combobox", { name: "Application" }).fill("outbox");
+  await section("Applications").getByRole("button", { name: "Add", exact: true }).click();
+  await section("Applications").getByRole("button", { name: "Remove outbox" }).waitFor();
+  await section("Rules")
+    .getByRole("combobox", { name: /mail in prod/ })
+    .selectOption("2");
+  const stored = () => console.node.ask<{ rules: { approvals?: number }[] }>("GET", "teams/mail");
+  await eventually("the rule is stored", async () => (await stored()).rules[0]?.approvals === 2);
 });

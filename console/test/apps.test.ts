@@ -37,7 +37,7 @@ test("an empty console shows the next step, and an application is created with t
 });
 
 test("applications are found while one types, and a star puts one first", async () => {
-  await node.addApplication("billing", { department: "finance", owner: "li" });
+  await node.addApplication("billing", { team: "finance" });
   const page = await console.open("/apps");
   const names = () => page.getByRole("table").getByRole("link").allTextContents();
   await page.getByRole("button", { name: "Add shop to favourites" }).click();
@@ -158,6 +158,17 @@ test("a role is granted to several people at once", async () => {
   for (const name of ["li", "wang"]) await page.getByRole("row", { name: `${name} Developer` }).waitFor();
 });
 
+test("an auditor exports who has access, and is offered no change", async () => {
+  await node.addUser("zhou", "a password of zhou", { role: "auditor" });
+  await node.ask("POST", "keys", { application: "shop", environment: "dev", role: "publisher", name: "shop-ci" });
+  const page = await console.open("/apps/shop?tab=access", { username: "zhou", password: "a password of zhou" });
+  await page.getByRole("row", { name: /key:shop-ci:.*access key created by admin/ }).waitFor();
+  assert.equal(await page.getByRole("button", { name: /Grant|Revoke/ }).count(), 0);
+  const download = page.waitForEvent("download");
+  await page.getByRole("button", { name: "Export as CSV" }).click();
+  assert.equal((await download).suggestedFilename(), "access-shop.csv");
+});
+
 test("the lines to connect a program have its key, and the page says when it has read", async () => {
   await node.addApplication("unread");
   const page = await console.open("/apps/unread?tab=connect");
@@ -270,7 +281,7 @@ test("10,000 configs scroll without a blank", async () => {
 
 test("names full of markup are only text, and long ones break nothing", async () => {
   const long = `${"long-".repeat(49)}name.yaml`;
-  await node.addApplication(encodeURIComponent(markup), { description: markup, owner: markup });
+  await node.addApplication(encodeURIComponent(markup), { description: markup });
   const place = `dev/${encodeURIComponent(markup)}/default`;
   await node.publish(`${place}/${encodeURIComponent(markup)}.txt`, markup);
   await node.publish(`${place}/${long}`, "a: 1\n");

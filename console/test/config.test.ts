@@ -310,9 +310,9 @@ test("a new config begins with an empty text; a deleted one can be restored", as
   await becomesLive(key, "a: 1");
 });
 
-test("a viewer sees the owner, who can grant more; markup is text", async () => {
+test("a viewer sees the team, which can grant more; markup is text", async () => {
   const markup = "<img src=x onerror=document.title='hacked'>";
-  await node.addApplication("cart", { owner: markup });
+  await node.addApplication("cart", { team: markup });
   const key = `dev/cart/default/${markup}.txt`;
   await node.publish(
     key.split("/").map(encodeURIComponent).join("/"),
@@ -322,7 +322,7 @@ test("a viewer sees the owner, who can grant more; markup is text", async () => 
   const page = await console.open(pageOf(key), { username: "vera", password: "a password of vera" });
   await page.getByRole("heading", { level: 1, name: markup }).waitFor();
   await page.locator(".cm-line", { hasText: "<script>" }).waitFor();
-  await page.getByText(`${markup}, the owner of the application`).waitFor();
+  await page.getByText(`An administrator of the team ${markup}`).waitFor();
   assert.equal(await page.getByRole("button", { name: "Publish", exact: true }).count(), 0);
   assert.doesNotMatch(await page.title(), /^hacked$/);
 });

@@ -59,14 +59,14 @@ test("the example changes only its own applications, and can be removed", async 
   );
 
   // It is now the user's own.
-  await node.addApplication("petclinic-vets", { department: "Ours" });
+  await node.addApplication("petclinic-vets", { description: "Ours" });
   await page.getByRole("link", { name: "Applications" }).click();
   await remove(page);
   assert.deepEqual(
     new Set((await contents()).map((one) => one["application"] ?? one["name"])),
     new Set(["petclinic-vets"]),
   );
-  await node.addApplication("petclinic-vets", { department: "PetClinic example" });
+  await node.addApplication("petclinic-vets", { description: "Veterinarians and their specialties" });
   await remove(page);
   assert.deepEqual(await contents(), []);
 });

@@ -95,7 +95,8 @@ export abstract class Server {
     return (answer.headers.get("Content-Type")?.startsWith("application/json") ? JSON.parse(text) : text) as T;
   }
 
-  async addApplication(name: string, about: object = {}) {
+  async addApplication(name: string, about: { team?: string; [member: string]: unknown } = {}) {
+    if (about.team) await this.ask("PUT", `teams/${encodeURIComponent(about.team)}`, {});
     await this.ask("PUT", `applications/${name}`, about);
   }
 

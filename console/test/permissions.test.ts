@@ -13,15 +13,15 @@ const grant = (role: Schemas["Role"], place: Partial<Schemas["Grant"]>) => ({
   role,
   environment: "",
   application: "",
-  department: "",
+  team: "",
   ...place,
 });
-const app = (name: string, department: string) => ({ name, department, owner: "", description: "", created: "" });
+const app = (name: string, team: string) => ({ name, team, description: "", created: "" });
 
-test("grants are for environments, applications and departments", () => {
+test("grants are for environments, applications and teams", () => {
   const grants = [
     grant("publisher", { environment: "prod", application: "shop" }),
-    grant("viewer", { department: "trade" }),
+    grant("viewer", { team: "trade" }),
   ];
   const may = mayWith(grants, roles, [app("shop", ""), app("cart", "trade")]);
   assert.ok(may("publish"));
@@ -33,6 +33,14 @@ test("grants are for environments, applications and departments", () => {
   assert.ok(!may("publish", { application: "cart" }));
   assert.ok(may("read", { environment: "dev", application: "cart" }));
   assert.ok(!may("read", { environment: "dev", application: "shop" }));
+});
+
+test("a role for a team also changes the shared configs that it owns", () => {
+  const shared = { ...app("application", ""), config_teams: { "redis.yaml": "cache" } };
+  const may = mayWith([grant("publisher", { team: "cache" })], roles, [shared]);
+  assert.ok(may("publish", { application: "application", config: "redis.yaml" }));
+  assert.ok(!may("publish", { application: "application", config: "other.yaml" }));
+  assert.ok(!may("publish", { application: "application" }));
 });
 
 test("asking about 10,000 applications does not go through all grants and applications each time", () => {

@@ -44,8 +44,8 @@ async function fill(node: Server, said: Words) {
     const token = await node.logIn(name, "a password of pictures");
     return (method: string, path: string, body: string | object) => node.ask(method, path, body, token);
   };
-  await node.addApplication("petclinic", { department: "samples", owner: "lilei", readers: ["spring-boot"] });
-  await node.addApplication("shop", { department: "retail", owner: "anna" });
+  await node.addApplication("petclinic", { team: "samples", readers: ["spring-boot"] });
+  await node.addApplication("shop", { team: "retail" });
   const anna = await user(
     "anna",
     { role: "developer", application: "shop" },

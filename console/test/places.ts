@@ -11,6 +11,8 @@ export const emptyPages = [
   "/instances",
   "/audit",
   "/access",
+  "/access?tab=teams",
+  "/access?tab=teams&team=d1",
   "/access?tab=keys",
   "/settings?tab=environments",
   "/settings?tab=notifications",
@@ -69,8 +71,7 @@ export const names = [
 ];
 
 export async function fill(node: Server) {
-  for (const application of ["shop", "bare"])
-    await node.addApplication(application, { department: "d1", owner: "lin" });
+  for (const application of ["shop", "bare"]) await node.addApplication(application, { team: "d1" });
   for (const environment of ["dev", "staging", "prod"]) {
     const place = `${environment}/shop/default`;
     await node.publish(`${place}/application.yaml`, `server:\n  port: ${environment === "prod" ? 80 : 8080}\n`);

@@ -21,9 +21,11 @@ before(async () => {
     CONFIG_CENTER_SSO_ISSUER: `http://127.0.0.1:${port}`,
     CONFIG_CENTER_SSO_CLIENT_SECRET: "a secret, with & and %",
     CONFIG_CENTER_SSO_NAME: "Company login",
-    CONFIG_CENTER_SSO_GRANTS: "shop=viewer",
   });
   await console.start();
+  await console.node.ask("PUT", "teams/shop", {});
+  await console.node.ask("POST", "teams/shop/members", { group: "shop" });
+  await console.node.ask("POST", "teams/shop/grants", { role: "viewer" });
   const script = join(import.meta.dirname, "../../tests/integration/openid_provider.mjs");
   const back = JSON.stringify([`${console.node.url}/v1/sso/callback`]);
   provider = spawn("node", [script, String(port), JSON.stringify({ li: ["shop"] }), back], { cwd: folder });

@@ -10,13 +10,11 @@ import subprocess
 import sys
 import tempfile
 
-# Debian's libarchive, libcurl and libpq need these for features that the program does not use. With the libraries that
-# they need in turn, GnuTLS among them, they have 11 MB. Each is replaced by a stand-in whose functions all return this
-# value, which the callers take for a failure.
+# Debian's libarchive, libcurl and libpq need these for features that the program does not use. Each is replaced by a
+# stand-in whose functions all return this value, which these callers take for a failure. Another caller may take it for
+# success, so the program itself must call none of them.
 LEFT_OUT = {
     "libxml2": 0,  # xar archives
-    "libldap": 0,  # ldap:// in libcurl, and in the service file of libpq
-    "liblber": 0,
     "librtmp": 0,  # rtmp://
     "libssh2": 0,  # sftp://; libssh2_init() succeeds with it
     "libpsl": 0,  # cookies
@@ -70,9 +68,22 @@ def write_stand_in(target, names):
     target.chmod(0o644)
 
 
+def refuse_stand_ins_for(program, left_out):
+    def names(kind, file):
+        return {each.partition("@")[0] for each in symbols(kind, file)}
+
+    called = names("undefined", program)
+    for library, file in left_out.items():
+        if functions := sorted(called & names("defined", file)):
+            sys.exit(
+                f"{program} calls {functions[0]} of {library}, which would get a stand-in; remove it from LEFT_OUT"
+            )
+
+
 def main(program, folder):
-    folder.mkdir(parents=True)
     packed, left_out = libraries_of(program)
+    refuse_stand_ins_for(program, left_out)
+    folder.mkdir(parents=True)
     used = symbols("undefined", program, *packed.values())
     for name, file in left_out.items():
         write_stand_in(folder / name, used & symbols("defined", file))

@@ -21,8 +21,7 @@ CREATE TABLE environment (
 );
 CREATE TABLE application (
   name text PRIMARY KEY,
-  department text NOT NULL,
-  owner text NOT NULL,
+  team text NOT NULL,
   description text NOT NULL,
   revision bigint NOT NULL,
   created timestamptz NOT NULL

@@ -89,12 +89,12 @@ CREATE TABLE environment (
 
 CREATE TABLE application (
   name TEXT PRIMARY KEY,
-  department TEXT NOT NULL,
-  owner TEXT NOT NULL,
+  team TEXT NOT NULL,               -- '': none
   description TEXT NOT NULL,
   revision INTEGER NOT NULL,
   created INTEGER NOT NULL,
-  readers TEXT NOT NULL DEFAULT ''  -- the parsers that read its configs (src/documents/lint/check.h), separated by commas
+  readers TEXT NOT NULL DEFAULT '',  -- the parsers that read its configs (src/documents/lint/check.h), separated by commas
+  config_teams TEXT NOT NULL DEFAULT ''  -- of the shared application: a line "team/name" for each config that a team owns
 ) STRICT, WITHOUT ROWID;
 
 -- Its environment and its application always exist.
@@ -384,7 +384,10 @@ CREATE TABLE user (
   -- a time, because the clocks of nodes differ.
   token_epoch INTEGER NOT NULL,
   revision INTEGER NOT NULL,
-  sso_account TEXT NOT NULL DEFAULT ''  -- a hash of issuer and subject at the provider of single sign-on; '': none
+  account TEXT NOT NULL DEFAULT '',     -- identifies it at the provider of single sign-on or in the directory; '': none
+  group_names TEXT NOT NULL DEFAULT '',  -- of that account, sorted, one per line
+  password_reset INTEGER NOT NULL DEFAULT 0,  -- when the password was set on the machine of a node; 0: it was not
+  disabled_by_directory INTEGER NOT NULL DEFAULT 0
 ) STRICT, WITHOUT ROWID;
 
 CREATE TABLE role_grant (
@@ -392,8 +395,45 @@ CREATE TABLE role_grant (
   role TEXT NOT NULL,
   environment TEXT NOT NULL,  -- '': any; the same in the next two columns
   application TEXT NOT NULL,
-  department TEXT NOT NULL,
-  PRIMARY KEY (user, role, environment, application, department)
+  team TEXT NOT NULL,
+  PRIMARY KEY (user, role, environment, application, team)
+) STRICT, WITHOUT ROWID;
+
+-- Its revision also changes with its rows in the next three tables.
+CREATE TABLE team (
+  name TEXT PRIMARY KEY,
+  description TEXT NOT NULL,
+  revision INTEGER NOT NULL,
+  created INTEGER NOT NULL
+) STRICT, WITHOUT ROWID;
+
+CREATE TABLE team_member (
+  team TEXT NOT NULL,
+  is_group INTEGER NOT NULL,  -- 0: a user that exists
+  name TEXT NOT NULL,
+  admin INTEGER NOT NULL,
+  PRIMARY KEY (team, is_group, name)
+) STRICT, WITHOUT ROWID;
+CREATE INDEX team_member_by_name ON team_member (is_group, name);
+
+-- The roles of all members of the team `holder`. The other columns are those of role_grant.
+CREATE TABLE team_grant (
+  holder TEXT NOT NULL,
+  role TEXT NOT NULL,
+  environment TEXT NOT NULL,
+  application TEXT NOT NULL,
+  team TEXT NOT NULL,
+  PRIMARY KEY (holder, role, environment, application, team)
+) STRICT, WITHOUT ROWID;
+
+-- What a team requires in addition to an environment, with the columns of that table. No row: nothing.
+CREATE TABLE team_rule (
+  team TEXT NOT NULL,
+  environment TEXT NOT NULL,
+  approvals INTEGER NOT NULL,
+  freezes BLOB NOT NULL,
+  steps TEXT NOT NULL,
+  PRIMARY KEY (team, environment)
 ) STRICT, WITHOUT ROWID;
 
 CREATE TABLE access_key (
@@ -411,7 +451,10 @@ CREATE TABLE access_key (
   sealed BLOB NOT NULL DEFAULT x'',    -- the key itself, encrypted
   role TEXT NOT NULL,                  -- 'viewer' can read, 'publisher' can also publish
   secrets INTEGER NOT NULL,            -- reads secret configs
-  delegated INTEGER NOT NULL           -- created with the role `keys`: valid only while its creator has its permissions
+  delegated INTEGER NOT NULL,          -- created with the role `keys`: valid only while its creator has its permissions
+  name TEXT NOT NULL,
+  last_used INTEGER NOT NULL,          -- 0: never. The nodes know later uses: server/service/access/key_uses.h
+  warned INTEGER NOT NULL              -- the audit log has its record key.expiring
 ) STRICT, WITHOUT ROWID;
 
 -- Only a limited number is stored for each user; above it, all tokens of the user end.

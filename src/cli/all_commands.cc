@@ -42,11 +42,13 @@ constexpr Command kClientCommands[] = {
 constexpr Command kAdministrationCommands[] = {
     {"login", add_login, "Log in to a server"},
     {"user", add_user, "Manage users and roles; whoami, logout"},
+    {"team", add_team, "Manage teams"},
     {"key", add_key, "Manage access keys"},
     {"env", add_env, "Manage environments"},
     {"app", add_app, "Manage applications and mappings"},
     {"notify", add_notify, "Manage notifications"},
     {"audit", add_audit, "Show the audit log"},
+    {"ldap", add_ldap, "Check the login with LDAP"},
     {"completion", add_completion, "Complete commands in bash or zsh"},
 };
 

@@ -43,14 +43,17 @@ void add_instances(CLI::App& root, Session& session);
 // administration/
 void add_login(CLI::App& root, Session& session);
 void add_user(CLI::App& root, Session& session);
+void add_ldap(CLI::App& root, Session& session);
 void add_roles(CLI::App& user, Session& session);
 void add_whoami(CLI::App& user, Session& session);
 void add_logout(CLI::App& user, Session& session);
+void add_team(CLI::App& root, Session& session);
 void add_key(CLI::App& root, Session& session);
 void add_env(CLI::App& root, Session& session);
 void add_env_keys(CLI::App& env, Session& session);
 void add_app(CLI::App& root, Session& session);
 void add_app_cluster(CLI::App& app, Session& session);
+void add_app_access(CLI::App& app, Session& session);
 void add_mapping(CLI::App& app, Session& session);
 void add_notify(CLI::App& root, Session& session);
 void add_audit(CLI::App& root, Session& session);

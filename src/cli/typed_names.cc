@@ -17,6 +17,7 @@
 #include "contract/gray/gray.h"
 #include "contract/identity/keys.h"
 #include "contract/identity/login.h"
+#include "contract/identity/teams.h"
 #include "contract/identity/users.h"
 #include "contract/places/applications.h"
 #include "contract/places/environments.h"
@@ -143,7 +144,7 @@ std::optional<UnknownName> unknown_place(Session& session, const std::string& pl
   return unknown_config(session, *where, depth).transform(in_place);
 }
 
-enum class NameKind { other, place, prefix, application, user, access_key, subscription, schema, gray_release };
+enum class NameKind { other, place, prefix, application, user, team, access_key, subscription, schema, gray_release };
 
 NameKind name_kind_of(const CLI::App& command, const CLI::Option& option) {
   const std::string type = value_name(option), group = command.get_parent()->get_name();
@@ -152,6 +153,7 @@ NameKind name_kind_of(const CLI::App& command, const CLI::Option& option) {
     return NameKind::place;
   if (type == "APP") return NameKind::application;
   if (type == "USER") return NameKind::user;
+  if (type == "TEAM") return NameKind::team;
   if (type == "ID" && group == "key") return NameKind::access_key;
   if (type == "PATTERN" && group == "schema") return NameKind::schema;
   if (type == "NAME" && group == "notify") return NameKind::subscription;
@@ -189,6 +191,8 @@ std::string meant_name(Session& session, const TypedName& typed, const Error& er
       return among(known_applications(session));
     case NameKind::user:
       return among(known_users(session));
+    case NameKind::team:
+      return among(listed_names(session.list(contract::kListTeams), kNameOfItem));
     case NameKind::access_key:
       return among(listed_names(session.list(contract::kListKeys), [](const auto& each) { return each.key.id; }));
     case NameKind::subscription:
@@ -264,8 +268,8 @@ Result<> check_user(Session& session, const std::string& name, std::vector<std::
   const KnownNames users = known_users(session);
   if (users) seen.insert(seen.begin(), users->begin(), users->end());
   if (users && name.starts_with("key:")) {
-    const KnownNames keys =
-        listed_names(session.list(contract::kListKeys), [](const auto& each) { return "key:" + each.key.id; });
+    const KnownNames keys = listed_names(session.list(contract::kListKeys),
+                                         [](const auto& each) { return actor_of_key(each.key.id, each.key.name); });
     if (keys) seen.insert(seen.end(), keys->begin(), keys->end());
   }
   if (!is_missing_in(seen, name)) return {};

@@ -2,7 +2,7 @@
 // and the description in openapi.json. The struct stays a plain struct.
 //
 //   Record describe(Of<Application> of) {
-//     return record(of, {.name = "Application", .example = R"({"name": "shop", "owner": "zhang"})"},
+//     return record(of, {.name = "Application", .example = R"({"name": "shop", "team": "sales"})"},
 //                   member<&Application::name>("name"),
 //                   member<&Application::readers>("readers", "The parsers that read its configs").if_set(),
 //                   hidden<&Application::revision>());

@@ -75,8 +75,17 @@ namespace cc {
   ACTION(user_unlock, "user.unlock") \
   ACTION(grant_add, "grant.add") \
   ACTION(grant_revoke, "grant.revoke") \
+  ACTION(team_create, "team.create") \
+  ACTION(team_update, "team.update") \
+  ACTION(team_delete, "team.delete") \
+  ACTION(team_add_member, "team.add_member") \
+  ACTION(team_remove_member, "team.remove_member") \
+  ACTION(team_grant, "team.grant") \
+  ACTION(team_revoke, "team.revoke") \
+  ACTION(team_rules, "team.rules") \
   ACTION(key_create, "key.create") \
   ACTION(key_revoke, "key.revoke") \
+  ACTION(key_expiring, "key.expiring") \
   ACTION(node_add, "node.add") \
   ACTION(node_remove, "node.remove") \
   ACTION(node_promote, "node.promote") \
@@ -130,8 +139,12 @@ namespace cc {
   ACTION(whoami, "whoami") \
   ACTION(user_list, "user.list") \
   ACTION(user_read, "user.read") \
+  ACTION(team_put, "team.put") \
+  ACTION(team_read, "team.read") \
+  ACTION(team_list, "team.list") \
   ACTION(role_list, "role.list") \
   ACTION(key_list, "key.list") \
+  ACTION(access_report, "access.report") \
   ACTION(instances_list, "instances.list") \
   ACTION(cluster_status, "cluster.status") \
   ACTION(cluster_checksum, "cluster.checksum") \

@@ -17,6 +17,12 @@ struct AuditFilter {
   // The prefix of all targets below this one. "dev/shop" selects its configs, but not those of dev/shop2. A part of a
   // config's name also works: "dev/shop/default/app".
   std::string target_begins() const;
+  // If the target is one application of an environment: these two. It then includes the records of the change requests
+  // with configs there, whose own targets are "prod/12". Both are empty for other targets.
+  struct Place {
+    std::string environment{}, application{};
+  };
+  Place application_place() const;
 };
 
 }  // namespace cc

@@ -1,10 +1,13 @@
 // Change requests: several configs of one environment that are reviewed and published together.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <functional>
 #include <optional>
+#include <set>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "base/clock.h"
@@ -30,6 +33,9 @@ struct ProposedConfig {
   std::string source{};          // as in ReleaseInfo
   // Of a rollback: the names of the gray releases that its publish ends.
   std::vector<std::string> abandons{};
+  std::vector<std::string> approvals{};  // those of the request's approvals that count for this config
+  std::uint32_t approvals_needed = 0;    // by the rules of its environment and its team
+  bool lacks_approvers = false;          // fewer users could approve it than it needs. Set by services
 };
 
 struct ReviewEvent {
@@ -61,20 +67,35 @@ struct ChangeRequest {
   Revision revision = 0;  // revision of the commit that set its contents
   std::vector<ProposedConfig> configs;
   std::vector<std::string> authors;    // users who opened it, changed a content, or created the access keys that did
-  std::vector<std::string> approvals;  // users who have approved the contents; while it is open, only valid approvals
-  std::vector<std::string> ignored_approvals{};  // these users may not publish or see all of it
+  std::vector<std::string> approvals;  // users who have approved a config; while it is open, only valid approvals
+  std::vector<std::string> ignored_approvals{};  // these users may no longer publish or see what they approved
   std::vector<std::string> gray{};               // names of the gray releases with its contents
   std::vector<ReviewEvent> events;               // oldest first; not in lists
   std::optional<Wall> due{};  // time of the scheduled publication, with the permissions of `scheduled_by`
   std::string scheduled_by{};
-  std::uint32_t approvals_needed = 0;    // by its environment. Set by services
+  std::uint32_t approvals_needed = 0;    // the most that one of its configs needs
   std::vector<std::string> reviewers{};  // users who are asked for a review; until it is closed, only who could approve
   Revision published_revision = 0;       // of the commit that published it; 0 if there is none, or it changed no config
+  std::uint32_t approvals_missing = 0;   // the most that one of its configs lacks; 0 if it is closed
+  std::uint32_t other_configs = 0;       // the number of configs that keep_visible_part() has removed
 
+  // For "1 of 2 approvals": all of approvals_needed only if each config has its approvals.
+  std::size_t approvals_given() const {
+    return approvals_missing == 0 ? approvals.size() : approvals_needed - approvals_missing;
+  }
   bool is_closed() const { return status == "published" || status == "withdrawn"; }
   // "prod/12", as in the audit log.
   std::string target() const { return environment + "/" + std::to_string(number); }
 };
+
+// Removes the configs that are not visible, the comments on them, and the texts of the server that could name them.
+// Title, description and comments on the whole request are for all its readers.
+void keep_visible_part(ChangeRequest& request, const std::function<bool(const ConfigKey&)>& visible);
+
+// The applications that an event of a change request concerns. `after`: of its audit record.
+std::set<std::string> applications_of_event(std::string_view after);
+// Like keep_visible_part(), for the audit record of such an event and the configs of one application.
+void keep_part_of_application(AuditRecord& record, const std::string& application);
 
 struct ChangeRequestFilter {
   std::string environment, application, author;  // "" for any

@@ -192,7 +192,12 @@ InstanceIdentity identify(std::string_view name, std::string_view labels, std::s
   if (labels.empty()) return who;
   for (const std::string_view each : split(labels, ',')) {
     const std::string_view label = trim(each);
-    if (!label.empty() && who.labels.size() < kMaxLabelsOfInstance) who.labels.push_back(hash64(label));
+    if (label.starts_with(kApplicationLabel)) {
+      const std::string_view application = label.substr(kApplicationLabel.size());
+      if (check_name(application, "application")) who.application = application;
+    } else if (!label.empty() && who.labels.size() < kMaxLabelsOfInstance) {
+      who.labels.push_back(hash64(label));
+    }
   }
   return who;
 }
@@ -218,6 +223,7 @@ Result<> check_rule(const GrayRule& rule) {
         find_invalid_utf8(label) != std::string_view::npos) {
       return fail(errors::InvalidGrayLabel{.label = label, .limit = kLongestLabel});
     }
+    if (label.starts_with(kApplicationLabel)) TRYV(check_name(label.substr(kApplicationLabel.size()), "application"));
   }
   for (const std::string& address : rule.addresses) {
     if (!parse_span(address)) {
@@ -232,8 +238,13 @@ Result<> check_rule(const GrayRule& rule) {
 
 GrayMatcher::GrayMatcher(const GrayRule& rule, std::string_view key)
     : slots_(rule.slots), hash_(rule.group == 0 ? hash64(key) : hash64(fmt::format("change-request/{}", rule.group))) {
-  for (const std::string& label : rule.labels)
-    labels_.push_back(hash64(label));
+  for (const std::string& label : rule.labels) {
+    if (label.starts_with(kApplicationLabel)) {
+      applications_.push_back(label.substr(kApplicationLabel.size()));
+    } else {
+      labels_.push_back(hash64(label));
+    }
+  }
   for (const std::string& address : rule.addresses) {
     if (const auto span = parse_span(address)) addresses_.emplace_back(span->first, span->last);
   }
@@ -253,7 +264,8 @@ bool GrayMatcher::is_member(const InstanceIdentity& who) const {
 }
 
 bool GrayMatcher::is_in_audience(const InstanceIdentity& who) const {
-  if (labels_.empty() && addresses_.empty()) return true;
+  if (labels_.empty() && applications_.empty() && addresses_.empty()) return true;
+  if (std::ranges::find(applications_, who.application) != applications_.end()) return true;
   const auto is_labelled = [&](std::uint64_t label) { return std::ranges::find(labels_, label) != labels_.end(); };
   const auto is_there = [&](const auto& span) { return span.first <= who.address && who.address <= span.second; };
   return std::ranges::any_of(who.labels, is_labelled) || std::ranges::any_of(addresses_, is_there);
@@ -395,7 +407,8 @@ GrayReleases::GrayReleases(std::string key, GrayHistory history, std::vector<Rel
     : key_(std::move(key)), history_(std::move(history)), contents_(std::move(contents)) {
   for (const GrayRule& rule : history_.rules()) {
     matchers_.emplace_back(rule, key_);
-    has_labels_ = has_labels_ || !rule.labels.empty();
+    for (const std::string& label : rule.labels)
+      has_labels_ = has_labels_ || !label.starts_with(kApplicationLabel);
   }
   made_ = std::make_unique<Made[]>(history_.generations().size() * (contents_.size() + 1));
 }

@@ -44,11 +44,15 @@ struct InstanceIdentity {
   Sees sees = Sees::main;
   std::uint64_t place = 0;
   IpAddress address{};
-  std::vector<std::uint64_t> labels{};  // hash64() of each label
+  std::vector<std::uint64_t> labels{};  // hash64() of each label, except that of its application
+  std::string application{};            // the one that it belongs to; empty if that is not known
   bool operator==(const InstanceIdentity&) const = default;
 };
+// Followed by the name of an application, it is a label of all instances of that application.
+inline constexpr std::string_view kApplicationLabel = "application=";
+
 // `name` and `labels` ("blue,zone=a") as sent by the instance, or empty; `address` as text. A name that is an IP
-// address replaces `address`.
+// address replaces `address`. A label with kApplicationLabel names its application.
 InstanceIdentity identify(std::string_view name, std::string_view labels, std::string_view address);
 
 struct SlotRange {
@@ -91,6 +95,7 @@ class GrayMatcher {
 
  private:
   std::vector<std::uint64_t> labels_;
+  std::vector<std::string> applications_;
   std::vector<std::pair<IpAddress, IpAddress>> addresses_;  // ranges, with both ends
   std::vector<std::uint64_t> members_;                      // their places, sorted
   std::vector<SlotRange> slots_;
@@ -197,7 +202,7 @@ class GrayReleases {
   const GrayHistory history_;
   const std::vector<ReleasePtr> contents_;
   std::vector<GrayMatcher> matchers_;  // one for each of history_.rules()
-  bool has_labels_ = false;            // whether any of the rules has labels
+  bool has_labels_ = false;            // whether any of the rules has labels that instances must send
   std::unique_ptr<Made[]> made_;       // indexed by generation and content
 };
 

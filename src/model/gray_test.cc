@@ -365,5 +365,15 @@ TEST(GraySteps, RoundTrip) {
   EXPECT_EQ(parse_steps("{}").error().code, Code::corruption);
 }
 
+TEST(GrayMatcher, SelectsAnApplicationByItsLabel) {
+  const GrayRule rule{.labels = {"application=mail"}, .slots = {{.begin = 0, .end = kSlots}}};
+  const GrayMatcher matcher(rule, kConfig);
+  EXPECT_TRUE(matcher.matches(identify("", "blue, application=mail", "10.0.0.7")));
+  EXPECT_FALSE(matcher.matches(identify("", "application=shop", "10.0.0.7")));
+  EXPECT_FALSE(matcher.matches(identify("", "mail", "10.0.0.7")));
+  EXPECT_EQ(identify("", "application=a\tb", "").application, "");
+  EXPECT_FALSE(check_rule({.labels = {"application="}}));
+}
+
 }  // namespace
 }  // namespace cc

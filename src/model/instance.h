@@ -55,7 +55,8 @@ struct Instance {
   // Its credential is part of its identity, so nobody can speak for the instance of another one.
   std::string owner{};        // the name of its user or access key; without a login, its network
   bool is_anonymous = false;  // it has no credential
-  std::string application{};  // the one that its access key is for; may be empty
+  // The first one that its access key is for; may be empty. Unlike that of `who`, the instance cannot choose it.
+  std::string key_application{};
 
   // The content that it has got last.
   Version version = 0;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <chrono>
 #include <utility>
 
 #include <fmt/format.h>
@@ -11,14 +12,17 @@
 namespace cc {
 namespace {
 
-constexpr std::array<std::pair<Role, std::string_view>, 8> kRoles{{{Role::admin, "admin"},
+constexpr std::array<std::pair<Role, std::string_view>, 9> kRoles{{{Role::admin, "admin"},
                                                                    {Role::developer, "developer"},
                                                                    {Role::publisher, "publisher"},
                                                                    {Role::operator_, "operator"},
                                                                    {Role::viewer, "viewer"},
                                                                    {Role::emergency, "emergency"},
                                                                    {Role::secrets, "secrets"},
-                                                                   {Role::keys, "keys"}}};
+                                                                   {Role::keys, "keys"},
+                                                                   {Role::auditor, "auditor"}}};
+
+constexpr std::string_view kKeyActorPrefix = "key:";
 
 }  // namespace
 
@@ -64,6 +68,8 @@ std::string_view to_string(Permission permission) noexcept {
       return "operate";
     case Permission::emergency:
       return "emergency";
+    case Permission::inspect:
+      return "inspect";
   }
   return "unknown";
 }
@@ -90,6 +96,8 @@ bool allows(Role role, Permission permission) noexcept {
       return permission == Permission::reveal;
     case Role::keys:
       return permission == Permission::manage_keys;
+    case Role::auditor:
+      return permission == Permission::inspect || permission == Permission::read_audit;
   }
   return false;
 }
@@ -101,8 +109,27 @@ std::string Scope::to_string() const {
   };
   add("environment", environment);
   add("application", application);
-  add("department", department);
+  add("team", team);
   return text.empty() ? "everywhere" : text;
+}
+
+std::string actor_of_key(std::string_view id, std::string_view name) {
+  return name.empty() ? fmt::format("{}{}", kKeyActorPrefix, id) : fmt::format("{}{}:{}", kKeyActorPrefix, name, id);
+}
+
+KeyActor key_of_actor(std::string_view actor) {
+  if (!actor.starts_with(kKeyActorPrefix)) return {};
+  actor.remove_prefix(kKeyActorPrefix.size());
+  const std::size_t colon = actor.rfind(':');
+  if (colon == std::string_view::npos) return {.id = actor, .name = {}};
+  return {.id = actor.substr(colon + 1), .name = actor.substr(0, colon)};
+}
+
+bool expires_soon(Wall created, std::optional<Wall> expires, Wall now) {
+  if (!expires || *expires <= now) return false;
+  const std::chrono::milliseconds life = *expires - created;
+  return life >= std::chrono::days(1) &&
+         *expires - now <= std::min<std::chrono::milliseconds>(std::chrono::days(14), life / 3);
 }
 
 std::vector<Permission> permissions_to_create_key(Role role, bool secrets) {
@@ -122,11 +149,11 @@ bool lacks_permission_for(const AccessKey& key, const std::function<bool(Permiss
 }
 
 std::vector<Scope> scopes_of_key(const std::string& environment, const std::vector<std::string>& applications) {
-  if (applications.empty()) return {Scope{.environment = environment, .application = {}, .department = {}}};
+  if (applications.empty()) return {Scope{.environment = environment, .application = {}, .team = {}}};
   std::vector<Scope> scopes;
   scopes.reserve(applications.size());
   for (const std::string& application : applications)
-    scopes.push_back({.environment = environment, .application = application, .department = {}});
+    scopes.push_back({.environment = environment, .application = application, .team = {}});
   return scopes;
 }
 

@@ -16,7 +16,7 @@
 namespace cc {
 
 // unknown: what a client makes of a role of a newer server. It allows nothing, and cannot be parsed.
-enum class Role { admin, developer, publisher, operator_, viewer, emergency, secrets, keys, unknown };
+enum class Role { admin, developer, publisher, operator_, viewer, emergency, secrets, keys, auditor, unknown };
 std::string_view to_string(Role role) noexcept;  // "operator" for operator_
 Result<Role> parse_role(std::string_view text);
 
@@ -34,22 +34,31 @@ enum class Permission {
   read_audit,
   operate,    // cluster, backups, maintenance
   emergency,  // publish past approvals and freeze times
+  inspect,    // see users, teams, access keys, rules, who has access, and change requests without their contents
 };
 std::string_view to_string(Permission permission) noexcept;
 inline constexpr std::array kPermissions{
     Permission::read,         Permission::reveal,      Permission::read_draft,          Permission::edit_draft,
     Permission::publish,      Permission::remove,      Permission::manage_applications, Permission::manage_environments,
     Permission::manage_users, Permission::manage_keys, Permission::read_audit,          Permission::operate,
-    Permission::emergency};
+    Permission::emergency,    Permission::inspect};
 
 // admin: all permissions. publisher: read, drafts, publish, remove. developer: read, drafts. viewer: read. operator:
-// operate, read_audit; can read only the status, no configs. The others are additions to these roles, with one
-// permission each: emergency, secrets (reveal), keys (manage_keys).
+// operate, read_audit; can read only the status, no configs. auditor: inspect, read_audit. The others are additions
+// to these roles, with one permission each: emergency, secrets (reveal), keys (manage_keys).
 bool allows(Role role, Permission permission) noexcept;
+
+// Whether a role for the applications of a team has the permission also for the shared configs that the team owns.
+// Not `reveal`: an encrypted value of another shared config could be copied into one of them.
+constexpr bool extends_to_owned_configs(Permission permission) noexcept {
+  return permission == Permission::read_draft || permission == Permission::edit_draft ||
+         permission == Permission::publish || permission == Permission::remove;
+}
 
 // The scope of a grant. Empty fields match everything. Environment and application may be combined.
 struct Scope {
-  std::string environment, application, department;
+  std::string environment, application;
+  std::string team{};  // the applications of this team; not together with `application`
   auto operator<=>(const Scope&) const = default;
   std::string to_string() const;  // "everywhere", "environment prod", "environment prod, application shop"
 };
@@ -66,11 +75,14 @@ struct User {
   // Argon2id, PHC string; never sent to clients. Encrypted in the state. Empty: none, or this node is an observer.
   std::string password_hash;
   bool disabled = false;
-  std::vector<Grant> grants;
+  std::vector<Grant> grants;  // its own; teams give more: Memberships (model/team.h)
   Wall created{};
   Revision token_epoch = 0;  // a change, such as a new password, ends all sessions
   Revision revision = 0;
-  std::string sso_account{};  // identifies the account at the provider of single sign-on; empty: none
+  std::string account{};  // identifies the account at the provider of single sign-on or in the directory; empty: none
+  std::vector<std::string> groups{};  // of that account at its last login or check; sorted
+  Wall password_reset{};  // when its password was set on the machine of a node; 0: it was set in another way
+  bool disabled_by_directory = false;  // and not by an administrator; so it ends when the account is active again
 };
 
 // A credential for programs. With the role viewer, the usual case: reads and watches its applications and the shared
@@ -92,10 +104,23 @@ struct AccessKey {
   bool paused = false;     // not valid at the moment: it depends on its creator, who may not create it now
   bool secrets = true;     // reads secret configs and encrypted values; only with the role viewer
   bool delegated = false;  // created with the role keys, not by an administrator of its scope
+  std::string name{};      // for people; may be empty, need not be unique, and never changes
 
   // Only the keys that administrators create for applications outlast the permissions of their creator.
   bool depends_on_creator() const { return delegated || role != Role::viewer; }
 };
+
+// What history, audit records and messages call an access key: "key:ck_5c0e", with a name "key:shop-ci:ck_5c0e".
+std::string actor_of_key(std::string_view id, std::string_view name);
+// The reverse. The parts refer to `actor`; both are empty if it is no access key.
+struct KeyActor {
+  std::string_view id, name;
+};
+KeyActor key_of_actor(std::string_view actor);
+
+// Whether an access key is in its last 14 days, or in the last third of its life if that is shorter. Never for one that
+// was made for less than a day, or has expired.
+bool expires_soon(Wall created, std::optional<Wall> expires, Wall now);
 
 // What a user needs in each scope of an access key to create it.
 std::vector<Permission> permissions_to_create_key(Role role, bool secrets);

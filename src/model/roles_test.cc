@@ -7,8 +7,8 @@
 namespace cc {
 namespace {
 
-constexpr std::array kRoles{Role::admin,  Role::developer, Role::publisher, Role::operator_,
-                            Role::viewer, Role::emergency, Role::secrets,   Role::keys};
+constexpr std::array kRoles{Role::admin,     Role::developer, Role::publisher, Role::operator_, Role::viewer,
+                            Role::emergency, Role::secrets,   Role::keys,      Role::auditor};
 
 std::string permissions_of(Role role) {
   std::string text;
@@ -21,11 +21,12 @@ std::string permissions_of(Role role) {
 TEST(Roles, HaveTheirPermissions) {
   EXPECT_EQ(permissions_of(Role::admin),
             "read reveal read_draft edit_draft publish remove manage_applications manage_environments manage_users "
-            "manage_keys read_audit operate emergency");
+            "manage_keys read_audit operate emergency inspect");
   EXPECT_EQ(permissions_of(Role::publisher), "read read_draft edit_draft publish remove");
   EXPECT_EQ(permissions_of(Role::developer), "read read_draft edit_draft");
   EXPECT_EQ(permissions_of(Role::viewer), "read");
   EXPECT_EQ(permissions_of(Role::operator_), "read_audit operate");
+  EXPECT_EQ(permissions_of(Role::auditor), "read_audit inspect");
   EXPECT_EQ(permissions_of(Role::emergency), "emergency");
   EXPECT_EQ(permissions_of(Role::secrets), "reveal");
   EXPECT_EQ(permissions_of(Role::keys), "manage_keys");
@@ -38,8 +39,9 @@ TEST(Roles, HaveNamesThatParse) {
   const Result<Role> none = parse_role("root");
   ASSERT_FALSE(none);
   EXPECT_EQ(none.error().code, Code::invalid_argument);
-  EXPECT_EQ(none.error().message,
-            "no role \"root\"; there are: admin, developer, publisher, operator, viewer, emergency, secrets, keys");
+  EXPECT_EQ(
+      none.error().message,
+      "no role \"root\"; there are: admin, developer, publisher, operator, auditor, viewer, emergency, secrets, keys");
 }
 
 TEST(Scopes, DescribeWhereTheyApply) {
@@ -47,7 +49,27 @@ TEST(Scopes, DescribeWhereTheyApply) {
   EXPECT_EQ((Scope{.environment = "prod"}).to_string(), R"(environment "prod")");
   EXPECT_EQ((Scope{.environment = "prod", .application = "shop"}).to_string(),
             R"(environment "prod", application "shop")");
-  EXPECT_EQ((Scope{.department = "支付"}).to_string(), "department \"支付\"");
+  EXPECT_EQ((Scope{.team = "支付"}).to_string(), "team \"支付\"");
+}
+
+TEST(KeyActor, HasTheNameAndTheIdOfAnAccessKey) {
+  EXPECT_EQ(actor_of_key("ck_1", ""), "key:ck_1");
+  EXPECT_EQ(actor_of_key("ck_1", "shop-ci"), "key:shop-ci:ck_1");
+  EXPECT_EQ(key_of_actor("key:ck_1").id, "ck_1");
+  EXPECT_EQ(key_of_actor("key:a:ck_2:ck_1").id, "ck_1") << "a name cannot stand for another access key";
+  EXPECT_EQ(key_of_actor("key:a:ck_2:ck_1").name, "a:ck_2");
+  EXPECT_EQ(key_of_actor("zhang").id, "");
+}
+
+TEST(ExpiresSoon, IsTheLastTwoWeeksOrTheLastThird) {
+  const auto hour = [](int number) { return Wall{} + std::chrono::hours(number); };
+  EXPECT_FALSE(expires_soon(hour(0), hour(90 * 24), hour(75 * 24)));
+  EXPECT_TRUE(expires_soon(hour(0), hour(90 * 24), hour(76 * 24)));
+  EXPECT_FALSE(expires_soon(hour(0), hour(72), hour(47)));
+  EXPECT_TRUE(expires_soon(hour(0), hour(72), hour(48)));
+  EXPECT_FALSE(expires_soon(hour(0), hour(72), hour(72))) << "it has expired";
+  EXPECT_FALSE(expires_soon(hour(0), hour(12), hour(11))) << "it was made for one task";
+  EXPECT_FALSE(expires_soon(hour(0), std::nullopt, hour(11)));
 }
 
 }  // namespace

@@ -46,6 +46,23 @@ bool is_as_careful(const RequiredSteps& steps, const RequiredSteps& required) {
   return true;
 }
 
+RequiredSteps steps_for_both(const RequiredSteps& first, const RequiredSteps& second) {
+  if (is_as_careful(first, second)) return first;
+  if (is_as_careful(second, first)) return second;
+  std::vector<Reach> longer = reach_by_step(first), shorter = reach_by_step(second);
+  if (longer.size() < shorter.size()) longer.swap(shorter);
+  RequiredSteps both{.every = std::max(first.every, second.every)};
+  for (std::size_t i = 0; i < longer.size(); ++i) {
+    const auto [share, instances] = i < shorter.size() ? std::min(longer[i], shorter[i]) : longer[i];
+    if (instances != 0) {
+      both.instances = instances;
+    } else {
+      both.shares.push_back(share);
+    }
+  }
+  return both;
+}
+
 std::string to_string(const RequiredSteps& steps) {
   std::vector<std::string> parts;
   if (steps.instances != 0) parts.push_back(std::to_string(steps.instances));

@@ -26,6 +26,8 @@ struct RequiredSteps {
 // Whether a content reaches, at each time after the start, no more instances with `steps` than with `required`, and is
 // promoted no earlier.
 bool is_as_careful(const RequiredSteps& steps, const RequiredSteps& required);
+// Steps that are as careful as each of the two: one of them, if it is.
+RequiredSteps steps_for_both(const RequiredSteps& first, const RequiredSteps& second);
 // "1,10%,50%,100% every 1m"
 std::string to_string(const RequiredSteps& steps);
 

@@ -12,7 +12,7 @@ inline ErrorValue scope_phrase(const Scope& scope) {
   std::vector<Phrase> parts;
   if (!scope.environment.empty()) parts.push_back(errors::NamedEnvironment{.name = scope.environment});
   if (!scope.application.empty()) parts.push_back(errors::NamedApplication{.name = scope.application});
-  if (!scope.department.empty()) parts.push_back(errors::NamedDepartment{.name = scope.department});
+  if (!scope.team.empty()) parts.push_back(errors::NamedTeam{.name = scope.team});
   if (parts.empty()) return errors::ScopeEverywhere{};
   return parts;
 }

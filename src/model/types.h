@@ -3,6 +3,7 @@
 
 #include <compare>
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -60,7 +61,7 @@ struct Limits {
   constexpr std::size_t key() const { return 3 * (name + 1) + config_name; }  // bytes of a config key as text
 };
 
-// Environment, application, cluster, user, department names: printable UTF-8 without '/', control characters or
+// Environment, application, cluster, user, team names: printable UTF-8 without '/', control characters or
 // leading/trailing blanks; not empty, not "." or "..". The error contains `what`.
 Result<> check_name(std::string_view name, std::string_view what, std::size_t limit = Limits{}.name);
 // Checks a config's name: the rules above apply to each segment between slashes.
@@ -159,11 +160,16 @@ struct EnvironmentChange {
   std::optional<StepsChange> steps{};
   std::optional<std::vector<std::string>> exempt{};  // replaces all
 };
+using ConfigTeams =
+    std::map<std::string, std::string>;  // the name of a config, in all clusters → the team that owns it
 struct Application {
-  std::string name, department, owner, description;
+  std::string name;
+  std::string team;  // empty: none
+  std::string description;
   Revision revision = 0;
   Wall created{};
   std::vector<std::string> readers{};  // the parsers that read its configs, such as "spring-boot@3.5"; empty if unknown
+  ConfigTeams config_teams{};          // only the shared application has any
   std::optional<Wall> changed{};       // not stored; in lists: the last change of a config that the caller may read
   bool operator==(const Application&) const = default;
 };

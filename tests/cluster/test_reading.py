@@ -39,7 +39,7 @@ def test_follower_accepts_every_kind_of_change(make_group):
     group = make_group()
     leader = group.wait_leader()
     follower = group.client(next(number for number in group.nodes if number != leader))
-    follower.put("/v1/applications/shop", {"department": "sales", "owner": "", "description": ""}, expect=(200, 201))
+    follower.put("/v1/applications/shop", {"description": "sells"}, expect=(200, 201))
     follower.put("/v1/users/alice", {"password": "password of alice"}, expect=201)
     follower.post("/v1/users/alice/grants", {"role": "viewer", "environment": "dev"}, expect=200)
     follower.put(f"/v1/drafts/{KEY}", b"draft", expect=(200, 201))

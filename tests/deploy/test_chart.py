@@ -304,6 +304,8 @@ def test_observers_get_only_the_raft_secret_of_the_voters():
         ({"observer": {"voters": ["a@b:1"]}}, "Set observer.enabled"),
         ({**OBSERVERS, "existingSecret": ""}, "Copy only that key"),
         ({**OBSERVERS, "secrets": {"security_jwt_secret": {"existingSecret": "x"}}}, "Only voters log users in"),
+        ({**OBSERVERS, "secrets": {"ldap_bind_password": {"existingSecret": "x"}}}, "Only voters log users in"),
+        ({"settings": {"ldap": {"bind_password": "x"}}}, "secrets.ldap_bind_password"),
         ({**OBSERVERS, "fullnameOverride": "config-center"}, "the names of the voters"),
         ({**OBSERVERS, "networkPolicy": {}}, "networkPolicy.peersFrom"),
         ({**OBSERVERS, "settings": {"workloads": {"issuers": ["github", "kubernetes"]}}}, "the cluster of the voters"),

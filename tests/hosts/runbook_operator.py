@@ -135,6 +135,7 @@ class Operator:
             "damaged-state/reason": self._with_damaged_state,
             " BACKUP ": self._with_backup,
             "notify test": lambda command: self.run(command, expect=1),  # it shows why the receiver fails
+            "ldap check": lambda command: self.run(command, expect=1),  # it shows that there is no directory
             "user password": lambda command: self.run(command, "--password-file password"),
             "pg_drop_replication_slot": self._with_slot,
             "config-center deploy maintenance run$": lambda command: self.run(command, "--dry-run"),  # needs a mirror

@@ -96,6 +96,23 @@ def make_granted(admin, n):
     admin.post(f"/v1/users/user{n}/grants", {"role": "viewer"}, expect=200)
 
 
+TEAM_MEMBER, TEAM_GRANT = {"group": "developers"}, {"role": "viewer", "team": "team{n}"}
+
+
+def make_team(admin, n):
+    admin.put(f"/v1/teams/team{n}", {}, expect=201)
+
+
+def make_team_with_member(admin, n):
+    make_team(admin, n)
+    admin.post(f"/v1/teams/team{n}/members", TEAM_MEMBER, expect=200)
+
+
+def make_team_with_role(admin, n):
+    make_team(admin, n)
+    admin.post(f"/v1/teams/team{n}/grants", {**TEAM_GRANT, "team": f"team{n}"}, expect=200)
+
+
 def make_environment(admin, n):
     admin.put(f"/v1/environments/env{n}", {}, expect=201)
 
@@ -320,6 +337,26 @@ DOES = {
     ("DELETE", "/v1/users/{name}/grants"): Operation(
         "/v1/users/user{n}/grants", {"role": "viewer"}, prepare=make_granted, absent="/v1/users/none/grants"
     ),
+    ("GET", "/v1/teams"): Operation("/v1/teams"),
+    ("GET", "/v1/teams/{name}"): Operation("/v1/teams/team{n}", prepare=make_team, absent="/v1/teams/none"),
+    ("PUT", "/v1/teams/{name}"): Operation("/v1/teams/team{n}", {"description": "x"}),
+    ("DELETE", "/v1/teams/{name}"): Operation("/v1/teams/team{n}", prepare=make_team, absent="/v1/teams/none"),
+    ("POST", "/v1/teams/{name}/members"): Operation(
+        "/v1/teams/team{n}/members", TEAM_MEMBER, prepare=make_team, absent="/v1/teams/none/members"
+    ),
+    ("DELETE", "/v1/teams/{name}/members"): Operation(
+        "/v1/teams/team{n}/members", TEAM_MEMBER, prepare=make_team_with_member, absent="/v1/teams/none/members"
+    ),
+    ("POST", "/v1/teams/{name}/grants"): Operation(
+        "/v1/teams/team{n}/grants", TEAM_GRANT, prepare=make_team, absent="/v1/teams/none/grants"
+    ),
+    ("DELETE", "/v1/teams/{name}/grants"): Operation(
+        "/v1/teams/team{n}/grants", TEAM_GRANT, prepare=make_team_with_role, absent="/v1/teams/none/grants"
+    ),
+    ("PUT", "/v1/teams/{name}/rules/{env}"): Operation(
+        "/v1/teams/team{n}/rules/dev", {"approvals": 1}, prepare=make_team, absent="/v1/teams/none/rules/dev"
+    ),
+    ("GET", "/v1/ldap/check"): Operation("/v1/ldap/check", query={"name": "zhang"}),
     ("GET", "/v1/roles"): Operation("/v1/roles"),
     ("GET", "/v1/keys"): Operation("/v1/keys"),
     ("POST", "/v1/keys"): Operation("/v1/keys", {"application": "app{n}"}, prepare=make_application),
@@ -367,7 +404,12 @@ DOES = {
     ("GET", "/v1/applications/{app}"): Operation(
         "/v1/applications/app{n}", prepare=make_application, absent="/v1/applications/none"
     ),
-    ("PUT", "/v1/applications/{app}"): Operation("/v1/applications/app{n}", {"owner": "x"}),
+    ("GET", "/v1/applications/{app}/access"): Operation(
+        "/v1/applications/app{n}/access", prepare=make_application, absent="/v1/applications/none/access"
+    ),
+    ("PUT", "/v1/applications/{app}"): Operation(
+        "/v1/applications/app{n}", {"description": "x"}, absent={"body": {"team": "none"}}
+    ),
     ("DELETE", "/v1/applications/{app}"): Operation(
         "/v1/applications/app{n}", prepare=make_application, absent="/v1/applications/none"
     ),

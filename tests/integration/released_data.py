@@ -42,14 +42,18 @@ def add_users(admin):
     passwords = {name: f"password of {name}" for name in ("zhang", "maria", "left")}
     for name, password in passwords.items():
         admin.put(f"/v1/users/{name}", {"display_name": f"{name} 张", "password": password}, expect=201)
-    admin.post("/v1/users/zhang/grants", {"role": "publisher", "department": "sales"}, expect=200)
+    admin.put("/v1/teams/sales", {"description": "销售"}, expect=201)
+    admin.post("/v1/teams/sales/members", {"user": "left"}, expect=200)
+    admin.post("/v1/teams/sales/members", {"group": "sales-leads", "admin": True}, expect=200)
+    admin.post("/v1/teams/sales/grants", {"role": "developer", "team": "sales"}, expect=200)
+    admin.post("/v1/users/zhang/grants", {"role": "publisher", "team": "sales"}, expect=200)
     admin.post("/v1/users/maria/grants", {"role": "publisher", "environment": "prod"}, expect=200)
     admin.put("/v1/users/left", {"disabled": True}, expect=200)
     return passwords | {"admin": ADMIN_PASSWORD}
 
 
 def add_configs(admin):
-    admin.put("/v1/applications/shop", {"department": "sales", "owner": "zhang"}, expect=201)
+    admin.put("/v1/applications/shop", {"team": "sales"}, expect=201)
     admin.put("/v1/clusters/prod/shop/shanghai", {"description": "上海"}, expect=201)
     admin.publish(APPLICATION, "pool: 10\n", comment="first")
     admin.publish(APPLICATION, "pool: 99\n", comment="too large")

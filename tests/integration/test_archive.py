@@ -140,7 +140,8 @@ def test_contains_all_releases_and_audit_records(place, tmp_path):
     publish(admin, 1, key=OTHER)
     admin.delete(config(OTHER), expect=200)
     admin.post(releases(KEY), query={"rollback": 1, "comment": "back 'again'"}, expect=200)
-    admin.put("/v1/applications/shop", {"owner": "zhang", "department": "sales"}, expect=200)
+    admin.put("/v1/teams/sales", {}, expect=201)
+    admin.put("/v1/applications/shop", {"description": "sells", "team": "sales"}, expect=200)
     admin.put("/v1/environments/gone", {}, expect=201)
     archived(admin)
     admin.delete("/v1/environments/gone", expect=200)
@@ -168,7 +169,7 @@ def test_contains_all_releases_and_audit_records(place, tmp_path):
         (OTHER, 1, True, 6),
         ("prod/shop/default/odd name.txt", 1, False, 4),
     ]
-    assert postgres.sql("SELECT owner, department FROM config_center.application") == [("zhang", "sales")]
+    assert postgres.sql("SELECT description, team FROM config_center.application") == [("sells", "sales")]
     assert postgres.sql("SELECT name FROM config_center.environment ORDER BY name") == [
         ("dev",),
         ("prod",),
@@ -525,6 +526,15 @@ def test_postgres_ends_queries_that_the_node_has_given_up(place):
         finally:
             postgres.sql("SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE query LIKE 'BEGIN; LOCK%'")
     archived(admin)
+
+
+def test_the_archived_records_of_an_application_include_its_change_requests(place):
+    _, _, admin = place()
+    for names in (["mail", "shop"], ["mail", "shop2"]):
+        configs = [{"key": f"dev/{name}/default/a.yaml", "content": "a: 1\n"} for name in names]
+        admin.post("/v1/change-requests", {"title": "shop", "configs": configs}, expect=201)
+    archived(admin)
+    assert [record["target"] for record in admin.items("/v1/audit", target="dev/shop")] == ["dev/1"]
 
 
 def test_readers_of_the_audit_log_do_not_delay_a_new_month(place):

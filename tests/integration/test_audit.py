@@ -82,9 +82,9 @@ def test_records_every_change_of_an_environment_application_or_cluster(admin, ap
         {"description": "x"},
     )
     assert do("environment.delete", app, "DELETE", f"/v1/environments/{app}")[:2] == ({"description": "x"}, None)
-    empty = {"department": "", "owner": "", "description": ""}
+    empty = {"description": ""}
     assert do("application.create", app, "PUT", path, {})[:2] == (None, empty)
-    assert do("application.update", app, "PUT", path, {"owner": "x"})[:2] == (empty, {**empty, "owner": "x"})
+    assert do("application.update", app, "PUT", path, {"description": "x"})[:2] == (empty, {"description": "x"})
     assert do("cluster.create", cluster, "PUT", f"/v1/clusters/{cluster}", {})[:2] == (None, {"description": ""})
     assert do("cluster.update", cluster, "PUT", f"/v1/clusters/{cluster}", {"description": "x"})[1] == {
         "description": "x"
@@ -92,7 +92,7 @@ def test_records_every_change_of_an_environment_application_or_cluster(admin, ap
     assert do("cluster.delete", cluster, "DELETE", f"/v1/clusters/{cluster}")[:2] == ({"description": "x"}, None)
     make_key(admin, app)
     before, after, revision = do("application.delete", app, "DELETE", path)
-    assert (before, after) == ({**empty, "owner": "x"}, {"revoked_keys": 1})
+    assert (before, after) == ({"description": "x"}, {"revoked_keys": 1})
     assert revision == do.answer.json()["revision"]
 
 
@@ -100,7 +100,7 @@ def test_records_every_change_of_a_user_or_access_key(node, admin, app):
     do = Recorded(admin, app)
     path = f"/v1/users/{app}"
     enabled = {"display_name": "", "disabled": False}
-    grant = {"role": "viewer", "environment": "dev", "application": "", "department": ""}
+    grant = {"role": "viewer", "environment": "dev", "application": ""}
     assert do("user.create", app, "PUT", path, {"password": "a good password"})[:2] == (None, enabled)
     assert do("user.update", app, "PUT", path, {"disabled": True})[:2] == (enabled, {**enabled, "disabled": True})
     assert do("user.update", app, "PUT", path, {"disabled": False, "password": "another password"})[1] == {

@@ -75,19 +75,20 @@ def test_error_names_the_missing_permission_and_the_place(admin, make_user, key)
     assert "publish" in message
 
 
-@pytest.mark.parametrize("scope", ["environment", "application", "department", "both"])
+@pytest.mark.parametrize("scope", ["environment", "application", "team", "both"])
 def test_grant_applies_only_to_its_scope(admin, make_user, app, scope):
-    admin.put(f"/v1/applications/{app}", {"department": f"department of {app}"}, expect=201)
+    admin.put(f"/v1/teams/of-{app}", {}, expect=201)
+    admin.put(f"/v1/applications/{app}", {"team": f"of-{app}"}, expect=201)
     grant = {
         "environment": {"environment": "dev"},
         "application": {"application": app},
-        "department": {"department": f"department of {app}"},
+        "team": {"team": f"of-{app}"},
         "both": {"environment": "dev", "application": app},
     }[scope]
     user = make_user("publisher", **grant)
     allowed = {
         f"dev/{app}/default/a": True,
-        f"prod/{app}/default/a": scope in ("application", "department"),
+        f"prod/{app}/default/a": scope in ("application", "team"),
         f"dev/{app}-other/default/a": scope == "environment",
         f"prod/{app}-other/default/a": False,
     }
@@ -100,13 +101,15 @@ def test_grant_applies_only_to_its_scope(admin, make_user, app, scope):
         assert (key in seen) == may, key
 
 
-def test_department_includes_its_moved_application(admin, make_user, app):
+def test_team_includes_its_moved_application(admin, make_user, app):
     key = f"dev/{app}/default/a"
-    admin.put(f"/v1/applications/{app}", {"department": f"one-{app}"}, expect=201)
+    for team in ("one", "two"):
+        admin.put(f"/v1/teams/{team}-{app}", {}, expect=201)
+    admin.put(f"/v1/applications/{app}", {"team": f"one-{app}"}, expect=201)
     admin.publish(key, b"x")
-    user = make_user("viewer", department=f"one-{app}")
+    user = make_user("viewer", team=f"one-{app}")
     user.get(config(key), expect=200)
-    admin.put(f"/v1/applications/{app}", {"department": f"two-{app}"}, expect=200)
+    admin.put(f"/v1/applications/{app}", {"team": f"two-{app}"}, expect=200)
     user.get(config(key), expect=403)
 
 
@@ -144,7 +147,7 @@ def test_grants_take_effect_immediately(admin, make_user, key, app):
 
 def test_lists_roles(admin):
     roles = {role["name"]: role for role in admin.get("/v1/roles", expect=200).json()["items"]}
-    assert set(roles) == {"admin", "developer", "publisher", "operator", "viewer", "emergency", "secrets", "keys"}
+    assert set(roles) == set("admin developer publisher operator auditor viewer emergency secrets keys".split())
     assert "publish" in roles["publisher"]["permissions"] and "publish" not in roles["developer"]["permissions"]
 
 

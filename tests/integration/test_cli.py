@@ -82,10 +82,11 @@ def test_empty_value_is_not_the_same_as_no_option(command, arguments):
 
 
 def test_empty_text_removes_the_old_one(cli, app):
-    cli("app", "add", app, "--department", "sales", "--description", "sells")
-    cli("app", "set", app, "--department", "", "--description=")
+    cli("team", "add", f"of-{app}")
+    cli("app", "add", app, "--team", f"of-{app}", "--description", "sells")
+    cli("app", "set", app, "--team", "", "--description=")
     shown = cli.json("app", "show", app)
-    assert (shown["department"], shown["description"]) == ("", "")
+    assert "team" not in shown and shown["description"] == ""
 
 
 def test_help_is_also_a_command(command):

@@ -34,10 +34,10 @@ def test_environments_have_an_order_a_color_and_a_production_flag(cli, app):
 
 
 def test_applications_and_clusters(cli, app):
-    cli("app", "add", app, "--department", "sales", "--owner", "lilei")
-    cli("app", "set", app, "--owner", "hanmeimei")
+    cli("app", "add", app, "--reader", "pyyaml")
+    cli("app", "set", app, "--description", "sells")
     shown = cli.json("app", "show", app)
-    assert (shown["department"], shown["owner"]) == ("sales", "hanmeimei")
+    assert (shown["readers"], shown["description"]) == (["pyyaml"], "sells")
     assert app in cli("app", "list").stdout
     cli("app", "cluster", "set", "dev", app, "beijing", "--description", "too early", expect=1)
     cli("app", "cluster", "add", "dev", app, "beijing", "--description", "x")
@@ -186,7 +186,7 @@ def test_access_keys(cli, command, admin, key, app, tmp_path):
         ("app", "delete", "APP"),
         ("app", "cluster", "delete", "dev", "APP", "default"),
         ("app", "add", "APP"),
-        ("app", "set", "nosuch", "--owner", "x"),
+        ("app", "set", "nosuch", "--description", "x"),
         ("app", "delete", "nosuch"),
         ("app", "cluster", "add", "dev", "APP", "default"),
         ("app", "cluster", "add", "nosuch", "APP", "beijing"),

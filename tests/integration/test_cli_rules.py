@@ -137,7 +137,7 @@ def test_an_old_word_fails_and_names_the_new_command(tmp_path, language, hint):
         ("app mapping delete nacos-gruop a --yes", 'did you mean "nacos-group"?'),
         ("get prod/shop/application.yaml", f'did you mean "{KEY}"?'),
         ("diff prod/shop/application.yaml 1..2", f'did you mean "{KEY}"?'),
-        ("explain prod/shop", "KEY is required"),
+        (f"explain {KEY} --profiles eu", "KEY is required"),
         (f"explain {KEY} --instance shop-3", "--instance requires key"),
         ("audit --action publish", 'did you mean "config.publish"?'),
         ("audit --action config.publsh", 'did you mean "config.publish"?'),

@@ -150,8 +150,7 @@ def test_tables_contain_no_control_characters(cli, admin, key, app):
 @pytest.mark.parametrize(
     "path,body",
     [
-        ("/v1/applications/APP", {"owner": "a\nb"}),
-        ("/v1/applications/APP", {"department": "a\x1b"}),
+        ("/v1/applications/APP", {"team": "a\x1b"}),
         ("/v1/users/APP", {"display_name": "\x1b[2J", "password": "a long enough password"}),
     ],
 )

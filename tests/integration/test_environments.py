@@ -26,13 +26,14 @@ def test_creates_changes_and_deletes_environments(admin, app):
     admin.delete(path, expect=404)
 
 
-def test_applications_have_department_owner_and_description(admin, app):
+def test_applications_have_a_team_and_a_description(admin, app):
+    admin.put(f"/v1/teams/of-{app}", {}, expect=201)
     path = f"/v1/applications/{app}"
-    admin.put(path, {"department": "sales", "owner": "王五", "description": "sells"}, expect=201)
+    admin.put(path, {"team": f"of-{app}", "description": "sells"}, expect=201)
     got = admin.get(path, expect=200).json()
-    assert (got["department"], got["owner"], got["description"]) == ("sales", "王五", "sells")
-    admin.put(path, {"department": "sales", "owner": "李四", "description": "sells"}, expect=200)
-    assert admin.get(path).json()["owner"] == "李四"
+    assert (got["team"], got["description"]) == (f"of-{app}", "sells")
+    admin.put(path, {"description": "销售"}, expect=200)
+    assert admin.get(path).json()["description"] == "销售"
     assert app in {a["name"] for a in admin.items("/v1/applications")}
     admin.delete(path, expect=200)
     admin.get(path, expect=404)

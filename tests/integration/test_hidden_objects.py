@@ -29,7 +29,7 @@ REVISIONS_OF_OBJECTS = range(15, 30)
 GRANTS = {
     "user without roles": None,
     "admin of another application": {"role": "admin", "application": "another"},
-    "admin of another department": {"role": "admin", "department": "games"},
+    "admin of another team": {"role": "admin", "team": "games"},
     "admin of another environment": {"role": "admin", "environment": "prod"},
 }
 KEYS = {
@@ -39,16 +39,19 @@ KEYS = {
 CALLERS = ("nobody", *GRANTS, *KEYS)
 
 # These callers have the permission. Users and environments belong to no application, and applications to no environment.
-OF_ALL_ENVIRONMENTS = {caller for caller in CALLERS if caller.endswith(("application", "department"))}
+OF_ALL_ENVIRONMENTS = {caller for caller in CALLERS if caller.endswith(("application", "team"))}
 ADMINS = {caller for caller in CALLERS if caller.startswith("admin")}
 PERMITTED = {
     ("GET", "/v1/users"): ADMINS,
     ("GET", "/v1/users/{name}"): ADMINS,
+    ("GET", "/v1/teams"): {"admin of another environment"},
+    ("GET", "/v1/teams/{name}"): {"admin of another environment"},
     ("GET", "/v1/environments"): OF_ALL_ENVIRONMENTS,
     ("GET", "/v1/environment-keys"): {"admin of another environment"},
     ("GET", "/v1/mappings"): {"admin of another environment"},
     ("GET", "/v1/applications"): {"admin of another environment"},
     ("GET", "/v1/applications/{app}"): {"admin of another environment"},
+    ("GET", "/v1/applications/{app}/access"): {"admin of another environment"},
 }
 
 
@@ -264,8 +267,9 @@ def responses(node, tokens, numbers):
 
 
 def tokens_of_callers(node, admin):
+    admin.put("/v1/teams/games", {}, expect=201)
     for application in ("another", "zoo"):
-        admin.put(f"/v1/applications/{application}", {"department": "games"}, expect=201)
+        admin.put(f"/v1/applications/{application}", {"team": "games"}, expect=201)
     tokens = {"nobody": None}
     for caller, grant in GRANTS.items():
         name = caller.replace(" ", "-")
@@ -279,7 +283,8 @@ def tokens_of_callers(node, admin):
 def create_objects(node, admin):
     """One object of each kind. Returns the numbers and IDs by the placeholder in their paths."""
     admin.put("/v1/environments/env1", {}, expect=201)
-    admin.put("/v1/applications/app1", {"department": "sales"}, expect=201)
+    admin.put("/v1/teams/team1", {}, expect=201)
+    admin.put("/v1/applications/app1", {"team": "team1"}, expect=201)
     admin.put("/v1/clusters/dev/app1/beijing", {}, expect=201)
     admin.put("/v1/users/user1", {"password": "a good password"}, expect=201)
     admin.post("/v1/users/user1/grants", {"role": "viewer"}, expect=200)
@@ -291,6 +296,8 @@ def create_objects(node, admin):
     admin.publish(SECRET, "a: 1\n", secret="true")
     revision = admin.publish(CONFIG, "a: 1\n")["revision"]
     assert revision in REVISIONS_OF_OBJECTS
+    admin.post("/v1/teams/team1/members", {"user": "user1"}, expect=200)
+    admin.post("/v1/teams/team1/grants", {"role": "viewer", "team": "team1"}, expect=200)
     admin.put("/v1/schemas/" + CONFIG, {"type": "object"}, expect=201)
     admin.put("/v1/drafts/" + CONFIG, b"a: 2\n", expect=200)
     change = {"title": "Raise a", "configs": [{"key": CONFIG, "content": "a: 3\n"}]}

@@ -20,11 +20,13 @@ def test_mappings_name_only_what_the_caller_reads(node, admin, make_user, app):
 
 
 def test_an_administrator_sees_only_the_roles_that_apply_to_its_application(admin, make_user, app):
-    admin.put(f"/v1/applications/{app}", {"department": f"of-{app}"}, expect=201)
+    for team in (f"of-{app}", "foreign"):
+        admin.put(f"/v1/teams/{team}", {}, expect=201)
+    admin.put(f"/v1/applications/{app}", {"team": f"of-{app}"}, expect=201)
     admin.put("/v1/environments/foreign", {}, expect=201)
     insider, local = make_user(), make_user("admin", environment="dev", application=app)
-    seen = [{"application": app}, {"environment": "dev"}, {"department": f"of-{app}"}]
-    hidden = [{"application": "foreign"}, {"environment": "foreign"}, {"department": "foreign"}]
+    seen = [{"application": app}, {"environment": "dev"}, {"team": f"of-{app}"}]
+    hidden = [{"application": "foreign"}, {"environment": "foreign"}, {"team": "foreign"}]
     path = f"/v1/users/{insider.name}"
     for scope in seen + hidden:
         admin.post(f"{path}/grants", {"role": "viewer", **scope}, expect=200)

@@ -278,17 +278,19 @@ def test_reviews_are_sent_only_to_the_applications_of_the_change_request(admin, 
     assert told[1].json()["data"]["details"]["text"] == f"about {app}"
 
 
-def test_details_of_a_change_request_are_sent_only_to_subscriptions_of_all_its_applications(admin, app, hook):
+def test_a_subscription_gets_only_its_part_of_a_change_request(admin, app, hook):
     admin.put(f"/v1/applications/{app}", {}, expect=201)
     subscribe(admin, app, hook.at("/"), application=app)
     configs = [
         {"key": f"dev/{application}/default/a.yaml", "content": "a: 1\n"} for application in (app, f"{app}-other")
     ]
     request = admin.post(REQUESTS, {"title": "Change both", "configs": configs}, expect=201).json()
-    review(admin, request, "comment", text=f"about {app}-other")
+    review(admin, request, "comment", text="for the others", key=configs[1]["key"])
+    review(admin, request, "comment", text="for all")
     told = [posted.json()["data"] for posted in hook.wait_for_count(2)]
     assert [data["action"] for data in told] == ["change_request.open", "change_request.comment"]
-    assert not any("details" in data for data in told)
+    assert told[0]["details"]["configs"] == [configs[0]["key"]] and told[1]["details"]["text"] == "for all"
+    assert f"{app}-other" not in str(told)
 
 
 def test_never_sends_secrets(admin, app, hook, node):
@@ -352,7 +354,7 @@ def test_last_message_reports_the_deletion_of_the_scope(admin, app, hook):
     hook.wait_for_count(1)
     admin.put(f"/v1/applications/{app}", {}, expect=201)
     subscribe(admin, app, hook.at("/again"), application=app, events=["application"])
-    admin.put(f"/v1/applications/{app}", {"owner": "another-team"}, expect=200)
+    admin.put(f"/v1/applications/{app}", {"description": "another"}, expect=200)
     told = hook.wait_for_count(2)
     assert [(posted.path, posted.json()["data"]["action"]) for posted in told] == [
         ("/", "application.delete"),

@@ -245,6 +245,13 @@ class Sweep:
         admin.put("/v1/users/deleted", **creation, expect=201)
         admin.delete("/v1/users/deleted", expect=200)
         admin.put("/v1/users/deleted", **creation, expect=404)
+        team = {"body": {}, "headers": {"Idempotency-Key": "creates-a-deleted-team"}}
+        admin.put("/v1/teams/deleted", **team, expect=201)
+        admin.put("/v1/applications/particular", {"team": "deleted"}, expect=200)
+        admin.delete("/v1/teams/deleted", expect=412)
+        admin.put("/v1/applications/particular", {"team": ""}, expect=200)
+        admin.delete("/v1/teams/deleted", expect=200)
+        admin.put("/v1/teams/deleted", **team, expect=404)
         admin.delete("/v1/users/admin", expect=412)
         admin.put("/v1/users/admin", {"disabled": True}, expect=412)
         admin.send("DELETE", "/v1/users/admin/grants", {"role": "admin"}, expect=412)

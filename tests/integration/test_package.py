@@ -6,6 +6,7 @@ import json
 import os
 import pathlib
 import re
+import runpy
 import shlex
 import shutil
 import subprocess
@@ -243,6 +244,14 @@ def test_has_the_public_certificate_authorities_and_none_of_this_machine(unpacke
     assert len(packed) > 100 and packed == certificates(*pathlib.Path("/usr/share/ca-certificates/mozilla").iterdir())
 
 
+def test_function_that_the_program_calls_gets_no_stand_in(tmp_path):
+    """For libldap, one that returns 0 would accept every password. tests/ldap tries a wrong one."""
+    bundle = runpy.run_path(str(ROOT / "packaging/portable/bundle.py"))
+    bundle["LEFT_OUT"]["libldap"] = 0
+    with pytest.raises(SystemExit, match=r"calls ldap_\w+ of libldap"):
+        bundle["main"](BINARY, tmp_path / "lib")
+
+
 def test_launcher_says_what_is_missing(unpacked, tmp_path):
     done = subprocess.run([shutil.copy(unpacked / "bin/config-center", tmp_path)], capture_output=True, text=True)
     assert done.returncode == 127 and "Unpack the whole package" in done.stderr
@@ -251,8 +260,8 @@ def test_launcher_says_what_is_missing(unpacked, tmp_path):
 def test_components_are_listed_with_their_licenses(outputs, unpacked, architecture):
     """tests/containers validates the format."""
     server = components_in(outputs[0] / f"config-center-{VERSION}-{architecture}.cdx.json")
-    assert {"libc6", "libpq5", "libicu-dev", "tzdata", "raft", "rust-std", "react"} <= server.keys()
-    assert not [name for name in server if re.search("gnutls|ldap|krb5|libxml2|vitest", name)]
+    assert {"libc6", "libpq5", "libsasl2-2", "libicu-dev", "tzdata", "raft", "rust-std", "react"} <= server.keys()
+    assert not [name for name in server if re.search("krb5|libxml2|vitest", name)]
     # A library that is added to the build must be found, or added to packaging/components.py.
     building = (ROOT / "script/bootstrap").read_text().partition("\npackages=(")[2].partition("\n)")[0]
     headers = re.findall(r" ([a-z][\w+.-]*-dev)\b", building)

@@ -27,7 +27,7 @@ def test_petclinic(make_node, tmp_path, how):
     node = make_node()
     cli = Command(tmp_path / "home", node)
     cli("login", "--username", "admin", "--password-stdin", input=ADMIN_PASSWORD)
-    cli("app", "add", "petclinic", "--department", "samples", "--owner", "spring-petclinic")
+    cli("app", "add", "petclinic")
     where = "dev/petclinic/default"
 
     if how == "imported":

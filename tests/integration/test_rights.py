@@ -17,6 +17,7 @@ KINDS = (
     "developer",
     "publisher",
     "operator",
+    "auditor",
     "admin elsewhere",
     "key",
     "key elsewhere",
@@ -109,6 +110,16 @@ MAY = {
     ("POST", "/v1/users/{name}/unlock"): ADMINS,
     ("POST", "/v1/users/{name}/grants"): ADMINS,
     ("DELETE", "/v1/users/{name}/grants"): ADMINS,
+    ("GET", "/v1/teams"): LOGGED_IN,
+    ("GET", "/v1/teams/{name}"): ADMINS,
+    ("PUT", "/v1/teams/{name}"): ADMINS,
+    ("DELETE", "/v1/teams/{name}"): ADMINS,
+    ("POST", "/v1/teams/{name}/members"): ADMINS,
+    ("DELETE", "/v1/teams/{name}/members"): ADMINS,
+    ("POST", "/v1/teams/{name}/grants"): ADMINS,
+    ("DELETE", "/v1/teams/{name}/grants"): ADMINS,
+    ("PUT", "/v1/teams/{name}/rules/{env}"): ADMINS,
+    ("GET", "/v1/ldap/check"): ADMINS,
     ("GET", "/v1/roles"): LOGGED_IN,
     ("GET", "/v1/keys"): ADMINS_SOMEWHERE,
     ("POST", "/v1/keys"): ADMINS,
@@ -127,6 +138,7 @@ MAY = {
     ("DELETE", "/v1/environments/{env}"): ADMINS,
     ("GET", "/v1/applications"): LOGGED_IN,
     ("GET", "/v1/applications/{app}"): READERS,
+    ("GET", "/v1/applications/{app}/access"): ADMINS,
     ("PUT", "/v1/applications/{app}"): ADMINS,
     ("DELETE", "/v1/applications/{app}"): ADMINS,
     ("GET", "/v1/clusters"): LOGGED_IN,
@@ -154,6 +166,21 @@ MAY = {
     ("POST", "/v1/unseal/{env}/{app}"): {"key", "admin"},
 }
 
+# All that an auditor may do beyond any user.
+for path in (
+    "/v1/users",
+    "/v1/users/{name}",
+    "/v1/teams/{name}",
+    "/v1/keys",
+    "/v1/environments/{env}",
+    "/v1/applications/{app}",
+    "/v1/applications/{app}/access",
+    "/v1/change-requests",
+    "/v1/change-requests/{number}",
+    "/v1/audit",
+):
+    MAY["GET", path] = MAY["GET", path] | {"auditor"}
+
 # With the permission only for another application, the object seems not to exist.
 HIDE_THE_OBJECT = ("/v1/change-requests/{number}", "/v1/revisions/{revision}/rollback", "/v1/rollouts/", SUBSCRIPTION)
 
@@ -177,7 +204,10 @@ def log_in_as(node, admin):
         "nobody": lambda: Client(node),
         "forged": lambda: Client(node, token=admin.token[:-8] + "AAAAAAAA"),
         "stranger": user(node, admin, "stranger", None),
-        **{role: user(node, admin, role, {"role": role}) for role in ("viewer", "developer", "publisher", "operator")},
+        **{
+            role: user(node, admin, role, {"role": role})
+            for role in ("viewer", "developer", "publisher", "operator", "auditor")
+        },
         "admin elsewhere": user(node, admin, "admin elsewhere", {"role": "admin", "application": "elsewhere"}),
         "key elsewhere": lambda: Client(node, token=key),
         "admin": lambda: log_in(node),

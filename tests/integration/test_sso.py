@@ -1,4 +1,4 @@
-"""Single sign-on with a certified OpenID provider: its users are created here at their first login, with the roles of their groups."""
+"""Single sign-on with a certified OpenID provider: its users are created here at their first login, with the roles of their teams."""
 
 import http.cookiejar
 import json
@@ -15,7 +15,10 @@ from client import Client, log_in
 from node import Node, free_port, wait_until
 
 GROUPS = {"anna": ["platform"], "li": ["shop"], "tom": [], "mei": ["shop"]}
-GRANTS = "platform=admin, shop=publisher@dev/shop, shop=viewer"
+GRANTS = {
+    "platform": [{"role": "admin"}],
+    "shop": [{"role": "publisher", "environment": "dev", "application": "shop"}, {"role": "viewer"}],
+}
 
 
 class Browser:
@@ -74,8 +77,13 @@ def node(tmp_path_factory, provider_port):
         sso_issuer=f"http://127.0.0.1:{provider_port}",
         sso_client_secret="a secret, with & and %",
         sso_name="Company login",
-        sso_grants=GRANTS,
     ).start()
+    admin = log_in(node)
+    for group, grants in GRANTS.items():
+        admin.put(f"/v1/teams/{group}", {}, expect=201)
+        admin.post(f"/v1/teams/{group}/members", {"group": group}, expect=200)
+        for grant in grants:
+            admin.post(f"/v1/teams/{group}/grants", grant, expect=200)
     yield node
     node.stop()
     node.check_log()
@@ -125,12 +133,9 @@ def test_creates_users_at_login_with_the_roles_of_their_groups(node, provider):
     assert tom.user(node)["grants"] == []
 
 
-def test_next_login_updates_roles_of_groups_and_keeps_others(node, provider, admin):
+def test_next_login_keeps_the_users_own_roles(node, provider, admin):
     Browser().sign_on(node, "tom")
-    admin.post("/v1/users/tom/grants", {"role": "viewer"}, expect=200)  # a role that groups can grant
-    admin.post(
-        "/v1/users/tom/grants", {"role": "developer", "environment": "dev"}, expect=200
-    )  # and one that they do not grant
+    admin.post("/v1/users/tom/grants", {"role": "developer", "environment": "dev"}, expect=200)
     again = Browser()
     again.sign_on(node, "tom")
     assert roles(again.user(node)) == [("developer", "dev", "")]

@@ -90,7 +90,7 @@ def test_a_key_gets_no_more_than_its_creator_has(member, create_key, secret, app
     ):
         create_key(li, expect=403, **more)
     li.post("/v1/keys", {"environment": "dev", "role": "viewer"}, expect=403)
-    for role in ("admin", "emergency", "secrets", "keys"):
+    for role in ("admin", "emergency", "secrets", "keys", "auditor"):
         create_key(li, expect=400, role=role)
 
     made, program = create_key(li)

@@ -162,6 +162,14 @@ def test_refuses_rules_that_reach_too_far(admin, make_user, app):
     create_key(make_user("admin", application="other"), app, {"sub": app}, expect=403)
 
 
+def test_a_rule_of_a_creator_who_has_left_is_listed_for_replacement(admin, make_user, app):
+    """It can name a namespace or a repository that the leaver still controls."""
+    leaver = make_user("admin", application=app)
+    made = create_key(leaver, app, {"kubernetes.io/namespace": app})
+    admin.put(f"/v1/users/{leaver.name}", {"disabled": True}, expect=200)
+    assert [each["replace"] for each in admin.items("/v1/keys") if each["id"] == made["id"]] == ["creator_left"]
+
+
 def test_a_job_needs_approvals_and_is_named_in_the_audit_log(node, admin, make_user, issuer, app):
     admin.put("/v1/environments/reviewed", {"approvals": 1}, expect=201)
     key, owner = f"reviewed/{app}/default/a.yaml", make_user("admin")

@@ -2,7 +2,7 @@
 import { useQuery } from "@tanstack/react-query";
 
 import { api, ask, askAll, type Schemas } from "./client";
-import { formatKey, parseKey, type ConfigKey } from "./keys";
+import { formatKey, inApplication, parseKey, placeOfConfig, type ConfigKey } from "./keys";
 import { useMay } from "./rights";
 import { emergencyHeader } from "./rules";
 
@@ -43,6 +43,14 @@ export const requestQuery = (number: number) => ({
 });
 
 export const isClosed = ({ status }: ChangeRequest) => status === "published" || status === "withdrawn";
+
+// For "1 of 2 approved": all that are needed only if each config has its approvals.
+export const approvalsGiven = ({ approvals, approvals_needed: needed, approvals_missing: missing }: ChangeRequest) =>
+  missing ? needed - missing : approvals.length;
+
+export const applicationsOf = ({ configs }: ChangeRequest) => [...new Set(configs.map(({ key }) => parseKey(key).app))];
+
+export const configsOf = ({ configs }: ChangeRequest) => configs.map(({ key }) => inApplication(parseKey(key)));
 
 export const changes = ({ configs }: ChangeRequest, key: ConfigKey) =>
   configs.some((config) => config.key === formatKey(key));
@@ -88,20 +96,21 @@ export const unscheduleRequest = ({ number }: ChangeRequest) =>
 export function useRequestRights(user: string) {
   const may = useMay();
   return (request: ChangeRequest) => {
-    const everywhere = (permission: (config: ChangeRequest["configs"][number]) => Schemas["Permission"]) =>
-      request.configs.every((config) => {
-        const { env, app } = parseKey(config.key);
-        return may(permission(config), { environment: env, application: app });
-      });
+    type Config = ChangeRequest["configs"][number];
+    const mayFor = (permission: Schemas["Permission"], config: Config) =>
+      may(permission, placeOfConfig(parseKey(config.key)));
+    const everywhere = (permission: (config: Config) => Schemas["Permission"]) =>
+      !request.other_configs && request.configs.every((config) => mayFor(permission(config), config));
     const mayPublish = everywhere((config) => (config.delete ? "remove" : "publish"));
     const isOpen = request.status === "open";
-    const hasUnseen = request.configs.some((config) => config.masked && !config.delete);
-    const mayReview = mayPublish && isOpen && !request.authors.includes(user);
+    const mayReview = isOpen && !request.authors.includes(user);
+    const ownPart = mayReview ? request.configs.filter((config) => mayFor("publish", config)) : [];
+    const seen = ownPart.filter((config) => !config.masked || config.delete);
     return {
       mayPublish: mayPublish && isOpen,
-      mayApprove: mayReview && !hasUnseen && !request.approvals.includes(user),
-      maySendBack: mayReview,
-      lacksReveal: mayReview && hasUnseen,
+      mayApprove: seen.some(({ approvals = [] }) => !approvals.includes(user)),
+      maySendBack: ownPart.length > 0,
+      lacksReveal: seen.length < ownPart.length,
       mayEdit: everywhere(() => "edit_draft") && !isClosed(request),
       mayWithdraw: (mayPublish || request.author === user) && !isClosed(request),
       mayRollBack: everywhere(() => "edit_draft"), // if need be, by another change request

@@ -82,8 +82,8 @@ const rank = ({ state, behind }: Instance) => (state === "refused" ? 0 : state =
 const collator = new Intl.Collator(undefined, { numeric: true });
 
 // One program reads several configs.
-const programOf = ({ address, protocol, client, instance }: Instance) =>
-  [address, protocol, client, instance].join("\n");
+const programOf = ({ address, protocol, client, instance, application }: Instance) =>
+  [address, protocol, client, instance, application].join("\n");
 export const idOf = (instance: Instance) => `${instance.key}\n${programOf(instance)}`;
 
 // One for each program, with the config that needs attention most. Requires the order of useInstances().

@@ -6,9 +6,12 @@ type Grant = Schemas["Grant"];
 interface Place {
   environment?: string;
   application?: string;
+  config?: string | undefined; // its name: a team can own a config of the shared application
 }
 
 export type May = (permission: Schemas["Permission"], place?: Place) => boolean;
+
+const ofOwnedConfigs: string[] = ["read_draft", "edit_draft", "publish", "remove"];
 
 // Forms ask about each of 10,000 applications, so an answer looks only at the grants that can be for that application.
 export function mayWith(
@@ -17,7 +20,12 @@ export function mayWith(
   applications: Schemas["Application"][] = [],
 ): May {
   const permissions = new Map(roles.map((role) => [role.name, role.permissions]));
-  const departments = new Map(applications.map(({ name, department }) => [name, department]));
+  const teams = new Map(applications.map(({ name, team }) => [name, team]));
+  const owners = new Map(
+    applications.flatMap(({ name, config_teams = {} }) =>
+      Object.entries(config_teams).map(([config, team]) => [`${name}/${config}`, team] as const),
+    ),
+  );
   // "publish": all; "publish shop": for this application; "publish ": for no single one
   const found = new Map<string, Grant[]>();
   const add = (key: string, grant: Grant) => void (found.get(key)?.push(grant) ?? found.set(key, [grant]));
@@ -28,10 +36,11 @@ export function mayWith(
     }
   }
 
-  return (permission, { environment, application } = {}) => {
+  return (permission, { environment, application, config } = {}) => {
+    const owner = config && ofOwnedConfigs.includes(permission) ? owners.get(`${application}/${config}`) : undefined;
     const fits = (grant: Grant) =>
       (!environment || !grant.environment || grant.environment === environment) &&
-      (!application || !grant.department || grant.department === departments.get(application));
+      (!application || !grant.team || grant.team === teams.get(application) || grant.team === owner);
     const has = (wanted: string) =>
       (application ? [`${wanted} ${application}`, `${wanted} `] : [wanted]).some((key) => found.get(key)?.some(fits));
     return has(permission) && (permission !== "reveal" || has("read"));

@@ -33,17 +33,17 @@ function sharedMay(...of: Parameters<typeof mayWith>): May {
 export function useMay(): May {
   const { grants } = useUser();
   const roles = useQuery(rolesQuery).data?.items;
-  const needsDepartments = grants.some((grant) => grant.department !== "");
-  const applications = useQuery({ ...applicationsQuery, enabled: needsDepartments }).data;
+  const needsTeams = grants.some((grant) => grant.team !== "");
+  const applications = useQuery({ ...applicationsQuery, enabled: needsTeams }).data;
   return sharedMay(grants, roles, applications);
 }
 
 // Before that, useMay() may say no where the answer is yes.
 export function useRightsAreKnown(): boolean {
-  const needsDepartments = useUser().grants.some((grant) => grant.department !== "");
+  const needsTeams = useUser().grants.some((grant) => grant.team !== "");
   const hasRoles = useQuery(rolesQuery).data !== undefined;
-  const hasApplications = useQuery({ ...applicationsQuery, enabled: needsDepartments }).data !== undefined;
-  return hasRoles && (!needsDepartments || hasApplications);
+  const hasApplications = useQuery({ ...applicationsQuery, enabled: needsTeams }).data !== undefined;
+  return hasRoles && (!needsTeams || hasApplications);
 }
 
 // Whether the permission holds everywhere, as for users and nodes.
@@ -55,7 +55,7 @@ export function useMayEverywhere(): (permission: Schemas["Permission"]) => boole
       (grant) =>
         !grant.environment &&
         !grant.application &&
-        !grant.department &&
+        !grant.team &&
         roles?.items.find((role) => role.name === grant.role)?.permissions.includes(permission),
     );
 }

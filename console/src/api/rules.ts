@@ -1,4 +1,4 @@
-// What an environment asks of a change before it is published.
+// What an environment and a team ask of a change before it is published.
 import { useQuery } from "@tanstack/react-query";
 
 import type { Schemas } from "./client";
@@ -14,19 +14,24 @@ export interface Rules {
   steps: RequiredSteps | undefined; // in which each change is rolled out
 }
 
-export function useRules(): (environment: string) => Rules {
+// For a change of these applications, or of these configs as inApplication() names them.
+// The node has added the rules of the environment to those of each team.
+export function useRules(): (environment: string, ...applications: string[]) => Rules {
   const environments = useQuery(environmentsQuery).data ?? [];
-  return (name) => {
+  return (name, ...applications) => {
     const found = environments.find((one) => one.name === name);
-    const approvals = found?.approvals ?? 0;
-    const frozenUntil = found?.frozen_until;
-    const reason = found?.frozen_reason ?? "";
+    const teams = (found?.teams ?? []).filter((team) =>
+      applications.some((one) => team.applications.includes(one.split("/")[0] ?? "") || team.configs?.includes(one)),
+    );
+    const all = [...teams, ...(found ? [found] : [])];
+    const approvals = Math.max(0, ...all.map((one) => one.approvals ?? 0));
+    const frozen = all.find((one) => one.frozen_until !== undefined);
     return {
       approvals,
-      frozenUntil,
-      reason,
-      isBlocked: approvals > 0 || frozenUntil !== undefined,
-      steps: found?.steps,
+      frozenUntil: frozen?.frozen_until,
+      reason: frozen?.frozen_reason ?? "",
+      isBlocked: approvals > 0 || frozen !== undefined,
+      steps: all.find((one) => one.steps !== undefined)?.steps,
     };
   };
 }

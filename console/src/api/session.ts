@@ -10,6 +10,8 @@ export interface Session {
   sso: null | { name: string };
   version: string;
   shared_application?: string;
+  development?: boolean;
+  ldap?: boolean;
 }
 
 // A page belongs to the user who opened it. If another user logs in on another tab, with the same cookie, that user gets
@@ -73,6 +75,8 @@ export async function logOut() {
 
 // The application whose configs all others can read, if there is one.
 export const useSharedApplication = () => useStore(session)?.shared_application;
+
+export const useHasLdap = () => useStore(session)?.ldap === true;
 
 export function useUser() {
   const user = useStore(session)?.user;

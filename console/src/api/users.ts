@@ -1,6 +1,6 @@
 import { api, askAll } from "./client";
 
-// Requires the permission manage_users.
+// Requires the permission inspect.
 export const usersQuery = {
   queryKey: ["users"],
   queryFn: () => askAll((cursor) => api.GET("/v1/users", { params: { query: { limit: 1000, cursor } } })),

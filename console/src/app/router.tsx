@@ -28,11 +28,11 @@ const appRoute = createRoute({
   getParentRoute: () => rootRoute,
   path: "/apps/$app",
   validateSearch: parameters({
-    tab: oneOf("configs", "instances", "explain", "access", "keys", "connect"),
+    tab: oneOf("configs", "inherited", "instances", "explain", "access", "keys", "connect"),
     cluster: text, // of the configs shown; absent: default
     q: text,
     only: oneOf("differences", "drafts"),
-    // The question of the tab Explain, as GET /v1/explain takes it.
+    // The question of the tabs Explain and Inherited keys, as GET /v1/explain takes it.
     environment: text,
     key: text,
     profiles: text,
@@ -123,7 +123,7 @@ const auditRoute = createRoute({
 const accessRoute = createRoute({
   getParentRoute: () => rootRoute,
   path: "/access",
-  validateSearch: parameters({ tab: oneOf("users", "keys"), q: text, new: oneOf("user") }),
+  validateSearch: parameters({ tab: oneOf("users", "teams", "keys"), q: text, team: text, new: oneOf("user") }),
   component: lazyRouteComponent(() => import("../pages/access/Page")),
 });
 

@@ -3,21 +3,25 @@ import { useQuery } from "@tanstack/react-query";
 import { IconSnowflake } from "@tabler/icons-react";
 
 import { environmentsQuery } from "../api/rights";
+import { useRules } from "../api/rules";
 import { useTexts } from "../i18n";
 import { texts } from "./texts";
 import { exactTime } from "./Time";
 
-// Stands beside the name of an environment while it is in a freeze time.
-export function FreezeMark({ environment }: { environment: string }) {
+// Stands beside the name of an environment while it is in a freeze time. `of`: an application or a config, as for
+// useRules(), because its team can have more freeze times.
+export function FreezeMark({ environment, of }: { environment: string; of: string }) {
   const t = useTexts(texts);
   // A freeze time begins and ends without a commit.
-  const found = useQuery({
+  useQuery({
     ...environmentsQuery,
-    refetchInterval: ({ state }) => state.data?.some((one) => one.name === environment && one.freezes) && 30_000,
-  }).data?.find((one) => one.name === environment);
-  if (!found?.frozen_until) return null;
-  const values = { environment, time: exactTime(new Date(found.frozen_until)), reason: found.frozen_reason ?? "" };
-  const label = t(found.frozen_reason ? "frozen_because" : "frozen", values);
+    refetchInterval: ({ state }) =>
+      state.data?.some((one) => one.name === environment && (one.freezes ?? one.teams)) && 30_000,
+  });
+  const { frozenUntil, reason } = useRules()(environment, of);
+  if (!frozenUntil) return null;
+  const values = { environment, time: exactTime(new Date(frozenUntil)), reason };
+  const label = t(reason ? "frozen_because" : "frozen", values);
   return (
     <Tooltip label={label} events={{ hover: true, focus: false, touch: true }} multiline maw={300}>
       <Group component="span" role="img" aria-label={label} gap={2} wrap="nowrap" flex="none" fz="xs">

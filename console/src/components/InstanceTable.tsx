@@ -15,6 +15,7 @@ import {
   type Readers,
 } from "../api/instances";
 import { parseKey } from "../api/keys";
+import { useSharedApplication } from "../api/session";
 import { ApplicationName } from "./ApplicationName";
 import { defineTexts, useTexts } from "../i18n";
 import { DataTable, type Column } from "./DataTable";
@@ -30,10 +31,14 @@ const texts = defineTexts("instances-table", {
     instances: "Instances",
     config: "Config",
     name: "Instance",
+    application: "Application",
+    read_by: "Read by",
+    unknown_application: "not known",
     state: "State",
     refused_before: "Refused earlier:",
     address: "Address",
     client: "Client",
+    access_key: "Access key",
     protocol: "Protocol",
     node: "Node",
     cut: "Only the first {{number}} are shown. The command “config-center instances” lists all.",
@@ -49,10 +54,14 @@ const texts = defineTexts("instances-table", {
     instances: "实例",
     config: "配置",
     name: "实例",
+    application: "应用",
+    read_by: "读取它的应用",
+    unknown_application: "未知",
     state: "状态",
     refused_before: "此前拒绝过：",
     address: "地址",
     client: "客户端",
+    access_key: "访问密钥",
     protocol: "协议",
     node: "节点",
     cut: "仅显示前 {{number}} 条。可用命令“config-center instances”列出全部。",
@@ -72,7 +81,7 @@ const protocolOf = ({ protocol }: Instance) =>
 
 const nodeOf = ({ node, site }: Instance) => [site, node].filter(Boolean).join(" / ");
 
-function useColumns(ofOneConfig: boolean): Column<Instance>[] {
+function useColumns(ofOneConfig: boolean, isShared: boolean): Column<Instance>[] {
   const t = useTexts(texts);
   return useMemo(() => {
     const config: Column<Instance> = {
@@ -139,6 +148,14 @@ function useColumns(ofOneConfig: boolean): Column<Instance>[] {
         </span>
       ),
     };
+    const application: Column<Instance> = {
+      id: "application",
+      title: t("application"),
+      width: 130,
+      wide: true,
+      sort: (one) => one.application ?? "",
+      cell: (one) => <span title={one.application}>{one.application}</span>,
+    };
     return [
       ...(ofOneConfig ? [] : [config]),
       {
@@ -148,9 +165,16 @@ function useColumns(ofOneConfig: boolean): Column<Instance>[] {
         wide: !ofOneConfig,
         sort: nameOf,
         cell: (one) => (
-          <span className="mono" title={[one.instance, one.address].filter(Boolean).join(" · ")}>
-            {nameOf(one)}
-          </span>
+          <>
+            <span className="mono" title={[one.instance, one.address].filter(Boolean).join(" · ")}>
+              {nameOf(one)}
+            </span>
+            {one.access_key && (
+              <Text size="xs" c="dimmed" truncate title={`${t("access_key")} ${one.access_key}`}>
+                {one.access_key_name ?? one.access_key}
+              </Text>
+            )}
+          </>
         ),
       },
       {
@@ -161,7 +185,7 @@ function useColumns(ofOneConfig: boolean): Column<Instance>[] {
         cell: (one) => <StateName state={one.state} />,
       },
       version,
-      ...(ofOneConfig ? [address] : []),
+      ...(isShared ? [application] : ofOneConfig ? [address] : []),
       {
         id: "client",
         title: t("client"),
@@ -195,7 +219,7 @@ function useColumns(ofOneConfig: boolean): Column<Instance>[] {
         cell: (one) => <Time at={one.seen} />,
       },
     ];
-  }, [t, ofOneConfig]);
+  }, [t, ofOneConfig, isShared]);
 }
 
 // What an instance has sent is shown as text, and cannot change the direction of the words around it.
@@ -212,16 +236,18 @@ function Refusal({ state, refusal }: Instance) {
 export function InstanceRows({
   instances,
   ofOneConfig = false,
+  isShared = false,
 }: {
   instances: readonly Instance[];
   ofOneConfig?: boolean;
+  isShared?: boolean; // that one config is of the shared application
 }) {
   const t = useTexts(texts);
   const isPhone = useMediaQuery("(max-width: 48em)");
   return (
     <DataTable
       label={t("instances")}
-      columns={useColumns(ofOneConfig)}
+      columns={useColumns(ofOneConfig, isShared)}
       rows={instances}
       id={idOf}
       details={(one) => one.refusal?.reason && <Refusal {...one} />}
@@ -266,9 +292,28 @@ export function NoInstances({ application }: { application: string | undefined }
   );
 }
 
+// "Read by  mail 2  shop 3"
+function ReadingApplications({ instances }: { instances: readonly Instance[] }) {
+  const t = useTexts(texts);
+  const counts = new Map<string, number>();
+  for (const { application = "" } of instances) counts.set(application, (counts.get(application) ?? 0) + 1);
+  return (
+    <Group gap="xs" mb="xs" role="group" aria-label={t("read_by")}>
+      <Text size="sm">{t("read_by")}</Text>
+      {[...counts.keys()].sort().map((name) => (
+        <Badge key={name} color="gray" tt="none">
+          <bdi>{name || t("unknown_application")}</bdi> · {counts.get(name)}
+        </Badge>
+      ))}
+    </Group>
+  );
+}
+
 // The instances and their current versions: <InstanceTable config={key} /> or <InstanceTable application="shop" />.
 export function InstanceTable(readers: Readers) {
   const { data, error, refetch } = useInstances(readers);
+  const shared = useSharedApplication();
+  const isShared = shared !== undefined && readers.config?.app === shared;
   if (error && !data) return <Failure error={error} retry={() => void refetch()} />;
   if (!data) return <Loader m="md" />;
   if (data.items.length === 0 && isComplete(data))
@@ -279,7 +324,10 @@ export function InstanceTable(readers: Readers) {
       <Text size="sm" mb="xs">
         <States counts={countStates(programsOf(data.items))} />
       </Text>
-      {data.items.length > 0 && <InstanceRows instances={data.items} ofOneConfig={readers.config !== undefined} />}
+      {isShared && data.items.length > 0 && <ReadingApplications instances={data.items} />}
+      {data.items.length > 0 && (
+        <InstanceRows instances={data.items} ofOneConfig={readers.config !== undefined} isShared={isShared} />
+      )}
     </>
   );
 }

@@ -21,6 +21,7 @@ const texts = defineTexts("dependents", {
     ended: "ended",
     paused: "paused",
     kept: "still works; replace it",
+    kept_role: "still applies; revoke it",
   },
   zh: {
     title: "以下内容依赖于 {{name}}：",
@@ -40,6 +41,7 @@ const texts = defineTexts("dependents", {
     ended: "已终止",
     paused: "已暂停",
     kept: "仍然有效，请更换",
+    kept_role: "仍然有效，请收回",
   },
 });
 
@@ -56,7 +58,10 @@ export function useNotifyDependents() {
   return (owner: string, dependents: Schemas["Dependent"][] = []) => {
     const lines = dependents
       .filter(({ kind }) => kind !== "sessions")
-      .map(({ kind, name, scope, effect }) => t("line", { kind: t(kind), name, scope, effect: t(effect) }));
+      .map(({ kind, name, scope, effect }) => {
+        const isOwnRole = kind === "role" && effect === "kept";
+        return t("line", { kind: t(kind), name, scope, effect: t(isOwnRole ? "kept_role" : effect) });
+      });
     if (lines.length > 0) notifyWarning([t("title", { name: owner }), ...lines].join("\n"));
   };
 }

@@ -49,13 +49,18 @@ export function useNavigation() {
   const pages = [
     { to: "/", label: t("start"), icon: IconActivity, shown: true },
     { to: "/apps", label: t("applications"), icon: IconApps, shown: true },
-    { to: "/changes", label: t("changes"), icon: IconGitPullRequest, shown: may("read_draft") },
+    { to: "/changes", label: t("changes"), icon: IconGitPullRequest, shown: may("read_draft") || may("inspect") },
     { to: "/compare", label: t("compare"), icon: IconArrowsDiff, shown: true },
     { to: "/search", label: t("search"), icon: IconSearch, shown: true },
     { to: "/instances", label: t("instances"), icon: IconTopologyStar3, shown: true },
     { to: "/audit", label: t("audit"), icon: IconHistory, shown: may("read_audit") || may("publish") },
-    { to: "/access", label: t("access"), icon: IconUsers, shown: may("manage_users") || may("manage_keys") },
-    { to: "/settings", label: t("settings"), icon: IconSettings, shown: may("manage_applications") },
+    { to: "/access", label: t("access"), icon: IconUsers, shown: may("inspect") || may("manage_keys") },
+    {
+      to: "/settings",
+      label: t("settings"),
+      icon: IconSettings,
+      shown: may("manage_applications") || everywhere("inspect"),
+    },
     { to: "/nodes", label: t("nodes"), icon: IconServer2, shown: everywhere("operate") },
   ] as const;
   return pages.filter(({ shown }) => shown);

@@ -1,6 +1,7 @@
 // The ways to change what is published: directly, by a change request, or in an emergency.
 import { useState } from "react";
 
+import { inApplication, type ConfigKey } from "../api/keys";
 import { useMay } from "../api/rights";
 import { useRules } from "../api/rules";
 import { defineTexts, useTexts } from "../i18n";
@@ -33,15 +34,20 @@ const texts = defineTexts("ways", {
 export type Way = "publish" | "request" | "emergency";
 
 // What the environments of `places` ask for decides which way is offered first; the others are one click away.
-export function useWays(places: readonly { env: string; app: string }[], mayPublish: boolean, mayEdit: boolean) {
+export function useWays(places: readonly ConfigKey[], mayPublish: boolean, mayEdit: boolean) {
   const t = useTexts(texts);
   const may = useMay();
   const rulesOf = useRules();
-  const rules = [...new Set(places.map(({ env }) => env))].map((env) => ({ env, ...rulesOf(env) }));
+  const appsIn = (env: string) => places.filter((place) => place.env === env).map(inApplication);
+  const rules = [...new Set(places.map(({ env }) => env))].map((env) => ({ env, ...rulesOf(env, ...appsIn(env)) }));
   const isBlocked = rules.some((one) => one.isBlocked);
   const mayEmergency =
     mayPublish &&
-    places.every(({ env, app }) => !rulesOf(env).isBlocked || may("emergency", { environment: env, application: app }));
+    places.every(
+      (one) =>
+        !rulesOf(one.env, inApplication(one)).isBlocked ||
+        may("emergency", { environment: one.env, application: one.app }),
+    );
   const [chosen, choose] = useState<Way>();
   const first: Way = mayPublish && !isBlocked ? "publish" : "request";
   const way = chosen ?? first;

@@ -100,7 +100,7 @@ export default function Import({ app: given, close }: { app?: string; close: () 
         {!chosen && <Choose choose={setChosen} />}
         {isReady && preview.isPending && <Loader size="sm" />}
         {preview.data && <Preview {...preview.data} application={target.app} />}
-        <StepsNotice environments={[target.env]} />
+        <StepsNotice environments={[target.env]} apps={target.app ? [target.app] : []} />
         {refusal && (
           <Alert color="yellow" py="xs">
             {refusal}

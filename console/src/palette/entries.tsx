@@ -76,14 +76,14 @@ function useCommands(show: (dialog: Dialog) => void): (Entry & { names: string }
       icon: IconUsers,
       label: t("roles"),
       target: { to: "/access", search: { tab: "users" } },
-      shown: may("manage_users"),
+      shown: may("inspect"),
     },
     {
       id: "new access keys",
       icon: IconKey,
       label: t("access_keys"),
       target: { to: "/access", search: { tab: "keys" } },
-      shown: may("manage_keys"),
+      shown: may("manage_keys") || may("inspect"),
     },
     {
       id: "environments approvals freeze times",

@@ -49,8 +49,9 @@ export default function Promote({ app, cluster, configs, from: givenFrom, to: gi
   const [review, setReview] = useState<{ title: string; description: string }>();
   const patterns = usePatterns();
   const [isForced, setForced] = useState(false);
+  const only = configs?.length === 1 ? configs[0] : undefined;
   const targets = environments.filter(
-    (environment) => environment !== from && may("edit_draft", { environment, application: app }),
+    (environment) => environment !== from && may("edit_draft", { environment, application: app, config: only }),
   );
   const place = [from, app, cluster].filter(Boolean).join("/");
 
@@ -203,7 +204,7 @@ export default function Promote({ app, cluster, configs, from: givenFrom, to: gi
             />
           </>
         )}
-        {to && <StepsNotice environments={[to]} />}
+        {to && <StepsNotice environments={[to]} apps={changed.map(({ key }) => parseKey(key).app)} />}
         {error && <Failure error={error} />}
         <Group justify="end">
           <Button variant="default" onClick={review ? () => setReview(undefined) : close}>

@@ -12,7 +12,7 @@ export function usePromote({ env, app, cluster, name }: ConfigKey) {
   const [opened, setOpened] = useState<{ to: string | undefined }>();
   const environments = (useQuery(environmentsQuery).data ?? []).map((one) => one.name);
   const targets = environments.filter(
-    (one) => one !== env && may("edit_draft", { environment: one, application: app }),
+    (one) => one !== env && may("edit_draft", { environment: one, application: app, config: name }),
   );
   const next = targets.find((one) => environments.indexOf(one) > environments.indexOf(env));
   return {

@@ -4,7 +4,7 @@ import { useMutation, useQuery, useQueryClient } from "@tanstack/react-query";
 import { useNavigate } from "@tanstack/react-router";
 
 import { isConflict, messageOf } from "../api/errors";
-import { parseKey } from "../api/keys";
+import { parseKey, placeOfConfig } from "../api/keys";
 import { useMay } from "../api/rights";
 import { previewQuery, proposeRollback, rollBack, type Preview, type Target } from "../api/rollback";
 import { Failure } from "../components/Failure";
@@ -30,10 +30,8 @@ function useRights(configs: Preview["configs"]) {
   const places = configs.map(({ name, difference }) => ({ ...parseKey(name), isDeleted: difference === "left_only" }));
   return {
     places,
-    mayPublish: places.every(({ env, app, isDeleted }) =>
-      may(isDeleted ? "remove" : "publish", { environment: env, application: app }),
-    ),
-    mayEdit: places.every(({ env, app }) => may("edit_draft", { environment: env, application: app })),
+    mayPublish: places.every((one) => may(one.isDeleted ? "remove" : "publish", placeOfConfig(one))),
+    mayEdit: places.every((one) => may("edit_draft", placeOfConfig(one))),
   };
 }
 

@@ -1,3 +1,5 @@
+#include <algorithm>
+
 #include <CLI/CLI.hpp>
 #include <boost/json.hpp>
 #include <fmt/format.h>
@@ -16,6 +18,7 @@ namespace {
 struct AppOptions {
   contract::ApplicationChange change;  // with the options that need no conversion
   std::vector<std::string> readers;
+  std::optional<std::string> config;  // with it, the team is that of this config
   ListOptions page;
   bool with_configs = false;
 };
@@ -24,16 +27,24 @@ contract::ApplicationChange application_change(const AppOptions& options) {
   contract::ApplicationChange change = options.change;
   if (!options.readers.empty()) change.readers = options.readers;
   if (options.readers == std::vector<std::string>{"none"}) change.readers.emplace();
+  if (options.config && change.team) {
+    change.config_teams.emplace()[*options.config] = *change.team;
+    change.team.reset();
+  }
   return change;
 }
 
 Result<> list_applications(Session& session, const AppOptions& options) {
   TRY(const auto items, session.list(contract::kListApplications, {}, options.page));
   const ApplicationNames names(session);
+  const bool has_teams = std::ranges::any_of(items, [](const Application& each) { return !each.team.empty(); });
   return session.print_list(
-      items, columns({"NAME", "DEPARTMENT", "OWNER", "DESCRIPTION", "CREATED"}),
+      items,
+      has_teams ? columns({"NAME", "TEAM", "DESCRIPTION", "CREATED"}) : columns({"NAME", "DESCRIPTION", "CREATED"}),
       [&](const Application& each) {
-        return cells(names.marked(each.name), each.department, each.owner, each.description, each.created);
+        const std::string name = names.marked(each.name);
+        return has_teams ? cells(name, each.team, each.description, each.created)
+                         : cells(name, each.description, each.created);
       },
       translated("no applications; the first publish creates one. To add one: config-center app add NAME"));
 }
@@ -47,9 +58,19 @@ Result<> show_application(Session& session, const std::string& name) {
   });
 }
 
+// The administrator of a team may not read a name that is still free. A refusal would be a record in the audit log.
+Result<bool> is_known_application(Session& session, const contract::ApplicationChange& change) {
+  if (!change.team) {
+    TRY(const auto there, session.find(contract::kReadApplication, {change.name}));
+    return there.has_value();
+  }
+  TRY(const auto all, session.list(contract::kListApplications));
+  return std::ranges::any_of(all, [&](const Application& each) { return each.name == change.name; });
+}
+
 Result<> add_application(Session& session, const AppOptions& options) {
   const std::string& name = options.change.name;
-  TRY(const auto there, session.find(contract::kReadApplication, {name}));
+  TRY(const bool there, is_known_application(session, options.change));
   if (there) {
     return fail(Code::already_exists,
                 translated("the application \"{0}\" already exists; to change it: config-center app set {0}", name));
@@ -62,7 +83,7 @@ Result<> add_application(Session& session, const AppOptions& options) {
 Result<> set_application(Session& session, const AppOptions& options) {
   const contract::ApplicationChange change = application_change(options);
   if (contract::to_json(change).as_object().empty())
-    return wrong_usage(translated("give the changes: --department, --owner, --description or --reader"));
+    return wrong_usage(translated("give the changes: --team, --description or --reader"));
   TRYV(session.call(contract::kReadApplication, {change.name}));
   return session.change(contract::kPutApplication, change, translated("change the application \"{}\"", change.name),
                         translated("changed the application \"{}\"\n", change.name));
@@ -105,7 +126,6 @@ Result<> remove_application(Session& session, const AppOptions& options) {
 }
 
 void add_members(CLI::App& command, AppOptions& options) {
-  command.add_option("--owner", options.change.owner, "Person or team that is responsible")->type_name("TEXT");
   command.add_option("--description", options.change.description, "Description of the application")->type_name("TEXT");
   command
       .add_option("--reader", options.readers,
@@ -119,8 +139,8 @@ void add_app(CLI::App& root, Session& session) {
   auto options = std::make_shared<AppOptions>();
   CLI::App* group =
       add_command(root, "app", "Manage applications, their clusters, and mappings")->require_subcommand(1);
-  group->footer(examples({"config-center app list", "config-center app add shop --department sales --owner lilei",
-                          "config-center app cluster add dev shop beijing"}));
+  group->footer(examples(
+      {"config-center app list", "config-center app add shop", "config-center app cluster add dev shop beijing"}));
   const auto named = [&](const std::string& name, const std::string& meaning) {
     CLI::App* command = add_command(*group, name, meaning);
     command->add_option("name", options->change.name, "Name of the application")->required()->type_name("APP");
@@ -137,18 +157,24 @@ void add_app(CLI::App& root, Session& session) {
   on_run(*command, session, [&session, options] { return show_application(session, options->change.name); });
 
   command = named("add", "Add an application");
-  command->add_option("--department", options->change.department, "Department of the application")->type_name("NAME");
+  command->add_option("--team", options->change.team, "Team of the application")->type_name("TEAM");
   add_members(*command, *options);
   add_dry_run(*command, session);
-  command->footer(examples({"config-center app add shop --department sales --owner lilei"}));
+  command->footer(examples({"config-center app add shop", "config-center app add cart --team sales"}));
   on_run(*command, session, [&session, options] { return add_application(session, *options); });
 
-  command = named("set", "Change department, owner, description or readers; omitted options stay unchanged");
-  command->add_option("--department", options->change.department, "Department of the application; \"\": none")
+  command = named("set", "Change team, description or readers; omitted options stay unchanged");
+  CLI::Option* team =
+      command->add_option("--team", options->change.team, "Team of the application; \"\": none")->type_name("TEAM");
+  command
+      ->add_option("--config", options->config,
+                   "Of the shared application: give the team only the config with this name")
+      ->needs(team)
       ->type_name("NAME");
   add_members(*command, *options);
   add_dry_run(*command, session);
-  command->footer(examples({"config-center app set shop --owner hanmeimei",
+  command->footer(examples({"config-center app set shop --team sales",
+                            "config-center app set application --config redis.yaml --team sales",
                             "config-center app set shop --reader spring-boot@3.5 --reader pyyaml"}));
   on_run(*command, session, [&session, options] { return set_application(session, *options); });
 
@@ -161,6 +187,7 @@ void add_app(CLI::App& root, Session& session) {
       examples({"config-center app delete shop --yes", "config-center app delete shop --with-configs --dry-run"}));
   on_run(*command, session, [&session, options] { return remove_application(session, *options); });
 
+  add_app_access(*group, session);
   add_app_cluster(*group, session);
   add_mapping(*group, session);
 }

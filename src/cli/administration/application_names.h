@@ -12,6 +12,7 @@ class ApplicationNames {
   // Sends one request. If it fails, no application is marked.
   explicit ApplicationNames(Session& session);
 
+  const std::string& shared() const { return shared_; }  // empty if there is none
   bool is_shared(const std::string& name) const { return !name.empty() && name == shared_; }
   // "shop", "application (shared)".
   std::string marked(const std::string& name) const;

@@ -2,6 +2,8 @@
 
 #include <CLI/CLI.hpp>
 #include <boost/json.hpp>
+#include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "base/error_json.h"
 #include "base/system/file.h"
@@ -95,6 +97,35 @@ Result<> export_records(Session& session, const AuditOptions& options, const Aud
   });
 }
 
+// The error of a refusal; of a change, what its action and target do not say.
+std::string audit_message_of(const AuditRecord& record) {
+  const boost::json::object details = object_in(record.after.empty() ? record.before : record.after);
+  const auto text = [&](std::string_view member) {
+    const boost::json::value* const found = details.if_contains(member);
+    return found != nullptr && found->is_string() ? std::string(found->get_string()) : std::string();
+  };
+  std::vector<std::string> parts;
+  if (!record.message.empty()) parts.push_back(record.message);
+  if (record.after.contains(R"("emergency":true)"))
+    parts.push_back(translated("EMERGENCY: {}", printable(text("reason"))));
+  if (!text("role").empty()) {
+    std::string grant = "role=" + text("role");
+    for (const char* const member : {"environment", "application", "team", "config"}) {
+      if (!text(member).empty()) grant += fmt::format(" {}={}", member, text(member));
+    }
+    parts.push_back(std::move(grant));
+  }
+  if (const boost::json::value* const users = details.if_contains("approved_by");
+      users != nullptr && users->is_array()) {
+    std::vector<std::string> names;
+    for (const boost::json::value& each : users->get_array()) {
+      if (each.is_string()) names.emplace_back(std::string_view(each.get_string()));
+    }
+    parts.push_back(translated("approved by {}", fmt::format("{}", fmt::join(names, ", "))));
+  }
+  return fmt::format("{}", fmt::join(parts, "; "));
+}
+
 Result<> audit(Session& session, const AuditOptions& options) {
   TRY(const AuditFilter filter, audit_filter(options));
   if (!options.export_file.empty()) return export_records(session, options, filter);
@@ -107,7 +138,7 @@ Result<> audit(Session& session, const AuditOptions& options) {
       [](const AuditRecord& each) {
         return cells(each.id, each.time, each.actor, each.address, each.action, each.target,
                      translated_word("outcome", each.outcome), each.count > 1 ? cell(each.count) : "", each.revision,
-                     each.node, each.message);
+                     each.node, audit_message_of(each));
       },
       translated("no audit records match"));
 }

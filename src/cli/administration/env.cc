@@ -1,41 +1,32 @@
 #include <cstdint>
 #include <cstdio>
 #include <optional>
+#include <utility>
 
 #include <CLI/CLI.hpp>
 #include <boost/json.hpp>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "cli/administration/rule_options.h"
 #include "cli/commands.h"
-#include "cli/configs/time_option.h"
 #include "cli/option_checks.h"
-#include "cli/releases/gray_targeting.h"
 #include "cli/session.h"
-#include "cli/terminal.h"
 #include "cli/translated.h"
 #include "cli/yaml.h"
 #include "contract/places/environments.h"
 #include "model/environment_colors.h"
-#include "model/weakened_rules.h"
 
 namespace cc::cli {
 namespace {
 
 struct EnvOptions {
   EnvironmentChange change;  // with the options that need no conversion
-  bool production = false, no_production = false, no_freezes = false;
-  std::vector<std::string> refuse_warnings, freezes, steps, exempt;
-  std::string every, from;
+  bool production = false, no_production = false;
+  std::vector<std::string> refuse_warnings, exempt;
+  std::string from;
+  ChangeRuleOptions rules;
 };
-
-Result<StepsChange> steps_change(const EnvOptions& options) {
-  if (options.steps == std::vector<std::string>{"none"}) return StepsChange{};
-  TRY(const contract::StepPlan plan, step_plan_of(options.steps, options.every));
-  auto steps = contract::steps_of(plan);
-  if (!steps) return wrong_usage(std::move(steps).error());
-  return StepsChange{.to = RequiredSteps::of(*steps)};
-}
 
 Result<EnvironmentChange> environment_change(const EnvOptions& options) {
   EnvironmentChange change = options.change;
@@ -43,16 +34,9 @@ Result<EnvironmentChange> environment_change(const EnvOptions& options) {
   if (options.production || options.no_production) change.production = options.production;
   if (!options.refuse_warnings.empty()) change.refuse_warnings = options.refuse_warnings;
   if (options.refuse_warnings == std::vector<std::string>{"none"}) change.refuse_warnings.emplace();
-  if (!options.steps.empty()) {
-    TRY(change.steps, steps_change(options));
-  }
   if (!options.exempt.empty()) change.exempt = options.exempt;
   if (options.exempt == std::vector<std::string>{"none"}) change.exempt.emplace();
-  std::vector<Freeze>& freezes = options.no_freezes ? change.freezes.emplace() : change.more_freezes;
-  for (const std::string& each : options.freezes) {
-    TRY(freezes.emplace_back(), parse_freeze(each, SystemClock().wall()));
-  }
-  return change;
+  return with_rules(std::move(change), options.rules);
 }
 
 Result<> list_environments(Session& session) {
@@ -115,18 +99,6 @@ Result<> add_environment(Session& session, const EnvOptions& options) {
                         translated("added the environment {}\n", name));
 }
 
-// Asks only a person: scripts that set rules state them on purpose.
-Result<> confirm_weaker_rules(Session& session, const Environment& before, const EnvironmentChange& change) {
-  const Environment after{.refuse_warnings = change.refuse_warnings.value_or(before.refuse_warnings),
-                          .approvals = static_cast<std::uint32_t>(change.approvals.value_or(before.approvals)),
-                          .freezes = change.freezes.value_or(before.freezes),
-                          .steps = change.steps ? change.steps->to : before.steps,
-                          .exempt = change.exempt.value_or(before.exempt)};
-  const std::vector<std::string> rules = weakened_rules(before, after, SystemClock().wall());
-  if (rules.empty() || !input_is_terminal()) return {};
-  return session.confirm(translated("weaken the rules of {} ({})", before.name, list_text(rules)));
-}
-
 Result<> set_environment(Session& session, const EnvOptions& options) {
   TRY(const EnvironmentChange change, environment_change(options));
   if (contract::to_json(change).as_object().empty()) {
@@ -163,26 +135,7 @@ void add_look(CLI::App& command, EnvOptions& options) {
                   "Reject contents that parsers read differently: all, none, or rule codes from lint")
       ->type_name("CODE,...")
       ->delimiter(',');
-  command
-      .add_option("--approvals", options.change.approvals,
-                  "Number of approvals that a change needs before it is published; 0: no review")
-      ->type_name("N")
-      ->check(between(0, 10));
-  command
-      .add_option("--freeze", options.freezes,
-                  "Allow no changes at this time: 'FROM/UNTIL REASON', or weekly: 'Fri 16:00-Mon 08:00 ZONE REASON'; "
-                  "may be repeated, and is added to existing freeze times")
-      ->type_name("TIMES")
-      ->allow_extra_args(false);
-  command
-      .add_option(
-          "--steps", options.steps,
-          "Roll out each change in steps: default, none, or a number of instances and percentages: 1,10%,50%,100%")
-      ->type_name("STEP,...")
-      ->delimiter(',');
-  command.add_option("--every", options.every, "Duration of each step; default: 1m")
-      ->type_name("DURATION")
-      ->needs("--steps");
+  add_rule_options(command, options.rules);
   command
       .add_option("--exempt", options.exempt,
                   "Application whose writes by Consul, Nacos and Apollo need no steps, or none; may be repeated, and "
@@ -224,8 +177,7 @@ void add_env(CLI::App& root, Session& session) {
   command = named("set", "Change the settings of an environment");
   add_look(*command, *options);
   command->add_flag("--no-production", options->no_production, "Do not mark as production")->excludes("--production");
-  command->add_flag("--no-freezes", options->no_freezes,
-                    "Remove existing freeze times, and use only those of this command");
+  add_no_freezes(*command, options->rules);
   add_yes(*command, session);
   add_dry_run(*command, session);
   command->footer(examples({"config-center env set qa --description \"acceptance\"",

@@ -16,7 +16,7 @@ std::string scope_text(const Scope& scope, const ApplicationNames& names) {
     parts.push_back(translated("the shared application"));
   else if (!scope.application.empty())
     parts.push_back(translated("application {}", scope.application));
-  if (!scope.department.empty()) parts.push_back(translated("department {}", scope.department));
+  if (!scope.team.empty()) parts.push_back(translated("team {}", scope.team));
   return list_text(parts);
 }
 

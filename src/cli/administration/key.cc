@@ -1,4 +1,5 @@
 #include <CLI/CLI.hpp>
+#include <boost/json.hpp>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -22,13 +23,33 @@ struct KeyOptions {
   contract::KeyRequest request;  // with the options that need no conversion
   std::string id, expires, role, issuer;
   std::vector<std::string> claims;  // NAME=VALUE
-  bool no_secrets = false;
+  bool no_secrets = false, to_replace = false;
   ListOptions page;
 };
 
 std::string access_key_state(const AccessKey& key) {
   if (key.revoked) return translated("revoked");
   return key.paused ? translated_word("dependent", "paused") : translated("valid");
+}
+
+std::string why_to_replace(const std::string& reason) {
+  if (reason == "creator_left") return translated("its creator has left");
+  return reason == "expires_soon" ? translated("expires soon") : reason;
+}
+
+std::string last_use_text(const contract::ShownKey& shown) {
+  if (shown.last_used) return time_text(*shown.last_used);
+  return shown.missing_nodes.empty() ? translated("never") : translated("unknown");
+}
+
+// Empty if all nodes have answered.
+std::string later_use_text(const contract::ShownKey& shown) {
+  std::vector<std::string> nodes;
+  nodes.reserve(shown.missing_nodes.size());
+  for (const NodeId& node : shown.missing_nodes)
+    nodes.push_back(node.text());
+  return nodes.empty() ? std::string()
+                       : translated("these nodes did not answer, and may know a later use: {}", list_text(nodes));
 }
 
 std::string access_key_list(const std::vector<std::string>& items) {
@@ -58,20 +79,28 @@ std::vector<std::string> access_key_row(const contract::ShownKey& shown, const A
   std::vector<std::string> applications = key.applications;
   for (std::string& each : applications)
     each = names.marked(each);
-  return cells(key.id, applications.empty() ? translated("all") : access_key_list(applications),
+  return cells(key.id, key.name, applications.empty() ? translated("all") : access_key_list(applications),
                key.environment.empty() ? translated("all") : key.environment, to_string(key.role),
                key.secrets ? translated("yes") : translated("no"),
                key.addresses.empty() ? translated("any") : access_key_list(key.addresses), access_key_state(key),
-               key.expires ? time_text(*key.expires) : translated("never"), key.created_by, key.description,
+               key.expires ? time_text(*key.expires) : translated("never"), last_use_text(shown), key.created_by,
+               why_to_replace(shown.replace), key.description,
                shown.workload ? workload_rule_text(*shown.workload) : "");
 }
 
 Result<> list_keys(Session& session, const KeyOptions& options) {
-  TRY(const auto keys, session.list(contract::kListKeys, {}, options.page));
+  TRY(const auto all, session.list(contract::kListKeys, {}, options.page));
+  client::Received<std::vector<contract::ShownKey>> keys{{}, boost::json::array()};
+  for (std::size_t i = 0; i < all.size(); ++i) {
+    if (options.to_replace && all[i].replace.empty()) continue;
+    keys.push_back(all[i]);
+    keys.json.as_array().push_back(all.json.at(i));
+  }
+  if (!keys.empty() && !keys.front().missing_nodes.empty()) session.add_notice(later_use_text(keys.front()));
   return session.print(keys.json, [&] {
     const ApplicationNames names(session);
-    Table table(columns({"ID", "APPLICATIONS", "ENVIRONMENT", "ROLE", "SECRETS", "ADDRESSES", "STATE", "EXPIRES",
-                         "CREATED BY", "DESCRIPTION", "WORKLOAD"}));
+    Table table(columns({"ID", "NAME", "APPLICATIONS", "ENVIRONMENT", "ROLE", "SECRETS", "ADDRESSES", "STATE",
+                         "EXPIRES", "LAST USED", "CREATED BY", "REPLACE", "DESCRIPTION", "WORKLOAD"}));
     for (const contract::ShownKey& each : keys)
       table.add(access_key_row(each, names));
     return keys.empty() ? translated("no access keys\n") : table_text(table);
@@ -143,10 +172,31 @@ Result<> create_key(Session& session, const KeyOptions& options) {
   });
 }
 
+Result<client::Received<contract::ShownKey>> check_revoking(Session& session, const std::string& id) {
+  http::ClientRequest dry_run = client::request_of(contract::kRevokeKey, {id});
+  dry_run.target += "?dry_run=true";
+  TRY(const http::ClientResponse response, session.call(std::move(dry_run)));
+  return client::response_of(contract::kRevokeKey, response);
+}
+
+std::string revoking_text(const std::string& id, const contract::ShownKey& shown) {
+  if (shown.in_use)
+    return translated("revoke the access key {}, which is IN USE (last at {})", id, last_use_text(shown));
+  const std::string what = translated("revoke the access key {}", id);
+  return shown.missing_nodes.empty() ? what : fmt::format("{} ({})", what, later_use_text(shown));
+}
+
 Result<> revoke(Session& session, const KeyOptions& options) {
-  const std::string what = translated("revoke the access key {}", options.id);
-  if (session.dry_run) return print_checked_with_dependents(session, contract::kRevokeKey, {options.id}, what);
-  TRYV(session.confirm(what));
+  if (session.dry_run) {
+    TRY(const auto checked, check_revoking(session, options.id));
+    return print_dry_run_with_dependents(session, revoking_text(options.id, checked), checked.dependents);
+  }
+  if (!session.yes) {
+    // A leaked access key must also be revoked when the check fails.
+    const auto checked = check_revoking(session, options.id);
+    const contract::ShownKey unknown{};
+    TRYV(session.confirm(checked ? revoking_text(options.id, *checked) : revoking_text(options.id, unknown)));
+  }
   TRY(const auto revoked, session.call(contract::kRevokeKey, {options.id}));
   return session.print(revoked.json, [&] {
     return translated("revoked the access key {}\n", options.id) + dependents_text(revoked.dependents);
@@ -164,7 +214,8 @@ void add_key(CLI::App& root, Session& session) {
 
   CLI::App* command = add_command(*group, "list", "List access keys, without their secrets");
   add_page_options(*command, options->page);
-  command->footer(examples({"config-center key list"}));
+  command->add_flag("--replace", options->to_replace, "Only those that expire soon, or whose creator has left");
+  command->footer(examples({"config-center key list", "config-center key list --replace"}));
   on_run(*command, session, [&session, options] { return list_keys(session, *options); });
 
   command =
@@ -181,6 +232,8 @@ void add_key(CLI::App& root, Session& session) {
   command->add_option("--environment", options->request.environment, "Only in this environment")->type_name("ENV");
   command->add_flag("--no-secrets", options->no_secrets,
                     "The access key cannot read secret configs and encrypted values");
+  command->add_option("--name", options->request.name, "Name of the access key, for history, audit log and lists")
+      ->type_name("NAME");
   command->add_option("--description", options->request.description, "Description of the access key")
       ->type_name("TEXT");
   command->add_option("--address", options->request.addresses, "Only from this address or range; may be repeated")
@@ -206,7 +259,7 @@ void add_key(CLI::App& root, Session& session) {
                 "config-center key add shop DEFAULT_GROUP SENTINEL_GROUP --environment prod",
                 "config-center key add --environment prod --role viewer --no-secrets",
                 "config-center key add shop --address 10.0.0.0/8 --address 192.168.1.7",
-                "config-center key add shop --environment prod --role publisher    for a pipeline",
+                "config-center key add shop --environment prod --role publisher --name shop-ci    for a pipeline",
                 "config-center key add shop --issuer kubernetes --claim sub=system:serviceaccount:shop:web"}));
   on_run(*command, session, [&session, options] { return create_key(session, *options); });
 

@@ -5,6 +5,7 @@
 
 #include "base/text/text.h"
 #include "cli/administration/password_option.h"
+#include "cli/administration/sso_login.h"
 #include "cli/commands.h"
 #include "cli/session.h"
 #include "cli/table_output.h"
@@ -17,6 +18,7 @@ namespace {
 struct LoginOptions {
   std::string username;
   PasswordOption password;
+  bool device_code = false;
 };
 
 TlsFiles with_absolute_paths(TlsFiles files) {
@@ -25,11 +27,7 @@ TlsFiles with_absolute_paths(TlsFiles files) {
   return files;
 }
 
-Result<> login(Session& session, LoginOptions options) {
-  TRY(const std::string url, session.server());
-  TRY(const TlsFiles files, session.tls_files());
-  // First of all, because asking for a password is useless if the token cannot be saved.
-  TRY(CredentialsContent kept, session.credentials().load());
+Result<http::ClientRequest> login_with_password(const std::string& url, LoginOptions options) {
   if (options.username.empty()) {
     auto answer = ask(translated("Username for {}: ", url), false);
     if (!answer || answer->empty()) return wrong_usage(translated("give your user name with --username"));
@@ -37,9 +35,28 @@ Result<> login(Session& session, LoginOptions options) {
   }
   TRY(const std::string password,
       password_of(options.password, translated("Password of {} for {}: ", options.username, url), false));
+  return client::request_of(contract::kLogIn, {options.username, password});
+}
+
+// With single sign-on if the server has it, unless an option is about a password.
+Result<http::ClientRequest> request_of_login(Session& session, const std::string& url, const LoginOptions& options) {
+  if (!options.username.empty() || options.password.from_input || !options.password.file.empty())
+    return login_with_password(url, options);
+  TRY(const http::ClientResponse answer, session.send_as("", client::request_of(contract::kGetSession, {})));
+  TRY(const auto offered, client::response_of(contract::kGetSession, answer));
+  if (offered.sso) return sign_on_in_browser(session, *offered.sso, options.device_code);
+  if (options.device_code) return wrong_usage(translated("{} has no single sign-on; log in with --username", url));
+  return login_with_password(url, options);
+}
+
+Result<> login(Session& session, const LoginOptions& options) {
+  TRY(const std::string url, session.server());
+  TRY(const TlsFiles files, session.tls_files());
+  // First of all, because asking for a password is useless if the token cannot be saved.
+  TRYV(session.credentials().load());
+  TRY(const http::ClientRequest request, request_of_login(session, url, options));
   // Without the saved token, which may have expired.
-  TRY(const http::ClientResponse answer,
-      session.send_as("", client::request_of(contract::kLogIn, {options.username, password})));
+  TRY(const http::ClientResponse answer, session.send_as("", request));
   if (answer.status >= 400) return fail(http::error_of(answer));
   const auto issued = client::response_of(contract::kLogIn, answer);
   if (!issued || issued->token.empty() || issued->expires == Wall{}) {
@@ -48,13 +65,15 @@ Result<> login(Session& session, LoginOptions options) {
   }
   const std::string expires = format_time(issued->expires);
   TRY(const std::string answered, session.server());
+  TRY(CredentialsContent kept, session.credentials().load());
+  const std::string username = printable(issued->user);
   kept.current = answered;
   kept.servers[answered] = {
-      .username = options.username, .token = issued->token, .expires_at = expires, .tls = with_absolute_paths(files)};
+      .username = username, .token = issued->token, .expires_at = expires, .tls = with_absolute_paths(files)};
   TRYV(session.credentials().save(kept));
   session.warn_of_overridden_login();
-  return session.print({{"server", answered}, {"username", options.username}, {"expires_at", expires}}, [&] {
-    return translated("logged in to {} as {} until {}\n", answered, options.username, time_text(expires));
+  return session.print({{"server", answered}, {"username", username}, {"expires_at", expires}}, [&] {
+    return translated("logged in to {} as {} until {}\n", answered, username, time_text(expires));
   });
 }
 
@@ -63,9 +82,21 @@ Result<> login(Session& session, LoginOptions options) {
 void add_login(CLI::App& root, Session& session) {
   auto options = std::make_shared<LoginOptions>();
   CLI::App* command = add_command(root, "login", "Log in to a server, which becomes the default server");
-  command->add_option("-u,--username", options->username, "User name; default: asks for it")->type_name("NAME");
+  command
+      ->add_option("-u,--username", options->username,
+                   "Log in with the password of this user; default: single sign-on in a browser if the server has it, "
+                   "else asks for the name")
+      ->type_name("NAME");
   add_password_options(*command, options->password);
+  command
+      ->add_flag("--device-code", options->device_code,
+                 "Single sign-on with a browser on another device, which shows a code to paste here")
+      ->excludes("--username")
+      ->excludes("--password-stdin")
+      ->excludes("--password-file");
   command->footer(examples({
+      "config-center login --server https://config.example",
+      "config-center login --server https://config.example --device-code",
       "config-center login --username admin",
       "config-center --server https://config.example login --username lilei --ca-file ca.pem",
       "config-center login --username admin --password-file config-center-data/admin-password",

@@ -188,8 +188,8 @@ Result<> retry_deliveries(Session& session, const NotifyOptions& options) {
 void add_details(CLI::App& command, NotifyOptions& options) {
   command
       .add_option("--event", options.events,
-                  "Changes: publish, delete, rollback, gray-release, change-request, emergency (these are the "
-                  "default), draft, schema, environment, application, access, subscription, operation, all")
+                  "Changes: publish, delete, rollback, gray-release, change-request, emergency, key-expiry (these are "
+                  "the default), draft, schema, environment, application, access, subscription, operation, all")
       ->type_name("GROUP,...")
       ->delimiter(',');
   command.add_option("--form", options.form, "Kind of receiver; default: webhook")

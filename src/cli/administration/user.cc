@@ -4,10 +4,10 @@
 #include "base/crypto/crypto.h"
 #include "cli/administration/application_names.h"
 #include "cli/administration/dependents_output.h"
+#include "cli/administration/grant_options.h"
 #include "cli/administration/grants_output.h"
 #include "cli/administration/password_option.h"
 #include "cli/commands.h"
-#include "cli/option_checks.h"
 #include "cli/servers/node/node_settings.h"
 #include "cli/session.h"
 #include "cli/table_output.h"
@@ -34,8 +34,16 @@ constexpr std::size_t kGeneratedLength = 20;
 
 // "enabled", "disabled", "locked until 10:20". Some addresses are locked after wrong passwords.
 std::string state_of(const contract::ShownUser& user) {
+  if (user.disabled_by_directory) return translated("left the directory");
   if (user.disabled) return translated("disabled");
   return user.locked_until ? translated("locked until {}", time_text(*user.locked_until)) : translated("enabled");
+}
+
+std::string grants_and_teams_text(const contract::ShownUser& user, const ApplicationNames& names) {
+  std::string text = grants_text(user.grants, names);
+  if (user.teams.empty()) return text;
+  if (!text.empty()) text += translation_of("; ");
+  return text + translated("member of {}", list_text(user.teams));
 }
 
 Result<> list_users(Session& session, const UserOptions& options) {
@@ -44,8 +52,8 @@ Result<> list_users(Session& session, const UserOptions& options) {
     const ApplicationNames names(session);
     Table table(columns({"NAME", "DISPLAY NAME", "STATE", "FAILED LOGINS", "GRANTS", "CREATED"}));
     for (const contract::ShownUser& each : users)
-      table.add(cells(each.name, each.display_name, state_of(each), each.failed_logins, grants_text(each.grants, names),
-                      time_text(each.created)));
+      table.add(cells(each.name, each.display_name, state_of(each), each.failed_logins,
+                      grants_and_teams_text(each, names), time_text(each.created)));
     return table_text(table);
   });
 }
@@ -164,19 +172,6 @@ Result<> change_grants(Session& session, const UserOptions& options, bool takes)
   });
 }
 
-void add_grant_options(CLI::App& command, UserOptions& options) {
-  command
-      .add_option("role", options.role,
-                  "admin, developer, publisher, operator or viewer; in addition: emergency, secrets or keys")
-      ->required()
-      ->check(one_of({"admin", "developer", "publisher", "operator", "viewer", "emergency", "secrets", "keys"}))
-      ->type_name("ROLE");
-  command.add_option("--environment", options.scope.environment, "Only in this environment")->type_name("ENV");
-  command.add_option("--application", options.scope.application, "Only in this application")->type_name("APP");
-  command.add_option("--department", options.scope.department, "Only in applications of this department")
-      ->type_name("NAME");
-}
-
 }  // namespace
 
 void add_user(CLI::App& root, Session& session) {
@@ -269,15 +264,15 @@ void add_user(CLI::App& root, Session& session) {
   command->footer(examples({"config-center user delete lilei --yes"}));
   on_run(*command, session, [&session, options] { return remove_user(session, *options); });
 
-  command = named("grant", "Grant a role: everywhere, or within an environment, an application or a department");
-  add_grant_options(*command, *options);
+  command = named("grant", "Grant a role: everywhere, or within an environment, an application or a team");
+  add_grant_options(*command, options->role, options->scope);
   add_dry_run(*command, session);
   command->footer(examples({"config-center user grant lilei developer",
                             "config-center user grant lilei publisher --environment prod --application shop"}));
   on_run(*command, session, [&session, options] { return change_grants(session, *options, /*takes=*/false); });
 
   command = named("revoke", "Revoke a role; give the same scope as in the grant");
-  add_grant_options(*command, *options);
+  add_grant_options(*command, options->role, options->scope);
   add_yes(*command, session);
   add_dry_run(*command, session);
   command->footer(examples({"config-center user revoke lilei publisher --environment prod --application shop --yes"}));

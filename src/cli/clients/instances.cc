@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <map>
 #include <optional>
 #include <set>
 #include <vector>
@@ -76,13 +77,18 @@ Result<> list_instances(Session& session, const InstancesOptions& options) {
   client::Received<std::vector<contract::Instance>> shown{{}, boost::json::array()};
   // An instance has a row for each of its configs.
   std::set<std::string> all, behind;
+  std::map<std::string, std::uint64_t> of_others;  // by application: the instances that read a config of another one
   StateCounts states;
   std::set<NodeId> missing;
   bool is_filling = false;
   do {
     TRY(auto page, session.call(contract::kListInstances, filter));
     for (std::size_t i = 0; i < page.items.size(); ++i) {
-      const std::string identity = page.items[i].name.empty() ? page.items[i].address : page.items[i].name;
+      const std::string& application = page.items[i].application;
+      const std::string identity =
+          (page.items[i].name.empty() ? page.items[i].address : page.items[i].name) + '\n' + application;
+      if (filter.key && !application.empty() && application != parts_of(page.items[i].key).application)
+        ++of_others[application];
       states.add(page.items[i].state);
       all.insert(identity);
       if (page.items[i].behind) behind.insert(identity);
@@ -99,6 +105,11 @@ Result<> list_instances(Session& session, const InstancesOptions& options) {
     session.add_notice(translated_plural(all.size(), "{} of {} instance behind", "{} of {} instances behind",
                                          behind.size(), all.size()));
   if (!all.empty()) session.add_notice(states_text(states));
+  std::vector<std::string> readers;
+  readers.reserve(of_others.size());
+  for (const auto& [application, count] : of_others)
+    readers.push_back(translated("{} ({})", application, count));
+  if (!readers.empty()) session.add_notice(translated("read by the applications {}", list_text(readers)));
   const auto lacks_reason = [](const contract::Instance& each) { return each.refusal && each.refusal->reason.empty(); };
   if (std::ranges::any_of(shown, lacks_reason)) {
     session.add_notice(
@@ -110,13 +121,14 @@ Result<> list_instances(Session& session, const InstancesOptions& options) {
         translated("incomplete: a node has started within the last minute, so instances may be missing"));
   return session.print_list(
       shown,
-      columns({"CONFIG", "RELEASE", "STATE", "BEHIND", "GRAY RELEASE", "ADDRESS", "INSTANCE", "CLIENT", "PROTOCOL",
-               "NODE", "SITE", "SEEN", "LAST REFUSAL"}),
+      columns({"CONFIG", "RELEASE", "STATE", "BEHIND", "GRAY RELEASE", "ADDRESS", "INSTANCE", "APPLICATION", "CLIENT",
+               "PROTOCOL", "NODE", "SITE", "ACCESS KEY", "SEEN", "LAST REFUSAL"}),
       [](const contract::Instance& each) {
         return cells(each.key, cell_if_set(each.version),
                      translated_word("instance", std::string(to_string(each.state))), each.behind, each.gray,
-                     each.address, each.name, each.client, each.protocol, each.node.text(), each.site, each.seen,
-                     last_refusal_text(each.refusal));
+                     each.address, each.name, each.application, each.client, each.protocol, each.node.text(), each.site,
+                     each.access_key_name.empty() ? each.access_key : each.access_key_name + ":" + each.access_key,
+                     each.seen, last_refusal_text(each.refusal));
       },
       !missing.empty() ? translated("none on the nodes that answered")
       : is_filling     ? translated("none so far")

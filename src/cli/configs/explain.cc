@@ -52,7 +52,7 @@ std::string last_change_text(const LastChange& change) {
 
 struct ExplainOptions {
   std::string place;
-  contract::KeyToExplain wanted;  // without a key: the lines of the config `place`
+  contract::KeyToExplain wanted;  // without a key: all keys of the application `place`, or the lines of that config
   std::optional<std::uint64_t> version;
   ReadConsistency read_consistency;
 };
@@ -114,6 +114,26 @@ std::string explanation_text(const contract::Explanation& found) {
   return out;
 }
 
+// "500", "200 (lower priority)"
+std::string listed_value(const std::optional<contract::KeySource>& source) {
+  if (!source) return {};
+  if (source->overridden_by.empty()) return explained_value(*source);
+  return translated("{} ({})", explained_value(*source), why_overridden(*source));
+}
+
+std::string listed_keys_text(const contract::Explanation& found) {
+  Table table(columns({"KEY", "OWN VALUE", "INHERITED VALUE", "INHERITED FROM"}));
+  for (const contract::ListedKey& each : found.keys) {
+    table.add({each.key, listed_value(each.own), listed_value(each.inherited),
+               each.inherited ? each.inherited->config : std::string()});
+  }
+  std::string out = table_text(table);
+  if (found.has_more_keys) out += translated("Only {} keys are listed\n", found.keys.size());
+  for (const contract::UnreadSource& each : found.unread)
+    out += unread_source_warning(each) + "\n";
+  return out;
+}
+
 Result<int> explain_value(Session& session, const ExplainOptions& options) {
   TRY(const Where where, parse_where(options.place));
   if (!where.name_prefix.empty()) {
@@ -134,8 +154,9 @@ Result<int> explain_value(Session& session, const ExplainOptions& options) {
       session.call(client::consistent(client::request_of(contract::kExplainKey, wanted), options.read_consistency)));
   TRY(const auto found, client::response_of(contract::kExplainKey, response));
   TRYV(check_sources(session, options.place, found.configs));
-  TRYV(session.print(found.json, [&] { return explanation_text(found); }));
-  return found.source ? 0 : 1;
+  const bool lists = wanted.key.empty();
+  TRYV(session.print(found.json, [&] { return lists ? listed_keys_text(found) : explanation_text(found); }));
+  return lists || found.source ? 0 : 1;
 }
 
 // --- each line of a config (blame) ---
@@ -178,8 +199,11 @@ Result<> blame(Session& session, const ExplainOptions& options) {
 }
 
 Result<int> explain(Session& session, const ExplainOptions& options) {
-  if (!options.wanted.key.empty()) return explain_value(session, options);
-  if (std::ranges::count(options.place, '/') < 2) return wrong_usage(translated("{} is required", "KEY"));
+  const contract::KeyToExplain& wanted = options.wanted;
+  const bool is_config = std::ranges::count(options.place, '/') > 2 || options.version;
+  if (!wanted.key.empty() || !is_config) return explain_value(session, options);
+  if (!wanted.apollo_namespace.empty() || wanted.profiles || wanted.configs || wanted.reveal)
+    return wrong_usage(translated("{} is required", "KEY"));
   TRYV(blame(session, options));
   return 0;
 }
@@ -192,7 +216,9 @@ void add_explain(CLI::App& root, Session& session) {
   CLI::App* command = add_command(
       root, "explain",
       "Show where a value comes from and who changed it, or who last changed each line of a config (blame)");
-  command->add_option("place", options->place, "environment/application[/cluster]; without KEY a config")
+  command
+      ->add_option("place", options->place,
+                   "environment/application[/cluster], for one key or for all; without KEY also a config")
       ->required()
       ->type_name("PLACE");
   CLI::Option* name = command
@@ -225,8 +251,7 @@ void add_explain(CLI::App& root, Session& session) {
       ->type_name("ADDRESS");
   command->add_flag("--reveal", wanted.reveal,
                     "Also show secret values; requires the permission reveal, and is audited");
-  for (const char* of_value :
-       {"--namespace", "--profiles", "--configs", "--instance", "--labels", "--address", "--reveal"})
+  for (const char* of_value : {"--instance", "--labels", "--address"})
     command->get_option(of_value)->needs(name);
   command->add_option("--release", options->version, "Without KEY: this release instead of the published one")
       ->excludes(name)
@@ -237,6 +262,7 @@ void add_explain(CLI::App& root, Session& session) {
       "config-center explain dev/shop server.port",
       "config-center explain dev/shop server.port --profiles dev,eu --instance shop-3",
       "config-center explain dev/shop server.port --namespace application",
+      "config-center explain dev/shop   all keys, own and inherited",
       "config-center explain dev/shop/default/application.yaml   who last changed each line",
       "config-center explain dev/shop/default/application.yaml --release 1",
   }));

@@ -1,5 +1,6 @@
 #include "cli/configs/recent_changes.h"
 
+#include <algorithm>
 #include <chrono>
 #include <vector>
 
@@ -63,14 +64,35 @@ Result<> add_running_gray_releases(Session& session, const RecentChangesQuery& q
   return {};
 }
 
+std::string freeze_reason_text(const std::string& reason) {
+  return reason.empty() ? "" : " (" + printable(reason) + ")";
+}
+
+bool concerns_team(const RecentChangesQuery& query, const contract::TeamRulesNow& team) {
+  const auto is_there = [&](const std::string& config) { return config.starts_with(query.application + "/"); };
+  return query.application.empty() || std::ranges::count(team.applications, query.application) != 0 ||
+         std::ranges::any_of(team.configs, is_there);
+}
+
 Result<> add_active_freezes(Session& session, const RecentChangesQuery& query, PendingItems& pending) {
   TRY(const auto environments, session.list(contract::kListEnvironments));
   for (std::size_t i = 0; i < environments.size(); ++i) {
     const contract::EnvironmentNow& each = environments[i];
-    if (!each.frozen_until || (!query.environment.empty() && each.name != query.environment)) continue;
+    if (!query.environment.empty() && each.name != query.environment) continue;
+    std::string text;
+    if (each.frozen_until) {
+      text = translated("{} is frozen until {}{}\n", each.name, time_text(*each.frozen_until),
+                        freeze_reason_text(each.frozen_reason));
+    }
+    for (const contract::TeamRulesNow& team : each.teams) {
+      // Its rules include those of the environment.
+      if (!team.frozen_until || team.frozen_until == each.frozen_until || !concerns_team(query, team)) continue;
+      text += translated("{} is frozen for the team {} until {}{}\n", each.name, team.team,
+                         time_text(*team.frozen_until), freeze_reason_text(team.frozen_reason));
+    }
+    if (text.empty()) continue;
     pending.freezes.push_back(environments.json.at(i));
-    const std::string reason = each.frozen_reason.empty() ? "" : " (" + printable(each.frozen_reason) + ")";
-    pending.text += translated("{} is frozen until {}{}\n", each.name, time_text(*each.frozen_until), reason);
+    pending.text += text;
   }
   return {};
 }

@@ -1,12 +1,16 @@
 #include <algorithm>
+#include <optional>
+#include <utility>
 
 #include <CLI/CLI.hpp>
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
 #include "cli/address.h"
+#include "cli/administration/application_names.h"
 #include "cli/commands.h"
 #include "cli/configs/config_name_patterns.h"
+#include "cli/configs/confirm_new_application.h"
 #include "cli/configs/conflict_checks.h"
 #include "cli/configs/content_option.h"
 #include "cli/configs/release_output.h"
@@ -40,7 +44,7 @@ struct Assignment {
 // A config before and after the change.
 struct Edited {
   ConfigKey key;
-  Published before;
+  Published before;  // with the revision 0 if the config is new
   std::string after;
 };
 
@@ -68,6 +72,42 @@ Result<std::string> with_values(Format format, std::string content, const std::v
   return content;
 }
 
+// The config of the same name in the shared application. Nothing if it cannot be read, or is secret.
+std::optional<Published> inherited_config(Session& session, const ConfigKey& key) {
+  const ApplicationNames names(session);
+  if (names.shared().empty() || names.is_shared(key.application)) return std::nullopt;
+  ConfigKey shared{key.environment, names.shared(), key.cluster, key.name};
+  auto found = published(session, shared);
+  if (found && !*found && std::exchange(shared.cluster, "default") != "default") found = published(session, shared);
+  if (!found || !*found || (*found)->secret || !has_flat_keys((*found)->format)) return std::nullopt;
+  return *std::move(found);
+}
+
+// The number of the last document that has the key, or a list with this name.
+std::optional<std::size_t> document_with_key(Format format, std::string_view content, const std::string& key) {
+  const FlatDocuments documents = flatten(format, content).value_or(FlatDocuments());
+  for (std::size_t number = documents.size(); number-- > 0;) {
+    const auto is_it = [&](const FlatKey& each) { return each.key == key || each.key.starts_with(key + "["); };
+    if (std::ranges::any_of(documents[number].keys, is_it)) return number;
+  }
+  return std::nullopt;
+}
+
+// Copies the keys of `values` that only `inherited` has, so that they keep their notation. A list is copied as a whole.
+Result<std::string> with_inherited_keys(std::string content, const Published& inherited,
+                                        const std::vector<Assignment>& values) {
+  const Format format = inherited.format;
+  for (const Assignment& each : values) {
+    const std::string name = each.key.substr(0, each.key.find('['));
+    const auto from = document_with_key(format, inherited.content, name);
+    if (!each.value || !from || document_with_key(format, content, name)) continue;
+    const CopiedKey copied{.document = 0, .key = name, .from_document = *from, .from = name};
+    if (content.empty() && format == Format::json) content = "{}";
+    TRY(content, copy_keys(format, content, inherited.content, {&copied, 1}));
+  }
+  return content;
+}
+
 // Adds the config to `edited` if it changes. A config that was found by a pattern need not contain the values.
 Result<> edit_one(Session& session, const SetOptions& options, const std::string& name,
                   const std::vector<Assignment>& values, bool named, ProposedContents& proposed,
@@ -75,12 +115,23 @@ Result<> edit_one(Session& session, const SetOptions& options, const std::string
   TRY(const ConfigKey key, parse_key(name));
   TRY(auto before, published(session, key));
   if (!before && !named) return {};
-  if (!before) return fail(Code::not_found, translated("there is no {}", name));
+  const std::optional<Published> inherited = options.add && named ? inherited_config(session, key) : std::nullopt;
+  // In another cluster, a new config would replace all keys of the application's config in `default`.
+  const bool may_create = inherited && key.cluster == "default" && inherited->format == format_of_name(key.name);
+  if (!before && !may_create) return fail(Code::not_found, translated("there is no {}", name));
   TRY(const ContentToEdit to_edit, proposed.to_edit(key, before));
+  if (!before) {
+    TRYV(confirm_new_application(session, key));
+    before = Published{.content = {}, .format = inherited->format};
+  }
   const auto& [content, masked] = to_edit;
   if (masked && named) return fail(reveal_required(name));
+  std::string with_keys = content;
+  if (inherited && inherited->format == before->format) {
+    TRY(with_keys, with_inherited_keys(content, *inherited, values));
+  }
   auto after =
-      masked ? fail(reveal_required(key.name)) : with_values(before->format, content, values, options.add, named);
+      masked ? fail(reveal_required(key.name)) : with_values(before->format, with_keys, values, options.add, named);
   if (!after && !named && (masked || after.error().code == Code::not_found)) {
     fmt::print(stderr, "{}", translated("left out: {}: {}\n", name, translated_error(after.error())));
     return {};
@@ -121,8 +172,10 @@ Result<> propose_edits(Session& session, const SetOptions& options, const std::v
 
 Result<> print_changes(Session& session, const std::vector<Edited>& edited) {
   std::string diff;
-  for (const Edited& each : edited)
-    diff += planned_diff(each.key.to_string(), each.before, each.after, each.before.secret);
+  for (const Edited& each : edited) {
+    const auto before = each.before.revision != 0 ? std::optional(each.before) : std::nullopt;
+    diff += planned_diff(each.key.to_string(), before, each.after, each.before.secret);
+  }
   return session.print({{"dry_run", true}, {"configs", edited.size()}, {"diff", diff}}, [&] {
     return translated_plural(edited.size(), "would change {} config; nothing was changed\n",
                              "would change {} configs; nothing was changed\n", edited.size()) +
@@ -196,7 +249,8 @@ void add_set(CLI::App& root, Session& session) {
       ->required()
       ->type_name("CONFIG... KEY=VALUE");
   command->add_option("-m,--message", options->message, "Reason, for the history")->type_name("TEXT");
-  command->add_flag("--add", options->add, "Add missing properties");
+  command->add_flag("--add", options->add,
+                    "Add missing properties, and keys of the shared config with the same name, to override them");
   command->add_option("--unset", options->unset, "Remove this key; may be repeated")
       ->allow_extra_args(false)
       ->type_name("KEY");

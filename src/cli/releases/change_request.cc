@@ -195,11 +195,18 @@ std::string changes_besides_text(const ShownConfig& config) {
                                 : translated("{}: stops being secret; all readers will see its content\n", key));
 }
 
+// An auditor gets no content of any config. Whether that of a closed request was secret is not known.
+std::string masked_config_text(const ShownConfig& config) {
+  const std::string key = config.key.to_string();
+  if (config.secret.value_or(false) || config.published_secret.value_or(false)) return hidden_diff(key);
+  return translated("{}: you may not see its content\n", key);
+}
+
 std::string config_text(const ShownConfig& config) {
   const std::string key = config.key.to_string();
   if (config.version != 0) {
     return translated("{}: release {}\n", key, config.version) +
-           (config.masked ? hidden_diff(key) : printed_diff(config.diff.value_or("")));
+           (config.masked ? masked_config_text(config) : printed_diff(config.diff.value_or("")));
   }
   std::string text;
   if (config.outdated.value_or(false)) {
@@ -210,7 +217,7 @@ std::string config_text(const ShownConfig& config) {
   }
   const std::string others = changes_besides_text(config);
   text += others;
-  if (config.masked) return text + hidden_diff(key);
+  if (config.masked) return text + masked_config_text(config);
   if (!config.diff) return text + translated("{}: the contents are no longer kept\n", key);
   if (!config.diff->empty()) return text + printed_diff(*config.diff);
   return others.empty() ? text + translated("{}: no difference\n", key) : text;
@@ -254,17 +261,41 @@ std::string events_text(const std::vector<ReviewEvent>& events) {
   return table_text(table);
 }
 
+// Which configs still need approvals, unless that is all of them; and which cannot get them.
+std::string parts_text(const ChangeRequestWithContent& shown) {
+  const std::size_t others = shown.request.other_configs;
+  std::string text;
+  if (others != 0) {
+    text += translated_plural(others, "it also has {} config that you may not read\n",
+                              "it also has {} configs that you may not read\n", others);
+  }
+  if (shown.request.status != "open") return text;
+  std::vector<std::string> waiting;
+  for (const ShownConfig& config : shown.configs) {
+    if (config.approvals.size() < config.approvals_needed) waiting.push_back(config.key.to_string());
+  }
+  if (waiting.empty() && !is_approved(shown.request)) {
+    text += translated("your part has its approvals; the request waits for those of the other configs\n");
+  } else if (!waiting.empty() && waiting.size() < shown.configs.size()) {
+    text += translated("waiting for approvals: {}\n", list_text(waiting));
+  }
+  const auto stuck = std::ranges::find_if(shown.configs, [](const ShownConfig& each) { return each.lacks_approvers; });
+  if (stuck != shown.configs.end()) text += too_few_approvers_text(stuck->key, stuck->approvals_needed) + "\n";
+  return text;
+}
+
 std::string request_text(const ChangeRequestWithContent& shown) {
   const ChangeRequest& request = shown.request;
   std::string text = visible(request.title) + "\n" +
                      translated("{}, {}\n", summary_of(request, shown.configs.size()), request_status(request));
   if (!request.ignored_approvals.empty()) {
-    text += translated("not counted: {}, who lack the permission to publish all configs or to read the secret ones\n",
+    text += translated("not counted: {}, who have lost the permission to publish or to read what they approved\n",
                        list_text(request.ignored_approvals));
   }
   if (!request.reviewers.empty()) text += translated("reviewers: {}\n", list_text(request.reviewers));
   if (!request.approvals.empty()) text += translated("approved by: {}\n", list_text(request.approvals));
   if (!shown.possible_approvers.empty()) text += translated("can approve: {}\n", list_text(shown.possible_approvers));
+  text += parts_text(shown);
   if (request.published_revision != 0) text += translated("published in revision {}\n", request.published_revision);
   if (!request.description.empty()) text += fmt::format("\n{}\n", escape_lines_for_terminal(request.description));
   text += '\n';
@@ -300,6 +331,14 @@ std::string next_command(const ChangeRequestWithContent& shown) {
     if (start_of_rollout(name))
       return translated("it is rolling out as {}; to follow it: config-center gray list", name);
   }
+  const auto needs_approval = [](const ShownConfig& config) {
+    return config.approvals.size() < config.approvals_needed;
+  };
+  if (request.other_configs != 0 && std::ranges::none_of(shown.configs, needs_approval))
+    return translated("a user or pipeline with the permission for all its configs publishes it");
+  // With --if-match, it would also approve parts for which the user gets a role until then.
+  if (request.other_configs != 0)
+    return translated("to approve your part: config-center change approve {}", request.number);
   return is_approved(request) ? translated("to publish it: config-center change publish {} --if-match {}",
                                            request.number, request.revision)
                               : translated("to approve it: config-center change approve {} --if-match {}",
@@ -326,8 +365,9 @@ void put_place(const std::string& on, contract::Review& review) {
 }
 
 // An approval is only valid for contents that the user has seen: the revision of --if-match, or the one that is shown
-// now.
-Result<std::uint64_t> revision_to_approve(Session& session, const ChangeOptions& options) {
+// now. The configs that it shows are added to `configs`.
+Result<std::uint64_t> revision_to_approve(Session& session, const ChangeOptions& options,
+                                          std::vector<std::string>& configs) {
   if (options.if_match) return *options.if_match;
   if (!input_is_terminal()) {
     return wrong_usage(
@@ -338,6 +378,9 @@ Result<std::uint64_t> revision_to_approve(Session& session, const ChangeOptions&
   TRY(const auto shown, session.call(contract::kReadChangeRequest, {options.number}));
   fmt::print(stderr, "{}", request_text(shown));
   TRYV(session.confirm(translated("approve change request {}", options.number)));
+  for (const ShownConfig& config : shown.configs) {
+    if (!config.masked || config.remove) configs.push_back(config.key.to_string());
+  }
   return shown.request.revision;
 }
 
@@ -352,13 +395,15 @@ std::string review_text(std::string_view verdict, const std::string& request) {
 
 Result<> review(Session& session, const ChangeOptions& options, std::string_view verdict) {
   std::optional<std::uint64_t> seen = options.if_match;
+  std::vector<std::string> configs;
   if (verdict == "approve") {
-    TRY(seen, revision_to_approve(session, options));
+    TRY(seen, revision_to_approve(session, options, configs));
   }
   contract::Review wanted{.request = contract::seen_at(options.number, seen),
                           .verdict = std::string(verdict),
                           .text = options.text,
-                          .thread = options.thread};
+                          .thread = options.thread,
+                          .configs = std::move(configs)};
   put_place(options.on, wanted);
   TRY(const auto request, session.call(contract::kReviewChangeRequest, wanted));
   return session.print(request.json, [&] { return review_text(verdict, summary_of(request)); });

@@ -82,7 +82,9 @@ void add_targeting(CLI::App& command, TargetingOptions& options) {
                   "Percentage of instances; raising it keeps the instances that already have the gray release")
       ->type_name("PERCENT");
   command
-      .add_option("--label", options.labels, "Only instances with this label, or with another given label or address")
+      .add_option("--label", options.labels,
+                  "Only instances with this label, or with another given label or address. Those of an application "
+                  "have application=NAME")
       ->allow_extra_args(false)
       ->type_name("LABEL");
   command

@@ -35,12 +35,19 @@ Result<> withdraw_request(Session& session, const ProposedRequest& planned) {
 }  // namespace
 
 std::string approvals_of(const ChangeRequest& request) {
-  const std::size_t given = request.approvals.size();
+  const std::size_t given = request.approvals_given();
   return given == 0 && request.approvals_needed == 0 ? "" : translated("{} of {}", given, request.approvals_needed);
 }
 
 bool is_approved(const ChangeRequest& request) {
-  return request.approvals.size() >= request.approvals_needed;
+  return request.approvals_missing == 0;
+}
+
+std::string too_few_approvers_text(const ConfigKey& key, std::uint32_t needed) {
+  return translated(
+      "warning: too few users can approve {}, which needs {}. Ask an administrator to grant the role publisher, "
+      "and for a secret config also secrets, to a user who is not an author of the request",
+      key.to_string(), needed);
 }
 
 std::string summary_of(const contract::ShownChangeRequest& request) {
@@ -156,6 +163,9 @@ Result<> print_request(Session& session, const client::Received<contract::ShownC
                    "config-center change show {0}",
                    request.number));
   }
+  if (const auto config = std::ranges::find_if(request.configs, &ProposedConfig::lacks_approvers);
+      config != request.configs.end())
+    session.add_notice(too_few_approvers_text(config->key, config->approvals_needed));
   return session.print(request.json, [&] {
     return request.updated == request.created ? translated("opened {}\n", summary_of(request))
                                               : translated("updated {}\n", summary_of(request));

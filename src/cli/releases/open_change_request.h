@@ -15,6 +15,8 @@ namespace cc::cli {
 // "0 of 1"; "" if no approvals are needed.
 std::string approvals_of(const ChangeRequest& request);
 bool is_approved(const ChangeRequest& request);
+// The warning for ProposedConfig::lacks_approvers.
+std::string too_few_approvers_text(const ConfigKey& key, std::uint32_t needed);
 // "change request 12 (prod): 2 configs, 0 of 1 approvals"
 std::string summary_of(const ChangeRequest& request, std::size_t configs);
 std::string summary_of(const contract::ShownChangeRequest& request);

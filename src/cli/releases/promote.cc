@@ -178,10 +178,22 @@ void warn_of_gray_sources(Session& session, const PromoteOptions& options, const
   }
 }
 
-// Whether the environment accepts changes only through change requests.
-Result<bool> needs_change_request(Session& session, const std::string& environment) {
-  TRY(const auto rules, session.call(contract::kReadEnvironment, {environment}));
-  return rules.approvals != 0 || rules.frozen_until.has_value();
+// Whether the rules of the environment or of a team accept one of the changes only through a change request.
+Result<bool> needs_change_request(Session& session, const std::string& environment,
+                                  const std::vector<PromotedConfig>& configs) {
+  TRY(const auto environments, session.list(contract::kListEnvironments));
+  const auto blocks = [](const auto& rules) { return rules.approvals != 0 || rules.frozen_until.has_value(); };
+  const auto blocks_a_change = [&](const contract::TeamRulesNow& team) {
+    return blocks(team) && std::ranges::any_of(configs, [&](const PromotedConfig& config) {
+             const ConfigKey& key = config.key;
+             return config.changes() && (std::ranges::count(team.applications, key.application) != 0 ||
+                                         std::ranges::count(team.configs, key.application + "/" + key.name) != 0);
+           });
+  };
+  for (const contract::EnvironmentNow& each : environments) {
+    if (each.name == environment) return blocks(each) || std::ranges::any_of(each.teams, blocks_a_change);
+  }
+  return false;
 }
 
 // The drafts to publish or to review: a pattern, if it selects exactly these; otherwise their keys. It would include
@@ -258,7 +270,7 @@ Result<> print_promotion(Session& session, const PromoteOptions& options,
   }
   warn_of_gray_sources(session, options, promotion);
   const bool saved = promotion.saved, proposes = options.change_request.is_given();
-  const bool needs_request = saved && !proposes && needs_change_request(session, options.to).value_or(false);
+  const bool needs_request = saved && !proposes && needs_change_request(session, options.to, configs).value_or(false);
   const bool has_others = !session.dry_run && find_other_drafts(session, options, promotion);
   return session.print(promotion.json, [&] {
     Table table({translated("CONFIG"), translated("KEY"), options.to, translated("PROMOTED")});

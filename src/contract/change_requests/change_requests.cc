@@ -27,7 +27,10 @@ Result<ProposedConfig> proposed_config(ListedConfig listed) {
                         .hidden = listed.masked,
                         .draft = listed.draft,
                         .source = std::move(listed.source),
-                        .abandons = std::move(listed.abandons)};
+                        .abandons = std::move(listed.abandons),
+                        .approvals = std::move(listed.approvals),
+                        .approvals_needed = listed.approvals_needed,
+                        .lacks_approvers = listed.lacks_approvers};
 }
 
 Record table_of_change_request(const FieldOf<ChangeRequest>& configs) {
@@ -42,10 +45,17 @@ Record table_of_change_request(const FieldOf<ChangeRequest>& configs) {
       member<&T::authors>(
           "authors",
           "The users who cannot approve it: they opened it, changed its contents, or created the access key that did"),
-      member<&T::approvals>("approvals"), member<&T::approvals_needed>("approvals_needed"),
+      member<&T::approvals>("approvals", "The users who have approved one or more of its configs"),
+      member<&T::approvals_needed>("approvals_needed", "The most that one of its configs needs"),
+      member<&T::approvals_missing>("approvals_missing",
+                                    "The most that one of its configs lacks. Absent: each has its approvals")
+          .if_set(),
+      member<&T::other_configs>("other_configs",
+                                "The number of its configs that the caller may not read, which are left out")
+          .if_set(),
       member<&T::ignored_approvals>("ignored_approvals",
-                                    "Users whose approvals no longer count: they have no permission to publish all "
-                                    "configs, or to see all secret ones")
+                                    "Users whose approvals no longer count: they have lost the permission to publish "
+                                    "these configs, or to see the secret ones")
           .if_set(),
       member<&T::gray>("gray", "The names of the gray releases with these contents").if_set(),
       member<&T::due>("publish_at", "The time of the scheduled publish"),
@@ -117,6 +127,10 @@ Record describe(Of<ListedConfig> of) {
       member<&T::secret>("secret", "Whether the config becomes secret or stops being secret. Absent: unchanged"),
       member<&T::masked>("masked", "true: the content is secret, and the caller has no permission to see it").if_set(),
       member<&T::abandons>("abandons", "Of a rollback: the gray releases that its publish ends").if_set(),
+      member<&T::approvals>("approvals", "The users whose approvals count for this config").if_set(),
+      member<&T::approvals_needed>("approvals_needed", "By the rules of its environment and its team").if_set(),
+      member<&T::lacks_approvers>("lacks_approvers", "true: fewer users can approve it than it needs. Not in lists")
+          .if_set(),
       member<&T::version>("version", "The release with which it was published").if_set().schema(kFromOne),
       member<&T::draft>(
           "draft_revision",
@@ -136,7 +150,10 @@ ListedConfig listed_config(const ProposedConfig& config) {
           .version = config.version,
           .draft = config.draft,
           .source = config.source,
-          .abandons = config.abandons};
+          .abandons = config.abandons,
+          .approvals = config.approvals,
+          .approvals_needed = config.approvals_needed,
+          .lacks_approvers = config.lacks_approvers};
 }
 
 const Type& type_of(Of<ProposedConfig>) {
@@ -220,8 +237,8 @@ Record describe(Of<ChangeRequestWithContent> of) {
        .example = kExample},
       flat<&T::request>(kRequest), member<&T::configs>("configs"), member<&T::events>("events", "Oldest first"),
       member<&T::summary>("summary", "Absent if it was withdrawn"),
-      member<&T::possible_approvers>("possible_approvers",
-                                     "The first 200 users, by name, whose approval would count; until it is closed")
+      member<&T::possible_approvers>(
+          "possible_approvers", "The first 200 users, by name, who can approve one of `configs`; until it is closed")
           .if_set());
 }
 
@@ -323,17 +340,22 @@ Record describe(Of<Review> of) {
       record(of, {.name = "Review", .example = R"({"verdict": "comment", "text": "why 20?",
              "key": "prod/order-service/default/application.yaml", "line": 1})"},
              flat<&T::request>(),
-             member<&T::verdict>("verdict",
-                                 "approve requires If-Match. send_back: requests changes by the author, and removes "
-                                 "the approvals. withdraw: possible for its author, and for users who may publish. "
-                                 "resolve and unresolve require `thread`.")
+             member<&T::verdict>(
+                 "verdict",
+                 "approve requires If-Match. send_back: requests changes by the author, and removes "
+                 "the approvals. withdraw: possible for its author, and for users who may publish all configs. "
+                 "resolve and unresolve require `thread`.")
                  .schema(R"({"enum": ["comment", "approve", "send_back", "withdraw", "resolve", "unresolve"]})"),
              member<&T::text>("text", "Required for comment and send_back").if_set(),
              member<&T::key>("key", "The config to which the comment refers").if_set(),
              member<&T::line>("line", "The line of its new content").schema(kFromOne),
              member<&T::thread>("thread", "The id of a comment, to reply to its thread or to resolve it")
                  .if_set()
-                 .schema(kFromOne)));
+                 .schema(kFromOne),
+             member<&T::configs>("configs",
+                                 "For approve: the configs that the user has seen. It counts for no other, also if the "
+                                 "user has got a role since. Absent: all that the user may read now")
+                 .if_set()));
 }
 
 Record describe(Of<NamedTargeting> of) {

@@ -29,6 +29,9 @@ struct ListedConfig {
   Revision draft = 0;
   std::string source{};
   std::vector<std::string> abandons{};
+  std::vector<std::string> approvals{};
+  std::uint32_t approvals_needed = 0;
+  bool lacks_approvers = false;
 };
 Record describe(Of<ListedConfig>);
 ListedConfig listed_config(const ProposedConfig& config);
@@ -130,6 +133,7 @@ struct Review {
   std::string key{};                    // the config of a comment; "": the whole change request
   std::optional<std::uint32_t> line{};  // of its content, from 1
   std::uint32_t thread = 0;             // the id of a comment, to reply to its thread or to resolve it
+  std::vector<std::string> configs{};   // of an approval: those that the user has seen; empty: all that are visible
 };
 Record describe(Of<Review>);
 
@@ -153,7 +157,7 @@ inline constexpr Operation<ChangeRequestQuery, Page<ShownChangeRequest>> kListCh
      .tag = "Change requests",
      .summary = "List change requests, latest first",
      .accepts = kConsistency,
-     .successes = {{{200, "The requests of which the caller may read all drafts"}}}}};
+     .successes = {{{200, "The requests, each with the configs whose drafts the caller may read"}}}}};
 
 inline constexpr Operation<NewChangeRequest, ShownChangeRequest> kOpenChangeRequest{
     {.method = Method::post,
@@ -193,8 +197,9 @@ inline constexpr Operation<Review, ShownChangeRequest> kReviewChangeRequest{
      .id = "reviewChangeRequest",
      .tag = "Change requests",
      .summary = "Comment on, approve, send back or withdraw a change request, or resolve a thread",
-     .description = "An approval counts if the user may publish all configs of the request, and has neither opened nor "
-                    "changed it. Access keys cannot approve.",
+     .description =
+         "An approval counts for the configs that the user may publish, unless the user has opened or changed "
+         "the request. Access keys cannot approve.",
      .accepts = kIdempotencyKey,
      .successes = {{{200, "The change request"}}},
      .further_errors = {404, 412}}};

@@ -72,6 +72,10 @@ Record describe(Of<Instance> of) {
       member<&T::client>("client", "The User-Agent of the client"),
       member<&T::name>("instance", "The name of the instance in X-Config-Instance; can be empty"),
       member<&T::protocol>("protocol", "config-center, or the product whose protocol it uses, such as apollo"),
+      member<&T::application>("application",
+                              "The application of the instance: that of its access key, or the one that it names; "
+                              "absent: not known")
+          .if_set(),
       member<&T::version>(
           "version",
           "The release that the instance runs; 0: not known. In the state refused, it is an earlier one "
@@ -85,7 +89,13 @@ Record describe(Of<Instance> of) {
       member<&T::got>("got", "When it got its last content").if_set(),
       member<&T::seen>("seen", "The time of its latest request"),
       member<&T::node>("node", "The node that got this request").if_set(),
-      member<&T::site>("site", "The site of that node; absent: the default site").if_set());
+      member<&T::site>("site", "The site of that node; absent: the default site").if_set(),
+      member<&T::access_key>(
+          "access_key",
+          "The ID of its access key; absent: it has none, or the config is shared and the caller may neither "
+          "edit it nor read the application of that access key")
+          .if_set(),
+      member<&T::access_key_name>("access_key_name", "The name of that access key").if_set());
 }
 
 Record describe(Of<InstancePage> of) {
@@ -110,11 +120,19 @@ Record describe(Of<InstanceCount> of) {
                 member<&T::states>("states"));
 }
 
+Record describe(Of<InstancesOfApplication> of) {
+  using T = InstancesOfApplication;
+  return record(of, {.name = "InstancesOfApplication"}, member<&T::application>("application", "Empty: not known"),
+                member<&T::instances>("instances"), member<&T::states>("states"));
+}
+
 Record describe(Of<InstanceCounts> of) {
   using T = InstanceCounts;
   return record(of, {.name = "InstanceCounts", .example = R"({"items": [{"version": 3, "gray": "", "instances": 18,
           "states": {"applied": 0, "refused": 0, "running": 17, "lost": 1, "unknown": 0}}]})"},
-                member<&T::items>("items"), member<&T::missing_nodes>("missing_nodes", kMissingNodes).if_set(),
+                member<&T::items>("items"),
+                member<&T::applications>("applications", "The same instances by their application").if_set(),
+                member<&T::missing_nodes>("missing_nodes", kMissingNodes).if_set(),
                 member<&T::filling>("filling", kFilling).if_set());
 }
 

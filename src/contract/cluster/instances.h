@@ -32,6 +32,7 @@ Record describe(Of<InstanceRefusal>);
 
 struct Instance {
   std::string key, address, client, name, protocol;
+  std::string application{};
   // The content that it runs. In the state refused, that is an earlier one than it has got last: see `refusal`.
   Version version = 0;
   Revision revision = 0;
@@ -42,6 +43,7 @@ struct Instance {
   Wall got{}, seen{};
   NodeId node{};
   std::string site{};
+  std::string access_key{}, access_key_name{};  // ID and name; empty if it has no access key
 };
 Record describe(Of<Instance>);
 
@@ -67,8 +69,16 @@ struct InstanceCount {
 };
 Record describe(Of<InstanceCount>);
 
+struct InstancesOfApplication {
+  std::string application;
+  std::uint64_t instances = 0;  // states.total()
+  StateCounts states{};
+};
+Record describe(Of<InstancesOfApplication>);
+
 struct InstanceCounts {
   std::vector<InstanceCount> items{};
+  std::vector<InstancesOfApplication> applications{};
   std::vector<NodeId> missing_nodes{};
   bool filling = false;
 };
@@ -112,7 +122,7 @@ inline constexpr Operation<InstanceCountsRequest, InstanceCounts> kCountInstance
     {.path = "/v1/instances/counts",
      .id = "countInstances",
      .tag = "Configs",
-     .summary = "Count the instances of a config, by release and state",
+     .summary = "Count the instances of a config, by release, application and state",
      .accepts = kConsistency,
      .login = Login::unless_anonymous_read,
      .successes = {{{200, "The numbers for all nodes; none if the caller may not read the config"}}}}};

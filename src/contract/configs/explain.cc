@@ -8,7 +8,6 @@ namespace cc::contract {
 namespace {
 
 Result<> check_key_to_explain(const KeyToExplain& wanted) {
-  if (wanted.key.empty()) return fail(errors::ExplainKeyEmpty{});
   const bool mixes = wanted.apollo_namespace.empty() ? !wanted.data_center.empty() : wanted.profiles || wanted.configs;
   if (mixes) return fail(errors::ExplainProtocolsMixed{});
   return {};
@@ -43,7 +42,8 @@ Record describe(Of<KeyToExplain> of) {
   using T = KeyToExplain;
   return checked_by<T, check_key_to_explain>(record(
       of, {}, environment_in_path<&T::environment>(), application_in_path<&T::application>(),
-      cluster_in_path<&T::cluster>(), in_query<&T::key>("key", "The full name of the key", R"("pool.size")").required(),
+      cluster_in_path<&T::cluster>(),
+      in_query<&T::key>("key", "The full name of the key. Default: all keys", R"("pool.size")"),
       in_query<&T::profiles>("profiles", "As for /v1/merged. Default: default", R"("dev")"),
       in_query<&T::configs>("configs", "As for /v1/merged. Default: application", R"("application")"),
       in_query<&T::apollo_namespace>("namespace", "For a client of Apollo: its namespace. Excludes profiles, configs"),
@@ -92,6 +92,12 @@ Record describe(Of<ExplainedInstance> of) {
                 member<&T::seen>("seen", "Its latest request; absent if only the parameters were used").if_set());
 }
 
+Record describe(Of<ListedKey> of) {
+  using T = ListedKey;
+  return record(of, {.name = "ListedKey", .description = "A key. The instance gets the value without overridden_by"},
+                member<&T::key>("key"), member<&T::own>("own"), member<&T::inherited>("inherited"));
+}
+
 Record describe(Of<Explanation> of) {
   using T = Explanation;
   return record(
@@ -116,7 +122,12 @@ Record describe(Of<Explanation> of) {
           "similar",
           "Other spellings of the key (poolSize, pool-size), which Spring Boot binds to the same "
           "property. If the key has no value, also keys that contain it, or else the nearest key. At most 20"),
-      member<&T::instance>("instance"));
+      member<&T::instance>("instance"),
+      member<&T::keys>("keys",
+                       "Without the parameter key: the keys, sorted. Each has its first source in the "
+                       "application (own), and in the shared application (inherited)")
+          .if_set(),
+      member<&T::has_more_keys>("more_keys", "There are more keys than one response lists: at most 5,000").if_set());
 }
 
 Record describe(Of<ConfigToBlame> of) {

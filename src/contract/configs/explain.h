@@ -1,6 +1,7 @@
 // Where a value comes from, and who changed it.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -76,7 +77,16 @@ struct ExplainedInstance {
 };
 Record describe(Of<ExplainedInstance>);
 
+// A key in the configs of an application, and in those of the shared application.
+struct ListedKey {
+  std::string key;
+  std::optional<KeySource> own{}, inherited{};
+};
+Record describe(Of<ListedKey>);
+
 struct Explanation {
+  static constexpr std::size_t kMaxKeys = 5000;
+
   std::string key;
   std::optional<KeySource> source{};
   std::optional<LastChange> changed{}, origin{};
@@ -86,6 +96,8 @@ struct Explanation {
   std::vector<UnreadSource> unread{};
   std::vector<std::string> similar{};
   std::optional<ExplainedInstance> instance{};
+  std::vector<ListedKey> keys{};
+  bool has_more_keys = false;
 };
 Record describe(Of<Explanation>);
 
@@ -96,7 +108,8 @@ inline constexpr Operation<KeyToExplain, Explanation> kExplainKey{
      .summary = "Show where the value of a key comes from, what it overrides, and who changed it",
      .description = "The configs are selected and merged as for clients: as for Spring Boot and /v1/merged, or with "
                     "namespace as for a client of Apollo. Placeholders are not replaced. The request does not count as "
-                    "a read of an instance.",
+                    "a read of an instance. Without key, it lists all keys, with the inherited values beside the "
+                    "application's own.",
      .accepts = kConsistency,
      .successes = {{{200, "The explanation, also if the key has no value"}}}}};
 

@@ -150,7 +150,8 @@ Record describe(Of<GrayTargeting> of) {
       member<&T::percent>("percent",
                           "Above 0, with at most two decimals. Default for a new gray release: none if it has members, "
                           "otherwise the first of its steps, otherwise 100"),
-      member<&T::labels>("labels"), member<&T::addresses>("addresses", "10.0.0.7, 10.0.0.0/24, 10.0.0.10-10.0.0.20"),
+      member<&T::labels>("labels", "application=NAME selects the instances of that application"),
+      member<&T::addresses>("addresses", "10.0.0.7, 10.0.0.0/24, 10.0.0.10-10.0.0.20"),
       member<&T::members>("members", "Instances that get it beside the percentage: their names, or else addresses"),
       member<&T::steps>("steps", "{}: the default steps; null: no automatic steps"));
 }

@@ -24,6 +24,8 @@ Record describe(Of<AccessKey> of) {
   using T = AccessKey;
   return record(
       of, {}, member<&T::id>("id", "The public part of the access key").schema(R"({"pattern": "^ck_"})"),
+      member<&T::name>("name", "History and audit records call the access key key:NAME:ID; without a name key:ID")
+          .if_set(),
       member<&T::applications>("applications",
                                "The applications for which the access key is valid; empty: all applications"),
       member<&T::environment>("environment",
@@ -76,6 +78,16 @@ Record describe(Of<ShownKey> of) {
                    "expires_at": "2027-01-01T00:00:00.000Z", "revoked": false, "created_by": "admin",
                    "created": "2026-01-02T03:04:05.678Z"})"},
       flat<&T::key>(), member<&T::workload>("workload"),
+      member<&T::last_used>("last_used",
+                            "In lists and dry runs: when a node last accepted it, to 30 seconds; absent: no use is "
+                            "known. A restart of a node can lose the uses of its last hour."),
+      member<&T::in_use>("in_use", "Present if it is valid, and its last use is less than 7 days ago").if_set(),
+      member<&T::missing_nodes>("missing_nodes", "Nodes that did not answer, and may know a later use").if_set(),
+      member<&T::replace>("replace",
+                          "Why it should be replaced. creator_left: its creator may still use it, and is deleted, "
+                          "disabled or no longer allowed to create it.")
+          .if_set()
+          .schema(R"({"enum": ["creator_left", "expires_soon"]})"),
       member<&T::dependents>("dependents",
                              "What depended on the access key; only in the response to the request that revokes it")
           .if_set());
@@ -93,6 +105,11 @@ Record describe(Of<KeyRequest> of) {
           .if_set()
           .schema(R"({"maxItems": 100})"),
       member<&T::environment>("environment", "Absent or empty: all environments").if_set(),
+      member<&T::name>(
+          "name",
+          "For history, audit records and lists, such as shop-ci. It cannot be changed, and need not be unique.")
+          .if_set()
+          .schema(R"({"maxLength": 64})"),
       member<&T::description>("description").if_set(),
       member<&T::addresses>("addresses", "192.168.1.7, 10.0.0.0/8, fd00::/8").if_set().schema(R"({"maxItems": 100})"),
       member<&T::expires>("expires_at", "A time in the future; absent: never"),

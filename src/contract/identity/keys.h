@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "contract/cluster/nodes.h"
 #include "contract/identity/dependent.h"
 #include "contract/identity/roles.h"
 #include "model/workload_rule.h"
@@ -18,6 +19,10 @@ struct ShownKey {
   AccessKey key;
   std::vector<Dependent> dependents{};  // if it has just been revoked
   std::optional<WorkloadRule> workload = stored_workload_rule(key.secret_hash);
+  std::optional<Wall> last_used{};
+  bool in_use = false;
+  std::vector<NodeId> missing_nodes{};  // they may know a later use
+  std::string replace{};                // why: "creator_left" or "expires_soon"; empty: no reason
 };
 Record describe(Of<ShownKey>);
 
@@ -30,6 +35,7 @@ struct KeyRequest {
   std::optional<Role> role{};              // default: viewer
   std::optional<bool> secrets{};           // whether it reads secret configs; by default, if a viewer's creator does
   std::optional<WorkloadRule> workload{};  // the key then has no secret
+  std::string name{};
 };
 Record describe(Of<KeyRequest>);
 
@@ -52,8 +58,9 @@ inline constexpr Operation<PageRequest, Page<ShownKey>> kListKeys{
      .tag = "Identity",
      .summary = "List access keys",
      .accepts = kConsistency,
-     .successes = {
-         {{200, "For administrators the access keys of their scope, with the role keys the own ones; by ID"}}}}};
+     .successes = {{{200,
+                     "For administrators and auditors the access keys of their scope, with the role keys the own ones; "
+                     "by ID"}}}}};
 
 inline constexpr Operation<KeyRequest, CreatedKey> kCreateKey{
     {.method = Method::post,
@@ -73,7 +80,8 @@ inline constexpr Operation<KeyId, ShownKey> kRevokeKey{
      .summary = "Revoke an access key",
      .accepts = kChange,
      .successes = {{{200,
-                     "The access key is invalid on all nodes. With dry_run=true: nothing was changed",
+                     "The access key is invalid on all nodes. With dry_run=true: nothing was changed, and in_use "
+                     "says whether programs still use it",
                      {},
                      R"({"id": "ck_5c0e7f3b2a190d84", "applications": ["order-service"], "environment": "prod",
           "role": "viewer", "secrets": true, "description": "the servers of order-service",

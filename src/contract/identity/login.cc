@@ -40,7 +40,7 @@ Record describe(Of<CallerSummary> of) {
                  .description = "The owner of the token or access key",
                  .example = R"({"name": "zhang", "kind": "user",
                    "expires_at": "2026-01-02T03:04:05.678Z", "grants": [{"role": "publisher",
-                   "environment": "prod", "application": "order-service", "department": ""}]})"},
+                   "environment": "prod", "application": "order-service", "team": ""}]})"},
                 member<&T::name>("name", "The user, or key:<id> for an access key"),
                 member<&T::kind>("kind").schema(R"({"enum": ["user", "access_key"]})"),
                 member<&T::expires>("expires_at", "When the token or access key expires; absent: never").if_set(),
@@ -57,7 +57,8 @@ Record describe(Of<SessionUser> of) {
 
 Record describe(Of<SsoProvider> of) {
   using T = SsoProvider;
-  return record(of, {}, member<&T::name>("name"));
+  return record(of, {}, member<&T::name>("name"),
+                member<&T::url>("url", "The address at which browsers must log in; absent: any").if_set());
 }
 
 Record describe(Of<ConsoleSession> of) {
@@ -65,7 +66,7 @@ Record describe(Of<ConsoleSession> of) {
   return record(
       of, {.name = "Session", .example = R"({"user": {"name": "zhang", "display_name": "Zhang Wei",
                    "expires_at": "2026-01-02T03:04:05.678Z", "grants": [{"role": "publisher",
-                   "environment": "prod", "application": "order-service", "department": ""}]}, "password": true,
+                   "environment": "prod", "application": "order-service", "team": ""}]}, "password": true,
                    "sso": null, "version": "1.0.0"})"},
       member<&T::user>("user", "The current user; null without a login").or_null(),
       member<&T::password>("password", "Whether login with a password is available"),
@@ -73,7 +74,9 @@ Record describe(Of<ConsoleSession> of) {
       member<&T::version>("version", "The version of the node"),
       member<&T::shared_application>(
           "shared_application", "The name of the shared application; absent if there is none, or if a login is missing")
-          .if_set());
+          .if_set(),
+      member<&T::development>("development", "The setting app_env is development").if_set(),
+      member<&T::ldap>("ldap", "People log in with an LDAP directory; absent without a login").if_set());
 }
 
 Record describe(Of<FromConsole> of) {

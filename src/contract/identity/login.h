@@ -92,6 +92,7 @@ Record describe(Of<SessionUser>);
 
 struct SsoProvider {
   std::string name;
+  std::string url{};
 };
 Record describe(Of<SsoProvider>);
 
@@ -102,6 +103,8 @@ struct ConsoleSession {
   std::optional<SsoProvider> sso{};
   std::string version;
   std::string shared_application{};
+  bool development = false;
+  bool ldap = false;
 };
 Record describe(Of<ConsoleSession>);
 

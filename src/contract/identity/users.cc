@@ -13,10 +13,19 @@ auto user_in_path() {
 
 Record describe(Of<User> of) {
   using T = User;
-  return record(of, {}, member<&T::name>("name"), member<&T::display_name>("display_name"), hidden<&T::password_hash>(),
-                member<&T::disabled>("disabled", "A disabled user cannot log in, and the user's tokens are invalid"),
-                member<&T::grants>("grants"), member<&T::created>("created"), hidden<&T::token_epoch>(),
-                hidden<&T::revision>(), hidden<&T::sso_account>());
+  return record(
+      of, {}, member<&T::name>("name"), member<&T::display_name>("display_name"), hidden<&T::password_hash>(),
+      member<&T::disabled>("disabled", "A disabled user cannot log in, and the user's tokens are invalid"),
+      member<&T::grants>("grants", "The user's own; teams give more"), member<&T::created>("created"),
+      hidden<&T::token_epoch>(), hidden<&T::password_reset>(), hidden<&T::revision>(), hidden<&T::account>(),
+      member<&T::disabled_by_directory>(
+          "disabled_by_directory",
+          "Present if the user is disabled because the account in the LDAP directory is deleted, disabled or expired")
+          .if_set(),
+      member<&T::groups>(
+          "groups",
+          "In the directory or at the provider; only for the user, and for those who administer or audit everything")
+          .if_set());
 }
 
 Record describe(Of<ShownUser> of) {
@@ -24,7 +33,7 @@ Record describe(Of<ShownUser> of) {
   return record(
       of, {.name = "User", .example = R"({"name": "zhang", "display_name": "Zhang Wei", "disabled": false,
                    "grants": [{"role": "publisher", "environment": "prod", "application": "order-service",
-                   "department": ""}], "created": "2026-01-02T03:04:05.678Z", "failed_logins": 0})"},
+                   "team": ""}], "created": "2026-01-02T03:04:05.678Z", "failed_logins": 0})"},
       base<User>(of),
       member<&T::failed_logins>("failed_logins", "Recent wrong passwords, from all addresses, counted by this node"),
       member<&T::locked_until>("locked_until",
@@ -33,7 +42,8 @@ Record describe(Of<ShownUser> of) {
       member<&T::dependents>("dependents",
                              "What depends on the user; only in the response to a request that disables the user or "
                              "revokes a role. Its dry run returns them with the status 200 and the unchanged user")
-          .if_set());
+          .if_set(),
+      member<&T::teams>("teams", "Those of the user's teams that the caller may see").if_set());
 }
 
 Record describe(Of<UserName> of) {
@@ -81,7 +91,7 @@ Record describe(Of<GrantRequest> of) {
   using T = GrantRequest;
   return record(of,
                 {.name = "GrantRequest",
-                 .description = "A role and its scope: everything, an environment, an application or a department, or "
+                 .description = "A role and its scope: everything, an environment, an application or a team, or "
                                 "one of the latter two in an environment",
                  .example = R"({"role": "publisher", "environment": "prod",
                    "application": "order-service"})"},

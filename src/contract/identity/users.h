@@ -19,6 +19,7 @@ struct ShownUser : User {
   std::uint64_t failed_logins = 0;
   std::optional<Wall> locked_until{};
   std::vector<Dependent> dependents{};
+  std::vector<std::string> teams{};
 };
 Record describe(Of<ShownUser>);
 

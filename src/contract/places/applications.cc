@@ -12,12 +12,15 @@ constexpr std::string_view kAboutReaders =
 Record describe(Of<Application> of) {
   using T = Application;
   return record(
-      of, {.name = "Application", .example = R"({"name": "order-service", "department": "sales", "owner": "zhang",
+      of, {.name = "Application", .example = R"({"name": "order-service", "team": "sales",
                    "description": "takes orders", "created": "2026-01-02T03:04:05.678Z"})"},
-      member<&T::name>("name"),
-      member<&T::department>("department", "Roles can be granted for all applications of a department"),
-      member<&T::owner>("owner"), member<&T::description>("description"), member<&T::created>("created"),
+      member<&T::name>("name"), member<&T::team>("team", "The team that it belongs to").if_set(),
+      member<&T::description>("description"), member<&T::created>("created"),
       member<&T::readers>("readers", kAboutReaders).if_set(),
+      member<&T::config_teams>("config_teams",
+                               "Of the shared application: for the name of a config, the team that owns it. Roles for "
+                               "that team allow changes of the config, and its rules apply to them")
+          .if_set(),
       member<&T::changed>("changed", "Only in lists: the time of the last change of a config that the caller may read"),
       hidden<&T::revision>());
 }
@@ -28,14 +31,15 @@ Record describe(Of<ApplicationName> of) {
 
 Record describe(Of<ApplicationChange> of) {
   using T = ApplicationChange;
-  return record(of,
-                {.name = "ApplicationChange",
-                 .description = "Absent members stay unchanged",
-                 .example = R"({"department": "sales", "owner": "zhang"})"},
-                application_in_path<&T::name>(),
-                member<&T::department>("department", "One line, without control characters"),
-                member<&T::owner>("owner", "One line, without control characters"),
-                member<&T::description>("description"), member<&T::readers>("readers", kAboutReaders));
+  return record(
+      of,
+      {.name = "ApplicationChange", .description = "Absent members stay unchanged", .example = R"({"team": "sales"})"},
+      application_in_path<&T::name>(),
+      member<&T::team>("team", R"(A team that exists; "": none. The caller must administer the old and the new one)"),
+      member<&T::description>("description"), member<&T::readers>("readers", kAboutReaders),
+      member<&T::config_teams>("config_teams",
+                               "Only for the shared application: for the name of a config, the team that "
+                               "owns it; an empty text: none. Other configs keep their teams"));
 }
 
 Record describe(Of<ApplicationToDelete> of) {

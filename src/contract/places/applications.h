@@ -20,8 +20,9 @@ Record describe(Of<ApplicationName>);
 // Absent members stay as they are.
 struct ApplicationChange {
   std::string name;
-  std::optional<std::string> department{}, owner{}, description{};
+  std::optional<std::string> team{}, description{};
   std::optional<std::vector<std::string>> readers{};
+  std::optional<ConfigTeams> config_teams{};  // other configs keep theirs; an empty team: none
 };
 Record describe(Of<ApplicationChange>);
 
@@ -54,7 +55,7 @@ inline constexpr Operation<ApplicationChange, Application> kPutApplication{
      .summary = "Create or change an application",
      .accepts = kChange,
      .successes = {{{200, "The application was changed"}, {201, "The application was created"}}},
-     .further_errors = {409}}};
+     .further_errors = {404, 409}}};
 
 struct ApplicationToDelete {
   std::string name;

@@ -115,12 +115,26 @@ Record describe(Of<Environment> of) {
       member<&T::exempt>("exempt", kAboutExempt).if_set(), hidden<&T::revision>());
 }
 
+Record describe(Of<TeamRulesNow> of) {
+  using T = TeamRulesNow;
+  return record(
+      of,
+      {.name = "RulesInEffect",
+       .description = "The rules for the applications of a team: the stricter of its own and the environment's"},
+      member<&T::team>("team"), member<&T::applications>("applications", "Those that the caller may read"),
+      member<&T::configs>("configs", "The shared configs that the team owns, as application/name").if_set(),
+      member<&T::approvals>("approvals"), member<&T::steps>("steps"),
+      member<&T::frozen_until>("frozen_until", "During a freeze time: when it ends"),
+      member<&T::frozen_reason>("frozen_reason", "During a freeze time: its reason, if it has one").if_set());
+}
+
 Record describe(Of<EnvironmentNow> of) {
   using T = EnvironmentNow;
   return record(of, {.name = "Environment", .example = R"({"name": "prod", "description": "what customers use",
                    "created": "2026-01-02T03:04:05.678Z", "production": true, "order": 3, "color": "red"})"},
                 base<Environment>(of), member<&T::frozen_until>("frozen_until", "During a freeze time: when it ends"),
-                member<&T::frozen_reason>("frozen_reason", "During a freeze time: its reason, if it has one").if_set());
+                member<&T::frozen_reason>("frozen_reason", "During a freeze time: its reason, if it has one").if_set(),
+                member<&T::teams>("teams", "Only in lists: the teams that add rules here").if_set());
 }
 
 EnvironmentNow environment_at(Environment environment, Wall now) {

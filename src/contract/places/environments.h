@@ -1,6 +1,7 @@
 // Environments.
 #pragma once
 
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <vector>
@@ -15,10 +16,23 @@ const Type& type_of(Of<StepsChange>);  // null in JSON if it is empty
 Record describe(Of<Environment>);
 Record describe(Of<EnvironmentChange>);
 
+// The rules of an environment together with those of a team, at some time.
+struct TeamRulesNow {
+  std::string team;
+  std::vector<std::string> applications;
+  std::vector<std::string> configs{};
+  std::uint32_t approvals = 0;
+  std::optional<RequiredSteps> steps{};
+  std::optional<Wall> frozen_until{};
+  std::string frozen_reason{};
+};
+Record describe(Of<TeamRulesNow>);
+
 // An environment at some time.
 struct EnvironmentNow : Environment {
   std::optional<Wall> frozen_until;
   std::string frozen_reason;
+  std::vector<TeamRulesNow> teams{};  // only in lists
 };
 Record describe(Of<EnvironmentNow>);
 EnvironmentNow environment_at(Environment environment, Wall now);

@@ -10,8 +10,8 @@ namespace cc::contract {
 namespace {
 
 constexpr std::string_view kEventGroups = R"({"items": {"type": "string", "enum": ["publish", "delete", "rollback",
-    "gray-release", "change-request", "emergency", "draft", "schema", "environment", "application", "access",
-    "subscription", "operation", "all"]}})";
+    "gray-release", "change-request", "emergency", "key-expiry", "draft", "schema", "environment", "application",
+    "access", "subscription", "operation", "all"]}})";
 
 json::object message_form_schema(json::object& named) {
   return words_schema(named, {}, {}, words_until(MessageForm::spring_bus_refresh));

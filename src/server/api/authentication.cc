@@ -167,13 +167,17 @@ Task<Result<service::Call>> await_read_consistency(service::Context& context, se
   co_return std::move(now);
 }
 
-InstanceIdentity instance_of(const http::Request& request) {
-  return identify(request.header(kInstance), request.header(kLabels), request.remote_address);
+InstanceIdentity instance_of_program(const http::Request& request, const identity::Caller& caller,
+                                     std::string_view application) {
+  InstanceIdentity who = identify(request.header(kInstance), request.header(kLabels), request.remote_address);
+  service::set_application(who, caller, application);
+  return who;
 }
 
 InstanceIdentity instance_of(const http::Request& request, const identity::Caller& caller) {
-  return caller.kind == identity::Caller::Kind::user && !names_an_instance(request) ? InstanceIdentity{}
-                                                                                    : instance_of(request);
+  return caller.kind == identity::Caller::Kind::user && !names_an_instance(request)
+             ? InstanceIdentity{}
+             : instance_of_program(request, caller);
 }
 
 std::string datacenter_of(const http::Request& request) {
@@ -199,8 +203,8 @@ service::Requester requester_of(const http::Request& request, const identity::Ca
 
 void record_client(service::Context& context, const http::Request& request, const service::Call& call,
                    const Release& release, std::string_view protocol, ReadKind kind, const service::SentNames& names) {
-  if (!service::is_read_due(context, call.session.get(), call.instance.place, release.key_text, release.revision,
-                            context.clock.wall()))
+  if (!service::is_read_due(context, call.session.get(), service::hash_of_instance(call.instance), release.key_text,
+                            release.revision, context.clock.wall()))
     return;
   service::Requester requester = requester_of(request, *call.caller, protocol, call.instance);
   if (names != service::SentNames{}) requester.names = names;

@@ -53,7 +53,9 @@ Task<Result<service::Call>> await_read_consistency(service::Context& context, se
                                                    service::ReadConsistency wanted);
 
 // The instance that sends the request: by the headers X-Config-Instance and X-Config-Labels, else by its address.
-InstanceIdentity instance_of(const http::Request& request);
+// `application`: the one that the request names, for service::set_application().
+InstanceIdentity instance_of_program(const http::Request& request, const identity::Caller& caller,
+                                     std::string_view application = {});
 // The same for the native protocol: users get the main release, unless they send one of the headers.
 InstanceIdentity instance_of(const http::Request& request, const identity::Caller& caller);
 

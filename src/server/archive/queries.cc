@@ -2,6 +2,8 @@
 
 #include <memory>
 
+#include <boost/json/serialize.hpp>
+#include <boost/json/string.hpp>
 #include <fmt/format.h>
 
 #include "base/crypto/crypto.h"
@@ -90,7 +92,20 @@ std::vector<AuditRecord> query_audit(Connection& connection, const AuditFilter& 
   if (!filter.target.empty()) {
     add("(target =", filter.target);
     values.push_back(literally(filter.target_begins()) + "%");
-    where += fmt::format(" OR target LIKE ${})", values.size());
+    where += fmt::format(" OR target LIKE ${}", values.size());
+    if (const AuditFilter::Place place = filter.application_place(); !place.application.empty()) {
+      // The targets of change requests are a range of the index: "prod/" and a number. `after` is not read as JSON,
+      // because PostgreSQL refuses some of its escapes.
+      constexpr std::string_view kApplications =
+          R"sql(substring(after from '"applications":\[((?:"(?:[^"\\]|\\.)*",?)*)\]'))sql";
+      values.push_back(place.environment + "/1");
+      values.push_back(place.environment + "/:");
+      values.push_back("," + boost::json::serialize(boost::json::string(place.application)));
+      where += fmt::format(
+          " OR (target ~>=~ ${} AND target ~<~ ${} AND action LIKE 'change_request.%' AND strpos(',' || {}, ${}) > 0)",
+          values.size() - 2, values.size() - 1, kApplications, values.size());
+    }
+    where += ")";
   }
   const auto add_time = [&](std::string_view condition, Wall time) {
     add(condition, Sql<Wall>::text(time));

@@ -17,9 +17,9 @@ constexpr auto kArchivedEnvironments = state::partial_table_of<Environment>(
     "environment", column("name", &Environment::name), column("description", &Environment::description),
     column("revision", &Environment::revision), column("created", &Environment::created));
 constexpr auto kArchivedApplications = state::partial_table_of<Application>(
-    "application", column("name", &Application::name), column("department", &Application::department),
-    column("owner", &Application::owner), column("description", &Application::description),
-    column("revision", &Application::revision), column("created", &Application::created));
+    "application", column("name", &Application::name), column("team", &Application::team),
+    column("description", &Application::description), column("revision", &Application::revision),
+    column("created", &Application::created));
 constexpr auto kArchivedClusters = state::partial_table_of<Cluster>(
     "cluster", column("environment", &Cluster::environment), column("application", &Cluster::application),
     column("name", &Cluster::name), column("description", &Cluster::description),

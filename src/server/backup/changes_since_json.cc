@@ -26,21 +26,52 @@ std::string base64_member(const json::object& object, std::string_view name) {
   return from_base64(text_of(object, name)).value();
 }
 
+std::set<state::LaterAccess::RoleGrant> read_role_grants(const json::array& all) {
+  std::set<state::LaterAccess::RoleGrant> grants;
+  for (const json::value& each : all) {
+    const json::object& grant = each.as_object();
+    grants.insert(state::LaterAccess::RoleGrant{.user = text_of(grant, "user"),
+                                                .role = text_of(grant, "role"),
+                                                .environment = text_of(grant, "environment"),
+                                                .application = text_of(grant, "application"),
+                                                .team = text_of(grant, "team")});
+  }
+  return grants;
+}
+
+json::array role_grants_json(const std::set<state::LaterAccess::RoleGrant>& grants) {
+  json::array all;
+  for (const auto& grant : grants) {
+    all.push_back(json::object{{"user", grant.user},
+                               {"role", grant.role},
+                               {"environment", grant.environment},
+                               {"application", grant.application},
+                               {"team", grant.team}});
+  }
+  return all;
+}
+
 state::LaterAccess read_access(const json::object& object) {
   state::LaterAccess access;
   for (const json::value& each : object.at("users").as_array()) {
     const json::object& user = each.as_object();
     access.users[text_of(user, "name")] = {.created = user.at("created_ms").to_number<std::int64_t>(),
                                            .disabled = user.at("disabled").as_bool(),
-                                           .password_hash = base64_member(user, "sealed")};
+                                           .password_hash = base64_member(user, "sealed"),
+                                           .groups = text_of(user, "groups"),
+                                           .disabled_by_directory = user.at("disabled_by_directory").as_bool()};
   }
-  for (const json::value& each : object.at("grants").as_array()) {
-    const json::object& grant = each.as_object();
-    access.grants.insert(state::LaterAccess::RoleGrant{.user = text_of(grant, "user"),
-                                                       .role = text_of(grant, "role"),
-                                                       .environment = text_of(grant, "environment"),
-                                                       .application = text_of(grant, "application"),
-                                                       .department = text_of(grant, "department")});
+  access.grants = read_role_grants(object.at("grants").as_array());
+  access.team_grants = read_role_grants(object.at("team_grants").as_array());
+  const json::object& owners = object.at("owners").as_object();
+  for (const auto& each : owners)
+    access.owners.emplace(std::string(each.key()), text_of(owners, each.key()));
+  for (const json::value& each : object.at("team_members").as_array()) {
+    const json::object& member = each.as_object();
+    access.team_members.insert(state::LaterAccess::Member{.team = text_of(member, "team"),
+                                                          .is_group = member.at("is_group").as_bool(),
+                                                          .name = text_of(member, "name"),
+                                                          .admin = member.at("admin").as_bool()});
   }
   for (const json::value& each : object.at("keys").as_array()) {
     const json::object& key = each.as_object();
@@ -59,26 +90,31 @@ state::LaterAccess read_access(const json::object& object) {
 
 json::object access_json(const state::LaterAccess& access) {
   json::array users;
-  json::array grants;
+  json::array members;
   json::array keys;
   for (const auto& [name, user] : access.users) {
     users.push_back(json::object{{"name", name},
                                  {"created_ms", user.created},
                                  {"disabled", user.disabled},
+                                 {"disabled_by_directory", user.disabled_by_directory},
+                                 {"groups", user.groups},
                                  {"sealed", to_base64(user.password_hash)}});
   }
-  for (const auto& grant : access.grants) {
-    grants.push_back(json::object{{"user", grant.user},
-                                  {"role", grant.role},
-                                  {"environment", grant.environment},
-                                  {"application", grant.application},
-                                  {"department", grant.department}});
+  for (const auto& member : access.team_members) {
+    members.push_back(json::object{
+        {"team", member.team}, {"is_group", member.is_group}, {"name", member.name}, {"admin", member.admin}});
   }
   for (const auto& [id, key] : access.keys)
     keys.push_back(json::object{{"id", id}, {"sealed", to_base64(key.sealed)}, {"applications", key.applications}});
   json::object out;
   out["users"] = std::move(users);
-  out["grants"] = std::move(grants);
+  out["grants"] = role_grants_json(access.grants);
+  out["team_grants"] = role_grants_json(access.team_grants);
+  out["team_members"] = std::move(members);
+  json::object owners;
+  for (const auto& [owned, team] : access.owners)
+    owners[owned] = team;
+  out["owners"] = std::move(owners);
   out["keys"] = std::move(keys);
   out["subscriptions"] = json::array(access.subscriptions.begin(), access.subscriptions.end());
   out["withdrawn"] = json::array(access.withdrawn.begin(), access.withdrawn.end());

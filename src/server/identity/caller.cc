@@ -10,16 +10,10 @@
 namespace cc::identity {
 namespace {
 
-std::string_view department_of(const Caller& caller, std::string_view application) {
-  if (!caller.departments || application.empty()) return {};
-  const auto at = caller.departments->find(std::string(application));
-  return at == caller.departments->end() ? std::string_view() : std::string_view(at->second);
-}
-
-// Whether the application belongs to the department of a grant. Most grants have no department and need no
+// Whether the application belongs to the team of a grant. Most grants have no team and need no
 // lookup.
 bool belongs(const Caller& caller, std::string_view application, std::string_view wanted) {
-  return wanted.empty() || wanted == department_of(caller, application);
+  return wanted.empty() || wanted == caller.team_of(application);
 }
 
 // Whether a grant for `wanted` ("": any) covers `given` ("": the request concerns no specific one).
@@ -60,14 +54,16 @@ ErrorValue phrase(Permission permission) {
       return errors::ActionOperate{};
     case Permission::emergency:
       return errors::ActionEmergency{};
+    case Permission::inspect:
+      return errors::ActionInspect{};
   }
   return to_string(permission);
 }
 
 // The role with the fewest permissions that includes this one.
 Role least_role(Permission permission) {
-  for (const Role role :
-       {Role::viewer, Role::developer, Role::publisher, Role::operator_, Role::emergency, Role::secrets, Role::keys}) {
+  for (const Role role : {Role::viewer, Role::developer, Role::publisher, Role::operator_, Role::emergency,
+                          Role::secrets, Role::keys, Role::auditor}) {
     if (allows(role, permission)) return role;
   }
   return Role::admin;
@@ -82,6 +78,23 @@ bool is_given(const Caller& caller, Permission permission, const Applies& applie
   };
   if (permission != Permission::reveal) return is_granted(permission);
   return is_granted(Permission::read) && (caller.reveals_what_it_reads || is_granted(Permission::reveal));
+}
+
+// Whether a grant for a team gives the permission for a config of the application that this team owns. `config`: "" for
+// any.
+bool is_given_as_owner(const Caller& caller, Permission permission, std::string_view environment,
+                       std::string_view application, const std::string& config) {
+  if (!caller.config_teams || application != caller.shared_application || !extends_to_owned_configs(permission))
+    return false;
+  const auto owns = [&](const std::string& team) {
+    if (config.empty())
+      return std::ranges::any_of(*caller.config_teams, [&](const auto& one) { return one.second == team; });
+    const auto at = caller.config_teams->find(config);
+    return at != caller.config_teams->end() && at->second == team;
+  };
+  return is_given(caller, permission, [&](const Scope& granted) {
+    return !granted.team.empty() && may_hold(granted.environment, environment) && owns(granted.team);
+  });
 }
 
 // Why an access key lacks a permission, and which credential has it.
@@ -112,7 +125,7 @@ std::vector<std::string> key_ids_of(const Caller& workload) {
 
 bool is_permission_to_change(Permission permission) {
   return permission != Permission::read && permission != Permission::reveal && permission != Permission::read_draft &&
-         permission != Permission::read_audit;
+         permission != Permission::read_audit && permission != Permission::inspect;
 }
 
 // In the order of the keys, each once.
@@ -136,29 +149,63 @@ bool Caller::is(std::string_view actor) const {
   return name == actor || std::ranges::find(names_of_keys, actor) != names_of_keys.end();
 }
 
+std::string_view Caller::team_of(std::string_view application) const {
+  if (!application_teams || application.empty()) return {};
+  const auto at = application_teams->find(std::string(application));
+  return at == application_teams->end() ? std::string_view() : std::string_view(at->second);
+}
+
+std::string_view Caller::only_application() const {
+  if (kind != Kind::access_key) return {};
+  std::string_view found;
+  for (const Grant& grant : grants) {
+    const std::string& application = grant.scope.application;
+    if (application.empty()) return {};
+    if (application == shared_application) continue;
+    if (!found.empty() && found != application) return {};
+    found = application;
+  }
+  return found;
+}
+
 bool Caller::may(Permission permission, std::string_view environment, std::string_view application) const {
   if (kind == Kind::system || (anonymous_may_read && permission == Permission::read)) return true;
   return is_given(*this, permission, [&](const Scope& granted) {
     return holds(granted.environment, environment) && holds(granted.application, application) &&
-           belongs(*this, application, granted.department);
+           belongs(*this, application, granted.team);
   });
+}
+
+bool Caller::may(Permission permission, const ConfigKey& key) const {
+  if (may(permission, key.environment, key.application)) return true;
+  return !key.environment.empty() && !key.name.empty() &&
+         is_given_as_owner(*this, permission, key.environment, key.application, key.name);
 }
 
 bool Caller::may_somewhere(Permission permission, std::string_view environment, std::string_view application) const {
   if (kind == Kind::system || (anonymous_may_read && permission == Permission::read)) return true;
+  if (is_given_as_owner(*this, permission, environment, application, {})) return true;
   return is_given(*this, permission, [&](const Scope& granted) {
     return may_hold(granted.environment, environment) && may_hold(granted.application, application) &&
-           (application.empty() || belongs(*this, application, granted.department));
+           (application.empty() || belongs(*this, application, granted.team));
   });
 }
 
 bool Caller::may_throughout(Permission permission, const Scope& scope) const {
   if (kind == Kind::system) return true;
-  const std::string_view department =
-      scope.department.empty() ? department_of(*this, scope.application) : scope.department;
+  const std::string_view team = scope.team.empty() ? team_of(scope.application) : scope.team;
   return is_given(*this, permission, [&](const Scope& granted) {
     return holds(granted.environment, scope.environment) && holds(granted.application, scope.application) &&
-           holds(granted.department, department);
+           holds(granted.team, team);
+  });
+}
+
+bool Caller::may_in_part_of(Permission permission, const Scope& scope) const {
+  if (kind == Kind::system) return true;
+  if (scope.team.empty()) return may_somewhere(permission, scope.environment, scope.application);
+  return is_given(*this, permission, [&](const Scope& granted) {
+    if (!may_hold(granted.environment, scope.environment)) return false;
+    return granted.application.empty() ? holds(granted.team, scope.team) : team_of(granted.application) == scope.team;
   });
 }
 
@@ -170,7 +217,7 @@ ErrorValue Caller::phrase_of(const Scope& scope) const {
 
 Result<> Caller::require(Permission permission, std::string_view environment, std::string_view application) const {
   if (may(permission, environment, application)) return {};
-  const Scope scope{.environment = std::string(environment), .application = std::string(application), .department = {}};
+  const Scope scope{.environment = std::string(environment), .application = std::string(application), .team = {}};
   const bool everywhere = scope == Scope{};
   const ErrorValue action = phrase(permission), where = phrase_of(scope);
   if (kind == Kind::anonymous) {

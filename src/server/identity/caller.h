@@ -15,28 +15,31 @@
 
 namespace cc::identity {
 
-using Departments = std::unordered_map<std::string, std::string>;  // application → department
+using ApplicationTeams = std::unordered_map<std::string, std::string>;  // application → team
 
 struct Caller {
   enum class Kind { anonymous, user, access_key, system } kind = Kind::anonymous;
-  std::string name;           // user name; "key:<id>" of an access key; "anonymous"; "system"
-  std::vector<Grant> grants;  // for an access key: its role in each scope, then viewer of the shared application
-  std::string token_id;       // id of the JWT, for revoking it
-  Wall expires{};             // expiry of the credential; the caller must not be used after it
-  Wall renewable_until{};     // of a token: Claims::renewable_until
-  std::string token_key{};    // of a token: Claims::public_key
-  std::shared_ptr<const Departments> departments;
+  std::string name;  // user name; actor_of_key(); "anonymous"; "system"
+  // Of a user: its own and those of its teams. Of an access key: its role in each scope, then viewer of the shared
+  // application.
+  std::vector<Grant> grants;
+  std::string token_id;     // id of the JWT, for revoking it
+  Wall expires{};           // expiry of the credential; the caller must not be used after it
+  Wall renewable_until{};   // of a token: Claims::renewable_until
+  std::string token_key{};  // of a token: Claims::public_key
+  std::shared_ptr<const ApplicationTeams> application_teams;
   bool anonymous_may_read = false;     // setting security.anonymous_read; not for secret configs
   bool reveals_what_it_reads = false;  // AccessKey::secrets, unless it is delegated: then it has grants of secrets
   std::string workload{};              // the pod or job whose token stands for the access key: Workload::description
-  std::string shared_application{};    // setting security.shared_application, for messages
+  std::string shared_application{};    // setting security.shared_application
   std::string source{};                // Workload::source
   std::optional<Owner> key_owner{};    // of an access key: Owner::of_key()
   // Of a workload that several access keys accept: the caller of each, by priority. It has the name of the first, and
   // the grants of all.
   std::vector<std::shared_ptr<const Caller>> keys{};
-  std::shared_ptr<const Caller> wider{};     // what narrow_to_keys_that_allow() has made this one from
-  std::vector<std::string> names_of_keys{};  // of a workload: all that accept it, also those that add no right
+  std::shared_ptr<const Caller> wider{};              // what narrow_to_keys_that_allow() has made this one from
+  std::vector<std::string> names_of_keys{};           // of a workload: all that accept it, also those that add no right
+  std::shared_ptr<const ConfigTeams> config_teams{};  // of a user: those of the shared application; may be null
 
   // Whether this caller is the author or actor with that name. A workload acts under each of its access keys.
   bool is(std::string_view actor) const;
@@ -47,16 +50,26 @@ struct Caller {
     return kind == Kind::anonymous ? Owner::of_address(address) : Owner::of_user(name);
   }
 
+  // The team of an application; empty if it has none or does not exist.
+  std::string_view team_of(std::string_view application) const;
+
+  // Of an access key for one application: that one, unless it is the shared application. Otherwise empty.
+  std::string_view only_application() const;
+
   // Whether the caller has the permission there. Empty environment or application: not for a specific one.
   bool may(Permission permission, std::string_view environment = {}, std::string_view application = {}) const;
+  // For one config. Unlike the other form, it knows that a team can own a config of the shared application.
+  bool may(Permission permission, const ConfigKey& key) const;
   // Whether the caller has the permission anywhere within the given place: for lists, and for seeing the place itself.
   bool may_somewhere(Permission permission, std::string_view environment = {}, std::string_view application = {}) const;
   // Whether the caller has the permission everywhere within the scope: for granting roles there.
   bool may_throughout(Permission permission, const Scope& scope) const;
+  // Whether the caller has the permission anywhere within the scope, by its grants.
+  bool may_in_part_of(Permission permission, const Scope& scope) const;
   // Like may(), with an error: permission_denied names the permission, the place and the role that includes it;
   // unauthenticated for the anonymous caller.
   Result<> require(Permission permission, std::string_view environment = {}, std::string_view application = {}) const;
-  // A scope without a department, for an error. The shared application is named by what it is.
+  // A scope without a team, for an error. The shared application is named by what it is.
   ErrorValue phrase_of(const Scope& scope) const;
 };
 using CallerPtr = std::shared_ptr<const Caller>;

@@ -8,18 +8,33 @@ namespace {
 
 using testing::HasSubstr;
 
-Grant grant(Role role, std::string environment = {}, std::string application = {}, std::string department = {}) {
-  return {.role = role,
-          .scope = {.environment = std::move(environment),
-                    .application = std::move(application),
-                    .department = std::move(department)}};
+Grant grant(Role role, std::string environment = {}, std::string application = {}, std::string team = {}) {
+  return {
+      .role = role,
+      .scope = {.environment = std::move(environment), .application = std::move(application), .team = std::move(team)}};
 }
 
 Caller user_with(std::vector<Grant> grants) {
   return {.kind = Caller::Kind::user,
           .name = "ann",
           .grants = std::move(grants),
-          .departments = std::make_shared<const Departments>(Departments{{"shop", "sales"}, {"ledger", "finance"}})};
+          .application_teams =
+              std::make_shared<const ApplicationTeams>(ApplicationTeams{{"shop", "sales"}, {"ledger", "finance"}})};
+}
+
+TEST(Caller, ChangesTheSharedConfigsThatItsTeamOwns) {
+  Caller ann = user_with({grant(Role::admin, "dev", "", "sales")});
+  ann.shared_application = "common";
+  ann.config_teams = std::make_shared<const ConfigTeams>(ConfigTeams{{"a.yaml", "sales"}, {"b.yaml", "finance"}});
+  const ConfigKey owned{"dev", "common", "east", "a.yaml"};
+  EXPECT_TRUE(ann.may(Permission::publish, owned));
+  EXPECT_TRUE(ann.may_somewhere(Permission::read_draft, "dev", "common"));
+  EXPECT_FALSE(ann.may(Permission::reveal, owned));
+  EXPECT_FALSE(ann.may(Permission::publish, "dev", "common"));
+  EXPECT_FALSE(ann.may_somewhere(Permission::manage_keys, "dev", "common"));
+  for (const char* other :
+       {"dev/common/east/b.yaml", "prod/common/east/a.yaml", "dev/ledger/east/a.yaml", "dev/common/"})
+    EXPECT_FALSE(ann.may(Permission::publish, ConfigKey::of(parts_of(other)))) << other;
 }
 
 TEST(Caller, HasAPermissionWithinTheScopeOfItsGrant) {
@@ -42,7 +57,7 @@ TEST(Caller, HasAPermissionWithinTheScopeOfItsGrant) {
   const Caller of_sales = user_with({grant(Role::publisher, "", "", "sales")});
   EXPECT_TRUE(of_sales.may(Permission::publish, "prod", "shop"));
   EXPECT_FALSE(of_sales.may(Permission::publish, "prod", "ledger"));
-  EXPECT_FALSE(of_sales.may(Permission::publish, "prod", "of no department"));
+  EXPECT_FALSE(of_sales.may(Permission::publish, "prod", "of no team"));
   EXPECT_FALSE(of_sales.may(Permission::read, "prod"));
 
   const Caller shop_in_prod = user_with({grant(Role::publisher, "prod", "shop")});
@@ -87,10 +102,10 @@ TEST(Caller, HasAPermissionThroughoutAScopeOnlyIfAGrantCoversAllOfIt) {
   EXPECT_TRUE(of_shop.may_throughout(Permission::manage_users, {.environment = "prod", .application = "shop"}));
   EXPECT_FALSE(of_shop.may_throughout(Permission::manage_users, {}));
   EXPECT_FALSE(of_shop.may_throughout(Permission::manage_users, {.environment = "prod"}));
-  EXPECT_FALSE(of_shop.may_throughout(Permission::manage_users, {.department = "sales"}));
+  EXPECT_FALSE(of_shop.may_throughout(Permission::manage_users, {.team = "sales"}));
 
   const Caller of_sales = user_with({grant(Role::admin, "", "", "sales")});
-  EXPECT_TRUE(of_sales.may_throughout(Permission::manage_users, {.department = "sales"}));
+  EXPECT_TRUE(of_sales.may_throughout(Permission::manage_users, {.team = "sales"}));
   EXPECT_TRUE(of_sales.may_throughout(Permission::manage_users, {.application = "shop"}));
   EXPECT_FALSE(of_sales.may_throughout(Permission::manage_users, {.application = "ledger"}));
   EXPECT_FALSE(of_sales.may_throughout(Permission::manage_users, {}));
@@ -112,13 +127,13 @@ TEST(Caller, GetsAnErrorWithPermissionPlaceAndSufficientRole) {
             "publisher there");
   EXPECT_EQ(user_with({}).require(Permission::manage_users).error().message,
             "ann may not manage users and roles; an administrator can grant the role admin");
-  const Caller key{.kind = Caller::Kind::access_key, .name = "key:ck_1", .grants = {}, .departments = {}};
+  const Caller key{.kind = Caller::Kind::access_key, .name = "key:ck_1", .grants = {}, .application_teams = {}};
   EXPECT_THAT(key.require(Permission::publish, "prod", "shop").error().message,
               HasSubstr("the access key ck_1 may not publish in environment \"prod\", application \"shop\""));
 }
 
 TEST(Caller, MayDoEverythingAsTheSystem) {
-  const Caller system{.kind = Caller::Kind::system, .name = "system", .grants = {}, .departments = {}};
+  const Caller system{.kind = Caller::Kind::system, .name = "system", .grants = {}, .application_teams = {}};
   EXPECT_TRUE(system.may(Permission::operate));
   EXPECT_TRUE(system.require(Permission::publish, "prod", "shop"));
 }

@@ -33,17 +33,17 @@ bool is_usable_from(const AccessKey& key, std::string_view address, Wall now) {
 void add_shared_application(std::vector<Grant>& grants, const Policy& policy, const std::string& environment) {
   if (policy.shared_application.empty()) return;
   Grant shared{.role = Role::viewer,
-               .scope = {.environment = environment, .application = policy.shared_application, .department = {}}};
+               .scope = {.environment = environment, .application = policy.shared_application, .team = {}}};
   if (std::ranges::find(grants, shared) == grants.end()) grants.push_back(std::move(shared));
 }
 
 // Where the user has the role keys, and reads something. "": in all.
-std::set<std::string> environments_of_delegated_keys(const User& user) {
+std::set<std::string> environments_of_delegated_keys(const std::vector<Grant>& grants) {
   std::set<std::string> with_keys, with_both;
-  for (const Grant& grant : user.grants) {
+  for (const Grant& grant : grants) {
     if (grant.role == Role::keys) with_keys.insert(grant.scope.environment);
   }
-  for (const Grant& grant : user.grants) {
+  for (const Grant& grant : grants) {
     if (!allows(grant.role, Permission::read)) continue;
     const std::string& environment = grant.scope.environment;
     if (environment.empty()) return with_keys;
@@ -61,6 +61,8 @@ bool is_bearer(std::string_view scheme) {
 
 UserDirectory::UserDirectory(Content content, Policy policy, const UserDirectory* before)
     : content_(std::move(content)),
+      teams_(std::make_shared<const std::vector<Team>>(std::move(content_.teams))),
+      memberships_(*teams_),
       workload_rules_(std::make_shared<const WorkloadRules>(
           content_.keys, before != nullptr ? before->workload_rules_.get() : nullptr)),
       policy_(std::move(policy)) {
@@ -71,8 +73,10 @@ UserDirectory::UserDirectory(Content content, Policy policy, const UserDirectory
     for (Scope& scope : scopes_of_key(content_.keys[i].environment, content_.keys[i].applications))
       keys_by_application_.emplace(std::move(scope.application), i);
   }
-  anonymous_ = std::make_shared<const Caller>(Caller{
-      .name = "anonymous", .departments = content_.departments, .anonymous_may_read = policy_.anonymous_may_read});
+  anonymous_ = std::make_shared<const Caller>(Caller{.name = "anonymous",
+                                                     .application_teams = content_.application_teams,
+                                                     .anonymous_may_read = policy_.anonymous_may_read,
+                                                     .shared_application = policy_.shared_application});
 }
 
 Result<CallerPtr> UserDirectory::authenticate(std::string_view authorization, std::string_view address,
@@ -157,11 +161,11 @@ Caller UserDirectory::caller_of(const AccessKey& key) const {
     }
   }
   return {.kind = Caller::Kind::access_key,
-          .name = "key:" + key.id,
+          .name = actor_of_key(key.id, key.name),
           .grants = std::move(grants),
           .token_id = {},
           .expires = key.expires.value_or(Wall{}),
-          .departments = content_.departments,
+          .application_teams = content_.application_teams,
           .anonymous_may_read = policy_.anonymous_may_read,
           .reveals_what_it_reads = secrets && !key.delegated,
           .shared_application = policy_.shared_application,
@@ -180,7 +184,7 @@ CallerPtr UserDirectory::caller_of_token(const Claims& claims, Wall now, const R
                                                  .name = claims.user,
                                                  .grants = {{.role = Role::operator_, .scope = {}}},
                                                  .expires = claims.expires,
-                                                 .departments = content_.departments});
+                                                 .application_teams = content_.application_teams});
   }
   const User* user = find_user(claims.user);
   // Tokens are compared by epoch, not by time, since clocks differ between nodes. A user who was deleted and created
@@ -195,25 +199,38 @@ CallerPtr UserDirectory::caller_of_token(const Claims& claims, Wall now, const R
 }
 
 Caller UserDirectory::caller_of(const User& user) const {
-  std::vector<Grant> grants = user.grants;
+  std::vector<Grant> grants = memberships_.effective_grants(user);
   // Each key reads the shared application, and a key must not read more than its creator.
-  for (const std::string& environment : environments_of_delegated_keys(user))
+  for (const std::string& environment : environments_of_delegated_keys(grants))
     add_shared_application(grants, policy_, environment);
+  // The members of a team see what its applications get, and whoever has a role for it sees the configs that it owns.
+  const auto owns_config = [&](const std::string& team) {
+    return content_.config_teams &&
+           std::ranges::any_of(*content_.config_teams, [&](const auto& one) { return one.second == team; });
+  };
+  for (const HeldGrant& held : memberships_.held_by(user)) {
+    const std::string& team = held.grant.scope.team;
+    if (!team.empty() && allows(held.grant.role, Permission::read) && (team == held.team || owns_config(team)))
+      add_shared_application(grants, policy_, held.grant.scope.environment);
+  }
   return {.kind = Caller::Kind::user,
           .name = user.name,
           .grants = std::move(grants),
           .token_id = {},
-          .departments = content_.departments,
+          .application_teams = content_.application_teams,
           .anonymous_may_read = policy_.anonymous_may_read,
-          .shared_application = policy_.shared_application};
+          .shared_application = policy_.shared_application,
+          .config_teams = content_.config_teams};
+}
+
+CallerPtr UserDirectory::caller_if_valid(const AccessKey& key, Wall now) const {
+  return is_valid(key, now) ? std::make_shared<const Caller>(caller_of(key)) : nullptr;
 }
 
 CallerPtr UserDirectory::find_by_name(std::string_view name, Wall now) const {
-  constexpr std::string_view kKey = "key:";
-  if (name.starts_with(kKey)) {
-    const auto key = std::ranges::find(content_.keys, name.substr(kKey.size()), &AccessKey::id);
-    if (key == content_.keys.end() || !is_valid(*key, now)) return nullptr;
-    return std::make_shared<const Caller>(caller_of(*key));
+  if (const std::string_view id = key_of_actor(name).id; !id.empty()) {
+    const auto key = std::ranges::find(content_.keys, id, &AccessKey::id);
+    return key == content_.keys.end() ? nullptr : caller_if_valid(*key, now);
   }
   const User* const user = find_user(name);
   if (user == nullptr || user->disabled) return nullptr;
@@ -230,6 +247,23 @@ std::vector<const AccessKey*> UserDirectory::valid_keys(std::string_view environ
     if (can_sign && (key.environment.empty() || key.environment == environment)) valid.push_back(&key);
   }
   return valid;
+}
+
+const Team* UserDirectory::find_team(std::string_view name) const {
+  const auto at = std::ranges::lower_bound(*teams_, name, std::less<>(), &Team::name);
+  return at == teams_->end() || at->name != name ? nullptr : &*at;
+}
+
+bool UserDirectory::needs_steps(const std::string& environment, const std::string& application,
+                                const std::string& config) const {
+  const auto required = content_.rules.with_steps.find(environment);
+  if (required == content_.rules.with_steps.end()) return false;
+  const auto owner = content_.application_teams->find(application);
+  const ConfigTeams* const shared = application == policy_.shared_application ? content_.config_teams.get() : nullptr;
+  return std::ranges::any_of(required->second, [&](const std::string& team) {
+    if (shared != nullptr && shared->contains(config) && shared->at(config) == team) return true;
+    return team.empty() || (owner != content_.application_teams->end() && owner->second == team);
+  });
 }
 
 const User* UserDirectory::find_user(std::string_view name) const {

@@ -14,6 +14,7 @@
 #include "base/clock.h"
 #include "base/result.h"
 #include "model/roles.h"
+#include "model/team.h"
 #include "model/types.h"
 #include "server/identity/caller.h"
 #include "server/identity/token.h"
@@ -29,9 +30,11 @@ using RevokedTokens = std::unordered_map<std::string, Wall>;  // token id → it
 // Settings for checking contents: server/service/checks/lint_and_schema_policy.h.
 struct ContentRules {
   using Lists = std::unordered_map<std::string, std::vector<std::string>>;
-  Lists readers;                        // by application: "spring-boot@3.5"
-  Lists refused_warnings;               // by environment: codes, or "all"
-  std::vector<std::string> with_steps;  // the environments that require steps
+  Lists readers;           // by application: "spring-boot@3.5"
+  Lists refused_warnings;  // by environment: codes, or "all"
+  // By environment: the teams whose applications need steps there, or "" for all applications. Only says for which
+  // changes the state needs facts about instances: it decides itself.
+  Lists with_steps;
 };
 
 // A parsed credential with a verified signature. It stays valid when the directory changes; the caller must be looked
@@ -59,8 +62,10 @@ class UserDirectory {
     std::vector<User> users;      // ordered by name
     std::vector<AccessKey> keys;  // ordered by id
     RevokedTokens revoked_tokens;
-    std::shared_ptr<const Departments> departments = std::make_shared<const Departments>();
+    std::shared_ptr<const ApplicationTeams> application_teams = std::make_shared<const ApplicationTeams>();
     ContentRules rules{};
+    std::vector<Team> teams{};                          // ordered by name
+    std::shared_ptr<const ConfigTeams> config_teams{};  // of the shared application; null if it has none
   };
   // `before`: the directory that it replaces, whose parsed rules of workloads it shares.
   UserDirectory(Content content, Policy policy, const UserDirectory* before = nullptr);
@@ -78,16 +83,22 @@ class UserDirectory {
   // Finds a user or access key by its name in audit records, with its current permissions. For scheduled jobs. Null
   // if it was deleted, disabled or revoked, or has expired.
   CallerPtr find_by_name(std::string_view name, Wall now) const;
+  CallerPtr caller_if_valid(const AccessKey& key, Wall now) const;  // the same for one of keys()
 
   const User* find_user(std::string_view name) const;
+  const Team* find_team(std::string_view name) const;
+  const std::vector<Team>& teams() const { return *teams_; }  // by name
+  const Memberships& memberships() const { return memberships_; }
   // The valid access keys of an application for the environment, without those of pipelines and workloads. Their
   // address ranges are not checked. With the application "": the keys for all applications, which are not among those
   // of any other.
   std::vector<const AccessKey*> valid_keys(std::string_view environment, std::string_view application, Wall now) const;
   const std::vector<User>& users() const { return content_.users; }     // by name
   const std::vector<AccessKey>& keys() const { return content_.keys; }  // by id
-  const std::shared_ptr<const Departments>& departments() const { return content_.departments; }
+  const std::shared_ptr<const ApplicationTeams>& application_teams() const { return content_.application_teams; }
   const ContentRules& content_rules() const { return content_.rules; }
+  // By ContentRules::with_steps. `config`: its name.
+  bool needs_steps(const std::string& environment, const std::string& application, const std::string& config) const;
   const Policy& policy() const { return policy_; }
 
  private:
@@ -97,7 +108,9 @@ class UserDirectory {
   Caller caller_of(const User& user) const;
   CallerPtr caller_of_token(const Claims& claims, Wall now, const RevokedTokens& revoked_since) const;
 
-  Content content_;
+  Content content_;                                 // without its teams
+  std::shared_ptr<const std::vector<Team>> teams_;  // shared by copies, because memberships_ points into it
+  Memberships memberships_;
   std::map<std::string, std::size_t, std::less<>> user_by_name_;
   std::unordered_map<std::string, std::size_t> key_by_hash_;
   std::multimap<std::string, std::size_t, std::less<>> keys_by_application_;

@@ -55,7 +55,7 @@ class DirectoryTest : public testing::Test {
                                            {.name = "bob", .disabled = true, .token_epoch = 3}},
                                  .keys = {},
                                  .revoked_tokens = {},
-                                 .departments = std::make_shared<const Departments>(Departments{{"shop", "sales"}})};
+                                 .application_teams = std::make_shared<const ApplicationTeams>(ApplicationTeams{{"shop", "sales"}})};
   const NewAccessKey key = make_access_key();
 };
 

@@ -22,10 +22,10 @@ class IdentityMessages : public StateMachineFixture {
   }
 
   log::Command put_user(const std::string& name) { return commands_.put_user(name); }
-  log::Command put_application(const std::string& name, const std::string& department) {
+  log::Command put_application(const std::string& name, const std::string& team) {
     log::Command command = commands_.make();
     command.mutable_put_application()->set_name(name);
-    command.mutable_put_application()->set_department(department);
+    command.mutable_put_application()->set_team(team);
     return command;
   }
   log::Command revoke_token(const std::string& id) {
@@ -57,11 +57,12 @@ TEST_F(IdentityMessages, SendNothingWithoutChangesOfUsers) {
   EXPECT_FALSE(deliver({state::Commands().publish("dev/shop/default/a", "x", "text")})->directory);
 }
 
-TEST_F(IdentityMessages, ReuseUnchangedDepartments) {
-  const auto first = deliver({put_application("shop", "sales")})->directory->departments();
+TEST_F(IdentityMessages, ReuseUnchangedTeams) {
+  deliver({commands_.put_team("sales"), commands_.put_team("finance")});
+  const auto first = deliver({put_application("shop", "sales")})->directory->application_teams();
   EXPECT_EQ(first->at("shop"), "sales");
-  EXPECT_EQ(deliver({put_user("li")})->directory->departments(), first);
-  EXPECT_NE(deliver({put_application("shop", "finance")})->directory->departments(), first);
+  EXPECT_EQ(deliver({put_user("li")})->directory->application_teams(), first);
+  EXPECT_NE(deliver({put_application("shop", "finance")})->directory->application_teams(), first);
 }
 
 TEST_F(IdentityMessages, SendOnlyTheTokenIdAtLogout) {

@@ -70,7 +70,10 @@ IoThread::IoThread(const Shared& shared)
                 .encryption_key = shared.settings.security.encryption_key,
                 .timeout = shared.settings.server.timeout,
                 .jwt_expiration = shared.settings.security.jwt_expiration,
-                .node_version = CC_VERSION},
+                .node_version = CC_VERSION,
+                .has_ldap = !shared.settings.ldap.servers.empty(),
+                .local_passwords = shared.settings.security.local_passwords,
+                .development = !shared.settings.production()},
                {.clock = shared.clock,
                 .log = shared.log,
                 .queries = shared.queries,
@@ -86,7 +89,9 @@ IoThread::IoThread(const Shared& shared)
                 .recent_metrics = &shared.recent_metrics,
                 .backups = &shared.backups,
                 .notifications = &shared.notifications,
-                .has_retired_keys = shared.has_retired_keys},
+                .has_retired_keys = shared.has_retired_keys,
+                .ldap = shared.ldap,
+                .ldap_logins = shared.ldap_logins},
                io_,
                view_,
                service::make_user_directory({}, policy_of(shared.settings))} {
@@ -96,6 +101,7 @@ IoThread::IoThread(const Shared& shared)
   context_.flat = service::FlatConfigCache(cache_size(service::FlatConfigCache::kMaxBytes));
   if (shared.settings.limits.requests_per_user != 0 || shared.settings.limits.requests_per_address != 0)
     context_.sessions.limit(shared.rates);
+  context_.sessions.note_uses_in(shared.key_uses);
   api::native::add_all_routes(router_, context_);
   api::probe::add_routes(router_, context_);
   const api::ProtocolOptions options{.https = shared.tls != nullptr,

@@ -27,6 +27,7 @@
 #include "server/node/state_machine.h"
 #include "server/node/wake_up_policy.h"
 #include "server/notifications/options.h"
+#include "server/service/access/key_uses.h"
 #include "server/service/cluster/backup_list.h"
 #include "server/service/cluster/recent_metrics.h"
 #include "server/service/context.h"
@@ -55,12 +56,15 @@ struct Shared {
   const redis::EdgeCopy* edge = nullptr;  // null without Redis
   service::RateLimiters& rates;
   service::Instances& instances;
+  service::KeyUses& key_uses;
   const service::RecentMetrics& recent_metrics;
   service::BackupList& backups;
   api::sso::SingleSignOn* sso = nullptr;  // null without single sign-on
   const notifications::Options& notifications;
   std::function<bool()> has_retired_keys{};
   WakeUpPolicy::Shared& preempts_until;
+  ldap::Client* ldap = nullptr;  // null without a directory
+  service::LoginQueue* ldap_logins = nullptr;
 };
 
 class IoThread {

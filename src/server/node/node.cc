@@ -23,6 +23,8 @@
 #include "net/http/transport/plain_http.h"
 #include "server/archive/archive.h"
 #include "server/identity/password_checker.h"
+#include "server/identity/provider_claims.h"
+#include "server/ldap/client.h"
 #include "server/node/admission.h"
 #include "server/node/audit_file.h"
 #include "server/node/backup/backup_list.h"
@@ -47,6 +49,7 @@
 #include "server/node/monitoring/metrics_sampler.h"
 #include "server/node/own_keys.h"
 #include "server/node/settings/initial_mappings.h"
+#include "server/node/settings/ldap_options.h"
 #include "server/node/settings/peers.h"
 #include "server/node/shared_limits.h"
 #include "server/node/state_machine.h"
@@ -96,18 +99,19 @@ Result<> flush_for_query(consensus::Log& of_node, std::chrono::milliseconds time
 std::unique_ptr<api::sso::SingleSignOn> make_sso(const Settings& settings, const Clock& clock) {
   const auto& sso = settings.sso;
   if (sso.issuer.empty()) return nullptr;
-  return std::unique_ptr<api::sso::SingleSignOn>(new api::sso::SingleSignOn{
-      .provider = {{.issuer = sso.issuer,
-                    .client_id = sso.client_id,
-                    .client_secret = sso.client_secret,
-                    .ca_file = sso.ca_file},
-                   clock},
-      .options = {.name = sso.name,
-                  .scopes = sso.scopes,
-                  .user_claim = sso.user_claim,
-                  .groups_claim = sso.groups_claim,
-                  .grants = identity::parse_group_grants(sso.grants).value_or(identity::GroupGrants{}),
-                  .url = sso.url}});
+  return std::unique_ptr<api::sso::SingleSignOn>(
+      new api::sso::SingleSignOn{.provider = {{.issuer = sso.issuer,
+                                               .client_id = sso.client_id,
+                                               .client_secret = sso.client_secret,
+                                               .ca_file = sso.ca_file},
+                                              clock},
+                                 .options = {.name = sso.name,
+                                             .scopes = sso.scopes,
+                                             .user_claim = sso.user_claim,
+                                             .groups_claim = sso.groups_claim,
+                                             .required_acr = identity::accepted_values(sso.required_acr),
+                                             .required_amr = identity::accepted_values(sso.required_amr),
+                                             .url = sso.url}});
 }
 
 }  // namespace
@@ -154,7 +158,8 @@ struct Node::Impl {
         fmt::format("the results of the log up to entry {} differ from those of the majority of the nodes", index));
   }
   service::SurveySources survey_sources() {
-    return {.clock = clock, .group = *group, .instances = &instances, .metrics = &recent_metrics};
+    return {
+        .clock = clock, .group = *group, .instances = &instances, .metrics = &recent_metrics, .key_uses = &key_uses};
   }
   std::string cluster_id() {
     const std::lock_guard lock(cluster_mutex);
@@ -187,16 +192,20 @@ struct Node::Impl {
   identity::Lockout lockout;
   service::RateLimiters rates;
   service::Instances instances;
+  service::KeyUses key_uses;
   WakeUpPolicy::Shared preempts_until{};
   service::RecentMetrics recent_metrics;
   std::optional<StoredBackupList> backup_list;
   std::unique_ptr<api::sso::SingleSignOn> sso;  // null without single sign-on
+  std::unique_ptr<ldap::Client> ldap;           // null without a directory
   service::AnswerCache answer_cache;
   service::Workers workers;
   asio::thread_pool metrics_worker{1};
   identity::PasswordChecker passwords{lockout, clock};
   service::LoginQueue login_queue{lockout, workers.of(service::Work::password).get_executor(),
                                   service::Workers::kPasswords};
+  service::LoginQueue ldap_logins{lockout, workers.of(service::Work::ldap).get_executor(),
+                                  service::Workers::kLdapLogins};
   http::ResourceUsage usage, metrics_usage;
   std::optional<Shared> shared;
   // The background threads come first: they get each message before a thread can send them a request that expects it.
@@ -317,6 +326,8 @@ Result<> Node::Impl::listen() {
   metrics_usage.max_connections = 32;  // scrapes are rare, and their connections are counted separately
   backup_list.emplace(settings, backups.get(), clock.own());
   sso = make_sso(settings, clock);
+  TRY(const auto directory, ldap_options(settings));
+  if (directory) ldap = std::make_unique<ldap::Client>(*directory, clock);
   shared.emplace(Shared{.settings = settings,
                         .clock = clock,
                         .log = *log,
@@ -339,12 +350,15 @@ Result<> Node::Impl::listen() {
                         .edge = edge.get(),
                         .rates = rates,
                         .instances = instances,
+                        .key_uses = key_uses,
                         .recent_metrics = recent_metrics,
                         .backups = *backup_list,
                         .sso = sso.get(),
                         .notifications = notifications->options(),
                         .has_retired_keys = [this] { return own_keys->has_retired_keys(); },
-                        .preempts_until = preempts_until});
+                        .preempts_until = preempts_until,
+                        .ldap = ldap.get(),
+                        .ldap_logins = &ldap_logins});
   const unsigned in_background = std::max(settings.server.workers / kThreadsForOneBackground, 1u);
   for (unsigned i = 0; i < 2 * in_background; ++i)  // the second half is for the reads of applications
     TRYV(threads.emplace_back(std::make_unique<IoThread>(*shared))
@@ -420,6 +434,7 @@ Result<> Node::Impl::start_serving() {
 
 MetricsSources Node::Impl::metrics() {
   return {.settings = settings,
+          .clock = clock,
           .log = *log,
           .queries = *committed_queries,
           .counters = counters,
@@ -555,7 +570,9 @@ Result<std::unique_ptr<Node>> Node::start(Settings settings, DataFolder folder, 
                                .notifications = *impl->notifications,
                                .edge = impl->edge.get(),
                                .survey = impl->survey_sources(),
-                               .keyring = [node = impl.get()] { return node->machine->keyring(); }});
+                               .counters = impl->counters,
+                               .keyring = [node = impl.get()] { return node->machine->keyring(); },
+                               .ldap = impl->ldap.get()});
   impl->keys_thread = std::jthread([node = impl.get()](const std::stop_token& stop) {
     if (const auto ran = node->own_keys->run(stop); !ran) node->events.failed(ran.error());
   });

@@ -81,8 +81,17 @@ constexpr auto kWordings = std::to_array<Wording>({
     {AuditAction::user_reset_password, "reset the password of {}", "重置了 {} 的密码"},
     {AuditAction::grant_add, "granted a role to {}", "授予了 {} 一个角色"},
     {AuditAction::grant_revoke, "revoked a role of {}", "收回了 {} 的一个角色"},
+    {AuditAction::team_create, "created the team {}", "创建了团队 {}"},
+    {AuditAction::team_update, "changed the team {}", "修改了团队 {}"},
+    {AuditAction::team_delete, "deleted the team {}", "删除了团队 {}"},
+    {AuditAction::team_add_member, "added a member to the team {}", "为团队 {} 添加了成员"},
+    {AuditAction::team_remove_member, "removed a member of the team {}", "移除了团队 {} 的成员"},
+    {AuditAction::team_grant, "granted a role to the team {}", "授予了团队 {} 一个角色"},
+    {AuditAction::team_revoke, "revoked a role of the team {}", "收回了团队 {} 的一个角色"},
+    {AuditAction::team_rules, "changed the rules of the team {}", "修改了团队 {} 的规则"},
     {AuditAction::key_create, "created the access key {}", "创建了访问密钥 {}"},
     {AuditAction::key_revoke, "revoked the access key {}", "吊销了访问密钥 {}"},
+    {AuditAction::key_expiring, "warns that the access key {} expires soon", "提醒：访问密钥 {} 即将过期"},
     {AuditAction::subscription_create, "created the subscription {}", "创建了订阅 {}"},
     {AuditAction::subscription_update, "changed the subscription {}", "修改了订阅 {}"},
     {AuditAction::subscription_delete, "deleted the subscription {}", "删除了订阅 {}"},
@@ -93,6 +102,10 @@ constexpr Wording kGrayPaused{AuditAction::gray_change, "paused the gray release
 constexpr Wording kGrayResumed{AuditAction::gray_change, "resumed the gray release of {}", "恢复了 {} 的灰度发布"};
 constexpr Wording kRulesWeakened{AuditAction::environment_update, "weakened the rules of the environment {}",
                                  "放宽了环境 {} 的规则"};
+
+constexpr Wording kRulesLeft{AuditAction::application_update,
+                             "moved the application {} away from the rules of its team",
+                             "将应用 {} 移出了原团队，其规则不再适用"};
 
 // After a restore, the targets are applications.
 bool is_of_configs(const AuditRecord& record) {
@@ -134,7 +147,8 @@ std::string version_text(const Change& change, Language language) {
 
 // Some actions have several wordings. Null if it has none.
 const Wording* wording_for(const AuditRecord& record) {
-  if (weakens_rules(record)) return &kRulesWeakened;
+  if (weakens_rules(record) && record.action == kRulesWeakened.action) return &kRulesWeakened;
+  if (weakens_rules(record) && record.action == kRulesLeft.action) return &kRulesLeft;
   // New content, as in an emergency, also pauses the steps.
   if (record.action == AuditAction::gray_change && !emergency_of(record).is_one) {
     const bool is_held = public_details(record.action, record.after).contains("held");

@@ -8,6 +8,7 @@
 #include "base/text/text.h"
 #include "documents/formats/format.h"
 #include "model/audit_action.h"
+#include "model/change_request.h"
 #include "model/sealed.h"
 #include "server/notifications/harmless_values.h"
 
@@ -122,12 +123,14 @@ Result<Proposal> ChangeDescriber::proposal_of(const ChangeRequest& request, cons
   return proposal;
 }
 
-Result<> ChangeDescriber::describe_request(Change& change, const Deadline& until) const {
+Result<> ChangeDescriber::describe_request(Change& change, const std::string& application,
+                                           const Deadline& until) const {
   const AuditRecord& record = change.record;
   const auto number = parse_uint(std::string_view(record.target).substr(record.target.find('/') + 1), "number");
-  TRY(const auto request, feed_.change_request(number.value_or(0), until));
-  // Newer contents can be of other applications than those of the subscription.
+  TRY(auto request, feed_.change_request(number.value_or(0), until));
   if (!request || request->revision > record.revision) return {};
+  keep_visible_part(*request,
+                    [&](const ConfigKey& key) { return application.empty() || key.application == application; });
   if (record.action == AuditAction::change_request_open) change.comment = request->description;
   for (const ProposedConfig& config : request->configs | std::views::take(kNamedTargets)) {
     TRY(Proposal proposal, proposal_of(*request, config, until));
@@ -140,14 +143,16 @@ Result<> ChangeDescriber::describe(Change& change, const Subscription& subscript
   AuditRecord& record = change.record;
   change.emergency = emergency_of(record);
   if (!includes_all_applications(subscription, record)) {
-    // The details are texts and names of configs, also of the other applications.
+    // The details are also about the other applications.
     record.before.clear();
     record.after.clear();
     return {};
   }
+  if (!subscription.application.empty() && record.action.starts_with("change_request."))
+    keep_part_of_application(record, subscription.application);
   const std::lock_guard lock(mutex_);
   if (record.action == AuditAction::change_request_open || record.action == AuditAction::change_request_update) {
-    TRYV(describe_request(change, until));
+    TRYV(describe_request(change, subscription.application, until));
   } else if (record.action == AuditAction::config_delete || makes_version(record)) {
     TRYV(describe_release(change, until));
   }

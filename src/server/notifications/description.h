@@ -69,7 +69,8 @@ class ChangeDescriber {
  private:
   // These require: mutex_ is held
   Result<> describe_release(Change& change, const Deadline& until) const;
-  Result<> describe_request(Change& change, const Deadline& until) const;
+  // `application`: only its configs; "": all.
+  Result<> describe_request(Change& change, const std::string& application, const Deadline& until) const;
   Result<Proposal> proposal_of(const ChangeRequest& request, const ProposedConfig& config, const Deadline& until) const;
   Result<ChangedKeys> compare_once(Revision revision, const std::string& key,
                                    const std::function<Result<ChangedKeys>()>& compare) const;

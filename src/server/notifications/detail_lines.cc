@@ -72,6 +72,7 @@ std::string member_line(const json::object& details, std::string_view member, La
 }
 
 bool has_line(const Change& change, std::string_view member) {
+  if (member == "applications" && change.record.after.contains(R"("configs":[)")) return false;
   if (member == "configs" && !change.proposals.empty()) return false;
   return std::ranges::find(kMembersWithoutLine, member) == kMembersWithoutLine.end();
 }
@@ -83,8 +84,9 @@ Lines member_lines(const Change& change, Language language) {
   const bool compares =
       of_gray || (record.action.ends_with(".update") && !record.action.starts_with("change_request."));
   const json::object before = compares ? public_details(record.action, record.before) : json::object();
-  const json::object after =
-      public_details(record.action, record.action == AuditAction::grant_revoke ? record.before : record.after);
+  const bool removes = record.action == AuditAction::grant_revoke || record.action == AuditAction::team_revoke ||
+                       record.action == AuditAction::team_remove_member;
+  const json::object after = public_details(record.action, removes ? record.before : record.after);
   Lines lines;
   const auto add_difference = [&](std::string_view member, const json::value& any) {
     const std::string from = text_or_none(before.if_contains(member), any, language);

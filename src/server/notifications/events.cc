@@ -7,6 +7,7 @@
 #include <boost/json.hpp>
 
 #include "model/audit_action.h"
+#include "model/change_request.h"
 #include "model/quote.h"
 #include "server/notifications/errors.h"
 
@@ -27,6 +28,7 @@ constexpr auto kGroups = std::to_array<EventGroup>({
     {"gray-release", "gray releases started, changed by a user, paused, waiting, promoted, abandoned", true},
     {"change-request", "change requests opened, reviewed, published", true},
     {kEmergency, "emergency changes, which bypass the rules of their environment, and weakened rules", true},
+    {"key-expiry", "access keys that expire soon", true},
     {"draft", "drafts saved and discarded"},
     {"schema", "schemas saved and deleted"},
     {"environment", "environments and their rules"},
@@ -57,6 +59,8 @@ constexpr auto kActions = std::to_array<Action>({
     {"application.", "application"},
     {"user.", "access"},
     {"grant.", "access"},
+    {"team.", "access"},
+    {"key.expiring", "key-expiry"},
     {"key.", "access"},
     {"subscription.", "subscription"},
     {"encryption.", "operation"},
@@ -88,7 +92,7 @@ Place place_of(const AuditRecord& record, std::string_view group) {
   const std::string& target = record.target;
   if (group == "environment") return {.environment = target, .application = {}};
   if (record.action.starts_with("application.")) return {.environment = {}, .application = target};
-  if (group == "access" || group == "subscription") return place_in_details(record);
+  if (group == "access" || group == "key-expiry" || group == "subscription") return place_in_details(record);
   if (group == "operation" || group.empty()) return {};
   // A config, a cluster, a pattern of them, or a change request: "prod/12".
   const std::size_t first = target.find('/');
@@ -101,31 +105,30 @@ Place place_of(const AuditRecord& record, std::string_view group) {
   return place;
 }
 
-// The applications whose configs a change request contains.
-std::set<std::string> applications_of(const AuditRecord& record) {
-  const json::object details = object_in(record.after);
-  std::set<std::string> names;
-  const auto add_all = [&](std::string_view member, const auto& application_of) {
-    const json::value* const all = details.if_contains(member);
-    if (all == nullptr || !all->is_array()) return;
-    for (const json::value& each : all->get_array()) {
-      if (each.is_string()) names.emplace(application_of(std::string_view(each.get_string())));
-    }
-  };
-  add_all("applications", [](std::string_view name) { return name; });
-  add_all("configs", [](std::string_view key) { return parts_of(key).application; });
-  return names;
+// Whether it concerns the applications of one team. The record does not say which these are.
+bool is_for_one_team(const AuditRecord& record, std::string_view group) {
+  if (group != "access") return false;
+  return record.action == AuditAction::team_rules ||
+         object_in(record.after.empty() ? record.before : record.after).contains("team");
 }
 
 bool is_in_place(const Subscription& to, const AuditRecord& record, std::string_view group) {
   if (to.environment.empty() && to.application.empty()) return true;
+  if (!to.application.empty() && is_for_one_team(record, group)) return false;
   const Place place = place_of(record, group);
+  if (const auto of_key =
+          record.action.starts_with("key.") ? applications_of_event(record.after) : std::set<std::string>();
+      !of_key.empty()) {
+    return (to.environment.empty() || place.environment.empty() || to.environment == place.environment) &&
+           (to.application.empty() || of_key.contains(to.application));
+  }
   if (place.environment.empty() && place.application.empty() && group != "schema") return false;
   const auto fits = [](const std::string& wanted, const std::string& given) {
     return wanted.empty() || given.empty() || wanted == given;
   };
   if (!fits(to.environment, place.environment) || !fits(to.application, place.application)) return false;
-  return group != "change-request" || to.application.empty() || applications_of(record).contains(to.application);
+  return group != "change-request" || to.application.empty() ||
+         applications_of_event(record.after).contains(to.application);
 }
 
 // Whether a change of a gray release has only paused or continued its steps.
@@ -202,7 +205,7 @@ Emergency emergency_of(const AuditRecord& record) {
 }
 
 bool weakens_rules(const AuditRecord& record) {
-  return record.action == AuditAction::environment_update && object_in(record.after).contains("weakened");
+  return record.after.contains(R"("weakened":)") && object_in(record.after).contains("weakened");
 }
 
 bool makes_version(const AuditRecord& record) {
@@ -227,8 +230,8 @@ bool is_for(const Subscription& subscription, const AuditRecord& record) {
 }
 
 bool includes_all_applications(const Subscription& subscription, const AuditRecord& record) {
-  return subscription.application.empty() || group_of(record.action) != "change-request" ||
-         std::ranges::all_of(applications_of(record),
+  return subscription.application.empty() || !record.action.starts_with("key.") ||
+         std::ranges::all_of(applications_of_event(record.after),
                              [&](const std::string& each) { return each == subscription.application; });
 }
 

@@ -34,15 +34,15 @@ struct Emergency {
 };
 Emergency emergency_of(const AuditRecord& record);
 
-// Whether a change has made rules of an environment weaker. It belongs to the group "emergency", too.
+// Whether a change has made rules weaker. It belongs to the group "emergency", too.
 bool weakens_rules(const AuditRecord& record);
 
 // Whether the scope and the groups of the subscription include this change. Spring applications are only refreshed by
 // changes that can give them other configs. Other receivers get the automatic steps of gray releases only with "all".
 bool is_for(const Subscription& subscription, const AuditRecord& record);
 
-// Whether the subscription includes all applications of a change request; true for other changes. If not, its users may
-// be unable to read the change request.
+// Whether the subscription includes all applications of an access key; true for other changes. If not, its users may be
+// unable to read the details.
 bool includes_all_applications(const Subscription& subscription, const AuditRecord& record);
 
 }  // namespace cc::notifications

@@ -95,7 +95,7 @@ TEST(Events, OfARestoreBelongToTheApplicationsThatItChanges) {
 }
 
 TEST(Events, OfAChangeRequestBelongToItsApplications) {
-  const AuditRecord opened = record_of("change_request.open", "prod/12", R"({"configs":["prod/shop/default/a.yaml"]})");
+  const AuditRecord opened = record_of("change_request.open", "prod/12", R"({"applications":["shop"]})");
   EXPECT_TRUE(is_for(subscription_to({"change-request"}, "prod", "shop"), opened));
   EXPECT_FALSE(is_for(subscription_to({"change-request"}, "prod", "mail"), opened));
   const AuditRecord comment =
@@ -105,17 +105,6 @@ TEST(Events, OfAChangeRequestBelongToItsApplications) {
   const AuditRecord old = record_of("change_request.comment", "prod/12", R"({"text":"the old key was leaked"})");
   EXPECT_FALSE(is_for(subscription_to({"change-request"}, "", "mail"), old)) << "it does not name its applications";
   EXPECT_TRUE(is_for(subscription_to({"change-request"}, "prod"), old));
-}
-
-TEST(Events, OfAChangeRequestHaveDetailsOnlyForSubscriptionsToAllItsApplications) {
-  const AuditRecord comment = record_of("change_request.comment", "prod/12",
-                                        R"({"text":"the key of mail was leaked","applications":["mail","shop"]})");
-  EXPECT_TRUE(is_for(subscription_to({"change-request"}, "prod", "shop"), comment));
-  EXPECT_FALSE(includes_all_applications(subscription_to({"change-request"}, "prod", "shop"), comment));
-  EXPECT_TRUE(includes_all_applications(subscription_to({"change-request"}, "prod"), comment));
-  const AuditRecord of_one = record_of("change_request.open", "prod/13", R"({"configs":["prod/shop/default/a.yaml"]})");
-  EXPECT_TRUE(includes_all_applications(subscription_to({"change-request"}, "prod", "shop"), of_one));
-  EXPECT_TRUE(includes_all_applications(subscription_to({"publish"}, "prod", "shop"), kPublished));
 }
 
 TEST(Events, RefreshSpringApplicationsOnlyIfTheirConfigsMayHaveChanged) {
@@ -162,6 +151,25 @@ TEST(Events, RejectUnknownGroupsAndListTheKnownOnes) {
   EXPECT_THAT(checked.error().message, HasSubstr("rollback"));
   EXPECT_FALSE(check_events({}));
   EXPECT_TRUE(check_events(usual_events()));
+}
+
+TEST(Events, OfATeamReachNoSubscriptionOfOneApplication) {
+  for (const AuditRecord& record :
+       {record_of("team.rules", "travel", R"({"environment":"prod","weakened":["approvals"]})"),
+        record_of("team.grant", "travel", R"({"environment":"prod","application":"","team":"travel"})"),
+        record_of("grant.add", "li", R"({"environment":"prod","application":"","team":"travel"})")}) {
+    EXPECT_FALSE(is_for(subscription_to({"all"}, "prod", "shop"), record)) << record.action;
+    EXPECT_TRUE(is_for(subscription_to({"all"}, "prod"), record)) << record.action;
+  }
+}
+
+TEST(KeyExpiry, IsAUsualEventForTheApplicationsOfTheAccessKey) {
+  const AuditRecord expiring =
+      record_of("key.expiring", "ck_1", R"({"environment":"","applications":["mail","shop"]})");
+  EXPECT_TRUE(is_for(subscription_to(usual_events()), expiring));
+  EXPECT_TRUE(is_for(subscription_to(usual_events(), "prod", "shop"), expiring));
+  EXPECT_FALSE(is_for(subscription_to(usual_events(), "prod", "ledger"), expiring));
+  EXPECT_FALSE(includes_all_applications(subscription_to(usual_events(), "prod", "shop"), expiring));
 }
 
 }  // namespace

@@ -52,6 +52,9 @@ class Archive;
 namespace cc::identity {
 class PasswordChecker;
 }
+namespace cc::ldap {
+class Client;
+}
 namespace cc::redis {
 class EdgeCopy;
 }  // namespace cc::redis
@@ -103,6 +106,9 @@ struct ServiceSettings {
   std::vector<std::string> node_keys{};  // the public keys of raft.secret and of its previous value, for probes
   std::string sso_url{};                 // the setting sso.url
   std::string sso_name{};                // display name of the single sign-on provider; empty: none
+  bool has_ldap = false;                 // ldap.servers is set; also on an observer, which forwards logins
+  bool local_passwords = true;           // the setting security.local_passwords
+  bool development = false;              // the setting app_env
 };
 
 // The parts of the node that all I/O threads share. They are thread-safe, and outlive the threads.
@@ -124,6 +130,8 @@ struct SharedParts {
   const notifications::Options* notifications = nullptr;  // null: this node sends no notifications
   // Whether the files of this node may still have keys that the keyring has retired. Not set: they have none.
   std::function<bool()> has_retired_keys{};
+  ldap::Client* ldap = nullptr;       // null: this node asks no LDAP directory
+  LoginQueue* ldap_logins = nullptr;  // set with `ldap`; on the threads of Work::ldap
 };
 
 // Its own members belong to one I/O thread, and need no locks.

@@ -16,7 +16,7 @@ namespace {
 
 // Queue limits by type, for each I/O thread. A waiting task holds memory: a query some hundred bytes, a document its
 // content.
-constexpr std::array<unsigned, kKindsOfWork> kMax{256, 32, 64, 64, 64, 32, 8, 64, 1024, 1024};
+constexpr std::array<unsigned, kKindsOfWork> kMax{256, 32, 64, 64, 64, 32, 8, 64, 1024, 1024, 8};
 
 }  // namespace
 

@@ -50,7 +50,8 @@ Result<log::Outcome> outcome_of(Result<std::string> answer, std::string_view ide
 bool ends_access(const Call& call, const log::Command& command) {
   const bool resets_password = command.has_set_password() && command.set_password().name() != call.caller->name;
   return command.has_revoke_access_key() || command.has_delete_user() || command.put_user().disabled() ||
-         command.change_grant().revoke() || resets_password;
+         command.change_grant().revoke() || command.change_team_member().remove() ||
+         command.change_team_grant().revoke() || resets_password;
 }
 
 // The budget of audit records that pays for the command. Logouts and changes of one's password have their own. A thief

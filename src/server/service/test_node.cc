@@ -198,6 +198,14 @@ Call TestNode::system() {
       identity::Caller{.kind = identity::Caller::Kind::system, .name = "system"}));
 }
 
+void TestNode::teams(const std::vector<std::string>& names) {
+  for (const std::string& name : names) {
+    log::Command put;
+    put.mutable_put_team()->set_name(name);
+    must(std::move(put));
+  }
+}
+
 void TestNode::user(const std::string& name, const std::vector<Grant>& grants) {
   log::Command put;
   put.mutable_put_user()->set_name(name);
@@ -214,7 +222,7 @@ void TestNode::grant(const std::string& name, const Grant& grant, bool revoke) {
   change.set_role(std::string(to_string(grant.role)));
   change.mutable_scope()->set_environment(grant.scope.environment);
   change.mutable_scope()->set_application(grant.scope.application);
-  change.mutable_scope()->set_department(grant.scope.department);
+  change.mutable_scope()->set_team(grant.scope.team);
   change.set_revoke(revoke);
   must(std::move(command));
 }

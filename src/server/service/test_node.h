@@ -167,6 +167,8 @@ class TestNode {
 
   Call system();
 
+  // Creates the teams.
+  void teams(const std::vector<std::string>& names);
   // Creates the user.
   void user(const std::string& name, const std::vector<Grant>& grants);
   void grant(const std::string& name, const Grant& grant, bool revoke = false);

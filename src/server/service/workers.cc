@@ -32,6 +32,8 @@ std::size_t threads_for(Work kind) {
       return Workers::kPasswords;
     case Work::archive_query:
       return Workers::kArchiveQueries;
+    case Work::ldap:
+      return Workers::kLdapLogins;
     case Work::survey:
       return 4;
     case Work::read:

@@ -33,8 +33,9 @@ enum class Work : unsigned char {
   survey,         // questions to the other nodes, which may be slow: up to 100 MiB of memory each
   check,          // checking one small document: usually a few milliseconds
   read,           // parsing configs and building responses for applications: server/service/response_work.h
+  ldap,           // requests to the LDAP directory, which may be slow
 };
-inline constexpr std::size_t kKindsOfWork = 10;
+inline constexpr std::size_t kKindsOfWork = 11;
 
 // The places that requests have in one queue of an I/O thread: see WorkerSlot.
 struct QueuePlaces {
@@ -46,7 +47,7 @@ class Workers {
  public:
   // Threads that run SQL queries: each needs a connection.
   static constexpr std::size_t kQueries = 4, kScans = 2, kArchiveQueries = 4;
-  static constexpr std::size_t kPasswords = 2;
+  static constexpr std::size_t kPasswords = 2, kLdapLogins = 4;
 
   Workers();
 

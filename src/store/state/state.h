@@ -23,6 +23,7 @@
 #include "model/event.h"
 #include "model/name_mappings.h"
 #include "model/roles.h"
+#include "model/team.h"
 #include "model/types.h"
 #include "store/state/command_version.h"
 #include "store/state/queries/login_address.h"
@@ -44,11 +45,11 @@ struct RevokedToken {
 
 // The changes of a batch of commands.
 struct Changes {
-  std::vector<Event> events;  // in order of revision
-  bool keyring = false;       // the keyring has changed: State::keyring()
-  bool schemas = false;       // schemas have changed: State::schemas()
-  bool mappings = false;      // mappings of names have changed: State::mappings()
-  bool identity = false;      // users, grants, keys, applications or environments have changed: reload Identity
+  std::vector<Event> events;                 // in order of revision
+  bool keyring = false;                      // the keyring has changed: State::keyring()
+  bool schemas = false;                      // schemas have changed: State::schemas()
+  bool mappings = false;                     // mappings of names have changed: State::mappings()
+  bool identity = false;                     // something in Identity has changed: reload it
   std::vector<RevokedToken> revoked_tokens;  // new revoked tokens, which are also in Identity
   std::vector<LoginAddress> logins;          // successful logins that the nodes have recorded
   // Users with a new password, and users who were enabled or unlocked: their earlier failed logins no longer count.
@@ -72,9 +73,10 @@ struct Identity {
   std::vector<User> users;
   std::vector<AccessKey> keys;
   std::vector<RevokedToken> revoked_tokens;
-  std::vector<Application> applications;  // needed for grants by department; include their parsers
+  std::vector<Application> applications;  // needed for grants by team; include their parsers
   std::vector<Environment> environments;  // needed for the warnings that they refuse
   std::vector<std::string> token_keys{};  // public keys, sorted
+  std::vector<Team> teams{};              // by name
 };
 
 struct Options {

@@ -129,6 +129,11 @@ class Commands {
     command.mutable_put_user()->set_password_hash(hash);
     return command;
   }
+  log::Command put_team(const std::string& name) {
+    log::Command command = make();
+    command.mutable_put_team()->set_name(name);
+    return command;
+  }
   log::Command grant(const std::string& user, const std::string& role, const std::string& environment = "",
                      bool revoke = false) {
     log::Command command = make();

@@ -164,6 +164,8 @@ std::vector<std::string> random_log(unsigned seed) {
   const auto any_user = [&] { return "user" + std::to_string(pick(3)); };
   Commands commands;
   std::vector<std::string> log{commands.initialize().SerializeAsString()};
+  for (const char* team : {"0", "1"})
+    log.push_back(commands.put_team(team).SerializeAsString());
   std::vector<log::Command> made;
   for (int i = 0; i < 400; ++i) {
     log::Command command;
@@ -219,7 +221,7 @@ std::vector<std::string> random_log(unsigned seed) {
           command.mutable_delete_application()->set_name("app" + std::to_string(pick(3)));
         } else {
           command.mutable_put_application()->set_name("app" + std::to_string(pick(3)));
-          if (pick(2) == 0) command.mutable_put_application()->set_department(std::to_string(pick(3)));
+          if (pick(2) == 0) command.mutable_put_application()->set_team(std::to_string(pick(3)));
         }
         break;
       default:

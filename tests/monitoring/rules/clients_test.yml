@@ -205,3 +205,43 @@ tests:
       - {series: 'config_center_notifications_failing_receivers{job="config-center", instance="10.0.0.21:8849", host="app1"}', values: '0x10 1x10 0x40'}
     alert_rule_test:
       - {eval_time: 45m, alertname: ConfigCenterNotificationsFail, exp_alerts: []}
+  - name: 'ConfigCenterAccessKeyExpiring fires: once for all nodes'
+    interval: 1m
+    input_series:
+      - {series: 'config_center_access_keys_expiring{job="config-center", instance="10.0.0.21:8849", host="app1"}', values: '2x80'}
+      - {series: 'config_center_access_keys_expiring{job="config-center", instance="10.0.0.22:8849", host="app2"}', values: '2x80'}
+    alert_rule_test:
+      - eval_time: 70m
+        alertname: ConfigCenterAccessKeyExpiring
+        exp_alerts:
+          - exp_labels: {job: 'config-center', severity: 'warning'}
+            exp_annotations:
+              summary: 'Access keys that expire soon: 2'
+              description: 'Programs with such an access key lose access when it expires. For the access keys: config-center key list --replace'
+              runbook_url: '/docs/runbooks.html#configcenteraccesskeyexpiring'
+  - name: 'ConfigCenterAccessKeyExpiring is silent: the team has replaced it after the message'
+    interval: 1m
+    input_series:
+      - {series: 'config_center_access_keys_expiring{job="config-center", instance="10.0.0.21:8849", host="app1"}', values: '1x40 0x40'}
+    alert_rule_test:
+      - {eval_time: 70m, alertname: ConfigCenterAccessKeyExpiring, exp_alerts: []}
+  - name: 'ConfigCenterLdapCheckFails fires: also if the leader changes'
+    interval: 1m
+    input_series:
+      - {series: 'config_center_ldap_check_failing{job="config-center", instance="10.0.0.21:8849", host="app1"}', values: '1x7 0x22'}
+      - {series: 'config_center_ldap_check_failing{job="config-center", instance="10.0.0.22:8849", host="app2"}', values: '0x7 1x22'}
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: ConfigCenterLdapCheckFails
+        exp_alerts:
+          - exp_labels: {job: 'config-center', severity: 'warning'}
+            exp_annotations:
+              summary: 'Users cannot be compared with the LDAP directory'
+              description: 'People who have left keep their logins and roles. For the reason: config-center ldap check USER'
+              runbook_url: '/docs/runbooks.html#configcenterldapcheckfails'
+  - name: 'ConfigCenterLdapCheckFails is silent: the directory has restarted'
+    interval: 1m
+    input_series:
+      - {series: 'config_center_ldap_check_failing{job="config-center", instance="10.0.0.21:8849", host="app1"}', values: '0x8 1x3 0x18'}
+    alert_rule_test:
+      - {eval_time: 10m, alertname: ConfigCenterLdapCheckFails, exp_alerts: []}

@@ -11,13 +11,13 @@ import { notifyDone } from "../notify";
 import { texts } from "./texts";
 import { useGrayWords } from "./words";
 
-// Nothing for environments that publish at once.
-export function StepsNotice({ environments }: { environments: readonly string[] }) {
+// Nothing where these applications are published at once.
+export function StepsNotice({ environments, apps }: { environments: readonly string[]; apps: readonly string[] }) {
   const t = useTexts(texts);
   const { planOf } = useGrayWords();
   const rulesOf = useRules();
   return environments.map((env) => {
-    const { steps } = rulesOf(env);
+    const { steps } = rulesOf(env, ...apps);
     return (
       steps && (
         <Alert key={env} color="violet" py="xs" icon={<IconStairsUp />} role="note" flex="none">

@@ -5,6 +5,7 @@ import { getRouteApi, useNavigate } from "@tanstack/react-router";
 import { IconApps } from "@tabler/icons-react";
 
 import { applicationsQuery, useMay } from "../../api/rights";
+import { useSharedApplication } from "../../api/session";
 import { SharedBadge } from "../../components/ApplicationName";
 import { Page } from "../../components/Page";
 import { useTexts } from "../../i18n";
@@ -21,6 +22,7 @@ const InstanceTable = lazy(() =>
 const Access = lazy(() => import("./access/Access"));
 const Keys = lazy(() => import("./keys/Keys"));
 const Explain = lazy(() => import("./explain/Explain"));
+const Inherited = lazy(() => import("./inherited/Inherited"));
 const Connect = lazy(() => import("./connect/Connect"));
 
 export default function App() {
@@ -32,6 +34,8 @@ export default function App() {
   const matrix = useMatrix(app, tab === "configs");
   const applications = useQuery(applicationsQuery).data;
   const about = applications?.find((one) => one.name === app);
+  const sharedName = useSharedApplication();
+  const shared = applications?.find((one) => one.name === sharedName && one.name !== app);
 
   if (applications && !about) {
     return (
@@ -48,15 +52,14 @@ export default function App() {
 
   const tabs = [
     "configs",
+    (shared !== undefined || tab === "inherited") && "inherited",
     "instances",
     "explain",
-    may("manage_users", { application: app }) && "access",
-    may("manage_keys", { application: app }) && "keys",
+    may("inspect", { application: app }) && "access",
+    (may("manage_keys", { application: app }) || may("inspect", { application: app })) && "keys",
     "connect",
   ].filter((one) => one !== false) as (typeof tab)[];
-  const note = [about?.department, about?.owner && t("owner", { name: about.owner }), about?.description]
-    .filter(Boolean)
-    .join(" · ");
+  const note = [about?.team && t("team", { name: about.team }), about?.description].filter(Boolean).join(" · ");
   return (
     <Page
       key={app}
@@ -92,6 +95,9 @@ export default function App() {
           <Tabs.Panel value="configs">
             <Configs app={app} matrix={matrix} />
           </Tabs.Panel>
+          <Tabs.Panel value="inherited">
+            {shared && <Inherited app={app} sharedApplication={shared.name} />}
+          </Tabs.Panel>
           <Tabs.Panel value="instances">
             <InstanceTable application={app} />
           </Tabs.Panel>
@@ -99,7 +105,7 @@ export default function App() {
             <Explain app={app} />
           </Tabs.Panel>
           <Tabs.Panel value="access">
-            <Access app={app} department={about?.department ?? ""} />
+            <Access app={app} isShared={app === sharedName} />
           </Tabs.Panel>
           <Tabs.Panel value="keys">
             <Keys app={app} />

@@ -1,10 +1,11 @@
 import { useState, type FormEvent } from "react";
-import { Alert, Anchor, Button, Group, Modal, Stack, TextInput } from "@mantine/core";
+import { Alert, Anchor, Button, Group, Modal, Select, Stack, TextInput } from "@mantine/core";
 import { useMutation, useQuery, useQueryClient } from "@tanstack/react-query";
 import { Link, useNavigate } from "@tanstack/react-router";
 
 import { api, ask } from "../../api/client";
-import { applicationsQuery } from "../../api/rights";
+import { applicationsQuery, useMayEverywhere } from "../../api/rights";
+import { teamsQuery, useRunsTeam } from "../../api/teams";
 import { Failure } from "../../components/Failure";
 import { useTexts } from "../../i18n";
 import { texts } from "./texts";
@@ -15,14 +16,17 @@ export default function NewApplication({ close }: { close: () => void }) {
   const navigate = useNavigate();
   const client = useQueryClient();
   const [name, setName] = useState("");
-  const [department, setDepartment] = useState("");
-  const [owner, setOwner] = useState("");
+  const runs = useRunsTeam();
+  const teams = (useQuery(teamsQuery).data ?? []).map((one) => one.name).filter((one) => runs(one));
+  const needsTeam = !useMayEverywhere()("manage_applications");
+  const [chosen, setChosen] = useState<string | null>(null);
+  const team = chosen ?? (needsTeam ? teams[0] : undefined);
   const app = name.trim();
   const exists = useQuery(applicationsQuery).data?.some((one) => one.name === app);
 
   const create = useMutation({
     mutationFn: () => {
-      const body = { department: department.trim() || undefined, owner: owner.trim() || undefined };
+      const body = { team };
       return ask(api.PUT("/v1/applications/{app}", { params: { path: { app } }, body }));
     },
     onSuccess: async () => {
@@ -49,20 +53,17 @@ export default function NewApplication({ close }: { close: () => void }) {
             required
             data-autofocus
           />
-          <Group grow align="start">
-            <TextInput
-              label={t("department")}
+          {teams.length > 0 && (
+            <Select
+              label={t("team")}
               placeholder={t("optional")}
-              value={department}
-              onChange={(event) => setDepartment(event.currentTarget.value)}
+              data={teams}
+              value={team ?? null}
+              onChange={setChosen}
+              searchable
+              limit={50}
             />
-            <TextInput
-              label={t("owner")}
-              placeholder={t("optional")}
-              value={owner}
-              onChange={(event) => setOwner(event.currentTarget.value)}
-            />
-          </Group>
+          )}
           {exists && (
             <Alert color="yellow" role="alert" py="xs">
               {t("exists")}{" "}

@@ -61,14 +61,7 @@ function useColumns(drafts: Map<string, number>, favourites: ReadonlySet<string>
         </>
       ),
     },
-    {
-      id: "department",
-      title: t("department"),
-      wide: true,
-      sort: (row) => row.department,
-      cell: (row) => row.department,
-    },
-    { id: "owner", title: t("owner"), wide: true, sort: (row) => row.owner, cell: (row) => row.owner },
+    { id: "team", title: t("team"), wide: true, sort: (row) => row.team ?? "", cell: (row) => row.team },
     {
       id: "changed",
       title: t("changed"),
@@ -91,11 +84,10 @@ function Applications({ all, text }: { all: Application[]; text: string }) {
   const t = useTexts(texts);
   const navigate = useNavigate();
   const favourites = useFavourites();
-  const columns = useColumns(useDraftCounts(), favourites);
+  const hasTeams = all.some((one) => one.team);
+  const columns = useColumns(useDraftCounts(), favourites).filter(({ id }) => hasTeams || id !== "team");
   const rows = useMemo(() => {
-    const found = all.filter(({ name, department, owner }) =>
-      [name, department, owner].some((one) => one.toLowerCase().includes(text)),
-    );
+    const found = all.filter(({ name, team = "" }) => [name, team].some((one) => one.toLowerCase().includes(text)));
     return [...found.filter((one) => favourites.has(one.name)), ...found.filter((one) => !favourites.has(one.name))];
   }, [all, text, favourites]);
   if (rows.length === 0) return <EmptyState mt="xl" icon={<IconSearch size={32} />} title={t("none", { text })} />;

@@ -54,7 +54,7 @@ export function Filters({ values, set }: { values: Values; set: (changed: Values
   const tAction = useTexts(actionTexts);
   const tOutcome = useTexts(outcomeTexts);
   const may = useMay();
-  const users = useQuery({ ...usersQuery, enabled: may("manage_users") }).data ?? [];
+  const users = useQuery({ ...usersQuery, enabled: may("inspect") }).data ?? [];
   const environments = useQuery(environmentsQuery).data ?? [];
   const applications = useQuery(applicationsQuery).data ?? [];
   const places = environments.flatMap((env) => [env.name, ...applications.map((app) => `${env.name}/${app.name}`)]);

@@ -2,7 +2,13 @@ import { useState, type ReactNode } from "react";
 import { Alert, Badge, Box, Button, Group, NumberInput, Skeleton, Stack, Text } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 
-import { isClosed, type OpenedRequest, type Proposed, type ReviewEvent } from "../../api/changeRequests";
+import {
+  applicationsOf,
+  isClosed,
+  type OpenedRequest,
+  type Proposed,
+  type ReviewEvent,
+} from "../../api/changeRequests";
 import { parseKey } from "../../api/keys";
 import { ApplicationName } from "../../components/ApplicationName";
 import { Failure } from "../../components/Failure";
@@ -54,6 +60,19 @@ function Changed({ request, config, sides, error, ...comments }: ChangedProps) {
         name: config.delete ? t("deletes") : config.version ? t("live", { version: config.version }) : t("proposed"),
       }}
     />
+  );
+}
+
+// Only in a request over several applications, whose parts get their approvals from different users.
+function ApprovalsOfConfig({ request, config }: Pick<Props, "request" | "config">) {
+  const t = useTexts(texts);
+  const { approvals = [], approvals_needed: needed = 0 } = config;
+  const hasParts = Boolean(request.other_configs) || applicationsOf(request).length > 1;
+  if (request.status !== "open" || !hasParts || needed === 0) return null;
+  return (
+    <Badge color={approvals.length >= needed ? "teal" : "orange"} title={approvals.join(", ")}>
+      {t("approved", { given: approvals.length, needed })}
+    </Badge>
   );
 }
 
@@ -155,6 +174,7 @@ export function ConfigChange({ request, config, onShown }: Props & { onShown: ()
           <Badge color="gray">{t("new_format", { after: config.format })}</Badge>
         )}
         {config.outdated && <Badge color="orange">{t("outdated")}</Badge>}
+        <ApprovalsOfConfig request={request} config={config} />
       </Group>
       <OtherChanges config={config} />
       <Changed

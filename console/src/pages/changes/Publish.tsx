@@ -3,7 +3,7 @@ import { Alert, Button, Group, Modal, SegmentedControl, Stack, Text, TextInput }
 import { useMutation, useQueryClient } from "@tanstack/react-query";
 import defaultSteps from "virtual:default-steps";
 
-import { publishRequest, type OpenedRequest } from "../../api/changeRequests";
+import { configsOf, publishRequest, type OpenedRequest } from "../../api/changeRequests";
 import { useRules } from "../../api/rules";
 import { Failure } from "../../components/Failure";
 import { StepsNotice, useFollowRollout } from "../../components/gray/rollouts";
@@ -34,8 +34,10 @@ export function Publish({ request, mayEmergency, close }: Props) {
   const isLater = when === "later";
   const [at, setAt] = useState("");
   const followRollout = useFollowRollout();
-  const [typed, setRule] = useState(ruleOf(undefined, useRules()(request.environment).steps ?? defaultSteps));
-  const lacksApprovals = request.approvals.length < request.approvals_needed; // automatic steps need them
+  const apps = configsOf(request);
+  const { steps } = useRules()(request.environment, ...apps);
+  const [typed, setRule] = useState(ruleOf(undefined, steps ?? defaultSteps));
+  const lacksApprovals = Boolean(request.approvals_missing); // automatic steps need them
   const rule = lacksApprovals ? withoutSteps(typed) : typed;
   // The other instances keep what is published.
   const mayBeGray = request.configs.every((config) => !config.delete && config.published_version > 0);
@@ -102,7 +104,7 @@ export function Publish({ request, mayEmergency, close }: Props) {
               </Text>
             </>
           )}
-          {when !== "gray" && !isEmergency && <StepsNotice environments={[request.environment]} />}
+          {when !== "gray" && !isEmergency && <StepsNotice environments={[request.environment]} apps={apps} />}
           {obstacles.length > 0 && (
             <Alert color="yellow" py="xs">
               {obstacles.map((one) => (

@@ -44,7 +44,8 @@ function Opened({ request }: { request: OpenedRequest }) {
   const noteShown = (key: string) => setShown((all) => (all.has(key) ? all : new Set(all).add(key)));
   const sentBack = request.status === "sent_back" && request.events.findLast(({ what }) => what === "send_back");
   const sources = new Map(request.configs.flatMap(({ source }) => (source ? [[source.commit, source] as const] : [])));
-  const { title, publish_at: at } = request;
+  const { title, publish_at: at, other_configs: others = 0 } = request;
+  const stuck = request.configs.find((config) => config.lacks_approvers);
   return (
     <Frame
       name={`${title} · ${request.number}`}
@@ -86,6 +87,12 @@ function Opened({ request }: { request: OpenedRequest }) {
             </Alert>
           )}
           <RequestGray request={request} />
+          {stuck && (
+            <Alert color="yellow" py="xs">
+              {t("too_few_approvers", { key: stuck.key })}
+            </Alert>
+          )}
+          {others > 0 && <Text size="sm">{t("unreadable_configs", { count: others })}</Text>}
           {request.ignored_approvals && (
             <Text size="sm">{t("ignored", { names: request.ignored_approvals.join(", ") })}</Text>
           )}

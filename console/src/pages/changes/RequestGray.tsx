@@ -3,7 +3,7 @@ import { useQuery } from "@tanstack/react-query";
 
 import { isClosed, type OpenedRequest } from "../../api/changeRequests";
 import { allGrayQuery, groupsOf, isRollout } from "../../api/gray";
-import { linkTo, parseKey } from "../../api/keys";
+import { linkTo, parseKey, placeOfConfig } from "../../api/keys";
 import { useMay } from "../../api/rights";
 import { Failure } from "../../components/Failure";
 import { Picture } from "../../components/gray/Picture";
@@ -18,9 +18,7 @@ export function RequestGray({ request }: { request: OpenedRequest }) {
   const t = useTexts(texts);
   const may = useMay();
   // Also after the request was sent back: its gray releases go on.
-  const mayChange = request.configs.every(({ key }) =>
-    may("publish", { environment: request.environment, application: parseKey(key).app }),
-  );
+  const mayChange = request.configs.every(({ key }) => may("publish", placeOfConfig(parseKey(key))));
   const { data = [], error, refetch } = useQuery({ ...allGrayQuery, enabled: request.gray !== undefined });
   if (!request.gray) {
     const last = request.events.filter(({ what }) => what.startsWith("gray")).at(-1);

@@ -46,7 +46,9 @@ export function ReviewForm({ request, rights, isShown }: Props) {
   const isEmpty = text.trim() === "";
   const send = useMutation({
     mutationFn: async (action: "comment" | "approve" | "send_back" | "ask_again") => {
-      if (action !== "ask_again") await reviewRequest(request, { verdict: action, text });
+      const configs = request.configs.filter((config) => !config.masked || config.delete).map(({ key }) => key);
+      if (action === "approve") await reviewRequest(request, { verdict: action, text, configs });
+      else if (action !== "ask_again") await reviewRequest(request, { verdict: action, text });
       else if (!isEmpty) await reviewRequest(request, { verdict: "comment", text });
       setText("");
       if (action === "ask_again") await updateRequest(request, {});

@@ -1,6 +1,6 @@
 import { Badge } from "@mantine/core";
 
-import type { ChangeRequest } from "../../api/changeRequests";
+import { approvalsGiven, type ChangeRequest } from "../../api/changeRequests";
 import { useTexts } from "../../i18n";
 import { texts } from "./texts";
 
@@ -15,12 +15,13 @@ export function Status({ request: { status } }: { request: ChangeRequest }) {
 export function Approvals({ request }: { request: ChangeRequest }) {
   const t = useTexts(texts);
   const { approvals, approvals_needed: needed } = request;
+  const given = approvalsGiven(request);
   return (
     <Badge
-      color={approvals.length >= needed ? "teal" : "orange"}
+      color={given >= needed ? "teal" : "orange"}
       title={approvals.length > 0 ? t("approved_by", { names: approvals.join(", ") }) : undefined}
     >
-      {t("approved", { given: approvals.length, needed })}
+      {t("approved", { given, needed })}
     </Badge>
   );
 }

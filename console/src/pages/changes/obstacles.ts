@@ -1,4 +1,4 @@
-import type { OpenedRequest } from "../../api/changeRequests";
+import { approvalsGiven, configsOf, type OpenedRequest } from "../../api/changeRequests";
 import { useRules } from "../../api/rules";
 import { exactTime } from "../../components/Time";
 import { useTexts } from "../../i18n";
@@ -7,10 +7,11 @@ import { texts } from "./texts";
 // Why it cannot be published now; none: it can.
 export function useObstacles(request: OpenedRequest): string[] {
   const t = useTexts(texts);
-  const { frozenUntil } = useRules()(request.environment);
-  const { environment, approvals, approvals_needed: needed } = request;
+  const { frozenUntil } = useRules()(request.environment, ...configsOf(request));
+  const { environment, approvals_needed: needed } = request;
+  const given = approvalsGiven(request);
   return [
-    approvals.length < needed && t("lacks_approvals", { environment, count: needed, given: approvals.length }),
+    given < needed && t("lacks_approvals", { environment, count: needed, given }),
     frozenUntil && t("is_frozen", { environment, time: exactTime(new Date(frozenUntil)) }),
     request.configs.some((config) => config.outdated) && t("is_outdated"),
   ].filter((one) => typeof one === "string");

@@ -3,7 +3,7 @@ import { keepPreviousData, useQuery, useQueryClient } from "@tanstack/react-quer
 
 import type { Schemas } from "../../api/client";
 import { isConflict } from "../../api/errors";
-import { formatKey, type ConfigKey } from "../../api/keys";
+import { formatKey, placeOfConfig, type ConfigKey } from "../../api/keys";
 import { useMay } from "../../api/rights";
 import { useUser } from "../../api/session";
 import { discardDraft, saveDraft } from "../config/changes";
@@ -16,7 +16,7 @@ export function useTarget(key: ConfigKey, live: Schemas["Config"] | undefined) {
   const client = useQueryClient();
   const may = useMay();
   const { name: author } = useUser();
-  const place = { environment: key.env, application: key.app };
+  const place = placeOfConfig(key);
 
   const draft = useQuery({ ...draftQuery(key), enabled: may("read_draft", place) }).data;
   const [isWanted, setWanted] = useState(false); // the draft in place of what is live

@@ -13,7 +13,7 @@ import {
 } from "@tabler/icons-react";
 import { useNavigate } from "@tanstack/react-router";
 
-import { formatKey, linkTo, type ConfigKey } from "../../api/keys";
+import { formatKey, inApplication, linkTo, placeOfConfig, type ConfigKey } from "../../api/keys";
 import { useMay } from "../../api/rights";
 import { useRules } from "../../api/rules";
 import { copyText } from "../../components/copy";
@@ -47,7 +47,7 @@ export function Actions({ configKey, newest, sheet, mayEdit, mayPublish, panels,
   const navigate = useNavigate();
   const { env, app, cluster, name } = configKey;
   const isLive = newest !== null && !newest.deleted;
-  const { isBlocked } = useRules()(env);
+  const { isBlocked } = useRules()(env, inApplication(configKey));
   const isSame = isLive ? !sheet.isUnsaved && !sheet.draft : sheet.text.trim() === "";
   const promote = usePromote(configKey);
 
@@ -125,7 +125,7 @@ export function Actions({ configKey, newest, sheet, mayEdit, mayPublish, panels,
               {newest.secret ? t("make_plain") : t("make_secret")}
             </Menu.Item>
           )}
-          {isLive && may("remove", { environment: env, application: app }) && (
+          {isLive && may("remove", placeOfConfig(configKey)) && (
             <>
               <Menu.Divider />
               <Menu.Item

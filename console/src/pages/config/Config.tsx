@@ -2,7 +2,7 @@ import { Loader } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 
 import { isForbidden } from "../../api/errors";
-import { formatKey, type ConfigKey } from "../../api/keys";
+import { formatKey, placeOfConfig, type ConfigKey } from "../../api/keys";
 import { useRevealed } from "../../api/revealed";
 import { useMay, useRightsAreKnown } from "../../api/rights";
 import { useUser } from "../../api/session";
@@ -20,7 +20,7 @@ export function Config({ configKey }: { configKey: ConfigKey }) {
   const { name: user } = useUser();
   const may = useMay();
   const areRightsKnown = useRightsAreKnown();
-  const seesDrafts = may("read_draft", { environment: configKey.env, application: configKey.app });
+  const seesDrafts = may("read_draft", placeOfConfig(configKey));
   const [isRevealed, reveal] = useRevealed(formatKey(configKey));
   const mayReveal = useMayReveal()(configKey);
   const revealed = isRevealed || (areRightsKnown && !mayReveal);

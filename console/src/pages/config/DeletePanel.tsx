@@ -4,7 +4,7 @@ import { useQueryClient } from "@tanstack/react-query";
 import { useNavigate } from "@tanstack/react-router";
 
 import { openRequest } from "../../api/changeRequests";
-import { formatKey, type ConfigKey } from "../../api/keys";
+import { formatKey, inApplication, type ConfigKey } from "../../api/keys";
 import { useRules } from "../../api/rules";
 import { EnvironmentBadge } from "../../components/EnvironmentBadge";
 import { Failure } from "../../components/Failure";
@@ -28,7 +28,7 @@ export function DeletePanel({ configKey, newest, close }: Props) {
   const [comment, setComment] = useState("");
   const [error, setError] = useState<unknown>();
   const { env, name } = configKey;
-  const { approvals, isBlocked } = useRules()(env);
+  const { approvals, isBlocked } = useRules()(env, inApplication(configKey));
 
   const remove = async () => {
     await deleteConfig(configKey, comment, { revision: newest.revision, exists: true });

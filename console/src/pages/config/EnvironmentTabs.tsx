@@ -2,7 +2,7 @@ import { Group, Tooltip } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { Link } from "@tanstack/react-router";
 
-import { formatKey, linkTo, type ConfigKey } from "../../api/keys";
+import { formatKey, inApplication, linkTo, type ConfigKey } from "../../api/keys";
 import { environmentsQuery, useMay } from "../../api/rights";
 import { FreezeMark } from "../../components/FreezeMark";
 import { useTexts } from "../../i18n";
@@ -51,7 +51,7 @@ export function EnvironmentTabs({ configKey }: { configKey: ConfigKey }) {
               }
             >
               {name}
-              <FreezeMark environment={name} />
+              <FreezeMark environment={name} of={inApplication(configKey)} />
               {difference && (
                 <span aria-label={difference.hint} role="img">
                   {difference.mark}

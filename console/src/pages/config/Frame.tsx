@@ -3,6 +3,7 @@ import { Badge, Group, Text } from "@mantine/core";
 import { IconLock } from "@tabler/icons-react";
 
 import type { ConfigKey } from "../../api/keys";
+import { useSharedApplication } from "../../api/session";
 import { useApplicationLabel } from "../../components/ApplicationName";
 import { Page } from "../../components/Page";
 import { Source } from "../../components/Source";
@@ -10,6 +11,7 @@ import { Time } from "../../components/Time";
 import { useTexts } from "../../i18n";
 import type { Release } from "./data";
 import { EnvironmentTabs } from "./EnvironmentTabs";
+import { Owner } from "./Owner";
 import { Readers } from "./Readers";
 import { texts } from "./texts";
 
@@ -49,6 +51,7 @@ export function Frame({ configKey, newest, actions, children }: Props) {
   const t = useTexts(texts);
   const applicationLabel = useApplicationLabel();
   const { app, env, cluster, name } = configKey;
+  const isShared = app === useSharedApplication();
   return (
     <Page
       fill
@@ -76,6 +79,7 @@ export function Frame({ configKey, newest, actions, children }: Props) {
         <Group gap="xs">
           <EnvironmentTabs configKey={configKey} />
           <Facts configKey={configKey} newest={newest} />
+          {isShared && <Owner configKey={configKey} />}
         </Group>
       }
       actions={actions}

@@ -4,7 +4,7 @@ import { useInfiniteQuery } from "@tanstack/react-query";
 import { getRouteApi } from "@tanstack/react-router";
 import { IconHistory, IconRestore } from "@tabler/icons-react";
 
-import type { ConfigKey } from "../../api/keys";
+import { placeOfConfig, type ConfigKey } from "../../api/keys";
 import { useMay } from "../../api/rights";
 import { Failure } from "../../components/Failure";
 import { useTexts } from "../../i18n";
@@ -77,7 +77,7 @@ export function History({ configKey }: { configKey: ConfigKey }) {
     earlier &&
     !earlier.deleted &&
     (earlier.md5 ? earlier.md5 !== live.md5 : earlier.version !== live.version) &&
-    may("publish", { environment: configKey.env, application: configKey.app });
+    may("publish", placeOfConfig(configKey));
   return (
     <div className={classes.columns}>
       <Box>

@@ -9,11 +9,11 @@ import { Page } from "../../components/Page";
 import { useTexts } from "../../i18n";
 import { texts } from "./texts";
 
-// Names the owner of the application, if it has one, as the person who can grant a role.
+// Names the team of the application, if it has one: its administrators can grant a role.
 export function useGranter(app: string): string {
   const t = useTexts(texts);
-  const owner = useQuery(applicationsQuery).data?.find((one) => one.name === app)?.owner;
-  return owner ? t("ask_owner", { owner }) : t("ask_admin");
+  const team = useQuery(applicationsQuery).data?.find((one) => one.name === app)?.team;
+  return team ? t("ask_team", { team }) : t("ask_admin");
 }
 
 export function NoRight({ configKey: { app, env, name } }: { configKey: ConfigKey }) {

@@ -5,7 +5,7 @@ import { useSearch } from "@tanstack/react-router";
 
 import { changes, hasDraft, openRequestsQuery, type ChangeRequest } from "../../api/changeRequests";
 import { grayQuery } from "../../api/gray";
-import { linkTo, type ConfigKey } from "../../api/keys";
+import { linkTo, placeOfConfig, type ConfigKey } from "../../api/keys";
 import { useMay } from "../../api/rights";
 import { useGrayWords } from "../../components/gray/words";
 import { States } from "../../components/instances/States";
@@ -109,7 +109,7 @@ function Published({
 // The change requests in which others are asked to look at a change of this config.
 function useRequests(configKey: ConfigKey) {
   const may = useMay();
-  const isAllowed = may("read_draft", { environment: configKey.env, application: configKey.app });
+  const isAllowed = may("read_draft", placeOfConfig(configKey));
   const requests = useQuery({ ...openRequestsQuery, enabled: isAllowed }).data ?? [];
   return requests.filter((request) => changes(request, configKey));
 }

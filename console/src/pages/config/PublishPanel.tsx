@@ -6,7 +6,7 @@ import { useNavigate } from "@tanstack/react-router";
 
 import { openRequest } from "../../api/changeRequests";
 import { isConflict } from "../../api/errors";
-import { formatKey, type ConfigKey } from "../../api/keys";
+import { formatKey, inApplication, type ConfigKey } from "../../api/keys";
 import { useStore } from "../../api/store";
 import { awaySince } from "../../api/transport";
 import { EnvironmentBadge } from "../../components/EnvironmentBadge";
@@ -133,7 +133,7 @@ export function PublishPanel({
           {t("from_pipeline")}
         </Alert>
       )}
-      {way !== "emergency" && origin.exists && <StepsNotice environments={[env]} />}
+      {way !== "emergency" && origin.exists && <StepsNotice environments={[env]} apps={[inApplication(configKey)]} />}
       <form
         ref={form}
         onSubmit={(event) => void (stop || hasErrors || isSame || isOutdated ? event.preventDefault() : submit(event))}

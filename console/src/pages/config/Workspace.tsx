@@ -5,7 +5,7 @@ import { useQuery, useQueryClient } from "@tanstack/react-query";
 import { getRouteApi } from "@tanstack/react-router";
 
 import { grayQuery } from "../../api/gray";
-import { formatKey, type ConfigKey } from "../../api/keys";
+import { formatKey, placeOfConfig, type ConfigKey } from "../../api/keys";
 import { environmentsQuery, useMay } from "../../api/rights";
 import { effectiveSchemaQuery } from "../../api/schemas";
 import { useUser } from "../../api/session";
@@ -59,7 +59,7 @@ export function Workspace({ configKey, newest, opened }: Props) {
   const user = useUser();
   const client = useQueryClient();
   const may = useMay();
-  const place = { environment: configKey.env, application: configKey.app };
+  const place = placeOfConfig(configKey);
   const mayEdit = may("edit_draft", place);
   const mayPublish = may("publish", place);
   const mayReveal = may("reveal", place);

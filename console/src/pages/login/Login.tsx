@@ -9,6 +9,7 @@ import { texts } from "./texts";
 
 export function Login() {
   const t = useTexts(texts);
+  const node = useStore(session);
   return (
     <Center component="main" className={classes.page}>
       <Box w={380} maw="100%">
@@ -21,9 +22,11 @@ export function Login() {
         <Paper withBorder p="xl" radius="lg" shadow="sm">
           <LoginForm />
         </Paper>
-        <Text size="xs" c="dimmed" mt="md" ta="center">
-          {t("first")}
-        </Text>
+        {node?.development && node.password && (
+          <Text size="xs" c="dimmed" mt="md" ta="center">
+            {t("first")}
+          </Text>
+        )}
         <Group justify="center" gap="xs" mt="md">
           {Object.entries(languages).map(([code, name]) => (
             <button
@@ -38,7 +41,7 @@ export function Login() {
             </button>
           ))}
           <Text size="xs" c="dimmed">
-            {useStore(session)?.version}
+            {node?.version}
           </Text>
         </Group>
       </Box>

@@ -7,7 +7,7 @@ import { useStore } from "../../api/store";
 import { useTexts } from "../../i18n";
 import { texts } from "./texts";
 
-const troubles = ["refused", "unavailable", "expired", "failed"] as const;
+const troubles = ["refused", "unavailable", "expired", "failed", "second_factor"] as const;
 
 // How a single sign-on ended, when it leads back here.
 function useTrouble() {
@@ -24,6 +24,8 @@ export function LoginForm({ user }: { user?: string }) {
   const trouble = useTrouble();
   const [refusal, setRefusal] = useState<string | undefined>(trouble);
   const [busy, setBusy] = useState(false);
+  const [emergency, setEmergency] = useState(false);
+  const onlySso = ways?.sso && !ways.password && !emergency;
 
   const submit = async (event: FormEvent<HTMLFormElement>) => {
     event.preventDefault();
@@ -40,6 +42,11 @@ export function LoginForm({ user }: { user?: string }) {
 
   const back = encodeURIComponent(window.location.pathname + window.location.search);
   const target = user === undefined ? undefined : "_blank"; // what is typed on this page stays
+  const problem = refusal && (
+    <Alert color="red" role="alert" py="xs">
+      {refusal}
+    </Alert>
+  );
   return (
     <Stack gap="md">
       {ways?.sso && (
@@ -52,10 +59,16 @@ export function LoginForm({ user }: { user?: string }) {
               {t("new_tab")}
             </Text>
           )}
-          <Divider label={t("or")} />
+          {!onlySso && <Divider label={t("or")} />}
         </>
       )}
-      <form onSubmit={(event) => void submit(event)}>
+      {onlySso && problem}
+      {onlySso && (
+        <Button variant="subtle" size="xs" onClick={() => setEmergency(true)}>
+          {t("emergency")}
+        </Button>
+      )}
+      <form hidden={Boolean(onlySso)} onSubmit={(event) => void submit(event)}>
         <Stack gap="sm">
           <TextInput
             label={t("user")}
@@ -77,11 +90,7 @@ export function LoginForm({ user }: { user?: string }) {
             autoFocus={user !== undefined}
             data-autofocus={user !== undefined || undefined}
           />
-          {refusal && (
-            <Alert color="red" role="alert" py="xs">
-              {refusal}
-            </Alert>
-          )}
+          {!onlySso && problem}
           <Button type="submit" size="md" mt="xs" loading={busy}>
             {t("log_in")}
           </Button>

@@ -23,7 +23,7 @@ export default function Page() {
         {
           id: "environments",
           label: t("environments"),
-          shown: everywhere("manage_environments"),
+          shown: everywhere("inspect"),
           content: <Environments />,
         },
         {

@@ -59,14 +59,21 @@ export function ActiveFreezes() {
   const t = useTexts(texts);
   // They begin and end without a commit.
   const environments = useQuery({ ...environmentsQuery, refetchInterval: 60_000 }).data ?? [];
-  const rows = environments.flatMap(({ name, frozen_until, frozen_reason }) =>
-    frozen_until
+  const freezes = environments.flatMap(({ name, frozen_until, frozen_reason, teams = [] }) => [
+    { name, team: "", until: frozen_until, reason: frozen_reason },
+    // The rules of a team include those of the environment.
+    ...teams
+      .filter((one) => one.frozen_until !== frozen_until)
+      .map((one) => ({ name, team: one.team, until: one.frozen_until, reason: one.frozen_reason })),
+  ]);
+  const rows = freezes.flatMap(({ name, team, until, reason }) =>
+    until
       ? [
-          <Group key={name} gap="4px 10px">
+          <Group key={`${name}/${team}`} gap="4px 10px">
             <EnvironmentBadge name={name} size="sm" />
-            <span>{t("frozen_until", { time: exactTime(new Date(frozen_until)) })}</span>
+            <span>{t(team ? "frozen_for_team" : "frozen_until", { team, time: exactTime(new Date(until)) })}</span>
             <Text span inherit c="dimmed">
-              {frozen_reason}
+              {reason}
             </Text>
           </Group>,
         ]

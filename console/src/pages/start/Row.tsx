@@ -2,7 +2,7 @@ import { Badge, Group, Stack, Text } from "@mantine/core";
 import { IconAlertOctagon } from "@tabler/icons-react";
 import { useMutation, useQueryClient } from "@tanstack/react-query";
 
-import { parseKey } from "../../api/keys";
+import { parseKey, placeOfConfig } from "../../api/keys";
 import { useMay } from "../../api/rights";
 import { canBeRolledBack, rollBackNow } from "../../api/rollback";
 import { ApplicationName } from "../../components/ApplicationName";
@@ -137,9 +137,7 @@ export function Row({ change, rollBack }: { change: Change; rollBack: (what: OfR
     configs.every((one) => one.changed_since) &&
     !instances?.have &&
     !instances?.incomplete;
-  const mayRollBack = places
-    .map(parseKey)
-    .every(({ env, app }) => may("edit_draft", { environment: env, application: app }));
+  const mayRollBack = places.every((key) => may("edit_draft", placeOfConfig(parseKey(key))));
   const isHarmful =
     failure !== undefined && !failure.changed_since && !["gray.abandon", "gray.change"].includes(action);
   // The row shows all that a rollback would change, and it would delete no config.

@@ -27,10 +27,11 @@
   "raft.admit_voters" "Use replicas."
   "raft.recover" "Use the value recover."
   "backup.restore_from" "Use the value restoreFrom."
+  "sso.grants" "Teams have replaced it: add each group to a team, and give the roles to that team."
 }}
 {{- range list "raft.secret" "raft.previous_secret" "security.jwt_secret" "security.previous_jwt_secret" "security.encryption_key"
   "security.previous_encryption_key" "database.password" "cache.password" "cache.sentinel_password" "sso.client_secret"
-  "monitoring.alert_webhooks" "notifications.mail.password" "backup.storage.credentials" }}
+  "ldap.bind_password" "monitoring.alert_webhooks" "notifications.mail.password" "backup.storage.credentials" }}
   {{- $_ := set $owned . (printf "It would be in a ConfigMap: put it into a Secret, and set secrets.%s.existingSecret." (replace "." "_" .)) }}
 {{- end }}
 {{- range $setting, $advice := $owned }}
@@ -56,7 +57,7 @@
     {{- if $source.generated }}
       {{- fail "Observers need the raft_secret of the voters. Copy only that key of their Secret, and set existingSecret." }}
     {{- end }}
-    {{- if has $setting (list "security_jwt_secret" "security_previous_jwt_secret" "sso_client_secret") }}
+    {{- if has $setting (list "security_jwt_secret" "security_previous_jwt_secret" "sso_client_secret" "ldap_bind_password") }}
       {{- fail (printf "Only voters log users in. Remove secrets.%s from the release of the observers." $setting) }}
     {{- end }}
   {{- end }}

@@ -10,6 +10,7 @@
 #include "cli/session.h"
 #include "cli/translated.h"
 #include "operations/deploy/topology/sites.h"
+#include "server/node/settings/errors.h"
 #include "server/node/settings/settings.h"
 
 namespace cc::cli {
@@ -29,6 +30,7 @@ Result<> check_settings(const std::string& file, const std::map<std::string, std
     if (std::ranges::find(kOurs, name) != kOurs.end()) {
       return wrong_usage(translated("{}: {} is computed from components.app and its hosts: omit it", file, name));
     }
+    if (name == "sso.grants") return wrong_usage(Error(errors::SsoGrantsRemoved{}).with_context(file));
     const auto& all = node::all_settings();
     if (const auto setting = std::ranges::find(all, name, &node::Setting::name); setting != all.end()) {
       node::Settings unused{};

@@ -11,10 +11,11 @@ namespace {
 
 constexpr std::string_view kFileSuffix = "_file";
 
-constexpr std::array<std::string_view, 13> kSecretSettings = {"backup.storage.credentials",
+constexpr std::array<std::string_view, 14> kSecretSettings = {"backup.storage.credentials",
                                                               "cache.password",
                                                               "cache.sentinel_password",
                                                               "database.password",
+                                                              "ldap.bind_password",
                                                               "monitoring.alert_webhooks",
                                                               "notifications.mail.password",
                                                               "raft.previous_secret",

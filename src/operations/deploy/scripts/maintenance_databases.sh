@@ -28,7 +28,12 @@ compare_states() {
   # shellcheck source=/dev/null
   . /etc/config-center/secrets/administrator.env
   for server in ${servers//,/ }; do
-    printf %s "$CONFIG_CENTER_ADMIN_PASSWORD" | "$binary" login --server "$server" --username admin --password-stdin >/dev/null
+    output=$(printf %s "$CONFIG_CENTER_ADMIN_PASSWORD" |
+      "$binary" login --server "$server" --username admin --password-stdin 2>&1 >/dev/null) && continue
+    # Local passwords may be turned off, and maintenance must work without a person.
+    echo "$output"
+    say admin_login_failed
+    exit "$warns"
   done
   output=$("$binary" cluster status --checksum --server "$servers" 2>&1 >/dev/null) && return 0
   echo "$output"

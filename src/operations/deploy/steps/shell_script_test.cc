@@ -50,6 +50,16 @@ TEST_F(HostScript, EndsAnActionAtTheFirstCommandThatFails) {
   EXPECT_EQ(finished.output, "a\n");
 }
 
+TEST_F(HostScript, OfMaintenanceOnlyWarnsIfThePasswordOfTheAdministratorIsRefused) {
+  // The function replaces the command that reads the file with the password.
+  const ProcessResult finished =
+      run(host_script("maintenance_databases", ".() { CONFIG_CENTER_ADMIN_PASSWORD=any; }; compare_states",
+                      {{"servers", "http://a"}, {"binary", "false"}, {"warns", "7"}}));
+  EXPECT_EQ(finished.status, 7);
+  EXPECT_THAT(sentence_of(message_of_script(finished.output), ErrorLanguage::english),
+              testing::HasSubstr("security.local_passwords"));
+}
+
 TEST_F(HostScript, IsNotConsumedByACommandThatReadsItsInput) {
   EXPECT_EQ(run("cat\necho after\n").output, "after\n");
 }

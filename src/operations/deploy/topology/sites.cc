@@ -11,15 +11,16 @@ namespace {
 
 // The leader writes the archive and the edge copy, makes the backups and sends the mails. Only voters log users in.
 bool is_only_for_voters(std::string_view setting) {
-  constexpr std::array<std::string_view, 9> kSections = {"security.encryption_key",
-                                                         "security.previous_encryption_key",
-                                                         "backup.",
-                                                         "cache.",
-                                                         "database.",
-                                                         "notifications.mail.",
-                                                         "security.jwt_secret",
-                                                         "security.previous_jwt_secret",
-                                                         "sso.client_secret"};
+  constexpr std::array<std::string_view, 10> kSections = {"security.encryption_key",
+                                                          "security.previous_encryption_key",
+                                                          "backup.",
+                                                          "cache.",
+                                                          "database.",
+                                                          "ldap.bind_password",
+                                                          "notifications.mail.",
+                                                          "security.jwt_secret",
+                                                          "security.previous_jwt_secret",
+                                                          "sso.client_secret"};
   return std::ranges::any_of(kSections, [&](std::string_view section) { return setting.starts_with(section); });
 }
 

@@ -73,6 +73,7 @@ TEST_F(Sites, AreValidatedLikeComponents) {
 TEST_F(Sites, GetNothingThatLogsUsersIn) {
   secrets.jwt_also = "previousSecretOfTokens";
   topology.app.settings["sso.client_secret"] = "secretAtTheProvider";
+  topology.app.settings["ldap.bind_password"] = "secretAtTheProviderOfLdap";
   for (const auto& file : files_of(topology, secrets, topology.host("sg1"))) {
     for (const std::string& secret : {secrets.jwt, secrets.jwt_also, std::string("secretAtTheProvider")})
       EXPECT_FALSE(file.content.contains(secret)) << file.path;

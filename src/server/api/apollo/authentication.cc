@@ -81,6 +81,20 @@ Result<service::SessionPtr> session_of_signer(service::Context& context, const h
   return session;
 }
 
+// By the parameters ip and label; without them as for other protocols.
+InstanceIdentity instance_of_client(const http::Request& request, const identity::Caller& caller,
+                                    std::string_view application) {
+  const bool has_parameters = request.target.contains("ip=") || request.target.contains("label=");
+  const std::string ip = has_parameters ? request.query("ip").value_or("") : "";
+  const std::string label = has_parameters ? request.query("label").value_or("") : "";
+  InstanceIdentity who =
+      identify(request.header("X-Config-Instance"), label.empty() ? request.header("X-Config-Labels") : label,
+               parse_ip(ip) ? ip : request.remote_address);
+  who.application.clear();  // a long poll has no labels, and must get the same gray releases
+  service::set_application(who, caller, application);
+  return who;
+}
+
 }  // namespace
 
 std::optional<Result<service::SessionPtr>> session_of_client(service::Context& context, const http::Request& request,
@@ -118,8 +132,8 @@ Result<service::Call> call_of_client(service::Context& context, const http::Requ
   service::Call call = call_without_caller(context, request);
   TRY(call.caller, session->caller(context.directory, context.clock.wall()));
   call.session = std::move(session);
-  call.instance = instance_of_client(request);
   if (equal_ignoring_case(application, kNoApplication)) application = context.directory->policy().shared_application;
+  call.instance = instance_of_client(request, *call.caller, application);
   TRYV(check_name(environment, "environment", context.limits.name));
   TRYV(check_name(application, "application", context.limits.name));
   if (call.caller->may(Permission::read, environment, application)) return call;
@@ -128,15 +142,7 @@ Result<service::Call> call_of_client(service::Context& context, const http::Requ
   return call;
 }
 
-InstanceIdentity instance_of_client(const http::Request& request) {
-  if (!request.target.contains("ip=") && !request.target.contains("label=")) return instance_of(request);
-  const std::string ip = request.query("ip").value_or(""), label = request.query("label").value_or("");
-  return identify(request.header("X-Config-Instance"), label.empty() ? request.header("X-Config-Labels") : label,
-                  parse_ip(ip) ? ip : request.remote_address);
-}
-
-InstanceIdentity instance_that_waits(const http::Request& request) {
-  InstanceIdentity who = instance_of_client(request);
+InstanceIdentity instance_that_waits(const http::Request& request, InstanceIdentity who) {
   if (request.query("ip").value_or("").empty()) {
     who.sees = InstanceIdentity::Sees::any;
   } else if (who.labels.empty()) {

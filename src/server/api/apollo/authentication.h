@@ -33,11 +33,9 @@ Result<service::Call> call_of_client(service::Context& context, const http::Requ
                                      service::SessionPtr session, std::string_view environment,
                                      std::string_view application);
 
-// The instance from the parameters ip and label; without them as api::instance_of(). For requests that read configs.
-InstanceIdentity instance_of_client(const http::Request& request);
-// The instance of a long poll. Clients omit some parameters there, so this instance matches more gray releases: it must
-// not miss a change.
-InstanceIdentity instance_that_waits(const http::Request& request);
+// The instance of a long poll; `who` is that of its call. Clients omit some parameters there, so this instance matches
+// more gray releases: it must not miss a change.
+InstanceIdentity instance_that_waits(const http::Request& request, InstanceIdentity who);
 
 // Whether the caller also gets the configs of the shared application.
 bool reads_shared(const service::Context& context, const identity::Caller& caller, std::string_view environment);

@@ -154,7 +154,7 @@ Result<Poll> poll_of(service::Context& context, const http::Request& request, co
   TRY(const std::vector<WatchedNamespace> followed, watched_namespaces(request));
   if (place.application.empty()) return fail(Code::invalid_argument, "appId is missing");
   TRY(const service::Call call, call_of_client(context, request, poll.session, place.environment, place.application));
-  poll.instance = instance_that_waits(request);
+  poll.instance = instance_that_waits(request, call.instance);
   poll.with_shared = reads_shared(context, *call.caller, place.environment);
   const Revision newest = context.view.revision();
   for (const WatchedNamespace& one : followed) {

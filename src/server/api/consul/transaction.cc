@@ -162,6 +162,7 @@ Result<> Planner::require(Permission permission, const std::string& key_or_prefi
 // Accepts a key that no config can have: it does not exist.
 Result<> Planner::require_for_key(Permission permission, const std::string& key) {
   if (key.empty()) return fail(Code::invalid_argument, "Must provide key");
+  if (caller_.may(permission, ConfigKey::of(parts_of(key)))) return {};
   return require(permission, key);
 }
 

@@ -18,6 +18,7 @@
 #include "server/api/nacos/fuzzy_watch.h"
 #include "server/api/nacos/payload.h"
 #include "server/api/nacos/reply.h"
+#include "server/api/nacos/request.h"
 #include "server/api/nacos/responses.h"
 #include "server/api/nacos/routes.h"
 #include "server/service/authorization.h"
@@ -150,6 +151,7 @@ class Client final : public grpc::Service {
   bool is_certain_ = false;               // this node has all that the client has seen at other nodes of the site
   std::string name_;                      // name and version of the client
   InstanceIdentity instance_;             // as sent at registration
+  std::string app_name_;                  // likewise
   std::optional<Subscriber> subscriber_;  // set after registration
   std::shared_ptr<FuzzyWatches> fuzzy_watches_;  // null until the first one
 };
@@ -189,6 +191,7 @@ void Client::on_message(std::string_view, std::string message) {
   if (const auto setup = parse_json(payload->json, kMessageLimits); setup && setup->is_object()) {
     name_ = text(setup->get_object(), "clientVersion").substr(0, kLongestClientName);
     labels = labels_in(setup->get_object());
+    app_name_ = text(object_in(setup->get_object(), "labels"), "AppName").substr(0, kLongestClientName);
     const json::value* const abilities = setup->get_object().if_contains("abilityTable");
     negotiates = abilities != nullptr && abilities->is_object();
   }
@@ -268,6 +271,9 @@ Task<Result<service::Call>> Client::call_of(Credential credential, std::string_v
   CO_TRY(call.session, session_of(authorization, request));
   CO_TRYV(call.session->admit(context.clock));
   CO_TRY(call.caller, call.session->caller(context.directory, context.clock.wall()));
+  // A label for the application is more exact than AppName, which clients guess from their folder.
+  service::set_application(call.instance, *call.caller,
+                           instance_.application.empty() ? application_in(app_name_) : std::string_view());
   co_return call;
 }
 
@@ -403,13 +409,14 @@ Task<Result<std::string>> Client::listen(const service::Call& call, const json::
         continue;
       }
       any = true;
-      const auto md5 = md5_for(all_.context_, call, key, instance_);
+      const auto md5 = md5_for(all_.context_, call, key, call.instance);
       if (!md5) {  // a secret config; the client learns this from its query
         subscriber_->depend_on_mappings();
         subscriber_->fetched(address);
         continue;
       }
       CO_TRYV(subscriber_->listen(call.session, address, key));
+      subscriber_->set_instance(call.instance);
       const std::string theirs = text(one, "md5");
       subscriber_->note_wait(requester_of(call, address), address, revision_of_md5(all_.context_, *md5, theirs));
       if (*md5 == theirs) {
@@ -453,7 +460,7 @@ service::Requester Client::requester_of(const service::Call& call, const Address
           .protocol = kProtocol.name,
           .address = call.address,
           .user_agent = name_,
-          .who = instance_,
+          .who = call.instance,
           .names = address.names()};
 }
 

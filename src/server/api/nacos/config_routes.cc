@@ -33,7 +33,8 @@ Task<Result<http::Response>> get_config(Exchange& exchange) {
   if (beta && request.defer()) co_return http::Response();
   if (beta) co_return co_await get_beta(exchange);
   CO_TRY(const ConfigKey key, exchange.key());
-  call.instance = instance_of(request);  // applications log in as users
+  // Applications log in as users.
+  call.instance = instance_of_program(request, *call.caller, application_in(request.header("Client-AppName")));
   CO_TRY(ReleasePtr release, read(context, call, key));
   if (release)
     record_client(context, request, call, *release, kProtocol.name, ReadKind::by_header, parameters.address().names());

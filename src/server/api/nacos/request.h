@@ -55,4 +55,9 @@ std::string encode_changed(const ListenedConfig& one);
 // The maximum wait of a poll; nullopt when it must not wait.
 std::optional<std::chrono::milliseconds> wait_of(const http::Request& request);
 
+// The application in a client's label AppName or header Client-AppName. Clients that know none send "unknown".
+inline std::string_view application_in(std::string_view app_name) {
+  return app_name == "unknown" ? std::string_view() : app_name;
+}
+
 }  // namespace cc::api::nacos

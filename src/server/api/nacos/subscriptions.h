@@ -49,6 +49,8 @@ class Subscriber : public Link {
   Subscriber(const Subscriber&) = delete;
   Subscriber& operator=(const Subscriber&) = delete;
 
+  // The credential of a client is known only after its registration, and can name another application.
+  void set_instance(const InstanceIdentity& who) { who_ = who; }
   // Call it for every message from the client.
   void message_received();
   // Returns exhausted when the client has too many subscriptions, and unavailable when there is no memory for many.
@@ -77,7 +79,7 @@ class Subscriber : public Link {
 
   Subscriptions& all_;
   grpc::Peer& peer_;
-  const InstanceIdentity who_;
+  InstanceIdentity who_;
   service::WatchMemory::Use memory_;
   std::map<Topic*, Subscription> subscriptions_;
   service::SessionPtr session_;    // set if there are subscriptions

@@ -39,6 +39,7 @@ void add_all_routes(http::Router& router, service::Context& context) {
   add_login_routes(routes);
   add_session_routes(routes);
   add_user_routes(routes);
+  add_team_routes(routes);
   add_key_routes(routes);
   add_place_routes(routes);
   add_audit_routes(routes);

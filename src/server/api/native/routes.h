@@ -26,6 +26,7 @@ void add_instance_routes(Routes& routes);
 void add_login_routes(Routes& routes);
 void add_session_routes(Routes& routes);
 void add_user_routes(Routes& routes);
+void add_team_routes(Routes& routes);
 void add_key_routes(Routes& routes);
 void add_place_routes(Routes& routes);
 void add_audit_routes(Routes& routes);

@@ -17,6 +17,7 @@
 #include "server/api/spring/request.h"
 #include "server/api/spring_responses.h"
 #include "server/service/cluster/instance_record.h"
+#include "server/service/cluster/instance_tracking.h"
 #include "server/service/configs/config_lookup.h"
 #include "server/service/configs/property_sources.h"
 #include "server/service/response_work.h"
@@ -45,6 +46,7 @@ Task<Result<service::Call>> admit_client(service::Context& context, const http::
   const std::string authorization = authorization_of(request);
   CO_TRY(service::Call call, call_of(context, request, authorization));
   CO_TRYV(service::authorize_sources(context, call, asked));
+  service::set_application(call.instance, *call.caller, asked.applications.front());
   if (asked.cluster.contains(',')) {
     co_return fail(Code::invalid_argument,
                    "Several labels in one request are not supported. Set spring.cloud.config.send-all-labels to false");

@@ -27,8 +27,9 @@ LoginState new_login_state(std::string page, Wall now) {
 }
 
 std::string sign_login_state(const LoginState& state, std::string_view secret) {
-  const std::string text = to_base64url(boost::json::serialize(boost::json::array{
-      state.state, state.nonce, state.verifier, state.page, state.expires.time_since_epoch().count()}));
+  const std::string text = to_base64url(boost::json::serialize(
+      boost::json::array{state.state, state.nonce, state.verifier, state.page, state.expires.time_since_epoch().count(),
+                         state.challenge, state.port}));
   return text + "." + signature_of_state(text, secret);
 }
 
@@ -44,13 +45,11 @@ std::optional<LoginState> read_login_state(std::string_view text, std::string_vi
                    .nonce = part(1),
                    .verifier = part(2),
                    .page = part(3),
-                   .expires = Wall(std::chrono::milliseconds(parts.at(4).as_int64()))};
+                   .expires = Wall(std::chrono::milliseconds(parts.at(4).as_int64())),
+                   .challenge = part(5),
+                   .port = parts.at(6).to_number<std::uint16_t>()};
   if (state.expires <= now) return std::nullopt;
   return state;
-}
-
-std::string code_challenge(std::string_view verifier) {
-  return to_base64url(sha256(verifier));
 }
 
 std::string page_of_console(std::string_view wanted) {

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <chrono>
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -17,6 +18,9 @@ struct LoginState {
   std::string state, nonce, verifier;  // random; the verifier is that of PKCE (RFC 7636)
   std::string page;                    // the console page to open after the login
   Wall expires{};
+  // Of a login for the command line: server/identity/login_code.h.
+  std::string challenge{};  // empty: the login is for the console
+  std::uint16_t port = 0;   // where the command waits at 127.0.0.1; 0: the user copies the code
 };
 
 // Returns random values, valid for kLoginTime from `now`.
@@ -25,9 +29,6 @@ LoginState new_login_state(std::string page, Wall now);
 std::string sign_login_state(const LoginState& state, std::string_view secret);
 // Returns nullopt if this installation has not signed it, or if it has expired.
 std::optional<LoginState> read_login_state(std::string_view text, std::string_view secret, Wall now);
-
-// The code challenge of the verifier, which the provider gets first.
-std::string code_challenge(std::string_view verifier);
 
 // A path of the console; the start page for any other path, so that a link cannot redirect the login to another site.
 std::string page_of_console(std::string_view wanted);

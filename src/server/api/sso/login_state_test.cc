@@ -11,11 +11,15 @@ constexpr std::string_view kSecret = "a secret that is long enough for tests";
 const Wall kNow = Wall(1'700'000'000s);
 
 TEST(LoginState, RoundTrips) {
-  const LoginState state = new_login_state("/console/apps/shop?tab=keys", kNow);
+  LoginState state = new_login_state("/console/apps/shop?tab=keys", kNow);
+  state.challenge = "of the command";
+  state.port = 50000;
   const auto back = read_login_state(sign_login_state(state, kSecret), kSecret, kNow + 1min);
   ASSERT_TRUE(back);
   EXPECT_EQ(back->page, "/console/apps/shop?tab=keys");
   EXPECT_EQ(back->verifier, state.verifier);
+  EXPECT_EQ(back->challenge, state.challenge);
+  EXPECT_EQ(back->port, state.port);
   EXPECT_NE(new_login_state("", kNow).state, state.state);
 }
 
@@ -25,12 +29,6 @@ TEST(LoginState, RejectsExpiredAndForeignStates) {
   EXPECT_FALSE(read_login_state(text, "another secret", kNow));
   EXPECT_FALSE(read_login_state("x" + text, kSecret, kNow));
   EXPECT_FALSE(read_login_state("", kSecret, kNow));
-}
-
-// RFC 7636, appendix B.
-TEST(LoginState, HasAPkceChallenge) {
-  EXPECT_EQ(code_challenge("dBjftJeZ4CVP-mB92K27uhbUJU1p1r_wW1gFWFOEjXk"),
-            "E9Melhoa2OwvFrEMTJguCHaoeK1t8URWbuGJSstw-cM");
 }
 
 TEST(LoginState, RedirectsOnlyToTheConsole) {

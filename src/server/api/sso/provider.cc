@@ -150,7 +150,8 @@ Result<json::object> Provider::redeem(const Redemption& redemption) {
       ask_object(options_, at.userinfo_endpoint, {.headers = {{"Authorization", "Bearer " + access}}}));
   if (text_in(more, "sub") != text_in(claims, "sub")) return fail(errors::UserInfoOfOtherUser{});
   for (const auto& [name, value] : more) {
-    if (!claims.contains(name)) claims.emplace(name, value);
+    // These describe one login, and UserInfo describes the account.
+    if (name != "acr" && name != "amr" && !claims.contains(name)) claims.emplace(name, value);
   }
   return claims;
 }

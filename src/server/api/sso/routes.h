@@ -1,12 +1,12 @@
 // Login with OpenID Connect (single sign-on): GET /v1/sso/login redirects to the provider, GET /v1/sso/callback back to
-// the console, logged in.
+// the console, logged in. A login for the command line ends with a code instead, which POST /v1/sso/token redeems.
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include "net/http/router.h"
 #include "server/api/sso/provider.h"
-#include "server/identity/group_grants.h"
 #include "server/service/context.h"
 
 namespace cc::api::sso {
@@ -15,7 +15,7 @@ struct Options {
   std::string name;  // display name of the provider
   std::string scopes = "openid profile email";
   std::string user_claim = "preferred_username", groups_claim = "groups";
-  identity::GroupGrants grants;
+  std::vector<std::string> required_acr, required_amr;  // the ID token needs one of each list that is not empty
   std::string url;  // the address of the console for browsers; empty: the Host header of their requests
 };
 

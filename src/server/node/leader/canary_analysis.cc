@@ -89,8 +89,11 @@ void CanaryAnalysis::observe(std::span<const Instance> instances, const Round& r
     track.is_listed = false;
   std::vector<std::pair<Track*, const Instance*>> listed;
   for (const Instance& each : instances) {
-    auto at = tracks_.find({each.member_name(), each.owner});
-    if (at == tracks_.end()) at = tracks_.emplace(std::pair(each.member_name(), each.owner), first_sight(each)).first;
+    // Several applications on one machine can read a shared config with the same credential.
+    const std::pair<std::string, std::string> who(
+        each.member_name(), subject_.is_shared ? each.owner + '\n' + each.who.application : each.owner);
+    auto at = tracks_.find(who);
+    if (at == tracks_.end()) at = tracks_.emplace(who, first_sight(each)).first;
     Track& track = at->second;
     track.is_listed = true;
     const bool has_got_it = each.content == subject_.content && !has_content(track);
@@ -434,7 +437,7 @@ std::optional<Harm> CanaryAnalysis::harm() const {
     if (!finding || round_.now < finding->from) continue;
     for (const Instance* const each : finding->instances) {
       has_credential = has_credential || !each->is_anonymous;
-      if (!each->application.empty()) applications.insert(each->application);
+      if (!each->key_application.empty()) applications.insert(each->key_application);
     }
     if (!harm) harm = Harm{.summary = fmt::format("{} {}", instance_names(finding->instances), finding->what)};
   }
@@ -538,7 +541,7 @@ std::vector<std::string> CanaryAnalysis::choose(const GrayMatcher& rule, std::si
   for (const auto& [id, track] : tracks_) {
     if (!track.is_witness || (needs_waiter && !counts_as_proof(track))) continue;
     if (has_name(members, id.first)) return {};
-    if (std::ranges::any_of(track.ends, &End::is_exposed)) doubted.insert(id.second);
+    if (std::ranges::any_of(track.ends, &End::is_exposed)) doubted.insert(track.last.owner);
     if (rule.is_in_audience(track.last.who) && is_member_name(id.first) && !has_other_gray(track) &&
         (!needs_waiter || is_present(track)))
       candidates.push_back(&track);

@@ -146,7 +146,7 @@ class CanaryAnalysis {
   Wall outage_until_{};
   bool began_while_filling_ = false;
   bool has_trusted_waiter_ = false;                              // a witness with a credential
-  std::map<std::pair<std::string, std::string>, Track> tracks_;  // by Instance::member_name() and owner
+  std::map<std::pair<std::string, std::string>, Track> tracks_;  // by Instance::member_name() and sender
   std::map<std::string, Wall> first_newcomer_;                   // by owner
   std::size_t replaced_ = 0;  // the witnesses that were lost when successors were last admitted
 };

@@ -29,7 +29,7 @@ class CanaryAnalysisTest : public testing::Test {
                         .who = identify(name, "", ""),
                         .owner = owner,
                         .is_anonymous = owner == "network",
-                        .application = owner.starts_with("key:") ? owner.substr(4) : "",
+                        .key_application = owner.starts_with("key:") ? owner.substr(4) : "",
                         .content = kOld,
                         .got = since,
                         .known_since = has_begun_ ? kNew : kOld,

@@ -4,6 +4,7 @@
 #include <chrono>
 
 #include "base/system/thread_priority.h"
+#include "server/node/leader/check_ldap_users.h"
 #include "server/node/leader/cluster_version.h"
 #include "server/node/leader/gray_health_check.h"
 #include "server/node/leader/gray_steps.h"
@@ -15,6 +16,8 @@
 #include "server/node/leader/scheduled_changes.h"
 #include "server/node/leader/store_token_keys.h"
 #include "server/node/leader/wait_for_log.h"
+#include "server/node/leader/watch_access_keys.h"
+#include "server/service/access/key_uses.h"
 #include "server/service/gray/gray_guard.h"
 #include "store/sealing/keyring.h"
 
@@ -92,6 +95,26 @@ void add_leader_jobs(LeaderJobs& jobs, const JobContext& context) {
                      .fleet = [&](const std::string& key) { return service::survey_fleet(context.survey, key); }},
                     stop);
   });
+  jobs.add("watch access keys", [context](const std::stop_token& stop, consensus::Term) {
+    const auto survey_uses = [&](const std::vector<std::string>& ids) {
+      service::Survey survey(context.survey, Deadline{});
+      survey.give_up_unreachable();
+      return service::survey_key_uses(survey, ids);
+    };
+    watch_access_keys(
+        {.log = context.log, .queries = context.queries, .clock = context.clock, .survey_uses = survey_uses}, stop);
+  });
+  if (context.ldap != nullptr) {
+    jobs.add("check the users of the directory", [context](const std::stop_token& stop, consensus::Term) {
+      check_ldap_users({.client = *context.ldap,
+                        .log = context.log,
+                        .queries = context.queries,
+                        .clock = context.clock,
+                        .interval = context.settings.ldap.check_interval,
+                        .failing = context.counters.ldap_check_failing},
+                       stop);
+    });
+  }
   if (context.settings.notifications.enabled) {
     jobs.add("notifications", [sender = &context.notifications](const std::stop_token& stop, consensus::Term) {
       set_background_priority();

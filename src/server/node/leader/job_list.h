@@ -6,9 +6,11 @@
 
 #include "base/clock.h"
 #include "server/archive/archive.h"
+#include "server/ldap/client.h"
 #include "server/node/backup/scheduled_backups.h"
 #include "server/node/io_thread.h"
 #include "server/node/leader/leader_jobs.h"
+#include "server/node/monitoring/counters.h"
 #include "server/node/settings/settings.h"
 #include "server/notifications/retrying_sender.h"
 #include "server/redis/edge_copy.h"
@@ -32,7 +34,9 @@ struct JobContext {
   notifications::RetryingSender& notifications;
   redis::EdgeCopy* edge;  // null without Redis
   service::SurveySources survey;
+  Counters& counters;
   std::function<sealing::KeyringPtr()> keyring{};  // StateMachine::keyring()
+  ldap::Client* ldap = nullptr;                    // null without a directory
 };
 
 // Call it before LeaderJobs::start(). Node adds the job that creates the cluster.

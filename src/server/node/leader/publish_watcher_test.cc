@@ -27,7 +27,7 @@ class PublishWatcherTest : public testing::Test {
   Instance& publish(const std::string& key = state::kKey) {
     const Revision revision = propose(commands_.publish(key, fmt::format("a: {}\n", ++published_)));
     changed_.push_back(key);
-    Instance instance{.key = key, .name = "shop-1", .owner = "key:shop", .application = "shop"};
+    Instance instance{.key = key, .name = "shop-1", .owner = "key:shop", .key_application = "shop"};
     instance.revision = instance.content = revision;
     instance.known_since = revision - 1;
     instance.got = instance.first_seen = instance.alive = clock_.wall();

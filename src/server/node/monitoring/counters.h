@@ -1,6 +1,7 @@
 // Counters of the node outside its I/O threads. Thread-safe.
 #pragma once
 
+#include <atomic>
 #include <cstdint>
 #include <map>
 #include <mutex>
@@ -13,6 +14,7 @@ namespace cc::node {
 struct Counters {
   monitor::Histogram commit, write, apply;  // filled by the log thread
   std::atomic<std::uint64_t> applied{0};
+  std::atomic<bool> ldap_check_failing{false};  // server/node/leader/check_ldap_users.h
 
   std::mutex mutex;
   std::map<std::string, std::uint64_t> publishes, deletes;  // by environment; guarded by mutex

@@ -16,6 +16,7 @@
 
 #include "base/system/file.h"
 #include "base/text/text.h"
+#include "model/roles.h"
 #include "net/monitor/exposition.h"
 #include "server/archive/archive.h"
 #include "server/node/damaged_state.h"
@@ -270,6 +271,12 @@ void add_security(monitor::Exposition& page, const MetricsSources& sources) {
   for (const auto& [outcome, count] : counts.logins)
     page.add("config_center_logins_total", static_cast<double>(count), {{"outcome", outcome}});
   page.add("config_center_permission_denials_total", static_cast<double>(counts.denials));
+  const Wall now = sources.clock.wall();
+  const auto expiring =
+      std::ranges::count_if(sources.queries.key_times(now).value_or(std::vector<state::KeyTimes>()),
+                            [&](const state::KeyTimes& key) { return expires_soon(key.created, key.expires, now); });
+  page.add("config_center_access_keys_expiring", static_cast<double>(expiring));
+  page.add("config_center_ldap_check_failing", sources.counters.ldap_check_failing ? 1 : 0);
   const service::AuditWriter::Status audit = sources.audit.status();
   page.add("config_center_audit_backlog_records", static_cast<double>(audit.backlog));
   page.add("config_center_audit_blocked", audit.disk_fails ? 1 : 0, {{"at", "disk"}});

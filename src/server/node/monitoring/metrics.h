@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "base/clock.h"
 #include "net/http/router.h"
 #include "server/node/audit_file.h"
 #include "server/node/backup/scheduled_backups.h"
@@ -20,6 +21,7 @@ namespace cc::node {
 // not be shared with requests that do.
 struct MetricsSources {
   const Settings& settings;
+  const Clock& clock;
   consensus::Log& log;
   const state::Queries& queries;
   Counters& counters;

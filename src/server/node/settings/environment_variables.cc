@@ -60,6 +60,7 @@ Result<> check_variables(const std::vector<std::string>& environment) {
     if (std::ranges::find(kNoSettings, name) != kNoSettings.end() || name.starts_with(kOfTests) ||
         is_link_to_service(variable, value))
       continue;
+    if (name == "SSO_GRANTS") return fail(Error(errors::SsoGrantsRemoved{}).with_context(variable));
     const std::string_view near = closest_match(variable, {settings.begin(), settings.end()});
     return near.empty() ? fail(errors::SettingVariableUnknown{.variable = variable})
                         : fail(errors::SettingVariableMisspelled{.variable = variable, .near = near});

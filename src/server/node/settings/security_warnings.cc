@@ -27,6 +27,12 @@ std::vector<ErrorValue> security_warnings(const Settings& settings) {
   if (settings.security.anonymous_read && !is_loopback(server.host)) {
     all.emplace_back(errors::WarningAnonymousRead{});
   }
+  if (settings.ldap.plain_text && settings.ldap.servers.contains("ldap://"))
+    all.emplace_back(errors::WarningLdapPlainText{});
+  if (!settings.sso.required_acr.empty() || !settings.sso.required_amr.empty()) {
+    if (settings.security.local_passwords) all.emplace_back(errors::WarningPasswordsAvoidSecondFactor{});
+    if (!settings.ldap.servers.empty()) all.emplace_back(errors::WarningLdapAvoidsSecondFactor{});
+  }
   for (const ErrorValue& weak : guessable_secrets(settings))
     all.push_back(weak);
   return all;

@@ -48,6 +48,7 @@ bool is_section(std::string_view name) {
 }
 
 Error unknown_setting(std::string_view name) {
+  if (name == "sso.grants") return errors::SsoGrantsRemoved{};
   std::vector<std::string_view> names;
   for (const Setting& setting : all_settings())
     names.push_back(setting.name);

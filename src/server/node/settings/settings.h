@@ -80,15 +80,22 @@ struct Settings {
   struct {
     std::string jwt_secret, previous_jwt_secret, encryption_key, previous_encryption_key;
     std::chrono::milliseconds jwt_expiration;
-    bool anonymous_read;
+    bool local_passwords, anonymous_read;
     std::string anonymous_hosts;
     std::string shared_application;
     unsigned login_failures;
     std::chrono::milliseconds login_lock;
   } security;
   struct {
-    std::string issuer, client_id, client_secret, name, scopes, user_claim, groups_claim, grants, ca_file, url;
+    std::string issuer, client_id, client_secret, name, scopes, user_claim, groups_claim, ca_file, url;
+    std::string required_acr, required_amr;
   } sso;
+  struct {
+    std::string servers, preset, base, bind_dn, bind_password, ca_file;
+    bool plain_text;
+    std::string user_filter, name_attribute, id_attribute, display_name_attribute, group_base, group_filter;
+    std::chrono::milliseconds timeout, check_interval;
+  } ldap;
   struct {
     std::string issuers, audiences;  // issuers.h
   } workloads;

@@ -16,6 +16,7 @@
 #include "server/node/monitoring/alert_sender.h"
 #include "server/node/settings/errors.h"
 #include "server/node/settings/issuers.h"
+#include "server/node/settings/ldap_options.h"
 #include "server/node/settings/peers.h"
 #include "server/node/settings/settings.h"
 #include "server/node/settings/vault.h"
@@ -120,6 +121,7 @@ Result<> check_settings(const Settings& settings) {
       return fail(std::move(opened).error().with_context("backup.storage"));
   }
   TRYV(alert_rules_of(settings));
+  TRYV(ldap_options(settings));
   TRYV(load_issuers(settings.workloads.issuers));
   return {};
 }

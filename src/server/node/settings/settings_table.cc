@@ -11,7 +11,7 @@
 #include "server/backup/cron.h"
 #include "server/identity/address.h"
 #include "server/identity/allowed_hosts.h"
-#include "server/identity/group_grants.h"
+#include "server/ldap/syntax.h"
 #include "server/node/settings/errors.h"
 #include "server/node/settings/issuers.h"
 #include "server/node/settings/peers.h"
@@ -54,6 +54,24 @@ Result<> check_mail_sender(std::string_view text) {
       std::ranges::all_of(text, [](char c) { return c > ' ' && c != '<' && c != '>' && c != ',' && c != 0x7f; });
   if (is_plain && text.contains('@')) return {};
   return fail(errors::SettingNotAMailAddress{});
+}
+
+Result<> check_ldap_servers(std::string_view text) {
+  TRYV(ldap::parse_servers(text));
+  return {};
+}
+
+Result<> check_ldap_dn(std::string_view text) {
+  if (!text.empty()) TRYV(ldap::normal_dn(text));
+  return {};
+}
+
+Result<> check_ldap_filter(std::string_view text) {
+  return text.empty() ? Result<>() : ldap::check_filter(text);
+}
+
+Result<> check_ldap_attribute(std::string_view text) {
+  return text.empty() ? Result<>() : ldap::check_attribute(text);
 }
 
 // A pointer to a function: the templates of setting_types.h are then compiled for each type, not for each setting.
@@ -299,6 +317,10 @@ std::vector<Setting> make_table() {
             "application whose configs every access key can read, and which clients of Apollo and Spring also receive; "
             "empty: none. The same on all nodes",
             AT(security.shared_application)),
+      plain("security.local_passwords", "true",
+            "false: passwords that config-center stores are refused in all protocols, except for one hour after "
+            "config-center user reset-password. The same on all nodes",
+            AT(security.local_passwords)),
       bounded("security.login_failures", "5",
               "wrong passwords of a user from one address before the next attempt must wait",
               AT(security.login_failures), 1u, 1000u),
@@ -335,19 +357,60 @@ std::vector<Setting> make_table() {
       plain("sso.scopes", "openid profile email", "scopes to request from the provider", AT(sso.scopes)),
       plain("sso.user_claim", "preferred_username", "claim that contains the user name", AT(sso.user_claim)),
       plain("sso.groups_claim", "groups", "claim that contains the groups", AT(sso.groups_claim)),
-      checked(plain("sso.grants", "",
-                    "roles by group: platform=admin, shop=publisher@dev/shop, shop=viewer. Each login grants the roles "
-                    "of the user's groups, and revokes the other roles in this list",
-                    AT(sso.grants)),
-              [](std::string_view text) -> Result<> {
-                TRYV(identity::parse_group_grants(text));
-                return {};
-              }),
+      plain("sso.required_acr", "",
+            "requires a second factor: the claim acr must be one of these values, which are also requested from the "
+            "provider; empty: not checked",
+            AT(sso.required_acr)),
+      plain("sso.required_amr", "",
+            "requires a second factor: the claim amr must contain one of these values, such as mfa,otp,hwk; empty: "
+            "not checked",
+            AT(sso.required_amr)),
       plain("sso.ca_file", "", "PEM; CA certificates for the provider; empty: the system's CA certificates",
             AT(sso.ca_file)),
       plain("sso.url", "",
             "URL of the console in browsers, as registered at the provider; empty: from the browser's request",
             AT(sso.url)),
+
+      checked(plain("ldap.servers", "",
+                    "servers of the directory with which people log in, separated by commas: ldaps://HOST, or "
+                    "ldap://HOST with StartTLS; empty: none. docs/operators/ldap.md",
+                    AT(ldap.servers)),
+              check_ldap_servers),
+      one_of("ldap.preset", "openldap", "openldap or active-directory: the defaults of the filters and attributes",
+             AT(ldap.preset), {"openldap", "active-directory"}),
+      checked(plain("ldap.base", "", "DN below which people are searched", AT(ldap.base)), check_ldap_dn),
+      plain("ldap.bind_dn", "",
+            "service account that reads people and groups: a DN, or for Active Directory also NAME@DOMAIN",
+            AT(ldap.bind_dn)),
+      secret("ldap.bind_password", "password of the service account", AT(ldap.bind_password)),
+      plain("ldap.ca_file", "", "PEM; CA certificates for the directory; empty: the system's CA certificates",
+            AT(ldap.ca_file)),
+      plain("ldap.plain_text", "false", "true: no StartTLS for ldap://, so passwords are sent unencrypted",
+            AT(ldap.plain_text)),
+      checked(plain("ldap.user_filter", "",
+                    "entries that may log in; a user whose entry stops matching is disabled; empty: that of the preset",
+                    AT(ldap.user_filter)),
+              check_ldap_filter),
+      checked(plain("ldap.name_attribute", "", "attribute with the login name; empty: that of the preset",
+                    AT(ldap.name_attribute)),
+              check_ldap_attribute),
+      checked(plain("ldap.id_attribute", "", "attribute that identifies a person for good; empty: that of the preset",
+                    AT(ldap.id_attribute)),
+              check_ldap_attribute),
+      checked(plain("ldap.display_name_attribute", "", "attribute with the display name; empty: that of the preset",
+                    AT(ldap.display_name_attribute)),
+              check_ldap_attribute),
+      checked(plain("ldap.group_base", "", "DN below which groups are searched; empty: ldap.base", AT(ldap.group_base)),
+              check_ldap_dn),
+      checked(plain("ldap.group_filter", "",
+                    "finds the groups of a member, for whom {dn} and {name} stand; empty: that of the preset",
+                    AT(ldap.group_filter)),
+              check_ldap_filter),
+      bounded("ldap.timeout", "10s", "time limit of one login, with all servers", AT(ldap.timeout), milliseconds(100),
+              milliseconds(60'000)),
+      bounded("ldap.check_interval", "2m",
+              "how often the leader looks for people who have left, and for changed groups", AT(ldap.check_interval),
+              milliseconds(100), milliseconds(240'000)),
 
       checked(
           plain("workloads.issuers", "",

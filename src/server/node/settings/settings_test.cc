@@ -186,6 +186,15 @@ TEST_F(SettingsTest, WarnsOfANodeInProductionWithoutTls) {
       << "it is a development's";
 }
 
+TEST_F(SettingsTest, WarnsOfLoginsThatAvoidTheSecondFactor) {
+  Settings settings = load("sso: {required_amr: mfa}").value();
+  EXPECT_THAT(english_security_warnings(settings), testing::ElementsAre(HasSubstr("security.local_passwords")));
+  settings.security.local_passwords = false;
+  EXPECT_THAT(english_security_warnings(settings), testing::IsEmpty());
+  settings.ldap.servers = "ldaps://dc1.example.com";
+  EXPECT_THAT(english_security_warnings(settings), testing::ElementsAre(HasSubstr("ldap.servers")));
+}
+
 TEST_F(SettingsTest, WarnsOfAnonymousReadsFromOtherMachines) {
   const auto exposures = [&](const std::string& host) {
     return english_security_warnings(load("security: {anonymous_read: true}\nserver: {host: " + host + "}").value());

@@ -6,27 +6,37 @@ namespace cc::service {
 
 identity::UserDirectoryPtr make_user_directory(state::Identity identity, identity::Policy policy,
                                                const identity::UserDirectoryPtr& before) {
-  identity::Departments departments;
+  identity::ApplicationTeams teams;
   identity::ContentRules rules;
   for (Environment& environment : identity.environments) {
-    if (environment.steps) rules.with_steps.push_back(environment.name);
+    if (environment.steps) rules.with_steps[environment.name].emplace_back();
     if (!environment.refuse_warnings.empty())
       rules.refused_warnings.emplace(std::move(environment.name), std::move(environment.refuse_warnings));
   }
+  for (const Team& team : identity.teams) {
+    for (const TeamRules& added : team.rules) {
+      if (added.steps) rules.with_steps[added.environment].push_back(team.name);
+    }
+  }
+  std::shared_ptr<const ConfigTeams> config_teams;
   for (Application& application : identity.applications) {
+    if (application.name == policy.shared_application && !application.config_teams.empty())
+      config_teams = std::make_shared<const ConfigTeams>(std::move(application.config_teams));
     if (!application.readers.empty()) rules.readers.emplace(application.name, std::move(application.readers));
-    if (!application.department.empty())
-      departments.emplace(std::move(application.name), std::move(application.department));
+    if (!application.team.empty()) teams.emplace(std::move(application.name), std::move(application.team));
   }
   if (policy.token_keys.empty()) policy.token_keys = std::move(identity.token_keys);
-  const bool same_departments = before && *before->departments() == departments;
+  const bool same_application_teams = before && *before->application_teams() == teams;
   identity::UserDirectory::Content content{
       .users = std::move(identity.users),
       .keys = std::move(identity.keys),
       .revoked_tokens = make_revoked(identity.revoked_tokens),
-      .departments = same_departments ? before->departments()
-                                      : std::make_shared<const identity::Departments>(std::move(departments)),
-      .rules = std::move(rules)};
+      .application_teams = same_application_teams
+                               ? before->application_teams()
+                               : std::make_shared<const identity::ApplicationTeams>(std::move(teams)),
+      .rules = std::move(rules),
+      .teams = std::move(identity.teams),
+      .config_teams = std::move(config_teams)};
   return std::make_shared<const identity::UserDirectory>(std::move(content), std::move(policy), before.get());
 }
 

@@ -4,17 +4,16 @@
 #include <new>
 #include <stop_token>
 
-#include <boost/asio/associated_executor.hpp>
-#include <boost/asio/async_result.hpp>
-
 #include "base/crypto/crypto.h"
 #include "base/crypto/signature.h"
 #include "model/sealed.h"
 #include "server/identity/device_token.h"
+#include "server/identity/login_code.h"
 #include "server/identity/password.h"
 #include "server/identity/password_checker.h"
 #include "server/identity/token.h"
 #include "server/service/access/errors.h"
+#include "server/service/access/ldap_login.h"
 #include "server/service/access/login_queue.h"
 #include "server/service/admin_helpers.h"
 #include "server/service/authorization.h"
@@ -30,25 +29,8 @@ namespace {
 // How long a login waits at a node that may be behind.
 constexpr std::chrono::seconds kLoginCatchesUp{2};
 
-// Estimated memory of a request that waits for its login, without the password.
-constexpr std::size_t kBytesOfALogin = 4u << 10;
-
-// Waits until the queue has run or refused `login`.
-Task<Result<>> await_turn(LoginQueue& queue, LoginQueue::Login login) {
-  Result<> outcome;
-  // The handler `resume` owns the frame of this coroutine, so the references stay valid.
-  co_await asio::async_initiate<const asio::use_awaitable_t<>, void()>(
-      [&](auto resume) {
-        login.done = [&outcome, resume = std::move(resume)](Result<> result) mutable {
-          outcome = std::move(result);
-          const auto home = asio::get_associated_executor(resume);
-          asio::post(home, [resume = std::move(resume)]() mutable { std::move(resume)(); });
-        };
-        queue.add(std::move(login));
-      },
-      asio::use_awaitable);
-  co_return outcome;
-}
+// How long a password that was reset on the machine of a node works while local passwords are off.
+constexpr std::chrono::hours kEmergencyPassword{1};
 
 // Checks a password when it is the caller's turn. `from`: the address or device for which wrong passwords are counted.
 Task<Result<bool>> verify(Context& context, const Call& call, std::string user, std::string from, std::string hash,
@@ -69,7 +51,7 @@ Task<Result<bool>> verify(Context& context, const Call& call, std::string user, 
   };
   LoginQueue::Login login{.address = call.address,
                           .is_known = context.lockout.is_known(user, from),
-                          .bytes = kBytesOfALogin + 2 * password.size(),  // the request has it, too
+                          .bytes = bytes_of_login(password),
                           .deadline = Deadline(context.clock, call.deadline, stop.get_token()),
                           .check = check,
                           .done = {}};
@@ -81,7 +63,28 @@ Task<Result<bool>> verify(Context& context, const Call& call, std::string user, 
 // "" if the user cannot log in.
 std::string hash_of(const Context& context, std::string_view user) {
   const User* found = context.directory->find_user(user);
-  return found == nullptr || found->disabled ? std::string() : found->password_hash;
+  if (found == nullptr || found->disabled) return {};
+  const bool is_emergency = std::chrono::abs(context.clock.wall() - found->password_reset) < kEmergencyPassword;
+  return context.local_passwords || is_emergency ? found->password_hash : std::string();
+}
+
+// The same for each user, so that it does not show whose password was reset.
+Error wrong_password(const Context& context) {
+  if (context.local_passwords || context.has_ldap) return errors::WrongUserOrPassword{};
+  return Error(errors::WrongUserOrPassword{}).with_advice(errors::AdviceLocalPasswordsOff{});
+}
+
+// Returns `user` if the password is its stored one.
+Task<Result<std::string>> local_user_of(Context& context, const Call& call, std::string user, std::string from,
+                                        std::string password) {
+  const std::string target = context.directory->find_user(user) != nullptr ? user : "(no such user)";
+  const std::string hash = hash_of(context, user);
+  auto right = co_await verify(context, call, user, std::move(from), hash, std::move(password));
+  if (right && *right && hash_of(context, user) != hash) right = false;  // the password was changed meanwhile
+  if (right && !*right) right = fail(wrong_password(context));
+  if (right) co_return user;
+  record_audit(context, call, "anonymous", AuditAction::login, target, &right.error());
+  co_return fail(std::move(right).error());
 }
 
 // requires: the user is in the directory.
@@ -107,25 +110,38 @@ Task<Result<contract::Token>> log_in(Context& context, const Call& call, std::st
   // password, or to a user who was disabled, is invalid at each node that has the change.
   static_cast<void>(
       co_await await_current(context, {}, std::min<Mono>(call.deadline, context.clock.now() + kLoginCatchesUp)));
-  const std::string target = context.directory->find_user(user) != nullptr ? user : "(no such user)";
-  const std::string hash = hash_of(context, user);
   auto device = identity::device_of(device_token, user, context.jwt_secret);
   const bool keeps_device_token = device.has_value();
   if (!device) device = identity::device_of(device_token, user, context.previous_jwt_secret);
   if (device) context.lockout.mark_known(user, *device);
   // Names longer than the limit are cut, because no user can have such a name.
-  auto right = co_await verify(context, call, user.substr(0, context.limits.name + 1), device.value_or(call.address),
-                               hash, std::move(password));
-  if (right && *right && hash_of(context, user) != hash) right = false;  // the password was changed meanwhile
-  if (right && !*right) right = fail(errors::WrongUserOrPassword{});
-  if (!right) {
-    record_audit(context, call, "anonymous", AuditAction::login, target, &right.error());
-    co_return fail(std::move(right).error());
-  }
-  contract::Token login = begin_login(context, call, user, identity::kTokenLifetimesOfALogin * context.jwt_expiration);
-  login.device_token =
-      keeps_device_token ? std::move(device_token) : identity::make_device_token(user, context.jwt_secret);
+  user.resize(std::min(user.size(), context.limits.name + 1));
+  const auto authenticate = is_for_ldap(context, user) ? user_of_ldap : local_user_of;
+  CO_TRY(const std::string name,
+         co_await authenticate(context, call, user, device.value_or(call.address), std::move(password)));
+  contract::Token login = begin_login(context, call, name, identity::kTokenLifetimesOfALogin * context.jwt_expiration);
+  login.device_token = keeps_device_token && name == user ? std::move(device_token)
+                                                          : identity::make_device_token(name, context.jwt_secret);
   co_return login;
+}
+
+Task<Result<contract::Token>> log_in_with_code(Context& context, const Call& call, std::string code,
+                                               std::string verifier) {
+  auto given = identity::verify_login_code(code, verifier, context.jwt_secret, context.clock.wall());
+  if (!given) given = identity::verify_login_code(code, verifier, context.previous_jwt_secret, context.clock.wall());
+  if (given) {  // another node may just have created the user
+    static_cast<void>(
+        co_await await_current(context, {}, std::min<Mono>(call.deadline, context.clock.now() + kLoginCatchesUp)));
+  }
+  const User* const user = given ? context.directory->find_user(given->user) : nullptr;
+  if (user == nullptr || user->disabled || user->token_epoch != given->epoch) {
+    Error refusal = errors::LoginCodeInvalid{};
+    record_audit(context, call, "anonymous", AuditAction::login, "(single sign-on)", &refusal);
+    co_return fail(std::move(refusal));
+  }
+  record_audit(context, call, given->user, AuditAction::login, given->user);
+  // No node stores codes. With this id and end, one logout ends all tokens of the code, and none lasts longer.
+  co_return issue(context, given->user, sha256_hex(code).substr(0, 26), given->issued + context.jwt_expiration);
 }
 
 contract::Token begin_login(Context& context, const Call& call, const std::string& user,
@@ -140,7 +156,11 @@ Result<contract::Token> renew_login(Context& context, const Call& call) {
   // The previous secret may be stolen. Its tokens must end with it.
   if (call.caller->token_key != public_key_of_secret(context.jwt_secret))
     return fail(errors::TokenOfPreviousSecretNotRenewable{});
-  return issue(context, call.caller->name, call.caller->token_id, call.caller->renewable_until);
+  // The login may be from a password that no longer works.
+  const bool is_extended =
+      context.local_passwords || context.directory->find_user(call.caller->name)->password_hash.empty();
+  return issue(context, call.caller->name, call.caller->token_id,
+               is_extended ? call.caller->renewable_until : call.caller->expires);
 }
 
 Result<> require_login(Context& context, const Call& call, AuditAction action) {
@@ -170,8 +190,10 @@ Task<Result<CommitResult>> set_password(Context& context, const Call& call, std:
   const bool oneself = call.caller->kind == identity::Caller::Kind::user && call.caller->name == user;
   if (oneself && !current) co_return fail(errors::CurrentPasswordMissing{});
   if (!oneself) CO_TRYV(authorize(context, call, Permission::manage_users, AuditAction::user_password, user));
+  if (!context.local_passwords) co_return fail(errors::LocalPasswordsOff{});
   const User* found = context.directory->find_user(user);
   if (found == nullptr) co_return fail(errors::UserNotFound{.name = user});
+  if (is_for_ldap(context, user)) co_return fail(errors::PasswordIsInLdap{.name = user});
   CO_TRYV(identity::check_password(password, user));
   log::Command command;
   log::SetPassword& setting = *command.mutable_set_password();

@@ -20,10 +20,19 @@ namespace cc::service {
 // Writes an audit record. It does not contain the name of an unknown user, because users sometimes enter their password
 // there. A node that may be behind first waits a moment for the latest users, and then uses those that it has.
 //
+// Without Context::local_passwords, a stored password is wrong unless it was reset locally within the last hour.
+//
+// The LDAP directory checks the password if is_for_ldap() (ldap_login.h).
+//
 // `device_token` is from an earlier login of the user on the same device. With it, wrong passwords from other clients
 // at the same address do not lock the user out.
 Task<Result<contract::Token>> log_in(Context& context, const Call& call, std::string user, std::string password,
                                      std::string device_token = {});
+
+// The login of a user who has got `code` in a browser (server/identity/login_code.h), until security.jwt_expiration
+// after that. A repetition returns the same login. unauthenticated, with an audit record, for any invalid code.
+Task<Result<contract::Token>> log_in_with_code(Context& context, const Call& call, std::string code,
+                                               std::string verifier);
 
 // For a user who is already authenticated and in the directory. Writes an audit record for the login. The login
 // ends after `longest`, however often it is renewed.

@@ -2,7 +2,10 @@
 
 #include <vector>
 
+#include <boost/asio/associated_executor.hpp>
+#include <boost/asio/async_result.hpp>
 #include <boost/asio/post.hpp>
+#include <boost/asio/use_awaitable.hpp>
 
 #include "server/identity/address.h"
 #include "server/service/access/errors.h"
@@ -120,6 +123,27 @@ void LoginQueue::remove(Line& line) {
   if (!line.wide_network.empty() && --lines_in_wide_network_.at(line.wide_network) == 0)
     lines_in_wide_network_.erase(line.wide_network);
   lines_.erase(lines_.find(line.name));
+}
+
+std::size_t bytes_of_login(std::string_view password) {
+  constexpr std::size_t kWithoutPassword = 4u << 10;
+  return kWithoutPassword + 2 * password.size();  // the request has it, too
+}
+
+Task<Result<>> await_turn(LoginQueue& queue, LoginQueue::Login login) {
+  Result<> outcome;
+  // The handler `resume` owns the frame of this coroutine, so the references stay valid.
+  co_await asio::async_initiate<const asio::use_awaitable_t<>, void()>(
+      [&](auto resume) {
+        login.done = [&outcome, resume = std::move(resume)](Result<> result) mutable {
+          outcome = std::move(result);
+          const auto home = asio::get_associated_executor(resume);
+          asio::post(home, [resume = std::move(resume)]() mutable { std::move(resume)(); });
+        };
+        queue.add(std::move(login));
+      },
+      asio::use_awaitable);
+  co_return outcome;
 }
 
 }  // namespace cc::service

@@ -16,11 +16,13 @@
 #include <map>
 #include <mutex>
 #include <string>
+#include <string_view>
 #include <utility>
 
 #include <boost/asio/any_io_executor.hpp>
 
 #include "base/async/deadline.h"
+#include "base/async/task.h"
 #include "base/result.h"
 #include "server/identity/lockout.h"
 
@@ -87,5 +89,11 @@ class LoginQueue {
   std::size_t bytes_ = 0, turns_ = 0;                       // turns that are posted or run
   bool known_had_turn_ = false;
 };
+
+// An estimate for LoginQueue::Login::bytes.
+std::size_t bytes_of_login(std::string_view password);
+
+// Waits until the queue has run or refused `login`, whose `done` it sets.
+Task<Result<>> await_turn(LoginQueue& queue, LoginQueue::Login login);
 
 }  // namespace cc::service

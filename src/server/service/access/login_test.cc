@@ -2,6 +2,7 @@
 
 #include <gmock/gmock.h>
 
+#include "server/identity/login_code.h"
 #include "server/identity/password.h"
 #include "server/service/access/sso.h"
 #include "server/service/access/users.h"
@@ -30,8 +31,7 @@ class LoginTest : public testing::Test {
   }
   Result<contract::Token> sign_on(const std::string& subject, const std::string& name) {
     const Call call = node.nobody();
-    const identity::GroupGrants none;
-    return node.run(log_in_by_sso(node.context(), call, {.subject = subject, .name = name}, none));
+    return node.run(log_in_by_sso(node.context(), call, {.subject = subject, .name = name}));
   }
   Result<identity::CallerPtr> caller_of(const contract::Token& login) {
     Context& context = node.context();
@@ -200,9 +200,8 @@ TEST_F(LoginTest, RejectsAUserWhoIsDisabledDuringTheCheck) {
 
 TEST_F(LoginTest, RejectsASingleSignOnOfAUserWhoIsDeletedMeanwhile) {
   const Call call = node.nobody();
-  const identity::GroupGrants none;
   node.machine().hold();
-  const auto trying = node.start(log_in_by_sso(node.context(), call, {.subject = "1", .name = "mei"}, none));
+  const auto trying = node.start(log_in_by_sso(node.context(), call, {.subject = "1", .name = "mei"}));
   node.until([&] { return node.machine().holds(); });
   const auto deleting = node.start(delete_user(node.context(), admin, "mei"));
   node.until([&] { return node.machine().holds(2); });
@@ -221,6 +220,59 @@ TEST_F(LoginTest, FindsTheUserOfASingleSignOnByItsSubject) {
   EXPECT_EQ(sign_on("1", "mei.lin").value().user, "mei") << "a password does not separate user and account";
   ASSERT_TRUE(node.run(put_user(node.context(), node.admin(), {.name = "mei", .disabled = true})));
   EXPECT_EQ(sign_on("1", "mei.wu").error().code, Code::permission_denied);
+}
+
+TEST_F(LoginTest, StoresTheGroupsOfASingleSignOnIfTheyHaveChanged) {
+  const Call call = node.nobody();
+  const auto with_groups = [&](std::vector<std::string> groups) {
+    SsoIdentity mei{.subject = "1", .name = "mei", .groups = std::move(groups)};
+    return node.run(user_of_sso(node.context(), call, std::move(mei))).value();
+  };
+  const User first = with_groups({"shop", "ops", "shop", "", "x\nplatform"});
+  EXPECT_THAT(first.groups, testing::ElementsAre("ops", "shop"));
+  EXPECT_EQ(with_groups({"shop", "ops"}).revision, first.revision);
+  EXPECT_TRUE(with_groups({}).groups.empty());
+}
+
+TEST_F(LoginTest, RedeemsACodeForOneLoginOfAnEnabledUser) {
+  ASSERT_TRUE(sign_on("1", "mei"));
+  const identity::LoginCode given{.server = "https://config.example",
+                                  .user = "mei",
+                                  .epoch = node.context().directory->find_user("mei")->token_epoch,
+                                  .issued = node.clock().wall()};
+  const std::string code =
+      identity::sign_login_code(given, identity::code_challenge("mine"), node.context().jwt_secret);
+  const Call call = node.nobody();
+  const auto redeem = [&](const std::string& verifier) {
+    return node.run(log_in_with_code(node.context(), call, code, verifier));
+  };
+  EXPECT_EQ(redeem("another").error().code, Code::unauthenticated);
+  const contract::Token first = redeem("mine").value();
+  EXPECT_TRUE(caller_of(first));
+  ASSERT_TRUE(node.run(log_out(node.context(), node.as("Bearer " + first.token))));
+  node.clock().advance(1s);
+  EXPECT_FALSE(caller_of(redeem("mine").value())) << "the logout has ended all tokens of the code";
+  ASSERT_TRUE(node.run(put_user(node.context(), node.admin(), {.name = "mei", .disabled = true})));
+  EXPECT_FALSE(redeem("mine"));
+}
+
+TEST_F(LoginTest, AcceptsOnlyARecentlyResetPasswordWhileLocalPasswordsAreOff) {
+  const contract::Token before = log_in("ann", "password of ann").value();
+  node.context().local_passwords = false;
+  EXPECT_EQ(log_in("ann", "password of ann").error().code, Code::unauthenticated);
+  EXPECT_FALSE(node.run(set_password(node.context(), admin, "ann", "a new password", {})));
+  node.clock().advance(1h);
+  EXPECT_EQ(service::renew_login(node.context(), node.as("Bearer " + before.token)).value().expires, before.expires);
+
+  std::vector<User> users = node.context().directory->users();
+  for (User& user : users)
+    user.password_reset = node.clock().wall();
+  replace_directory(node.context(),
+                    std::make_shared<identity::UserDirectory>(
+                        identity::UserDirectory::Content{.users = std::move(users)}, identity::Policy{}));
+  EXPECT_TRUE(log_in("ann", "password of ann"));
+  node.clock().advance(1h);
+  EXPECT_FALSE(log_in("ann", "password of ann"));
 }
 
 TEST_F(LoginTest, HandlesAClockThatWasSetBack) {

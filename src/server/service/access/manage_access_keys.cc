@@ -1,6 +1,7 @@
 #include "server/service/access/manage_access_keys.h"
 
 #include <algorithm>
+#include <chrono>
 
 #include <boost/json/serialize.hpp>
 
@@ -12,9 +13,12 @@
 #include "server/identity/workload_rules.h"
 #include "server/identity/workload_token.h"
 #include "server/service/access/errors.h"
+#include "server/service/access/key_uses.h"
 #include "server/service/admin_helpers.h"
 #include "server/service/authorization.h"
 #include "server/service/checks/content_check.h"
+#include "server/service/cluster/survey.h"
+#include "server/service/on_worker.h"
 #include "server/service/propose.h"
 #include "server/service/secrets/key_rotation.h"
 #include "store/proto/command.pb.h"
@@ -22,7 +26,8 @@
 namespace cc::service {
 namespace {
 
-constexpr std::size_t kMaxAddresses = 100, kMaxKeyApplications = 100;
+constexpr std::size_t kMaxAddresses = 100, kMaxKeyApplications = 100, kLongestAccessKeyName = 64;
+constexpr std::chrono::days kKeyInUseFor{7};
 
 const AccessKey* find_key(const Context& context, std::string_view id) {
   const auto& keys = context.directory->keys();
@@ -46,10 +51,32 @@ bool may_manage_key(const identity::Caller& caller, const AccessKey& key) {
          (key.created_by == caller.name && may_in_all(caller, Permission::manage_keys, scopes));
 }
 
+// The other keys end or pause with the permissions of their creator. The rule of a workload has no secret, but can name
+// a repository or a namespace of the creator.
+bool has_lost_creator(const identity::UserDirectory& directory, const AccessKey& key, Wall now) {
+  if (key.depends_on_creator()) return false;
+  const identity::CallerPtr creator = directory.find_by_name(key.created_by, now);
+  return !creator || !may_in_all(*creator, Permission::manage_keys, scopes_of_key(key.environment, key.applications));
+}
+
+contract::ShownKey with_use(const identity::UserDirectory& directory, AccessKey key, Wall used, Wall now) {
+  contract::ShownKey shown{.key = std::move(key)};
+  if (used != Wall{}) shown.last_used = used;
+  if (!directory.caller_if_valid(shown.key, now)) return shown;
+  shown.in_use = now - used < kKeyInUseFor;
+  if (has_lost_creator(directory, shown.key, now)) {
+    shown.replace = "creator_left";
+  } else if (expires_soon(shown.key.created, shown.key.expires, now)) {
+    shown.replace = "expires_soon";
+  }
+  return shown;
+}
+
 Result<> check(const contract::KeyRequest& request, Role role, const Limits& limits, Wall now) {
   if (role == Role::admin) return fail(errors::AccessKeyRoleAdmin{});
   if (role == Role::emergency) return fail(errors::AccessKeyRoleEmergency{});
-  if (role == Role::secrets || role == Role::keys) return fail(errors::AccessKeyRoleOfUsers{.role = to_string(role)});
+  if (role == Role::secrets || role == Role::keys || role == Role::auditor)
+    return fail(errors::AccessKeyRoleOfUsers{.role = to_string(role)});
   if (role != Role::viewer && request.secrets.value_or(false)) return fail(errors::AccessKeySecretsNeedViewer{});
   if (request.applications.empty() && request.environment.empty()) return fail(errors::AccessKeyScopeMissing{});
   if (request.applications.size() > kMaxKeyApplications) {
@@ -58,6 +85,7 @@ Result<> check(const contract::KeyRequest& request, Role role, const Limits& lim
   for (const std::string& application : request.applications)
     TRYV(check_new_name(application, "application", limits.name));
   if (!request.environment.empty()) TRYV(check_new_name(request.environment, "environment", limits.name));
+  if (!request.name.empty()) TRYV(check_new_name(request.name, "name of the access key", kLongestAccessKeyName));
   TRYV(check_text(limits, request.description, "description"));
   if (request.addresses.size() > kMaxAddresses) return fail(errors::AccessKeyTooManyAddresses{.limit = kMaxAddresses});
   for (const std::string& range : request.addresses)
@@ -98,11 +126,38 @@ Result<> authorize_role(Context& context, const Call& call, Role role, bool secr
 }  // namespace
 
 Result<Page<AccessKey>> list_keys(Context& context, const Call& call, const PageRequest& page) {
-  if (!call.caller->may_somewhere(Permission::manage_keys))
+  if (!call.caller->may_somewhere(Permission::manage_keys) && !call.caller->may_somewhere(Permission::inspect))
     TRYV(authorize(context, call, Permission::manage_keys, AuditAction::key_list, ""));
   return page_by_name(
       context.directory->keys(), page, [](const AccessKey& key) -> const std::string& { return key.id; },
-      [&](const AccessKey& key) { return may_manage_key(*call.caller, key); });
+      [&](const AccessKey& key) {
+        return may_manage_key(*call.caller, key) ||
+               may_in_all(*call.caller, Permission::inspect, scopes_of_key(key.environment, key.applications));
+      });
+}
+
+Task<Result<std::vector<contract::ShownKey>>> show_keys(Context& context, const Call& call,
+                                                        std::vector<AccessKey> keys) {
+  std::vector<std::string> ids;
+  ids.reserve(keys.size());
+  for (const AccessKey& key : keys)
+    ids.push_back(key.id);
+  const identity::UserDirectoryPtr directory = context.directory;
+  const auto ask_nodes = [&](const Deadline& until) -> Result<std::vector<contract::ShownKey>> {
+    TRY(const std::vector<Wall> stored, context.queries.until(until).last_key_uses(ids));
+    Survey survey(context, until);
+    survey.give_up_unreachable();
+    const std::vector<Wall> noted = survey_key_uses(survey, ids);
+    const Wall now = context.clock.wall();
+    std::vector<contract::ShownKey> shown;
+    shown.reserve(keys.size());
+    for (std::size_t i = 0; i < keys.size(); ++i) {
+      shown.push_back(with_use(*directory, std::move(keys[i]), std::max(stored[i], noted[i]), now));
+      shown.back().missing_nodes = survey.missing();
+    }
+    return shown;
+  };
+  co_return co_await on_worker(context, call, Work::survey, ask_nodes);
 }
 
 Task<Result<contract::CreatedKey>> create_key(Context& context, const Call& call, contract::KeyRequest request) {
@@ -135,6 +190,7 @@ Task<Result<contract::CreatedKey>> create_key(Context& context, const Call& call
         seal_credential(context, place_of_access_key(made.id, request.environment, role == Role::viewer), made.text));
   }
   what.set_description(request.description);
+  what.set_name(request.name);
   for (const std::string& application : request.applications)
     what.add_applications(application);
   what.set_without_secrets(role == Role::viewer && !secrets);
@@ -169,10 +225,14 @@ Task<Result<PutResult<contract::ShownKey>>> revoke_key(Context& context, const C
   log::Command command;
   command.mutable_revoke_access_key()->set_id(id);
   CO_TRY(const CommitResult done, co_await propose_done(context, call, std::move(command)));
-  if (!call.dry_run) {
-    revoked.revoked = true;
-    revoked.paused = false;
+  if (call.dry_run) {
+    std::vector<AccessKey> one{revoked};
+    CO_TRY(std::vector<contract::ShownKey> shown, co_await show_keys(context, call, std::move(one)));
+    shown.front().dependents = done.dependents;
+    co_return PutResult<contract::ShownKey>{.item = std::move(shown.front()), .repeated = done.repeated};
   }
+  revoked.revoked = true;
+  revoked.paused = false;
   co_return PutResult<contract::ShownKey>{.item = {.key = std::move(revoked), .dependents = done.dependents},
                                           .repeated = done.repeated};
 }

@@ -1,8 +1,9 @@
-// Access keys: for programs that read and watch configs, and for CI pipelines, which have a role. All functions require
+// Access keys: for programs that read and watch configs, and for CI pipelines, which have a role. Changes require
 // the permission `manage_keys` for every application of the key.
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include "base/async/task.h"
 #include "base/result.h"
@@ -14,12 +15,17 @@
 
 namespace cc::service {
 
-// Sorted by id. Lists only keys that the caller may manage.
+// Sorted by id. Lists only keys that the caller may manage or inspect.
 Result<Page<AccessKey>> list_keys(Context& context, const Call& call, const PageRequest& page);
+
+// Adds their last use, for which it asks all nodes, and whether they should be replaced. Checks no permissions.
+Task<Result<std::vector<contract::ShownKey>>> show_keys(Context& context, const Call& call,
+                                                        std::vector<AccessKey> keys);
 
 // permission_denied also if the caller lacks a permission of the role. With Call::dry_run the result is empty.
 Task<Result<contract::CreatedKey>> create_key(Context& context, const Call& call, contract::KeyRequest request);
 
+// With Call::dry_run the result is as by show_keys(). Otherwise it waits for no other node.
 Task<Result<PutResult<contract::ShownKey>>> revoke_key(Context& context, const Call& call, std::string id);
 
 }  // namespace cc::service

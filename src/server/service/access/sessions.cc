@@ -3,13 +3,15 @@
 #include <algorithm>
 #include <utility>
 
+#include "server/service/access/key_uses.h"
+
 namespace cc::service {
 namespace {
 
 bool may_the_same(const Result<identity::CallerPtr>& before, const Result<identity::CallerPtr>& after) {
   if (!before || !after) return before.has_value() == after.has_value();
-  // Equal departments are the same object, since make_user_directory() shares them.
-  return (*before)->grants == (*after)->grants && (*before)->departments == (*after)->departments;
+  // Equal teams are the same object, since make_user_directory() shares them.
+  return (*before)->grants == (*after)->grants && (*before)->application_teams == (*after)->application_teams;
 }
 
 }  // namespace
@@ -20,7 +22,21 @@ const Result<identity::CallerPtr>& Session::caller(const identity::UserDirectory
     caller_ = find_caller(*directory, now);
     directory_ = directory;
   }
+  if (now >= note_use_at_) note_use(now);
   return caller_;
+}
+
+void Session::note_use(Wall now) {
+  if (!caller_) return;
+  const identity::Caller& user = **caller_;
+  if (key_uses_ == nullptr || user.kind != identity::Caller::Kind::access_key) {
+    note_use_at_ = Wall::max();
+    return;
+  }
+  note_use_at_ = now + KeyUses::kPrecision;
+  key_uses_->note(key_of_actor(user.name).id, now);
+  for (const std::string& name : user.names_of_keys)
+    key_uses_->note(key_of_actor(name).id, now);
 }
 
 Result<identity::CallerPtr> Session::find_caller(const identity::UserDirectory& directory, Wall now) {
@@ -81,6 +97,7 @@ Result<SessionPtr> Sessions::open(const identity::UserDirectoryPtr& directory, s
   }
   auto session = std::make_shared<Session>(authorization, address, revoked_since_);
   session->credential_ = std::move(credential);
+  session->key_uses_ = key_uses_;
   if (const auto& caller = session->caller(directory, now); !caller) return fail(caller.error());
   if (rates_ != nullptr) session->limit(*rates_);
   if (sessions_.size() >= forget_at_) forget_unused();

@@ -17,13 +17,16 @@
 
 namespace cc::service {
 
+class KeyUses;
+
 // One credential from one address. Shared by all requests that use it. The Sessions must outlive it.
 class Session {
  public:
   Session(std::string_view authorization, std::string_view address, const identity::RevokedTokens& revoked_since)
       : authorization_(authorization), address_(address), revoked_since_(revoked_since) {}
 
-  // The caller. It is looked up again when the directory has changed or the credential has expired.
+  // The caller. It is looked up again when the directory has changed or the credential has expired. Counts as
+  // a use of its access keys.
   const Result<identity::CallerPtr>& caller(const identity::UserDirectoryPtr& directory, Wall now);
 
   // Whose quotas its requests use.
@@ -47,6 +50,7 @@ class Session {
   void limit(RateLimiters& rates);
   Result<identity::CallerPtr> find_caller(const identity::UserDirectory& directory, Wall now);
   void wake() const;
+  void note_use(Wall now);
 
   std::string authorization_, address_;
   const identity::RevokedTokens& revoked_since_;
@@ -56,6 +60,8 @@ class Session {
   Result<identity::CallerPtr> caller_;
   RateLimiterPtr rate_of_user_, rate_of_address_;  // null: unlimited
   std::set<const std::function<void()>*> waits_;
+  KeyUses* key_uses_ = nullptr;  // null: uses are not noted
+  Wall note_use_at_{};           // not before this time
 };
 using SessionPtr = std::shared_ptr<Session>;
 
@@ -69,6 +75,9 @@ class Sessions {
 
   // Applies rate limits to sessions opened from now on. `rates` must outlive this.
   void limit(RateLimiters& rates) { rates_ = &rates; }
+  // The same for noting the uses of access keys.
+  void note_uses_in(KeyUses& uses) { key_uses_ = &uses; }
+  const KeyUses* key_uses() const { return key_uses_; }
 
   // `authorization` and `address` as for UserDirectory::authenticate. Returns its error.
   Result<SessionPtr> open(const identity::UserDirectoryPtr& directory, std::string_view authorization,
@@ -110,6 +119,7 @@ class Sessions {
   std::unordered_map<Shown, SessionPtr, HashShown> sessions_;  // keys refer to strings of the values
   identity::RevokedTokens revoked_since_;                      // tokens revoked since the directory was created
   RateLimiters* rates_ = nullptr;                              // null: no rate limits
+  KeyUses* key_uses_ = nullptr;                                // null: uses are not noted
   std::size_t max_remembered_;
   // Number of entries at which unused ones are removed.
   std::size_t forget_at_, forget_revoked_at_;

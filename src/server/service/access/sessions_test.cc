@@ -126,22 +126,23 @@ TEST(Sessions, WakeWaitingRequestsOnlyForChangesOfTheirOwnPermissions) {
   EXPECT_EQ(vera.woken, 1);
 }
 
-TEST(Sessions, WakeWaitingRequestsForChangesOfDepartments) {
+TEST(Sessions, WakeWaitingRequestsForChangesOfTeams) {
   TestNode node;
-  node.user("vera", {{.role = Role::viewer, .scope = {.department = "sales"}}});
+  node.teams({"sales", "finance"});
+  node.user("vera", {{.role = Role::viewer, .scope = {.team = "sales"}}});
   Waiting vera(node.as(node.token("vera")).session);
-  const auto put = [&](const std::string& owner, const std::string& department) {
+  const auto put = [&](const std::string& description, const std::string& team) {
     log::Command command;
     command.mutable_put_application()->set_name("shop");
-    command.mutable_put_application()->set_owner(owner);
-    command.mutable_put_application()->set_department(department);
+    command.mutable_put_application()->set_description(description);
+    command.mutable_put_application()->set_team(team);
     node.must(std::move(command));
   };
   put("ann", "sales");
   EXPECT_EQ(vera.woken, 1);
-  const auto departments = node.context().directory->departments();
+  const auto teams = node.context().directory->application_teams();
   put("bob", "sales");
-  EXPECT_EQ(node.context().directory->departments(), departments) << "equal ones are not even compared by each session";
+  EXPECT_EQ(node.context().directory->application_teams(), teams) << "equal ones are not even compared by each session";
   EXPECT_EQ(vera.woken, 1);
   put("bob", "finance");
   EXPECT_EQ(vera.woken, 2);

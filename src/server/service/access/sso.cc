@@ -1,11 +1,11 @@
 #include "server/service/access/sso.h"
 
 #include <algorithm>
-#include <memory>
-#include <set>
 #include <utility>
 
 #include "base/crypto/crypto.h"
+#include "base/text/text.h"
+#include "server/ldap/syntax.h"
 #include "server/service/access/errors.h"
 #include "server/service/access/user_names.h"
 #include "server/service/admin_helpers.h"
@@ -16,24 +16,14 @@
 namespace cc::service {
 namespace {
 
-// For User::sso_account.
-std::string sso_account_of(const SsoIdentity& identity) {
+// For User::account.
+std::string account_of(const SsoIdentity& identity) {
   return sha256_hex(identity.issuer + "\n" + identity.subject);
-}
-
-// The steps after a login need no permissions of the user.
-Call as_system(const Call& call) {
-  auto caller = std::make_shared<identity::Caller>();
-  caller->kind = identity::Caller::Kind::system;
-  caller->name = "system";
-  Call out = call;
-  out.caller = std::move(caller);
-  return out;
 }
 
 const User* find_sso_user(const Context& context, const std::string& account) {
   const std::vector<User>& users = context.directory->users();
-  const auto at = std::ranges::find(users, account, &User::sso_account);
+  const auto at = std::ranges::find(users, account, &User::account);
   return at == users.end() ? nullptr : &*at;
 }
 
@@ -56,47 +46,37 @@ Task<Result<>> create_sso_user(Context& context, const Call& call, const SsoIden
   log::Command command;
   log::PutUser& what = *command.mutable_put_user();
   what.set_name(identity.name);
-  what.set_sso_account(account);
+  what.set_account(account);
   what.set_create_only(true);
   what.set_display_name(identity.display_name);
+  for (const std::string& group : identity.groups)
+    what.mutable_groups()->add_names(group);
   const auto done = co_await propose_done(context, call, std::move(command));
   // Another login of this account may have created the user first.
   if (!done && find_sso_user(context, account) == nullptr) co_return fail(done.error());
   co_return Result<>{};
 }
 
-Task<Result<CommitResult>> set_sso_display_name(Context& context, const Call& call, const std::string& user,
-                                                const std::string& display_name) {
+Task<Result<CommitResult>> update_sso_user(Context& context, const Call& call, const std::string& user,
+                                           const SsoIdentity& identity) {
   log::Command command;
-  command.mutable_put_user()->set_name(user);
-  command.mutable_put_user()->set_display_name(display_name);
+  log::PutUser& what = *command.mutable_put_user();
+  what.set_name(user);
+  what.set_expected_account(account_of(identity));  // another user may have got the name meanwhile
+  what.set_display_name(identity.display_name);
+  log::PutUser::Groups& groups = *what.mutable_groups();
+  for (const std::string& group : identity.groups)
+    groups.add_names(group);
   co_return co_await propose_done(context, call, std::move(command));
 }
 
-Task<Result<>> set_grants(Context& context, const Call& call, const User& user, const std::vector<std::string>& groups,
-                          const identity::GroupGrants& grants) {
-  std::set<Grant> all, wanted;
-  for (const auto& [group, given] : grants) {
-    all.insert(given.begin(), given.end());
-    if (std::ranges::find(groups, group) != groups.end()) wanted.insert(given.begin(), given.end());
-  }
-  for (const Grant& grant : all) {
-    const bool is_granted = std::ranges::find(user.grants, grant) != user.grants.end();
-    if (is_granted == wanted.contains(grant)) continue;
-    log::Command command;
-    log::ChangeGrant& what = *command.mutable_change_grant();
-    what.set_user(user.name);
-    what.set_role(std::string(to_string(grant.role)));
-    what.mutable_scope()->set_environment(grant.scope.environment);
-    what.mutable_scope()->set_application(grant.scope.application);
-    what.set_revoke(is_granted);
-    // The role of the last administrator cannot be revoked, and an environment may not exist: the login continues in
-    // both cases.
-    const auto done = co_await propose_done(context, call, std::move(command));
-    if (!done && done.error().code != Code::conflict && done.error().code != Code::not_found)
-      co_return fail(done.error());
-  }
-  co_return Result<>{};
+// As User::groups has them. The state has one in each line, so a line break would make two groups of one.
+void normalize_sso_groups(std::vector<std::string>& groups) {
+  std::erase_if(groups, [](const std::string& group) { return group.empty() || printable(group) != group; });
+  for (std::string& group : groups)
+    group = ldap::normal_group(group);
+  std::ranges::sort(groups);
+  groups.erase(std::unique(groups.begin(), groups.end()), groups.end());
 }
 
 }  // namespace
@@ -105,26 +85,28 @@ void record_refused_sso(Context& context, const Call& call, const Error& refusal
   record_audit(context, call, "anonymous", AuditAction::login, "(single sign-on)", &refusal);
 }
 
-Task<Result<contract::Token>> log_in_by_sso(Context& context, const Call& call, SsoIdentity identity,
-                                            const identity::GroupGrants& grants) {
-  Call system = as_system(call);
+Task<Result<User>> user_of_sso(Context& context, const Call& call, SsoIdentity identity) {
+  Call system = call;
+  system.caller = system_caller();  // the steps after a login need no permissions of the user
   // Like log_in(), it works at a voter that is cut off, unless the user must be created or changed.
   if (const auto current = co_await await_current(context, {}, call.deadline)) current->give_to(system);
-  const std::string account = sso_account_of(identity);
+  const std::string account = account_of(identity);
   if (!check_text(context.limits, identity.display_name, "display name") ||
       !check_label(identity.display_name, "display name")) {
     identity.display_name.clear();
   }
+  normalize_sso_groups(identity.groups);
   if (find_sso_user(context, account) == nullptr) {
     CO_TRYV(co_await create_sso_user(context, system, identity, account));
   }
   CO_TRY(User user, require_sso_user(context, account));
-  if (user.display_name != identity.display_name) {
-    CO_TRYV(co_await set_sso_display_name(context, system, user.name, identity.display_name));
-    CO_TRY(user, require_sso_user(context, account));
-  }
-  CO_TRYV(co_await set_grants(context, system, user, identity.groups, grants));
-  CO_TRY(user, require_sso_user(context, account));
+  if (user.display_name == identity.display_name && user.groups == identity.groups) co_return user;
+  CO_TRYV(co_await update_sso_user(context, system, user.name, identity));
+  co_return require_sso_user(context, account);
+}
+
+Task<Result<contract::Token>> log_in_by_sso(Context& context, const Call& call, SsoIdentity identity) {
+  CO_TRY(const User user, co_await user_of_sso(context, call, std::move(identity)));
   // Only the provider can extend this login: it knows whether the person still has an account.
   co_return begin_login(context, call, user.name, context.jwt_expiration);
 }

@@ -1,4 +1,4 @@
-// Single sign-on: a person whom the OpenID provider has authenticated gets a user, with the roles of their groups.
+// Single sign-on: a person whom the OpenID provider has authenticated gets a user, with their groups.
 #pragma once
 
 #include <string>
@@ -6,7 +6,7 @@
 
 #include "base/async/task.h"
 #include "base/result.h"
-#include "server/identity/group_grants.h"
+#include "model/roles.h"
 #include "server/service/access/login.h"
 #include "server/service/context.h"
 
@@ -22,9 +22,11 @@ struct SsoIdentity {
 
 // Finds the user by issuer and subject: it keeps its name when the name at the provider changes. Creates the user at
 // the first login, without a password. permission_denied when the name then belongs to another user, or the user is
-// disabled. The roles in `grants` are set according to the groups. Other roles of the user stay.
-Task<Result<contract::Token>> log_in_by_sso(Context& context, const Call& call, SsoIdentity identity,
-                                            const identity::GroupGrants& grants);
+// disabled. Stores the display name and the groups, if they have changed.
+Task<Result<User>> user_of_sso(Context& context, const Call& call, SsoIdentity identity);
+
+// user_of_sso(), and a login of that user.
+Task<Result<contract::Token>> log_in_by_sso(Context& context, const Call& call, SsoIdentity identity);
 
 // Writes the audit record of a failed login.
 void record_refused_sso(Context& context, const Call& call, const Error& refusal);

@@ -6,6 +6,7 @@
 #include "model/sealed.h"
 #include "server/identity/password.h"
 #include "server/service/access/errors.h"
+#include "server/service/access/ldap_login.h"
 #include "server/service/access/user_names.h"
 #include "server/service/admin_helpers.h"
 #include "server/service/authorization.h"
@@ -14,35 +15,23 @@
 #include "server/service/propose.h"
 #include "server/service/secrets/key_rotation.h"
 #include "store/proto/command.pb.h"
+#include "store/state/apply/grant_change.h"
 
 namespace cc::service {
 namespace {
 
 Result<> authorize_seeing(Context& context, const Call& call, AuditAction action, std::string_view target) {
-  if (call.caller->may_somewhere(Permission::manage_users)) return {};
+  if (call.caller->may_somewhere(Permission::inspect)) return {};
   return authorize(context, call, Permission::manage_users, action, target);
-}
-
-bool administers_part_of(const identity::Caller& caller, const Scope& scope) {
-  if (scope.department.empty())
-    return caller.may_somewhere(Permission::manage_users, scope.environment, scope.application);
-  return std::ranges::any_of(caller.grants, [&](const Grant& own) {
-    if (!allows(own.role, Permission::manage_users)) return false;
-    const Scope& has = own.scope;
-    if (!has.environment.empty() && !scope.environment.empty() && has.environment != scope.environment) return false;
-    if (has.application.empty()) return has.department.empty() || has.department == scope.department;
-    const auto at = caller.departments->find(has.application);
-    return at != caller.departments->end() && at->second == scope.department;
-  });
 }
 
 }  // namespace
 
 std::vector<Grant> visible_grants(const identity::Caller& caller, const User& user) {
   std::vector<Grant> grants = user.grants;
-  if (caller.may(Permission::manage_users) || (caller.kind == identity::Caller::Kind::user && caller.name == user.name))
+  if (caller.may(Permission::inspect) || (caller.kind == identity::Caller::Kind::user && caller.name == user.name))
     return grants;
-  std::erase_if(grants, [&](const Grant& grant) { return !administers_part_of(caller, grant.scope); });
+  std::erase_if(grants, [&](const Grant& grant) { return !caller.may_in_part_of(Permission::inspect, grant.scope); });
   return grants;
 }
 
@@ -68,10 +57,13 @@ Task<Result<CommitResult>> put_user(Context& context, const Call& call, contract
   if (there == nullptr) CO_TRYV(check_new_user_name(change.name, context.directory->users(), context.limits));
   if (change.display_name) CO_TRYV(check_text(context.limits, *change.display_name, "display name"));
   if (change.display_name) CO_TRYV(check_label(*change.display_name, "display name"));
+  if (change.password && !context.local_passwords) co_return fail(errors::LocalPasswordsOff{});
   if (change.password) CO_TRYV(identity::check_password(*change.password, change.name));
   if (change.password && call.caller->kind == identity::Caller::Kind::user && call.caller->name == change.name) {
     co_return fail(errors::OwnPasswordNeedsCurrent{.name = "{name}"});
   }
+  if (there != nullptr && change.password && is_for_ldap(context, change.name))
+    co_return fail(errors::PasswordIsInLdap{.name = change.name});
   if (there == nullptr && !change.password) {
     co_return fail(errors::NewUserNeedsPassword{.name = change.name});
   }
@@ -105,31 +97,34 @@ Task<Result<CommitResult>> delete_user(Context& context, const Call& call, std::
   co_return co_await propose_done(context, call, std::move(command));
 }
 
+Result<> authorize_grant(Context& context, const Call& call, AuditAction action, std::string_view target,
+                         const Scope& scope) {
+  if (call.caller->may_throughout(Permission::manage_users, scope)) return {};
+  return authorize(context, call, Permission::manage_users, action, target, scope.environment, scope.application);
+}
+
+Result<> check_grant(const Context& context, const Grant& grant, bool revoke) {
+  const Scope& scope = grant.scope;
+  for (const auto& [name, what] : {std::pair(&scope.environment, "environment"),
+                                   std::pair(&scope.application, "application"), std::pair(&scope.team, "team")}) {
+    if (name->empty()) continue;
+    TRYV(revoke ? check_name(*name, what, context.limits.name) : check_new_name(*name, what, context.limits.name));
+  }
+  if (!scope.team.empty() && !scope.application.empty()) return fail(errors::GrantApplicationAndTeam{});
+  return {};
+}
+
 Task<Result<CommitResult>> change_grant(Context& context, const Call& call, std::string user, Grant grant,
                                         bool revoke) {
-  const Scope& scope = grant.scope;
-  if (!call.caller->may_throughout(Permission::manage_users, scope)) {
-    CO_TRYV(authorize(context, call, Permission::manage_users,
-                      revoke ? AuditAction::grant_revoke : AuditAction::grant_add, user, scope.environment,
-                      scope.application));
-  }
+  CO_TRYV(
+      authorize_grant(context, call, revoke ? AuditAction::grant_revoke : AuditAction::grant_add, user, grant.scope));
   CO_TRYV(check_user_name(user, context.limits));
-  for (const auto& [name, what] :
-       {std::pair(&scope.environment, "environment"), std::pair(&scope.application, "application"),
-        std::pair(&scope.department, "department")}) {
-    if (name->empty()) continue;
-    CO_TRYV(revoke ? check_name(*name, what, context.limits.name) : check_new_name(*name, what, context.limits.name));
-  }
-  if (!scope.department.empty() && !scope.application.empty()) {
-    co_return fail(errors::GrantApplicationAndDepartment{});
-  }
+  CO_TRYV(check_grant(context, grant, revoke));
   log::Command command;
   auto& what = *command.mutable_change_grant();
   what.set_user(user);
   what.set_role(std::string(to_string(grant.role)));
-  what.mutable_scope()->set_environment(scope.environment);
-  what.mutable_scope()->set_application(scope.application);
-  what.mutable_scope()->set_department(scope.department);
+  state::put_scope(grant.scope, *what.mutable_scope());
   what.set_revoke(revoke);
   co_return co_await propose_done(context, call, std::move(command));
 }

@@ -1,13 +1,15 @@
-// Users and their roles. Visible with the permission `manage_users` anywhere; changes require it everywhere, changes of
-// roles within their scope.
+// Users and their roles. Visible with the permission `inspect` anywhere; changes require `manage_users` everywhere,
+// changes of roles within their scope.
 #pragma once
 
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "base/async/task.h"
 #include "base/result.h"
 #include "contract/identity/users.h"
+#include "model/audit_action.h"
 #include "model/roles.h"
 #include "server/service/commit_result.h"
 #include "server/service/context.h"
@@ -18,7 +20,7 @@ namespace cc::service {
 Result<Page<User>> list_users(Context& context, const Call& call, const PageRequest& page);
 Result<User> read_user(Context& context, const Call& call, const std::string& name);  // also the caller
 // The roles of this user that the caller may see: all of its own, and those that apply somewhere in what it
-// administers. The others would name applications and departments.
+// administers or audits. The others would name applications and teams.
 std::vector<Grant> visible_grants(const identity::Caller& caller, const User& user);
 
 // This cannot change the caller's own password.
@@ -26,6 +28,12 @@ Task<Result<CommitResult>> put_user(Context& context, const Call& call, contract
 // Resets the counts of failed logins of the user, on all nodes.
 Task<Result<CommitResult>> unlock_user(Context& context, const Call& call, std::string name);
 Task<Result<CommitResult>> delete_user(Context& context, const Call& call, std::string name);
+
+// Whether the caller may grant and revoke roles in this scope. Writes an audit record if not.
+Result<> authorize_grant(Context& context, const Call& call, AuditAction action, std::string_view target,
+                         const Scope& scope);
+// Checks its names, and that the parts of its scope can be combined.
+Result<> check_grant(const Context& context, const Grant& grant, bool revoke);
 Task<Result<CommitResult>> change_grant(Context& context, const Call& call, std::string user, Grant grant, bool revoke);
 
 }  // namespace cc::service

@@ -14,7 +14,7 @@ Grant everywhere(Role role) {
   return {.role = role, .scope = {}};
 }
 Grant in_application(Role role, std::string application) {
-  return {.role = role, .scope = {.environment = {}, .application = std::move(application), .department = {}}};
+  return {.role = role, .scope = {.environment = {}, .application = std::move(application), .team = {}}};
 }
 
 std::vector<std::string> names_of(const Page<User>& page) {
@@ -180,7 +180,7 @@ TEST_F(UsersTest, GrantsRolesOnceAndRevokesThem) {
   EXPECT_EQ(change(again(), "ann", {.role = Role::viewer, .scope = {.environment = "pord"}}).error().code,
             Code::not_found);
   EXPECT_EQ(
-      change(again(), "ann", {.role = Role::viewer, .scope = {.application = "a", .department = "b"}}).error().code,
+      change(again(), "ann", {.role = Role::viewer, .scope = {.application = "a", .team = "b"}}).error().code,
       Code::invalid_argument);
 }
 

@@ -38,7 +38,7 @@ Result<> authorize_publishing(Context& context, const Call& call, const ChangeRe
 }
 
 Task<Result<ChangeRequest>> load_change_request(Context& context, const Call& call, std::uint64_t number) {
-  // Contents that the caller may not read are not loaded. require_visible() then refuses the request.
+  // Contents that the caller may not read are not loaded. require_all_visible() then refuses the request.
   const state::Visible readable = visible_to(call, Permission::read_draft);
   co_return co_await query_state(context, call, Work::query, [&](const state::Queries& queries) {
     return queries.change_request(number, readable);
@@ -56,6 +56,7 @@ Task<Result<ChangeRequest>> request_to_publish(Context& context, const Call& cal
     CO_TRY(request, co_await load_change_request(context, call, number));
   }
   CO_TRYV(require_visible(context, call, AuditAction::change_request_publish, request));
+  CO_TRYV(require_all_visible(context, call, AuditAction::change_request_publish, request));
   CO_TRYV(authorize_publishing(context, call, request));
   co_return request;
 }

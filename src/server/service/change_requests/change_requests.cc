@@ -19,6 +19,7 @@
 #include "server/service/change_requests/errors.h"
 #include "server/service/change_requests/review_comments.h"
 #include "server/service/checks/content_check.h"
+#include "server/service/cluster/audit_writer.h"
 #include "server/service/configs/command_conversion.h"
 #include "server/service/configs/history_source.h"
 #include "server/service/errors.h"
@@ -51,9 +52,30 @@ bool no_content(const ConfigKey&) {
 
 Result<> authorize_all(Context& context, const Call& call, Permission permission, AuditAction action,
                        const ChangeRequest& request) {
+  TRYV(require_all_visible(context, call, action, request));
   for (const ProposedConfig& config : request.configs)
     TRYV(authorize(context, call, permission, action, config.key));
   return {};
+}
+
+// requires: the request has a config
+Result<> authorize_any(Context& context, const Call& call, Permission permission, AuditAction action,
+                       const ChangeRequest& request) {
+  const state::Visible allowed = visible_to(call, permission);
+  const auto first =
+      std::ranges::find_if(request.configs, [&](const ProposedConfig& each) { return allowed(each.key); });
+  return authorize(context, call, permission, action,
+                   (first != request.configs.end() ? *first : request.configs.front()).key);
+}
+
+// Any administrator can give the reviewer a role for another part, between the look at the request and its approval.
+void put_seen_configs(const ChangeRequest& request, const contract::Review& review,
+                      log::ReviewChangeRequest::Seen& into) {
+  const std::set<std::string> named(review.configs.begin(), review.configs.end());
+  for (const ProposedConfig& config : request.configs) {
+    const std::string key = config.key.to_string();
+    if (named.empty() || named.contains(key)) into.add_keys(key);
+  }
 }
 
 // Reads only the contents that `with_content` selects.
@@ -223,7 +245,8 @@ Result<ChangeRequest> find_equal_request(const state::Queries& queries, const se
   TRY(const auto open, queries.change_requests(filter, {.limit = PageRequest::kMaxItems, .cursor = {}}, editable));
   for (const ChangeRequest& each : open.items) {
     const bool is_of_pipeline = caller.kind == identity::Caller::Kind::access_key && caller.is(each.author);
-    if ((each.status != "sent_back" && !is_of_pipeline) || !all_pairs(what, each, is_comparable)) continue;
+    if ((each.status != "sent_back" && !is_of_pipeline) || each.other_configs != 0) continue;
+    if (!all_pairs(what, each, is_comparable)) continue;
     TRY(ChangeRequest request, queries.change_request(each.number, editable));
     if (all_pairs(what, request, is_equal)) return request;
   }
@@ -276,9 +299,7 @@ ChangeRequestDone done_of(const log::Outcome& outcome) {
 // --- responses ---
 
 // The change request in the form for a response: without contents.
-ChangeRequest as_shown(const Context& context, const Call& call, ChangeRequest request,
-                       std::uint32_t approvals_needed) {
-  request.approvals_needed = approvals_needed;
+ChangeRequest as_shown(const Context& context, const Call& call, ChangeRequest request) {
   for (ProposedConfig& config : request.configs) {
     config.content.clear();
     config.hidden = !request.is_closed() && !config.remove && hides(context, call, config);
@@ -417,16 +438,74 @@ void put_published_changes(const Call& call, const HistorySource& source, const 
   shown.summary = summarizer.result(kMaxSummarizedKeys);
 }
 
-std::uint32_t needed_in(const std::vector<Environment>& environments, const std::string& name) {
-  const auto at = std::ranges::find(environments, name, &Environment::name);
-  return at == environments.end() ? 0 : at->approvals;
+// Marks the configs that too few users can approve, and returns the first users who can approve one. Blocks.
+Result<std::vector<std::string>> put_possible_approvers(const state::Queries& queries, const Call& call,
+                                                        std::size_t limit, ChangeRequest& request) {
+  TRY(state::PossibleApprovers found,
+      queries.possible_approvers(request.number, visible_to(call, Permission::read_draft), limit));
+  for (ProposedConfig& config : request.configs)
+    config.lacks_approvers = found.too_few_for.contains(config.key);
+  return std::move(found.users);
+}
+
+// The configs whose change requests the caller sees, with or without their contents.
+state::Visible visible_or_inspected(const Call& call) {
+  return [drafts = visible_to(call, Permission::read_draft), inspected = visible_to(call, Permission::inspect)](
+             const ConfigKey& key) { return drafts(key) || inspected(key); };
+}
+
+// What an auditor gets: no content, and no comment on one. Nothing if the caller is no auditor of a config of the
+// request, or may read the content of one.
+Task<Result<std::optional<contract::ChangeRequestWithContent>>> inspect_request(Context& context, const Call& call,
+                                                                                std::uint64_t number) {
+  using Shown = std::optional<contract::ChangeRequestWithContent>;
+  const auto only_inspects = [](const Grant& grant) {
+    return allows(grant.role, Permission::inspect) && !allows(grant.role, Permission::read_draft);
+  };
+  if (std::ranges::none_of(call.caller->grants, only_inspects)) co_return Shown();
+  CO_TRY(ChangeRequest request, co_await query_state(context, call, Work::query, [&](const state::Queries& queries) {
+           return queries.change_request(number, no_content);
+         }));
+  const state::Visible drafts = visible_to(call, Permission::read_draft), listed = visible_or_inspected(call);
+  if (std::ranges::none_of(request.configs, listed, &ProposedConfig::key))
+    CO_TRYV(require_visible(context, call, AuditAction::change_request_read, request));  // as if it did not exist
+  if (std::ranges::any_of(request.configs, drafts, &ProposedConfig::key)) co_return Shown();
+  keep_visible_part(request, listed);
+  contract::ChangeRequestWithContent shown;
+  for (ProposedConfig& config : request.configs) {
+    config.size = 0;
+    const ReleasePtr published = context.view.find(config.key.to_string());
+    shown.configs.push_back(show_config(call, nullptr, config, published, false, true, request.is_closed()));
+    shown.configs.back().masked = true;
+  }
+  for (ReviewEvent& event : request.events) {
+    if (event.what == "fail" || event.what.starts_with("gray_")) event.text.clear();  // errors can quote a content
+    if (event.key.empty() && !event.hidden) continue;
+    event.hidden = true;
+    event.text = kMask;
+    event.quote.clear();
+    event.current_line = 0;
+    event.outdated = false;
+  }
+  shown.events = std::exchange(request.events, {});
+  shown.request = as_shown(context, call, std::move(request));
+  co_return Shown(std::move(shown));
 }
 
 }  // namespace
 
-Result<> require_visible(Context& context, const Call& call, AuditAction action, const ChangeRequest& request) {
-  return hide_refusal(authorize_all(context, call, Permission::read_draft, action, request),
-                      errors::ChangeRequestNotFound{.number = request.number});
+Result<> require_visible(Context& context, const Call& call, AuditAction action, ChangeRequest& request) {
+  TRYV(hide_refusal(authorize_any(context, call, Permission::read_draft, action, request),
+                    errors::ChangeRequestNotFound{.number = request.number}));
+  keep_visible_part(request, visible_to(call, Permission::read_draft));
+  return {};
+}
+
+Result<> require_all_visible(Context& context, const Call& call, AuditAction action, const ChangeRequest& request) {
+  if (request.other_configs == 0) return {};
+  const Error refusal = errors::ChangeRequestHasOtherConfigs{.number = request.number, .author = request.author};
+  record_audit(context, call, call.caller->name, action, request.target(), &refusal);
+  return fail(refusal);
 }
 
 Task<Result<ChangeRequestDone>> put_change_request(Context& context, const Call& call, ChangeRequestChange change) {
@@ -492,7 +571,9 @@ Task<Result<ChangeRequestDone>> review_change_request(Context& context, const Ca
   const auto action = find_review_action(review.verdict);
   if (!action) co_return fail(errors::UnknownReviewVerdict{.verdict = review.verdict});
   const bool own = call.caller->is(request.author);
-  if (review.verdict == "approve" || review.verdict == "send_back" || (review.verdict == "withdraw" && !own)) {
+  if (review.verdict == "approve" || review.verdict == "send_back") {
+    CO_TRYV(authorize_any(context, call, Permission::publish, *action, request));
+  } else if (review.verdict == "withdraw" && !own) {
     CO_TRYV(authorize_all(context, call, Permission::publish, *action, request));
   } else {
     // The actor of a workload must be a key that sees the request. Each role that reads drafts may also edit them.
@@ -511,6 +592,7 @@ Task<Result<ChangeRequestDone>> review_change_request(Context& context, const Ca
   what.set_number(number);
   what.set_verdict(review.verdict);
   if (seen) what.set_revision(*seen);
+  if (review.verdict == "approve") put_seen_configs(request, review, *what.mutable_seen());
   CO_TRYV(put_comment(context, call, request, review, seen, what));
   CO_TRY(const log::Outcome outcome, co_await propose(context, call, std::move(command)));
   co_return done_of(outcome);
@@ -520,35 +602,34 @@ Task<Result<Page<contract::ShownChangeRequest>>> list_change_requests(Context& c
                                                                       contract::ChangeRequestQuery query) {
   query.filter.caller = call.caller->name;
   const ChangeRequestFilter& filter = query.filter;
-  CO_TRYV(authorize_somewhere(context, call, Permission::read_draft, AuditAction::change_request_list,
-                              filter.environment, filter.application));
-  using Found = std::pair<Page<ChangeRequest>, std::vector<Environment>>;
-  CO_TRY(Found found,
-         co_await query_state(context, call, Work::scan, [&](const state::Queries& queries) -> Result<Found> {
-           TRY(auto requests, queries.change_requests(filter, query.page, visible_to(call, Permission::read_draft)));
-           TRY(auto environments, queries.environments());
-           return Found(std::move(requests), std::move(environments));
-         }));
-  Page<contract::ShownChangeRequest> shown{.items = {}, .next = std::move(found.first.next)};
-  for (ChangeRequest& request : found.first.items) {
-    const std::uint32_t needed = needed_in(found.second, request.environment);
-    shown.items.push_back({as_shown(context, call, std::move(request), needed)});
+  if (!call.caller->may_somewhere(Permission::inspect, filter.environment, filter.application)) {
+    CO_TRYV(authorize_somewhere(context, call, Permission::read_draft, AuditAction::change_request_list,
+                                filter.environment, filter.application));
   }
+  CO_TRY(Page<ChangeRequest> found, co_await query_state(context, call, Work::scan, [&](const state::Queries& queries) {
+           return queries.change_requests(filter, query.page, visible_or_inspected(call));
+         }));
+  Page<contract::ShownChangeRequest> shown{.items = {}, .next = std::move(found.next)};
+  for (ChangeRequest& request : found.items)
+    shown.items.push_back({as_shown(context, call, std::move(request))});
   co_return shown;
 }
 
 Task<Result<contract::ShownChangeRequest>> read_change_request(Context& context, const Call& call,
                                                                std::uint64_t number) {
   CO_TRY(ChangeRequest request, co_await find_request(context, call, number));
-  CO_TRY(const auto environments, co_await query_state(context, call, Work::parse, [](const state::Queries& queries) {
-           return queries.environments();
-         }));
-  const std::uint32_t needed = needed_in(environments, request.environment);
-  co_return contract::ShownChangeRequest{as_shown(context, call, std::move(request), needed)};
+  if (request.approvals_missing != 0) {
+    CO_TRYV(co_await query_state(context, call, Work::parse, [&](const state::Queries& queries) {
+      return put_possible_approvers(queries, call, 0, request);
+    }));
+  }
+  co_return contract::ShownChangeRequest{as_shown(context, call, std::move(request))};
 }
 
 Task<Result<contract::ChangeRequestWithContent>> read_change_request_with_content(Context& context, const Call& call,
                                                                                   std::uint64_t number) {
+  CO_TRY(auto inspected, co_await inspect_request(context, call, number));
+  if (inspected) co_return *std::move(inspected);
   CO_TRY(ChangeRequest request, co_await find_request(context, call, number, visible_to(call, Permission::read_draft)));
   std::vector<ReleasePtr> published;
   std::vector<bool> masked, secret;
@@ -559,17 +640,14 @@ Task<Result<contract::ChangeRequestWithContent>> read_change_request_with_conten
   }
   mask_comments(context, call, request);
   contract::ChangeRequestWithContent shown;
-  std::uint32_t needed = 0;
   CO_TRYV(co_await query_state(
       context, call, Work::parse, [&, keyring = context.keyring](const state::Queries& queries) -> Result<> {
-        TRY(const auto environments, queries.environments());
-        needed = needed_in(environments, request.environment);
+        TRY(shown.possible_approvers, put_possible_approvers(queries, call, kMaxPossibleApprovers, request));
         for (std::size_t i = 0; i < request.configs.size(); ++i) {
           shown.configs.push_back(show_config(call, keyring.get(), request.configs[i], published[i], secret[i],
                                               masked[i], request.is_closed()));
         }
         if (!request.is_closed()) shown.summary = summary_of_open(shown.configs, secret);
-        TRY(shown.possible_approvers, queries.possible_approvers(number, kMaxPossibleApprovers));
         open_comments(keyring.get(), call, request.events);
         return {};
       }));
@@ -586,7 +664,7 @@ Task<Result<contract::ChangeRequestWithContent>> read_change_request_with_conten
     CO_TRYV(co_await query_history(context, call, Work::parse, put_changes));
   }
   shown.events = std::exchange(request.events, {});
-  shown.request = as_shown(context, call, std::move(request), needed);
+  shown.request = as_shown(context, call, std::move(request));
   co_return shown;
 }
 

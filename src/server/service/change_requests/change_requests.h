@@ -1,10 +1,10 @@
 // Change requests: several configs of one environment that are reviewed, approved and published together. A change
 // request has its own copy of the contents, so exactly the reviewed contents are published.
 //
-// Permissions, each for all configs of the request: reading requires `read_draft`; opening and changing requires
-// `edit_draft`; approving, sending back and publishing requires `publish`. Contents of secret configs can only be
-// approved by users who may see them. The environment defines the number of approvals and the freeze times:
-// store/state/apply/change_rules.h.
+// A caller sees the configs for which it has `read_draft`, and only the number of the others. It approves those that it
+// may publish (store/state/change_requests/approvals.h), and can then also send the request back. Opening and changing
+// requires `edit_draft` for all configs, and publishing `publish`. store/state/apply/change_rules.h has the number of
+// approvals and the freeze times.
 #pragma once
 
 #include <cstdint>
@@ -42,8 +42,11 @@ struct ChangeRequestDone {
   bool created = false;
 };
 
-// not_found, as for a number that does not exist, unless the caller may read all its configs. The refusal is audited.
-Result<> require_visible(Context& context, const Call& call, AuditAction action, const ChangeRequest& request);
+// Leaves the part of the request that the caller may read. not_found, as for a number that does not exist, if there is
+// none. The refusal is audited.
+Result<> require_visible(Context& context, const Call& call, AuditAction action, ChangeRequest& request);
+// For what concerns all configs: permission_denied, with an audit record, if require_visible() has removed one.
+Result<> require_all_visible(Context& context, const Call& call, AuditAction action, const ChangeRequest& request);
 
 // Contents are checked with the rules for publishing. conflict if a config has changed since its draft was created.
 // Each change requests a new review; new contents remove the approvals. With Call::dry_run it only checks the change,

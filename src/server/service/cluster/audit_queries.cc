@@ -1,7 +1,11 @@
 #include "server/service/cluster/audit_queries.h"
 
+#include <algorithm>
+
 #include <boost/json.hpp>
 
+#include "base/error_json.h"
+#include "model/change_request.h"
 #include "server/service/authorization.h"
 #include "server/service/cluster/errors.h"
 #include "server/service/on_worker.h"
@@ -27,6 +31,24 @@ void hide_checksums(const Context& context, AuditRecord& record) {
   if (record.action.starts_with("draft.") || (published != nullptr && published->secret())) remove_checksums(record);
 }
 
+// A comment on a config, and the error of a scheduled publish, can quote a content of the change request.
+void hide_quotes_of_drafts(const identity::Caller& caller, AuditRecord& record) {
+  boost::json::object details = object_in(record.after);
+  std::size_t removed = 0;
+  if (const boost::json::value* const key = details.if_contains("key"); key != nullptr && key->is_string()) {
+    const ConfigKey config = ConfigKey::of(parts_of(std::string_view(key->get_string())));
+    if (!caller.may(Permission::read_draft, config)) removed += details.erase("text");
+  }
+  if (record.action == AuditAction::change_request_fail) {
+    const std::string_view environment = parts_of(record.target).environment;
+    const auto is_readable = [&](const std::string& application) {
+      return caller.may(Permission::read_draft, environment, application);
+    };
+    if (!std::ranges::all_of(applications_of_event(record.after), is_readable)) removed += details.erase("why");
+  }
+  if (removed != 0) record.after = boost::json::serialize(details);
+}
+
 // A comment belongs to the history of a config, and needs the same permission.
 Result<> add_comments(const state::Queries& queries, const Call& call, std::vector<AuditRecord>& records) {
   for (AuditRecord& record : records) {
@@ -37,6 +59,15 @@ Result<> add_comments(const state::Queries& queries, const Call& call, std::vect
         queries.comment_of(record.revision, std::string(place.environment), std::string(place.application)));
   }
   return {};
+}
+
+// "key:ID" also finds the records of an access key with a name.
+std::string whole_actor(const Context& context, const std::string& actor) {
+  const KeyActor given = key_of_actor(actor);
+  if (given.id.empty() || !given.name.empty()) return actor;
+  const std::vector<AccessKey>& keys = context.directory->keys();
+  const auto key = std::ranges::find(keys, given.id, &AccessKey::id);
+  return key == keys.end() ? actor : actor_of_key(key->id, key->name);
 }
 
 }  // namespace
@@ -62,10 +93,17 @@ Task<Result<Answer<Page<AuditRecord>>>> audit_records(Context& context, const Ca
     }
     CO_TRYV(allowed);
   }
+  filter.actor = whole_actor(context, filter.actor);
   CO_TRY(auto found, co_await query_history(context, call, Work::scan,
                                             [&](const HistorySource& source) { return source.audit(filter, page); }));
-  for (AuditRecord& record : found.value.items)
+  const bool reads_only_application =
+      !place.application.empty() && !call.caller->may(Permission::read_audit, place.environment);
+  for (AuditRecord& record : found.value.items) {
     hide_checksums(context, record);
+    if (!record.action.starts_with("change_request.")) continue;
+    if (reads_only_application) keep_part_of_application(record, std::string(place.application));
+    hide_quotes_of_drafts(*call.caller, record);
+  }
   CO_TRYV(co_await query_state(context, call, Work::scan, [&](const state::Queries& queries) {
     return add_comments(queries, call, found.value.items);
   }));

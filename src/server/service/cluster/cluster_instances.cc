@@ -205,9 +205,7 @@ bool may_see_reason(const Context& context, const Call& call, const std::string&
   const identity::Caller& caller = *call.caller;
   if (caller.kind == identity::Caller::Kind::anonymous && (refused.id == 0 || refused.is_secret)) return false;
   const ConfigKey config = ConfigKey::of(parts_of(key));
-  if ((refused.id == 0 || !refused.gray.empty()) &&
-      !caller.may(Permission::read_draft, config.environment, config.application))
-    return false;
+  if ((refused.id == 0 || !refused.gray.empty()) && !caller.may(Permission::read_draft, config)) return false;
   if (refused.is_secret || is_secret(context, config)) return try_open(call, key, refused.version);
   return refused.id != 0 || may_reveal(caller, config);
 }
@@ -224,6 +222,7 @@ void prepare_for_caller(const Context& context, const Call& call, MergedInstance
 struct SurveyedCounts {
   // By key, version, gray release and Instance::content.
   std::map<std::tuple<std::string, Version, std::string, Revision>, StateCounts, std::less<>> by_content{};
+  std::map<std::string, StateCounts> by_application{};
   InstanceGaps gaps{};
 };
 
@@ -236,6 +235,7 @@ InstanceCounts counts_after_promotions(const Context& context, SurveyedCounts su
     sums.try_emplace({key, count.version, count.gray}, count).first->second.states += states;
   }
   InstanceCounts out{std::move(surveyed.gaps)};
+  out.by_application = std::move(surveyed.by_application);
   for (auto& [held, sum] : sums)
     out.items.push_back(std::move(sum));
   return out;
@@ -293,8 +293,9 @@ Task<Result<InstanceCounts>> count_instances(Context& context, const Call& call,
     Survey survey(context, until);
     InstanceSurvey instances(survey, context.clock);
     instances.run({.starts = std::vector(starts.begin(), starts.end()), .is_brief = true}, [&](MergedInstance& each) {
-      if (!each.was_replaced)
-        counts.by_content[{std::move(each.key), each.version, std::move(each.gray), each.content}].add(each.state);
+      if (each.was_replaced) return true;
+      counts.by_content[{std::move(each.key), each.version, std::move(each.gray), each.content}].add(each.state);
+      counts.by_application[each.who.application].add(each.state);
       return true;
     });
     counts.gaps = instances.gaps();

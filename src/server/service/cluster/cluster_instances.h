@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstddef>
+#include <map>
 #include <set>
 #include <string>
 #include <vector>
@@ -62,7 +63,8 @@ struct InstanceCount {
   bool operator==(const InstanceCount&) const = default;
 };
 struct InstanceCounts : InstanceGaps {
-  std::vector<InstanceCount> items{};  // sorted by key, version and gray release
+  std::vector<InstanceCount> items{};                   // sorted by key, version and gray release
+  std::map<std::string, StateCounts> by_application{};  // of all the configs together; "": it is not known
 };
 // Counts for those of the configs that the caller may read.
 Task<Result<InstanceCounts>> count_instances(Context& context, const Call& call, std::vector<std::string> keys);

@@ -216,9 +216,9 @@ void describe_instance(RecordSpan records, MergedInstance& into) {
   into.protocol = detailed.traits->protocol;
   into.names = detailed.traits->names;
   into.who = detailed.who;
-  into.owner = detailed.owner();
+  into.owner = detailed.owner().substr(0, detailed.owner().find(kBeforeApplication));
   into.is_anonymous = detailed.traits->is_anonymous;
-  into.application = detailed.traits->application;
+  into.key_application = detailed.traits->key_application;
   into.source = std::ranges::max_element(records, {}, [](const InstanceRecord& each) {
                   return std::pair(each.open_waits != 0, each.seen);
                 })->source;

@@ -53,7 +53,8 @@ struct SentNames {
 
 // What is equal for many instances. Records share it.
 struct ClientTraits {
-  std::string protocol{}, client{}, application{};
+  std::string protocol{}, client{};
+  std::string application{}, key_application{};  // as in InstanceIdentity and Instance
   bool is_anonymous = false;
   // Spring Cloud Consul waits for one folder after the other. So each wait for a folder also counts for kAnyFolder.
   bool reads_folders = false;
@@ -78,6 +79,9 @@ struct InstanceReports {
 // "prod/shop/default/a.yaml\nshop-1\nkey:7\n". The credential is part of it, so no caller can touch the record of
 // another. The protocol is not, so that a sidecar can report for a client of Apollo.
 std::string position_of(std::string_view key, std::string_view member, std::string_view owner);
+// In the position of a shared config it can follow the owner, with the application of the instance: several
+// applications on one machine can have the same credential, or none.
+inline constexpr char kBeforeApplication = '\t';
 
 struct InstanceRecord {
   // How much of `who` and `traits` the requests have shown.

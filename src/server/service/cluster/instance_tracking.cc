@@ -59,7 +59,10 @@ InstanceSender instance_sender_of(const Context& context, const Requester& reque
                  .reads_folders = requester.reads_folders,
                  .names = names_to_remember(*context.mappings, requester.names)},
       .who = requester.who};
-  sender.traits.application = application_of_credential(requester.caller);
+  sender.traits.application = requester.who.application;
+  sender.traits.key_application = application_of_credential(requester.caller);
+  if (!requester.who.application.empty() && requester.caller.only_application().empty())
+    sender.shared_application = context.directory->policy().shared_application;
   if (requester.waits_without_address && requester.name.empty()) {
     if (const auto connection = parse_ip(requester.address); connection && *connection != own)
       sender.traits.waits_from = cc::to_string(*connection);
@@ -89,6 +92,14 @@ std::string short_reason(std::string_view reason) {
 }
 
 }  // namespace
+
+void set_application(InstanceIdentity& who, const identity::Caller& caller, std::string_view named) {
+  if (const std::string_view own = caller.only_application(); !own.empty()) {
+    who.application = own;
+  } else if (!named.empty() && named != caller.shared_application && check_name(named, "application")) {
+    who.application = named;
+  }
+}
 
 bool gets_content(const identity::Caller& caller, const view::PackedRelease& release) {
   const KeyParts place = parts_of(release.key());

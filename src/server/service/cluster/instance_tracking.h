@@ -4,6 +4,8 @@
 
 #include <chrono>
 #include <cstddef>
+#include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <span>
@@ -37,6 +39,14 @@ struct Requester {
   bool waits_without_address = false;  // see ClientTraits::waits_from
   SentNames names{};
 };
+
+// Gives the instance its application: the only one of its access key, otherwise `named`, which is from its request, if
+// that is a valid name and not the shared application. Without both, it keeps that of its label.
+void set_application(InstanceIdentity& who, const identity::Caller& caller, std::string_view named = {});
+// Tells the instances apart that share a credential, for is_read_due().
+inline std::uint64_t hash_of_instance(const InstanceIdentity& who) {
+  return who.place ^ std::hash<std::string>()(who.application);
+}
 
 // Whether a read of the caller returns the content.
 bool gets_content(const identity::Caller& caller, const view::PackedRelease& release);

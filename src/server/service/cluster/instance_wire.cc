@@ -34,6 +34,7 @@ class RecordDecoder {
       traits_.push_back(std::make_shared<const ClientTraits>(ClientTraits{.protocol = each.protocol(),
                                                                           .client = each.client(),
                                                                           .application = each.application(),
+                                                                          .key_application = each.key_application(),
                                                                           .is_anonymous = each.is_anonymous(),
                                                                           .reads_folders = each.reads_folders(),
                                                                           .waits_from = each.waits_from(),
@@ -49,7 +50,9 @@ class RecordDecoder {
         in.traits() > traits_.size())
       return false;
     out.traits = traits_[in.traits() - 1];
-    out.who = {.place = in.place(), .labels = {in.labels().begin(), in.labels().end()}};
+    out.who = {.place = in.place(),
+               .labels = {in.labels().begin(), in.labels().end()},
+               .application = out.traits->application};
     if (in.sees_own()) out.who.sees = InstanceIdentity::Sees::own;
     if (in.ip().size() == out.who.address.size()) std::ranges::copy(in.ip(), out.who.address.begin());
     out.held = content(in.held());
@@ -134,6 +137,7 @@ std::uint32_t RecordEncoder::number_of(const std::shared_ptr<const ClientTraits>
   out.set_protocol(traits->protocol);
   out.set_client(traits->client);
   out.set_application(traits->application);
+  out.set_key_application(traits->key_application);
   out.set_is_anonymous(traits->is_anonymous);
   out.set_reads_folders(traits->reads_folders);
   out.set_waits_from(traits->waits_from);

@@ -31,6 +31,12 @@ bool is_in_scopes(const Instances::Scopes& scopes, std::string_view key) {
          scopes.contains({"", application});
 }
 
+std::string position_for(std::string_view key, const InstanceSender& sender) {
+  if (sender.shared_application.empty() || parts_of(key).application != sender.shared_application)
+    return position_of(key, sender.member, sender.owner);
+  return position_of(key, sender.member, sender.owner + kBeforeApplication + sender.traits.application);
+}
+
 bool is_partial(const InstanceIdentity& who) {
   return who.sees == InstanceIdentity::Sees::unlabelled || who.sees == InstanceIdentity::Sees::any;
 }
@@ -309,7 +315,7 @@ bool Instances::is_filling(Wall now) const {
 
 void Instances::note_read(const InstanceSender& sender, std::string_view key, const HeldContent& content, bool is_fresh,
                           RequestMoment now) {
-  std::string position = position_of(key, sender.member, sender.owner);
+  std::string position = position_for(key, sender);
   const std::lock_guard lock(table_->mutex);
   Entry& entry = table_->touch(std::move(position), sender, RecordDetail::whole, now);
   InstanceRecord& record = entry.record;
@@ -327,9 +333,10 @@ void Instances::note_read(const InstanceSender& sender, std::string_view key, co
   InstanceSender proxy{.member = sender.traits.waits_from,
                        .owner = sender.owner,
                        .quota_owner = sender.quota_owner,
-                       .traits = sender.traits};
+                       .traits = sender.traits,
+                       .shared_application = sender.shared_application};
   proxy.traits.waits_from.clear();
-  Entry& of_proxy = table_->touch(position_of(key, proxy.member, proxy.owner), proxy, RecordDetail::report, now);
+  Entry& of_proxy = table_->touch(position_for(key, proxy), proxy, RecordDetail::report, now);
   of_proxy.record.is_proxy = true;
   of_proxy.named_as_proxy = now.time;
 }
@@ -340,7 +347,7 @@ Instances::Hold Instances::note_question(const InstanceSender& sender, const vie
   const bool exists = release != nullptr && !release->deleted();
   const bool is_start = exists && question.after == 0;
   const bool is_wait = question.kind == Kind::subscription || (question.kind == Kind::long_poll && !is_start);
-  std::string position = position_of(release != nullptr ? release->key() : kAnyFolder, sender.member, sender.owner);
+  std::string position = position_for(release != nullptr ? release->key() : kAnyFolder, sender);
 
   const std::lock_guard lock(table_->mutex);
   if (!table_->has_room_to_hold(sender.quota_owner.text())) return {};
@@ -363,7 +370,7 @@ Instances::Hold Instances::note_question(const InstanceSender& sender, const vie
 
 void Instances::note_report(const InstanceSender& sender, const view::PackedRelease& release, Report report,
                             Revision revision, const std::string& reason, RequestMoment now) {
-  std::string position = position_of(release.key(), sender.member, sender.owner);
+  std::string position = position_for(release.key(), sender);
   const std::lock_guard lock(table_->mutex);
   InstanceRecord& record = table_->touch(std::move(position), sender, RecordDetail::report, now).record;
   record.alive = now.time;

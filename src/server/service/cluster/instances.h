@@ -33,7 +33,8 @@ struct InstanceSender {
   identity::Owner quota_owner{};  // whose share of the table it uses
   bool has_name = false;
   ClientTraits traits{};
-  InstanceIdentity who{};  // Sees::unlabelled and Sees::any: its reads show more
+  InstanceIdentity who{};            // Sees::unlabelled and Sees::any: its reads show more
+  std::string shared_application{};  // empty if `owner` stands for one application: see kBeforeApplication
 };
 
 // How an instance asks whether a config has changed.

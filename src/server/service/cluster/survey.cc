@@ -5,6 +5,7 @@
 #include <optional>
 #include <utility>
 
+#include "server/service/access/key_uses.h"
 #include "server/service/cluster/cluster_instances.h"
 #include "server/service/cluster/cluster_metrics.h"
 #include "server/service/cluster/status.h"
@@ -36,6 +37,8 @@ Result<std::string> answer_question(const SurveySources& sources, std::string_vi
       return answer_about_instances(sources, in->instances(), served);
     case peer::Question::kChangedConfigs:
       return answer_about_changed_configs(sources, in->changed_configs());
+    case peer::Question::kKeyUses:
+      return answer_about_key_uses(sources, in->key_uses());
     case peer::Question::TOPIC_NOT_SET:  // also a topic of a later release
       break;
   }
@@ -46,7 +49,8 @@ Survey::Survey(const Context& context, Deadline until, const NodeId& only)
     : Survey(SurveySources{.clock = context.clock,
                            .group = *context.group,
                            .instances = context.instances,
-                           .metrics = context.recent_metrics},
+                           .metrics = context.recent_metrics,
+                           .key_uses = context.sessions.key_uses()},
              std::move(until), only) {}
 
 Survey::Survey(const SurveySources& own, Deadline until, const NodeId& only) : own_(own), until_(std::move(until)) {

@@ -26,6 +26,7 @@ class Keyring;
 namespace cc::service {
 
 class Instances;
+class KeyUses;
 class RecentMetrics;
 struct Context;
 
@@ -35,6 +36,7 @@ struct SurveySources {
   RaftGroup& group;
   const Instances* instances = nullptr;    // null: it has none
   const RecentMetrics* metrics = nullptr;  // likewise
+  const KeyUses* key_uses = nullptr;       // likewise
 };
 // The environments whose secrets this node knows the other one to have; sealing::kAllEnvironments stands for all.
 // `keyring`: null if contents are not encrypted.

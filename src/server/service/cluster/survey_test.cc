@@ -60,7 +60,7 @@ class SurveyOfThree : public testing::Test {
     identity::Caller caller;
     caller.kind = identity::Caller::Kind::user;
     caller.grants = std::move(grants);
-    caller.departments = std::make_shared<const identity::Departments>(identity::Departments{{"bill", "finance"}});
+    caller.application_teams = std::make_shared<const identity::ApplicationTeams>(identity::ApplicationTeams{{"bill", "finance"}});
     Call call;
     call.caller = std::make_shared<const identity::Caller>(std::move(caller));
     call.deadline = node.clock().now() + 1min;
@@ -199,8 +199,8 @@ TEST_F(SurveyOfThree, IsFillingForAMinuteAfterTheRestartOfANode) {
 TEST_F(SurveyOfThree, GetsFromOtherNodesOnlyWhatTheCallerMayRead) {
   for (const char* key : {"dev/bill/default/a", "dev/hidden/default/a", "prod/mail/default/a", kKey})
     read(2, "a", 1, {}, key);
-  const Call call = call_with({{.scope = {.environment = "prod", .application = {}, .department = {}}},
-                               {.scope = {.environment = {}, .application = {}, .department = "finance"}}});
+  const Call call = call_with({{.scope = {.environment = "prod", .application = {}, .team = {}}},
+                               {.scope = {.environment = {}, .application = {}, .team = "finance"}}});
   EXPECT_THAT(list(call).items, ElementsAre(testing::Field(&Instance::key, "dev/bill/default/a"),
                                             testing::Field(&Instance::key, "prod/mail/default/a")));
   EXPECT_THAT(count(call).items, IsEmpty());

@@ -14,9 +14,7 @@
 namespace cc::service {
 
 state::Visible visible_to(const Call& call, Permission permission) {
-  return [caller = call.caller, permission](const ConfigKey& key) {
-    return caller->may(permission, key.environment, key.application);
-  };
+  return [caller = call.caller, permission](const ConfigKey& key) { return caller->may(permission, key); };
 }
 
 Result<ReleasePtr> read_config(Context& context, const Call& call, const ConfigKey& key, Values values) {

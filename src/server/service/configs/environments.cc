@@ -10,6 +10,7 @@
 #include "model/environment_colors.h"
 #include "model/gray.h"
 #include "model/name_check.h"
+#include "server/service/access/teams.h"
 #include "server/service/admin_helpers.h"
 #include "server/service/authorization.h"
 #include "server/service/checks/content_check.h"
@@ -138,12 +139,12 @@ Task<Result<bool>> has_history(Context& context, const Call& call, const std::st
   co_return !found.value.items.empty();
 }
 
-// For a caller without permission for the application. With the permission for its new department, the caller may
+// For a caller without permission for the application. With the permission for its new team, the caller may
 // create it, but not change an existing one, and not get access to the history of a deleted one.
 Task<Result<>> authorize_new_application(Context& context, const Call& call, const log::PutApplication& what) {
   bool was_deleted = false;
   if (call.caller->may_throughout(Permission::manage_applications,
-                                  {.environment = {}, .application = what.name(), .department = what.department()})) {
+                                  {.environment = {}, .application = what.name(), .team = what.team()})) {
     CO_TRYV(check_new_name(what.name(), "application", context.limits.name));
     CO_TRY(const auto there, co_await find_application(context, call, what.name()));
     if (!there) {
@@ -157,15 +158,51 @@ Task<Result<>> authorize_new_application(Context& context, const Call& call, con
   co_return fail(errors::ApplicationNameHasHistory{.name = what.name()});
 }
 
-// All applications read the shared one, and the administrators of its department may publish there. So creating it in a
-// department, or changing its department, requires the permission for all applications.
+// All applications read the shared one, and the administrators of its team may publish there. So creating it in a
+// team, or changing its team, requires the permission for all applications.
 Result<> authorize_shared_application(Context& context, const Call& call, const ApplicationChange& change) {
   if (change.name != context.directory->policy().shared_application) return {};
-  const identity::Departments& departments = *context.directory->departments();
-  const auto at = departments.find(change.name);
-  const std::string department = at == departments.end() ? std::string() : at->second;
-  if (change.department.value_or(department) == department) return {};
+  const identity::ApplicationTeams& teams = *context.directory->application_teams();
+  const auto at = teams.find(change.name);
+  const std::string team = at == teams.end() ? std::string() : at->second;
+  if (change.team.value_or(team) == team) return {};
   return authorize(context, call, Permission::manage_applications, AuditAction::application_put, change.name);
+}
+
+// An application takes the rules and the members of its team. So it leaves or joins one only with the permission for
+// all applications of that team.
+Result<> authorize_change_of_team(Context& context, const Call& call, const ApplicationChange& change) {
+  const std::string before(call.caller->team_of(change.name));
+  const std::string after = change.team.value_or(before);
+  if (before == after) return {};
+  for (const std::string* team : {&before, &after}) {
+    if (team->empty()) continue;
+    TRYV(authorize_for_team(context, call, Permission::manage_applications, AuditAction::application_put, change.name,
+                            *team));
+  }
+  return {};
+}
+
+// Whether the caller may see an environment or an application, with its rules. "": any.
+bool may_see_place(const Call& call, std::string_view environment, std::string_view application = {}) {
+  return call.caller->may_somewhere(Permission::read, environment, application) ||
+         call.caller->may_somewhere(Permission::inspect, environment, application);
+}
+
+Result<> put_config_teams(const Context& context, const std::string& application, const ConfigTeams& teams,
+                          log::PutApplication& into) {
+  for (const auto& [config, team] : teams) {
+    TRYV(check_config_name(config));
+    if (!team.empty()) {
+      if (application != context.directory->policy().shared_application)
+        return fail(errors::ConfigTeamOutsideSharedApplication{.name = application});
+      TRYV(check_name(team, "team", context.limits.name));
+    }
+    log::PutApplication::ConfigTeam& added = *into.add_config_teams();
+    added.set_config(config);
+    added.set_team(team);
+  }
+  return {};
 }
 
 // Every logged-in user may list them: the result contains only items that the caller may read. Anonymous callers need
@@ -182,8 +219,7 @@ Result<> check_environment_change(Context& context, const Call& call, Environmen
   if (change.description) TRYV(check_text(context.limits, *change.description, "description"));
   TRYV(check_look(change));
   if (change.refuse_warnings) TRYV(check_refused_warnings(*change.refuse_warnings));
-  TRYV(check_approvals_and_freezes(context, change));
-  return check_rule_of_steps(context, change);
+  return prepare_change_rules(context, change);
 }
 
 struct ConfigToCopy {
@@ -298,17 +334,29 @@ Task<Result<>> add_configs_in_use(Context& context, const Call& call, contract::
 
 }  // namespace
 
+Result<> prepare_change_rules(Context& context, EnvironmentChange& change) {
+  TRYV(check_approvals_and_freezes(context, change));
+  return check_rule_of_steps(context, change);
+}
+
 Task<Result<Page<Environment>>> list_environments(Context& context, const Call& call, PageRequest page) {
   CO_TRYV(authorize_list(context, call, AuditAction::environment_list));
   CO_TRY(auto all, co_await environments_of(context, call));
   std::ranges::sort(all, {}, place_in_list);
-  co_return page_by_name(all, page, place_in_list, [&](const Environment& one) {
-    return call.caller->may_somewhere(Permission::read, one.name);
-  });
+  co_return page_by_name(all, page, place_in_list,
+                         [&](const Environment& one) { return may_see_place(call, one.name); });
+}
+
+Task<Result<std::vector<state::RulesOfApplications>>> list_rules_of_teams(Context& context, const Call& call) {
+  const state::Visible readable = [caller = call.caller](const ConfigKey& key) {
+    return caller->may_somewhere(Permission::read, key.environment, key.application);
+  };
+  co_return co_await query_state(context, call, Work::query,
+                                 [&](const state::Queries& queries) { return queries.rules_of_teams(readable); });
 }
 
 Task<Result<Environment>> read_environment(Context& context, const Call& call, std::string name) {
-  if (!call.caller->may_somewhere(Permission::read, name))
+  if (!may_see_place(call, name))
     CO_TRYV(authorize(context, call, Permission::read, AuditAction::environment_read, name, name));
   CO_TRY(const auto found, co_await find_environment(context, call, name));
   if (!found) co_return fail(errors::UnknownEnvironment{.name = name});
@@ -363,7 +411,7 @@ Task<Result<CommitResult>> delete_environment(Context& context, const Call& call
 Task<Result<Page<Application>>> list_applications(Context& context, const Call& call, PageRequest page) {
   CO_TRYV(authorize_list(context, call, AuditAction::application_list));
   // Filtered before the page is cut: its cursor contains the last name.
-  const auto visible = [&](const std::string& name) { return call.caller->may_somewhere(Permission::read, "", name); };
+  const auto visible = [&](const std::string& name) { return may_see_place(call, "", name); };
   co_return co_await query_state(
       context, call, Work::scan, [&](const state::Queries& queries) -> Result<Page<Application>> {
         TRY(Page<Application> found, queries.applications(page, visible));
@@ -380,7 +428,7 @@ Task<Result<Page<Application>>> list_applications(Context& context, const Call& 
 }
 
 Task<Result<Application>> read_application(Context& context, const Call& call, std::string name) {
-  if (!call.caller->may_somewhere(Permission::read, "", name))
+  if (!may_see_place(call, "", name))
     CO_TRYV(authorize(context, call, Permission::read, AuditAction::application_read, name, "", name));
   CO_TRY(const auto found, co_await find_application(context, call, name));
   if (!found) co_return fail(errors::UnknownApplication{.name = name});
@@ -391,27 +439,25 @@ Task<Result<PutResult<Application>>> put_application(Context& context, const Cal
   log::Command command;
   auto& what = *command.mutable_put_application();
   what.set_name(change.name);
-  if (change.department) what.set_department(*change.department);
-  if (change.owner) what.set_owner(*change.owner);
+  if (change.team) what.set_team(*change.team);
   if (change.description) what.set_description(*change.description);
   CO_TRYV(authorize_shared_application(context, call, change));
   if (!call.caller->may(Permission::manage_applications, "", change.name)) {
     CO_TRYV(co_await authorize_new_application(context, call, what));
     what.set_create_only(true);  // another user may create it before this is committed
   }
+  CO_TRYV(authorize_change_of_team(context, call, change));
   CO_TRYV(check_new_name(change.name, "application", context.limits.name));
-  if (!what.department().empty()) CO_TRYV(check_new_name(what.department(), "department", context.limits.name));
-  CO_TRYV(check_text(context.limits, what.owner(), "owner"));
-  if (change.owner) CO_TRYV(check_label(*change.owner, "owner"));
+  if (!what.team().empty()) CO_TRYV(check_new_name(what.team(), "team", context.limits.name));
   CO_TRYV(check_text(context.limits, what.description(), "description"));
   if (change.readers) {
     for (const std::string& reader : *change.readers)
       CO_TRYV(lint::parse_reader(reader));
     what.set_readers(fmt::format("{}", fmt::join(*change.readers, ",")));
   }
+  if (change.config_teams) CO_TRYV(put_config_teams(context, change.name, *change.config_teams, what));
   const Application given{.name = change.name,
-                          .department = what.department(),
-                          .owner = what.owner(),
+                          .team = what.team(),
                           .description = what.description(),
                           .created = context.clock.wall(),
                           .readers = change.readers.value_or(std::vector<std::string>())};

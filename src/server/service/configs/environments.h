@@ -20,8 +20,13 @@ namespace cc::service {
 using contract::ApplicationChange;
 using contract::ClusterName;
 
+// Checks the approvals, freeze times and steps, and looks up the offsets of time zones.
+Result<> prepare_change_rules(Context& context, EnvironmentChange& change);
+
 // Sorted by `order`, then by name.
 Task<Result<Page<Environment>>> list_environments(Context& context, const Call& call, PageRequest page);
+// For the applications that the caller may read.
+Task<Result<std::vector<state::RulesOfApplications>>> list_rules_of_teams(Context& context, const Call& call);
 Task<Result<Environment>> read_environment(Context& context, const Call& call, std::string name);
 Task<Result<PutResult<Environment>>> put_environment(Context& context, const Call& call, EnvironmentChange change);
 struct EnvironmentCopy : contract::CopiedEnvironment {

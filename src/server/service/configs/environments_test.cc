@@ -51,7 +51,7 @@ TEST_F(EnvironmentsTest, ACopyOfASecretNeedsThePermissionToRevealIt) {
   Call call = user("vera", {.role = Role::viewer, .scope = {}});
   const auto copy_with = [&](Role role, const char* environment) {
     identity::Caller caller = *call.caller;
-    caller.grants.push_back({.role = role, .scope = {.environment = environment, .application = {}, .department = {}}});
+    caller.grants.push_back({.role = role, .scope = {.environment = environment, .application = {}, .team = {}}});
     call.caller = std::make_shared<const identity::Caller>(std::move(caller));
     return node.run(copy_environment(node.context(), call, {.created = {.name = "test"}, .from = "dev"}));
   };
@@ -111,22 +111,32 @@ TEST_F(EnvironmentsTest, AcceptsOnlyKnownColors) {
 }
 
 TEST_F(EnvironmentsTest, KeepsOmittedFieldsOfAnApplication) {
-  EXPECT_TRUE(put_app(node.admin(), {.name = "shop", .department = "sales", .owner = "ann"}).value().created);
-  const auto changed =
-      put_app(node.admin(), {.name = "shop", .department = {}, .owner = {}, .description = "d"}).value();
+  node.teams({"sales", "finance"});
+  EXPECT_TRUE(put_app(node.admin(), {.name = "shop", .team = "sales"}).value().created);
+  const auto changed = put_app(node.admin(), {.name = "shop", .team = {}, .description = "d"}).value();
   EXPECT_FALSE(changed.created);
-  EXPECT_EQ(changed.item.department, "sales");
-  EXPECT_EQ(changed.item.owner, "ann");
+  EXPECT_EQ(changed.item.team, "sales");
   EXPECT_EQ(changed.item.description, "d");
-  EXPECT_EQ(node.context().directory->departments()->at("shop"), "sales");
+  EXPECT_EQ(node.context().directory->application_teams()->at("shop"), "sales");
   EXPECT_TRUE(node.run(delete_application(node.context(), node.admin(), {"shop"})));
   EXPECT_EQ(node.run(read_application(node.context(), node.admin(), "shop")).error().code, Code::not_found);
 }
 
-TEST_F(EnvironmentsTest, RejectsControlCharactersInAnOwner) {
-  const auto refused = node.run(put_application(node.context(), node.admin(), {.name = "shop", .owner = "a\nb"}));
+TEST_F(EnvironmentsTest, RejectsATeamThatDoesNotExist) {
+  const auto refused = put_app(node.admin(), {.name = "shop", .team = "sales"});
   ASSERT_FALSE(refused);
-  EXPECT_EQ(refused.error().code, Code::invalid_argument);
+  EXPECT_EQ(refused.error().code, Code::not_found);
+}
+
+TEST_F(EnvironmentsTest, MovesAnApplicationOnlyWithThePermissionForBothTeams) {
+  node.teams({"sales", "finance"});
+  ASSERT_TRUE(put_app(node.admin(), {.name = "shop", .team = "sales"}));
+  const Call of_shop = user("ann", {.role = Role::admin, .scope = {.application = "shop"}});
+  EXPECT_EQ(put_app(of_shop, {.name = "shop", .team = ""}).error().code, Code::permission_denied);
+  const Call of_sales = user("bob", {.role = Role::admin, .scope = {.team = "sales"}});
+  EXPECT_EQ(put_app(of_sales, {.name = "shop", .team = "finance"}).error().code, Code::permission_denied);
+  node.grant("bob", {.role = Role::admin, .scope = {.team = "finance"}});
+  EXPECT_TRUE(put_app(node.as(node.token("bob")), {.name = "shop", .team = "finance"}));
 }
 
 TEST_F(EnvironmentsTest, CreatesListsAndDeletesClusters) {
@@ -156,8 +166,9 @@ TEST_F(EnvironmentsTest, RejectsDeletionOfInvalidNames) {
 }
 
 TEST_F(EnvironmentsTest, ListsOnlyPlacesWithReadableConfigs) {
-  ASSERT_TRUE(put_app(node.admin(), {.name = "shop", .department = "sales"}));
-  ASSERT_TRUE(put_app(node.admin(), {.name = "ledger", .department = "finance"}));
+  node.teams({"sales", "finance"});
+  ASSERT_TRUE(put_app(node.admin(), {.name = "shop", .team = "sales"}));
+  ASSERT_TRUE(put_app(node.admin(), {.name = "ledger", .team = "finance"}));
   ASSERT_TRUE(node.run(put_cluster(node.context(), node.admin(), {"dev", "shop", "a"}, {})));
   ASSERT_TRUE(node.run(put_cluster(node.context(), node.admin(), {"prod", "ledger", "b"}, {})));
   const Call in_dev = user("ann", {.role = Role::viewer, .scope = {.environment = "dev"}});
@@ -165,7 +176,7 @@ TEST_F(EnvironmentsTest, ListsOnlyPlacesWithReadableConfigs) {
   EXPECT_THAT(applications(in_dev), ElementsAre("ledger", "shop"));
   EXPECT_THAT(names_of(node.run(list_clusters(node.context(), in_dev, "", "", {}))), ElementsAre("a"));
   EXPECT_EQ(node.run(read_environment(node.context(), in_dev, "prod")).error().code, Code::permission_denied);
-  const Call of_sales = user("bob", {.role = Role::viewer, .scope = {.department = "sales"}});
+  const Call of_sales = user("bob", {.role = Role::viewer, .scope = {.team = "sales"}});
   EXPECT_THAT(environments(of_sales), ElementsAre("dev", "prod"));
   EXPECT_THAT(applications(of_sales), ElementsAre("shop"));
   EXPECT_EQ(node.run(read_application(node.context(), of_sales, "ledger")).error().code, Code::permission_denied);
@@ -198,7 +209,7 @@ TEST_F(EnvironmentsTest, ChecksPermissionBeforeAnyQuery) {
     working.taken = 10'000;  // all callers are rejected
   const Call nobody = node.nobody();
   EXPECT_EQ(put_env(nobody, {.name = "test"}).error().code, Code::unauthenticated);
-  EXPECT_EQ(put_app(nobody, {.name = "shop", .department = "sales"}).error().code, Code::unauthenticated);
+  EXPECT_EQ(put_app(nobody, {.name = "shop", .team = "sales"}).error().code, Code::unauthenticated);
   EXPECT_EQ(node.run(put_cluster(node.context(), nobody, {"dev", "shop", "a"}, {})).error().code,
             Code::unauthenticated);
   EXPECT_EQ(node.run(read_environment(node.context(), node.admin(), "dev")).error().code, Code::exhausted);
@@ -206,33 +217,36 @@ TEST_F(EnvironmentsTest, ChecksPermissionBeforeAnyQuery) {
   node.context().working = {};
 }
 
-TEST_F(EnvironmentsTest, LetsADepartmentAdministratorManageOnlyItsApplications) {
-  ASSERT_TRUE(put_app(node.admin(), {.name = "ledger", .department = "finance"}));
-  node.user("ann", {{.role = Role::admin, .scope = {.department = "sales"}}});
+TEST_F(EnvironmentsTest, LetsATeamAdministratorManageOnlyItsApplications) {
+  node.teams({"sales", "finance"});
+  ASSERT_TRUE(put_app(node.admin(), {.name = "ledger", .team = "finance"}));
+  node.user("ann", {{.role = Role::admin, .scope = {.team = "sales"}}});
   const std::string ann = node.token("ann");
-  EXPECT_TRUE(put_app(node.as(ann), {.name = "shop", .department = "sales"}));
-  EXPECT_TRUE(put_app(node.as(ann), {.name = "shop", .department = {}, .owner = "ann"}));
-  EXPECT_EQ(put_app(node.as(ann), {.name = "other", .department = "finance"}).error().code, Code::permission_denied);
+  EXPECT_TRUE(put_app(node.as(ann), {.name = "shop", .team = "sales"}));
+  EXPECT_TRUE(put_app(node.as(ann), {.name = "shop", .team = {}, .description = "ann"}));
+  EXPECT_EQ(put_app(node.as(ann), {.name = "other", .team = "finance"}).error().code, Code::permission_denied);
   EXPECT_EQ(put_app(node.as(ann), {.name = "other"}).error().code, Code::permission_denied);
-  EXPECT_EQ(put_app(node.as(ann), {.name = "ledger", .department = "sales"}).error().code, Code::permission_denied);
+  EXPECT_EQ(put_app(node.as(ann), {.name = "ledger", .team = "sales"}).error().code, Code::permission_denied);
 }
 
-TEST_F(EnvironmentsTest, LetsOnlyAnAdministratorOfAllApplicationsGiveTheSharedOneADepartment) {
-  node.user("ann", {{.role = Role::admin, .scope = {.department = "sales"}}});
+TEST_F(EnvironmentsTest, LetsOnlyAnAdministratorOfAllApplicationsGiveTheSharedOneATeam) {
+  node.teams({"sales", "finance"});
+  node.user("ann", {{.role = Role::admin, .scope = {.team = "sales"}}});
   const std::string ann = node.token("ann");
-  const auto ann_puts_it_in = [&](const std::string& department) {
-    return put_app(node.as(ann), {.name = "application", .department = department});
+  const auto ann_puts_it_in = [&](const std::string& team) {
+    return put_app(node.as(ann), {.name = "application", .team = team});
   };
   EXPECT_EQ(ann_puts_it_in("sales").error().code, Code::permission_denied);
-  ASSERT_TRUE(put_app(node.admin(), {.name = "application", .department = "sales"}));
+  ASSERT_TRUE(put_app(node.admin(), {.name = "application", .team = "sales"}));
   EXPECT_TRUE(ann_puts_it_in("sales"));
   EXPECT_EQ(ann_puts_it_in("games").error().code, Code::permission_denied);
 }
 
-TEST_F(EnvironmentsTest, HidesTheHistoryOfADeletedApplicationFromOtherDepartments) {
-  node.user("ann", {{.role = Role::admin, .scope = {.department = "sales"}}});
+TEST_F(EnvironmentsTest, HidesTheHistoryOfADeletedApplicationFromOtherTeams) {
+  node.teams({"sales", "finance"});
+  node.user("ann", {{.role = Role::admin, .scope = {.team = "sales"}}});
   const auto put_in_sales = [&](const std::string& name) {
-    return put_app(node.as(node.token("ann")), {.name = name, .department = "sales"});
+    return put_app(node.as(node.token("ann")), {.name = name, .team = "sales"});
   };
   const auto publish = [&](const std::string& application) {
     log::Command command;
@@ -248,8 +262,8 @@ TEST_F(EnvironmentsTest, HidesTheHistoryOfADeletedApplicationFromOtherDepartment
     *removal.mutable_delete_config()->mutable_key() = config.key();
     node.must(removal);
   };
-  ASSERT_TRUE(put_app(node.admin(), {.name = "ledger", .department = "finance"}));
-  ASSERT_TRUE(put_app(node.admin(), {.name = "payroll", .department = "finance"}));
+  ASSERT_TRUE(put_app(node.admin(), {.name = "ledger", .team = "finance"}));
+  ASSERT_TRUE(put_app(node.admin(), {.name = "payroll", .team = "finance"}));
   publish("ledger");
   EXPECT_TRUE(node.queries().has_releases("ledger").value());
   for (const char* other : {"payroll", "ledge", "dev", "default", "a"})
@@ -262,27 +276,28 @@ TEST_F(EnvironmentsTest, HidesTheHistoryOfADeletedApplicationFromOtherDepartment
     EXPECT_THAT(refused.error().message, testing::HasSubstr("choose another name"));
   }
   EXPECT_TRUE(put_in_sales("ledger2"));
-  EXPECT_TRUE(put_app(node.admin(), {.name = "ledger", .department = "sales"}));
+  EXPECT_TRUE(put_app(node.admin(), {.name = "ledger", .team = "sales"}));
 }
 
 TEST_F(EnvironmentsTest, DoesNotChangeAnApplicationThatIsCreatedMeanwhile) {
-  node.user("ann", {{.role = Role::admin, .scope = {.department = "sales"}}});
+  node.teams({"sales", "finance"});
+  node.user("ann", {{.role = Role::admin, .scope = {.team = "sales"}}});
   const std::string token = node.token("ann");
   for (int i = 0; i < 10; ++i) {
     const std::string name = "shop" + std::to_string(i);
     const Call ann = node.as(token), admin = node.admin();
     const auto hers =
-        node.start(put_application(node.context(), ann, {.name = name, .department = "sales", .owner = "ann"}));
-    const auto other = node.start(put_application(node.context(), admin, {.name = name, .department = "finance"}));
+        node.start(put_application(node.context(), ann, {.name = name, .team = "sales", .description = "ann"}));
+    const auto other = node.start(put_application(node.context(), admin, {.name = name, .team = "finance"}));
     ASSERT_TRUE(other->value());
     // The result depends on the order of the requests: this one has either created the item, or changed nothing.
     if (const auto made = hers->value()) {
       EXPECT_TRUE(made->created);
     } else {
       EXPECT_THAT(made.error().code, testing::AnyOf(Code::already_exists, Code::permission_denied));
-      EXPECT_EQ(node.run(read_application(node.context(), node.admin(), name)).value().owner, "");
+      EXPECT_EQ(node.run(read_application(node.context(), node.admin(), name)).value().description, "");
     }
-    EXPECT_EQ(node.context().directory->departments()->at(name), "finance");
+    EXPECT_EQ(node.context().directory->application_teams()->at(name), "finance");
   }
 }
 

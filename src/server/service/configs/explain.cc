@@ -36,9 +36,10 @@ Task<Result<IdentifiedInstance>> identify_instance(Context& context, const Call&
   constexpr std::size_t kMaxRecords = 20'000;
   if (!wanted.address.empty() && !parse_ip(wanted.address))
     co_return fail(errors::ExplainAddressInvalid{.address = wanted.address});
-  const IdentifiedInstance assumed{
+  IdentifiedInstance assumed{
       .who = identify(wanted.instance, wanted.labels, wanted.address),
       .described = contract::ExplainedInstance{.name = wanted.instance, .address = wanted.address}};
+  if (assumed.who.application.empty()) assumed.who.application = wanted.application;
   if (!wanted.labels.empty() || !wanted.address.empty()) co_return assumed;
   if (wanted.instance.empty()) co_return IdentifiedInstance{};
 
@@ -61,7 +62,8 @@ Task<Result<IdentifiedInstance>> identify_instance(Context& context, const Call&
   CO_TRY(const InstanceListing others, co_await list_instances(context, call, range, kMaxRecords));
   for (const InstanceListing* const part : {&listing, &others}) {
     for (const Instance& each : part->items) {
-      if (each.owner == latest->owner && each.member_name() == latest->member_name() && each.version != 0)
+      if (each.owner == latest->owner && each.member_name() == latest->member_name() &&
+          each.who.application == latest->who.application && each.version != 0)
         found.configs.insert(each.key);
     }
   }
@@ -124,20 +126,26 @@ class KeyLocator {
     const Release& release = *source.config->release;
     const FlatKeys& keys = source.document->keys;
     const auto found = std::ranges::find(keys, key_, &FlatKey::key);
-    const std::size_t document = document_number(source);
-    if (found == keys.end() || !seen_.emplace(release.key_text, release.gray_name, document).second)
+    if (found == keys.end() || !seen_.emplace(release.key_text, release.gray_name, document_number(source)).second)
       return std::nullopt;
+    TRY(contract::KeySource located, locate(source, static_cast<std::size_t>(found - keys.begin())));
+    return std::optional(std::move(located));
+  }
+
+  // For any key of the document, by its index.
+  Result<contract::KeySource> locate(const PropertySource& source, std::size_t index) {
+    const Release& release = *source.config->release;
+    const std::string& value = source.document->keys.at(index).value;
     if (parsed_ != source.config) {  // the documents of a config usually follow each other
       TRY(with_lines_, flatten_with_lines(release.format, open_content(call_, release)));
       parsed_ = source.config;
     }
-    return contract::KeySource{
-        .config = release.key_text,
-        .line = with_lines_.at(document).lines.at(static_cast<std::size_t>(found - keys.begin())),
-        .version = release.version,
-        .gray = release.gray_name,
-        .value = found->value,
-        .secret = release.secret || sealing::has_sealed_values(found->value)};
+    return contract::KeySource{.config = release.key_text,
+                               .line = with_lines_.at(document_number(source)).lines.at(index),
+                               .version = release.version,
+                               .gray = release.gray_name,
+                               .value = value,
+                               .secret = release.secret || sealing::has_sealed_values(value)};
   }
 
  private:
@@ -238,6 +246,41 @@ Result<const PropertySource*> locate_key(const Call& call, const ClientSources& 
   return winner;
 }
 
+// Fills in all keys, in place of one. The source that it returns is always null. Blocks.
+Result<const PropertySource*> list_all_keys(const Call& call, const ClientSources& given, std::string_view application,
+                                            const Deadline& until, contract::Explanation& into) {
+  const FlatKeys merged = given.merge();
+  std::set<std::string_view> with_value;
+  for (const FlatKey& each : merged)
+    with_value.insert(each.key);
+  list_merged_configs(given.sources, into);
+
+  KeyLocator locator(call, {});
+  std::map<std::string_view, contract::ListedKey> rows;
+  for (const PropertySource& source : given.sources) {
+    if (until.passed()) return fail(errors::ExplainTimeout{});
+    const bool is_own = source.config->release->key.application == application;
+    const FlatKeys& keys = source.document->keys;
+    for (std::size_t index = 0; index < keys.size(); ++index) {
+      const std::string& name = keys[index].key;
+      const bool is_first = !rows.contains(name);
+      if (is_first && rows.size() == contract::Explanation::kMaxKeys) {
+        into.has_more_keys = true;
+        continue;
+      }
+      contract::ListedKey& row = rows[name];
+      std::optional<contract::KeySource>& side = is_own ? row.own : row.inherited;
+      if (side) continue;
+      row.key = name;
+      TRY(side, locator.locate(source, index));
+      side->overridden_by = !with_value.contains(name) ? contract::kByList : is_first ? "" : contract::kByPriority;
+    }
+  }
+  for (auto& [name, row] : rows)
+    into.keys.push_back(std::move(row));
+  return static_cast<const PropertySource*>(nullptr);
+}
+
 // Removes a secret value, or decrypts it.
 void hide_or_reveal(const Context& context, const Call& call, bool reveal, contract::KeySource& source) {
   const ConfigKey key = ConfigKey::of(parts_of(source.config));
@@ -299,13 +342,14 @@ Task<Result<contract::Explanation>> explain_key(Context& context, Call call, con
     without_gray.instance = {};
     if (auto published = co_await select_configs_of_instance(context, without_gray, wanted, instance.configs))
       replaced.push_back({.by = contract::kByGrayRelease, .sources = std::move(published->sources)});
-  } else {
+  } else if (!wanted.key.empty()) {
     replaced = co_await select_replaced(context, call, wanted, select);
   }
 
   contract::Explanation explanation{.key = wanted.key, .instance = std::move(instance.described)};
   CO_TRY(const PropertySource* const winner, co_await on_worker(context, call, Work::parse, [&](const Deadline& until) {
-           return locate_key(call, given, replaced, until, explanation);
+           return wanted.key.empty() ? list_all_keys(call, given, wanted.application, until, explanation)
+                                     : locate_key(call, given, replaced, until, explanation);
          }));
   if (given.lacks_shared) {
     explanation.unread.push_back({.name = wanted.environment + "/" + context.directory->policy().shared_application,
@@ -321,6 +365,10 @@ Task<Result<contract::Explanation>> explain_key(Context& context, Call call, con
   }
   for (contract::KeySource& each : explanation.overridden)
     hide_or_reveal(context, call, wanted.reveal, each);
+  for (contract::ListedKey& each : explanation.keys) {
+    if (each.own) hide_or_reveal(context, call, wanted.reveal, *each.own);
+    if (each.inherited) hide_or_reveal(context, call, wanted.reveal, *each.inherited);
+  }
   co_return explanation;
 }
 

@@ -27,7 +27,7 @@ using SelectClientSources = Task<Result<ClientSources>> (*)(Context&, const Call
 Task<Result<ClientSources>> select_merged_sources(Context& context, const Call& call,
                                                   const contract::KeyToExplain& wanted);
 
-// Requires the permission to read the application. Revealed values are audited.
+// Without a key, it lists all keys. Requires the permission to read the application. Revealed values are audited.
 Task<Result<contract::Explanation>> explain_key(Context& context, Call call, const contract::KeyToExplain& wanted,
                                                 SelectClientSources select);
 

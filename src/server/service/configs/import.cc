@@ -332,7 +332,11 @@ Permission needed_for(const Call& call, Permission change) {
 Result<> authorize_import(Context& context, const Call& call, const Import& import, const std::vector<File>& files) {
   std::set<std::string> applications;
   for (const File& file : files) {
-    if (!file.key.application.empty()) applications.insert(file.key.application);
+    // A team that owns a shared config needs no permission for the application.
+    const Permission needed = needed_for(call, Permission::publish);
+    const bool is_owned =
+        call.caller->may(needed, file.key) && !call.caller->may(needed, import.environment, file.key.application);
+    if (!file.key.application.empty() && !is_owned) applications.insert(file.key.application);
     if (file.removed)
       TRYV(authorize(context, call, needed_for(call, Permission::remove), AuditAction::config_import, file.key));
   }
@@ -406,9 +410,9 @@ Task<bool> is_repeated(Context& context, const Call& call, const log::Command& c
 Task<> forecast_rules(Context& context, const Call& call, Import& import, std::vector<File>& files,
                       Imported& imported) {
   for (const File& file : files) {
-    const auto allowed = call.caller->require(file.removed ? Permission::remove : Permission::publish,
-                                              file.key.environment, file.key.application);
-    if (allowed) continue;
+    const Permission needed = file.removed ? Permission::remove : Permission::publish;
+    if (call.caller->may(needed, file.key)) continue;
+    const auto allowed = call.caller->require(needed, file.key.environment, file.key.application);
     imported.refusal = allowed.error();
     co_return;
   }
@@ -436,7 +440,7 @@ Task<Result<Imported>> import_configs(Context& context, const Call& request, Imp
   if (!import.application.empty()) CO_TRYV(check_name(import.application, "application"));
   // Checked before unpacking: without the permission, nothing in the zip is read.
   const Permission needed = needed_for(call, Permission::publish);
-  if (!import.application.empty() || !call.caller->may_somewhere(needed, import.environment))
+  if (!call.caller->may_somewhere(needed, import.environment, import.application))
     CO_TRYV(
         authorize(context, call, needed, AuditAction::config_import, prefix, import.environment, import.application));
   CO_TRYV(check_text(context.limits, import.comment, "comment"));

@@ -397,11 +397,11 @@ bool needs_pipeline_check(const Context& context, const Call& call, const log::C
       publishing.by_other_protocol() || !publishing.action().empty())
     return false;
   // Most publishes need no look at the history.
-  return !context.directory->content_rules().with_steps.empty() ||
-         std::ranges::any_of(publishing.configs(), [&](const log::PublishConfigs::One& one) {
-           const ReleasePtr current = context.view.find(address_of(one.key()));
-           return current && current->rolled_back_from;
-         });
+  return std::ranges::any_of(publishing.configs(), [&](const log::PublishConfigs::One& one) {
+    if (context.directory->needs_steps(one.key().environment(), one.key().application(), one.key().name())) return true;
+    const ReleasePtr current = context.view.find(address_of(one.key()));
+    return current && current->rolled_back_from;
+  });
 }
 
 Task<Result<>> check_pipeline(Context& context, const Call& call, log::Command& command) {

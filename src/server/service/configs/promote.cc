@@ -176,13 +176,22 @@ Task<Result<Promotion>> plan_promotion(Context& context, const Call& call, const
   CO_TRYV(authorize(context, call, Permission::read, AuditAction::config_promote, from.prefix, from.parts.environment,
                     application));
   CO_TRYV(authorize(context, call, Permission::read, AuditAction::config_promote, target, request.to, application));
-  CO_TRYV(
-      authorize(context, call, Permission::edit_draft, AuditAction::config_promote, target, request.to, application));
+  // A team that owns shared configs may promote only those.
+  const bool is_for_some = !application.empty() && !call.caller->may(Permission::edit_draft, request.to, application) &&
+                           call.caller->may_somewhere(Permission::edit_draft, request.to, application);
+  if (!is_for_some) {
+    CO_TRYV(
+        authorize(context, call, Permission::edit_draft, AuditAction::config_promote, target, request.to, application));
+  }
   CO_TRYV(check_promotion(from, request));
   CO_TRY(KnownOfTarget known, co_await query_state(context, call, Work::query, [&](const state::Queries& queries) {
            return look_up_target(queries, from, request.to);
          }));
   CO_TRY(auto jobs, jobs_for(context, call, from, request));
+  for (const auto& [name, planned] : jobs) {
+    if (is_for_some)
+      CO_TRYV(authorize(context, call, Permission::edit_draft, AuditAction::config_promote, planned.key));
+  }
   Promotion promotion;
   promotion.revision = context.view.revision();
   CO_TRYV(

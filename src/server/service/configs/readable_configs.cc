@@ -10,14 +10,14 @@
 namespace cc::service {
 namespace {
 
-// The applications that grants name, directly or by their department, each followed by '/'. In order of key.
+// The applications that grants name, directly or by their team, each followed by '/'. In order of key.
 std::set<std::string> granted_application_folders(const identity::Caller& caller) {
   std::set<std::string> folders;
   for (const Grant& grant : caller.grants) {
     if (!grant.scope.application.empty()) folders.insert(grant.scope.application + '/');
-    if (grant.scope.department.empty() || !caller.departments) continue;
-    for (const auto& [application, department] : *caller.departments) {
-      if (department == grant.scope.department) folders.insert(application + '/');
+    if (grant.scope.team.empty() || !caller.application_teams) continue;
+    for (const auto& [application, team] : *caller.application_teams) {
+      if (team == grant.scope.team) folders.insert(application + '/');
     }
   }
   return folders;
@@ -58,9 +58,9 @@ std::set<std::pair<std::string, std::string>> readable_scopes(const identity::Ca
   };
   for (const Grant& grant : caller.grants) {
     consider(grant.scope.environment, grant.scope.application);
-    if (grant.scope.department.empty() || !caller.departments) continue;
-    for (const auto& [application, department] : *caller.departments) {
-      if (department == grant.scope.department) consider(grant.scope.environment, application);
+    if (grant.scope.team.empty() || !caller.application_teams) continue;
+    for (const auto& [application, team] : *caller.application_teams) {
+      if (team == grant.scope.team) consider(grant.scope.environment, application);
     }
   }
   return scopes;

@@ -14,7 +14,7 @@
 namespace cc::service {
 
 // The environments and applications in which the caller may read; "": any. Can be evaluated without knowing users and
-// departments.
+// teams.
 std::set<std::pair<std::string, std::string>> readable_scopes(const identity::Caller& caller);
 
 // Whether the caller may read every key that begins with `prefix`. "dev/shop" also matches the application "shops".

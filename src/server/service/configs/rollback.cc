@@ -101,8 +101,7 @@ bool ends_together(const GrayRelease& one, const GrayRelease& other) {
 }
 
 bool has_permission_for(const identity::Caller& caller, Permission permission, std::string_view key) {
-  const KeyParts place = parts_of(key);
-  return caller.may(permission, place.environment, place.application);
+  return caller.may(permission, ConfigKey::of(parts_of(key)));
 }
 
 // A group that was started by hand needs the permission for all its configs. Any rollback ends a rollout.

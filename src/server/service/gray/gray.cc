@@ -237,8 +237,7 @@ void show_sums(const Context& context, const Call& call, GrayRelease& release) {
     release.sha256 = shown ? gray->sha256 : "";
   }
   release.steps.sealed_guard.clear();
-  const KeyParts place = parts_of(release.key);
-  if (!call.caller->may(Permission::publish, place.environment, place.application))
+  if (!call.caller->may(Permission::publish, ConfigKey::of(parts_of(release.key))))
     release.steps.prometheus = release.steps.query = release.steps.webhook = "";
 }
 
@@ -343,7 +342,7 @@ Task<Result<Revision>> check_gray_step(Context& context, std::string key, std::s
     keys.push_back(ConfigKey::of(parts_of(other)));
   const identity::CallerPtr author = context.directory->find_by_name(gray.steps_by, context.clock.wall());
   for (const ConfigKey& each : keys) {
-    if (author && author->may(Permission::publish, each.environment, each.application)) continue;
+    if (author && author->may(Permission::publish, each)) continue;
     co_return fail(errors::GrayStepsOwnerMayNotPublish{.user = gray.steps_by});
   }
   Warnings accepted;

@@ -21,10 +21,9 @@
 namespace cc::service {
 namespace {
 
-// The published release, if its environment requires steps.
+// The published release, if its changes need steps.
 ReleasePtr published_with_steps(const Context& context, const log::Key& key) {
-  const std::vector<std::string>& environments = context.directory->content_rules().with_steps;
-  if (std::ranges::find(environments, key.environment()) == environments.end()) return nullptr;
+  if (!context.directory->needs_steps(key.environment(), key.application(), key.name())) return nullptr;
   ReleasePtr release =
       context.view.find(fmt::format("{}/{}/{}/{}", key.environment(), key.application(), key.cluster(), key.name()));
   return release && !release->deleted ? release : nullptr;
@@ -68,6 +67,7 @@ Task<> add_rollout_facts(Context& context, const Call& call, log::Command& comma
       changed.push_back(&one);
     }
   }
+  if (keys.empty()) co_return;
   const std::set<std::string> unused = co_await configs_without_instances(context, call, keys);
   for (std::size_t i = 0; i < keys.size(); ++i)
     changed[i]->set_has_no_instances(unused.contains(keys[i]));
@@ -75,8 +75,7 @@ Task<> add_rollout_facts(Context& context, const Call& call, log::Command& comma
 
 Task<Result<>> check_reach(Context& context, Call call, const ConfigKey& key, GrayRule rule, std::uint32_t share) {
   constexpr std::size_t kSample = 10'000;
-  const std::vector<std::string>& environments = context.directory->content_rules().with_steps;
-  const bool needs_steps = std::ranges::find(environments, key.environment) != environments.end();
+  const bool needs_steps = context.directory->needs_steps(key.environment, key.application, key.name);
   if (!needs_steps || !call.emergency.empty() || (!rule.has_audience() && rule.members.empty())) co_return Result<>{};
   CO_TRYV(allot(rule, share, {}));
   const InstanceRange range{.key = key.to_string()};

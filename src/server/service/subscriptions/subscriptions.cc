@@ -21,7 +21,7 @@ namespace cc::service {
 namespace {
 
 Scope scope_of(const Subscription& subscription) {
-  return {.environment = subscription.environment, .application = subscription.application, .department = {}};
+  return {.environment = subscription.environment, .application = subscription.application, .team = {}};
 }
 
 bool may_manage(const identity::Caller& caller, const Subscription& subscription) {

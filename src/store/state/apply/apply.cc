@@ -56,6 +56,10 @@ Result<> dispatch(ApplyContext& context) {
       return apply(context, command.create_access_key());
     case log::Command::kRevokeAccessKey:
       return apply(context, command.revoke_access_key());
+    case log::Command::kRecordKeyUses:
+      return apply(context, command.record_key_uses());
+    case log::Command::kWarnOfKeyExpiry:
+      return apply(context, command.warn_of_key_expiry());
     case log::Command::kRevokeToken:
       return apply(context, command.revoke_token());
     case log::Command::kRecordAudit:
@@ -109,6 +113,16 @@ Result<> dispatch(ApplyContext& context) {
       return apply(context, command.put_mapping());
     case log::Command::kDeleteMapping:
       return apply(context, command.delete_mapping());
+    case log::Command::kPutTeam:
+      return apply(context, command.put_team());
+    case log::Command::kDeleteTeam:
+      return apply(context, command.delete_team());
+    case log::Command::kChangeTeamMember:
+      return apply(context, command.change_team_member());
+    case log::Command::kChangeTeamGrant:
+      return apply(context, command.change_team_grant());
+    case log::Command::kPutTeamRules:
+      return apply(context, command.put_team_rules());
     case log::Command::WHAT_NOT_SET:
       break;
   }
@@ -118,6 +132,11 @@ Result<> dispatch(ApplyContext& context) {
 // The version that the group uses after this command; 0 if the command does not set it.
 std::uint32_t version_set_by(const log::Command& command) {
   return std::max(command.initialize_cluster().version(), command.raise_version().version());
+}
+
+bool may_change_rules(const log::Command& command) {
+  return command.has_put_environment() || command.has_delete_environment() || command.has_put_application() ||
+         command.has_delete_application() || command.has_put_team_rules() || command.has_delete_team();
 }
 
 // The result of an earlier request.
@@ -153,6 +172,7 @@ Result<std::string> apply_command(Database& database, ApplyCursor& cursor, const
   const std::uint64_t audited_before = cursor.last_audit;
   Result<> done = id_used_before ? Result<>(fail(std::move(earlier).error())) : dispatch(context);
   if (done) note_key_of_command(context);
+  if (may_change_rules(command)) cursor.change_rules = ChangeRulesCache();
   if (!done) {
     if (!context.outdated) context.audit_refusal(done.error());
     context.outcome = refused_outcome(done.error());

@@ -1,8 +1,10 @@
 #include "store/state/apply/apply_context.h"
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
+#include <boost/json/array.hpp>
 #include <boost/json/serialize.hpp>
 #include <boost/json/string.hpp>
 #include <fmt/format.h>
@@ -36,6 +38,19 @@ AuditRecord within_archive_limits(AuditRecord record) {
   record.time = std::clamp(record.time, Wall{}, kLatest);
   record.count = std::min<std::uint64_t>(record.count, std::uint64_t{1} << 32);
   return record;
+}
+
+// The approvers of the config `target`, or else of all configs, as a JSON member with a comma; "" if there are none.
+std::string approvers_member(const ReviewedChange& change, const std::string& target) {
+  std::set<std::string> names;
+  if (const auto own = change.approvers.find(target); own != change.approvers.end()) {
+    names.insert(own->second.begin(), own->second.end());
+  } else {
+    for (const auto& [key, users] : change.approvers)
+      names.insert(users.begin(), users.end());
+  }
+  if (names.empty()) return {};
+  return fmt::format(R"("approved_by":{},)", boost::json::serialize(boost::json::array(names.begin(), names.end())));
 }
 
 }  // namespace
@@ -80,7 +95,7 @@ void ApplyContext::audit_change(const std::string& before, const std::string& af
 void ApplyContext::audit_change(AuditAction action, const std::string& target, const std::string& before,
                                 const std::string& after) {
   std::string how;
-  if (reviewed) how = fmt::format(R"("change_request":{})", reviewed->number);
+  if (reviewed) how = fmt::format(R"({}"change_request":{})", approvers_member(*reviewed, target), reviewed->number);
   if (!command.emergency().empty()) {
     how += fmt::format(R"({}"emergency":true,"reason":{})", how.empty() ? "" : ",",
                        boost::json::serialize(boost::json::string(command.emergency())));

@@ -22,10 +22,11 @@ namespace cc::state {
 struct ReviewedChange {
   std::uint64_t number = 0;
   Revision contents = 0;                         // StoredChangeRequest::revision
-  std::uint32_t approvals = 0;                   // number of valid approvals
   bool hidden = false;                           // some contents are hidden from users without the permission reveal
   std::map<std::string, std::string> authors;    // authors of the contents, by key
   std::map<std::string, std::string> sources{};  // ReleaseInfo::source of the contents, by key
+  // The users whose approvals count, by key.
+  std::map<std::string, std::vector<std::string>> approvers{};
 };
 
 // A row of the table change_log, without the values of its command.
@@ -80,7 +81,7 @@ class ApplyContext {
   const std::string& target() const { return target_; }
 
   // Write audit records. `before` and `after` are JSON objects without secrets and contents, or "". `after` also shows
-  // whether the change belongs to an emergency or a change request.
+  // whether the change belongs to an emergency or a change request, and who has approved it.
   void audit_change(const std::string& before, const std::string& after);  // with the action and target of set_action()
   void audit_change(AuditAction action, const std::string& target, const std::string& before, const std::string& after);
   void audit_unchanged();  // the command was successful, but changed nothing
@@ -116,6 +117,8 @@ Result<> apply(ApplyContext& context, const log::SetPassword& what);
 Result<> apply(ApplyContext& context, const log::ChangeGrant& what);
 Result<> apply(ApplyContext& context, const log::CreateAccessKey& what);
 Result<> apply(ApplyContext& context, const log::RevokeAccessKey& what);
+Result<> apply(ApplyContext& context, const log::RecordKeyUses& what);
+Result<> apply(ApplyContext& context, const log::WarnOfKeyExpiry& what);
 Result<> apply(ApplyContext& context, const log::RevokeToken& what);
 Result<> apply(ApplyContext& context, const log::RecordAudit& what);
 Result<> apply(ApplyContext& context, const log::ForgetHistory& what);
@@ -141,6 +144,11 @@ Result<> apply(ApplyContext& context, const log::PutEnvironmentKeys& what);
 Result<> apply(ApplyContext& context, const log::PromoteConfigs& what);
 Result<> apply(ApplyContext& context, const log::PutMapping& what);
 Result<> apply(ApplyContext& context, const log::DeleteMapping& what);
+Result<> apply(ApplyContext& context, const log::PutTeam& what);
+Result<> apply(ApplyContext& context, const log::DeleteTeam& what);
+Result<> apply(ApplyContext& context, const log::ChangeTeamMember& what);
+Result<> apply(ApplyContext& context, const log::ChangeTeamGrant& what);
+Result<> apply(ApplyContext& context, const log::PutTeamRules& what);
 
 // Writes those of its records that the state does not have yet.
 void store_sent_records(ApplyContext& context, const log::RecordAudit& what);
@@ -171,6 +179,10 @@ ConfigKey key_of(const log::Key& key);
 
 // not_found, with the names of the existing environments.
 Result<> require_environment(ApplyContext& context, const std::string& name);
+// not_found, without other names: the actor may not be allowed to know them.
+Result<> require_team(ApplyContext& context, const std::string& name);
+// After a change of its members, grants or rules.
+void touch_team(ApplyContext& context, const std::string& name);
 // Creates the application if needed.
 void ensure_application(ApplyContext& context, const std::string& name);
 // Creates the application and the cluster of a key if needed. requires: the environment exists.

@@ -48,7 +48,6 @@ ApplyCursor read_cursor_for_checks(Database& database) {
     cursor.key_ids = key_ids_in(rows.view(1));
   }
   cursor.schemas = newest_schema_revision(database);
-  cursor.change_rules = read_change_rules(database);
   if (Rows rows = database.query("SELECT version, change_request, release FROM number_floor"); rows.next())
     cursor.floors = {.version = rows.number(0), .change_request = rows.number(1), .release = rows.number(2)};
   for (Rows rows = database.query("SELECT key FROM gray_history"); rows.next();)

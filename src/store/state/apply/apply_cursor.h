@@ -37,7 +37,7 @@ struct ApplyCursor {
   AuditShares audit_shares;
   IdempotencyKeys idempotency_keys;
   LatestReleaseCache configs;
-  AllChangeRules change_rules;
+  ChangeRulesCache change_rules;
   Changes changes;             // changes since State::take_changes()
   std::set<std::string> gray;  // keys of configs in gray_history
 };

@@ -18,6 +18,7 @@
 #include "store/state/apply/errors.h"
 #include "store/state/apply/freezes.h"
 #include "store/state/apply/json_text.h"
+#include "store/state/apply/rule_columns.h"
 #include "store/state/change_requests/change_request_rows.h"
 #include "store/state/errors.h"
 #include "store/state/refusal.h"
@@ -25,27 +26,6 @@
 
 namespace cc::state {
 namespace {
-
-struct FreezesCodec {
-  struct Bytes {
-    operator Blob() const { return {bytes}; }
-    std::string bytes;
-  };
-  static void read(const Rows& rows, int at, std::vector<Freeze>& value) { value = read_freezes(rows.view(at)); }
-  static Bytes write(const std::vector<Freeze>& value) { return {write_freezes(value)}; }
-};
-
-struct RequiredStepsCodec {
-  static std::optional<RequiredSteps> parse(std::string_view text) {
-    const auto steps = parse_steps(text);
-    if (text.empty() || !steps) return std::nullopt;
-    return RequiredSteps::of(*steps);
-  }
-  static void read(const Rows& rows, int at, std::optional<RequiredSteps>& value) { value = parse(rows.view(at)); }
-  static std::string write(const std::optional<RequiredSteps>& value) {
-    return value ? to_text(value->with_promotion()) : "";
-  }
-};
 
 // For names, which can contain commas.
 struct NameLinesCodec {
@@ -69,11 +49,28 @@ constexpr auto kEnvironmentTable = table_of<Environment>(
     column<FreezesCodec>("freezes", &Environment::freezes), column<RequiredStepsCodec>("steps", &Environment::steps),
     column<NameLinesCodec>("exempt", &Environment::exempt));
 
+struct ConfigTeamsCodec {
+  static void read(const Rows& rows, int at, ConfigTeams& value) {
+    value.clear();
+    for (const std::string& line : LinesCodec::parse(rows.view(at))) {
+      const std::size_t slash = line.find('/');
+      value.emplace(line.substr(slash + 1), line.substr(0, slash));
+    }
+  }
+  static std::string write(const ConfigTeams& value) {
+    std::vector<std::string> lines;
+    lines.reserve(value.size());
+    for (const auto& [config, team] : value)
+      lines.push_back(fmt::format("{}/{}", team, config));
+    return LinesCodec::write(lines);
+  }
+};
+
 constexpr auto kApplicationTable = table_of<Application, 1>(
-    "application", column("name", &Application::name), column("department", &Application::department),
-    column("owner", &Application::owner), column("description", &Application::description),
-    column("revision", &Application::revision), column("created", &Application::created),
-    column<CommasCodec>("readers", &Application::readers));
+    "application", column("name", &Application::name), column("team", &Application::team),
+    column("description", &Application::description), column("revision", &Application::revision),
+    column("created", &Application::created), column<CommasCodec>("readers", &Application::readers),
+    column<ConfigTeamsCodec>("config_teams", &Application::config_teams));
 
 constexpr auto kClusterTable = table_of<Cluster>(
     "cluster", column("environment", &Cluster::environment), column("application", &Cluster::application),
@@ -140,10 +137,38 @@ std::string describe(const Environment& environment, const std::vector<std::stri
   return json_text(object);
 }
 
-std::string describe(const Application& application) {
-  boost::json::object object{
-      {"department", application.department}, {"owner", application.owner}, {"description", application.description}};
+std::vector<std::string> rules_weakened_by_new_teams(const ApplyContext& context, const Application& before,
+                                                     const Application& after) {
+  std::set<std::string> names;
+  const auto compare = [&](const std::string& from, const std::string& to) {
+    if (from == to) return;
+    const std::vector<std::string> found = rules_weakened_by_move(context, from, to);
+    names.insert(found.begin(), found.end());
+  };
+  compare(before.team, after.team);
+  for (const auto& [config, team] : before.config_teams) {
+    const auto now = after.config_teams.find(config);
+    compare(team, now == after.config_teams.end() ? std::string() : now->second);
+  }
+  return std::vector<std::string>(names.begin(), names.end());
+}
+
+std::string describe(const Application& application, const std::vector<std::string>& weakened = {}) {
+  boost::json::object object{{"description", application.description}};
+  if (!application.team.empty()) object["team"] = application.team;
   if (!application.readers.empty()) object["readers"] = CommasCodec::write(application.readers);
+  for (const auto& [config, team] : application.config_teams)
+    object["team of " + config] = team;
+  if (!weakened.empty()) object["weakened"] = boost::json::array(weakened.begin(), weakened.end());
+  return json_text(object);
+}
+
+std::string describe(const TeamRules& rules, const std::vector<std::string>& weakened = {}) {
+  boost::json::object object{{"environment", rules.environment}};
+  if (rules.approvals != 0) object["approvals"] = rules.approvals;
+  if (!rules.freezes.empty()) object["freezes"] = describe_freezes(rules.freezes);
+  if (rules.steps) object["steps"] = to_string(*rules.steps);
+  if (!weakened.empty()) object["weakened"] = boost::json::array(weakened.begin(), weakened.end());
   return json_text(object);
 }
 
@@ -230,9 +255,11 @@ Result<> check_cluster_change_allowed(ApplyContext& context, const std::string& 
                  environment, application, name)
           .next();
   if (!has_alternative) return {};
-  Result<> allowed = check_change_allowed(context, environment);
+  Result<> allowed = check_change_allowed(context, ConfigKey{environment, application, name, {}});
   if (!allowed && lacks_approvals(allowed.error()))
-    return fail(errors::EmptyClusterNeedsApprovals{.environment = environment}, allowed.error().details);
+    return fail(errors::EmptyClusterNeedsApprovals{.environment = place_of_rules(rules_for(
+                                                       context, ConfigKey{environment, application, {}, {}}))},
+                allowed.error().details);
   return allowed;
 }
 
@@ -393,11 +420,38 @@ Result<> apply(ApplyContext& context, const log::PutEnvironment& what) {
   }
   TRYV(apply_configs_of_command(context, what.configs()));
   save_record<kEnvironmentTable>(context, after);
-  context.cursor.change_rules = read_change_rules(context.db);
   const Environment earlier = before.value_or(Environment{});
   if (earlier.refuse_warnings != after.refuse_warnings || earlier.steps != after.steps)
     context.cursor.changes.identity = true;
   context.audit_change(before ? describe(*before) : "", describe(after, weakened_rules(earlier, after, context.now())));
+  return {};
+}
+
+Result<> apply(ApplyContext& context, const log::PutTeamRules& what) {
+  const log::PutEnvironment& change = what.rules();
+  context.set_action(AuditAction::team_rules, what.team());
+  TRYV(require_team(context, what.team()));
+  TRYV(require_environment(context, change.name()));
+  const TeamRules none{.environment = change.name()};
+  const TeamRules before =
+      find_row<kTeamRulesTable, "WHERE team = ? AND environment = ?">(context.db, what.team(), change.name())
+          .value_or(none);
+  const Environment earlier{.approvals = before.approvals, .freezes = before.freezes, .steps = before.steps};
+  Environment later = changed_by(change, earlier);
+  TRY(later.freezes, changed_freezes(context, change, later.freezes));
+  const TeamRules after{
+      .environment = change.name(), .approvals = later.approvals, .freezes = later.freezes, .steps = later.steps};
+  if (before == after) {
+    context.audit_unchanged();
+    return {};
+  }
+  if (after == none) {
+    context.db.run("DELETE FROM team_rule WHERE team = ? AND environment = ?", what.team(), change.name());
+  } else {
+    put_row<kTeamRulesTable, "team">(context.db, after, what.team());
+  }
+  touch_team(context, what.team());
+  context.audit_change(describe(before), describe(after, weakened_rules(earlier, later, context.now())));
   return {};
 }
 
@@ -408,17 +462,22 @@ Result<> apply(ApplyContext& context, const log::DeleteEnvironment& what) {
   TRYV(require_empty(count_below(context.db, what.name() + "/"), errors::NamedEnvironment{.name = what.name()}));
   TRYV(require_no_change_requests(context, what.name()));
   context.db.run("DELETE FROM environment WHERE name = ?", what.name());
-  context.cursor.change_rules = read_change_rules(context.db);
+  const int teams = context.db.run(
+      "UPDATE team SET revision = ?1 WHERE name IN (SELECT holder FROM team_grant WHERE environment = ?2 UNION SELECT "
+      "team FROM team_rule WHERE environment = ?2)",
+      context.revision(), what.name());
+  context.db.run("DELETE FROM team_rule WHERE environment = ?", what.name());
   context.db.run("DELETE FROM cluster WHERE environment = ?", what.name());
   context.db.run("DELETE FROM imported WHERE instr(key, ?) = 1", what.name() + "/");
   context.db.run("UPDATE user SET revision = ? WHERE name IN (SELECT user FROM role_grant WHERE environment = ?)",
                  context.revision(), what.name());
-  const int grants = context.db.run("DELETE FROM role_grant WHERE environment = ?", what.name());
+  int grants = context.db.run("DELETE FROM role_grant WHERE environment = ?", what.name());
+  grants += context.db.run("DELETE FROM team_grant WHERE environment = ?", what.name());
   const int keys =
       context.db.run("UPDATE access_key SET revoked = 1, revision = ? WHERE environment = ? AND revoked = 0",
                      context.revision(), what.name());
-  context.cursor.changes.identity =
-      context.cursor.changes.identity || grants + keys != 0 || !before->refuse_warnings.empty() || before->steps;
+  context.cursor.changes.identity = context.cursor.changes.identity || teams + grants + keys != 0 ||
+                                    !before->refuse_warnings.empty() || before->steps;
   context.audit_change(describe(*before), describe_withdrawn(grants, keys));
   end_subscriptions(context, what.name(), "");
   return {};
@@ -429,22 +488,31 @@ Result<> apply(ApplyContext& context, const log::PutApplication& what) {
   context.set_action(before && !what.create_only() ? AuditAction::application_update : AuditAction::application_create,
                      what.name());
   if (before && what.create_only()) return fail(errors::ApplicationExists{.name = what.name()});
+  if (!what.team().empty()) TRYV(require_team(context, what.team()));
+  for (const log::PutApplication::ConfigTeam& each : what.config_teams()) {
+    if (!each.team().empty()) TRYV(require_team(context, each.team()));
+  }
   context.outcome.set_created(!before);
   Application after = before.value_or(new_record<Application>(context, what.name()));
-  if (what.has_department()) after.department = what.department();
-  if (what.has_owner()) after.owner = what.owner();
+  if (what.has_team()) after.team = what.team();
   if (what.has_description()) after.description = what.description();
   if (what.has_readers()) after.readers = CommasCodec::parse(what.readers());
+  for (const log::PutApplication::ConfigTeam& each : what.config_teams()) {
+    after.config_teams.erase(each.config());
+    if (!each.team().empty()) after.config_teams.emplace(each.config(), each.team());
+  }
   if (before == after) {
     context.audit_unchanged();
     return {};
   }
+  const std::vector<std::string> weakened =
+      before ? rules_weakened_by_new_teams(context, *before, after) : std::vector<std::string>();
   save_record<kApplicationTable>(context, after);
-  context.cursor.changes.identity = true;                  // permissions can depend on its department
-  if (before && before->department != after.department) {  // can pause or resume them
+  context.cursor.changes.identity = true;      // permissions can depend on its team
+  if (before && before->team != after.team) {  // can pause or resume them
     context.db.run("UPDATE subscription SET revision = ? WHERE application = ?", context.revision(), what.name());
   }
-  context.audit_change(before ? describe(*before) : "", describe(after));
+  context.audit_change(before ? describe(*before) : "", describe(after, weakened));
   return {};
 }
 
@@ -464,7 +532,10 @@ Result<> apply(ApplyContext& context, const log::DeleteApplication& what) {
   context.db.run("DELETE FROM environment_keys WHERE application = ?", what.name());
   context.db.run("UPDATE user SET revision = ? WHERE name IN (SELECT user FROM role_grant WHERE application = ?)",
                  context.revision(), what.name());
-  const int grants = context.db.run("DELETE FROM role_grant WHERE application = ?", what.name());
+  context.db.run("UPDATE team SET revision = ? WHERE name IN (SELECT holder FROM team_grant WHERE application = ?)",
+                 context.revision(), what.name());
+  int grants = context.db.run("DELETE FROM role_grant WHERE application = ?", what.name());
+  grants += context.db.run("DELETE FROM team_grant WHERE application = ?", what.name());
   const int keys =
       context.db.run("UPDATE access_key SET revoked = 1, revision = ? WHERE applications = ? AND revoked = 0",
                      context.revision(), what.name());

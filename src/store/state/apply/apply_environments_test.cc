@@ -23,10 +23,10 @@ class ApplyEnvironments : public StateTest {
     command.mutable_delete_environment()->set_name(name);
     return command;
   }
-  log::Command put_application(const std::string& name, const std::string& department) {
+  log::Command put_application(const std::string& name, const std::string& team) {
     auto command = commands.make();
     command.mutable_put_application()->set_name(name);
-    command.mutable_put_application()->set_department(department);
+    command.mutable_put_application()->set_team(team);
     return command;
   }
   log::Command delete_application(const std::string& name) {
@@ -139,8 +139,8 @@ TEST_F(ApplyEnvironments, CreateChangeAndDeleteAnEnvironment) {
 }
 
 TEST_F(ApplyEnvironments, KeepOmittedFieldsAtTheTimeOfTheCommand) {
+  done(commands.put_team("sales"));
   auto application = put_application("shop", "sales"), cluster = put_cluster("dev", "shop", "beijing", "the site");
-  application.mutable_put_application()->set_owner("ann");
   done(application);
   done(cluster);
   done(put_environment("test", "for tests"));
@@ -150,11 +150,9 @@ TEST_F(ApplyEnvironments, KeepOmittedFieldsAtTheTimeOfTheCommand) {
   change.mutable_put_application()->set_description("sells");
   done(change);
   const Application shop = queries.application("shop").value();
-  EXPECT_EQ(shop.department, "sales");
-  EXPECT_EQ(shop.owner, "ann");
+  EXPECT_EQ(shop.team, "sales");
   EXPECT_EQ(shop.description, "sells");
-  EXPECT_EQ(audit({.action = "application.update"}).at(0).after,
-            R"({"department":"sales","owner":"ann","description":"sells"})");
+  EXPECT_EQ(audit({.action = "application.update"}).at(0).after, R"({"description":"sells","team":"sales"})");
 
   const auto was = revision();
   change = commands.make();
@@ -169,11 +167,12 @@ TEST_F(ApplyEnvironments, KeepOmittedFieldsAtTheTimeOfTheCommand) {
 }
 
 TEST_F(ApplyEnvironments, CreateAnApplicationWithoutChangingAnExistingOne) {
+  done(commands.put_team("finance"));
   done(put_application("shop", "finance"));
   auto command = put_application("shop", "sales");
   command.mutable_put_application()->set_create_only(true);
   EXPECT_THAT(run(command), IsRefused(Code::already_exists));
-  EXPECT_EQ(queries.application("shop").value().department, "finance");
+  EXPECT_EQ(queries.application("shop").value().team, "finance");
 }
 
 TEST_F(ApplyEnvironments, UseNoRevisionForAnUnchangedPlace) {
@@ -209,14 +208,16 @@ TEST_F(ApplyEnvironments, DistinguishNamesWithACommonPrefix) {
   done(delete_application("sho"));
 }
 
-TEST_F(ApplyEnvironments, AddTheDepartmentOfAnApplicationToTheIdentity) {
+TEST_F(ApplyEnvironments, AddTheTeamOfAnApplicationToTheIdentity) {
+  done(commands.put_team("sales"));
+  done(commands.put_team("logistics"));
   EXPECT_TRUE(apply(put_application("shop", "sales")).created());
   EXPECT_TRUE(commit().identity);
   const auto applications = state->identity().value().applications;
   ASSERT_THAT(applications, SizeIs(1));
-  EXPECT_EQ(applications[0].department, "sales");
+  EXPECT_EQ(applications[0].team, "sales");
   EXPECT_FALSE(done(put_application("shop", "logistics")).created());
-  EXPECT_EQ(queries.application("shop").value().department, "logistics");
+  EXPECT_EQ(queries.application("shop").value().team, "logistics");
   EXPECT_THAT(run(delete_application("none")), IsRefused(Code::not_found));
 }
 

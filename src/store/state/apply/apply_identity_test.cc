@@ -166,6 +166,54 @@ TEST_F(Users, KeepTheLastEnabledAdministrator) {
   EXPECT_THAT(run(delete_user("li")), IsRefused(Code::conflict));
 }
 
+TEST_F(Users, AreDisabledByTheDirectoryEvenAsTheLastAdministratorUntilAnAdministratorDecides) {
+  auto command = disable("admin");
+  command.mutable_put_user()->set_by_directory(true);
+  done(command);
+  EXPECT_TRUE(user("admin").disabled_by_directory);
+
+  done(disable("admin"));
+  EXPECT_TRUE(user("admin").disabled);
+  EXPECT_FALSE(user("admin").disabled_by_directory);
+}
+
+class UsersOfADirectory : public Users {
+ protected:
+  void create(const std::string& account) {
+    auto command = commands.put_user("li", "");
+    command.mutable_put_user()->set_account(account);
+    done(command);
+  }
+  log::Command from_directory(bool disabled) {
+    auto command = disable("li", disabled);
+    command.mutable_put_user()->set_by_directory(true);
+    command.mutable_put_user()->set_expected_account("ldap:1");
+    return command;
+  }
+};
+
+TEST_F(UsersOfADirectory, AreDisabledAlthoughTheirRolesHaveJustChanged) {
+  create("ldap:1");
+  done(commands.grant("li", "viewer"));
+  done(from_directory(true));
+  EXPECT_TRUE(user("li").disabled);
+  done(from_directory(false));
+  EXPECT_FALSE(user("li").disabled);
+}
+
+TEST_F(UsersOfADirectory, AreNotMistakenForAnotherUserOfTheSameName) {
+  EXPECT_THAT(run(from_directory(true)), IsRefused(Code::conflict));
+  create("ldap:2");
+  EXPECT_THAT(run(from_directory(true)), IsRefused(Code::conflict));
+}
+
+TEST_F(UsersOfADirectory, StayDisabledByAnAdministrator) {
+  create("ldap:1");
+  done(disable("li"));
+  EXPECT_THAT(run(from_directory(true)), IsRefused(Code::conflict));
+  EXPECT_THAT(run(from_directory(false)), IsRefused(Code::conflict));
+}
+
 TEST_F(Users, KeepPasswordHashesOutOfTheAuditLog) {
   done(commands.put_user("li", "$argon2id$secret"));
   done(set_password("li", "$argon2id$secret"));

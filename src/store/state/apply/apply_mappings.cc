@@ -29,38 +29,42 @@ void note_mapping_change(ApplyContext& context, const std::string& kind, const s
   context.db.run("DELETE FROM mapping_change WHERE id <= (SELECT max(id) FROM mapping_change) - ?", kMaxMappings);
 }
 
-// Whether a name with this target leads clients to a published config of the environment.
-bool leads_to_configs(Database& database, MappingKind kind, const std::string& target, const std::string& environment) {
+// Whether a name with this target leads clients to a published config of the application in the environment.
+bool leads_to_configs(Database& database, MappingKind kind, const std::string& target, const std::string& environment,
+                      const std::string& application) {
   if (kind == MappingKind::consul_datacenter) return false;  // all data centers have the same keys
   if (kind == MappingKind::nacos_namespace && target != environment) return false;
   if (kind == MappingKind::spring_label && is_default_branch(target) &&
-      leads_to_configs(database, kind, "default", environment))
+      leads_to_configs(database, kind, "default", environment, application))
     return true;
-  const std::string application = kind == MappingKind::nacos_group ? target : "";
+  if (kind == MappingKind::nacos_group && target != application) return false;
   const std::string cluster = kind == MappingKind::spring_label ? target : "default";
   const bool is_one_name = kind == MappingKind::nacos_data_id;
   const std::string first = is_one_name ? target : "", last = is_one_name ? target : "\U0010FFFF";
   return database
       .query(
           "SELECT 1 FROM (SELECT environment || '/' || application || '/' || name || '/' AS prefix FROM cluster "
-          "WHERE environment = ? AND ? IN ('', application) AND name = ?) "
+          "WHERE environment = ? AND application = ? AND name = ?) "
           "CROSS JOIN config WHERE key BETWEEN prefix || ? AND prefix || ? AND NOT deleted LIMIT 1",
           environment, application, cluster, first, last)
       .next();
 }
 
-// Clients get other contents when their name gets another target, so the rules of the environments apply.
+// Clients get other contents when their name gets another target, so the rules for these contents apply.
 Result<> check_rules_for_mapping(const ApplyContext& context, MappingKind kind, const std::string& before,
                                  const std::string& after) {
   if (before == after) return {};
-  for (Rows rows = context.db.query("SELECT name FROM environment ORDER BY name"); rows.next();) {
-    const std::string environment = rows.text(0);
-    auto allowed = check_change_allowed(context, environment);
-    if (allowed || (!leads_to_configs(context.db, kind, before, environment) &&
-                    !leads_to_configs(context.db, kind, after, environment)))
+  Rows rows = context.db.query("SELECT DISTINCT environment, application FROM cluster ORDER BY 1, 2");
+  while (rows.next()) {
+    const std::string environment = rows.text(0), application = rows.text(1);
+    auto allowed = check_change_allowed(context, ConfigKey{environment, application, {}, {}});
+    if (allowed || (!leads_to_configs(context.db, kind, before, environment, application) &&
+                    !leads_to_configs(context.db, kind, after, environment, application)))
       continue;
     // A change request cannot contain a mapping, so the usual advice does not apply.
-    return fail(errors::MappingNeedsEmergency{.environment = environment}, allowed.error().details);
+    return fail(errors::MappingNeedsEmergency{.environment = place_of_rules(
+                                                  rules_for(context, ConfigKey{environment, application, {}, {}}))},
+                allowed.error().details);
   }
   return {};
 }

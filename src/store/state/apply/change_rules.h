@@ -1,37 +1,57 @@
-// Rules of environments for changes of published configs: required approvals, freeze times and steps.
+// Decides which rules apply to changes of published configs: the required approvals, freeze times and steps of the
+// environment, those of the application's team, and those of the team that owns a shared config.
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
+#include <tuple>
 #include <unordered_map>
 #include <vector>
 
 #include "base/clock.h"
 #include "base/result.h"
-#include "model/freeze.h"
-#include "model/rollout.h"
+#include "model/change_rules.h"
+#include "model/types.h"
 
 namespace cc::state {
 
 class ApplyContext;
 class Database;
 
-struct ChangeRules {
-  std::uint32_t approvals = 0;
-  std::vector<Freeze> freezes;
-  std::optional<RequiredSteps> steps;  // store/state/gray/rollout.h
-  std::vector<std::string> exempt;
-};
-// By name, only environments with rules.
-using AllChangeRules = std::unordered_map<std::string, ChangeRules>;
-AllChangeRules read_change_rules(Database& database);
+// Reads rules when they are first needed, so that a publish costs the same with any number of teams. It keeps only
+// environments and applications that exist, and must be replaced when one of them or the rules of a team change.
+class ChangeRulesCache {
+ public:
+  // The references are valid as long as this object. A key without a name stands for all configs of its application.
+  const ChangeRules& of(Database& database, const ConfigKey& key);
+  // For all applications of the team; "": for those without one.
+  const ChangeRules& of_team(Database& database, const std::string& environment, const std::string& team);
 
-// Must be called before the first write by every handler that changes published configs of `environment`, or the
-// releases of its instances. permission_denied, with a solution, if the environment is frozen, or requires more
-// approvals than the change has (ApplyContext::reviewed). Emergencies are allowed. `when`: checks another time than
-// that of the command.
-Result<> check_change_allowed(const ApplyContext& context, const std::string& environment,
-                              std::optional<Wall> when = {});
+ private:
+  std::unordered_map<std::string, Application> applications_;  // by name
+  // Of shared configs: by environment, application and owner; "" for all owners.
+  std::map<std::tuple<std::string, std::string, std::string>, ChangeRules> with_owners_;
+  std::unordered_map<std::string, std::unordered_map<std::string, ChangeRules>> rules_;  // by environment and team
+};
+
+const ChangeRules& rules_for(const ApplyContext& context, const ConfigKey& key);
+// For errors: the name of the environment, with that of the team if it adds rules.
+ErrorValue place_of_rules(const ChangeRules& rules);
+
+// The valid approvals that the command has for this config: ApplyContext::reviewed.
+std::uint32_t approvals_for(const ApplyContext& context, const std::string& key);
+
+// Must be called before the first write by every handler that changes a published config, or the release of its
+// instances. permission_denied, with a solution, in a freeze time, or if the config has too few approvals. Emergencies
+// are allowed. A key without a name stands for a change that no change request can contain. `when`: checks another time
+// than that of the command.
+Result<> check_change_allowed(const ApplyContext& context, const ConfigKey& key, std::optional<Wall> when = {});
+
+// The rules that permit more in some environment for an application that moves between these teams, as
+// weakened_rules() names them.
+std::vector<std::string> rules_weakened_by_move(const ApplyContext& context, const std::string& from,
+                                                const std::string& to);
 
 }  // namespace cc::state

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <functional>
+#include <set>
 #include <string_view>
 #include <vector>
 
@@ -9,6 +10,7 @@
 
 #include "store/state/change_requests/change_request_rows.h"
 #include "store/state/queries/read_grants.h"
+#include "store/state/queries/read_teams.h"
 #include "store/state/sqlite/columns.h"
 #include "store/state/subscriptions/read_subscriptions.h"
 
@@ -17,8 +19,9 @@ namespace {
 
 // What a command takes from a user or key.
 struct PermissionLoss {
-  std::function<bool(Permission, std::string_view environment, std::string_view application)> includes =
-      [](Permission, std::string_view, std::string_view) { return true; };
+  // `config`: its name; empty for the whole application.
+  std::function<bool(Permission, std::string_view environment, std::string_view application, std::string_view config)>
+      includes = [](Permission, std::string_view, std::string_view, std::string_view) { return true; };
   // Whether the user lacked a permission before the command.
   std::function<bool(Permission, const Scope&)> lacked = [](Permission, const Scope&) { return false; };
   // The effects that depend on the command.
@@ -34,6 +37,11 @@ void list_dependent(ApplyContext& context, std::string_view kind, const std::str
   one.set_effect(std::string(effect));
 }
 
+std::string stored_key_actor(ApplyContext& context, const std::string& id) {
+  Rows rows = context.db.query("SELECT name FROM access_key WHERE id = ?", id);
+  return actor_of_key(id, rows.next() ? rows.view(0) : std::string_view());
+}
+
 std::string dependent_scope(std::string_view environment, std::string_view application) {
   constexpr std::string_view kAny = "*";
   return fmt::format("{}/{}", environment.empty() ? kAny : environment, application.empty() ? kAny : application);
@@ -42,7 +50,7 @@ std::string dependent_scope(std::string_view environment, std::string_view appli
 bool loses_request(const PermissionLoss& loss, const StoredChangeRequest& request) {
   return std::ranges::any_of(request.body.items(), [&](const log::ChangeItem& item) {
     const log::Key& key = item.key();
-    return loss.includes(Permission::publish, key.environment(), key.application());
+    return loss.includes(Permission::publish, key.environment(), key.application(), key.name());
   });
 }
 
@@ -57,7 +65,7 @@ void list_automatic_changes(ApplyContext& context, const std::string& actor, con
       "SELECT name, key FROM gray_release WHERE steps_by = ? AND steps <> '' ORDER BY key, name", actor);
   while (rows.next()) {
     const KeyParts place = parts_of(rows.view(1));
-    if (loss.includes(Permission::publish, place.environment, place.application))
+    if (loss.includes(Permission::publish, place.environment, place.application, place.name))
       list_dependent(context, "gray_steps", rows.text(0), rows.text(1), "paused");
   }
 }
@@ -83,7 +91,7 @@ std::vector<AccessKey> find_keys_created_by(ApplyContext& context, const std::st
 void list_created_keys(ApplyContext& context, const std::string& user, const PermissionLoss& loss) {
   std::vector<AccessKey> keys = find_keys_created_by(context, user);
   const auto is_lost = [&](Permission permission, const Scope& scope) {
-    return loss.includes(permission, scope.environment, scope.application);
+    return loss.includes(permission, scope.environment, scope.application, {});
   };
   std::erase_if(keys, [&](const AccessKey& key) {
     return !lacks_permission_for(key, is_lost) || lacks_permission_for(key, loss.lacked);
@@ -95,7 +103,8 @@ void list_created_keys(ApplyContext& context, const std::string& user, const Per
     list_dependent(context, "access_key", key.id, scopes, key.depends_on_creator() ? loss.dependent_keys : "kept");
   }
   for (const AccessKey& key : keys) {
-    if (key.depends_on_creator()) list_automatic_changes(context, "key:" + key.id, {.schedules = loss.schedules});
+    if (key.depends_on_creator())
+      list_automatic_changes(context, stored_key_actor(context, key.id), {.schedules = loss.schedules});
   }
 }
 
@@ -104,7 +113,7 @@ void list_owned_subscriptions(ApplyContext& context, const std::string& user, co
                                " FROM subscription WHERE owner = ? AND until = 0 ORDER BY name",
                                user);
   while (rows.next()) {
-    if (!loss.includes(Permission::manage_applications, rows.view(1), rows.view(2))) continue;
+    if (!loss.includes(Permission::manage_applications, rows.view(1), rows.view(2), {})) continue;
     list_dependent(context, "subscription", rows.text(0), dependent_scope(rows.view(1), rows.view(2)),
                    rows.flag(3) ? "paused" : "kept");
   }
@@ -117,10 +126,55 @@ void list_dependents(ApplyContext& context, const std::string& user, const Permi
   for (const StoredChangeRequest& request : find_approved_by(context.db, user)) {
     // The approval of a hidden content also needs the permission to see it.
     const auto loses_sight = [&](const log::ChangeItem& item) {
-      return item.hidden() && loss.includes(Permission::reveal, item.key().environment(), item.key().application());
+      const log::Key& key = item.key();
+      return item.hidden() && loss.includes(Permission::reveal, key.environment(), key.application(), key.name());
     };
     if (loses_request(loss, request) || std::ranges::any_of(request.body.items(), loses_sight))
       list_dependent(context, "approval", std::to_string(request.number), request.environment, loss.approvals);
+  }
+}
+
+// `changed` and `teams`: as the command will leave them.
+void list_dependents_of_change(ApplyContext& context, const User& changed, const std::vector<Team>& teams) {
+  const std::string& user = changed.name;
+  const std::vector<Grant> before = grants_of(context.db, user);
+  const std::vector<Grant> after = Memberships(teams).effective_grants(changed);
+  const auto is_lost = [&](Permission permission, std::string_view environment, std::string_view application,
+                           std::string_view config) {
+    return is_granted(context.db, before, permission, environment, application, config) &&
+           !is_granted(context.db, after, permission, environment, application, config);
+  };
+  const auto lacked = [&](Permission permission, const Scope& scope) {
+    return !is_granted(context.db, before, permission, scope.environment, scope.application);
+  };
+  // Nothing is cancelled, because a role is often revoked just before another one is granted.
+  list_dependents(context, user, {.includes = is_lost, .lacked = lacked, .schedules = "paused"});
+}
+
+// Includes all users who have a dependent or a role of their own. Most members of a large group have neither.
+std::set<std::string> find_users_with_dependents(Database& database) {
+  std::set<std::string> names;
+  for (Rows rows =
+           database.query("SELECT created_by FROM access_key WHERE revoked = 0 UNION SELECT owner FROM "
+                          "subscription UNION SELECT steps_by FROM gray_release UNION SELECT user FROM role_grant");
+       rows.next();)
+    names.insert(rows.text(0));
+  for (const StoredChangeRequest& request : find_open_requests(database)) {
+    names.insert(request.body.scheduled_by());
+    names.insert(request.body.approvals().begin(), request.body.approvals().end());
+  }
+  return names;
+}
+
+// An administrator of a team can grant roles to itself. They do not end with its membership.
+void list_own_roles_for_team(ApplyContext& context, const User& user, const std::string& team) {
+  for (const Grant& grant : user.grants) {
+    const Scope& scope = grant.scope;
+    if (scope.team != team &&
+        !context.db.query("SELECT 1 FROM application WHERE name = ? AND team = ?", scope.application, team).next())
+      continue;
+    list_dependent(context, "role", fmt::format("{}: {}", user.name, to_string(grant.role)),
+                   dependent_scope(scope.environment, scope.team.empty() ? scope.application : "team " + team), "kept");
   }
 }
 
@@ -139,22 +193,32 @@ void list_dependents_of_user(ApplyContext& context, const std::string& user, Use
 
 void list_dependents_of_key(ApplyContext& context, const std::string& id) {
   list_dependent(context, "sessions", id, "", "ended");
-  list_automatic_changes(context, "key:" + id, {});
+  list_automatic_changes(context, stored_key_actor(context, id), {});
 }
 
 void list_dependents_of_grant(ApplyContext& context, const std::string& user, const Grant& revoked) {
-  const std::vector<Grant> before = grants_of(context.db, user);
-  std::vector<Grant> after = before;
-  std::erase(after, revoked);
-  const auto is_lost = [&](Permission permission, std::string_view environment, std::string_view application) {
-    return is_granted(context.db, before, permission, environment, application) &&
-           !is_granted(context.db, after, permission, environment, application);
-  };
-  const auto lacked = [&](Permission permission, const Scope& scope) {
-    return !is_granted(context.db, before, permission, scope.environment, scope.application);
-  };
-  // Nothing is cancelled, because a role is often revoked just before another one is granted.
-  list_dependents(context, user, {.includes = is_lost, .lacked = lacked, .schedules = "paused"});
+  std::optional<User> after = find_enabled_user(context.db, user);
+  if (!after) return;
+  std::erase(after->grants, revoked);
+  list_dependents_of_change(context, *after, teams_of_user(context.db, *after));
+}
+
+void list_dependents_of_team(ApplyContext& context, const Team& before, const Team& after) {
+  const std::vector<Team> only_before(1, before), only_after(1, after);
+  const Memberships earlier(only_before), later(only_after);
+  for (const std::string& name : find_users_with_dependents(context.db)) {
+    const std::optional<User> user = find_enabled_user(context.db, name);
+    if (!user) continue;
+    const std::vector<Memberships::One> had = earlier.of(*user), has = later.of(*user);
+    const bool is_demoted = (!had.empty() && has.empty()) || (std::ranges::any_of(had, &Memberships::One::admin) &&
+                                                              std::ranges::none_of(has, &Memberships::One::admin));
+    if (!is_demoted && (had.empty() || before.grants == after.grants)) continue;
+    std::vector<Team> teams = teams_of_user(context.db, *user);
+    std::erase_if(teams, [&](const Team& team) { return team.name == after.name; });
+    teams.push_back(after);
+    list_dependents_of_change(context, *user, teams);
+    if (is_demoted) list_own_roles_for_team(context, *user, after.name);
+  }
 }
 
 Revision list_dependents_of_application(ApplyContext& context, const std::string& application) {
@@ -187,6 +251,11 @@ Revision list_dependents_of_application(ApplyContext& context, const std::string
                         "u.revision FROM role_grant g JOIN user u ON u.name = g.user WHERE application = ?1 "
                         "ORDER BY 1, 2",
                         application));
+  list("role",
+       db.query("SELECT 'team ' || holder || ': ' || role, iif(environment = '', '*', environment) || '/' || ?1, "
+                "'ended', t.revision FROM team_grant g JOIN team t ON t.name = g.holder WHERE application = ?1 "
+                "ORDER BY 1, 2",
+                application));
   list("subscription", db.query("SELECT name, iif(environment = '', '*', environment) || '/' || ?1, 'ended', made FROM "
                                 "subscription WHERE application = ?1 AND until = 0 ORDER BY name",
                                 application));
@@ -207,7 +276,7 @@ void end_dependents_of_user(ApplyContext& context, const std::string& user, User
       context.db.run("UPDATE access_key SET revoked = 1, revision = ? WHERE id = ?", context.revision(), key.id);
       context.audit_change(AuditAction::key_revoke, key.id, R"({"revoked":false})", R"({"revoked":true})");
     }
-    cancel_schedules_of(context, "key:" + key.id, is_deleted ? "revoked" : "disabled");
+    cancel_schedules_of(context, stored_key_actor(context, key.id), is_deleted ? "revoked" : "disabled");
   }
   touch_owned_subscriptions(context, user);
   cancel_schedules_of(context, user, is_deleted ? "deleted" : "disabled");
@@ -215,7 +284,7 @@ void end_dependents_of_user(ApplyContext& context, const std::string& user, User
 }
 
 void end_dependents_of_key(ApplyContext& context, const std::string& id) {
-  cancel_schedules_of(context, "key:" + id, "revoked");
+  cancel_schedules_of(context, stored_key_actor(context, id), "revoked");
 }
 
 void touch_owned_subscriptions(ApplyContext& context, const std::string& user) {

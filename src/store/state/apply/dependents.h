@@ -12,12 +12,14 @@
 //   automatic gray steps            paused              paused      paused
 //
 // What administrators have set up for running applications is kept.
-// A pause is not stored: it follows from the state and the grants of the user.
+// A pause is not stored: it follows from the state and the grants of the user. So leaving a team or a group has the
+// effect of revoking its roles.
 #pragma once
 
 #include <string>
 
 #include "model/roles.h"
+#include "model/team.h"
 #include "store/state/apply/apply_context.h"
 
 namespace cc::state {
@@ -28,6 +30,9 @@ enum class UserEnd { disabled, deleted };
 void list_dependents_of_user(ApplyContext& context, const std::string& user, UserEnd end);
 void list_dependents_of_key(ApplyContext& context, const std::string& id);
 void list_dependents_of_grant(ApplyContext& context, const std::string& user, const Grant& revoked);
+// For all users who lose roles by this change of a team. Of those who leave it or no longer run it, it also lists their
+// own roles for its applications.
+void list_dependents_of_team(ApplyContext& context, const Team& before, const Team& after);
 // Returns the revision of the newest change of those that end with the application.
 Revision list_dependents_of_application(ApplyContext& context, const std::string& application);
 

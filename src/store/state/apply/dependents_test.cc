@@ -149,16 +149,17 @@ TEST_F(Dependents, PauseWhileTheirUserLacksTheRole) {
   EXPECT_TRUE(request().due);
 }
 
-TEST_F(Dependents, PauseWhenTheirApplicationLeavesTheDepartment) {
-  const auto move_to = [&](const std::string& department) {
+TEST_F(Dependents, PauseWhenTheirApplicationLeavesTheTeam) {
+  const auto move_to = [&](const std::string& team) {
+    done(commands.put_team(team));
     log::Command command = commands.make();
     command.mutable_put_application()->set_name("shop");
-    command.mutable_put_application()->set_department(department);
+    command.mutable_put_application()->set_team(team);
     done(command);
   };
   move_to("sales");
   log::Command grant = commands.grant("li", "admin");
-  grant.mutable_change_grant()->mutable_scope()->set_department("sales");
+  grant.mutable_change_grant()->mutable_scope()->set_team("sales");
   done(grant);
   log::Command narrowed = subscribe("li", "chat", "slack", chat().revision);
   narrowed.mutable_put_subscription()->set_application("shop");

@@ -15,6 +15,7 @@ bool is_essential(std::string_view bytes) {
     case log::Command::kDeleteApplication:
     case log::Command::kDeleteEnvironment:
     case log::Command::kDeleteUser:
+    case log::Command::kDeleteTeam:
     case log::Command::kDeleteSchema:
     case log::Command::kSetPassword:
     case log::Command::kRevokeAccessKey:
@@ -25,9 +26,13 @@ bool is_essential(std::string_view bytes) {
     case log::Command::kEndGrayRelease:
       return !command.end_gray_release().promote();
     case log::Command::kPutUser:
-      return command.put_user().disabled();
+      return command.put_user().disabled() || command.put_user().has_groups();
     case log::Command::kChangeGrant:
       return command.change_grant().revoke();
+    case log::Command::kChangeTeamMember:
+      return command.change_team_member().remove();
+    case log::Command::kChangeTeamGrant:
+      return command.change_team_grant().revoke();
     case log::Command::kRecordAudit:
       return !command.record_audit().unlocked_user().empty();
     case log::Command::kInitializeCluster:
@@ -38,6 +43,8 @@ bool is_essential(std::string_view bytes) {
     case log::Command::kPublishConfigs:
     case log::Command::kRollBackConfig:
     case log::Command::kCreateAccessKey:
+    case log::Command::kRecordKeyUses:
+    case log::Command::kWarnOfKeyExpiry:
     case log::Command::kRaiseVersion:
     case log::Command::kWriteProbe:
     case log::Command::kPutKeyring:
@@ -55,6 +62,8 @@ bool is_essential(std::string_view bytes) {
     case log::Command::kPutSchema:
     case log::Command::kPutEnvironmentKeys:
     case log::Command::kPromoteConfigs:
+    case log::Command::kPutTeam:
+    case log::Command::kPutTeamRules:
     case log::Command::kPutMapping:
     case log::Command::kDeleteMapping:
     case log::Command::WHAT_NOT_SET:

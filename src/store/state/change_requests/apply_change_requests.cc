@@ -8,6 +8,7 @@
 #include <fmt/ranges.h>
 
 #include "base/text/text.h"
+#include "model/roles.h"
 #include "store/state/apply/apply_context.h"
 #include "store/state/apply/change_rules.h"
 #include "store/state/apply/conflicts.h"
@@ -62,10 +63,10 @@ Result<> require_contents(const StoredChangeRequest& request, Revision seen) {
 
 // The user; for an access key also the user who created it.
 std::vector<std::string> people_behind(ApplyContext& context, const std::string& actor) {
-  constexpr std::string_view kKey = "key:";
   std::vector<std::string> people{actor};
-  if (!actor.starts_with(kKey)) return people;
-  Rows rows = context.db.query("SELECT created_by FROM access_key WHERE id = ?", actor.substr(kKey.size()));
+  const std::string id(key_of_actor(actor).id);
+  if (id.empty()) return people;
+  Rows rows = context.db.query("SELECT created_by FROM access_key WHERE id = ?", id);
   if (rows.next()) people.push_back(rows.text(0));
   return people;
 }
@@ -77,7 +78,8 @@ void add_author(ApplyContext& context, StoredChangeRequest& request, const std::
   }
 }
 
-std::string describe(const StoredChangeRequest& request) {
+// `before`: the request before an update.
+std::string describe(const StoredChangeRequest& request, const StoredChangeRequest* before = nullptr) {
   boost::json::array keys;
   for (const log::ChangeItem& item : request.body.items())
     keys.emplace_back(key_of(item.key()).to_string());
@@ -85,7 +87,7 @@ std::string describe(const StoredChangeRequest& request) {
       {"title", request.body.title()}, {"status", request.status}, {"configs", std::move(keys)}};
   if (const auto& names = request.body.reviewers(); !names.empty())
     details["reviewers"] = boost::json::array(names.begin(), names.end());
-  return json_text(details);
+  return event_details(request, std::move(details), before);
 }
 
 // --- contents ---
@@ -241,7 +243,7 @@ void plan_items(ApplyContext& context, const std::vector<log::ChangeItem>& items
     }
   }
   add_author(context, request, context.command.actor());
-  request.body.clear_approvals();
+  remove_approvals(request.body);
 }
 
 // Gives a corrected content to the draft that `old` was made from, unless that draft was saved again since, or is
@@ -316,11 +318,16 @@ void close_request(StoredChangeRequest& request, std::string_view status) {
 
 // Adds to the JSON object `details` how many approvals an open change request has and needs, if it needs any.
 std::string with_approvals(ApplyContext& context, const StoredChangeRequest& request, const std::string& details) {
-  const auto rules = context.cursor.change_rules.find(request.environment);
-  if (request.status != kOpen || rules == context.cursor.change_rules.end() || rules->second.approvals == 0)
-    return details;
-  return with_members(details, fmt::format(R"("approvals":{},"approvals_needed":{})",
-                                           valid_approvals(context.db, request.body).size(), rules->second.approvals));
+  if (request.status != kOpen) return details;
+  ChangeRequest reviewed;
+  reviewed.number = request.number;
+  reviewed.approvals.assign(request.body.approvals().begin(), request.body.approvals().end());
+  for (const log::ChangeItem& item : request.body.items())
+    reviewed.configs.push_back({.key = key_of(item.key())});
+  put_review(context.db, context.cursor.change_rules, request.body, reviewed);
+  if (reviewed.approvals_needed == 0) return details;
+  return with_members(details, fmt::format(R"("approvals":{},"approvals_needed":{})", reviewed.approvals_given(),
+                                           reviewed.approvals_needed));
 }
 
 void close_as_published(ApplyContext& context, StoredChangeRequest& request) {
@@ -339,7 +346,9 @@ void finish(ApplyContext& context, StoredChangeRequest& request, AuditAction act
 
 // --- reviews ---
 
-Result<> check_approval(ApplyContext& context, const StoredChangeRequest& request) {
+// What the actor approves; an error if that is nothing.
+Result<Reviewer> check_approval(ApplyContext& context, const StoredChangeRequest& request,
+                                const log::ReviewChangeRequest& what) {
   const std::string& user = context.command.actor();
   if (!context.db.query("SELECT 1 FROM user WHERE name = ?", user).next())
     return fail(errors::AccessKeyCannotApprove{});
@@ -347,12 +356,19 @@ Result<> check_approval(ApplyContext& context, const StoredChangeRequest& reques
   if (std::ranges::find(authors, user) != authors.end()) {
     return fail(errors::AuthorCannotApprove{.user = user, .number = request.number});
   }
-  const Reviewer reviewer = find_reviewer(context.db, user, request.body);
-  if (!reviewer.may_publish) {
-    return fail(errors::ApproverCannotPublish{.user = user, .number = request.number});
+  Reviewer reviewer = find_reviewer(context.db, user, request.body);
+  if (!reviewer.approves_any()) {
+    if (reviewer.hidden.empty()) return fail(errors::ApproverCannotPublish{.user = user, .number = request.number});
+    return fail(errors::ApproverCannotReveal{.user = user, .key = reviewer.hidden, .number = request.number});
   }
-  if (reviewer.hidden.empty()) return {};
-  return fail(errors::ApproverCannotReveal{.user = user, .key = reviewer.hidden, .number = request.number});
+  if (!what.has_seen()) return reviewer;
+  const std::set<std::string> seen(what.seen().keys().begin(), what.seen().keys().end());
+  for (std::size_t i = 0; const log::ChangeItem& item : request.body.items()) {
+    if (!seen.contains(key_of(item.key()).to_string())) reviewer.approves[i] = false;
+    ++i;
+  }
+  if (!reviewer.approves_any()) return fail(errors::ApprovalOfOtherConfigs{.user = user, .number = request.number});
+  return reviewer;
 }
 
 // Replaces the named reviewers if the command says so, and removes those who have become authors. Writes nothing.
@@ -512,7 +528,7 @@ Result<> apply(ApplyContext& context, const log::PutChangeRequest& what) {
   request.status = stays_sent_back(context, before, items) ? kSentBack : kOpen;
   add_update_events(context, what, before, request);
   finish(context, request, is_new ? AuditAction::change_request_open : AuditAction::change_request_update,
-         is_new ? "" : describe(before), describe(request));
+         is_new ? "" : describe(before), describe(request, &before));
   if (replaces) abandon_rollout_of(context, before, "its change request has got other contents");
   return {};
 }
@@ -531,17 +547,15 @@ Result<> apply(ApplyContext& context, const log::ReviewChangeRequest& what) {
   TRY(const log::ChangeRequest::Event event, plan_review_event(context, request, what));
   if (verdict == "approve") {
     TRYV(require_not_sent_back(request));
-    TRYV(check_approval(context, request));
-    const auto& approvals = request.body.approvals();
-    if (std::ranges::find(approvals, context.command.actor()) != approvals.end()) {
+    TRY(const Reviewer reviewer, check_approval(context, request, what));
+    if (!add_approval(request.body, context.command.actor(), reviewer)) {
       context.outcome.set_id(std::to_string(request.number));
       context.audit_unchanged();
       return {};
     }
-    request.body.add_approvals(context.command.actor());
   } else if (verdict == "send_back") {
     request.status = kSentBack;
-    request.body.clear_approvals();
+    remove_approvals(request.body);
   } else if (verdict == "withdraw") {
     close_request(request, kWithdrawn);
   }
@@ -557,7 +571,8 @@ Result<> apply(ApplyContext& context, const log::ReviewChangeRequest& what) {
   if (!event.key().empty()) review["key"] = event.key();
   if (event.line() != 0) review["line"] = event.line();
   if (event.thread() != 0) review["thread"] = event.thread();
-  finish(context, request, *action, "", event_details(request, std::move(review)));
+  finish(context, request, *action, "",
+         verdict == "comment" ? comment_details(request, review) : event_details(request, review));
   if (verdict == "send_back") abandon_rollout_of(context, request, "its change request was sent back");
   if (verdict == "withdraw") abandon_rollout_of(context, request, "its change request was withdrawn");
   return {};
@@ -613,7 +628,8 @@ Result<> apply(ApplyContext& context, const log::ScheduleChangeRequest& what) {
     TRYV(require_not_sent_back(request));
     TRYV(require_contents(request, what.revision()));
     context.reviewed = review_of(context, request);
-    TRYV(check_change_allowed(context, request.environment, wall(what.at_ms())));
+    for (const log::ChangeItem& item : request.body.items())
+      TRYV(check_change_allowed(context, key_of(item.key()), wall(what.at_ms())));
     context.reviewed.reset();
     request.body.set_scheduled_by(context.command.actor());
   } else if (request.due == 0) {

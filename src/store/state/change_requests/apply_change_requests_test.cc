@@ -21,7 +21,7 @@ TEST_F(ChangeRequests, RequireTheApprovalsOfTheEnvironment) {
   EXPECT_THAT(request().configs.at(0).content, IsEmpty()) << "the release has it";
   EXPECT_THAT(run(publish("li")), IsRefused(Code::conflict));
   EXPECT_THAT(audit()[1].after, HasSubstr(R"("status":"published")"));
-  EXPECT_THAT(audit()[2].after, HasSubstr(R"("change_request":1})"));
+  EXPECT_THAT(audit()[2].after, HasSubstr(R"("approved_by":["zhang"],"change_request":1})"));
 }
 
 TEST_F(ChangeRequests, ReadOnlyTheWantedContents) {
@@ -190,7 +190,7 @@ TEST_F(ChangeRequests, DoNotPassToANewUserWithTheNameOfADeletedOne) {
 TEST_F(ChangeRequests, AreNotApprovedByAnotherUserOfTheAuthorsAccount) {
   const auto sign_on = [&](const std::string& name) {
     log::Command command = commands.put_user(name, "");
-    command.mutable_put_user()->set_sso_account("account 1");
+    command.mutable_put_user()->set_account("account 1");
     return command;
   };
   done(sign_on("mei"));

@@ -1,6 +1,9 @@
-// Approvals of change requests, and which of them count according to the current grants.
+// Approvals of change requests. Each config needs its own, and one approval counts for all configs that its user could
+// approve then and still can. A user can approve a config who may publish it, may see its content, and is not an author
+// of the request.
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <string>
 #include <vector>
@@ -8,30 +11,38 @@
 #include "store/proto/command.pb.h"
 #include "store/state/apply/apply_context.h"
 #include "store/state/change_requests/change_request_rows.h"
+#include "store/state/queries/queries.h"
 #include "store/state/sqlite/database.h"
 
 namespace cc::state {
 
-// The permissions of a user for the configs of a change request.
+// What the permissions of a user allow for the items of a change request.
 struct Reviewer {
-  bool may_publish = false;  // for all configs
-  std::string hidden{};      // the key of a content that the user may not see; "": none
+  std::vector<bool> approves{};  // by item
+  std::string hidden{};          // the key of a content that the user may publish but not see; "": none
+
+  bool approves_any() const { return std::ranges::find(approves, true) != approves.end(); }
 };
 Reviewer find_reviewer(Database& database, const std::string& user, const log::ChangeRequest& request);
 
-// Whether the user may publish all configs, may see all contents, and has not changed any of them.
+// Whether the user can approve a config of the request.
 bool can_approve(Database& database, const std::string& user, const log::ChangeRequest& request);
-// The first users, by name, who can.
-std::vector<std::string> find_possible_approvers(Database& database, const log::ChangeRequest& request,
-                                                 std::size_t limit);
-// Whether it is the user's turn. A request that was sent back waits for its authors. An open one waits for its named
-// reviewers until they have approved. Without such reviewers, it waits for all who can approve, until it has the
-// approvals that its environment needs, and at least one. requires: `request` comes from put_review()
+// Who can approve the configs that are visible.
+PossibleApprovers find_possible_approvers(Database& database, const StoredChangeRequest& request,
+                                          const Visible& visible, std::size_t limit);
+// Whether it is the user's turn. A request that was sent back waits for its authors. A config of an open one waits for
+// the named reviewers who can approve it, until they have. Without such reviewers, it waits for all who can, until it
+// has the approvals that it needs, and at least one. requires: `request` comes from put_review(), with all its configs
 bool waits_for_user(Database& database, const ChangeRequest& request, const log::ChangeRequest& body,
                     const std::string& user);
 
-// The approvals by users who can approve.
-std::vector<std::string> valid_approvals(Database& database, const log::ChangeRequest& request);
+// Adds the user's approval for the items that `reviewer` approves. Returns false if it had all of them.
+bool add_approval(log::ChangeRequest& request, const std::string& user, const Reviewer& reviewer);
+void remove_approvals(log::ChangeRequest& request);
+// By item: the users who have approved it.
+std::vector<std::vector<std::string>> given_approvals(const log::ChangeRequest& request);
+// Those of them who still can.
+std::vector<std::vector<std::string>> valid_approvals(Database& database, const log::ChangeRequest& request);
 
 // Whether the command may depend on whether two hidden contents of the config are equal: they have the same author, or
 // its request has opened them, which leaves a record. Otherwise, the user could find out a secret by guessing. An

@@ -186,14 +186,25 @@ void add_event(const ApplyContext& context, StoredChangeRequest& request, std::s
   request.updated = context.command.time_ms();
 }
 
-std::string event_details(const StoredChangeRequest& request, boost::json::object details) {
+std::string event_details(const StoredChangeRequest& request, boost::json::object details,
+                          const StoredChangeRequest* before) {
   std::set<std::string> names;
-  for (const log::ChangeItem& item : request.body.items())
-    names.insert(item.key().application());
+  for (const StoredChangeRequest* const each : {&request, before}) {
+    if (each == nullptr) continue;
+    for (const log::ChangeItem& item : each->body.items())
+      names.insert(item.key().application());
+  }
   boost::json::array applications;
   for (const std::string& name : names)
     applications.emplace_back(name);
   details["applications"] = std::move(applications);
+  return json_text(details);
+}
+
+std::string comment_details(const StoredChangeRequest& request, boost::json::object details) {
+  if (!details.contains("key")) return event_details(request, std::move(details));
+  const std::string key{std::string_view(details.at("key").as_string())};
+  details["applications"].emplace_array().emplace_back(std::string(parts_of(key).application));
   return json_text(details);
 }
 
@@ -277,8 +288,9 @@ void cancel_scheduled_publishes(ApplyContext& context, const std::string& why) {
     boost::json::array configs;
     for (const log::ChangeItem& item : request.body.items())
       configs.emplace_back(key_of(item.key()).to_string());
-    context.audit_change(AuditAction::change_request_unschedule, request.target(), "",
-                         json_text({{"title", request.body.title()}, {"configs", std::move(configs)}, {"why", why}}));
+    context.audit_change(
+        AuditAction::change_request_unschedule, request.target(), "",
+        event_details(request, {{"title", request.body.title()}, {"configs", std::move(configs)}, {"why", why}}));
     write_without_contents(context.db, request);
   }
 }
@@ -366,14 +378,22 @@ void put_events(Database& database, ChangeRequest& into) {
   }
 }
 
-void put_review(Database& database, const log::ChangeRequest& body, ChangeRequest& into) {
+void put_review(Database& database, ChangeRulesCache& rules, const log::ChangeRequest& body, ChangeRequest& into) {
+  auto approvals = into.is_closed() ? given_approvals(body) : valid_approvals(database, body);
+  std::set<std::string> counted;
+  for (std::size_t i = 0; ProposedConfig & config : into.configs) {
+    config.approvals = std::move(approvals[i++]);
+    config.approvals_needed = rules.of(database, config.key).approvals;
+    counted.insert(config.approvals.begin(), config.approvals.end());
+    into.approvals_needed = std::max(into.approvals_needed, config.approvals_needed);
+    const auto given = static_cast<std::uint32_t>(config.approvals.size());
+    if (!into.is_closed() && given < config.approvals_needed)
+      into.approvals_missing = std::max(into.approvals_missing, config.approvals_needed - given);
+  }
   if (into.is_closed()) return;
   std::erase_if(into.reviewers, [&](const std::string& user) { return !can_approve(database, user, body); });
-  std::vector<std::string> valid = valid_approvals(database, body);
-  for (std::string& user : into.approvals) {
-    if (std::ranges::find(valid, user) == valid.end()) into.ignored_approvals.push_back(std::move(user));
-  }
-  into.approvals = std::move(valid);
+  for (const std::string& user : std::exchange(into.approvals, {}))
+    (counted.contains(user) ? into.approvals : into.ignored_approvals).push_back(user);
   for (Rows gray =
            database.query("SELECT DISTINCT name FROM gray_release WHERE change_request = ? ORDER BY name", into.number);
        gray.next();)

@@ -17,6 +17,7 @@
 #include "model/gray.h"
 #include "store/proto/command.pb.h"
 #include "store/state/apply/apply_context.h"
+#include "store/state/apply/change_rules.h"
 #include "store/state/sqlite/database.h"
 
 namespace cc::state {
@@ -53,8 +54,12 @@ log::ChangeRequest::Event new_event(const ApplyContext& context, const StoredCha
 void add_event(const ApplyContext& context, StoredChangeRequest& request, std::string_view what,
                const std::string& text = {});
 
-// `details` for the audit record of an event, with the applications of the configs.
-std::string event_details(const StoredChangeRequest& request, boost::json::object details);
+// `details` for the audit record of an event, with the applications of the configs. `before`: the request before an
+// update, whose applications count, too.
+std::string event_details(const StoredChangeRequest& request, boost::json::object details,
+                          const StoredChangeRequest* before = nullptr);
+// The same for a comment. One on the config details["key"] concerns only the application of that.
+std::string comment_details(const StoredChangeRequest& request, boost::json::object details);
 
 // Ends the schedule, if there is one, with an event and an audit record. The caller writes the change request.
 void cancel_schedule(ApplyContext& context, StoredChangeRequest& request, const std::string& why);
@@ -92,9 +97,9 @@ void renew_bases(ApplyContext& context, const CurrentContents& contents);
 // Reads a change request without contents and events, with all approvals.
 log::ChangeRequest read_change_request_body(const Rows& rows);
 ChangeRequest read_change_request(const Rows& rows, const log::ChangeRequest& body);
-// Divides the approvals of an open change request into valid and invalid ones, removes the reviewers who
-// cannot approve, and adds its gray releases.
-void put_review(Database& database, const log::ChangeRequest& body, ChangeRequest& into);
+// Adds the approvals that each config has and needs. Of an open change request, it also divides the approvals into
+// valid and invalid ones, removes the reviewers who cannot approve, and adds the gray releases.
+void put_review(Database& database, ChangeRulesCache& rules, const log::ChangeRequest& body, ChangeRequest& into);
 void put_events(Database& database, ChangeRequest& into);
 // Adds the sizes of the contents, and the `wanted` contents in their stored, encrypted form. Empty `wanted`: all.
 void put_contents(Database& database, const std::function<bool(const ConfigKey&)>& wanted, ChangeRequest& into);

@@ -54,7 +54,7 @@ Result<> resolve_thread(ApplyContext& context, StoredChangeRequest& request, con
   update_stored_event(context.db, request.number, what.thread(), first);
   boost::json::object details{{"title", request.body.title()}, {"thread", what.thread()}};
   if (!first.key().empty()) details["key"] = first.key();
-  context.audit_change("", event_details(request, std::move(details)));
+  context.audit_change("", comment_details(request, std::move(details)));
   request.updated = context.command.time_ms();
   write_change_request(context.db, request);
   return {};

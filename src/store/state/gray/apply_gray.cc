@@ -23,16 +23,13 @@ constexpr std::string_view kNotApproved =
     "the new content has no approvals: publish a change request with it for this gray release (config-center change "
     "publish --gray), or change the percentage by hand";
 
-bool lacks_approvals(const ApplyContext& context, const std::string& environment) {
-  const auto rules = context.cursor.change_rules.find(environment);
-  if (rules == context.cursor.change_rules.end()) return false;
-  return (context.reviewed ? context.reviewed->approvals : 0) < rules->second.approvals;
+bool lacks_approvals(const ApplyContext& context, const ConfigKey& key) {
+  return approvals_for(context, key.to_string()) < rules_for(context, key).approvals;
 }
 
-Result<> check_steps_allowed(const ApplyContext& context, const log::PutGrayRelease& what,
-                             const std::string& environment) {
-  if (what.steps().empty() || !lacks_approvals(context, environment)) return {};
-  return fail(errors::GrayStepsWithoutApprovals{.environment = environment});
+Result<> check_steps_allowed(const ApplyContext& context, const log::PutGrayRelease& what, const ConfigKey& key) {
+  if (what.steps().empty() || !lacks_approvals(context, key)) return {};
+  return fail(errors::GrayStepsWithoutApprovals{.environment = place_of_rules(rules_for(context, key))});
 }
 
 // Whether the command only pauses the steps, which is always allowed.
@@ -97,11 +94,10 @@ void drop_reached_steps(GrayRelease& gray) {
 // After a change of the content or the instances by hand. The next step waits for the whole time again, so that each
 // content and percentage lasts as long as a step. Content from an emergency has no approvals, so the leader could not
 // continue: the steps are paused until a change request with this content is published for the gray release.
-void adjust_steps(const ApplyContext& context, const std::string& environment, bool has_new_content,
-                  GrayRelease& gray) {
+void adjust_steps(const ApplyContext& context, const ConfigKey& key, bool has_new_content, GrayRelease& gray) {
   gray.due = end_of_step(context, gray.steps);
   if (!gray.steps.goes_on() || !has_new_content) return;
-  const bool is_approved = context.reviewed || !lacks_approvals(context, environment);
+  const bool is_approved = context.reviewed || !lacks_approvals(context, key);
   if (!is_approved && !gray.held) {
     gray.held = true;
     gray.problem = kNotApproved;
@@ -121,9 +117,9 @@ Result<std::vector<PlannedGrayRelease>> plan_other_members(ApplyContext& context
     context.set_action(AuditAction::gray_change, member.key);
     TRY(const ConfigWithGray of, find_config_with_gray(context, member.key, member.name));
     take_approvals(context, member);
-    const std::string environment(parts_of(member.key).environment);
-    if (!pauses) TRYV(check_change_allowed(context, environment));
-    TRYV(check_steps_allowed(context, what, environment));
+    const ConfigKey key = ConfigKey::of(parts_of(member.key));
+    if (!pauses) TRYV(check_change_allowed(context, key));
+    TRYV(check_steps_allowed(context, what, key));
     if (what.has_rule() || changed.rule.share() > member.rule.share())
       TRYV(check_may_reach_more(context, member, of.current, what.schemas()));
     PlannedGrayRelease& planned = all.emplace_back(PlannedGrayRelease{.before = member, .release = member});
@@ -138,14 +134,14 @@ Result<std::vector<PlannedGrayRelease>> plan_other_members(ApplyContext& context
 Result<PlannedGrayRelease> plan_gray_release(ApplyContext& context, const log::PutGrayRelease& what,
                                              const log::Key& config, const log::PublishConfigs::One* content,
                                              const GrayGroup& group) {
-  const std::string& environment = config.environment();
-  context.set_action(AuditAction::gray_start, key_of(config).to_string());
+  const ConfigKey key = key_of(config);
+  context.set_action(AuditAction::gray_start, key.to_string());
   TRY(const ConfigWithGray of, find_config_with_gray(context, context.target(), what.name()));
   const bool starts = !of.named;
   if (!starts) context.set_action(AuditAction::gray_change, of.key);
   if (!starts && content == nullptr) take_approvals(context, *of.named);
-  if (!only_pauses(what, content)) TRYV(check_change_allowed(context, environment));
-  TRYV(check_steps_allowed(context, what, environment));
+  if (!only_pauses(what, content)) TRYV(check_change_allowed(context, key));
+  TRYV(check_steps_allowed(context, what, key));
   if (what.has_expected()) TRYV(check_expected_gray(what.expected(), of, what.name()));
   if (starts && content == nullptr) return fail(errors::GrayReleaseNeedsContent{.key = of.key, .name = what.name()});
   if (starts && of.all.size() >= kMaxGrayReleases) {
@@ -181,7 +177,7 @@ Result<PlannedGrayRelease> plan_gray_release(ApplyContext& context, const log::P
   }
   take_steps(context, what, gray, std::move(steps));
   drop_reached_steps(gray);
-  if (content != nullptr || reaches_more) adjust_steps(context, environment, content != nullptr, gray);
+  if (content != nullptr || reaches_more) adjust_steps(context, key, content != nullptr, gray);
   if (what.has_comment()) gray.comment = what.comment();
   return planned;
 }

@@ -90,7 +90,7 @@ void take_approvals(ApplyContext& context, const GrayRelease& gray) {
 Result<> check_may_reach_more(ApplyContext& context, const GrayRelease& gray, const LatestRelease& current,
                               Revision schemas) {
   const std::string& key = gray.key;
-  TRYV(check_change_allowed(context, std::string(parts_of(key).environment)));
+  TRYV(check_change_allowed(context, ConfigKey::of(parts_of(key))));
   TRYV(check_request_stands(context, gray));
   if (gray.base_version != current.version) {
     return fail(

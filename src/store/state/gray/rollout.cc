@@ -20,11 +20,18 @@ constexpr std::size_t kMaxConfigsOfRollout = 1000;
 
 constexpr const char* kRuleOfSteps = R"({"rule":"steps"})";
 
-// Null if the environment requires no steps, or the command is an emergency.
-const ChangeRules* rules_with_steps(const ApplyContext& context, std::string_view environment) {
-  const auto rules = context.cursor.change_rules.find(std::string(environment));
-  const bool applies = rules != context.cursor.change_rules.end() && rules->second.steps;
-  return applies && context.command.emergency().empty() ? &rules->second : nullptr;
+// Null if the config needs no steps, or the command is an emergency.
+const ChangeRules* rules_with_steps(const ApplyContext& context, const ConfigKey& key) {
+  const ChangeRules& rules = rules_for(context, key);
+  return rules.steps && context.command.emergency().empty() ? &rules : nullptr;
+}
+
+std::unexpected<Error> refuse_other_protocol(const ApplyContext& context, const ConfigKey& key) {
+  const ChangeRules& rules = rules_for(context, key);
+  if (rules.team_has_steps)
+    return fail(errors::TeamStepsRequiredOfOtherProtocol{.environment = place_of_rules(rules)}, kRuleOfSteps);
+  return fail(errors::StepsRequiredOfOtherProtocol{.environment = key.environment, .application = key.application},
+              kRuleOfSteps);
 }
 
 std::optional<GrayRelease> find_running_rollout(ApplyContext& context, const std::string& key) {
@@ -94,14 +101,13 @@ void record_abandoned_rollout(ApplyContext& context, const GrayRelease& gray, co
 }  // namespace
 
 const RequiredSteps* RolloutGate::steps_for(const ConfigKey& key) const {
-  const ChangeRules* const rules = rules_with_steps(context_, key.environment);
+  const ChangeRules* const rules = rules_with_steps(context_, key);
   if (rules == nullptr || commit_.is_rollback) return nullptr;
   const bool is_exempt = std::ranges::find(rules->exempt, key.application) != rules->exempt.end();
   return commit_.by_other_protocol && is_exempt ? nullptr : &*rules->steps;
 }
 
 Result<> RolloutGate::plan(std::span<PlannedRelease> all) {
-  if (context_.cursor.change_rules.empty() && context_.cursor.gray.empty()) return {};
   for (PlannedRelease& planned : all)
     TRYV(plan_one(planned));
   if (to_start_.empty()) return {};
@@ -112,12 +118,11 @@ Result<> RolloutGate::plan(std::span<PlannedRelease> all) {
 Result<> RolloutGate::plan_one(PlannedRelease& planned) {
   const Release& release = planned.release;
   const std::string& key = release.key_text;
-  const std::string& environment = release.key.environment;
   const bool has_rule = steps_for(release.key) != nullptr;
   const std::optional<GrayRelease> running = find_running_rollout(context_, key);
   // Also if it is unchanged: the rollout would replace the content that the caller wants.
   if (running && has_rule) return join(planned, *running);
-  if (!planned.unchanged) TRYV(check_change_allowed(context_, environment));
+  if (!planned.unchanged) TRYV(check_change_allowed(context_, release.key));
   if (!planned.unchanged && context_.cursor.gray.contains(key)) released_.insert(key);
   // Jobs that synchronize by other protocols write the published content again and again.
   if (running && !(planned.unchanged && commit_.by_other_protocol)) replace(*running);
@@ -130,11 +135,8 @@ Result<> RolloutGate::plan_one(PlannedRelease& planned) {
   planned.at_once = why_at_once(planned);
   if (!planned.at_once.empty()) return {};
 
-  if (commit_.by_other_protocol) {
-    return fail(
-        errors::StepsRequiredOfOtherProtocol{.environment = environment, .application = release.key.application},
-        kRuleOfSteps);
-  }
+  if (commit_.by_other_protocol) return refuse_other_protocol(context_, release.key);
+  const ErrorValue environment = place_of_rules(*rules_with_steps(context_, release.key));
   if (release.deleted) return fail(errors::StepsCannotDelete{.environment = environment, .key = key}, kRuleOfSteps);
   if (release.secret != planned.before->secret)
     return fail(errors::StepsCannotChangeSecrecy{.environment = environment, .key = key}, kRuleOfSteps);
@@ -151,11 +153,7 @@ void RolloutGate::replace(const GrayRelease& gray) {
 }
 
 Result<> RolloutGate::join(PlannedRelease& planned, const GrayRelease& running) {
-  const ConfigKey& key = planned.release.key;
-  if (commit_.by_other_protocol) {
-    return fail(errors::StepsRequiredOfOtherProtocol{.environment = key.environment, .application = key.application},
-                kRuleOfSteps);
-  }
+  if (commit_.by_other_protocol) return refuse_other_protocol(context_, planned.release.key);
   if (!rolls_out_the_same(context_, running, planned.release) || (joined_ && joined_->name != running.name))
     return refuse_second_change(running);
   joined_ = running;
@@ -172,7 +170,11 @@ Result<> RolloutGate::plan_start() {
   log::PutGrayRelease what;
   what.set_name(rollout_name(start));
   what.set_comment(commit_.comment);
-  what.set_steps(to_text(steps_for(first)->with_promotion()));
+  // The configs go together, and their teams may require different steps.
+  RequiredSteps steps = *steps_for(first);
+  for (const PlannedRelease* const planned : to_start_)
+    steps = steps_for_both(steps, *steps_for(planned->release.key));
+  what.set_steps(to_text(steps.with_promotion()));
 
   const AuditAction action = context_.action();
   const std::string target = context_.target();
@@ -252,9 +254,9 @@ Result<> check_gray_by_hand(ApplyContext& context, const log::PutGrayRelease& wh
   const GrayRelease& gray = planned.release;
   const bool starts = !planned.before, is_rollout = start_of_rollout(gray.name).has_value();
   if (starts && is_rollout) return fail(errors::GrayNameOfRollout{.name = gray.name});
-  const std::string environment(parts_of(gray.key).environment);
-  const ChangeRules* const rules = rules_with_steps(context, environment);
+  const ChangeRules* const rules = rules_with_steps(context, ConfigKey::of(parts_of(gray.key)));
   if (rules == nullptr) return {};
+  const ErrorValue environment = place_of_rules(*rules);
   const bool has_content = planned.content != nullptr;
   if (is_rollout) {
     if (!has_content && !what.has_rule() && !what.has_share() && !what.has_steps()) return {};
@@ -289,8 +291,9 @@ Result<> check_gray_by_hand(ApplyContext& context, const log::PutGrayRelease& wh
 }
 
 Result<> check_promotion_by_hand(const ApplyContext& context, const GrayRelease& gray) {
-  const std::string environment(parts_of(gray.key).environment);
-  if (rules_with_steps(context, environment) == nullptr) return {};
+  const ChangeRules* const rules = rules_with_steps(context, ConfigKey::of(parts_of(gray.key)));
+  if (rules == nullptr) return {};
+  const ErrorValue environment = place_of_rules(*rules);
   if (!start_of_rollout(gray.name))
     return fail(errors::GrayPromotionNeedsSteps{.environment = environment, .name = gray.name}, kRuleOfSteps);
   // A user who pauses it gives no problem.

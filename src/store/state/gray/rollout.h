@@ -1,4 +1,4 @@
-// The rule of an environment that each change is rolled out in steps: docs/users/gray-releases.md.
+// The rule of an environment or a team that each change is rolled out in steps: docs/users/gray-releases.md.
 #pragma once
 
 #include <cstdint>

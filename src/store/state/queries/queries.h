@@ -6,6 +6,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <type_traits>
 #include <vector>
@@ -15,6 +16,7 @@
 #include "base/system/file.h"
 #include "documents/keys/text_search.h"
 #include "model/audit_filter.h"
+#include "model/change_rules.h"
 #include "model/gray.h"
 #include "model/gray_content_info.h"
 #include "model/page.h"
@@ -85,6 +87,26 @@ struct DueChangeRequest {
   Wall due{};
 };
 
+// The stored times of an access key.
+struct KeyTimes {
+  std::string id;
+  Wall created{};
+  std::optional<Wall> expires{};
+  Wall last_used{};     // Wall{}: never
+  bool warned = false;  // of its expiry
+};
+
+struct PossibleApprovers {
+  std::vector<std::string> users{};   // the first ones, by name, whose approval would count for a config
+  std::set<ConfigKey> too_few_for{};  // the configs that need more approvals than there are such users
+};
+
+struct RulesOfApplications {
+  ChangeRules rules;
+  std::vector<std::string> applications;
+  std::vector<std::string> configs;  // the shared ones that the team owns: "application/name"
+};
+
 // Whether the caller may see a config; lists omit the others. Empty function: all are visible.
 using Visible = std::function<bool(const ConfigKey&)>;
 
@@ -119,19 +141,27 @@ class Queries {
   Result<std::vector<ImportedRelease>> imported_releases(const std::string& prefix) const;
   Result<Sealing> sealing() const;
   Result<std::vector<std::string>> token_keys() const;  // Identity::token_keys
+  Result<std::vector<User>> users() const;              // Identity::users
+  // Of the access keys that are neither revoked nor expired, by ID. From the last commit.
+  Result<std::vector<KeyTimes>> key_times(Wall now) const;
+  // KeyTimes::last_used of each of these access keys. From the last commit.
+  Result<std::vector<Wall>> last_key_uses(const std::vector<std::string>& ids) const;
   // Calls `each` for all items of one state. Its first error ends that.
   Result<> encrypted_items(const std::function<Result<>(EncryptedItem&)>& each) const;
   Result<Draft> draft(const ConfigKey& key) const;
   Result<Page<Draft>> drafts(const ConfigFilter& filter, const PageRequest& page,
                              const Visible& visible) const;  // without content
 
-  // See model/change_request.h. Newest first, without contents; only change requests whose configs are all visible.
+  // See model/change_request.h. Newest first, without contents; the visible part of each that has one.
   Result<Page<ChangeRequest>> change_requests(const ChangeRequestFilter& filter, const PageRequest& page,
                                               const Visible& visible) const;
   // With the contents that `with_content` selects, in their stored form; by default with all.
   Result<ChangeRequest> change_request(std::uint64_t number, const Visible& with_content = {}) const;
-  // The first users, by name, whose approval of it would count; none if it is closed.
-  Result<std::vector<std::string>> possible_approvers(std::uint64_t number, std::size_t limit) const;
+  // Of its visible configs; nothing if it is closed.
+  Result<PossibleApprovers> possible_approvers(std::uint64_t number, const Visible& visible, std::size_t limit) const;
+  // For each team that has rules in an environment, and visible applications there. `visible` gets keys without cluster
+  // and name.
+  Result<std::vector<RulesOfApplications>> rules_of_teams(const Visible& visible) const;
   // From the last commit, because it is called every second.
   Result<std::vector<DueChangeRequest>> due_change_requests(Wall now) const;
   // The gray releases of one config, or of all configs whose keys begin with `key`; by key, and in the order in which

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <limits>
 
+#include "model/change_request.h"
 #include "store/state/queries/page.h"
 #include "store/state/queries/queries_impl.h"
 #include "store/state/queries/read_audit.h"
@@ -13,7 +14,14 @@ bool is_as_wanted(const std::string& wanted, std::string_view given) {
   return wanted.empty() || wanted == given;
 }
 
-bool matches(const AuditFilter& filter, std::string_view target_begins, const Rows& rows) {
+bool is_of_change_request_in(const AuditFilter::Place& place, const Rows& rows) {
+  return !place.application.empty() && rows.view(5).starts_with("change_request.") &&
+         parts_of(rows.view(6)).environment == place.environment &&
+         applications_of_event(rows.view(10)).contains(place.application);
+}
+
+bool matches(const AuditFilter& filter, std::string_view target_begins, const AuditFilter::Place& place,
+             const Rows& rows) {
   const Wall time = rows.time(1);
   if (filter.emergency && !rows.view(10).contains(R"("emergency":true)")) return false;
   const bool is_of_config = rows.view(5).starts_with("config.") || rows.view(5).starts_with("gray.");
@@ -21,7 +29,8 @@ bool matches(const AuditFilter& filter, std::string_view target_begins, const Ro
   return (!filter.from || time >= *filter.from) && (!filter.to || time < *filter.to) &&
          is_as_wanted(filter.actor, rows.view(2)) && is_as_wanted(filter.action, rows.view(5)) &&
          is_as_wanted(filter.outcome, rows.view(7)) &&
-         (is_as_wanted(filter.target, rows.view(6)) || rows.view(6).starts_with(target_begins));
+         (is_as_wanted(filter.target, rows.view(6)) || rows.view(6).starts_with(target_begins) ||
+          is_of_change_request_in(place, rows));
 }
 
 }  // namespace
@@ -30,6 +39,7 @@ Result<Page<AuditRecord>> Queries::audit(const AuditFilter& filter, const PageRe
                                          std::uint64_t newer_than) const {
   TRY(const std::uint64_t before, decode_numbered_cursor(page, kByRecord, std::numeric_limits<std::int64_t>::max()));
   const std::string target_begins = filter.target_begins();
+  const AuditFilter::Place place = filter.application_place();
   return query([&](Database& db) -> Result<Page<AuditRecord>> {
     Page<AuditRecord> found;
     // The tables are merged, newest first. With the filter in SQL, SQLite would first search each table for its newest
@@ -37,7 +47,7 @@ Result<Page<AuditRecord>> Queries::audit(const AuditFilter& filter, const PageRe
     Rows rows = db.query(CC_ALL_AUDITS("id < ?1 AND id > ?2") " ORDER BY id DESC", before, newer_than);
     const auto name = [](const AuditRecord& record) { return std::to_string(record.id); };
     while (rows.next()) {
-      if (matches(filter, target_begins, rows) &&
+      if (matches(filter, target_begins, place, rows) &&
           !add_to_page(found, page.limit, kByRecord, kAuditTable.read(rows), name))
         break;
     }

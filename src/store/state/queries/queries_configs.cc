@@ -230,6 +230,10 @@ Result<std::vector<std::string>> Queries::token_keys() const {
   return query([&](Database& db) -> Result<std::vector<std::string>> { return load_token_keys(db); });
 }
 
+Result<std::vector<User>> Queries::users() const {
+  return query([&](Database& db) -> Result<std::vector<User>> { return load_users(db); });
+}
+
 Result<Sealing> Queries::sealing() const {
   return query([&](Database& db) -> Result<Sealing> {
     Rows rows = db.query("SELECT number, wrapped FROM keyring");

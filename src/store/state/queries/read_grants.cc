@@ -2,38 +2,60 @@
 
 #include <algorithm>
 
+#include "model/team.h"
+#include "store/state/apply/environment_rows.h"
+#include "store/state/queries/read_teams.h"
+#include "store/state/record_table.h"
+
 namespace cc::state {
 
-std::vector<Grant> grants_of(Database& database, const std::string& user) {
+std::vector<Grant> read_grant_rows(Rows rows) {
   std::vector<Grant> grants;
-  Rows rows = database.query(
-      "SELECT g.role, g.environment, g.application, g.department FROM role_grant g JOIN user u ON u.name = g.user "
-      "WHERE g.user = ? AND u.disabled = 0",
-      user);
   while (rows.next()) {
-    if (const auto role = parse_role(rows.view(0))) {
-      grants.push_back(
-          {.role = *role,
-           .scope = {.environment = rows.text(1), .application = rows.text(2), .department = rows.text(3)}});
-    }
+    const auto role = parse_role(rows.view(0));
+    if (!role) continue;
+    grants.push_back(
+        {.role = *role, .scope = {.environment = rows.text(1), .application = rows.text(2), .team = rows.text(3)}});
   }
   return grants;
 }
 
+std::optional<User> find_enabled_user(Database& database, const std::string& name) {
+  Rows rows = database.query("SELECT group_names FROM user WHERE name = ? AND disabled = 0", name);
+  if (!rows.next()) return std::nullopt;
+  User user;
+  user.name = name;
+  user.groups = LinesCodec::parse(rows.view(0));
+  user.grants = read_grant_rows(
+      database.query("SELECT role, environment, application, team FROM role_grant WHERE user = ?", name));
+  return user;
+}
+
+std::vector<Grant> grants_of(Database& database, const std::string& user) {
+  const std::optional<User> found = find_enabled_user(database, user);
+  if (!found) return {};
+  const std::vector<Team> teams = teams_of_user(database, *found);
+  return Memberships(teams).effective_grants(*found);
+}
+
 bool is_granted(Database& database, const std::vector<Grant>& grants, Permission permission,
-                std::string_view environment, std::string_view application) {
+                std::string_view environment, std::string_view application, std::string_view config) {
   const auto covers = [](const std::string& scope, std::string_view name) { return scope.empty() || scope == name; };
-  const auto covers_department = [&](const std::string& department) {
-    return department.empty() || database
-                                     .query("SELECT 1 FROM application WHERE name = ? AND department = ?",
-                                            std::string(application), department)
-                                     .next();
+  const auto covers_team = [&](const std::string& team) {
+    if (team.empty()) return true;
+    const std::optional<Application> found = find_application(database, std::string(application));
+    if (!found) return false;
+    const auto owner = found->config_teams.find(std::string(config));
+    return found->team == team ||
+           (extends_to_owned_configs(permission) && owner != found->config_teams.end() && owner->second == team);
   };
-  if (permission == Permission::reveal && !is_granted(database, grants, Permission::read, environment, application))
+  // The owners of a shared config read it without a grant for its application.
+  if (permission == Permission::reveal && !is_granted(database, grants, Permission::read, environment, application) &&
+      !is_granted(database, grants, Permission::read_draft, environment, application, config))
     return false;
   return std::ranges::any_of(grants, [&](const Grant& grant) {
     return allows(grant.role, permission) && covers(grant.scope.environment, environment) &&
-           covers(grant.scope.application, application) && covers_department(grant.scope.department);
+           covers(grant.scope.application, application) && covers_team(grant.scope.team);
   });
 }
 

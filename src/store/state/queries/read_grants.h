@@ -1,6 +1,7 @@
-// The permissions of users according to the table role_grant.
+// The permissions of users according to their own grants and their teams.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -10,12 +11,18 @@
 
 namespace cc::state {
 
-// Empty for a user who is disabled or does not exist.
+// `rows` has the columns role, environment, application and team. Unknown roles are left out.
+std::vector<Grant> read_grant_rows(Rows rows);
+
+// With only the name, the groups and the user's own grants. nullopt if the user is disabled or does not exist.
+std::optional<User> find_enabled_user(Database& database, const std::string& name);
+
+// The user's own grants and those of its teams. Empty for a user who is disabled or does not exist.
 std::vector<Grant> grants_of(Database& database, const std::string& user);
 
-// Whether the grants give the permission for all of this scope. An empty name stands for all.
+// Whether the grants give the permission for all of this scope. An empty name stands for all. `config`: its name.
 bool is_granted(Database& database, const std::vector<Grant>& grants, Permission permission,
-                std::string_view environment, std::string_view application);
+                std::string_view environment, std::string_view application, std::string_view config = {});
 
 // Whether there is such a user, who is disabled or lacks the permission for this scope.
 bool lacks_permission(Database& database, const std::string& user, Permission permission, std::string_view environment,

@@ -1,12 +1,15 @@
 // Access is ended by the handlers of the usual commands, so all that depends on a user or a key ends with it.
 #include "store/state/sqlite/later_access.h"
 
+#include <algorithm>
 #include <array>
 
 #include "base/crypto/crypto.h"
 #include "store/proto/command.pb.h"
 #include "store/state/apply/apply_context.h"
-#include "store/state/apply/json_text.h"
+#include "store/state/apply/environment_rows.h"
+#include "store/state/apply/grant_change.h"
+#include "store/state/record_table.h"
 #include "store/state/sqlite/database.h"
 #include "store/state/sqlite/errors.h"
 
@@ -15,20 +18,47 @@ namespace {
 
 std::map<std::string, LaterAccess::Account> accounts_in(Database& database) {
   std::map<std::string, LaterAccess::Account> all;
-  for (Rows rows = database.query("SELECT name, created, disabled, password_hash FROM user"); rows.next();)
-    all[rows.text(0)] = {.created = rows.integer(1), .disabled = rows.flag(2), .password_hash = rows.text(3)};
+  for (Rows rows = database.query(
+           "SELECT name, created, disabled, password_hash, group_names, disabled_by_directory FROM user");
+       rows.next();)
+    all[rows.text(0)] = {.created = rows.integer(1),
+                         .disabled = rows.flag(2),
+                         .password_hash = rows.text(3),
+                         .groups = rows.text(4),
+                         .disabled_by_directory = rows.flag(5)};
   return all;
 }
 
-std::set<LaterAccess::RoleGrant> role_grants_in(Database& database) {
+std::set<LaterAccess::RoleGrant> grants_in_rows(Rows rows) {
   std::set<LaterAccess::RoleGrant> all;
-  for (Rows rows = database.query("SELECT user, role, environment, application, department FROM role_grant");
-       rows.next();) {
+  while (rows.next()) {
     all.insert(LaterAccess::RoleGrant{.user = rows.text(0),
                                       .role = rows.text(1),
                                       .environment = rows.text(2),
                                       .application = rows.text(3),
-                                      .department = rows.text(4)});
+                                      .team = rows.text(4)});
+  }
+  return all;
+}
+
+std::set<LaterAccess::RoleGrant> role_grants_in(Database& database) {
+  return grants_in_rows(database.query("SELECT user, role, environment, application, team FROM role_grant"));
+}
+
+std::set<LaterAccess::RoleGrant> team_grants_in(Database& database) {
+  return grants_in_rows(database.query("SELECT holder, role, environment, application, team FROM team_grant"));
+}
+
+Grant grant_of_row(const LaterAccess::RoleGrant& row) {
+  return {.role = parse_role(row.role).value_or(Role::unknown),
+          .scope = {.environment = row.environment, .application = row.application, .team = row.team}};
+}
+
+std::set<LaterAccess::Member> team_members_in(Database& database) {
+  std::set<LaterAccess::Member> all;
+  for (Rows rows = database.query("SELECT team, is_group, name, admin FROM team_member"); rows.next();) {
+    all.insert(LaterAccess::Member{
+        .team = rows.text(0), .is_group = rows.flag(1), .name = rows.text(2), .admin = rows.flag(3)});
   }
   return all;
 }
@@ -73,15 +103,10 @@ void remove_ended_grants(ApplyContext& context, const LaterAccess& later, const 
   for (const LaterAccess::RoleGrant& grant : role_grants_in(context.db)) {
     if (later.grants.contains(grant) && !deleted_users.contains(grant.user)) continue;
     context.db.run(
-        "DELETE FROM role_grant WHERE user = ? AND role = ? AND environment = ? AND application = ? AND department = ?",
-        grant.user, grant.role, grant.environment, grant.application, grant.department);
+        "DELETE FROM role_grant WHERE user = ? AND role = ? AND environment = ? AND application = ? AND team = ?",
+        grant.user, grant.role, grant.environment, grant.application, grant.team);
     context.db.run("UPDATE user SET revision = ? WHERE name = ?", context.revision(), grant.user);
-    context.audit_change(AuditAction::grant_revoke, grant.user,
-                         json_text({{"role", grant.role},
-                                    {"environment", grant.environment},
-                                    {"application", grant.application},
-                                    {"department", grant.department}}),
-                         "");
+    context.audit_change(AuditAction::grant_revoke, grant.user, describe_grant(grant_of_row(grant)), "");
   }
 }
 
@@ -129,8 +154,80 @@ Result<> limit_users_to(ApplyContext& context, const LaterAccess& later) {
     log::PutUser what;
     what.set_name(name);
     if (newer.password_hash != account.password_hash) what.set_password_hash(newer.password_hash);
-    if (newer.disabled && !account.disabled) what.set_disabled(true);
-    if (!what.password_hash().empty() || what.has_disabled()) TRYV(apply(context, what));
+    if (newer.disabled && (!account.disabled || (account.disabled_by_directory && !newer.disabled_by_directory))) {
+      what.set_disabled(true);
+      what.set_by_directory(newer.disabled_by_directory);
+    }
+    if (newer.groups != account.groups) {
+      const std::vector<std::string> still = LinesCodec::parse(newer.groups);
+      log::PutUser::Groups& groups = *what.mutable_groups();
+      for (const std::string& group : LinesCodec::parse(account.groups)) {
+        if (std::ranges::binary_search(still, group)) groups.add_names(group);
+      }
+    }
+    if (!what.password_hash().empty() || what.has_disabled() || what.has_groups()) TRYV(apply(context, what));
+  }
+  return {};
+}
+
+Result<> limit_teams_to(ApplyContext& context, const LaterAccess& later) {
+  for (const LaterAccess::RoleGrant& grant : team_grants_in(context.db)) {
+    if (later.team_grants.contains(grant)) continue;
+    log::ChangeTeamGrant what;
+    what.set_team(grant.user);
+    what.set_role(grant.role);
+    put_scope(grant_of_row(grant).scope, *what.mutable_scope());
+    what.set_revoke(true);
+    TRYV(apply(context, what));
+  }
+  const std::set<LaterAccess::RoleGrant> grants = team_grants_in(context.db);
+  for (const LaterAccess::Member& member : team_members_in(context.db)) {
+    if (later.team_members.contains(member)) continue;
+    LaterAccess::Member other = member;
+    other.admin = !member.admin;
+    const bool stays = later.team_members.contains(other);
+    if (stays && !member.admin) continue;
+    log::ChangeTeamMember what;
+    what.set_team(member.team);
+    what.set_name(member.name);
+    what.set_group(member.is_group);
+    what.set_remove(!stays);
+    for (const LaterAccess::RoleGrant& grant : grants) {
+      if (grant.user != member.team) continue;
+      log::ChangeTeamMember::Checked& checked = *what.add_checked();
+      checked.set_role(grant.role);
+      put_scope(grant_of_row(grant).scope, *checked.mutable_scope());
+    }
+    TRYV(apply(context, what));
+  }
+  return {};
+}
+
+std::map<std::string, std::string> owners_in(Database& database) {
+  std::map<std::string, std::string> all;
+  for (const Application& each : all_applications(database)) {
+    all.emplace(each.name, each.team);
+    for (const auto& [config, team] : each.config_teams)
+      all.emplace(each.name + "/" + config, team);
+  }
+  return all;
+}
+
+// What has left its team does not return to it. The new team does not get it either: that could be an intruder's.
+Result<> limit_owners_to(ApplyContext& context, const LaterAccess& later) {
+  const auto still_owns = [&](const std::string& team, const std::string& owned) {
+    const auto found = later.owners.find(owned);
+    return found != later.owners.end() && found->second == team;
+  };
+  for (const Application& each : all_applications(context.db)) {
+    if (!later.owners.contains(each.name)) continue;  // a deleted one returns with its team
+    log::PutApplication what;
+    what.set_name(each.name);
+    if (!each.team.empty() && !still_owns(each.team, each.name)) what.set_team("");
+    for (const auto& [config, team] : each.config_teams) {
+      if (!still_owns(team, each.name + "/" + config)) what.add_config_teams()->set_config(config);
+    }
+    if (what.has_team() || what.config_teams_size() != 0) TRYV(apply(context, what));
   }
   return {};
 }
@@ -183,7 +280,10 @@ LaterAccess read_later_access(Database& database, Revision backup) {
                     .keys = unrevoked_keys_in(database),
                     .withdrawn = request_numbers_in(database, "withdrawn"),
                     .sent_back = request_numbers_in(database, "sent_back"),
-                    .keyring = wrapped_keyring_in(database)};
+                    .keyring = wrapped_keyring_in(database),
+                    .team_members = team_members_in(database),
+                    .team_grants = team_grants_in(database),
+                    .owners = owners_in(database)};
   // Not by token_epoch: the restore of an older backup raises it, and that backup has older passwords.
   for (Rows rows = database.query("SELECT name FROM user WHERE revision <= ?", backup); rows.next();)
     later.users.at(rows.text(0)).password_hash.clear();
@@ -194,6 +294,8 @@ LaterAccess read_later_access(Database& database, Revision backup) {
 
 Result<> limit_access_to(ApplyContext& context, const LaterAccess& later) {
   TRYV(limit_users_to(context, later));
+  TRYV(limit_teams_to(context, later));
+  TRYV(limit_owners_to(context, later));
   TRYV(limit_keys_to(context, later));
   TRYV(limit_subscriptions_to(context, later));
   TRYV(repeat_verdict(context, "open", later.sent_back, "send_back"));

@@ -22,6 +22,8 @@ struct LaterAccess {
     std::int64_t created = 0;  // Unix milliseconds; tells the user from an earlier one with the same name
     bool disabled = false;
     std::string password_hash;  // empty: it has not changed since the backup
+    std::string groups{};       // one per line
+    bool disabled_by_directory = false;
   };
   struct Key {
     std::string sealed;        // AccessKey::text
@@ -29,8 +31,15 @@ struct LaterAccess {
     bool operator==(const Key&) const = default;
   };
   struct RoleGrant {
-    std::string user, role, environment, application, department;
+    std::string user, role, environment, application, team;
     auto operator<=>(const RoleGrant&) const = default;
+  };
+  struct Member {
+    std::string team;
+    bool is_group = false;
+    std::string name;
+    bool admin = false;
+    auto operator<=>(const Member&) const = default;
   };
   std::map<std::string, Account> users;  // by name
   std::set<RoleGrant> grants;
@@ -39,6 +48,10 @@ struct LaterAccess {
   // Numbers of the change requests whose approvals have ended.
   std::set<std::uint64_t> withdrawn, sent_back;
   std::string keyring;  // wrapped (store/sealing/keyring.h); empty: there is none
+  std::set<Member> team_members{};
+  std::set<RoleGrant> team_grants{};  // `user` is the team that has the role
+  // The team of each application, "" for none; and by "application/name" that of each shared config that has one.
+  std::map<std::string, std::string> owners{};
 };
 
 // `backup`: the revision of the backup.

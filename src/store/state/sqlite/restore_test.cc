@@ -260,6 +260,85 @@ TEST_F(RestoreTest, DoesNotBringBackUsersRolesOrPasswords) {
               ElementsAre("admin, $argon2id$of-admin, 1", "demoted, old, 0", "renewed, new, 1", "same, old, 1"));
 }
 
+TEST_F(RestoreTest, DoesNotBringBackMembersGroupsOrRolesOfTeams) {
+  const auto change_member = [&](const std::string& name, bool group, bool admin, bool remove) {
+    log::Command command = commands.make();
+    log::ChangeTeamMember& what = *command.mutable_change_team_member();
+    what.set_team("sales");
+    what.set_name(name);
+    what.set_group(group);
+    what.set_admin(admin);
+    what.set_remove(remove);
+    what.add_checked()->set_role("viewer");
+    done(command);
+  };
+  const auto change_role = [&](const std::string& role, bool revoke) {
+    log::Command command = commands.make();
+    command.mutable_change_team_grant()->set_team("sales");
+    command.mutable_change_team_grant()->set_role(role);
+    command.mutable_change_team_grant()->set_revoke(revoke);
+    done(command);
+  };
+  const auto set_groups = [&](const std::vector<std::string>& names) {
+    log::Command command = commands.put_user("promoted", "");
+    command.mutable_put_user()->mutable_groups()->mutable_names()->Assign(names.begin(), names.end());
+    done(command);
+  };
+  done(commands.put_team("sales"));
+  for (const std::string name : {"demoted", "promoted", "removed"}) {
+    done(commands.put_user(name));
+    change_member(name, false, name == "demoted", false);
+  }
+  change_member("leads", true, true, false);
+  set_groups({"leads", "staff"});
+  change_role("viewer", false);
+  change_role("publisher", false);
+  const Path backup = copy("backup.db");
+  const Revision at_backup = revision();
+  change_role("publisher", true);
+  change_member("demoted", false, false, false);
+  change_member("promoted", false, true, false);
+  change_member("removed", false, false, true);
+  change_member("leads", true, false, true);
+  set_groups({"new", "staff"});
+
+  restore(backup, {.seen = Seen::since, .since = since(at_backup)});
+
+  const Identity identity = state->identity().value();
+  const Team& sales = identity.teams.at(0);
+  EXPECT_THAT(sales.members, ElementsAre(TeamMember{.name = "demoted"}, TeamMember{.name = "promoted"}));
+  EXPECT_TRUE(sales.groups.empty());
+  EXPECT_THAT(sales.grants, ElementsAre(Field(&Grant::role, Role::viewer)));
+  EXPECT_THAT(identity.users.at(2).groups, ElementsAre("staff"));  // after admin and demoted
+}
+
+TEST_F(RestoreTest, DoesNotGiveAnApplicationOrASharedConfigBackToItsTeam) {
+  const auto give = [&](const std::string& application, const std::string& team) {
+    log::Command command = commands.make();
+    command.mutable_put_application()->set_name(application);
+    command.mutable_put_application()->set_team(team);
+    log::PutApplication::ConfigTeam& owned = *command.mutable_put_application()->add_config_teams();
+    owned.set_config("a.yaml");
+    owned.set_team(team);
+    done(command);
+  };
+  done(commands.put_team("sales"));
+  done(commands.put_team("travel"));
+  give("kept", "sales");
+  give("moved", "sales");
+  const Path backup = copy("backup.db");
+  const Revision at_backup = revision();
+  give("moved", "travel");
+
+  restore(backup, {.seen = Seen::since, .since = since(at_backup)});
+
+  const Identity identity = state->identity().value();
+  for (const Application& each : identity.applications) {
+    EXPECT_EQ(each.team, each.name == "kept" ? "sales" : "") << each.name;
+    EXPECT_EQ(each.config_teams.contains("a.yaml"), each.name == "kept") << each.name;
+  }
+}
+
 TEST_F(RestoreTest, TakesNoPasswordFromAnOlderBackupThatWasRestoredBefore) {
   done(commands.put_user("li", "old"));
   const Path older = copy("older.db");

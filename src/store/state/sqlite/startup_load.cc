@@ -10,6 +10,7 @@
 #include "store/state/apply/release_rows.h"
 #include "store/state/gray/gray_rows.h"
 #include "store/state/queries/read_grants.h"
+#include "store/state/queries/read_teams.h"
 #include "store/state/sqlite/columns.h"
 #include "store/state/sqlite/reader_pool.h"
 
@@ -21,11 +22,12 @@ struct RoleCodec {
 };
 
 // Without `grants`.
-constexpr auto kUserTable =
-    table_of<User, 1>("user", column("name", &User::name), column("display_name", &User::display_name),
-                      column("password_hash", &User::password_hash), column("disabled", &User::disabled),
-                      column("created", &User::created), column("token_epoch", &User::token_epoch),
-                      column("revision", &User::revision), column("sso_account", &User::sso_account));
+constexpr auto kUserTable = table_of<User, 1>(
+    "user", column("name", &User::name), column("display_name", &User::display_name),
+    column("password_hash", &User::password_hash), column("disabled", &User::disabled),
+    column("created", &User::created), column("token_epoch", &User::token_epoch), column("revision", &User::revision),
+    column("account", &User::account), column<LinesCodec>("group_names", &User::groups),
+    column("password_reset", &User::password_reset), column("disabled_by_directory", &User::disabled_by_directory));
 
 // Without `paused`.
 constexpr auto kAccessKeyTable = table_of<AccessKey, 1>(
@@ -36,24 +38,7 @@ constexpr auto kAccessKeyTable = table_of<AccessKey, 1>(
     column("revoked", &AccessKey::revoked), column("created_by", &AccessKey::created_by),
     column("created", &AccessKey::created), column("revision", &AccessKey::revision),
     column<RoleCodec>("role", &AccessKey::role), column("secrets", &AccessKey::secrets),
-    column("delegated", &AccessKey::delegated));
-
-Result<std::vector<User>> load_users(Database& database) {
-  std::vector<User> users = all_rows<kUserTable, "ORDER BY name">(database);
-  std::unordered_map<std::string, std::size_t> place;
-  for (std::size_t i = 0; i < users.size(); ++i)
-    place.emplace(users[i].name, i);
-  Rows grants = database.query(
-      "SELECT user, role, environment, application, department FROM role_grant "
-      "ORDER BY user, role, environment, application, department");
-  while (grants.next()) {
-    const auto user = place.find(grants.text(0));
-    if (user == place.end()) continue;
-    TRY(const Role role, parse_role(grants.view(1)));
-    users[user->second].grants.push_back({role, {grants.text(2), grants.text(3), grants.text(4)}});
-  }
-  return users;
-}
+    column("delegated", &AccessKey::delegated), column("name", &AccessKey::name));
 
 std::vector<AccessKey> load_keys(Database& database) {
   std::vector<AccessKey> keys = all_rows<kAccessKeyTable, "ORDER BY id">(database);
@@ -115,6 +100,23 @@ Result<> load_part(const Path& file, const Part& part, std::size_t number, const
 
 }  // namespace
 
+Result<std::vector<User>> load_users(Database& database) {
+  std::vector<User> users = all_rows<kUserTable, "ORDER BY name">(database);
+  std::unordered_map<std::string, std::size_t> place;
+  for (std::size_t i = 0; i < users.size(); ++i)
+    place.emplace(users[i].name, i);
+  Rows grants = database.query(
+      "SELECT user, role, environment, application, team FROM role_grant "
+      "ORDER BY user, role, environment, application, team");
+  while (grants.next()) {
+    const auto user = place.find(grants.text(0));
+    if (user == place.end()) continue;
+    TRY(const Role role, parse_role(grants.view(1)));
+    users[user->second].grants.push_back({role, {grants.text(2), grants.text(3), grants.text(4)}});
+  }
+  return users;
+}
+
 Result<> load_all_releases(const Path& file, std::size_t parts, const State::EachRelease& each) {
   std::vector<Part> all;
   TRYV(guarded(file, [&]() -> Result<> {
@@ -147,6 +149,7 @@ Result<Identity> load_all_identity(Database& database) {
     identity.revoked_tokens.push_back({tokens.text(0), tokens.time(1)});
   identity.token_keys = load_token_keys(database);
   identity.applications = all_applications(database);
+  identity.teams = all_teams(database);
   identity.environments = all_environments(database);
   return identity;
 }

@@ -9,6 +9,7 @@ namespace cc::state {
 // See State::load_releases().
 Result<> load_all_releases(const Path& file, std::size_t parts, const State::EachRelease& each);
 std::vector<std::string> load_token_keys(Database& database);  // sorted
+Result<std::vector<User>> load_users(Database& database);      // by name
 Result<Identity> load_all_identity(Database& database);
 
 }  // namespace cc::state

@@ -4,6 +4,7 @@ import { useMutation, useQuery } from "@tanstack/react-query";
 
 import type { Schemas } from "../../../api/client";
 import { applicationsQuery, environmentsQuery, useMay, useMayEverywhere } from "../../../api/rights";
+import { teamsQuery } from "../../../api/teams";
 import { useApplicationLabel } from "../../../components/ApplicationName";
 import { Failure } from "../../../components/Failure";
 import { notifyDone, notifyFailed } from "../../../components/notify";
@@ -17,10 +18,10 @@ type User = Schemas["User"];
 
 const orAll = (names: string[]) => (names.length > 0 ? names : [""]);
 
-// "a:order-service" and "d:trade": an application and a department may have the same name.
+// "a:order-service" and "t:trade": an application and a team may have the same name.
 const placeOf = (value: string) => ({
   application: value.startsWith("a:") ? value.slice(2) : "",
-  department: value.startsWith("d:") ? value.slice(2) : "",
+  team: value.startsWith("t:") ? value.slice(2) : "",
 });
 
 interface Props {
@@ -43,7 +44,7 @@ export function GrantRow({ users, people, setPeople }: Props) {
   const applications = (useQuery(applicationsQuery).data ?? []).filter(({ name }) =>
     may("manage_users", { application: name }),
   );
-  const departments = [...new Set(applications.map((one) => one.department))].filter(Boolean).sort();
+  const teams = (useQuery(teamsQuery).data ?? []).map((one) => one.name);
   const [role, setRole] = useState<Schemas["Role"]>("viewer");
   const [chosen, setChosen] = useState<string[]>([]);
   const [places, setPlaces] = useState<string[]>([]);
@@ -122,10 +123,10 @@ export function GrantRow({ users, people, setPeople }: Props) {
           hidePickedOptions
         />
         <MultiSelect
-          label={t("places")}
+          label={t(teams.length > 0 ? "places" : "application")}
           placeholder={places.length > 0 ? undefined : t("places_all")}
           data={[
-            { group: t("department"), items: departments.map((name) => ({ value: `d:${name}`, label: name })) },
+            { group: t("team"), items: teams.map((name) => ({ value: `t:${name}`, label: name })) },
             {
               group: t("application"),
               items: applications.map(({ name }) => ({ value: `a:${name}`, label: applicationLabel(name) })),

@@ -5,8 +5,8 @@ import { IconPlus, IconSearch } from "@tabler/icons-react";
 import { getRouteApi } from "@tanstack/react-router";
 
 import type { Schemas } from "../../../api/client";
-import { useMayEverywhere } from "../../../api/rights";
-import { useUser } from "../../../api/session";
+import { useMay, useMayEverywhere } from "../../../api/rights";
+import { useHasLdap, useUser } from "../../../api/session";
 import { usersQuery } from "../../../api/users";
 import { DataTable, type Column } from "../../../components/DataTable";
 import { useNotifyDependents } from "../../../components/dependents";
@@ -17,6 +17,7 @@ import { Time } from "../../../components/Time";
 import { useTexts } from "../../../i18n";
 import { GrantRow } from "./GrantRow";
 import { addGrant, revokeGrant, useGrantName, type Grant } from "./grants";
+import { LdapCheck } from "./LdapCheck";
 import { NewUser } from "./NewUser";
 import { texts } from "./texts";
 import { UserMenu } from "./UserMenu";
@@ -33,7 +34,9 @@ function Grants({ user }: { user: User }) {
   const nameOf = useGrantName();
   const notifyDependents = useNotifyDependents();
   const [withAll, setWithAll] = useState(false);
-  if (user.grants.length === 0) {
+  const mayRevoke = useMay()("manage_users");
+  const teams = user.teams && <Text size="sm">{t("member_of", { names: user.teams.join(", ") })}</Text>;
+  if (user.grants.length === 0 && !teams) {
     return (
       <Text size="sm" c="dimmed">
         {t("no_roles")}
@@ -56,7 +59,7 @@ function Grants({ user }: { user: User }) {
           <Pill
             key={name}
             className={classes.role}
-            withRemoveButton
+            withRemoveButton={mayRevoke}
             onRemove={() => void revoke(grant).catch(notifyFailed)}
             removeButtonProps={{
               "aria-label": t("revoke", { grant: name, user: user.name }),
@@ -68,6 +71,7 @@ function Grants({ user }: { user: User }) {
           </Pill>
         );
       })}
+      {teams}
       {!withAll && left > 0 && (
         <Anchor component="button" size="sm" onClick={() => setWithAll(true)}>
           {t("more", { count: left })}
@@ -95,7 +99,7 @@ function useColumns(showPassword: (name: string, password: string) => void): Col
           <Text size="xs" c="dimmed" truncate title={user.display_name}>
             {user.display_name}
           </Text>
-          {user.disabled && <Badge color="gray">{t("disabled")}</Badge>}
+          {user.disabled && <Badge color="gray">{t(user.disabled_by_directory ? "ldap_left" : "disabled")}</Badge>}
           {user.locked_until && (
             <Badge color="orange" title={t("locked_why")}>
               {t("locked")}
@@ -127,10 +131,13 @@ export function Users() {
   const t = useTexts(texts);
   const nameOf = useGrantName();
   const manages = useMayEverywhere()("manage_users");
+  const mayGrant = useMay()("manage_users");
   const { q = "", new: adding } = route.useSearch();
   const navigate = route.useNavigate();
   const users = useQuery(usersQuery);
   const [people, setPeople] = useState<string[]>([]);
+  const hasLdap = useHasLdap();
+  const [checksLdap, setChecksLdap] = useState(false);
   const setNew = (isNew: boolean) =>
     void navigate({ search: (before) => ({ ...before, new: isNew ? "user" : undefined }), replace: true });
   const { secrets, show, done } = useSecrets();
@@ -156,7 +163,7 @@ export function Users() {
         leave={t("password_leave")}
         done={done}
       />
-      <GrantRow users={users.data} people={people} setPeople={setPeople} />
+      {mayGrant && <GrantRow users={users.data} people={people} setPeople={setPeople} />}
       <Group justify="space-between" mb="xs">
         <TextInput
           aria-label={t("find")}
@@ -170,6 +177,11 @@ export function Users() {
           w={320}
           maw="100%"
         />
+        {manages && hasLdap && (
+          <Button variant="default" ml="auto" onClick={() => setChecksLdap(true)}>
+            {t("ldap_check")}
+          </Button>
+        )}
         {manages && (
           <Button variant="default" leftSection={<IconPlus size={16} />} onClick={() => setNew(true)}>
             {t("new")}
@@ -189,6 +201,7 @@ export function Users() {
           {t("none")}
         </Text>
       )}
+      {checksLdap && <LdapCheck close={() => setChecksLdap(false)} />}
       {adding && manages && (
         <NewUser
           close={() => setNew(false)}

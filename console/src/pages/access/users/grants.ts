@@ -10,7 +10,7 @@ export const isSame = (a: Grant, b: Grant) =>
   a.role === b.role &&
   a.environment === b.environment &&
   a.application === b.application &&
-  a.department === b.department;
+  a.team === b.team;
 
 export const addGrant = (name: string, grant: Grant) =>
   ask(api.POST("/v1/users/{name}/grants", { params: { path: { name } }, body: grant }));
@@ -24,8 +24,8 @@ export function useGrantName(): (grant: Grant) => string {
   const applicationLabel = useApplicationLabel();
   const role = useTexts(roleTexts);
   return (grant) => {
-    const department = grant.department && t("department_of", { name: grant.department });
-    const places = [grant.environment, applicationLabel(grant.application), department].filter(Boolean);
+    const team = grant.team && t("team_of", { name: grant.team });
+    const places = [grant.environment, applicationLabel(grant.application), team].filter(Boolean);
     return [role(grant.role), ...(places.length > 0 ? places : [t("everywhere")])].join(" · ");
   };
 }

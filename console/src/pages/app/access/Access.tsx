@@ -1,7 +1,10 @@
-import { Badge, Button, Skeleton } from "@mantine/core";
+import { useState } from "react";
+import { Button, Group, Select, Skeleton, Text, TextInput } from "@mantine/core";
+import { useDebouncedValue } from "@mantine/hooks";
 import { useMutation, useQuery } from "@tanstack/react-query";
+import { IconDownload } from "@tabler/icons-react";
 
-import { api, ask, type Schemas } from "../../../api/client";
+import { api, ask, askAll, type Schemas } from "../../../api/client";
 import { environmentsQuery, useMay } from "../../../api/rights";
 import { usersQuery } from "../../../api/users";
 import { DataTable, type Column } from "../../../components/DataTable";
@@ -9,113 +12,170 @@ import { useNotifyDependents } from "../../../components/dependents";
 import { EnvironmentBadge } from "../../../components/EnvironmentBadge";
 import { Failure } from "../../../components/Failure";
 import { notifyFailed } from "../../../components/notify";
+import { csvText, saveFile } from "../../../components/saveFile";
 import { useTexts } from "../../../i18n";
-import { roleTexts } from "../../access/roles";
+import { useGrantName } from "../../access/users/grants";
 import { GrantRow } from "./GrantRow";
 import { texts } from "./texts";
 
-interface Row {
-  user: Schemas["User"];
-  grant: Schemas["Grant"];
-}
+type Entry = Schemas["AccessEntry"];
+type Reason = Schemas["AccessReason"];
 
-function TakeAway({ user, grant }: Row) {
+function TakeAway({ name, grant }: { name: string; grant: Schemas["Grant"] }) {
   const t = useTexts(texts);
-  const roleName = useTexts(roleTexts);
+  const grantName = useGrantName();
   const notifyDependents = useNotifyDependents();
   const remove = useMutation({
-    mutationFn: () =>
-      ask(api.DELETE("/v1/users/{name}/grants", { params: { path: { name: user.name } }, body: grant })),
-    onSuccess: (changed) => notifyDependents(user.name, changed?.dependents),
+    mutationFn: () => ask(api.DELETE("/v1/users/{name}/grants", { params: { path: { name } }, body: grant })),
+    onSuccess: (changed) => notifyDependents(name, changed?.dependents),
     onError: notifyFailed,
   });
   return (
     <Button
-      size="compact-sm"
+      size="compact-xs"
       variant="subtle"
       color="red"
       loading={remove.isPending}
       onClick={() => remove.mutate()}
-      aria-label={t("remove_name", { name: user.name, role: roleName(grant.role) })}
+      aria-label={t("remove_name", { name, role: grantName(grant) })}
     >
       {t("remove")}
     </Button>
   );
 }
 
-// All users with a role here, including roles for more than this application.
-export default function Access({ app, department }: { app: string; department: string }) {
+// Who can read, reveal and publish here, and why. The node computes it.
+export default function Access({ app, isShared }: { app: string; isShared: boolean }) {
   const t = useTexts(texts);
-  const roleName = useTexts(roleTexts);
+  const grantName = useGrantName();
   const may = useMay();
-  const users = useQuery(usersQuery);
-  const environments = (useQuery(environmentsQuery).data ?? [])
-    .map((one) => one.name)
-    .filter((environment) => may("manage_users", { environment, application: app }));
+  const [environment, setEnvironment] = useState<string | null>(null);
+  const [typed, setTyped] = useState("");
+  const [config] = useDebouncedValue(typed.trim(), 300);
+  const report = useQuery({
+    queryKey: ["access", app, environment, config],
+    queryFn: () =>
+      askAll((cursor) =>
+        api.GET("/v1/applications/{app}/access", {
+          params: {
+            path: { app },
+            query: { environment: environment ?? undefined, config: config || undefined, limit: 1000, cursor },
+          },
+        }),
+      ),
+  });
+  const environments = (useQuery(environmentsQuery).data ?? []).map((one) => one.name);
+  const where = (permission: Schemas["Permission"]) =>
+    environments.filter((one) => may(permission, { environment: one, application: app }));
+  const mayGrant = may("manage_users", { application: app });
+  const users = useQuery({ ...usersQuery, enabled: mayGrant }).data;
 
-  const holdsHere = (grant: Schemas["Grant"]) =>
-    grant.role !== "operator" &&
-    (!grant.application || grant.application === app) &&
-    (!grant.department || grant.department === department);
-  const rows = (users.data ?? [])
-    .flatMap((user) => user.grants.filter(holdsHere).map((grant): Row => ({ user, grant })))
-    .sort(
-      (a, b) =>
-        Number(b.grant.application === app) - Number(a.grant.application === app) ||
-        a.user.name.localeCompare(b.user.name),
-    );
+  const why = (entry: Entry, { source, grant, team = "", group = "" }: Reason) =>
+    source === "own"
+      ? grantName(grant)
+      : t(source, { role: grantName(grant), team, group, creator: entry.created_by ?? "" });
+  const mayRevoke = ({ source, grant }: Reason) =>
+    source === "own" &&
+    grant.application === app &&
+    may("manage_users", { environment: grant.environment, application: app });
+  const save = (entries: Entry[]) => {
+    const head = ["application", "kind", "name", "description", "read", "reveal", "publish", "why"];
+    const rows = entries.map((entry) => [
+      app,
+      entry.kind,
+      entry.name,
+      entry.description,
+      ...[entry.read, entry.reveal, entry.publish].map((names) => names.join(", ")),
+      entry.kind === "anonymous" ? t("anonymous") : entry.reasons.map((reason) => why(entry, reason)).join("; "),
+    ]);
+    saveFile(`access-${app}.csv`, "text/csv;charset=utf-8", csvText([head, ...rows]));
+  };
 
-  const holds = ({ application, department }: Schemas["Grant"]) =>
-    application ? t("here") : department ? t("department", { name: department }) : t("everywhere");
-  const columns: Column<Row>[] = [
+  const permissionColumn = (id: "read" | "reveal" | "publish"): Column<Entry> => ({
+    id,
+    title: t(id),
+    width: "max(110px, 12vw)",
+    wide: true,
+    wrap: true,
+    sort: (entry) => -entry[id].length,
+    cell: (entry) => (
+      <Group gap={4}>
+        {environments
+          .filter((name) => entry[id].includes(name))
+          .map((name) => (
+            <EnvironmentBadge key={name} name={name} size="sm" />
+          ))}
+      </Group>
+    ),
+  });
+  const columns: Column<Entry>[] = [
     {
-      id: "user",
-      title: t("user"),
-      sort: ({ user }) => user.name,
-      cell: ({ user }) => (
+      id: "who",
+      title: t("who"),
+      width: "max(130px, 16vw)",
+      sort: (entry) => entry.name,
+      cell: ({ name, description }) => (
         <>
-          {user.display_name || user.name} {user.disabled && <Badge color="gray">{t("disabled")}</Badge>}
+          <Text size="sm" truncate title={name}>
+            {name}
+          </Text>
+          <Text size="xs" c="dimmed" truncate title={description}>
+            {description}
+          </Text>
         </>
       ),
     },
     {
-      id: "role",
-      title: t("role"),
-      width: 130,
-      sort: ({ grant }) => grant.role,
-      cell: ({ grant }) => roleName(grant.role),
+      id: "why",
+      title: t("why"),
+      wrap: true,
+      cell: (entry) =>
+        entry.kind === "anonymous"
+          ? t("anonymous")
+          : entry.reasons.map((reason) => (
+              <div key={JSON.stringify(reason)}>
+                {why(entry, reason)} {mayRevoke(reason) && <TakeAway name={entry.name} grant={reason.grant} />}
+              </div>
+            )),
     },
-    {
-      id: "environment",
-      title: t("environments"),
-      width: 160,
-      sort: ({ grant }) => grant.environment,
-      cell: ({ grant }) => (grant.environment ? <EnvironmentBadge name={grant.environment} /> : t("every")),
-    },
-    { id: "holds", title: t("holds"), wide: true, width: 200, cell: ({ grant }) => holds(grant) },
-    {
-      id: "actions",
-      title: t("actions"),
-      width: 110,
-      align: "right",
-      cell: (row) => row.grant.application === app && <TakeAway {...row} />,
-    },
+    permissionColumn("read"),
+    permissionColumn("reveal"),
+    permissionColumn("publish"),
   ];
 
-  if (users.error) return <Failure error={users.error} retry={() => void users.refetch()} />;
-  if (!users.data) return <Skeleton h={200} />;
   return (
     <>
-      <GrantRow app={app} users={users.data} environments={environments} />
-      <DataTable
-        label={t("title")}
-        columns={columns}
-        rows={rows}
-        rowHeight={47}
-        id={({ user, grant }) =>
-          [user.name, grant.role, grant.environment, grant.application, grant.department].join("\n")
-        }
-      />
+      {mayGrant && users && <GrantRow app={app} users={users} environments={where("manage_users")} />}
+      <Group mb="xs">
+        <Select
+          aria-label={t("only_environment")}
+          placeholder={t("every")}
+          data={where("inspect")}
+          value={environment}
+          onChange={setEnvironment}
+          clearable
+        />
+        {isShared && (
+          <TextInput
+            aria-label={t("only_config")}
+            placeholder={t("only_config")}
+            value={typed}
+            onChange={(event) => setTyped(event.currentTarget.value)}
+          />
+        )}
+        <Button
+          ml="auto"
+          variant="default"
+          leftSection={<IconDownload size={16} />}
+          disabled={!report.data}
+          onClick={() => save(report.data ?? [])}
+        >
+          {t("export")}
+        </Button>
+      </Group>
+      {report.error && <Failure error={report.error} retry={() => void report.refetch()} />}
+      {!report.data && !report.error && <Skeleton h={200} />}
+      {report.data && <DataTable label={t("title")} columns={columns} rows={report.data} id={(entry) => entry.name} />}
     </>
   );
 }

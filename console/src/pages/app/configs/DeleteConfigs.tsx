@@ -34,7 +34,7 @@ export default function DeleteConfigs({ app, rows, environments, close, done }: 
   const offered = environments.filter(
     (environment) => configsIn(environment).length > 0 && may("remove", { environment, application: app }),
   );
-  const needsRequest = from.some((environment) => rulesOf(environment).isBlocked);
+  const needsRequest = from.some((environment) => rulesOf(environment, app).isBlocked);
   const chosen = from.flatMap(configsIn);
   const configs = chosen.map(({ key, revision }) => ({ key, delete: true, if_match: revision }));
 

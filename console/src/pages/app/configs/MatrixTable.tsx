@@ -23,10 +23,10 @@ interface Props {
   select: Dispatch<SetStateAction<ReadonlySet<string>>>;
 }
 
-const Heading = ({ environment, size }: { environment: string; size?: "sm" }) => (
+const Heading = ({ app, environment, size }: { app: string; environment: string; size?: "sm" }) => (
   <Group gap={4} style={{ alignContent: "start" }}>
     <EnvironmentBadge name={environment} size={size} />
-    <FreezeMark environment={environment} />
+    <FreezeMark environment={environment} of={app} />
   </Group>
 );
 
@@ -82,7 +82,7 @@ export function MatrixTable({ app, environments, rows, selected, select }: Props
         row={row}
         environment={environment}
         before={environments[at - 1]}
-        mayCreate={may("edit_draft", { environment, application: app })}
+        mayCreate={may("edit_draft", { environment, application: app, config: row.name })}
         marks={marks.get(`${environment}/${app}/${rowId(row)}`)}
         t={t}
       />
@@ -90,7 +90,7 @@ export function MatrixTable({ app, environments, rows, selected, select }: Props
     const name: Column<Row> = { id: "name", title: t("name"), sort: (row) => row.name, cell: nameOf };
     const cells = environments.map((environment, at): Column<Row> => ({
       id: `in ${environment}`,
-      title: <Heading environment={environment} />,
+      title: <Heading app={app} environment={environment} />,
       width: 156,
       cell: (row) => cellOf(row, environment, at),
     }));
@@ -99,7 +99,7 @@ export function MatrixTable({ app, environments, rows, selected, select }: Props
       title: (
         <div className={classes.strip}>
           {environments.map((environment) => (
-            <Heading key={environment} environment={environment} size="sm" />
+            <Heading key={environment} app={app} environment={environment} size="sm" />
           ))}
         </div>
       ),

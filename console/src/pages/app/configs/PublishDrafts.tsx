@@ -66,9 +66,10 @@ export default function PublishDrafts({ items, close }: { items: Drafted[]; clos
   const [comment, setComment] = useState("");
   const chosen = items.filter((item) => ticked.has(idOf(item)));
   const targets = [...new Set(chosen.map(({ draft }) => parseKey(draft.key).env))];
-  const needsRequest = chosen.some(
-    (item) => !mayOn("publish", item) || rulesOf(parseKey(item.draft.key).env).isBlocked,
-  );
+  const needsRequest = chosen.some((item) => {
+    const key = parseKey(item.draft.key);
+    return !mayOn("publish", item) || rulesOf(key.env, key.app).isBlocked;
+  });
   const configs = chosen.map(({ draft, config }) => ({
     key: draft.key,
     draft_revision: draft.revision,
@@ -127,7 +128,7 @@ export default function PublishDrafts({ items, close }: { items: Drafted[]; clos
             </Box>
           );
         })}
-        <StepsNotice environments={targets} />
+        <StepsNotice environments={targets} apps={chosen.map(({ draft }) => parseKey(draft.key).app)} />
         {error && <Failure error={error} />}
         <Group
           justify="end"

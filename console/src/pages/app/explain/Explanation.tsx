@@ -22,7 +22,7 @@ const unreadBecause = {
 } as const;
 const wordFor = <T,>(words: Record<string, T>, name = "") => words[name];
 
-function Value({ value }: { value: string | undefined }) {
+export function Value({ value }: { value: string | undefined }) {
   const t = useTexts(texts);
   if (value) return <span className={`mono ${classes.value}`}>{value}</span>;
   return value === "" ? (

@@ -1,10 +1,11 @@
 import { Fragment, useState } from "react";
-import { Badge, Button, EmptyState, Group, Popover, Skeleton, Switch, Text } from "@mantine/core";
+import { Alert, Badge, Button, EmptyState, Group, Popover, Skeleton, Switch, Text } from "@mantine/core";
 import { useMutation, useQuery } from "@tanstack/react-query";
 import { IconKey, IconPlus } from "@tabler/icons-react";
 
 import { accessKeysQuery } from "../../../api/accessKeys";
 import { api, ask, type Schemas } from "../../../api/client";
+import { useMay } from "../../../api/rights";
 import { ApplicationName } from "../../../components/ApplicationName";
 import { DataTable, type Column } from "../../../components/DataTable";
 import { useNotifyDependents } from "../../../components/dependents";
@@ -23,6 +24,29 @@ type Key = Schemas["AccessKey"];
 
 const isExpired = ({ expires_at }: Key) => expires_at !== undefined && Date.parse(expires_at) < Date.now();
 
+// Asks when the question opens: the list can be minutes old.
+function UseWarning({ id }: { id: string }) {
+  const t = useTexts(texts);
+  const { data } = useQuery({
+    queryKey: ["keys", id, "revoking"],
+    queryFn: () => ask(api.DELETE("/v1/keys/{id}", { params: { path: { id }, query: { dry_run: true } } })),
+    gcTime: 0,
+    meta: { live: false },
+  });
+  if (!data?.in_use && !data?.missing_nodes) return null;
+  return (
+    <Alert color="orange" p="xs" mb="sm">
+      {data.in_use ? (
+        <>
+          {t("in_use")} <Time at={data.last_used} />
+        </>
+      ) : (
+        t("nodes_missing")
+      )}
+    </Alert>
+  );
+}
+
 function Revoke({ id }: Key) {
   const t = useTexts(texts);
   const notifyDependents = useNotifyDependents();
@@ -39,6 +63,7 @@ function Revoke({ id }: Key) {
         </Button>
       </Popover.Target>
       <Popover.Dropdown>
+        <UseWarning id={id} />
         <Text size="sm" mb="sm">
           {t("revoke_question")}
         </Text>
@@ -69,6 +94,7 @@ function Applications({ applications }: Key) {
 
 function useColumns(withApplications: boolean): Column<Key>[] {
   const t = useTexts(texts);
+  const may = useMay();
   const application: Column<Key> = {
     id: "application",
     title: t("application"),
@@ -83,8 +109,13 @@ function useColumns(withApplications: boolean): Column<Key>[] {
       id: "id",
       title: t("key"),
       width: 200,
-      cell: ({ id, paused, role, secrets, workload, delegated, created_by }) => (
+      cell: ({ id, name, paused, role, secrets, workload, delegated, created_by, replace }) => (
         <>
+          {name && (
+            <Text size="sm" fw={600} truncate title={name}>
+              {name}
+            </Text>
+          )}
           <span className="mono">{id}</span>
           {!paused && (role !== "viewer" || !secrets) && (
             <Text size="xs" c="dimmed">
@@ -103,6 +134,11 @@ function useColumns(withApplications: boolean): Column<Key>[] {
                 .map(([claim, values]) => `${claim}=${values.join(",")}`)
                 .join(" ")}
             </Text>
+          )}
+          {replace && (
+            <Badge color="orange" display="flex" tt="none" title={t(replace)}>
+              {t(replace)}
+            </Badge>
           )}
           {paused && (
             <Badge color="gray" display="flex" title={t("paused_why")}>
@@ -148,10 +184,22 @@ function useColumns(withApplications: boolean): Column<Key>[] {
       width: 130,
       sort: (key) => key.created,
       cell: ({ created, created_by }) => (
-        <span title={t("by", { name: created_by })}>
+        <>
           <Time at={created} />
-        </span>
+          <Text size="xs" c="dimmed" truncate title={created_by}>
+            {t("by", { name: created_by })}
+          </Text>
+        </>
       ),
+    },
+    {
+      id: "last_used",
+      title: t("last_used"),
+      wide: true,
+      width: 130,
+      sort: (key) => key.last_used ?? "",
+      cell: ({ last_used, missing_nodes }) =>
+        !last_used && missing_nodes ? t("use_unknown") : <Time at={last_used} />,
     },
     {
       id: "actions",
@@ -162,7 +210,7 @@ function useColumns(withApplications: boolean): Column<Key>[] {
         key.revoked || isExpired(key) ? (
           <Badge color="gray">{t(key.revoked ? "revoked" : "expired")}</Badge>
         ) : (
-          <Revoke {...key} />
+          may("manage_keys", { environment: key.environment, application: key.applications[0] }) && <Revoke {...key} />
         ),
     },
   ];
@@ -173,12 +221,18 @@ export default function Keys({ app }: { app?: string }) {
   const t = useTexts(texts);
   const keys = useQuery(accessKeysQuery);
   const [withOld, setWithOld] = useState(false);
+  const [onlyToReplace, setOnlyToReplace] = useState(false);
+  const mayCreate = useMay()("manage_keys", { application: app });
   const [isNew, setNew] = useState(false);
   const { secrets, show, done } = useSecrets();
   const all = keys.data?.filter(
     ({ applications }) => app === undefined || applications.length === 0 || applications.includes(app),
   );
-  const rows = all?.filter((key) => withOld || !(key.revoked || isExpired(key)));
+  const toReplace = all?.filter((key) => key.replace) ?? [];
+  const rows =
+    onlyToReplace && toReplace.length > 0
+      ? toReplace
+      : all?.filter((key) => withOld || !(key.revoked || isExpired(key)));
   const columns = useColumns(app === undefined || (rows ?? []).some((key) => key.applications.length !== 1));
 
   return (
@@ -187,10 +241,21 @@ export default function Keys({ app }: { app?: string }) {
         <Text size="sm" c="dimmed">
           {t(app === undefined ? "advice_all" : "advice")}
         </Text>
-        <Button leftSection={<IconPlus size={16} />} onClick={() => setNew(true)}>
-          {t("new")}
-        </Button>
+        {mayCreate && (
+          <Button leftSection={<IconPlus size={16} />} onClick={() => setNew(true)}>
+            {t("new")}
+          </Button>
+        )}
       </Group>
+      {toReplace.length > 0 && (
+        <Switch
+          size="xs"
+          mb="md"
+          label={t("only_to_replace", { number: toReplace.length })}
+          checked={onlyToReplace}
+          onChange={(event) => setOnlyToReplace(event.currentTarget.checked)}
+        />
+      )}
       <NewKeysShown secrets={secrets} done={done} />
       {keys.error && <Failure error={keys.error} retry={() => void keys.refetch()} />}
       {!rows && !keys.error && <Skeleton h={160} />}

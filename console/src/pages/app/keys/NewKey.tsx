@@ -33,6 +33,7 @@ export function NewKey({
   );
   const allowed = environments.filter((one) => may("manage_keys", { environment: one, application: app ?? undefined }));
   const environment = chosen ?? (isForAll ? null : (allowed[0] ?? null));
+  const [name, setName] = useState("");
   const [description, setDescription] = useState("");
   const [addresses, setAddresses] = useState<string[]>([]);
   const [expires, setExpires] = useState("");
@@ -50,6 +51,7 @@ export function NewKey({
         applications: [app ?? "", ...others],
         secrets,
         environment: environment ?? undefined,
+        name: name.trim() || undefined,
         description: description || undefined,
         addresses,
         expires_at,
@@ -107,6 +109,12 @@ export function NewKey({
             disabled={!mayAll("reveal")}
             description={mayAll("reveal") ? undefined : t("secrets_need_role")}
             onChange={(event) => setSecrets(event.currentTarget.checked)}
+          />
+          <TextInput
+            label={t("name")}
+            description={t("name_advice")}
+            value={name}
+            onChange={(event) => setName(event.currentTarget.value)}
           />
           <TextInput
             label={t("description")}

@@ -9,18 +9,18 @@ export interface Step {
   method: string;
   path: string;
   query?: Record<string, string>;
-  body?: string | { department?: string; configs?: { key: string }[] };
+  body?: string | { description?: string; configs?: { key: string }[] };
 }
 
 export const steps = (JSON.parse(definition) as { steps: Step[] }).steps.filter((step) => !step.demo_only);
 
 const membersOf = ({ body }: Step) => (typeof body === "object" ? body : {});
 
-// Their departments, by name.
+// Their descriptions, by name.
 export const applications = new Map(
   steps.flatMap((step) => {
     const name = /^\/v1\/applications\/(.+)/.exec(step.path)?.[1];
-    return name ? [[name, membersOf(step).department] as const] : [];
+    return name ? [[name, membersOf(step).description] as const] : [];
   }),
 );
 
@@ -28,5 +28,5 @@ export const environments = [
   ...new Set(steps.flatMap((step) => membersOf(step).configs ?? []).map(({ key }) => parseKey(key).env)),
 ];
 
-// The department tells it from an application of the user that has the same name.
-export const isOfExample = ({ name, department }: Schemas["Application"]) => applications.get(name) === department;
+// The description tells it from an application of the user that has the same name.
+export const isOfExample = ({ name, description }: Schemas["Application"]) => applications.get(name) === description;

@@ -3,7 +3,7 @@ import { Button } from "@mantine/core";
 import { useMutation, useQueryClient } from "@tanstack/react-query";
 
 import { abandonGray, isRollout, promoteGray, putGray, type Gray } from "../../../api/gray";
-import { parseKey } from "../../../api/keys";
+import { inApplication, parseKey } from "../../../api/keys";
 import { useRules } from "../../../api/rules";
 import { ConfirmPopover } from "../../../components/ConfirmPopover";
 import { notifyDone, notifyFailed } from "../../../components/notify";
@@ -17,7 +17,8 @@ export function GrayActions({ gray }: { gray: Gray }) {
   const [asked, setAsked] = useState<"promote" | "abandon">();
   const key = parseKey(gray.key);
   // Where steps are required, only a rollout that the leader has paused leaves the decision to a person.
-  const mayPromote = !useRules()(key.env).steps || (isRollout(gray) && gray.held && Boolean(gray.problem));
+  const { steps: required } = useRules()(key.env, inApplication(key));
+  const mayPromote = !required || (isRollout(gray) && gray.held && Boolean(gray.problem));
   const isTested = gray.instances > 0 && gray.states.refused + gray.states.lost === 0 && !gray.problem;
   const show = () => client.invalidateQueries({ predicate: (query) => query.meta?.["live"] !== false });
 

@@ -6,7 +6,7 @@ import defaultSteps from "virtual:default-steps";
 
 import { openRequest } from "../../../api/changeRequests";
 import { putGray, type Gray } from "../../../api/gray";
-import { formatKey, type ConfigKey } from "../../../api/keys";
+import { formatKey, inApplication, type ConfigKey } from "../../../api/keys";
 import { useMay } from "../../../api/rights";
 import { useRules } from "../../../api/rules";
 import { Failure } from "../../../components/Failure";
@@ -32,7 +32,7 @@ export default function GrayForm({ configKey, gray, text: given, format, close }
   const navigate = useNavigate();
   const may = useMay();
   const { env, app } = configKey;
-  const { approvals, frozenUntil, steps: required } = useRules()(env);
+  const { approvals, frozenUntil, steps: required } = useRules()(env, inApplication(configKey));
   // The approvals of a change request also count for changes of its gray release.
   const needsApprovals = approvals > 0 && gray?.change_request === undefined;
   const isBlocked = needsApprovals || frozenUntil !== undefined;

@@ -1,5 +1,8 @@
 import { NumberInput, SimpleGrid, TagsInput, TextInput } from "@mantine/core";
 
+import { useInstanceCounts } from "../../../api/instances";
+import { parseKey } from "../../../api/keys";
+import { useSharedApplication } from "../../../api/session";
 import { useTexts } from "../../../i18n";
 import { hasSteps, percentOf, type Rule } from "./rule";
 import { Selection, type Subject } from "./Selection";
@@ -12,9 +15,32 @@ interface Props extends Subject {
   isNamed?: boolean; // it exists, and keeps its name
 }
 
+// With its name, each instance of an application has this label.
+const ofApplication = "application=";
+
+// A shorter way to write those labels. It proposes the applications that read the config.
+function Applications({ rule, change, config }: Pick<Props, "rule" | "change"> & { config: string }) {
+  const t = useTexts(texts);
+  const readers = useInstanceCounts(parseKey(config)).data?.applications ?? [];
+  const others = rule.labels.filter((label) => !label.startsWith(ofApplication));
+  return (
+    <TagsInput
+      label={t("applications")}
+      description={t("applications_advice")}
+      inputWrapperOrder={fieldOrder}
+      data={readers.map(({ application }) => application).filter(Boolean)}
+      value={rule.labels.filter((label) => !others.includes(label)).map((label) => label.slice(ofApplication.length))}
+      onChange={(names) => change({ ...rule, labels: [...others, ...names.map((name) => ofApplication + name)] })}
+      acceptValueOnBlur
+    />
+  );
+}
+
 // The name of a gray release, and which instances get it.
 export function RuleFields({ rule, change, isNamed = false, keys, group }: Props) {
   const t = useTexts(texts);
+  const sharedApplication = useSharedApplication();
+  const shared = keys.find((key) => parseKey(key).app === sharedApplication);
   return (
     <>
       <SimpleGrid cols={{ base: 1, xs: 2 }} verticalSpacing="sm">
@@ -41,6 +67,7 @@ export function RuleFields({ rule, change, isNamed = false, keys, group }: Props
           data-autofocus
         />
       </SimpleGrid>
+      {shared && <Applications rule={rule} change={change} config={shared} />}
       <SimpleGrid cols={{ base: 1, xs: 2 }} verticalSpacing="sm">
         <TagsInput
           label={t("labels")}

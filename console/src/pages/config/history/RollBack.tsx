@@ -38,7 +38,7 @@ export function RollBack({ configKey, live, target, close }: Props) {
   const { way, choose, notes, others } = useWays(
     [configKey],
     true,
-    may("edit_draft", { environment: env, application: app }),
+    may("edit_draft", { environment: env, application: app, config: configKey.name }),
   );
   const hiddenByGray = useHiddenByGray(configKey);
   const rollout = useRollout(configKey);

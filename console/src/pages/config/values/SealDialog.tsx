@@ -3,7 +3,7 @@ import { Button, Group, Modal, Stack, Text, Textarea } from "@mantine/core";
 import { useMutation } from "@tanstack/react-query";
 import { IconEye } from "@tabler/icons-react";
 
-import type { ConfigKey } from "../../../api/keys";
+import { placeOfConfig, type ConfigKey } from "../../../api/keys";
 import { useMay } from "../../../api/rights";
 import { isSealed, seal, unseal } from "../../../api/sealed";
 import { Failure } from "../../../components/Failure";
@@ -25,7 +25,7 @@ interface Props {
 export default function SealDialog({ configKey, sheet, target: { text, entry }, close }: Props) {
   const t = useTexts(texts);
   const may = useMay();
-  const place = { environment: configKey.env, application: configKey.app };
+  const place = placeOfConfig(configKey);
   const wasSealed = isSealed(entry.value);
   const mayEdit = may("edit_draft", place);
   const mayReveal = wasSealed && may("reveal", place);

@@ -15,7 +15,7 @@ import { useMutation, useQuery } from "@tanstack/react-query";
 import { IconArrowDown, IconArrowUp, IconTrash } from "@tabler/icons-react";
 
 import { api, ask, askAll, type Schemas } from "../../../api/client";
-import { environmentsQuery } from "../../../api/rights";
+import { environmentsQuery, useMayEverywhere } from "../../../api/rights";
 import { ConfirmPopover } from "../../../components/ConfirmPopover";
 import { DataTable, type Column } from "../../../components/DataTable";
 import { EnvironmentBadge } from "../../../components/EnvironmentBadge";
@@ -203,6 +203,7 @@ function Add({ environments }: { environments: Environment[] }) {
 
 export default function Environments() {
   const t = useTexts(texts);
+  const manages = useMayEverywhere()("manage_environments");
   const query = useQuery(environmentsQuery);
   if (query.error) return <Failure error={query.error} retry={() => void query.refetch()} />;
   const environments = query.data;
@@ -237,13 +238,15 @@ export default function Environments() {
     { id: "freezes", title: t("freezes"), width: 112, cell: (one) => <Freezes {...one} /> },
     { id: "actions", title: t("actions"), width: 76, wide: true, align: "right", cell: (one) => <Delete {...one} /> },
   ];
+  // Auditors come for the rules.
+  const shown = columns.filter(({ id }) => manages || ["name", "strict", "approvals", "steps", "freezes"].includes(id));
   return (
     <>
       <Text size="sm" c="dimmed" mb="md">
         {t("advice")}
       </Text>
-      <DataTable label={t("title")} columns={columns} rows={environments} id={(one) => one.name} />
-      <Add environments={environments} />
+      <DataTable label={t("title")} columns={shown} rows={environments} id={(one) => one.name} />
+      {manages && <Add environments={environments} />}
     </>
   );
 }

@@ -14,16 +14,15 @@ import {
 import { useMutation } from "@tanstack/react-query";
 import { IconTrash } from "@tabler/icons-react";
 
-import { api, ask, type Schemas } from "../../../api/client";
+import type { Schemas } from "../../../api/client";
 import { ConfirmPopover } from "../../../components/ConfirmPopover";
 import { Failure } from "../../../components/Failure";
 import { notifyFailed } from "../../../components/notify";
 import { exactTime } from "../../../components/Time";
 import { language, useTexts } from "../../../i18n";
-import { change } from "./change";
+import { changeRules, currentFreezes, type Ruled } from "./change";
 import { texts } from "./texts";
 
-type Environment = Schemas["Environment"];
 type Freeze = Schemas["Freeze"];
 
 const days = ["Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun"]; // as the API writes them
@@ -47,7 +46,7 @@ const blank = {
   reason: "",
 };
 
-function Add({ name }: { name: string }) {
+function Add({ ruled }: { ruled: Ruled }) {
   const t = useTexts(texts);
   const [isWeekly, setWeekly] = useState(false);
   const [values, setValues] = useState(blank);
@@ -60,7 +59,7 @@ function Add({ name }: { name: string }) {
       const time = isWeekly
         ? { weekly: `${from}-${until}`, zone }
         : { from: new Date(from).toISOString(), until: new Date(until).toISOString() };
-      return change(name, { add_freezes: [{ ...time, ...(values.reason && { reason: values.reason }) }] });
+      return changeRules(ruled, { add_freezes: [{ ...time, ...(values.reason && { reason: values.reason }) }] });
     },
     onSuccess: () => setValues(blank),
   });
@@ -116,19 +115,19 @@ function Add({ name }: { name: string }) {
 }
 
 // The node takes all freeze times at once, and the page can still show one that has just been removed.
-const removeFreeze = async (env: string, removed: Freeze) => {
-  const params = { path: { env }, query: { consistency: "strong" as const } };
-  const { freezes = [] } = await ask(api.GET("/v1/environments/{env}", { params }));
+const removeFreeze = async (ruled: Ruled, removed: Freeze) => {
+  const freezes = await currentFreezes(ruled);
   const text = JSON.stringify(removed);
-  return change(env, { freezes: freezes.filter((one) => JSON.stringify(one) !== text) });
+  return changeRules(ruled, { freezes: freezes.filter((one) => JSON.stringify(one) !== text) });
 };
 
-function Remove({ name, freeze }: { name: string; freeze: Freeze }) {
+function Remove({ ruled, freeze }: { ruled: Ruled; freeze: Freeze }) {
+  const { name } = ruled;
   const t = useTexts(texts);
   const [asked, setAsked] = useState(false);
   const remove = useMutation({
     scope: { id: `freeze times of ${name}` }, // one after the other
-    mutationFn: () => removeFreeze(name, freeze),
+    mutationFn: () => removeFreeze(ruled, freeze),
     onMutate: () => setAsked(false),
     onError: notifyFailed,
   });
@@ -151,7 +150,8 @@ function Remove({ name, freeze }: { name: string; freeze: Freeze }) {
   );
 }
 
-export function Freezes({ name, freezes = [], frozen_until: until }: Environment) {
+export function Freezes(ruled: Ruled) {
+  const { name, freezes = [], frozen_until: until } = ruled;
   const t = useTexts(texts);
   const [isOpen, setOpen] = useState(false);
   const state = until ? t("frozen") : freezes.length > 0 ? String(freezes.length) : t("no_freezes");
@@ -182,10 +182,10 @@ export function Freezes({ name, freezes = [], frozen_until: until }: Environment
                   </Text>
                 )}
               </div>
-              <Remove name={name} freeze={freeze} />
+              <Remove ruled={ruled} freeze={freeze} />
             </Group>
           ))}
-          <Add name={name} />
+          <Add ruled={ruled} />
         </Stack>
       </Modal>
     </>

@@ -16,17 +16,14 @@ import {
 import { useMutation, useQuery } from "@tanstack/react-query";
 import defaultSteps from "virtual:default-steps";
 
-import type { Schemas } from "../../../api/client";
 import { applicationsQuery } from "../../../api/rights";
 import { Failure } from "../../../components/Failure";
 import { useTexts } from "../../../i18n";
 import { texts as grayTexts } from "../../config/gray/texts";
-import { change } from "./change";
+import { change, changeRules, type Ruled } from "./change";
 import { texts } from "./texts";
 
-type Environment = Schemas["Environment"];
-
-function Form({ environment, close }: { environment: Environment; close: () => void }) {
+function Form({ environment, close }: { environment: Ruled; close: () => void }) {
   const t = useTexts(texts);
   const ofGray = useTexts(grayTexts);
   const { name, steps = defaultSteps } = environment;
@@ -37,9 +34,10 @@ function Form({ environment, close }: { environment: Environment; close: () => v
   const [exempt, setExempt] = useState(environment.exempt ?? []);
   const applications = useQuery(applicationsQuery).data ?? [];
   const save = useMutation({
-    mutationFn: () => {
+    mutationFn: async () => {
       const wanted = { instances: Number(instances) || undefined, percents: percents.map(Number), every };
-      return change(name, isOn ? { steps: wanted, exempt } : { steps: null, exempt: [] });
+      if (environment.ofTeam) return changeRules(environment, { steps: isOn ? wanted : null });
+      await change(name, isOn ? { steps: wanted, exempt } : { steps: null, exempt: [] });
     },
     onSuccess: close,
   });
@@ -80,16 +78,18 @@ function Form({ environment, close }: { environment: Environment; close: () => v
             splitChars={[",", " ", "%"]}
             acceptValueOnBlur
           />
-          <TagsInput
-            label={t("exempt")}
-            description={t("exempt_advice")}
-            data={applications.map((one) => one.name)}
-            limit={20}
-            value={exempt}
-            onChange={setExempt}
-            splitChars={[",", " "]}
-            acceptValueOnBlur
-          />
+          {!environment.ofTeam && (
+            <TagsInput
+              label={t("exempt")}
+              description={t("exempt_advice")}
+              data={applications.map((one) => one.name)}
+              limit={20}
+              value={exempt}
+              onChange={setExempt}
+              splitChars={[",", " "]}
+              acceptValueOnBlur
+            />
+          )}
         </>
       )}
       {isRemoved && (
@@ -110,7 +110,7 @@ function Form({ environment, close }: { environment: Environment; close: () => v
   );
 }
 
-export function RequiredSteps(environment: Environment) {
+export function RequiredSteps(environment: Ruled) {
   const t = useTexts(texts);
   const [isOpen, setOpen] = useState(false);
   const close = () => setOpen(false);

@@ -7,23 +7,21 @@ import type { Schemas } from "../../../api/client";
 import { ConfirmPopover } from "../../../components/ConfirmPopover";
 import { notifyFailed } from "../../../components/notify";
 import { useTexts } from "../../../i18n";
-import { change } from "./change";
+import { change, changeRules, type Ruled } from "./change";
 import { texts } from "./texts";
 
 type Environment = Schemas["Environment"];
 
-const useChange = (name: string, done: () => void) =>
-  useMutation({
-    mutationFn: (body: Schemas["EnvironmentChange"]) => change(name, body),
-    onError: notifyFailed,
-    onSettled: done,
-  });
-
-export function Approvals({ name, approvals = 0 }: Environment) {
+export function Approvals(ruled: Ruled) {
+  const { name, approvals = 0 } = ruled;
   const t = useTexts(texts);
   const [fewer, setFewer] = useState<number>();
   const close = () => setFewer(undefined);
-  const save = useChange(name, close);
+  const save = useMutation({
+    mutationFn: (body: { approvals?: number }) => changeRules(ruled, body),
+    onError: notifyFailed,
+    onSettled: close,
+  });
   const choose = (count: number) => (count < approvals ? setFewer(count) : save.mutate({ approvals: count }));
   return (
     <ConfirmPopover
@@ -54,7 +52,11 @@ export function RefusedWarnings({ name, refuse_warnings: refused = [] }: Environ
   const t = useTexts(texts);
   const [asked, setAsked] = useState(false);
   const close = () => setAsked(false);
-  const save = useChange(name, close);
+  const save = useMutation({
+    mutationFn: (body: Schemas["EnvironmentChange"]) => change(name, body),
+    onError: notifyFailed,
+    onSettled: close,
+  });
   return (
     <ConfirmPopover
       opened={asked}

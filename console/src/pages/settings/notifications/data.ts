@@ -16,7 +16,7 @@ export const forms = [
   "spring-bus-refresh",
 ] as const satisfies Subscription["form"][];
 
-// The first six are what a subscription has unless told otherwise.
+// The first seven are what a subscription has unless told otherwise.
 export const events = [
   "publish",
   "delete",
@@ -24,6 +24,7 @@ export const events = [
   "gray-release",
   "change-request",
   "emergency",
+  "key-expiry",
   "draft",
   "schema",
   "environment",
@@ -33,7 +34,7 @@ export const events = [
   "operation",
   "all",
 ] as const satisfies Subscription["events"];
-export const usualEvents = events.slice(0, 6);
+export const usualEvents = events.slice(0, 7);
 
 export const subscriptionsQuery = {
   queryKey: ["subscriptions"],

@@ -36,7 +36,7 @@ TEST_F(RevisionWatch, EndsWithEveryKindOfCommit) {
       [&] { return api.post("/v1/users/zhang/grants", R"({"role":"viewer"})"); },
       [&] { return api.post("/v1/keys", R"({"application":"shop"})"); },
       [&] { return api.put("/v1/environments/prod", R"({"description":"x"})"); },
-      [&] { return api.put("/v1/applications/shop", R"({"owner":"x"})"); }};
+      [&] { return api.put("/v1/applications/shop", R"({"description":"x"})"); }};
   for (const auto& change : changes) {
     auto waiting = api.start(Method::get, after(newest()));
     EXPECT_FALSE(waiting->done());

@@ -158,14 +158,14 @@ TEST_F(IdentityApi, MarksAChangeRepeatedWithItsIdempotencyKey) {
 TEST_F(IdentityApi, GrantsAndRevokesRoles) {
   const std::string grant = R"({"role":"publisher","environment":"dev","application":"shop"})";
   const json::array wanted{
-      json::object{{"role", "publisher"}, {"environment", "dev"}, {"application", "shop"}, {"department", ""}}};
+      json::object{{"role", "publisher"}, {"environment", "dev"}, {"application", "shop"}, {"team", ""}}};
   EXPECT_EQ(json_of(api.post("/v1/users/ann/grants", grant)).at("grants"), wanted);
   EXPECT_EQ(json_of(api.send(Method::delete_, "/v1/users/ann/grants", grant)).at("grants"), json::array());
   EXPECT_EQ(api.send(Method::delete_, "/v1/users/ann/grants", grant).status, 404u);
   EXPECT_EQ(api.post("/v1/users/ann/grants", R"({"role":"king"})").status, 400u);
   EXPECT_EQ(api.post("/v1/users/ann/grants", R"({"environment":"dev"})").status, 400u);
-  EXPECT_THAT(names_of(api.get("/v1/roles")),
-              ElementsAre("admin", "publisher", "developer", "operator", "viewer", "emergency", "secrets", "keys"));
+  EXPECT_THAT(names_of(api.get("/v1/roles")), ElementsAre("admin", "publisher", "developer", "operator", "auditor",
+                                                          "viewer", "emergency", "secrets", "keys"));
 }
 
 TEST_F(IdentityApi, ChangesTheOwnPassword) {
@@ -216,11 +216,12 @@ TEST_F(IdentityApi, ManagesEnvironmentsApplicationsAndClusters) {
   EXPECT_EQ(api.send(Method::delete_, "/v1/environments/test").status, 200u);
   EXPECT_EQ(api.get("/v1/environments/test").status, 404u);
 
-  EXPECT_EQ(api.put("/v1/applications/%E5%95%86%E5%BA%97", R"({"department":"sales"})").status, 201u);
-  const json::object shop = json_of(api.put("/v1/applications/%E5%95%86%E5%BA%97", R"({"owner":"ann"})"));
+  EXPECT_EQ(api.put("/v1/teams/sales", "{}").status, 201u);
+  EXPECT_EQ(api.put("/v1/applications/%E5%95%86%E5%BA%97", R"({"team":"sales"})").status, 201u);
+  const json::object shop = json_of(api.put("/v1/applications/%E5%95%86%E5%BA%97", R"({"description":"sells"})"));
   EXPECT_EQ(shop.at("name").as_string(), "商店");
-  EXPECT_EQ(shop.at("department").as_string(), "sales");
-  EXPECT_EQ(shop.at("owner").as_string(), "ann");
+  EXPECT_EQ(shop.at("team").as_string(), "sales");
+  EXPECT_EQ(shop.at("description").as_string(), "sells");
   EXPECT_EQ(api.put("/v1/applications/x", R"({"name":"y"})").status, 400u);
 
   EXPECT_EQ(api.put("/v1/clusters/dev/shop/a", "{}").status, 201u);

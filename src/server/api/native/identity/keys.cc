@@ -1,7 +1,8 @@
-// Access keys.
+// Access keys, and the report of who has access.
 #include "contract/identity/keys.h"
 
 #include "server/api/native/routes.h"
+#include "server/service/access/access_report.h"
 #include "server/service/access/manage_access_keys.h"
 
 namespace cc::api::native {
@@ -10,12 +11,10 @@ namespace {
 using service::Call;
 using service::Context;
 
-Result<Page<contract::ShownKey>> list_keys(Context& context, const Call& call, const PageRequest& page) {
-  TRY(auto found, service::list_keys(context, call, page));
-  Page<contract::ShownKey> shown{.next = found.next};
-  for (AccessKey& each : found.items)
-    shown.items.push_back({.key = std::move(each)});
-  return shown;
+Task<Result<Page<contract::ShownKey>>> list_keys(Context& context, const Call& call, PageRequest page) {
+  CO_TRY(auto found, service::list_keys(context, call, page));
+  CO_TRY(auto shown, co_await service::show_keys(context, call, std::move(found.items)));
+  co_return Page<contract::ShownKey>{.items = std::move(shown), .next = std::move(found.next)};
 }
 
 Task<Result<Reply<contract::CreatedKey>>> create_key(Context& context, const Call& call, contract::KeyRequest request) {
@@ -34,6 +33,7 @@ void add_key_routes(Routes& routes) {
   routes.serve(contract::kListKeys, list_keys);
   routes.serve(contract::kCreateKey, create_key);
   routes.serve(contract::kRevokeKey, revoke_key);
+  routes.serve(contract::kReportAccess, service::report_access);
 }
 
 }  // namespace cc::api::native

@@ -19,9 +19,16 @@ using SessionReply = Reply<contract::ConsoleSession>;
 // `user`: null without a login.
 SessionReply session_reply(const Context& context, const User* user, Wall expires) {
   contract::ConsoleSession session{.version = std::string(context.node_version)};
-  if (!context.sso_name.empty()) session.sso = {.name = context.sso_name};
+  session.password = context.local_passwords || context.has_ldap;
+  session.development = context.development;
+  if (!context.sso_name.empty()) session.sso = {.name = context.sso_name, .url = context.sso_url};
   if (user != nullptr) {
-    session.user = {.name = user->name, .display_name = user->display_name, .expires = expires, .grants = user->grants};
+    session.ldap = context.has_ldap;
+    const identity::CallerPtr caller = context.directory->find_by_name(user->name, context.clock.wall());
+    session.user = {.name = user->name,
+                    .display_name = user->display_name,
+                    .expires = expires,
+                    .grants = caller ? caller->grants : std::vector<Grant>()};
     session.shared_application = context.directory->policy().shared_application;
   }
   return {std::move(session), {.headers = {{"Cache-Control", "no-store"}}}};

@@ -3,10 +3,13 @@
 
 #include <array>
 
+#include "contract/identity/ldap.h"
 #include "contract/identity/users.h"
 #include "server/api/native/identity/errors.h"
 #include "server/api/native/routes.h"
+#include "server/service/access/ldap_login.h"
 #include "server/service/access/login.h"
+#include "server/service/access/teams.h"
 
 namespace cc::api::native {
 namespace {
@@ -21,6 +24,8 @@ ShownUser shown_user(const Context& context, const Call& call, const User& user)
   const identity::Lockout::Status status = context.lockout.status_of(user.name);
   ShownUser shown{user};
   shown.grants = service::visible_grants(*call.caller, user);
+  shown.teams = service::visible_teams(context, *call.caller, user);
+  if (!call.caller->may(Permission::inspect) && !call.caller->is(user.name)) shown.groups.clear();
   shown.failed_logins = status.failures;
   if (status.locked.count() > 0) shown.locked_until = context.clock.wall() + status.locked;
   return shown;
@@ -84,11 +89,12 @@ struct RoleText {
   Role role;
   std::string_view description;
 };
-constexpr std::array<RoleText, 8> kRoles{
+constexpr std::array<RoleText, 9> kRoles{
     {{Role::admin, "Has all permissions in its scope"},
      {Role::publisher, "Reads, edits drafts, publishes, rolls back, imports and deletes configs"},
      {Role::developer, "Reads configs and edits drafts, which a publisher publishes"},
      {Role::operator_, "Operates the cluster and its backups and reads the audit records; reads no configs"},
+     {Role::auditor, "Reads users, teams, access keys, rules, change requests and audit records; reads no configs"},
      {Role::viewer, "Reads published configs and their history"},
      {Role::emergency,
       "Together with the role publisher: publishes without approvals and in freeze times, with a reason"},
@@ -120,6 +126,7 @@ void add_user_routes(Routes& routes) {
   routes.serve(contract::kGrantRole, change_grant);
   routes.serve(contract::kRevokeRole, change_grant);
   routes.serve(contract::kListRoles, list_roles);
+  routes.serve(contract::kCheckLdap, service::check_ldap, {.at_voter = true});
 }
 
 }  // namespace cc::api::native

@@ -15,8 +15,21 @@ using service::Context;
 Task<Result<Page<EnvironmentNow>>> list_environments(Context& context, const Call& call, PageRequest page) {
   CO_TRY(const auto found, co_await service::list_environments(context, call, page));
   Page<EnvironmentNow> shown{.next = found.next};
-  for (const Environment& each : found.items)
+  CO_TRY(const auto of_teams, co_await service::list_rules_of_teams(context, call));
+  for (const Environment& each : found.items) {
     shown.items.push_back(contract::environment_at(each, context.clock.wall()));
+    for (const state::RulesOfApplications& one : of_teams) {
+      if (one.rules.name != each.name) continue;
+      const EnvironmentNow now = contract::environment_at(one.rules, context.clock.wall());
+      shown.items.back().teams.push_back({.team = one.rules.team,
+                                          .applications = one.applications,
+                                          .configs = one.configs,
+                                          .approvals = now.approvals,
+                                          .steps = now.steps,
+                                          .frozen_until = now.frozen_until,
+                                          .frozen_reason = now.frozen_reason});
+    }
+  }
   co_return shown;
 }
 

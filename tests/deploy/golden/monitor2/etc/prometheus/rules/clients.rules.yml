@@ -109,3 +109,25 @@ groups:
           description: "Messages are retried, and marked as failed after notifications.give_up_after. For receivers and reasons: config-center notify list"
           runbook_url: "https://10.0.0.10:443/docs/runbooks.html#configcenternotificationsfail"
           runbook_copy_url: "https://10.0.0.52:9090/user/runbooks.html#configcenternotificationsfail"
+
+      - alert: ConfigCenterAccessKeyExpiring
+        expr: max by (job) (config_center_access_keys_expiring) > 0
+        for: 1h
+        labels:
+          severity: warning
+        annotations:
+          summary: "Access keys that expire soon: {{ $value }}"
+          description: "Programs with such an access key lose access when it expires. For the access keys: config-center key list --replace"
+          runbook_url: "https://10.0.0.10:443/docs/runbooks.html#configcenteraccesskeyexpiring"
+          runbook_copy_url: "https://10.0.0.52:9090/user/runbooks.html#configcenteraccesskeyexpiring"
+
+      - alert: ConfigCenterLdapCheckFails
+        expr: max by (job) (config_center_ldap_check_failing) > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Users cannot be compared with the LDAP directory"
+          description: "People who have left keep their logins and roles. For the reason: config-center ldap check USER"
+          runbook_url: "https://10.0.0.10:443/docs/runbooks.html#configcenterldapcheckfails"
+          runbook_copy_url: "https://10.0.0.52:9090/user/runbooks.html#configcenterldapcheckfails"

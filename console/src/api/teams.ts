@@ -1,0 +1,21 @@
+import { api, askAll } from "./client";
+import { useUser } from "./session";
+
+// The user's own teams, and those that the user administers or audits.
+export const teamsQuery = {
+  queryKey: ["teams"],
+  queryFn: () => askAll((cursor) => api.GET("/v1/teams", { params: { query: { limit: 1000, cursor } } })),
+};
+
+// Whether the user administers all applications of a team: in all environments, or in this one.
+export function useRunsTeam(): (team: string, environment?: string) => boolean {
+  const { grants } = useUser();
+  return (team, environment) =>
+    grants.some(
+      (grant) =>
+        grant.role === "admin" &&
+        !grant.application &&
+        (!grant.team || grant.team === team) &&
+        (!grant.environment || grant.environment === environment),
+    );
+}

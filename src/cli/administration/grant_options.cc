@@ -1,0 +1,28 @@
+#include "cli/administration/grant_options.h"
+
+#include <CLI/CLI.hpp>
+
+#include "cli/option_checks.h"
+
+namespace cc::cli {
+
+void add_grant_options(CLI::App& command, std::string& role, Scope& scope, std::vector<std::string>* environments) {
+  command
+      .add_option("role", role,
+                  "admin, developer, publisher, operator, auditor or viewer; in addition: emergency, secrets or keys")
+      ->required()
+      ->check(
+          one_of({"admin", "developer", "publisher", "operator", "auditor", "viewer", "emergency", "secrets", "keys"}))
+      ->type_name("ROLE");
+  if (environments == nullptr) {
+    command.add_option("--environment", scope.environment, "Only in this environment")->type_name("ENV");
+  } else {
+    command.add_option("--environment", *environments, "Only in this environment; may be repeated")
+        ->type_name("ENV")
+        ->allow_extra_args(false);
+  }
+  command.add_option("--application", scope.application, "Only in this application")->type_name("APP");
+  command.add_option("--team", scope.team, "Only in applications of this team")->type_name("TEAM");
+}
+
+}  // namespace cc::cli

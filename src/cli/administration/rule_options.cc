@@ -1,0 +1,81 @@
+#include "cli/administration/rule_options.h"
+
+#include <utility>
+
+#include <CLI/CLI.hpp>
+
+#include "base/clock.h"
+#include "cli/configs/time_option.h"
+#include "cli/option_checks.h"
+#include "cli/releases/gray_targeting.h"
+#include "cli/session.h"
+#include "cli/terminal.h"
+#include "cli/translated.h"
+#include "contract/gray/gray.h"
+#include "model/weakened_rules.h"
+
+namespace cc::cli {
+namespace {
+
+Result<StepsChange> steps_change(const ChangeRuleOptions& options) {
+  if (options.steps == std::vector<std::string>{"none"}) return StepsChange{};
+  TRY(const contract::StepPlan plan, step_plan_of(options.steps, options.every));
+  auto steps = contract::steps_of(plan);
+  if (!steps) return wrong_usage(std::move(steps).error());
+  return StepsChange{.to = RequiredSteps::of(*steps)};
+}
+
+}  // namespace
+
+void add_rule_options(CLI::App& command, ChangeRuleOptions& options) {
+  command
+      .add_option("--approvals", options.approvals,
+                  "Number of approvals that a change needs before it is published; 0: no review")
+      ->type_name("N")
+      ->check(between(0, 10));
+  command
+      .add_option("--freeze", options.freezes,
+                  "Allow no changes at this time: 'FROM/UNTIL REASON', or weekly: 'Fri 16:00-Mon 08:00 ZONE REASON'; "
+                  "may be repeated, and is added to existing freeze times")
+      ->type_name("TIMES")
+      ->allow_extra_args(false);
+  command
+      .add_option(
+          "--steps", options.steps,
+          "Roll out each change in steps: default, none, or a number of instances and percentages: 1,10%,50%,100%")
+      ->type_name("STEP,...")
+      ->delimiter(',');
+  command.add_option("--every", options.every, "Duration of each step; default: 1m")
+      ->type_name("DURATION")
+      ->needs("--steps");
+}
+
+void add_no_freezes(CLI::App& command, ChangeRuleOptions& options) {
+  command.add_flag("--no-freezes", options.no_freezes,
+                   "Remove existing freeze times, and use only those of this command");
+}
+
+Result<EnvironmentChange> with_rules(EnvironmentChange change, const ChangeRuleOptions& options) {
+  change.approvals = options.approvals;
+  if (!options.steps.empty()) {
+    TRY(change.steps, steps_change(options));
+  }
+  std::vector<Freeze>& freezes = options.no_freezes ? change.freezes.emplace() : change.more_freezes;
+  for (const std::string& each : options.freezes) {
+    TRY(freezes.emplace_back(), parse_freeze(each, SystemClock().wall()));
+  }
+  return change;
+}
+
+Result<> confirm_weaker_rules(Session& session, const Environment& before, const EnvironmentChange& change) {
+  const Environment after{.refuse_warnings = change.refuse_warnings.value_or(before.refuse_warnings),
+                          .approvals = static_cast<std::uint32_t>(change.approvals.value_or(before.approvals)),
+                          .freezes = change.freezes.value_or(before.freezes),
+                          .steps = change.steps ? change.steps->to : before.steps,
+                          .exempt = change.exempt.value_or(before.exempt)};
+  const std::vector<std::string> rules = weakened_rules(before, after, SystemClock().wall());
+  if (rules.empty() || !input_is_terminal()) return {};
+  return session.confirm(translated("weaken the rules of {} ({})", before.name, list_text(rules)));
+}
+
+}  // namespace cc::cli

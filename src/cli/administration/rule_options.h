@@ -1,0 +1,37 @@
+// The options for the rules that environments and teams have: approvals, freeze times and steps.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "base/result.h"
+#include "model/types.h"
+
+namespace CLI {
+class App;
+}
+
+namespace cc::cli {
+
+class Session;
+
+struct ChangeRuleOptions {
+  std::optional<std::uint64_t> approvals;
+  std::vector<std::string> freezes, steps;
+  std::string every;
+  bool no_freezes = false;
+};
+
+// --approvals, --freeze, --steps and --every.
+void add_rule_options(CLI::App& command, ChangeRuleOptions& options);
+void add_no_freezes(CLI::App& command, ChangeRuleOptions& options);
+
+// `change` with the rules that were given.
+Result<EnvironmentChange> with_rules(EnvironmentChange change, const ChangeRuleOptions& options);
+
+// Asks only a person: scripts that set rules state them on purpose.
+Result<> confirm_weaker_rules(Session& session, const Environment& before, const EnvironmentChange& change);
+
+}  // namespace cc::cli

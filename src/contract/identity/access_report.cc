@@ -1,0 +1,51 @@
+#include "contract/identity/access_report.h"
+
+namespace cc::contract {
+
+Record describe(Of<AccessQuery> of) {
+  using T = AccessQuery;
+  return record(of, {}, application_in_path<&T::application>(), environment_filter<&T::environment>(),
+                in_query<&T::config>("config",
+                                     "For the configs with this name: a team can own one of the shared application. "
+                                     "Absent: the permissions that hold for all configs",
+                                     R"("database.yaml")"),
+                flat<&T::page>());
+}
+
+Record describe(Of<AccessReason> of) {
+  using T = AccessReason;
+  return record(
+      of, {.name = "AccessReason", .description = "A role that applies to the application, and where it comes from"},
+      member<&T::source>("source",
+                         "own: granted to the user. team: the team names the user. group: it names a group of the "
+                         "user. key: of the access key. implied: the role keys and the roles for a team also read the "
+                         "shared application.")
+          .schema(R"({"enum": ["own", "team", "group", "key", "implied"]})"),
+      member<&T::grant>("grant"), member<&T::team>("team", "The team that gives the role").if_set(),
+      member<&T::group>("group", "The group that makes the user a member of this team").if_set());
+}
+
+Record describe(Of<AccessEntry> of) {
+  using T = AccessEntry;
+  return record(
+      of,
+      {.name = "AccessEntry",
+       .description = "What a user or an access key can do with the configs of an application",
+       .example = R"({"kind": "user", "name": "zhang", "read": ["dev", "prod"], "reveal": [], "publish": ["dev"],
+          "reasons": [{"source": "own", "grant": {"role": "publisher", "environment": "dev",
+                       "application": "order-service", "team": ""}},
+                      {"source": "group", "team": "sales", "group": "sales-developers",
+                       "grant": {"role": "viewer", "environment": "", "application": "", "team": "sales"}}]})"},
+      member<&T::kind>("kind", "anonymous: all callers, by the setting security.anonymous_read")
+          .schema(R"({"enum": ["anonymous", "user", "access_key"]})"),
+      member<&T::name>("name", "As in audit records"),
+      member<&T::description>("description", "The display name of a user, or the description of an access key")
+          .if_set(),
+      member<&T::created_by>("created_by", "Of an access key").if_set(),
+      member<&T::read>("read", "The environments in which it reads configs"),
+      member<&T::reveal>("reveal", "Those in which it also reads secret configs and encrypted values"),
+      member<&T::publish>("publish", "Those in which it publishes, within their rules"),
+      member<&T::reasons>("reasons"));
+}
+
+}  // namespace cc::contract

@@ -1,0 +1,48 @@
+// Who can read, reveal and publish the configs of an application, and why.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "contract/common.h"
+#include "contract/identity/roles.h"
+
+namespace cc::contract {
+
+struct AccessQuery {
+  std::string application{};
+  std::string environment{};  // empty: all
+  std::string config{};       // a name; empty: what holds for all configs
+  PageRequest page{};
+};
+Record describe(Of<AccessQuery>);
+
+struct AccessReason {
+  std::string source;  // "own", "team", "group", "key" or "implied"
+  Grant grant;
+  std::string team{}, group{};
+  bool operator==(const AccessReason&) const = default;
+};
+Record describe(Of<AccessReason>);
+
+struct AccessEntry {
+  std::string kind;  // "anonymous", "user" or "access_key"
+  std::string name;  // as in audit records
+  std::string description{}, created_by{};
+  std::vector<std::string> read{}, reveal{}, publish{};  // environments
+  std::vector<AccessReason> reasons{};
+};
+Record describe(Of<AccessEntry>);
+
+inline constexpr Operation<AccessQuery, Page<AccessEntry>> kReportAccess{
+    {.path = "/v1/applications/{app}/access",
+     .id = "reportAccess",
+     .tag = "Identity",
+     .summary = "List who can read, reveal and publish the configs of an application, and why",
+     .accepts = kConsistency,
+     .successes = {{{200,
+                     "The enabled users, then the valid access keys, with a role in those environments for which the "
+                     "caller has the permission inspect"}}},
+     .further_errors = {404}}};
+
+}  // namespace cc::contract

@@ -1,0 +1,35 @@
+#include "contract/identity/ldap.h"
+
+#include "contract/configs/published.h"
+
+namespace cc::contract {
+
+Record describe(Of<LdapCheckRequest> of) {
+  using T = LdapCheckRequest;
+  return record(of, {},
+                in_query<&T::name>("name", "The name with which the person logs in", R"("zhang")")
+                    .required()
+                    .schema(R"({"minLength": 1, "maxLength": 128})"));
+}
+
+Record describe(Of<LdapStep> of) {
+  using T = LdapStep;
+  return record(
+      of, {.name = "LdapStep"},
+      member<&T::name>("name", "server, certificate and service_account for each server; then entry, groups and user"),
+      member<&T::found>("found", "An address, names, or a number; empty if the step has failed"),
+      member<&T::error>("error", "Why the step has failed"));
+}
+
+Record describe(Of<LdapCheck> of) {
+  using T = LdapCheck;
+  return record(of, {.name = "LdapCheck", .example = R"({"can_log_in": true, "steps": [
+                   {"name": "server", "found": "ldaps://dc1.example.com:636"},
+                   {"name": "entry", "found": "uid=zhang,ou=people,dc=example,dc=com"}],
+                   "groups": ["cn=shop,ou=groups,dc=example,dc=com"], "grants": []})"},
+                member<&T::can_log_in>("can_log_in", "Whether the right password would log the person in"),
+                member<&T::steps>("steps"), member<&T::groups>("groups", "In the spelling that teams use"),
+                member<&T::grants>("grants", "The roles that the person would have, also through teams"));
+}
+
+}  // namespace cc::contract

@@ -1,0 +1,31 @@
+#include "model/change_rules.h"
+
+#include <chrono>
+
+#include <gtest/gtest.h>
+
+namespace cc {
+namespace {
+
+TEST(ChangeRulesOfATeam, NeverLoosenThoseOfTheEnvironment) {
+  const RequiredSteps slow{.instances = 1, .shares = {1000, 10'000}, .every = std::chrono::minutes(10)};
+  const RequiredSteps fast{.shares = {10'000}, .every = std::chrono::minutes(1)};
+  const Environment prod{.name = "prod", .approvals = 2, .freezes = {Freeze{.reason = "sale"}}, .steps = slow};
+  const ChangeRules rules = rules_with_team(prod, "pay", {.environment = "prod", .approvals = 1, .steps = fast});
+  EXPECT_EQ(rules.approvals, 2u);
+  EXPECT_EQ(rules.freezes.size(), 1u);
+  EXPECT_TRUE(rules.steps == slow);
+}
+
+TEST(ChangeRulesOfATeam, HaveStepsThatAreAsCarefulAsBoth) {
+  const RequiredSteps many{.instances = 1, .shares = {1000, 5000, 10'000}, .every = std::chrono::minutes(1)};
+  const RequiredSteps slow{.shares = {500, 10'000}, .every = std::chrono::minutes(10)};
+  const Environment prod{.name = "prod", .steps = many, .exempt = {"shop"}};
+  const ChangeRules rules = rules_with_team(prod, "pay", {.environment = "prod", .steps = slow});
+  EXPECT_TRUE(is_as_careful(rules.steps.value(), many));
+  EXPECT_TRUE(is_as_careful(rules.steps.value(), slow));
+  EXPECT_TRUE(rules.exempt.empty());
+}
+
+}  // namespace
+}  // namespace cc

@@ -1,0 +1,86 @@
+// Teams: who belongs to them, the roles that this gives, and their rules. docs/users/teams.md.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <unordered_map>
+#include <vector>
+
+#include "base/clock.h"
+#include "model/freeze.h"
+#include "model/roles.h"
+#include "model/rollout.h"
+#include "model/types.h"
+
+namespace cc {
+
+// A user, or a group of the directory or the provider. Names are compared exactly.
+struct TeamMember {
+  std::string name;
+  bool admin = false;  // runs the team: has administrator_of() it
+  auto operator<=>(const TeamMember&) const = default;
+};
+
+// What a team requires for its applications in one environment, in addition to the rules of the environment. The
+// members are those of Environment.
+struct TeamRules {
+  std::string environment;
+  std::uint32_t approvals = 0;
+  std::vector<Freeze> freezes{};
+  std::optional<RequiredSteps> steps{};
+  bool operator==(const TeamRules&) const = default;
+};
+
+// Its applications are those that name it: Application::team.
+struct Team {
+  std::string name;
+  std::string description{};
+  std::vector<TeamMember> members{};  // users that exist, by name
+  std::vector<TeamMember> groups{};   // by name
+  std::vector<Grant> grants{};        // all members have them; the scope need not be the team
+  std::vector<TeamRules> rules{};     // by environment; only those that require something
+  Revision revision = 0;
+  Wall created{};
+  bool operator==(const Team&) const = default;
+};
+
+// The role admin for the applications of the team, in all environments.
+Grant administrator_of(const std::string& team);
+
+// What a member of the team has by being one.
+std::vector<Grant> grants_of_member(const Team& team, bool admin);
+
+// A grant, and why a user has it.
+struct HeldGrant {
+  Grant grant;
+  std::string team{};   // empty: it is the user's own
+  std::string group{};  // that makes the user a member of the team; empty: the team names the user
+  auto operator<=>(const HeldGrant&) const = default;
+};
+
+// Finds the teams of users, at a cost that does not depend on the number of teams. Does not look at User::disabled.
+class Memberships {
+public:
+  struct One {
+    const Team* team = nullptr;
+    std::string_view group{};  // empty: the team names the user
+    bool admin = false;
+  };
+
+  // requires: `teams` outlives this object, unchanged
+  explicit Memberships(const std::vector<Team>& teams);
+
+  // A team occurs once for each way in which the user belongs to it.
+  std::vector<One> of(const User& user) const;
+  // The user's own grants, then those of its teams. A grant occurs once for each reason.
+  std::vector<HeldGrant> held_by(const User& user) const;
+  // The same without reasons, each once. All permissions of a user follow from these.
+  std::vector<Grant> effective_grants(const User& user) const;
+
+private:
+  std::unordered_map<std::string_view, std::vector<One>> by_user_, by_group_;
+};
+
+}  // namespace cc

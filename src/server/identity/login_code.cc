@@ -1,0 +1,61 @@
+#include "server/identity/login_code.h"
+
+#include <cstdint>
+#include <vector>
+
+#include <fmt/format.h>
+
+#include "base/crypto/crypto.h"
+#include "base/text/text.h"
+
+namespace cc::identity {
+namespace {
+
+std::string signed_login_code(std::string_view content, std::string_view challenge, std::string_view secret) {
+  const std::string signature =
+      hmac_sha256(hmac_sha256(secret, "login code"), fmt::format("{}.{}", content, challenge));
+  return fmt::format("{}.{}", content, to_base64url(signature));
+}
+
+}  // namespace
+
+std::string code_challenge(std::string_view verifier) {
+  return to_base64url(sha256(verifier));
+}
+
+bool is_code_challenge(std::string_view text) {
+  const auto bytes = from_base64url(text);
+  return bytes && bytes->size() == 32 && to_base64url(*bytes) == text;
+}
+
+std::string sign_login_code(const LoginCode& code, std::string_view challenge, std::string_view secret) {
+  // The server is last, because a request chooses it.
+  const std::string content =
+      fmt::format("{}\n{}\n{}\n{}", code.epoch, code.issued.time_since_epoch().count(), code.user, code.server);
+  return signed_login_code(to_base64url(content), challenge, secret);
+}
+
+std::optional<LoginCode> parse_login_code(std::string_view text) {
+  const std::size_t dot = text.find('.');
+  if (dot == std::string_view::npos) return std::nullopt;
+  const std::string content = from_base64url(text.substr(0, dot)).value_or("");
+  const std::vector<std::string_view> parts = split(content, '\n');
+  if (parts.size() != 4) return std::nullopt;
+  const auto epoch = parse_uint(parts[0], "epoch"), issued = parse_uint(parts[1], "time");
+  if (!epoch || !issued) return std::nullopt;
+  return LoginCode{.server = std::string(parts[3]),
+                   .user = std::string(parts[2]),
+                   .epoch = *epoch,
+                   .issued = Wall(std::chrono::milliseconds(static_cast<std::int64_t>(*issued)))};
+}
+
+std::optional<LoginCode> verify_login_code(std::string_view text, std::string_view verifier, std::string_view secret,
+                                           Wall now) {
+  const std::string expected = signed_login_code(text.substr(0, text.find('.')), code_challenge(verifier), secret);
+  if (secret.empty() || !equal_in_constant_time(text, expected)) return std::nullopt;
+  auto code = parse_login_code(text);
+  if (code && code->issued + kLoginCodeLifetime <= now) return std::nullopt;
+  return code;
+}
+
+}  // namespace cc::identity

@@ -1,0 +1,37 @@
+// The code by which a login in a browser reaches the command line (decision 0077). It is signed, so any voter redeems
+// it. It is worthless without the verifier, which only the command that has started the login knows (RFC 7636).
+#pragma once
+
+#include <chrono>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "base/clock.h"
+#include "model/types.h"
+
+namespace cc::identity {
+
+inline constexpr std::chrono::minutes kLoginCodeLifetime{2};
+// Where a browser delivers the code, at 127.0.0.1.
+inline constexpr std::string_view kLoginCodePath = "/config-center-login";
+
+struct LoginCode {
+  std::string server;  // the address at which the browser has logged in
+  std::string user;
+  Revision epoch = 0;  // User::token_epoch
+  Wall issued{};
+};
+
+// The challenge of a verifier, by the method S256.
+std::string code_challenge(std::string_view verifier);
+bool is_code_challenge(std::string_view text);
+
+std::string sign_login_code(const LoginCode& code, std::string_view challenge, std::string_view secret);
+// nullopt unless it was signed with this secret for the challenge of this verifier, and is valid now.
+std::optional<LoginCode> verify_login_code(std::string_view text, std::string_view verifier, std::string_view secret,
+                                           Wall now);
+// What the code claims, for a client. nullopt if the text is no code.
+std::optional<LoginCode> parse_login_code(std::string_view text);
+
+}  // namespace cc::identity

@@ -1,0 +1,1 @@
+cc_library(ldap EXTERNAL PkgConfig::ldap OpenSSL::Crypto)

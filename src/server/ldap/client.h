@@ -1,0 +1,81 @@
+// The directory of the company, with all its servers. Each call blocks, and opens its own connections. Thread-safe. The
+// process must ignore SIGPIPE.
+//
+// A call goes on with the next server after any error but a refusal of the person. A server that has failed becomes the
+// last one, so only the first call waits for it.
+#pragma once
+
+#include <chrono>
+#include <functional>
+#include <map>
+#include <memory>
+#include <mutex>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/async/deadline.h"
+#include "base/clock.h"
+#include "base/result.h"
+#include "server/ldap/options.h"
+#include "server/ldap/people.h"
+
+namespace cc::ldap {
+
+class Connection;
+
+struct Authenticated {
+  Person person;
+  std::vector<std::string> groups;
+};
+
+// What a login of a person would find, up to the first error.
+struct Diagnosis {
+  struct Step {
+    std::string name;     // "server", "certificate", "service_account", "entry", "groups"
+    std::string found{};  // addresses, names and numbers
+    std::optional<Error> error{};
+  };
+  std::vector<Step> steps{};
+  std::optional<Authenticated> result{};
+};
+
+class Client {
+ public:
+  // requires: there is a server, and `clock` outlives this object
+  Client(Options options, const Clock& clock);
+
+  std::chrono::milliseconds timeout() const { return options_.timeout; }
+
+  // `may_try` is called when the person is found; its error ends the login before the directory sees the password.
+  // unauthenticated, with the reason, if the person is refused; unavailable if no server could decide.
+  //
+  // A wrong password is not sent again for an hour, if the directory tells when a password changes. So a program with
+  // an old password does not lock the account in the directory.
+  Result<Authenticated> authenticate(std::string_view name, std::string_view password, const Deadline& deadline,
+                                     const std::function<Result<>(const Person&)>& may_try);
+
+  // Calls `work` with one server after the other, until it succeeds.
+  Result<> search(const Deadline& deadline, const std::function<Result<>(const People&)>& work);
+
+  // Tries all servers, and searches at the first that works. Needs no password of the person.
+  Diagnosis diagnose(std::string_view name, const Deadline& deadline);
+
+ private:
+  Result<> with_any_server(const Deadline& deadline, const std::function<Result<>(const Server&)>& work);
+  Result<std::unique_ptr<Connection>> open(const Server& server, const Deadline& deadline) const;
+  Result<> bind_service_account(Connection& connection, const Server& server) const;
+  People people_at(Connection& connection) const;
+  Result<> check_password(const Server& server, const Person& person, std::string_view password,
+                          const Deadline& deadline);
+
+  const Options options_;
+  const Clock& clock_;
+  const std::string key_;  // of the digests in `wrong_`
+  std::mutex mutex_;
+  std::vector<Server> order_;          // guarded by mutex_
+  std::map<std::string, Mono> wrong_;  // digest of a wrong password → until when it is not sent; guarded by mutex_
+};
+
+}  // namespace cc::ldap

@@ -1,0 +1,66 @@
+// One connection to one server (libldap). All calls block. Not thread-safe. The process must ignore SIGPIPE.
+#pragma once
+
+#include <atomic>
+#include <chrono>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <thread>
+#include <vector>
+
+#include "base/async/deadline.h"
+#include "base/clock.h"
+#include "base/crypto/certificate.h"
+#include "base/result.h"
+#include "base/system/descriptor.h"
+#include "server/ldap/options.h"
+#include "server/ldap/search.h"
+
+struct ldap;  // LDAP of libldap
+
+namespace cc::ldap {
+
+struct TimeLimits {
+  Deadline deadline;               // of the connection
+  std::chrono::milliseconds step;  // for the connect, the handshake, each bind and each search
+};
+
+class Connection {
+ public:
+  // Connects, and starts TLS unless the options allow plain text for this server. Only the resolver limits the time for
+  // the lookup of the host. The error says what is wrong with a certificate; `now` is for that.
+  static Result<std::unique_ptr<Connection>> open(const Server& server, const Options& options,
+                                                  const TimeLimits& limits, Wall now);
+  ~Connection();
+  Connection(const Connection&) = delete;
+  Connection& operator=(const Connection&) = delete;
+
+  // unauthenticated if the server refuses it, and for a password that a server could take for an anonymous bind.
+  Result<> bind(const std::string& dn, std::string_view password);
+  Result<std::vector<Entry>> search(const Query& query);  // a Search
+  std::optional<CertificateInfo> certificate() const;     // nothing without TLS
+
+ private:
+  Connection(const Server& server, Descriptor socket, const TimeLimits& limits);
+  static Result<std::unique_ptr<Connection>> connect(const Server& server, const TimeLimits& limits);
+  Result<> start_tls(const Options& options, bool verify);
+  template <class Call>
+  int in_time(Call call);
+  std::string describe(int result) const;
+  std::optional<Error> lost(int result) const;
+
+  const Server server_;
+  const TimeLimits limits_;
+  const Descriptor socket_;  // libldap closes a duplicate, so this number stays ours
+  ::ldap* handle_ = nullptr;
+  std::atomic<Mono> step_ends_{Mono::max()};
+  std::atomic<bool> timed_out_{false};
+  std::jthread watchdog_;  // shuts the socket down: no option of libldap limits the TLS handshake
+};
+
+// Whether the connection cannot be used after this error.
+bool is_lost(const Error& error);
+
+}  // namespace cc::ldap

@@ -1,0 +1,34 @@
+// Addresses, distinguished names and filters of LDAP.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/result.h"
+
+namespace cc::ldap {
+
+struct Server {
+  std::string host;
+  std::uint16_t port = 0;
+  bool ldaps = false;  // TLS from the first byte
+  std::string url() const;
+};
+// "ldaps://dc1.example.com, ldap://dc2.example.com:3268". An empty text has none.
+Result<std::vector<Server>> parse_servers(std::string_view text);
+
+// One spelling for all that differ in blanks, escapes and the case of ASCII letters. invalid_argument if it is no DN,
+// or has control characters.
+Result<std::string> normal_dn(std::string_view dn);
+// The name under which teams and users store a group: normal_dn(), or the name itself if it is no DN.
+std::string normal_group(std::string_view name);
+
+// Any bytes as a value in a filter (RFC 4515).
+std::string escape(std::string_view value);
+// Checks only that it can be joined with other filters.
+Result<> check_filter(std::string_view filter);
+Result<> check_attribute(std::string_view attribute);
+
+}  // namespace cc::ldap

@@ -1,0 +1,30 @@
+// Stores when access keys were last used, and warns of those that expire soon. Runs on the leader.
+#pragma once
+
+#include <functional>
+#include <stop_token>
+#include <string>
+#include <vector>
+
+#include "base/clock.h"
+#include "base/result.h"
+#include "store/consensus/log.h"
+#include "store/state/queries/queries.h"
+
+namespace cc::node {
+
+// These must outlive the job.
+struct KeyWatching {
+  consensus::Log& log;
+  const state::Queries& queries;
+  const Clock& clock;
+  std::function<std::vector<Wall>(const std::vector<std::string>& ids)> survey_uses;  // service::survey_key_uses()
+};
+
+// Stores the uses only if one of them is the first of its access key, or an hour later than the stored one.
+Result<> check_access_keys(const KeyWatching& watching, const std::stop_token& stop);
+
+// Does that once a minute, until a stop is requested.
+void watch_access_keys(const KeyWatching& watching, const std::stop_token& stop);
+
+}  // namespace cc::node

@@ -1,0 +1,16 @@
+// Who can read, reveal and publish the configs of an application, and why. It asks the identity::Caller that each user
+// and access key has in a request, so the report cannot differ from what a node allows.
+#pragma once
+
+#include "base/async/task.h"
+#include "base/result.h"
+#include "contract/identity/access_report.h"
+#include "server/service/context.h"
+
+namespace cc::service {
+
+// Covers the environments in which the caller has the permission `inspect` for the application.
+Task<Result<Page<contract::AccessEntry>>> report_access(Context& context, const Call& call,
+                                                        contract::AccessQuery query);
+
+}  // namespace cc::service

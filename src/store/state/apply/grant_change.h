@@ -1,0 +1,25 @@
+// Grants in commands and audit records.
+#pragma once
+
+#include <string>
+
+#include "model/roles.h"
+
+namespace cc::log {
+class Scope;
+}
+
+namespace cc::state {
+
+class ApplyContext;
+
+void put_scope(const Scope& scope, log::Scope& into);
+Scope scope_of_command(const log::Scope& scope);
+
+// A JSON object.
+std::string describe_grant(const Grant& grant);
+
+// not_found unless its environment and its team exist. Its application may be created later.
+Result<> require_scope(ApplyContext& context, const Scope& scope);
+
+}  // namespace cc::state

@@ -1,0 +1,74 @@
+#include "store/state/queries/read_teams.h"
+
+#include <map>
+#include <utility>
+
+#include "store/state/apply/rule_columns.h"
+#include "store/state/queries/read_grants.h"
+#include "store/state/sqlite/columns.h"
+
+namespace cc::state {
+namespace {
+
+// Without members, groups, grants and rules.
+constexpr auto kTeamTable =
+    table_of<Team, 4>("team", column("name", &Team::name), column("description", &Team::description),
+                      column("revision", &Team::revision), column("created", &Team::created));
+
+std::vector<Grant> grants_of_team(Database& database, const std::string& team) {
+  return read_grant_rows(database.query(
+      "SELECT role, environment, application, team FROM team_grant WHERE holder = ? ORDER BY 1, 2, 3, 4", team));
+}
+
+void complete_team(Database& database, Team& team) {
+  for (Rows rows = database.query(
+           "SELECT is_group, name, admin FROM team_member WHERE team = ? ORDER BY is_group, name", team.name);
+       rows.next();) {
+    (rows.flag(0) ? team.groups : team.members).push_back({.name = rows.text(1), .admin = rows.flag(2)});
+  }
+  team.grants = grants_of_team(database, team.name);
+  team.rules = rules_of_team(database, team.name);
+}
+
+}  // namespace
+
+std::vector<Team> all_teams(Database& database) {
+  std::vector<Team> teams = all_rows<kTeamTable, "ORDER BY name">(database);
+  for (Team& team : teams)
+    complete_team(database, team);
+  return teams;
+}
+
+std::optional<Team> find_team(Database& database, const std::string& name) {
+  std::optional<Team> team = find_row<kTeamTable, "WHERE name = ?">(database, name);
+  if (team) complete_team(database, *team);
+  return team;
+}
+
+std::vector<TeamRules> rules_of_team(Database& database, const std::string& team) {
+  return all_rows<kTeamRulesTable, "WHERE team = ? ORDER BY environment">(database, team);
+}
+
+std::vector<Team> teams_of_user(Database& database, const User& user) {
+  std::map<std::string, Team> found;
+  const auto add = [&](bool is_group, const std::string& name) {
+    Rows rows = database.query("SELECT team, admin FROM team_member WHERE is_group = ? AND name = ?", is_group, name);
+    while (rows.next()) {
+      Team& team = found[rows.text(0)];
+      (is_group ? team.groups : team.members).push_back({.name = name, .admin = rows.flag(1)});
+    }
+  };
+  add(false, user.name);
+  for (const std::string& group : user.groups)
+    add(true, group);
+  std::vector<Team> teams;
+  teams.reserve(found.size());
+  for (auto& [name, team] : found) {
+    team.name = name;
+    team.grants = grants_of_team(database, name);
+    teams.push_back(std::move(team));
+  }
+  return teams;
+}
+
+}  // namespace cc::state

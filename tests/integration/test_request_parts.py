@@ -1,0 +1,170 @@
+"""Change requests over several teams, the rules of a team, and what the audit log and refusals say of them."""
+
+import pytest
+
+from change_requests import REQUESTS, open_request, publish, read, review
+from change_requests import clock, node
+from client import Client, config
+from command import Command
+
+__all__ = ["clock", "node"]  # fixtures: pytest finds them by their names
+
+FREEZE = {"from": "2020-01-01T00:00:00Z", "until": "2099-01-01T00:00:00Z", "reason": "sale"}
+
+
+@pytest.fixture
+def shop(app):
+    return f"{app}-shop"
+
+
+@pytest.fixture
+def travel(app):
+    return f"{app}-travel"
+
+
+@pytest.fixture
+def keys(admin, app, shop, travel):
+    """A config of each of two teams, whose names are those of their applications, in an environment of this test."""
+    admin.put(f"/v1/environments/{app}", {}, expect=201)
+    found = {}
+    for name in (shop, travel):
+        admin.put(f"/v1/teams/{name}", {}, expect=201)
+        admin.put(f"/v1/applications/{name}", {"team": name}, expect=201)
+        found[name] = f"{app}/{name}/default/a.yaml"
+        admin.publish(found[name], "a: 1\n")
+    return found
+
+
+@pytest.fixture
+def require(admin, app, keys):
+    """require(shop, approvals=2) sets rules of the team."""
+    return lambda team, **rules: admin.put(f"/v1/teams/{team}/rules/{app}", rules, expect=200)
+
+
+@pytest.fixture
+def both(admin, app, keys):
+    """An open request with both configs, each of which needs an approval."""
+    admin.put(f"/v1/environments/{app}", {"approvals": 1}, expect=200)
+    configs = [{"key": key, "content": "a: 2\n"} for key in keys.values()]
+    return admin.post(REQUESTS, {"title": "Git main", "configs": configs}, expect=201).json()
+
+
+def waiting_for(user, app):
+    return [each["number"] for each in user.items(REQUESTS, environment=app, waiting="true")]
+
+
+def test_each_team_approves_its_part(admin, make_user, app, shop, travel, keys, both):
+    li, wang = make_user("publisher", application=shop), make_user()
+    admin.post(f"/v1/teams/{travel}/members", {"user": wang.name, "admin": True}, expect=200)
+    assert read(li, both)["possible_approvers"] == [li.name]
+    assert read(wang, both)["possible_approvers"] == [wang.name]
+    admin.put(f"{REQUESTS}/{both['number']}", {"reviewers": [li.name]}, expect=200)
+    assert waiting_for(li, app) == waiting_for(wang, app) == [both["number"]], "a reviewer stands for one part only"
+
+    assert review(li, both).json()["approvals_missing"] == 1
+    assert waiting_for(li, app) == []
+    admin.post(f"/v1/users/{li.name}/grants", {"role": "publisher", "application": travel}, expect=200)
+    assert "0 of 1" in publish(admin, both, expect=403).error[1], "li has not seen that part"
+    assert "approvals_missing" not in review(wang, both).json()
+    publish(admin, both)
+
+    for name, approver in ((shop, li), (travel, wang)):
+        assert admin.items("/v1/audit", target=keys[name])[0]["after"]["approved_by"] == [approver.name]
+
+
+def test_a_role_that_is_granted_during_the_review_approves_nothing_unseen(admin, make_user, shop, travel, keys, both):
+    li = make_user("publisher", application=shop)
+    seen = [each["key"] for each in read(li, both)["configs"]]
+    admin.post(f"/v1/users/{li.name}/grants", {"role": "publisher", "application": travel}, expect=200)
+    review(li, both, configs=[keys[shop] + ".other"], expect=403)
+    assert review(li, both, configs=seen).json()["approvals_missing"] == 1
+    assert "approvals_missing" not in review(li, both, configs=list(keys.values())).json()
+
+
+def test_a_team_learns_no_names_of_the_other_configs(admin, make_user, app, shop, travel, keys, both):
+    li = make_user("publisher", application=shop)
+    path = f"{REQUESTS}/{both['number']}"
+    review(admin, both, "comment", text="for all")
+    review(admin, both, "comment", text="for the others", key=keys[travel], line=1)
+    seen = read(li, both)
+    assert ([each["key"] for each in seen["configs"]], seen["other_configs"]) == ([keys[shop]], 1)
+    assert [each["text"] for each in seen["events"] if each["what"] == "comment"] == ["for all"]
+    assert li.items(REQUESTS, environment=app, application=shop)
+
+    audit = li.get("/v1/audit", query={"target": f"{app}/{shop}"}, expect=200)
+    actions = [each["action"] for each in audit.json()["items"]]
+    assert actions[:2] == ["change_request.comment", "change_request.open"]
+    for response in (
+        audit,
+        li.get(path, expect=200),
+        li.get(REQUESTS, expect=200),
+        publish(li, both, expect=403),
+        review(li, both, "withdraw", expect=403),
+        li.put(path, {"configs": [{"key": keys[shop], "keep": True}]}, expect=403),
+        review(li, both, "comment", text="mine?", thread=3, expect=404),
+        review(li, both, "send_back", text="too much"),
+    ):
+        assert travel not in response.text and "for the others" not in response.text
+
+
+def test_a_request_that_too_few_users_can_approve_says_so(cli, make_user, shop, keys, require):
+    require(shop, approvals=10)
+    make_user("publisher", application=shop)
+    assert "too few users can approve" in cli("set", keys[shop], "a=2", "--change-request", "More").stderr
+
+
+def test_the_rules_of_a_team_apply_to_its_applications_in_all_protocols(admin, app, shop, travel, keys, require):
+    consul = Client(admin.node, admin.token, checked=False)
+    require(shop, approvals=2)
+    assert f"team {shop}" in admin.put(config(keys[shop]), b"a: 2\n", expect=403).error[1]
+    assert consul.put(f"/v1/kv/{keys[shop]}", b"a: 2\n").status == 403
+    assert open_request(admin, keys[shop])["approvals_needed"] == 2
+    [listed] = [each for each in admin.items("/v1/environments") if each["name"] == app]
+    assert listed["teams"] == [{"team": shop, "applications": [shop], "approvals": 2}]
+
+    require(shop, approvals=0, freezes=[FREEZE])
+    assert "sale" in admin.put(config(keys[shop]), b"a: 2\n", expect=403).error[1]
+    admin.publish(keys[travel], "a: 2\n")
+
+
+def test_notices_and_hints_know_the_rules_of_a_team(cli, admin, app, shop, travel, require):
+    require(shop, freezes=[FREEZE])
+    assert f"{app} is frozen for the team {shop}" in cli("history", app).stdout
+    for name, hint in ((shop, "change open"), (travel, "draft publish")):
+        admin.publish(f"dev/{name}/default/new.yaml", "a: 1\n")
+        assert hint in cli("promote", f"dev/{name}", app).stdout
+
+
+def test_the_steps_of_a_team_make_a_rollout(node, admin, app, shop, travel, keys, require):
+    require(shop, steps={"percents": [50, 100], "every": "1h"})
+    for name, key in keys.items():
+        access_key = admin.post("/v1/keys", {"application": name, "environment": app}, expect=201).json()["key"]
+        Client(node, access_key, checked=False).get(config(key), headers={"X-Config-Instance": name}, expect=200)
+    assert Client(node, admin.token, checked=False).put(f"/v1/kv/{keys[shop]}", b"a: 3\n").status >= 400
+    assert "rollout" in admin.publish(keys[shop], "a: 2\n", expect=202)
+    admin.publish(keys[travel], "a: 2\n", expect=200)
+
+
+def test_an_application_does_not_leave_the_rules_of_its_team_unnoticed(admin, make_user, shop, keys, require):
+    require(shop, approvals=1)
+    make_user("admin", application=shop).put(f"/v1/applications/{shop}", {"team": ""}, expect=403)
+    admin.put(config(keys[shop]), b"a: 2\n", expect=403)
+    admin.put(f"/v1/applications/{shop}", {"team": ""}, expect=200)
+    assert admin.items("/v1/audit", target=shop, action="application.update")[0]["after"]["weakened"] == ["approvals"]
+    admin.publish(keys[shop], "a: 2\n")
+
+
+def test_a_refusal_names_the_way_that_is_open(node, admin, make_user, shop, keys, tmp_path):
+    lead, developer = make_user(), make_user("developer", application=shop)
+    admin.post(f"/v1/teams/{shop}/members", {"user": lead.name, "admin": True}, expect=200)
+    command = Command(tmp_path / "developer", node, CONFIG_CENTER_TOKEN=developer.token)
+    assert "--change-request" in command("set", keys[shop], "a=2", expect=1).stderr
+    assert lead.name in make_user("viewer", application=shop).put(config(keys[shop]), b"a: 2\n", expect=403).error[1]
+    assert lead.name not in make_user("viewer", application="other").put(config(keys[shop]), b"a", expect=403).error[1]
+
+
+def test_the_table_of_the_audit_log_shows_roles_and_reasons(cli, make_user, shop, keys):
+    user = make_user("publisher", application=shop)
+    assert "role=publisher" in cli("audit", "--target", user.name, "--action", "grant.add").stdout
+    cli("set", keys[shop], "a=2", "--emergency", "outage")
+    assert "outage" in cli("audit", "--target", keys[shop]).stdout

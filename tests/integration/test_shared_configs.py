@@ -1,0 +1,228 @@
+"""Shared configs: the team that owns one, the applications that read it, and the keys that they inherit."""
+
+import contextlib
+import json
+import types
+
+import pytest
+
+from change_requests import open_request, publish, review
+from client import Client, config, draft
+from nacos_grpc import NacosGrpc
+from node import Node, free_port
+
+SHARED = "application"
+
+
+@pytest.fixture(scope="module")
+def node(tmp_path_factory):
+    node = Node(tmp_path_factory.mktemp("shared"), protocols_nacos="true", protocols_nacos_grpc_port=free_port())
+    yield node.start()
+    node.stop()
+    node.check_log()
+
+
+@pytest.fixture
+def env(admin, app):
+    """An environment of its own, because the shared application belongs to it."""
+    admin.put(f"/v1/environments/env-{app}", {}, expect=201)
+    return f"env-{app}"
+
+
+# --- the team ---
+
+
+@pytest.fixture
+def team(admin, make_user, env, app):
+    """A team of two publishers. It owns the shared config `owned`, and not `other`."""
+    name = f"team-{app}"
+    admin.put(f"/v1/teams/{name}", {}, expect=201)
+    admin.post(f"/v1/teams/{name}/grants", {"role": "publisher", "team": name}, expect=200)
+    members = [make_user(), make_user()]
+    for member in members:
+        admin.post(f"/v1/teams/{name}/members", {"user": member.name}, expect=200)
+    owned, other = f"{env}/{SHARED}/default/{app}.yaml", f"{env}/{SHARED}/default/other.yaml"
+    admin.publish(owned, b"a: 1\n")
+    admin.publish(other, b"a: 1\n")
+    admin.put(f"/v1/applications/{SHARED}", {"config_teams": {f"{app}.yaml": name}}, expect=200)
+    return types.SimpleNamespace(name=name, li=members[0], wang=members[1], owned=owned, other=other)
+
+
+def test_members_change_their_config_and_only_read_the_others(team, env, app):
+    li = team.li
+    li.put(draft(team.owned), b"a: 2\n", expect=(200, 201))
+    assert [each["key"] for each in li.items("/v1/drafts", environment=env, application=SHARED)] == [team.owned]
+    li.publish(team.owned, b"a: 3\n")
+    li.publish(team.owned.replace("/default/", "/east/"), b"a: 4\n")
+    li.put(f"/v1/gray/{team.owned}", {"content": "a: 5\n", "percent": 10}, query={"gray": "canary"}, expect=201)
+
+    assert li.read(team.other).body == b"a: 1\n"
+    for key in (team.other, team.owned + ".new"):
+        li.put(config(key), b"a: 2\n", expect=403)
+        li.put(draft(key), b"a: 2\n", expect=403)
+        li.delete(config(key), expect=403)
+    li.put(f"/v1/applications/{SHARED}", {"config_teams": {"other.yaml": team.name}}, expect=403)
+    li.put(f"/v1/applications/{SHARED}", {"config_teams": {f"{app}.yaml": ""}}, expect=403)
+
+
+def test_owning_a_config_reveals_no_secret(admin, team, env):
+    admin.post(f"/v1/teams/{team.name}/grants", {"role": "secrets", "team": team.name}, expect=200)
+    sealed = team.li.post(f"/v1/seal/{env}/{SHARED}", "hunter2", expect=200).json()["sealed"]
+    team.li.publish(team.owned, f"password: {sealed}\n".encode())
+    assert b"hunter2" not in team.li.read(team.owned).body
+
+
+def test_the_rules_of_the_team_apply_to_its_config_and_members_approve(admin, team, env):
+    admin.put(f"/v1/teams/{team.name}/rules/{env}", {"approvals": 1}, expect=200)
+    admin.put(config(team.owned), b"a: 2\n", expect=403)
+    admin.publish(team.other, b"a: 2\n")
+    request = open_request(team.li, team.owned)
+    publish(team.li, request, expect=403)
+    review(team.wang, request)
+    publish(team.li, request)
+    assert admin.read(team.owned).body == b"a: 2\n"
+
+
+def test_owners_with_the_role_secrets_approve_their_secret_config(admin, make_user, team, env):
+    reviewer = make_user("publisher", team=team.name)  # no member
+    assert reviewer.read(team.owned).body == b"a: 1\n"
+    request = open_request(team.li, team.owned, secret=True)
+    review(reviewer, request, expect=403)
+    admin.post(f"/v1/users/{reviewer.name}/grants", {"role": "secrets", "application": SHARED}, expect=200)
+    assert review(reviewer, request).json()["approvals"] == [reviewer.name]
+
+
+def test_other_teams_do_not_see_the_access_keys_that_read_a_shared_config(node, admin, team, env, app):
+    made = admin.post("/v1/keys", {"application": f"{app}-other", "environment": env}, expect=201).json()
+    for key in (team.owned, team.other):
+        Client(node, made["key"]).get(config(key), headers={"X-Config-Instance": "other-1"}, expect=200)
+    for key, shown in ((team.owned, made["id"]), (team.other, None)):
+        assert [each.get("access_key") for each in team.li.items("/v1/instances", key=key)] == [shown]
+
+
+def test_a_team_is_deleted_only_after_its_config_was_taken_away(admin, cli, team, app):
+    assert cli.json("app", "show", SHARED)["config_teams"][f"{app}.yaml"] == team.name
+    admin.delete(f"/v1/teams/{team.name}", expect=409)
+    cli("app", "set", SHARED, "--config", f"{app}.yaml", "--team", "")
+    team.li.put(config(team.owned), b"a: 2\n", expect=403)
+    admin.delete(f"/v1/teams/{team.name}", expect=200)
+
+
+def test_only_shared_configs_have_a_team_and_it_must_exist(admin, team, app):
+    admin.put(f"/v1/applications/{app}", {"config_teams": {"a.yaml": team.name}}, expect=400)
+    admin.put(f"/v1/applications/{SHARED}", {"config_teams": {"a.yaml": "no-team"}}, expect=(400, 404))
+
+
+# --- the applications that read it ---
+
+
+class Readers:
+    """Programs on one machine, with one access key for the whole environment. Each returns the text that it gets."""
+
+    def __init__(self, node, admin, env):
+        self.node, self.env, self.key = node, env, f"{env}/{SHARED}/default/redis.properties"
+        admin.publish(self.key, b"timeout=old\n")
+        self.token = admin.post("/v1/keys", {"environment": env}, expect=201).json()["key"]
+        self.nacos = {"tenant": env, "group": SHARED, "dataId": "redis.properties"}
+
+    def get(self, path, headers=None, **query):
+        client = Client(self.node, self.token, checked=False)
+        return client.get(path, query=query, headers=headers, expect=200).body.decode()
+
+    def native(self, application):
+        return self.get(config(self.key), {"X-Config-Labels": f"application={application}"})
+
+    def consul(self, application):
+        return self.get(f"/v1/kv/{self.key}", {"X-Config-Labels": f"application={application}"}, raw="")
+
+    def apollo(self, application):
+        return self.get(f"/apollo/{self.env}/configs/{application}/default/redis", ip="10.0.0.7")
+
+    def spring(self, application):
+        return self.get(f"/spring/{self.env}/{application}/default/default/redis.properties")
+
+    def nacos_http(self, application):
+        return self.get("/nacos/v1/cs/configs", {"Client-AppName": application}, accessToken=self.token, **self.nacos)
+
+    def nacos_grpc(self, application):
+        port, setup = self.node.settings["protocols_nacos_grpc_port"], {"labels": {"AppName": application}}
+        with contextlib.closing(NacosGrpc(self.node.host, port, self.token, setup=setup)) as client:
+            return client.request("ConfigQueryRequest", self.nacos)["content"]
+
+    PROTOCOLS = (native, consul, apollo, spring, nacos_http, nacos_grpc)
+
+
+@pytest.fixture
+def readers(node, admin, env):
+    return Readers(node, admin, env)
+
+
+def start_for(admin, key, application):
+    rule = {"content": "timeout=new\n", "labels": [f"application={application}"]}
+    admin.put(f"/v1/gray/{key}", rule, query={"gray": "canary"}, expect=201)
+
+
+@pytest.mark.parametrize("read", Readers.PROTOCOLS, ids=lambda each: each.__name__)
+def test_applications_on_one_machine_are_told_apart(admin, readers, read):
+    start_for(admin, readers.key, "mail")
+    assert "new" in read(readers, "mail")
+    assert "old" in read(readers, "shop")
+    listed = admin.items("/v1/instances", key=readers.key)
+    assert sorted((each["application"], each["gray"]) for each in listed) == [("mail", "canary"), ("shop", "")]
+    counts = admin.get("/v1/instances/counts", query={"key": readers.key}, expect=200).json()["applications"]
+    assert [(each["application"], each["instances"]) for each in counts] == [("mail", 1), ("shop", 1)]
+
+
+def test_the_access_key_of_an_application_names_it(admin, cli, readers, env, app):
+    admin.publish(f"{env}/{app}/default/a.yaml", b"a: 1\n")
+    readers.token = admin.post("/v1/keys", {"application": app}, expect=201).json()["key"]
+    start_for(admin, readers.key, app)
+    assert "new" in readers.native("another")
+    done = cli("instances", readers.key)
+    assert f"read by the applications {app} (1)" in done.stdout + done.stderr
+
+
+def test_apollo_notifies_the_application_of_its_gray_release(admin, readers, env):
+    before = admin.read(readers.key).revision
+    start_for(admin, readers.key, "mail")
+    followed = json.dumps([{"namespaceName": "redis", "notificationId": before}])
+    news = readers.get(f"/apollo/{env}/notifications/v2", appId="mail", ip="10.0.0.7", notifications=followed)
+    assert json.loads(news)[0]["notificationId"] > before
+
+
+# --- inherited keys ---
+
+
+def listed_keys(client, place):
+    """For each key its own and its inherited value, each with the reason why it is not used."""
+
+    def side(source):
+        return source and (source.get("value"), source.get("overridden_by"))
+
+    keys = client.get(f"/v1/explain/{place}/default", expect=200).json()["keys"]
+    return {each["key"]: (side(each.get("own")), side(each.get("inherited"))) for each in keys}
+
+
+def test_inherited_keys_are_listed_beside_the_own_ones(admin, cli, env, app):
+    sealed = admin.post(f"/v1/seal/{env}/{SHARED}", "hunter2", expect=200).json()["sealed"]
+    admin.publish(f"{env}/{SHARED}/default/application.yaml", f"a: 1\nb: 2\nhosts: [x, z]\np: {sealed}\n".encode())
+    admin.publish(f"{env}/{app}/default/application.yaml", b"b: 3\nc: 4\nhosts: [w]\n")
+    assert listed_keys(admin, f"{env}/{app}") == {
+        "a": (None, ("1", None)),
+        "b": (("3", None), ("2", "priority")),
+        "c": (("4", None), None),
+        "hosts[0]": (("w", None), ("x", "priority")),
+        "hosts[1]": (None, ("z", "list")),
+        "p": (None, (None, None)),
+    }
+    assert "2 (lower priority)" in cli("explain", f"{env}/{app}").stdout
+
+
+def test_set_overrides_an_inherited_key(admin, cli, env, app):
+    admin.publish(f"{env}/{SHARED}/default/application.yaml", b"redis:\n  host: r\n  timeout: 200\n  pool: 5\n")
+    own = f"{env}/{app}/default/application.yaml"
+    cli("set", own, "redis.timeout=500", "--add", "--yes")
+    cli("set", own, "redis.pool=9", "--add")
+    assert admin.read(own).body == b"redis:\n  timeout: 500\n  pool: 9\n"
+    # It would replace the config of the cluster default.
+    assert "there is no" in cli("set", own.replace("/default/", "/east/"), "redis.pool=1", "--add", expect=1).stderr

@@ -1,0 +1,205 @@
+"""`login` with single sign-on, the second factor of the provider, and local passwords that are turned off."""
+
+import contextlib
+import itertools
+import re
+import subprocess
+import urllib.parse
+
+import pytest
+
+from client import Client, log_in
+from command import Command
+from counting_proxy import CountingProxy
+from node import ADMIN_PASSWORD, BINARY, TIMEOUT_FACTOR, Node, StartFailed, free_port, wait_until
+from sso_provider import Provider, browse, challenge_of
+
+
+@pytest.fixture(scope="module")
+def provider():
+    with Provider() as provider:
+        yield provider
+
+
+@pytest.fixture(scope="module")
+def node(tmp_path_factory, provider):
+    node = Node(tmp_path_factory.mktemp("sso"), sso_issuer=provider.url).start()
+    yield node
+    node.stop()
+    node.check_log()
+
+
+@contextlib.contextmanager
+def waiting_login(command, *options):
+    """Yields the process, and the link that it prints."""
+    pipes = dict.fromkeys(("stdin", "stdout", "stderr"), subprocess.PIPE)
+    with subprocess.Popen([BINARY, "login", *options], env=command.environment(), text=True, **pipes) as process:
+        try:
+            first = process.stderr.readline()
+            link = process.stderr.readline().strip()
+            assert link.startswith("http"), first
+            yield process, link
+        finally:
+            process.kill()
+
+
+def finish(process, typed="", expect=0):
+    output, errors = process.communicate(typed, timeout=60 * TIMEOUT_FACTOR)
+    assert process.returncode == expect, errors
+    return output + errors
+
+
+def code_at(link):
+    return re.search(r"<pre[^>]*>([^<]+)</pre>", browse(link)[1])[1]
+
+
+def with_browser(home, server):
+    """Its browser does nothing: the test follows the link."""
+    return Command(home, server, BROWSER="true")
+
+
+def log_in_by_browser(command, expect=0):
+    with waiting_login(command) as (process, link):
+        browse(link)
+        return finish(process, expect=expect)
+
+
+def log_in_by_code(command):
+    with waiting_login(command, "--device-code") as (process, link):
+        return finish(process, code_at(link) + "\n")
+
+
+def test_login_opens_a_browser_and_waits_for_it(node, provider, tmp_path):
+    browser, opened = tmp_path / "browser", tmp_path / "opened"
+    browser.write_text(f'#!/bin/sh\necho "$1" > "{opened}"\n')
+    browser.chmod(0o755)
+    command = Command(tmp_path / "home", node, BROWSER=str(browser))
+    provider.choose("li")
+    with waiting_login(command) as (process, link):
+        wait_until(lambda: opened.exists() and opened.read_text().strip() == link, "the browser has the link")
+        assert "return to the terminal" in browse(link)[1]
+        assert f"logged in to {node.url} as li" in finish(process)
+    assert command.json("user", "whoami")["name"] == "li"
+
+
+def test_login_without_a_browser_asks_for_the_code(command, provider):
+    provider.choose("li")
+    with waiting_login(command) as (process, link):
+        assert "Never give it to another person" in browse(link)[1]
+        finish(process, code_at(link) + "\n")
+    assert command.json("user", "whoami")["name"] == "li"
+
+
+def test_code_is_worthless_for_another_login(command, node, provider):
+    provider.choose("li")
+    code = code_at(f"{node.url}/v1/sso/login?challenge={challenge_of('mine')}")
+    anyone = Client(node, checked=False)
+    for verifier in ("", "another", challenge_of("mine")):
+        anyone.post("/v1/sso/token", {"code": code, "verifier": verifier}, expect=401)
+    Client(node, code).get("/v1/whoami", expect=401)
+    with waiting_login(command) as (process, _):
+        assert "for another login" in finish(process, code + "\n", expect=1)
+    assert anyone.post("/v1/sso/token", {"code": code, "verifier": "mine"}, expect=200).json()["user"] == "li"
+
+
+def test_code_is_not_sent_to_another_server_than_that_of_the_browser(node, provider, tmp_path):
+    provider.choose("li")
+    with CountingProxy(node) as other, waiting_login(Command(tmp_path / "home", other)) as (process, link):
+        code = code_at(link.replace(other.url, node.url))  # as if the other server had redirected the browser
+        assert f"single sign-on is at {node.url}" in finish(process, code + "\n", expect=1)
+
+
+@pytest.mark.parametrize("port", ["80", "0", "70000", "1234@evil.example", "1234/x", ""])
+def test_link_can_name_only_a_port_of_the_users_machine(node, port):
+    query = {"challenge": challenge_of("mine"), "port": port}
+    Client(node, checked=False).get("/v1/sso/login", query=query, expect=400)
+
+
+def test_groups_of_each_login_decide_the_teams(admin, node, provider, tmp_path):
+    admin.put("/v1/teams/readers", {}, expect=201)
+    admin.post("/v1/teams/readers/members", {"group": "staff"}, expect=200)
+    admin.post("/v1/teams/readers/grants", {"role": "viewer"}, expect=200)
+    admin.publish("dev/shop/default/a.txt", "1")
+    before = with_browser(tmp_path / "before", node)
+    provider.choose("mei", user_info={"groups": ["staff"]})
+    log_in_by_browser(before)
+    assert before("get", "dev/shop/default/a.txt").stdout.strip() == "1"
+    provider.choose("mei", groups=["others"])
+    log_in_by_browser(with_browser(tmp_path / "after", node))
+    before("get", "dev/shop/default/a.txt", expect=1)
+
+
+def test_requires_the_second_factor_in_the_id_token(make_node, provider, tmp_path):
+    node = make_node(sso_issuer=provider.url, sso_required_acr="gold,silver", sso_required_amr="mfa,otp")
+    command = with_browser(tmp_path / "home", node)
+    strong = {"acr": "silver", "amr": ["pwd", "otp"]}
+    for claims in ({**strong, "acr": "bronze"}, {**strong, "amr": ["pwd"]}, {"user_info": strong}):
+        provider.choose("li", **claims)
+        assert "requires a second factor" in log_in_by_browser(command, expect=1)
+    assert browse(f"{node.url}/v1/sso/login")[0].endswith("?login=second_factor")
+    assert provider.asked["acr_values"] == "gold silver"
+    provider.choose("li", **strong)
+    log_in_by_browser(command)
+
+
+def test_only_a_reset_password_works_while_local_passwords_are_off(make_node, tmp_path):
+    nacos = {"protocols_nacos": "true", "protocols_nacos_grpc_port": free_port()}
+    node = make_node(security_local_passwords="false", security_login_failures=100, **nacos)
+    anyone, login = Client(node, checked=False), {"username": "admin", "password": ADMIN_PASSWORD}
+    assert anyone.get("/v1/session", expect=200).json()["password"] is False
+    for path in ("/v1/login", "/v1/session"):
+        assert "turned off" in anyone.post(path, login, expect=401).error[1]
+    for path in ("/nacos/v1/auth/login", "/nacos/v3/auth/user/login"):
+        anyone.post(path, urllib.parse.urlencode(login), expect=(401, 403))
+    anyone.get("/nacos/v1/cs/configs", query={"dataId": "a", "group": "shop", **login}, expect=(401, 403))
+
+    reset = Command(tmp_path / "home").json("user", "reset-password", "admin", "--data-dir", node.data)
+    admin = log_in(node, "admin", reset["password"])
+    assert "turned off" in admin.put("/v1/users/bob", {"password": "password of bob"}, expect=400).error[1]
+
+
+def test_setting_of_grants_names_what_replaces_it(make_node):
+    with pytest.raises(StartFailed, match="teams have replaced"):
+        make_node(sso_grants="shop=viewer")
+
+
+class InTurn:
+    """For a proxy: each connection goes to the next node."""
+
+    host = "127.0.0.1"
+    ports = None
+
+    @property
+    def port(self):
+        return next(self.ports)
+
+
+def test_logs_in_behind_a_load_balancer_and_through_an_observer(make_node, provider, tmp_path):
+    addresses = {number: f"127.0.0.1:{free_port()}" for number in (1, 2, 3, 4)}
+
+    def start(number, **settings):
+        return make_node(
+            start=False,
+            raft_node_id=number,
+            raft_address=addresses[number],
+            raft_peers=",".join(f"{each}@{addresses[each]}" for each in (1, 2, 3)),
+            raft_secret="the secret of three voters and an observer, in tests",
+            server_drain="0s",
+            sso_issuer=provider.url,
+            **settings,
+        ).start(wait=False)
+
+    with CountingProxy(InTurn()) as balancer:
+        voters = [start(number, raft_admit_observers="4", sso_url=balancer.url) for number in (1, 2, 3)]
+        observer = start(4, raft_join_as="observer")
+        for node in (*voters, observer):
+            node.wait_ready()
+        balancer.node.ports = itertools.cycle([node.port for node in voters])
+        ways = itertools.product((balancer, observer), (log_in_by_browser, log_in_by_code))
+        for number, (server, way) in enumerate(ways):
+            command = with_browser(tmp_path / f"home{number}", server)
+            provider.choose(f"person-{number}")
+            way(command)
+            assert command.json("user", "whoami")["name"] == f"person-{number}"
+        refused = Command(tmp_path / "direct", voters[0])("login", expect=1)
+        assert f"config-center login --server {balancer.url}" in refused.stderr

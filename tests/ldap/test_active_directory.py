@@ -1,0 +1,58 @@
+"""Logins and leavers with Samba as a domain controller. The search starts at the root, which has references."""
+
+import pytest
+
+from client import log_in
+from directories import password_of
+from logins import attempt, person, user, wait_for_audit, wait_for_logout
+
+pytestmark = pytest.mark.root
+
+
+@pytest.mark.parametrize("scheme", ["ldaps", "ldap"])
+def test_only_the_right_password_logs_in(samba, make_node, scheme):
+    name = f"with-{scheme}"
+    samba.add_person(name)
+    node = make_node(samba, ldap_servers=f"{scheme}://127.0.0.1")
+    assert attempt(node, name.upper(), password_of(name), expect=200).json()["user"] == name
+    attempt(node, name, "wrong", expect=401)
+    wait_for_audit(log_in(node), "the password is wrong")
+
+
+def test_plain_text_is_reported_as_the_fault_of_the_server(samba, make_node):
+    node = make_node(samba, ldap_servers="ldap://127.0.0.1", ldap_plain_text="true")
+    attempt(node, "reader", password_of("reader"), expect=503)
+    wait_for_audit(log_in(node), "authentication required")
+
+
+def test_groups_include_nested_ones_and_the_primary_group(samba, make_node):
+    inner = samba.add_group("Inner", samba.add_person("anna"))
+    outer = samba.add_group("Outer", inner)
+    other = samba.add_group("Other")
+    node = make_node(samba)
+    person(node, "anna")
+    groups = set(user(log_in(node), "anna")["groups"])
+    assert {dn.lower() for dn in (inner, outer, f"CN=Domain Users,CN=Users,{samba.BASE}")} <= groups
+    assert other.lower() not in groups
+
+
+def test_deleted_disabled_and_expired_accounts_lose_their_logins_and_a_renamed_one_does_not(samba, make_node):
+    dns = {name: samba.add_person(name) for name in ("renamed", "deleted", "disabled", "expired")}
+    node = make_node(samba)
+    clients = {name: person(node, name) for name in dns}
+    samba.rename(dns["renamed"], "CN=Married")
+    samba.delete(dns["deleted"])
+    samba.modify(dns["disabled"], "replace", "userAccountControl", 514)
+    samba.modify(dns["expired"], "replace", "accountExpires", 132_000_000_000_000_000)  # 2019
+    for name in ("deleted", "disabled", "expired"):
+        wait_for_logout(clients[name])
+        attempt(node, name, password_of(name), expect=401)
+    clients["renamed"].get("/v1/whoami", expect=200)
+    wait_for_audit(log_in(node), "has expired in the directory")
+
+
+def test_password_that_must_be_changed_is_named_in_the_audit_log(samba, make_node):
+    samba.modify(samba.add_person("newcomer"), "replace", "pwdLastSet", 0)
+    node = make_node(samba)
+    attempt(node, "newcomer", password_of("newcomer"), expect=401)
+    wait_for_audit(log_in(node), "must be changed in the directory")
