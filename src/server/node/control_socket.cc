@@ -14,7 +14,6 @@
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
-#include "base/crypto/crypto.h"
 #include "base/error_json.h"
 #include "base/system/descriptor.h"
 #include "base/text/text.h"
@@ -77,10 +76,7 @@ struct ControlContext {
 Result<> carry_out_reset(const ControlContext& asked, std::string_view user, std::string_view password,
                          const std::stop_token& stop) {
   TRYV(identity::check_password(password));
-  log::Command command;
-  command.set_request_id(random_id());
-  command.set_time_ms(asked.clock.wall().time_since_epoch().count());
-  command.set_actor("system");
+  log::Command command = system_command(asked.clock.wall());
   command.set_address(fmt::format("local user {}", asked.by));
   log::SetPassword& what = *command.mutable_set_password();
   what.set_name(std::string(user));

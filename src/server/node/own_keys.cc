@@ -75,10 +75,7 @@ Result<> OwnKeys::remove_old_log(const std::stop_token& stop) {
 
 Result<> OwnKeys::snapshot_after_two_entries(const std::stop_token& stop) {
   for (int i = 0; i < 2; ++i) {
-    log::Command command;
-    command.set_request_id(random_id());
-    command.set_time_ms(clock_.wall().time_since_epoch().count());
-    command.set_actor("system");
+    log::Command command = system_command(clock_.wall());
     command.mutable_record_audit();  // without records: it changes nothing, and an observer may propose it
     TRYV(propose_and_wait(log_, command.SerializeAsString(), kRemovalTimeout, stop));
   }

@@ -9,7 +9,6 @@
 
 #include "base/async/deadline.h"
 #include "base/async/interruptible_sleep.h"
-#include "base/crypto/crypto.h"
 #include "server/ldap/errors.h"
 #include "server/node/leader/wait_for_log.h"
 #include "server/node/logger.h"
@@ -55,10 +54,7 @@ class LdapUserCheck {
   bool propose(log::PutUser what) {
     if (stop_.stop_requested()) return false;
     const std::string user = what.name();
-    log::Command command;
-    command.set_request_id(random_id());
-    command.set_time_ms(checking_.clock.wall().time_since_epoch().count());
-    command.set_actor("system");
+    log::Command command = system_command(checking_.clock.wall());
     *command.mutable_put_user() = std::move(what);
     const auto done = propose_and_wait(checking_.log, command.SerializeAsString(), std::chrono::seconds(10), stop_);
     if (!done && done.error().code != Code::conflict && !stop_.stop_requested()) {

@@ -70,10 +70,7 @@ log::PutEnvironment& add_environment(log::InitializeCluster& what, const std::st
 }
 
 Result<> propose(const CreateClusterOptions& start, const GeneratedPassword& first, const std::stop_token& stop) {
-  log::Command command;
-  command.set_request_id(random_id());
-  command.set_time_ms(start.clock.wall().time_since_epoch().count());
-  command.set_actor("system");
+  log::Command command = system_command(start.clock.wall());
   auto& what = *command.mutable_initialize_cluster();
   what.set_cluster_id(first.cluster_id);
   what.set_version(static_cast<std::uint32_t>(start.log.status().version_known_by_all));

@@ -2,7 +2,6 @@
 
 #include <utility>
 
-#include "base/crypto/crypto.h"
 #include "server/node/leader/wait_for_log.h"
 #include "store/proto/command.pb.h"
 
@@ -31,10 +30,7 @@ void put(log::RecordDeliveries::Delivery& to, const Delivery& from) {
 }
 
 log::Command command_of(const std::vector<notifications::Progress>& progress, Wall now) {
-  log::Command command;
-  command.set_request_id(random_id());
-  command.set_time_ms(now.time_since_epoch().count());
-  command.set_actor("system");
+  log::Command command = system_command(now);
   for (const notifications::Progress& each : progress) {
     auto& one = *command.mutable_record_deliveries()->add_progress();
     one.set_subscription(each.subscription);

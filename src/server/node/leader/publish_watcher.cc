@@ -6,7 +6,6 @@
 #include <utility>
 
 #include "base/async/interruptible_sleep.h"
-#include "base/crypto/crypto.h"
 #include "server/node/leader/wait_for_log.h"
 #include "server/node/logger.h"
 #include "server/service/configs/command_conversion.h"
@@ -118,10 +117,7 @@ void PublishWatcher::survey(WatchedConfig& config) {
 void PublishWatcher::mark(state::PublishedContent& published, const Harm& harm) {
   const FailureMark wanted = harm.is_conclusive ? FailureMark::conclusive : FailureMark::inconclusive;
   if (published.mark >= wanted) return;
-  log::Command command;
-  command.set_request_id(random_id());
-  command.set_time_ms(of_.clock.wall().time_since_epoch().count());
-  command.set_actor("system");
+  log::Command command = system_command(of_.clock.wall());
   log::RecordFailure& what = *command.mutable_record_failure();
   service::put(ConfigKey::of(parts_of(published.key)), *what.mutable_key());
   what.set_revision(published.revision);

@@ -5,7 +5,6 @@
 #include <vector>
 
 #include "base/async/backoff.h"
-#include "base/crypto/crypto.h"
 #include "server/node/leader/wait_for_log.h"
 #include "store/proto/command.pb.h"
 
@@ -20,10 +19,7 @@ Result<> replace_token_keys(const JobContext& context, const std::stop_token& st
   TRY(const std::vector<std::string> stored, context.queries.token_keys());
   const std::vector<std::string> own = token_keys(context.settings);
   if (stored == own) return {};
-  log::Command command;
-  command.set_request_id(random_id());
-  command.set_time_ms(context.clock.wall().time_since_epoch().count());
-  command.set_actor("system");
+  log::Command command = system_command(context.clock.wall());
   command.mutable_put_token_keys()->mutable_public_keys()->Add(own.begin(), own.end());
   return propose_and_wait(context.log, command.SerializeAsString(), kTimeout, stop);
 }

@@ -1,9 +1,18 @@
 #include "server/node/leader/wait_for_log.h"
 
+#include "base/crypto/crypto.h"
 #include "store/proto/command.pb.h"
 #include "store/state/refusal.h"
 
 namespace cc::node {
+
+log::Command system_command(Wall now) {
+  log::Command command;
+  command.set_request_id(random_id());
+  command.set_time_ms(now.time_since_epoch().count());
+  command.set_actor("system");
+  return command;
+}
 
 Result<> propose_and_wait(consensus::Log& log, std::string command, std::chrono::milliseconds timeout,
                           const std::stop_token& stop) {

@@ -10,10 +10,15 @@
 #include <string>
 #include <utility>
 
+#include "base/clock.h"
 #include "base/result.h"
 #include "server/node/errors.h"
 #include "server/service/errors.h"
 #include "store/consensus/log.h"
+
+namespace cc::log {
+class Command;
+}
 
 namespace cc::node {
 
@@ -53,6 +58,9 @@ class LogFuture {
   };
   std::shared_ptr<Shared> shared_ = std::make_shared<Shared>();
 };
+
+// An empty command of the server itself, with a new id.
+log::Command system_command(Wall now);
 
 // Proposes a log::Command. Returns the error if it is refused.
 Result<> propose_and_wait(consensus::Log& log, std::string command, std::chrono::milliseconds timeout,

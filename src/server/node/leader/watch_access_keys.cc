@@ -4,7 +4,6 @@
 #include <cstddef>
 
 #include "base/async/interruptible_sleep.h"
-#include "base/crypto/crypto.h"
 #include "model/roles.h"
 #include "server/node/leader/wait_for_log.h"
 #include "server/node/logger.h"
@@ -13,10 +12,7 @@
 namespace cc::node {
 namespace {
 
-Result<> propose_about_keys(const KeyWatching& watching, log::Command& command, const std::stop_token& stop) {
-  command.set_request_id(random_id());
-  command.set_time_ms(watching.clock.wall().time_since_epoch().count());
-  command.set_actor("system");
+Result<> propose_about_keys(const KeyWatching& watching, const log::Command& command, const std::stop_token& stop) {
   return propose_and_wait(watching.log, command.SerializeAsString(), std::chrono::seconds(10), stop);
 }
 
@@ -28,7 +24,7 @@ Result<> store_key_uses(const KeyWatching& watching, const std::vector<state::Ke
     ids.push_back(key.id);
   const std::vector<Wall> used = watching.survey_uses(ids);
   // All new uses are stored together, so that they are next due together.
-  log::Command command;
+  log::Command command = system_command(watching.clock.wall());
   bool is_due = false;
   for (std::size_t i = 0; i < keys.size(); ++i) {
     if (used[i] <= keys[i].last_used) continue;
@@ -48,7 +44,7 @@ Result<> check_access_keys(const KeyWatching& watching, const std::stop_token& s
   TRYV(store_key_uses(watching, keys, stop));
   for (const state::KeyTimes& key : keys) {
     if (key.warned || !expires_soon(key.created, key.expires, now)) continue;
-    log::Command command;
+    log::Command command = system_command(watching.clock.wall());
     command.mutable_warn_of_key_expiry()->set_id(key.id);
     TRYV(propose_about_keys(watching, command, stop));
   }
