@@ -2,7 +2,12 @@
 // builds without it, and so finds missing includes.
 #pragma once
 
+// In libstdc++ 12, stable_sort() calls a function that the library itself has deprecated.
+#pragma clang diagnostic push
+#pragma clang diagnostic ignored "-Wdeprecated-declarations"
 #include <algorithm>
+#pragma clang diagnostic pop
+
 #include <array>
 #include <atomic>
 #include <charconv>
