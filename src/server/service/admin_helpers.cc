@@ -21,6 +21,12 @@ Task<Result<Call>> system_call(Context& context) {
   co_return call;
 }
 
+Call as_system(Call call) {
+  call.caller = system_caller();
+  call.idempotency_key.clear();
+  return call;
+}
+
 Task<Result<CommitResult>> propose_done(Context& context, const Call& call, log::Command command) {
   CO_TRY(const log::Outcome outcome, co_await propose(context, call, std::move(command)));
   CommitResult done{

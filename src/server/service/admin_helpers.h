@@ -16,6 +16,9 @@ namespace cc::service {
 identity::CallerPtr system_caller();
 // A new call with all permissions, for what the leader does by itself. Errors: as confirm_current().
 Task<Result<Call>> system_call(Context& context);
+// For the changes that the server makes during a request, such as storing the groups of a login. They do not have the
+// idempotency key of the request: by repeating that, a caller could suppress them.
+Call as_system(Call call);
 
 Task<Result<CommitResult>> propose_done(Context& context, const Call& call, log::Command command);
 

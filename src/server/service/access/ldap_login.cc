@@ -58,9 +58,7 @@ Task<Result<std::string>> store_ldap_user(Context& context, const Call& call, co
         user != nullptr ? update_from_ldap(*user, account) : std::optional(creation_from_ldap(account));
     if (!change) co_return user->name;
     if (proposals == kMaxProposals) co_return fail(errors::LdapLoginUnavailable{});
-    Call system = call;
-    system.caller = system_caller();
-    system.idempotency_key.clear();  // the proposals differ
+    Call system = as_system(call);
     CO_TRY(const Current current, co_await await_current(context, {}, call.deadline));
     current.give_to(system);
     log::Command command;

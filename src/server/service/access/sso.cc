@@ -86,8 +86,7 @@ void record_refused_sso(Context& context, const Call& call, const Error& refusal
 }
 
 Task<Result<User>> user_of_sso(Context& context, const Call& call, SsoIdentity identity) {
-  Call system = call;
-  system.caller = system_caller();  // the steps after a login need no permissions of the user
+  Call system = as_system(call);
   // Like log_in(), it works at a voter that is cut off, unless the user must be created or changed.
   if (const auto current = co_await await_current(context, {}, call.deadline)) current->give_to(system);
   const std::string account = account_of(identity);
