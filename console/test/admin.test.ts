@@ -295,3 +295,12 @@ test("a team gets a member, a role, an application and a rule on its page", asyn
   const stored = () => console.node.ask<{ rules: { approvals?: number }[] }>("GET", "teams/mail");
   await eventually("the rule is stored", async () => (await stored()).rules[0]?.approvals === 2);
 });
+
+test("an auditor is led to who has access, and not to configs", async () => {
+  await console.node.addUser("auditor", password, { role: "auditor" });
+  const page = await console.open("/", { username: "auditor", password });
+  await page.getByRole("main").getByRole("link", { name: "shop", exact: true }).first().click();
+  await page.getByRole("button", { name: "Export as CSV" }).waitFor();
+  assert.equal(await page.getByRole("tab").count(), 2);
+  assert.equal(await page.getByText("The request failed").count(), 0);
+});

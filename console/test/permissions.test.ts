@@ -19,10 +19,7 @@ const grant = (role: Schemas["Role"], place: Partial<Schemas["Grant"]>) => ({
 const app = (name: string, team: string) => ({ name, team, description: "", created: "" });
 
 test("grants are for environments, applications and teams", () => {
-  const grants = [
-    grant("publisher", { environment: "prod", application: "shop" }),
-    grant("viewer", { team: "trade" }),
-  ];
+  const grants = [grant("publisher", { environment: "prod", application: "shop" }), grant("viewer", { team: "trade" })];
   const may = mayWith(grants, roles, [app("shop", ""), app("cart", "trade")]);
   assert.ok(may("publish"));
   assert.ok(!may("operate"));

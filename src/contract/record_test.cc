@@ -75,9 +75,9 @@ TEST(Record, AnErrorNamesThePositionInAList) {
 }
 
 TEST(Record, OnlyAClientAcceptsAWordOfANewerServer) {
-  EXPECT_EQ(from_json<Role>("auditor", Reading::lenient).value(), Role::unknown);
+  EXPECT_EQ(from_json<Role>("gardener", Reading::lenient).value(), Role::unknown);
   EXPECT_EQ(from_json<Delivery::State>("dropped", Reading::lenient).value(), Delivery::State::unknown);
-  EXPECT_FALSE(from_json<Role>("auditor", Reading::strict));
+  EXPECT_FALSE(from_json<Role>("gardener", Reading::strict));
   EXPECT_FALSE(from_json<Role>("unknown", Reading::strict));
   EXPECT_FALSE(from_json<Delivery::State>("dropped", Reading::strict));
 }

@@ -13,6 +13,7 @@ struct AuditFilter {
   std::optional<Wall> from, to;                // from <= time < to
   bool emergency = false;                      // only emergencies
   bool config_changes = false;                 // only changes of configs and gray releases
+  bool team_changes = false;                   // only the actions team.*
 
   // The prefix of all targets below this one. "dev/shop" selects its configs, but not those of dev/shop2. A part of a
   // config's name also works: "dev/shop/default/app".

@@ -15,6 +15,21 @@ std::vector<Grant> grants_of_member(const Team& team, bool admin) {
   return grants;
 }
 
+std::string_view team_with_rules_for(const ConfigTeams& owners, const std::string& config) {
+  if (const auto own = owners.find(config); own != owners.end()) return own->second;
+  const auto stem_of = [](std::string_view name) { return name.substr(0, name.rfind('.')); };
+  const std::string_view stem = stem_of(config);
+  std::string_view team;
+  std::size_t longest = 0;
+  for (const auto& [name, owner] : owners) {
+    const std::string_view owned = stem_of(name);
+    if (owned.size() <= longest || !stem.starts_with(owned) || (stem != owned && stem[owned.size()] != '-')) continue;
+    team = owner;
+    longest = owned.size();
+  }
+  return team;
+}
+
 Memberships::Memberships(const std::vector<Team>& teams) {
   for (const Team& team : teams) {
     for (const TeamMember& member : team.members)

@@ -52,6 +52,10 @@ Grant administrator_of(const std::string& team);
 // What a member of the team has by being one.
 std::vector<Grant> grants_of_member(const Team& team, bool admin);
 
+// The team whose rules apply to the shared config with this name; empty: none. A config without an owner has the rules
+// of the one that it can override for clients: "redis-prod.yaml" and "redis.properties" those of "redis.yaml".
+std::string_view team_with_rules_for(const ConfigTeams& owners, const std::string& config);
+
 // A grant, and why a user has it.
 struct HeldGrant {
   Grant grant;
@@ -62,7 +66,7 @@ struct HeldGrant {
 
 // Finds the teams of users, at a cost that does not depend on the number of teams. Does not look at User::disabled.
 class Memberships {
-public:
+ public:
   struct One {
     const Team* team = nullptr;
     std::string_view group{};  // empty: the team names the user
@@ -79,7 +83,7 @@ public:
   // The same without reasons, each once. All permissions of a user follow from these.
   std::vector<Grant> effective_grants(const User& user) const;
 
-private:
+ private:
   std::unordered_map<std::string_view, std::vector<One>> by_user_, by_group_;
 };
 

@@ -173,6 +173,7 @@ OTHER_VERBS = {
     ("cluster", "remove"): "delete",
     ("change", "update"): "set",
     ("user", "revoke"): None,  # a role
+    ("team", "revoke"): None,
 }
 
 

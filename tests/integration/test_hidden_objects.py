@@ -225,6 +225,7 @@ GRPC_REQUESTS = {
 # The revision of the cluster is visible to all callers. It does not tell what has changed.
 HEADERS_THAT_VARY = {"date", "x-request-id", "content-length", "x-consul-index", "x-config-revision"}
 MEMBERS_THAT_VARY = re.compile(r'"(request_id|timestamp|revision)":("[^"]*"|\d+)')
+USE_OF_KEY = re.compile(r',"last_used":"[^"]*","in_use":true')  # the test itself uses the access keys
 # Their responses are about the caller or the node, and their requests name no object.
 NAME_NO_OBJECT = ENDS_THE_LOGIN | {
     ("POST", "/v1/login"),
@@ -238,7 +239,7 @@ NAME_NO_OBJECT = ENDS_THE_LOGIN | {
 
 def comparable(answer, number):
     headers = {name: value for name, value in answer.headers.items() if name.lower() not in HEADERS_THAT_VARY}
-    text = MEMBERS_THAT_VARY.sub("", answer.content.decode("latin-1"))
+    text = MEMBERS_THAT_VARY.sub("", USE_OF_KEY.sub("", answer.content.decode("latin-1")))
     return answer.status, headers, text if number is None else re.sub(rf"\b{number}\b", "N", text)
 
 

@@ -107,6 +107,33 @@ def test_a_team_learns_no_names_of_the_other_configs(admin, make_user, app, shop
         assert travel not in response.text and "for the others" not in response.text
 
 
+def test_each_team_can_stop_a_gray_release_of_both_but_not_widen_it(
+    cli, node, admin, make_user, shop, travel, keys, both, tmp_path
+):
+    li = make_user("publisher", application=shop)
+    command = Command(tmp_path / "li", node, CONFIG_CENTER_TOKEN=li.token)
+    assert "one of its parts" in command("change", "approve", both["number"], "--if-match", both["revision"]).stdout
+    review(make_user("publisher", application=travel), both)
+    cli("change", "publish", both["number"], "--gray", "two", "--steps", "10%,100%", "--every", "1h")
+    named = (keys[shop], "two")
+    for done in (
+        command("gray", "list", keys[shop], "-o", "json"),
+        command("gray", "change", *named, "--percent", "90", expect=1),
+        command("gray", "change", *named, "--hold"),
+        command("gray", "change", *named, "--resume", expect=1),
+        command("gray", "abandon", *named),
+    ):
+        assert travel not in done.stdout + done.stderr
+    assert cli.json("gray", "list", keys[travel]) == []
+
+
+def test_a_team_reads_its_own_records_and_not_those_of_a_namesake(make_user, shop, travel, require):
+    require(shop, approvals=1)
+    auditor = make_user("auditor", team=shop)
+    assert [each["action"] for each in auditor.items("/v1/audit", target=shop)] == ["team.rules", "team.create"]
+    auditor.get("/v1/audit", query={"target": travel}, expect=403)
+
+
 def test_a_request_that_too_few_users_can_approve_says_so(cli, make_user, shop, keys, require):
     require(shop, approvals=10)
     make_user("publisher", application=shop)

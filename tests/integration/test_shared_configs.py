@@ -83,6 +83,19 @@ def test_the_rules_of_the_team_apply_to_its_config_and_members_approve(admin, te
     assert admin.read(team.owned).body == b"a: 2\n"
 
 
+def test_a_variant_of_the_config_does_not_avoid_the_rules_of_its_team(admin, team, env):
+    admin.put(f"/v1/teams/{team.name}/rules/{env}", {"approvals": 1}, expect=200)
+    for ending, status in (("-default.yaml", 403), (".properties", 403), ("s.yaml", 201)):
+        admin.put(config(team.owned.replace(".yaml", ending)), b"a: 2\n", expect=status)
+
+
+def test_owners_are_reported_as_publishers_and_read_the_records_of_their_config(admin, team, env):
+    report = {each["name"]: each for each in admin.items(f"/v1/applications/{SHARED}/access", environment=env)}
+    assert report[team.li.name]["publish"] == [env]
+    assert team.li.items("/v1/audit", target=team.owned)
+    team.li.get("/v1/audit", query={"target": team.other}, expect=403)
+
+
 def test_owners_with_the_role_secrets_approve_their_secret_config(admin, make_user, team, env):
     reviewer = make_user("publisher", team=team.name)  # no member
     assert reviewer.read(team.owned).body == b"a: 1\n"
@@ -102,7 +115,7 @@ def test_other_teams_do_not_see_the_access_keys_that_read_a_shared_config(node, 
 
 def test_a_team_is_deleted_only_after_its_config_was_taken_away(admin, cli, team, app):
     assert cli.json("app", "show", SHARED)["config_teams"][f"{app}.yaml"] == team.name
-    admin.delete(f"/v1/teams/{team.name}", expect=409)
+    admin.delete(f"/v1/teams/{team.name}", expect=412)
     cli("app", "set", SHARED, "--config", f"{app}.yaml", "--team", "")
     team.li.put(config(team.owned), b"a: 2\n", expect=403)
     admin.delete(f"/v1/teams/{team.name}", expect=200)
@@ -122,7 +135,7 @@ class Readers:
     def __init__(self, node, admin, env):
         self.node, self.env, self.key = node, env, f"{env}/{SHARED}/default/redis.properties"
         admin.publish(self.key, b"timeout=old\n")
-        self.token = admin.post("/v1/keys", {"environment": env}, expect=201).json()["key"]
+        self.token = admin.post("/v1/keys", {"environment": env, "role": "viewer"}, expect=201).json()["key"]
         self.nacos = {"tenant": env, "group": SHARED, "dataId": "redis.properties"}
 
     def get(self, path, headers=None, **query):

@@ -39,6 +39,22 @@ def test_auditor_sees_a_change_request_without_its_contents(node, admin, auditor
     review(auditor, request, "comment", text="no", expect=403)
 
 
+def test_auditor_sees_who_can_approve_and_cannot_confirm_a_guessed_content(admin, auditor, make_user, key, app):
+    md5 = admin.publish(key, b"pin: 4711\n")["md5"]
+    assert md5 in str(admin.items("/v1/audit", target=key))
+    assert md5 not in str(auditor.items("/v1/audit", target=key))
+    approver = make_user("publisher", application=app)
+    assert approver.name in read(auditor, open_request(admin, key))["possible_approvers"]
+
+
+def test_report_has_a_group_whose_members_have_never_logged_in(cli, app):
+    cli("team", "add", app)
+    cli("app", "add", app, "--team", app)
+    cli("team", "member", "add", app, "--group", "contractors", "--admin")
+    [group] = [each for each in cli.json("app", "access", app, "--environment", "dev") if each["kind"] == "group"]
+    assert (group["name"], group["reveal"]) == ("group:contractors", ["dev"])
+
+
 def test_auditor_of_another_application_finds_nothing(admin, make_user, key, app):
     admin.publish(key, b"a: 1\n")
     request, made = open_request(admin, key), add_key(admin, app)

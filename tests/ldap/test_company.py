@@ -79,10 +79,10 @@ def test_after_the_set_up_no_step_needs_the_administrator(slapd, make_node, comm
     number = request["number"]
     shown = cli["tom"]("change", "show", number).stdout
     assert TRIPS in shown and CART not in shown
-    cli["dora"]("change", "approve", number, expect=1)
+    cli["dora"]("change", "approve", number, "--if-match", request["revision"], expect=1)
     for approver in ("tom", "lea", "sam"):
         pipeline("change", "publish", number, "--yes", expect=1)
-        cli[approver]("change", "approve", number)
+        cli[approver]("change", "approve", number, "--if-match", request["revision"])
     pipeline("change", "publish", number, "--yes")
     application = Client(node, of_application["key"])
     assert application.read(CART).text == "pool: 20\n"

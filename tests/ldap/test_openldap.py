@@ -50,9 +50,9 @@ def test_all_refusals_look_the_same_and_the_audit_log_has_the_reasons(slapd, mak
     for name, password, reason in [
         ("anna", "wrong", "the password is wrong"),
         ("anna", "", "the password is empty"),
+        ("twin", password_of("twin"), "2 entries"),
         ("a*", right, "no entry below dc=test"),
         ("anna)(uid=*", right, "no entry below dc=test"),
-        ("twin", password_of("twin"), "2 entries"),
     ]:
         assert attempt(node, name, password, expect=401).error == usual
         wait_for_audit(admin, reason)

@@ -92,6 +92,12 @@ export const publishRequest = (
 export const unscheduleRequest = ({ number }: ChangeRequest) =>
   ask(api.DELETE("/v1/change-requests/{number}/publish", { params: { path: { number } } }));
 
+// An auditor sees a request, but takes no part in it.
+export function useMayComment(request: ChangeRequest) {
+  const may = useMay();
+  return !isClosed(request) && request.configs.some(({ key }) => may("read_draft", placeOfConfig(parseKey(key))));
+}
+
 // What the user may do with a request, by the node's rules.
 export function useRequestRights(user: string) {
   const may = useMay();

@@ -59,3 +59,10 @@ export function useMayEverywhere(): (permission: Schemas["Permission"]) => boole
         roles?.items.find((role) => role.name === grant.role)?.permissions.includes(permission),
     );
 }
+
+// Whether the user is an auditor who reads no config, of this application or at all.
+export function useOnlyAudits(application?: string): boolean {
+  const may = useMay();
+  const place = application ? { application } : {};
+  return may("inspect", place) && !may("read", place);
+}

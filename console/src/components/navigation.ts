@@ -11,7 +11,7 @@ import {
   IconUsers,
 } from "@tabler/icons-react";
 
-import { useMay, useMayEverywhere } from "../api/rights";
+import { useMay, useMayEverywhere, useOnlyAudits } from "../api/rights";
 import { defineTexts, useTexts } from "../i18n";
 
 const texts = defineTexts("navigation", {
@@ -45,14 +45,15 @@ const texts = defineTexts("navigation", {
 export function useNavigation() {
   const may = useMay();
   const everywhere = useMayEverywhere();
+  const reads = !useOnlyAudits();
   const t = useTexts(texts);
   const pages = [
-    { to: "/", label: t("start"), icon: IconActivity, shown: true },
+    { to: "/", label: t("start"), icon: IconActivity, shown: reads },
     { to: "/apps", label: t("applications"), icon: IconApps, shown: true },
     { to: "/changes", label: t("changes"), icon: IconGitPullRequest, shown: may("read_draft") || may("inspect") },
-    { to: "/compare", label: t("compare"), icon: IconArrowsDiff, shown: true },
-    { to: "/search", label: t("search"), icon: IconSearch, shown: true },
-    { to: "/instances", label: t("instances"), icon: IconTopologyStar3, shown: true },
+    { to: "/compare", label: t("compare"), icon: IconArrowsDiff, shown: reads },
+    { to: "/search", label: t("search"), icon: IconSearch, shown: reads },
+    { to: "/instances", label: t("instances"), icon: IconTopologyStar3, shown: reads },
     { to: "/audit", label: t("audit"), icon: IconHistory, shown: may("read_audit") || may("publish") },
     { to: "/access", label: t("access"), icon: IconUsers, shown: may("inspect") || may("manage_keys") },
     {

@@ -61,8 +61,12 @@ Result<> show_application(Session& session, const std::string& name) {
 // The administrator of a team may not read a name that is still free. A refusal would be a record in the audit log.
 Result<bool> is_known_application(Session& session, const contract::ApplicationChange& change) {
   if (!change.team) {
-    TRY(const auto there, session.find(contract::kReadApplication, {change.name}));
-    return there.has_value();
+    const auto there = session.find(contract::kReadApplication, {change.name});
+    if (there) return there->has_value();
+    if (there.error().code != Code::permission_denied) return fail(there.error());
+    return fail(
+        Code::permission_denied,
+        translated("you may not add this application: ask an administrator, or name a team that you run with --team"));
   }
   TRY(const auto all, session.list(contract::kListApplications));
   return std::ranges::any_of(all, [&](const Application& each) { return each.name == change.name; });

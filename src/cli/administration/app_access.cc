@@ -37,7 +37,7 @@ std::string access_reasons_text(const contract::AccessEntry& entry, const Applic
     } else if (reason.source == "key") {
       all.push_back(translated("{} (access key created by {})", grant, entry.created_by));
     } else if (reason.source == "implied") {
-      all.push_back(translated("{} (with the role keys)", grant));
+      all.push_back(translated("{} (implied by a team or the role keys)", grant));
     } else {
       all.push_back(grant);
     }

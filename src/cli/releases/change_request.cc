@@ -371,8 +371,8 @@ Result<std::uint64_t> revision_to_approve(Session& session, const ChangeOptions&
   if (options.if_match) return *options.if_match;
   if (!input_is_terminal()) {
     return wrong_usage(
-        translated("the revision of the reviewed contents is missing: config-center change show {} prints the command "
-                   "with --if-match REVISION",
+        translated("the revision of the reviewed contents is missing: give it with --if-match REVISION. It is in "
+                   "config-center change show {} -o json",
                    options.number));
   }
   TRY(const auto shown, session.call(contract::kReadChangeRequest, {options.number}));

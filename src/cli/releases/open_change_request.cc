@@ -56,6 +56,10 @@ std::string summary_of(const contract::ShownChangeRequest& request) {
 
 std::string summary_of(const ChangeRequest& request, std::size_t configs) {
   const std::string approvals = approvals_of(request);
+  if (request.approvals.size() > request.approvals_given()) {
+    return translated("change request {} ({}): one of its parts still has only {} approvals", request.number,
+                      request.environment, approvals);
+  }
   if (approvals.empty()) {
     return translated_plural(configs, "change request {} ({}): {} config", "change request {} ({}): {} configs",
                              request.number, request.environment, configs);

@@ -36,8 +36,10 @@ Record describe(Of<AccessEntry> of) {
                        "application": "order-service", "team": ""}},
                       {"source": "group", "team": "sales", "group": "sales-developers",
                        "grant": {"role": "viewer", "environment": "", "application": "", "team": "sales"}}]})"},
-      member<&T::kind>("kind", "anonymous: all callers, by the setting security.anonymous_read")
-          .schema(R"({"enum": ["anonymous", "user", "access_key"]})"),
+      member<&T::kind>("kind",
+                       "anonymous: all callers, by the setting security.anonymous_read. group: its members, also "
+                       "before their first login")
+          .schema(R"({"enum": ["anonymous", "user", "group", "access_key"]})"),
       member<&T::name>("name", "As in audit records"),
       member<&T::description>("description", "The display name of a user, or the description of an access key")
           .if_set(),

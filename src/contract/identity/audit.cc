@@ -95,7 +95,8 @@ Record describe(Of<AuditFilter> of) {
       in_query<&T::from>("from", "From this time on", R"("2026-01-02T03:04:05.678Z")"),
       in_query<&T::to>("to", "Before this time", R"("2026-01-02T03:04:05.678Z")"),
       in_query<&T::emergency>("emergency", "true: only emergencies", "false"),
-      in_query<&T::config_changes>("config_changes", "true: only changes of configs and gray releases", "false"));
+      in_query<&T::config_changes>("config_changes", "true: only changes of configs and gray releases", "false"),
+      in_query<&T::team_changes>("team_changes", "true: only records about teams", "false"));
 }
 
 Record describe(Of<AuditQuery> of) {

@@ -88,6 +88,7 @@ std::vector<AuditRecord> query_audit(Connection& connection, const AuditFilter& 
   if (!filter.action.empty()) add("action =", filter.action);
   if (!filter.outcome.empty()) add("outcome =", filter.outcome);
   if (filter.emergency) add("after LIKE", R"(%"emergency":true%)");
+  if (filter.team_changes) where += " AND action LIKE 'team.%'";
   if (filter.config_changes) where += " AND revision <> 0 AND (action LIKE 'config.%' OR action LIKE 'gray.%')";
   if (!filter.target.empty()) {
     add("(target =", filter.target);

@@ -59,7 +59,8 @@ state::LaterAccess read_access(const json::object& object) {
                                            .disabled = user.at("disabled").as_bool(),
                                            .password_hash = base64_member(user, "sealed"),
                                            .groups = text_of(user, "groups"),
-                                           .disabled_by_directory = user.at("disabled_by_directory").as_bool()};
+                                           .disabled_by_directory = user.at("disabled_by_directory").as_bool(),
+                                           .external_id = text_of(user, "account")};
   }
   access.grants = read_role_grants(object.at("grants").as_array());
   access.team_grants = read_role_grants(object.at("team_grants").as_array());
@@ -98,6 +99,7 @@ json::object access_json(const state::LaterAccess& access) {
                                  {"disabled", user.disabled},
                                  {"disabled_by_directory", user.disabled_by_directory},
                                  {"groups", user.groups},
+                                 {"account", user.external_id},
                                  {"sealed", to_base64(user.password_hash)}});
   }
   for (const auto& member : access.team_members) {

@@ -261,7 +261,7 @@ bool UserDirectory::needs_steps(const std::string& environment, const std::strin
   const auto owner = content_.application_teams->find(application);
   const ConfigTeams* const shared = application == policy_.shared_application ? content_.config_teams.get() : nullptr;
   return std::ranges::any_of(required->second, [&](const std::string& team) {
-    if (shared != nullptr && shared->contains(config) && shared->at(config) == team) return true;
+    if (shared != nullptr && team_with_rules_for(*shared, config) == team) return true;
     return team.empty() || (owner != content_.application_teams->end() && owner->second == team);
   });
 }

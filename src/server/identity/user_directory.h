@@ -85,6 +85,9 @@ class UserDirectory {
   CallerPtr find_by_name(std::string_view name, Wall now) const;
   CallerPtr caller_if_valid(const AccessKey& key, Wall now) const;  // the same for one of keys()
 
+  // What the user may do while it is enabled. It need not be one of users().
+  Caller caller_of(const User& user) const;
+
   const User* find_user(std::string_view name) const;
   const Team* find_team(std::string_view name) const;
   const std::vector<Team>& teams() const { return *teams_; }  // by name
@@ -105,7 +108,6 @@ class UserDirectory {
   CallerPtr caller_of_key(const std::string& hash, std::string_view address, Wall now) const;
   Result<CallerPtr> caller_of_workload(const Workload& workload, std::string_view address, Wall now) const;
   Caller caller_of(const AccessKey& key) const;
-  Caller caller_of(const User& user) const;
   CallerPtr caller_of_token(const Claims& claims, Wall now, const RevokedTokens& revoked_since) const;
 
   Content content_;                                 // without its teams

@@ -49,13 +49,14 @@ class DirectoryTest : public testing::Test {
     EXPECT_EQ(result.error().message, "the token or access key is not valid here or has expired; log in again");
   }
 
-  UserDirectory::Content content{.users = {{.name = "ann",
-                                            .grants = {{.role = Role::publisher, .scope = {.environment = "prod"}}},
-                                            .token_epoch = 3},
-                                           {.name = "bob", .disabled = true, .token_epoch = 3}},
-                                 .keys = {},
-                                 .revoked_tokens = {},
-                                 .application_teams = std::make_shared<const ApplicationTeams>(ApplicationTeams{{"shop", "sales"}})};
+  UserDirectory::Content content{
+      .users = {{.name = "ann",
+                 .grants = {{.role = Role::publisher, .scope = {.environment = "prod"}}},
+                 .token_epoch = 3},
+                {.name = "bob", .disabled = true, .token_epoch = 3}},
+      .keys = {},
+      .revoked_tokens = {},
+      .application_teams = std::make_shared<const ApplicationTeams>(ApplicationTeams{{"shop", "sales"}})};
   const NewAccessKey key = make_access_key();
 };
 

@@ -4,7 +4,7 @@ import { useQuery } from "@tanstack/react-query";
 import { getRouteApi, useNavigate } from "@tanstack/react-router";
 import { IconApps } from "@tabler/icons-react";
 
-import { applicationsQuery, useMay } from "../../api/rights";
+import { applicationsQuery, useMay, useOnlyAudits } from "../../api/rights";
 import { useSharedApplication } from "../../api/session";
 import { SharedBadge } from "../../components/ApplicationName";
 import { Page } from "../../components/Page";
@@ -30,7 +30,8 @@ export default function App() {
   const may = useMay();
   const navigate = useNavigate();
   const { app } = route.useParams();
-  const { tab = "configs" } = route.useSearch();
+  const reads = !useOnlyAudits(app);
+  const { tab = reads ? "configs" : "access" } = route.useSearch();
   const matrix = useMatrix(app, tab === "configs");
   const applications = useQuery(applicationsQuery).data;
   const about = applications?.find((one) => one.name === app);
@@ -51,13 +52,13 @@ export default function App() {
   }
 
   const tabs = [
-    "configs",
-    (shared !== undefined || tab === "inherited") && "inherited",
-    "instances",
-    "explain",
+    reads && "configs",
+    reads && (shared !== undefined || tab === "inherited") && "inherited",
+    reads && "instances",
+    reads && "explain",
     may("inspect", { application: app }) && "access",
     (may("manage_keys", { application: app }) || may("inspect", { application: app })) && "keys",
-    "connect",
+    reads && "connect",
   ].filter((one) => one !== false) as (typeof tab)[];
   const note = [about?.team && t("team", { name: about.team }), about?.description].filter(Boolean).join(" · ");
   return (
@@ -95,9 +96,7 @@ export default function App() {
           <Tabs.Panel value="configs">
             <Configs app={app} matrix={matrix} />
           </Tabs.Panel>
-          <Tabs.Panel value="inherited">
-            {shared && <Inherited app={app} sharedApplication={shared.name} />}
-          </Tabs.Panel>
+          <Tabs.Panel value="inherited">{shared && <Inherited app={app} sharedApplication={shared.name} />}</Tabs.Panel>
           <Tabs.Panel value="instances">
             <InstanceTable application={app} />
           </Tabs.Panel>

@@ -5,6 +5,7 @@ import { useQuery } from "@tanstack/react-query";
 import {
   applicationsOf,
   isClosed,
+  useMayComment,
   type OpenedRequest,
   type Proposed,
   type ReviewEvent,
@@ -139,7 +140,7 @@ export function ConfigChange({ request, config, onShown }: Props & { onShown: ()
   const threads = request.events.filter((event) => beginsThread(event) && event.key === config.key);
   const lineOf = (first: ReviewEvent) => (sides && !config.delete ? first.current_line : undefined);
   const lines = threads.flatMap((first) => lineOf(first) ?? []);
-  const mayComment = !isClosed(request);
+  const mayComment = useMayComment(request);
   const noteAt = (line: number): ReactNode => {
     const seen = picked.get(line);
     const close = () => setPicked((all) => new Map([...all].filter(([each]) => each !== line)));

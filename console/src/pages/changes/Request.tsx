@@ -4,9 +4,9 @@ import { useQuery } from "@tanstack/react-query";
 import { getRouteApi } from "@tanstack/react-router";
 
 import {
-  isClosed,
   requestQuery,
   unscheduleRequest,
+  useMayComment,
   useRequestRights,
   type OpenedRequest,
 } from "../../api/changeRequests";
@@ -37,6 +37,7 @@ function Opened({ request }: { request: OpenedRequest }) {
   const t = useTexts(texts);
   const { name: user } = useUser();
   const rights = useRequestRights(user)(request);
+  const mayComment = useMayComment(request);
   const obstacles = useObstacles(request);
   // As it was when editing began: what is typed must not replace newer contents, which the user has not seen.
   const [edited, setEdited] = useState<OpenedRequest>();
@@ -113,7 +114,7 @@ function Opened({ request }: { request: OpenedRequest }) {
             <Grid.Col span={{ base: 12, md: 8 }}>
               <Stack gap="md">
                 <Summary request={request} />
-                {!isClosed(request) && (
+                {mayComment && (
                   <ReviewForm
                     request={request}
                     rights={rights}

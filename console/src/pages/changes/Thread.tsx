@@ -1,7 +1,7 @@
 import { useState } from "react";
 import { Badge, Button, Code, Group, Paper, Stack, Text } from "@mantine/core";
 
-import { isClosed, type OpenedRequest, type ReviewEvent } from "../../api/changeRequests";
+import { useMayComment, type OpenedRequest, type ReviewEvent } from "../../api/changeRequests";
 import { notifyFailed } from "../../components/notify";
 import { Time } from "../../components/Time";
 import { useTexts } from "../../i18n";
@@ -33,6 +33,7 @@ interface Props {
 // A comment with its replies. A resolved one is folded.
 export function Thread({ request, first, isAtLine }: Props) {
   const t = useTexts(texts);
+  const mayComment = useMayComment(request);
   const review = useReview(request);
   const [isReplying, setReplying] = useState(false);
   const [isUnfolded, setUnfolded] = useState(false);
@@ -78,7 +79,7 @@ export function Thread({ request, first, isAtLine }: Props) {
         {isReplying && (
           <CommentForm request={request} about={{ thread }} label={t("reply")} close={() => setReplying(false)} />
         )}
-        {isShown && !isReplying && !isClosed(request) && (
+        {isShown && !isReplying && mayComment && (
           <Group gap="xs">
             <Button size="compact-sm" variant="default" onClick={() => setReplying(true)}>
               {t("reply")}

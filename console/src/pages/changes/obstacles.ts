@@ -11,7 +11,12 @@ export function useObstacles(request: OpenedRequest): string[] {
   const { environment, approvals_needed: needed } = request;
   const given = approvalsGiven(request);
   return [
-    given < needed && t("lacks_approvals", { environment, count: needed, given }),
+    given < needed &&
+      t(request.approvals.length > given ? "part_lacks_approvals" : "lacks_approvals", {
+        environment,
+        count: needed,
+        given,
+      }),
     frozenUntil && t("is_frozen", { environment, time: exactTime(new Date(frozenUntil)) }),
     request.configs.some((config) => config.outdated) && t("is_outdated"),
   ].filter((one) => typeof one === "string");

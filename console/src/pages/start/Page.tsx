@@ -2,9 +2,9 @@ import { lazy, Suspense, useState } from "react";
 import { Button, Checkbox, EmptyState, Group, NativeSelect, Skeleton, Stack } from "@mantine/core";
 import { IconActivity, IconHistory, IconX } from "@tabler/icons-react";
 import { useQuery } from "@tanstack/react-query";
-import { getRouteApi } from "@tanstack/react-router";
+import { getRouteApi, Navigate } from "@tanstack/react-router";
 
-import { applicationsQuery, useMay } from "../../api/rights";
+import { applicationsQuery, useMay, useOnlyAudits } from "../../api/rights";
 import { Failure } from "../../components/Failure";
 import { RunningGrayReleases } from "../../components/gray/RunningGrayReleases";
 import { ButtonLink } from "../../components/links";
@@ -109,6 +109,7 @@ export default function Page() {
   const isEmpty = useQuery(applicationsQuery).data?.length === 0;
   const [dialog, setDialog] = useState<"back" | "new" | "import" | "example">();
   const close = () => setDialog(undefined);
+  if (useOnlyAudits()) return <Navigate to="/apps" replace />;
   return (
     <Frame
       title={t("title")}

@@ -1,11 +1,15 @@
 #include "cli/servers/backup/backup_output.h"
 
+#include <set>
+
 #include <boost/json.hpp>
+#include <fmt/ranges.h>
 
 #include "base/text/table.h"
 #include "base/text/text.h"
 #include "cli/session.h"
 #include "cli/translated.h"
+#include "model/audit_action.h"
 
 namespace cc::cli {
 
@@ -75,7 +79,19 @@ std::string text_of(const state::ChangesSince& since) {
   }
   for (const auto& other : since.others)
     table.add({other.target, other.action, other.actor, format_time(other.time)});
-  return out + table.to_text();
+  return out + table.to_text() + changed_teams_warning(since);
+}
+
+std::string changed_teams_warning(const state::ChangesSince& since) {
+  std::set<std::string> changed;
+  for (const auto& other : since.others) {
+    if (other.action == AuditAction::application_update) changed.insert(other.target);
+  }
+  if (changed.empty() || since.access.team_members.empty()) return {};
+  return translated(
+      "warning: what has left its team since the backup has no team after a restore, and none of its rules. Check "
+      "these applications then: {}\n",
+      fmt::to_string(fmt::join(changed, ", ")));
 }
 
 std::string kept_access_note() {

@@ -23,6 +23,8 @@ boost::json::object json_of(const backup::StoredBackup& kept);
 std::string text_of(const state::ChangesSince& since);
 // What a restore does to access that has ended since the backup: with a comparison, and without one.
 std::string kept_access_note();
+// Names the applications that may lose their team by a restore. Empty if there are none.
+std::string changed_teams_warning(const state::ChangesSince& since);
 std::string unknown_access_warning();
 
 // The progress of an operation on a state, in percent once its size is known.

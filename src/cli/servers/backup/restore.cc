@@ -138,10 +138,11 @@ std::string effect_on_access(const node::Settings& settings, const node::Restore
                       "there, and restore all nodes with --since.\n");
   }
   if (how.seen == Seen::nothing_newer) return {};
-  if (how.seen == Seen::since) return kept_access_note();
-  return kept_access_note() + translated(
-                                  "They are read from the data folder. If the node was killed, start and stop it "
-                                  "first: its last changes may be only in its log.\n");
+  std::string note = changed_teams_warning(how.since) + kept_access_note();
+  if (how.seen == Seen::since) return note;
+  return note + translated(
+                    "They are read from the data folder. If the node was killed, start and stop it "
+                    "first: its last changes may be only in its log.\n");
 }
 
 // Restores only the archive, and does not change the state. Nodes may run meanwhile.

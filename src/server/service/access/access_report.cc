@@ -1,6 +1,7 @@
 #include "server/service/access/access_report.h"
 
 #include <algorithm>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -29,17 +30,16 @@ class AccessReport {
     if (const auto anybody = directory_.authenticate("", "", now); anybody && (*anybody)->may(Permission::read))
       all.push_back(with_permissions({.kind = "anonymous", .name = (*anybody)->name}, **anybody));
     for (const User& user : directory_.users()) {
-      const identity::CallerPtr caller = directory_.find_by_name(user.name, now);
-      if (!caller) continue;
-      probe_.config_teams = caller->config_teams;
-      contract::AccessEntry entry{.kind = "user", .name = user.name, .description = user.display_name};
-      for (const HeldGrant& held : directory_.memberships().held_by(user)) {
-        const char* const source = held.team.empty() ? "own" : held.group.empty() ? "team" : "group";
-        add_reason(entry, {.source = source, .grant = held.grant, .team = held.team, .group = held.group});
-      }
-      add_other_grants(entry, *caller, "implied");
-      if (!entry.reasons.empty()) all.push_back(with_permissions(std::move(entry), *caller));
+      if (!user.disabled) add_person(all, {.kind = "user", .name = user.name, .description = user.display_name}, user);
     }
+    // Their members have access before their first login makes them users.
+    std::set<std::string> groups;
+    for (const Team& team : directory_.teams()) {
+      for (const TeamMember& group : team.groups)
+        groups.insert(group.name);
+    }
+    for (const std::string& group : groups)
+      add_person(all, {.kind = "group", .name = "group:" + group}, User{.groups = {group}});
     for (const AccessKey& key : directory_.keys()) {
       const identity::CallerPtr caller = directory_.caller_if_valid(key, now);
       if (!caller) continue;
@@ -57,12 +57,28 @@ class AccessReport {
   }
 
  private:
+  void add_person(std::vector<contract::AccessEntry>& all, contract::AccessEntry entry, const User& user) {
+    const identity::Caller caller = directory_.caller_of(user);
+    probe_.config_teams = caller.config_teams;
+    for (const HeldGrant& held : directory_.memberships().held_by(user)) {
+      const char* const source = held.team.empty() ? "own" : held.group.empty() ? "team" : "group";
+      add_reason(entry, {.source = source, .grant = held.grant, .team = held.team, .group = held.group});
+    }
+    add_other_grants(entry, caller, "implied");
+    if (!entry.reasons.empty()) all.push_back(with_permissions(std::move(entry), caller));
+  }
+
+  // Without the name of a config: for any.
+  static bool may_there(const identity::Caller& caller, Permission permission, const ConfigKey& place) {
+    return place.name.empty() ? caller.may_somewhere(permission, place.environment, place.application)
+                              : caller.may(permission, place);
+  }
+
   bool applies(const Grant& grant) {
     probe_.grants = {Grant{.role = Role::viewer, .scope = grant.scope}, grant};
     return std::ranges::any_of(places_, [&](const ConfigKey& place) {
       // The owners of a shared config get their permissions from read_draft upwards.
-      return probe_.may(Permission::read, place) || probe_.may(Permission::read_draft, place) ||
-             (place.name.empty() && probe_.may_somewhere(Permission::read_draft, place.environment, place.application));
+      return probe_.may(Permission::read, place) || may_there(probe_, Permission::read_draft, place);
     });
   }
 
@@ -85,7 +101,7 @@ class AccessReport {
     for (const ConfigKey& place : places_) {
       if (caller.may(Permission::read, place)) entry.read.push_back(place.environment);
       if (caller.may(Permission::reveal, place)) entry.reveal.push_back(place.environment);
-      if (caller.may(Permission::publish, place)) entry.publish.push_back(place.environment);
+      if (may_there(caller, Permission::publish, place)) entry.publish.push_back(place.environment);
     }
     return entry;
   }

@@ -179,9 +179,8 @@ TEST_F(UsersTest, GrantsRolesOnceAndRevokesThem) {
   EXPECT_EQ(change(again(), "nobody", everywhere(Role::viewer)).error().code, Code::not_found);
   EXPECT_EQ(change(again(), "ann", {.role = Role::viewer, .scope = {.environment = "pord"}}).error().code,
             Code::not_found);
-  EXPECT_EQ(
-      change(again(), "ann", {.role = Role::viewer, .scope = {.application = "a", .team = "b"}}).error().code,
-      Code::invalid_argument);
+  EXPECT_EQ(change(again(), "ann", {.role = Role::viewer, .scope = {.application = "a", .team = "b"}}).error().code,
+            Code::invalid_argument);
 }
 
 TEST_F(UsersTest, LetsAnApplicationAdministratorGrantRolesOnlyThere) {

@@ -439,10 +439,9 @@ void put_published_changes(const Call& call, const HistorySource& source, const 
 }
 
 // Marks the configs that too few users can approve, and returns the first users who can approve one. Blocks.
-Result<std::vector<std::string>> put_possible_approvers(const state::Queries& queries, const Call& call,
+Result<std::vector<std::string>> put_possible_approvers(const state::Queries& queries, const state::Visible& visible,
                                                         std::size_t limit, ChangeRequest& request) {
-  TRY(state::PossibleApprovers found,
-      queries.possible_approvers(request.number, visible_to(call, Permission::read_draft), limit));
+  TRY(state::PossibleApprovers found, queries.possible_approvers(request.number, visible, limit));
   for (ProposedConfig& config : request.configs)
     config.lacks_approvers = found.too_few_for.contains(config.key);
   return std::move(found.users);
@@ -472,6 +471,9 @@ Task<Result<std::optional<contract::ChangeRequestWithContent>>> inspect_request(
   if (std::ranges::any_of(request.configs, drafts, &ProposedConfig::key)) co_return Shown();
   keep_visible_part(request, listed);
   contract::ChangeRequestWithContent shown;
+  CO_TRY(shown.possible_approvers, co_await query_state(context, call, Work::parse, [&](const state::Queries& queries) {
+           return put_possible_approvers(queries, listed, kMaxPossibleApprovers, request);
+         }));
   for (ProposedConfig& config : request.configs) {
     config.size = 0;
     const ReleasePtr published = context.view.find(config.key.to_string());
@@ -620,7 +622,7 @@ Task<Result<contract::ShownChangeRequest>> read_change_request(Context& context,
   CO_TRY(ChangeRequest request, co_await find_request(context, call, number));
   if (request.approvals_missing != 0) {
     CO_TRYV(co_await query_state(context, call, Work::parse, [&](const state::Queries& queries) {
-      return put_possible_approvers(queries, call, 0, request);
+      return put_possible_approvers(queries, visible_to(call, Permission::read_draft), 0, request);
     }));
   }
   co_return contract::ShownChangeRequest{as_shown(context, call, std::move(request))};
@@ -642,7 +644,8 @@ Task<Result<contract::ChangeRequestWithContent>> read_change_request_with_conten
   contract::ChangeRequestWithContent shown;
   CO_TRYV(co_await query_state(
       context, call, Work::parse, [&, keyring = context.keyring](const state::Queries& queries) -> Result<> {
-        TRY(shown.possible_approvers, put_possible_approvers(queries, call, kMaxPossibleApprovers, request));
+        TRY(shown.possible_approvers,
+            put_possible_approvers(queries, visible_to(call, Permission::read_draft), kMaxPossibleApprovers, request));
         for (std::size_t i = 0; i < request.configs.size(); ++i) {
           shown.configs.push_back(show_config(call, keyring.get(), request.configs[i], published[i], secret[i],
                                               masked[i], request.is_closed()));

@@ -45,6 +45,7 @@ std::vector<const log::Key*> changed_keys(const log::Command& command) {
     case log::Command::kPutGrayRelease:
       return keys_of_group(command.put_gray_release());
     case log::Command::kEndGrayRelease:
+      if (!command.end_gray_release().promote()) return {&command.end_gray_release().key()};
       return keys_of_group(command.end_gray_release());
     default:
       return {};

@@ -25,10 +25,12 @@ void remove_sums(std::string& object) {
 }
 
 // Size and checksum reveal short secrets, and the log has them from before a config was secret. For drafts they are
-// always removed, since a draft may be published as a secret.
-void hide_checksums(const Context& context, AuditRecord& record) {
+// always removed, since a draft may be published as a secret. Nor can an auditor confirm a guessed content.
+void hide_checksums(const Context& context, const identity::Caller& caller, AuditRecord& record) {
   const view::PackedRelease* const published = context.view.look_up(record.target);
-  if (record.action.starts_with("draft.") || (published != nullptr && published->secret())) remove_checksums(record);
+  if (record.action.starts_with("draft.") || (published != nullptr && published->secret()) ||
+      !caller.may(Permission::read, ConfigKey::of(parts_of(record.target))))
+    remove_checksums(record);
 }
 
 // A comment on a config, and the error of a scheduled publish, can quote a content of the change request.
@@ -83,9 +85,14 @@ Task<Result<Answer<Page<AuditRecord>>>> audit_records(Context& context, const Ca
   const std::string begins = filter.target_begins();
   const KeyParts place = filter.target.contains('/') ? parts_of(begins) : KeyParts{};
   // A user with the permission to publish in an application can see its audit records, including refused attempts.
-  const bool publishes =
-      !place.application.empty() && call.caller->may(Permission::publish, place.environment, place.application);
-  if (!publishes) {
+  const bool publishes = !place.application.empty() && call.caller->may(Permission::publish, ConfigKey::of(place));
+  // Whoever administers or audits a team sees its records, but not those of a user or an environment of the same name.
+  const bool audits_team = !filter.target.empty() && !filter.target.contains('/') &&
+                           !call.caller->may(Permission::read_audit) &&
+                           call.caller->may_throughout(Permission::read_audit,
+                                                       {.environment = {}, .application = {}, .team = filter.target});
+  if (audits_team) filter.team_changes = true;
+  if (!publishes && !audits_team) {
     auto allowed = authorize(context, call, Permission::read_audit, AuditAction::audit_read, filter.target,
                              place.environment, place.application);
     if (!allowed && place.application.empty() && call.caller->may_somewhere(Permission::publish)) {
@@ -99,7 +106,7 @@ Task<Result<Answer<Page<AuditRecord>>>> audit_records(Context& context, const Ca
   const bool reads_only_application =
       !place.application.empty() && !call.caller->may(Permission::read_audit, place.environment);
   for (AuditRecord& record : found.value.items) {
-    hide_checksums(context, record);
+    hide_checksums(context, *call.caller, record);
     if (!record.action.starts_with("change_request.")) continue;
     if (reads_only_application) keep_part_of_application(record, std::string(place.application));
     hide_quotes_of_drafts(*call.caller, record);

@@ -60,7 +60,8 @@ class SurveyOfThree : public testing::Test {
     identity::Caller caller;
     caller.kind = identity::Caller::Kind::user;
     caller.grants = std::move(grants);
-    caller.application_teams = std::make_shared<const identity::ApplicationTeams>(identity::ApplicationTeams{{"bill", "finance"}});
+    caller.application_teams =
+        std::make_shared<const identity::ApplicationTeams>(identity::ApplicationTeams{{"bill", "finance"}});
     Call call;
     call.caller = std::make_shared<const identity::Caller>(std::move(caller));
     call.deadline = node.clock().now() + 1min;

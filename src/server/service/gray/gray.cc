@@ -171,15 +171,27 @@ Task<Result<GrayRelease>> stored_gray_release(Context& context, const Call& call
 }
 
 // Returns the other configs whose gray releases change together with this one. The caller needs the permission to
-// publish for all of them.
+// publish for all of them, unless the change `only_stops`: each team can stop what harms its instances.
 Result<std::vector<ConfigKey>> authorize_others(Context& context, const Call& call, AuditAction action,
-                                                const GrayRelease& gray) {
+                                                const GrayRelease& gray, bool only_stops) {
   std::vector<ConfigKey> others;
   for (const std::string& other : gray.together_with) {
     others.push_back(ConfigKey::of(parts_of(other)));
-    TRYV(authorize(context, call, Permission::publish, action, others.back()));
+    if (only_stops) continue;
+    TRYV(hide_refusal(authorize(context, call, Permission::publish, action, others.back()),
+                      errors::GrayHasConfigsOfOthers{.name = gray.name}));
   }
   return others;
+}
+
+bool only_pauses(const Call& call, const GrayChange& change) {
+  return change.held == true && !change.content && !change.format && !change.rule && !change.share && !change.comment &&
+         !change.steps && call.emergency.empty();
+}
+
+void keep_readable_configs(const Call& call, std::vector<std::string>& keys) {
+  std::erase_if(
+      keys, [&](const std::string& key) { return !call.caller->may(Permission::read, ConfigKey::of(parts_of(key))); });
 }
 
 // Before more instances get the gray releases of these configs: checks their contents like a publish, because schemas
@@ -209,7 +221,7 @@ Task<Result<log::Outcome>> propose_end(Context& context, const Call& call, const
   ProposalRetry retry;
   do {
     CO_TRY(const GrayRelease gray, co_await stored_gray_release(context, call, key, end.name()));
-    CO_TRY(std::vector<ConfigKey> keys, authorize_others(context, call, action, gray));
+    CO_TRY(std::vector<ConfigKey> keys, authorize_others(context, call, action, gray, !end.promote()));
     log::Command command;
     log::EndGrayRelease& what = *command.mutable_end_gray_release();
     what = end;
@@ -236,6 +248,7 @@ void show_sums(const Context& context, const Call& call, GrayRelease& release) {
     release.md5 = shown ? gray->md5 : "";
     release.sha256 = shown ? gray->sha256 : "";
   }
+  keep_readable_configs(call, release.together_with);
   release.steps.sealed_guard.clear();
   if (!call.caller->may(Permission::publish, ConfigKey::of(parts_of(release.key))))
     release.steps.prometheus = release.steps.query = release.steps.webhook = "";
@@ -265,7 +278,8 @@ Task<Result<ChangedGray>> put_gray_release(Context& context, const Call& call, G
     }
     CO_TRY(log::Command command, co_await command_of(context, call, change, changed.warnings));
     log::PutGrayRelease& what = *command.mutable_put_gray_release();
-    CO_TRY(std::vector<ConfigKey> keys, authorize_others(context, call, AuditAction::gray_change, gray));
+    CO_TRY(std::vector<ConfigKey> keys,
+           authorize_others(context, call, AuditAction::gray_change, gray, only_pauses(call, change)));
     for (const ConfigKey& other : keys)
       put(other, *what.add_others());
     if (change.rule || change.share.value_or(0) > gray.rule.share()) {
@@ -330,7 +344,9 @@ Task<Result<Change>> abandon_gray_release(Context& context, const Call& call, co
   Warnings none;
   const log::EndGrayRelease end = end_of(key, std::move(name), std::move(comment), expected, false);
   CO_TRY(log::Outcome outcome, co_await propose_end(context, call, key, end, none));
-  co_return change_of(context, call, std::move(outcome));
+  Change change = change_of(context, call, std::move(outcome));
+  keep_readable_configs(call, change.together_with);
+  co_return change;
 }
 
 Task<Result<Revision>> check_gray_step(Context& context, std::string key, std::string name) {

@@ -46,10 +46,9 @@ const ChangeRules& ChangeRulesCache::of(Database& database, const ConfigKey& key
   }
   const ConfigTeams& owners = known->second.config_teams;
   const ChangeRules& usual = of_team(database, key.environment, known->second.team);
-  const auto owner = owners.find(key.name);
-  if (usual.name.empty() || (key.name.empty() ? owners.empty() : owner == owners.end())) return usual;
+  const std::string wanted(team_with_rules_for(owners, key.name));
+  if (usual.name.empty() || (key.name.empty() ? owners.empty() : wanted.empty())) return usual;
 
-  const std::string wanted = key.name.empty() ? std::string() : owner->second;
   const std::tuple<std::string, std::string, std::string> place(key.environment, key.application, wanted);
   if (const auto at = with_owners_.find(place); at != with_owners_.end()) return at->second;
   ChangeRules rules = usual;

@@ -25,6 +25,7 @@ bool matches(const AuditFilter& filter, std::string_view target_begins, const Au
   const Wall time = rows.time(1);
   if (filter.emergency && !rows.view(10).contains(R"("emergency":true)")) return false;
   const bool is_of_config = rows.view(5).starts_with("config.") || rows.view(5).starts_with("gray.");
+  if (filter.team_changes && !rows.view(5).starts_with("team.")) return false;
   if (filter.config_changes && (!is_of_config || rows.number(11) == 0)) return false;
   return (!filter.from || time >= *filter.from) && (!filter.to || time < *filter.to) &&
          is_as_wanted(filter.actor, rows.view(2)) && is_as_wanted(filter.action, rows.view(5)) &&

@@ -19,13 +19,14 @@ namespace {
 std::map<std::string, LaterAccess::Account> accounts_in(Database& database) {
   std::map<std::string, LaterAccess::Account> all;
   for (Rows rows = database.query(
-           "SELECT name, created, disabled, password_hash, group_names, disabled_by_directory FROM user");
+           "SELECT name, created, disabled, password_hash, group_names, disabled_by_directory, account FROM user");
        rows.next();)
     all[rows.text(0)] = {.created = rows.integer(1),
                          .disabled = rows.flag(2),
                          .password_hash = rows.text(3),
                          .groups = rows.text(4),
-                         .disabled_by_directory = rows.flag(5)};
+                         .disabled_by_directory = rows.flag(5),
+                         .external_id = rows.text(6)};
   return all;
 }
 
@@ -170,6 +171,21 @@ Result<> limit_users_to(ApplyContext& context, const LaterAccess& later) {
   return {};
 }
 
+// The next login of a person of the provider or the directory would create the user anew, and enabled.
+Result<> add_disabled_newcomers(ApplyContext& context, const LaterAccess& later) {
+  const auto known = accounts_in(context.db);
+  for (const auto& [name, account] : later.users) {
+    if (!account.disabled || account.disabled_by_directory || account.external_id.empty() || known.contains(name))
+      continue;
+    log::PutUser what;
+    what.set_name(name);
+    what.set_account(account.external_id);
+    what.set_disabled(true);
+    TRYV(apply(context, what));
+  }
+  return {};
+}
+
 Result<> limit_teams_to(ApplyContext& context, const LaterAccess& later) {
   for (const LaterAccess::RoleGrant& grant : team_grants_in(context.db)) {
     if (later.team_grants.contains(grant)) continue;
@@ -294,6 +310,7 @@ LaterAccess read_later_access(Database& database, Revision backup) {
 
 Result<> limit_access_to(ApplyContext& context, const LaterAccess& later) {
   TRYV(limit_users_to(context, later));
+  TRYV(add_disabled_newcomers(context, later));
   TRYV(limit_teams_to(context, later));
   TRYV(limit_owners_to(context, later));
   TRYV(limit_keys_to(context, later));

@@ -24,6 +24,7 @@ struct LaterAccess {
     std::string password_hash;  // empty: it has not changed since the backup
     std::string groups{};       // one per line
     bool disabled_by_directory = false;
+    std::string external_id{};  // User::account
   };
   struct Key {
     std::string sealed;        // AccessKey::text
@@ -57,8 +58,8 @@ struct LaterAccess {
 // `backup`: the revision of the backup.
 LaterAccess read_later_access(Database& database, Revision backup);
 
-// Ends all access that `later` does not allow, with audit records, and takes its passwords and its keyring. Users and
-// roles are added only if no administrator would be left: those of the administrators of `later`.
+// Ends all access that `later` does not allow, with audit records, and takes its passwords and its keyring. Enabled
+// users and roles are added only if no administrator would be left: those of the administrators of `later`.
 Result<> limit_access_to(ApplyContext& context, const LaterAccess& later);
 
 }  // namespace cc::state

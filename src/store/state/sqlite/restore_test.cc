@@ -312,6 +312,24 @@ TEST_F(RestoreTest, DoesNotBringBackMembersGroupsOrRolesOfTeams) {
   EXPECT_THAT(identity.users.at(2).groups, ElementsAre("staff"));  // after admin and demoted
 }
 
+TEST_F(RestoreTest, KeepsAPersonOutWhoCameAndWasDisabledAfterTheBackup) {
+  const Path backup = copy("backup.db");
+  const Revision at_backup = revision();
+  for (const bool disabled : {false, true}) {
+    log::Command command = commands.make();
+    command.mutable_put_user()->set_name(disabled ? "intruder" : "newcomer");
+    command.mutable_put_user()->set_account(disabled ? "account-1" : "account-2");
+    command.mutable_put_user()->set_disabled(disabled);
+    done(command);
+  }
+
+  restore(backup, {.seen = Seen::since, .since = since(at_backup)});
+
+  const std::vector<User> users = state->identity().value().users;
+  ASSERT_THAT(users, ElementsAre(Field(&User::name, "admin"), Field(&User::account, "account-1")));
+  EXPECT_TRUE(users.back().disabled);
+}
+
 TEST_F(RestoreTest, DoesNotGiveAnApplicationOrASharedConfigBackToItsTeam) {
   const auto give = [&](const std::string& application, const std::string& team) {
     log::Command command = commands.make();

@@ -7,10 +7,7 @@ import { texts } from "./texts";
 export type Grant = Schemas["Grant"];
 
 export const isSame = (a: Grant, b: Grant) =>
-  a.role === b.role &&
-  a.environment === b.environment &&
-  a.application === b.application &&
-  a.team === b.team;
+  a.role === b.role && a.environment === b.environment && a.application === b.application && a.team === b.team;
 
 export const addGrant = (name: string, grant: Grant) =>
   ask(api.POST("/v1/users/{name}/grants", { params: { path: { name } }, body: grant }));
