@@ -134,12 +134,13 @@ def packages_in(folder):
 
 
 def data_of_another(small, folder, binary):
-    """The data folder of a node that was started once, alone; its administrator has the same password."""
+    """The data folder of a node that was started once, alone, with the same password and encryption key."""
     data = folder / "another"
     password = (small.folder / "secrets" / "admin").read_text().strip()
     environment = {
         **os.environ,
         "CONFIG_CENTER_ADMIN_PASSWORD": password,
+        "CONFIG_CENTER_SECURITY_ENCRYPTION_KEY": (small.folder / "secrets" / "encryption").read_text().strip(),
         "CONFIG_CENTER_MONITORING_ENABLED": "false",
         "CONFIG_CENTER_RAFT_ADDRESS": "127.0.0.1:7999",
     }

@@ -154,7 +154,9 @@ Result<> restore_deployment(Session& session, const DeploymentOptions& options) 
     TRY(deployment.data, deploy::upload_backup(hosts, options.backup, installation.records.next_number()));
   }
   deployment.data->from_other_installation = options.from_other_installation;
-  std::string lost = translated("all current data are lost, and users have the passwords from the backup");
+  std::string lost = translated(
+      "all current data are lost, and users have the passwords from the backup. Without its encryption key they have "
+      "none: then run config-center user reset-password admin on a node");
   if (!options.from_other_installation) {
     const auto changes = what_is_lost(installation, *deployment.data);
     if (!changes) {
