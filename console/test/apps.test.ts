@@ -305,3 +305,22 @@ test("the shared application is marked in the list, on its page and in a picker"
   await instances.getByPlaceholder("All applications").click();
   await instances.getByRole("option", { name: "application (shared)" }).waitFor();
 });
+
+test("an application shows its part of a Nacos group", async () => {
+  await node.addApplication("order", {});
+  await node.ask("PUT", "mappings/nacos-group/DEFAULT_GROUP/order*", { target: "order" });
+  await node.ask("PUT", "mappings/nacos-group/DEFAULT_GROUP/pay*", { target: "pay" });
+  const page = await console.open("/apps/order?tab=connect");
+  await page.getByText("DEFAULT_GROUP/order*").waitFor();
+  assert.equal(await page.getByText("DEFAULT_GROUP/pay*").count(), 0);
+});
+
+test("an application is opened for reading without a credential", async () => {
+  await node.publish("dev/opened/default/a.yaml", "a: 1");
+  const page = await console.open("/apps/opened?tab=access");
+  await page.getByText("Readable without a credential in").click();
+  await page.getByRole("option", { name: "dev" }).click();
+  await page.getByRole("button", { name: "Save" }).click();
+  await page.getByText("This application needs no credential").waitFor();
+  assert.equal((await fetch(`${node.url}/v1/configs/dev/opened/default/a.yaml`)).status, 200);
+});

@@ -1,5 +1,6 @@
 // After an incident: what instances have had, where it came from, and the way back.
 import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
 import { test } from "node:test";
 
 import { violations } from "./axe.ts";
@@ -24,6 +25,34 @@ test("the content of an abandoned gray release is one click from the start page"
     .click();
   await page.getByRole("button", { name: "Gray release canary abandoned" }).waitFor();
   await page.locator(".cm-merge-b").getByText("timeout: 11").waitFor();
+});
+
+test("each release of an imported history can be chosen, although they share one revision", async () => {
+  const [first, second, release] = [1, 2, 3].map((day) => ({
+    author: "zhang",
+    time: `2025-01-0${day}T00:00:00Z`,
+    comment: `day ${day}`,
+    content: `a: ${day}`,
+  }));
+  const manifest = { configs: { "default/a.yaml": { format: "yaml", release, earlier: [first, second] } } };
+  const pack = `import io, sys, zipfile
+with zipfile.ZipFile(packed := io.BytesIO(), "w") as files:
+    files.writestr("default/a.yaml", "a: 3")
+    files.writestr(".config-center.json", sys.argv[1])
+sys.stdout.buffer.write(packed.getvalue())`;
+  await node.addApplication("moved");
+  const imported = await fetch(`${node.url}/v1/import/dev/moved?migration=true&source=apollo`, {
+    method: "POST",
+    headers: { Authorization: `Bearer ${await node.logIn("admin", node.password)}` },
+    body: execFileSync("python3", ["-c", pack, JSON.stringify(manifest)]),
+  });
+  assert.equal(imported.status, 200);
+  const page = await console.open("/apps/moved/dev/default/a.yaml?tab=history");
+  await page.getByRole("button", { name: "day 1" }).click();
+  await page.getByRole("button", { name: "Roll back to release 1" }).click();
+  await page.getByRole("button", { name: "Roll back dev to release 1" }).click();
+  await page.getByRole("button", { name: "Release 4" }).first().waitFor();
+  assert.equal(await node.ask("GET", "configs/dev/moved/default/a.yaml"), "a: 1");
 });
 
 test("a rollback warns of an old password, and shows the result with the current one", async () => {

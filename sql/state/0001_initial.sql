@@ -94,7 +94,8 @@ CREATE TABLE application (
   revision INTEGER NOT NULL,
   created INTEGER NOT NULL,
   readers TEXT NOT NULL DEFAULT '',  -- the parsers that read its configs (src/documents/lint/check.h), separated by commas
-  config_teams TEXT NOT NULL DEFAULT ''  -- of the shared application: a line "team/name" for each config that a team owns
+  config_teams TEXT NOT NULL DEFAULT '',  -- of the shared application: a line "team/name" for each config that a team owns
+  anonymous_read TEXT NOT NULL DEFAULT ''  -- the environments in which it is read without a credential, one on each line
 ) STRICT, WITHOUT ROWID;
 
 -- Its environment and its application always exist.
@@ -125,6 +126,7 @@ CREATE UNIQUE INDEX config_by_number ON config (number);
 
 -- Releases and tombstones, in order of commit; the oldest versions of a config are deleted. A tombstone has the version
 -- of the release that it ends.
+-- The releases of a config differ in their revisions, except for the history that a migration brings.
 CREATE TABLE release (
   id INTEGER PRIMARY KEY,
   config INTEGER NOT NULL,                    -- config.number
@@ -145,6 +147,8 @@ CREATE TABLE release (
   change_request INTEGER NOT NULL DEFAULT 0,  -- change_request.number; 0: none
   emergency TEXT NOT NULL DEFAULT '',         -- the reason of an emergency change
   source TEXT NOT NULL DEFAULT '',            -- JSON: repository, commit and run; '': not from a pipeline
+  declared_type TEXT NOT NULL DEFAULT '',     -- Nacos' type if it is not the format; 'apollo' for a namespace of Apollo
+  encrypted_data_key TEXT NOT NULL DEFAULT '',  -- of a content that a client of Nacos has encrypted
   content BLOB NOT NULL                       -- empty if `compressed_content` has it; last, so that lists skip it
 ) STRICT;
 CREATE INDEX release_of_config ON release (config, version);
@@ -190,7 +194,14 @@ CREATE INDEX change_log_of_gray ON change_log (revision) WHERE first_id = 0;
 CREATE TABLE imported (
   key TEXT PRIMARY KEY,
   revision INTEGER NOT NULL,  -- release.revision
-  sha256 TEXT NOT NULL        -- release.sha256, which outlives the release
+  sha256 TEXT NOT NULL,       -- release.sha256, which outlives the release
+  source TEXT NOT NULL        -- src/model/migration.h
+) STRICT, WITHOUT ROWID;
+
+-- What migrations have brought beside configs. A mark outlives its object, so a repetition does not bring that back.
+CREATE TABLE import_mark (
+  name TEXT PRIMARY KEY,
+  value TEXT NOT NULL
 ) STRICT, WITHOUT ROWID;
 
 -- Configs that a pipeline has found equal to its files: src/store/state/apply/pipeline_marks.h.
@@ -323,7 +334,7 @@ CREATE TABLE gray_release (
   started_by TEXT NOT NULL DEFAULT '',        -- `author` wrote the content
   draft INTEGER NOT NULL DEFAULT 0,           -- of a rollout: the revision of the draft that its promotion discards
   warnings TEXT NOT NULL DEFAULT '',          -- of a rollout: for its release
-  migration INTEGER NOT NULL DEFAULT 0,       -- of a rollout: its release is noted in the table `imported`
+  migration TEXT NOT NULL DEFAULT '',         -- of a rollout: imported.source for its release; '': none
   source TEXT NOT NULL DEFAULT '',            -- as in release
   PRIMARY KEY (key, name)
 ) STRICT;

@@ -24,8 +24,8 @@ constexpr std::size_t kLongestQuoted = 80;
 struct CatalogEntry {
   std::string_view reason;
   Code code;
-  std::string_view fields;  // separated by spaces
-  std::string_view english, chinese;
+  std::string_view fields;        // separated by spaces
+  const char *english, *chinese;  // as views, counting their lengths would exceed the limit of constexpr steps
 };
 
 // Sorted by reason.
@@ -290,7 +290,8 @@ Phrase make_phrase(std::string_view reason, std::initializer_list<const ErrorVal
   const auto fields = split(entry.fields, ' ');
   for (std::size_t index = 0; const ErrorValue* const value : values) {
     const std::string_view name = fields.at(index++);
-    phrase.values[name] = stored_value(value->json(), entry.english.contains(fmt::format("{{{}:q}}", name)));
+    phrase.values[name] =
+        stored_value(value->json(), std::string_view(entry.english).contains(fmt::format("{{{}:q}}", name)));
   }
   return phrase;
 }

@@ -19,6 +19,7 @@ namespace cc {
   ACTION(config_rollback, "config.rollback") \
   ACTION(config_delete, "config.delete") \
   ACTION(config_import, "config.import") \
+  ACTION(import_mark, "import.mark") \
   ACTION(config_restore, "config.restore") \
   ACTION(config_reveal, "config.reveal") \
   ACTION(release_fail, "release.fail") \

@@ -72,7 +72,7 @@ struct Grant {
 struct User {
   std::string name;
   std::string display_name;
-  // Argon2id, PHC string; never sent to clients. Encrypted in the state. Empty: none, or this node is an observer.
+  // Argon2id, or imported bcrypt; never sent to clients. Encrypted in the state. Empty: none, or this is an observer.
   std::string password_hash;
   bool disabled = false;
   std::vector<Grant> grants;  // its own; teams give more: Memberships (model/team.h)

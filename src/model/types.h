@@ -73,6 +73,12 @@ Result<> check_label(std::string_view text, std::string_view what);
 
 class GrayReleases;  // model/gray.h
 
+// ReleaseInfo::declared_type of a config that was a namespace of Apollo. It answers for no other namespace.
+inline constexpr std::string_view kApolloNamespace = "apollo";
+bool is_nacos_type(std::string_view type) noexcept;
+// Checks these members of a ReleaseInfo, which are sent in headers. Both may be empty.
+Result<> check_declared(std::string_view declared_type, std::string_view encrypted_data_key);
+
 // A release without its content: one entry of a history.
 struct ReleaseInfo {
   std::string key_text;   // ConfigKey::to_string()
@@ -91,6 +97,9 @@ struct ReleaseInfo {
   std::uint64_t change_request = 0;  // the change request that published it; 0 if there is none
   std::string emergency{};  // the reason for bypassing approvals and freeze times; "" if it was not an emergency
   std::string source{};     // the pipeline that wrote it (model/release_source.h); "" if there is none
+  // The type for clients of Nacos if it is not the format, or kApolloNamespace; else "". Later releases inherit it.
+  std::string declared_type{};
+  std::string encrypted_data_key{};  // of a content that a client of Nacos has encrypted; else ""
   bool operator==(const ReleaseInfo&) const = default;
 };
 
@@ -170,7 +179,8 @@ struct Application {
   Wall created{};
   std::vector<std::string> readers{};  // the parsers that read its configs, such as "spring-boot@3.5"; empty if unknown
   ConfigTeams config_teams{};          // only the shared application has any
-  std::optional<Wall> changed{};       // not stored; in lists: the last change of a config that the caller may read
+  std::vector<std::string> anonymous_read{};  // the environments in which it is read without a credential; sorted
+  std::optional<Wall> changed{};  // not stored; in lists: the last change of a config that the caller may read
   bool operator==(const Application&) const = default;
 };
 // Patterns for environment-specific keys (documents/keys/property_pattern.h), for one application or for all.

@@ -310,6 +310,9 @@ DOES = {
     ("POST", "/v1/import/{env}/{app}"): Operation(
         "/v1/import/dev/app{n}", zipped({"default/a.txt": b"x"}), absent="/v1/import/nowhere/a"
     ),
+    ("GET", "/v1/migration/configs/{env}"): Operation("/v1/migration/configs/dev"),
+    ("GET", "/v1/migration/marks"): Operation("/v1/migration/marks"),
+    ("PUT", "/v1/migration/marks"): Operation("/v1/migration/marks", {"marks": [{"name": "step{n}", "value": "done"}]}),
     ("POST", "/v1/login"): Operation("/v1/login", {"username": "admin", "password": ADMIN_PASSWORD}),
     ("POST", "/v1/login/proof"): Operation("/v1/login/proof", {"claims": "e30.e30", "challenge": "x"}),
     ("POST", "/v1/logout"): Operation("/v1/logout"),

@@ -210,6 +210,7 @@ class Sweep:
             admin.post(f"/v1/import/{place}", old, expect=412)
         admin.post("/v1/environments/copy", {"from": "dev", "previewed": changed}, expect=412)
         admin.post("/v1/environments/prod", {"from": "staging"}, expect=409)
+        admin.put("/v1/users/admin", {"password_hash": ""}, expect=409)
         admin.post(f"/v1/revisions/{changed}/rollback", expect=412)
         admin.post("/v1/rollback", query={"revision": changed}, expect=412)
         ambiguous = {"place": "dev/passwords/default/a.txt", "version": 1, "keep_passwords": "true"}

@@ -1,4 +1,6 @@
 #include <algorithm>
+#include <map>
+#include <utility>
 
 #include <CLI/CLI.hpp>
 #include <boost/json.hpp>
@@ -18,7 +20,8 @@ namespace {
 struct AppOptions {
   contract::ApplicationChange change;  // with the options that need no conversion
   std::vector<std::string> readers;
-  std::optional<std::string> config;  // with it, the team is that of this config
+  std::vector<std::string> open_in, close_in;  // environments
+  std::optional<std::string> config;           // with it, the team is that of this config
   ListOptions page;
   bool with_configs = false;
 };
@@ -31,6 +34,12 @@ contract::ApplicationChange application_change(const AppOptions& options) {
     change.config_teams.emplace()[*options.config] = *change.team;
     change.team.reset();
   }
+  std::map<std::string, bool> open;
+  for (const std::string& environment : options.open_in)
+    open[environment] = true;
+  for (const std::string& environment : options.close_in)
+    open[environment] = false;
+  if (!open.empty()) change.anonymous_read = std::move(open);
   return change;
 }
 
@@ -83,8 +92,11 @@ Result<> add_application(Session& session, const AppOptions& options) {
 Result<> set_application(Session& session, const AppOptions& options) {
   const contract::ApplicationChange change = application_change(options);
   if (contract::to_json(change).as_object().empty())
-    return wrong_usage(translated("give the changes: --team, --description or --reader"));
+    return wrong_usage(translated("give the changes: --team, --description, --reader or --anonymous-read"));
   TRYV(session.call(contract::kReadApplication, {change.name}));
+  if (!options.open_in.empty() && !ApplicationNames(session).is_shared(change.name))
+    session.notice = translated(
+        "Clients without a credential get shared configs only if the shared application has --anonymous-read too.");
   return session.change(contract::kPutApplication, change, translated("change the application \"{}\"", change.name),
                         translated("changed the application \"{}\"\n", change.name));
 }
@@ -163,7 +175,7 @@ void add_app(CLI::App& root, Session& session) {
   command->footer(examples({"config-center app add shop", "config-center app add cart --team sales"}));
   on_run(*command, session, [&session, options] { return add_application(session, *options); });
 
-  command = named("set", "Change team, description or readers; omitted options stay unchanged");
+  command = named("set", "Change team, description, readers or anonymous access; omitted options stay unchanged");
   CLI::Option* team =
       command->add_option("--team", options->change.team, "Team of the application; \"\": none")->type_name("TEAM");
   command
@@ -171,11 +183,20 @@ void add_app(CLI::App& root, Session& session) {
                    "Of the shared application: give the team only the config with this name")
       ->needs(team)
       ->type_name("NAME");
+  command
+      ->add_option("--anonymous-read", options->open_in,
+                   "In this environment, allow reading its configs without a credential, except secret ones")
+      ->allow_extra_args(false)
+      ->type_name("ENV");
+  command->add_option("--no-anonymous-read", options->close_in, "In this environment, require a credential again")
+      ->allow_extra_args(false)
+      ->type_name("ENV");
   add_members(*command, *options);
   add_dry_run(*command, session);
-  command->footer(examples({"config-center app set shop --team sales",
-                            "config-center app set application --config redis.yaml --team sales",
-                            "config-center app set shop --reader spring-boot@3.5 --reader pyyaml"}));
+  command->footer(
+      examples({"config-center app set shop --team sales", "config-center app set shop --anonymous-read dev",
+                "config-center app set application --config redis.yaml --team sales",
+                "config-center app set shop --reader spring-boot@3.5 --reader pyyaml"}));
   on_run(*command, session, [&session, options] { return set_application(session, *options); });
 
   command = named("delete", "Delete an application with its roles and access keys; the history is kept");

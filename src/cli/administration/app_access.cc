@@ -26,7 +26,7 @@ struct AccessReportOptions {
 };
 
 std::string access_reasons_text(const contract::AccessEntry& entry, const ApplicationNames& names) {
-  if (entry.kind == "anonymous") return "security.anonymous_read";
+  if (entry.kind == "anonymous") return entry.reasons.empty() ? "security.anonymous_read" : "app set --anonymous-read";
   std::vector<std::string> all;
   for (const contract::AccessReason& reason : entry.reasons) {
     const std::string grant = grants_text({reason.grant}, names);

@@ -10,7 +10,13 @@ Record import_table(const FieldOf<Import>& application) {
       in_query<&Import::migration>("migration",
                                    "The zip has the configs of another product. Configs that have changed only here "
                                    "since their last migration are kept. Without force, the response is 412 if one has "
-                                   "changed on both sides, or differs and was never migrated"));
+                                   "changed on both sides, or differs and was never migrated"),
+      in_query<&Import::source>("source",
+                                "With migration: apollo, nacos, consul or spring, and after a colon the part of it, as "
+                                "in nacos:public. A config that came from another source is a conflict. Required for "
+                                "the members release and earlier of .config-center.json"),
+      in_query<&Import::skip_conflicts>("skip_conflicts",
+                                        "With migration: skip and name the conflicts, and import the rest"));
 }
 
 }  // namespace
@@ -46,6 +52,10 @@ Record describe(Of<ImportedConfig> of) {
           .if_set());
 }
 
+Record describe(Of<ImportConflict> of) {
+  return record(of, {}, member<&ImportConflict::key>("key"), member<&ImportConflict::why>("why"));
+}
+
 Record describe(Of<Imported> of) {
   using T = Imported;
   return record(
@@ -68,7 +78,16 @@ Record describe(Of<Imported> of) {
       member<&T::refusal>("refused",
                           "Only of a dry run: why the import would be refused, such as a missing permission, approvals "
                           "or a freeze time. A change request may be possible"),
-      emergency_member<&T::emergency>(), rollout_member<&T::rollout>());
+      emergency_member<&T::emergency>(), rollout_member<&T::rollout>(),
+      member<&T::conflicts>("conflicts", "With skip_conflicts: the configs that were skipped").if_set(),
+      member<&T::other_sources>("other_sources", "The other parts of the product from which configs came to this place")
+          .if_set(),
+      member<&T::earlier_releases>("earlier_releases", "The number of earlier releases that entered the history")
+          .if_set(),
+      member<&T::history_left_out>("history_left_out",
+                                   "The number of those that did not: they are too large, have no time or belong to a "
+                                   "rollout, or the caller does not administer their application")
+          .if_set());
 }
 
 }  // namespace cc::contract

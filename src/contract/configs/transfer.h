@@ -22,6 +22,8 @@ struct Import {
   std::string comment;
   bool force = false;      // also replaces configs that have changed since the export, and accepts blank files
   bool migration = false;  // the zip has the configs of another product, which may have been imported before
+  std::string source{};    // of a migration: model/migration.h
+  bool skip_conflicts = false;
 };
 
 // The two requests differ in their paths.
@@ -50,6 +52,12 @@ struct ImportedConfig {
 };
 Record describe(Of<ImportedConfig>);
 
+struct ImportConflict {
+  std::string key;
+  Error why;
+};
+Record describe(Of<ImportConflict>);
+
 struct Imported {
   Revision revision = 0;
   std::vector<ImportedConfig> published;
@@ -59,6 +67,9 @@ struct Imported {
   std::optional<Error> refusal;
   bool emergency = false;
   std::optional<RolloutStatus> rollout{};
+  std::vector<ImportConflict> conflicts{};
+  std::vector<std::string> other_sources{};
+  std::uint64_t earlier_releases = 0, history_left_out = 0;
 };
 Record describe(Of<Imported>);
 

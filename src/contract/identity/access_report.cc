@@ -36,7 +36,8 @@ Record describe(Of<AccessEntry> of) {
                        "application": "order-service", "team": ""}},
                       {"source": "group", "team": "sales", "group": "sales-developers",
                        "grant": {"role": "viewer", "environment": "", "application": "", "team": "sales"}}]})"},
-      member<&T::kind>("kind", "anonymous: all callers, by the setting security.anonymous_read")
+      member<&T::kind>(
+          "kind", "anonymous: all callers, by anonymous_read of the application or the setting security.anonymous_read")
           .schema(R"({"enum": ["anonymous", "user", "access_key"]})"),
       member<&T::name>("name", "As in audit records"),
       member<&T::description>("description", "The display name of a user, or the description of an access key")

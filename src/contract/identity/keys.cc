@@ -121,24 +121,29 @@ Record describe(Of<KeyRequest> of) {
           "secrets",
           "Whether the access key reads secret configs and encrypted values. Only for the role viewer, and if "
           "the creator has the permission reveal in the whole scope; then it is the default."),
+      member<&T::apollo_secret>(
+          "apollo_secret",
+          "The secret of an access key in Apollo, in place of a new one. It signs requests of Apollo's clients, and is "
+          "no bearer token. For administrators; needs one application and an environment. If they have an access key "
+          "with this secret, that one is returned, even if it is revoked.")
+          .schema(R"({"format": "password"})"),
       member<&T::workload>("workload")));
 }
 
 Record describe(Of<CreatedKey> of) {
   using T = CreatedKey;
-  return record(
-      of,
-      {.name = "CreatedAccessKey",
-       .description = "A new access key with its secret, which is shown only once",
-       .example = R"({"id": "ck_5c0e7f3b2a190d84", "applications": ["order-service"],
+  return record(of,
+                {.name = "CreatedAccessKey",
+                 .description = "A new access key with its secret, which is shown only once",
+                 .example = R"({"id": "ck_5c0e7f3b2a190d84", "applications": ["order-service"],
                    "environment": "prod", "role": "viewer", "secrets": true,
                    "description": "the servers of order-service", "addresses": ["10.0.0.0/8"],
                    "expires_at": "2027-01-01T00:00:00.000Z", "revoked": false, "created_by": "admin",
                    "created": "2026-01-02T03:04:05.678Z", "key": "ck_5c0e7f3b2a190d84_0b9a4c"})"},
-      flat<&T::key>(), member<&T::workload>("workload"),
-      member<&T::text>("key", "Send it as Authorization: Bearer. For workloads there is no secret: only the ID")
-          .schema(R"({"pattern": "^ck_"})"),
-      hidden<&T::repeated>());
+                flat<&T::key>(), member<&T::workload>("workload"),
+                member<&T::text>("key", "Send it as Authorization: Bearer. With workload or apollo_secret: only the ID")
+                    .schema(R"({"pattern": "^ck_"})"),
+                hidden<&T::repeated>());
 }
 
 Record describe(Of<KeyId> of) {

@@ -36,6 +36,7 @@ struct KeyRequest {
   std::optional<bool> secrets{};           // whether it reads secret configs; by default, if a viewer's creator does
   std::optional<WorkloadRule> workload{};  // the key then has no secret
   std::string name{};
+  std::optional<std::string> apollo_secret{};  // in place of a new secret; it only signs requests
 };
 Record describe(Of<KeyRequest>);
 

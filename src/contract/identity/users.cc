@@ -53,16 +53,20 @@ Record describe(Of<UserName> of) {
 
 Record describe(Of<UserChange> of) {
   using T = UserChange;
-  return record(of,
-                {.name = "UserChange",
-                 .description = "Absent members stay unchanged. A new user needs a password. A new password "
-                                "invalidates all tokens of the user.",
-                 .example = R"({"display_name": "Zhang Wei",
+  return record(
+      of,
+      {.name = "UserChange",
+       .description = "Absent members stay unchanged. A new user needs a password. A new password "
+                      "invalidates all tokens of the user.",
+       .example = R"({"display_name": "Zhang Wei",
                    "password": "correct horse battery staple"})"},
-                user_in_path<&T::name>(),
-                member<&T::display_name>("display_name", "One line, without control characters"),
-                member<&T::password>("password", "8 to 256 bytes").schema(R"({"format": "password"})"),
-                member<&T::disabled>("disabled"));
+      user_in_path<&T::name>(), member<&T::display_name>("display_name", "One line, without control characters"),
+      member<&T::password>("password", "8 to 256 bytes").schema(R"({"format": "password"})"),
+      member<&T::password_hash>("password_hash",
+                                "In place of password, only for a new user: a bcrypt hash from another product, with a "
+                                "cost of at most 12. Empty: the user cannot log in until a password is set")
+          .schema(R"({"format": "password"})"),
+      member<&T::disabled>("disabled"));
 }
 
 Record describe(Of<DeletedUser> of) {

@@ -33,6 +33,7 @@ struct UserChange {
   std::string name;
   std::optional<std::string> display_name{}, password{};
   std::optional<bool> disabled{};
+  std::optional<std::string> password_hash{};  // for a new user, in place of `password`: bcrypt, or "" for none
 };
 Record describe(Of<UserChange>);
 
@@ -89,7 +90,7 @@ inline constexpr Operation<UserChange, ShownUser> kPutUser{
                      {},
                      R"({"name": "zhang", "display_name": "Zhang Wei", "disabled": false, "grants": [],
           "created": "2026-01-02T03:04:05.678Z", "failed_logins": 0})"}}},
-     .further_errors = {404, 412}}};
+     .further_errors = {404, 409, 412}}};
 
 inline constexpr Operation<UserName, DeletedUser> kDeleteUser{
     {.method = Method::delete_,

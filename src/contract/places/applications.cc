@@ -21,6 +21,9 @@ Record describe(Of<Application> of) {
                                "Of the shared application: for the name of a config, the team that owns it. Roles for "
                                "that team allow changes of the config, and its rules apply to them")
           .if_set(),
+      member<&T::anonymous_read>("anonymous_read",
+                                 "The environments in which all callers read its configs, except secret ones")
+          .if_set(),
       member<&T::changed>("changed", "Only in lists: the time of the last change of a config that the caller may read"),
       hidden<&T::revision>());
 }
@@ -39,7 +42,10 @@ Record describe(Of<ApplicationChange> of) {
       member<&T::description>("description"), member<&T::readers>("readers", kAboutReaders),
       member<&T::config_teams>("config_teams",
                                "Only for the shared application: for the name of a config, the team that "
-                               "owns it; an empty text: none. Other configs keep their teams"));
+                               "owns it; an empty text: none. Other configs keep their teams"),
+      member<&T::anonymous_read>("anonymous_read",
+                                 "For an environment: whether its configs there can be read without a credential, "
+                                 "except secret ones. Other environments stay unchanged"));
 }
 
 Record describe(Of<ApplicationToDelete> of) {

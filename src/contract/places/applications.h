@@ -1,6 +1,7 @@
 // Applications and their clusters.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -22,7 +23,8 @@ struct ApplicationChange {
   std::string name;
   std::optional<std::string> team{}, description{};
   std::optional<std::vector<std::string>> readers{};
-  std::optional<ConfigTeams> config_teams{};  // other configs keep theirs; an empty team: none
+  std::optional<ConfigTeams> config_teams{};                    // other configs keep theirs; an empty team: none
+  std::optional<std::map<std::string, bool>> anonymous_read{};  // by environment; others stay as they are
 };
 Record describe(Of<ApplicationChange>);
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <utility>
 
 #include <boost/json.hpp>
 #include <fmt/format.h>
@@ -30,6 +31,55 @@ std::string string_member(const json::object& object, std::string_view name) {
   return found != nullptr && found->is_string() ? std::string(found->get_string()) : std::string();
 }
 
+Result<SourceRelease> read_source_release(const json::value& value) {
+  const json::object* const object = value.if_object();
+  if (object == nullptr || !std::ranges::all_of(*object, [](const auto& each) { return each.value().is_string(); }))
+    return fail(errors::ManifestReleaseInvalid{});
+  SourceRelease release{.author = string_member(*object, "author"),
+                        .comment = string_member(*object, "comment"),
+                        .content = string_member(*object, "content"),
+                        .encrypted_data_key = string_member(*object, "encrypted_data_key")};
+  if (object->contains("time")) {
+    TRY(release.time, parse_time(string_member(*object, "time")));
+  }
+  return release;
+}
+
+Result<> read_source_history(const json::object& object, ManifestEntry& into) {
+  if (const json::value* const release = object.if_contains("release")) {
+    TRY(into.release, read_source_release(*release));
+  }
+  const json::value* const earlier = object.if_contains("earlier");
+  if (earlier == nullptr) return {};
+  if (!earlier->is_array()) return fail(errors::ManifestReleaseInvalid{});
+  for (const json::value& each : earlier->get_array()) {
+    TRY(SourceRelease release, read_source_release(each));
+    // Also limits the memory that a short text can take.
+    if (!each.get_object().contains("content")) return fail(errors::ManifestReleaseInvalid{});
+    into.earlier.push_back(std::move(release));
+  }
+  return {};
+}
+
+json::object source_release_json(const SourceRelease& release) {
+  json::object object{{"author", release.author}, {"comment", release.comment}, {"content", release.content}};
+  if (release.time != Wall{}) object["time"] = format_time(release.time);
+  if (!release.encrypted_data_key.empty()) object["encrypted_data_key"] = release.encrypted_data_key;
+  return object;
+}
+
+// Members of an object, each after a comma.
+std::string write_source_history(const ManifestEntry& config) {
+  std::string out;
+  if (config.release != SourceRelease{})
+    out = R"(, "release": )" + json::serialize(source_release_json(config.release));
+  json::array earlier;
+  earlier.reserve(config.earlier.size());
+  for (const SourceRelease& each : config.earlier)
+    earlier.push_back(source_release_json(each));
+  return earlier.empty() ? out : out + R"(, "earlier": )" + json::serialize(earlier);
+}
+
 // "json", or {"format": "json", "secret": true, "revision": 7, "md5": "…"}
 Result<ManifestEntry> read_manifest_entry(const json::value& value) {
   const json::object* const object = value.if_object();
@@ -43,6 +93,10 @@ Result<ManifestEntry> read_manifest_entry(const json::value& value) {
   if (object != nullptr) {
     listed.md5 = string_member(*object, "md5");
     listed.proposed = string_member(*object, "proposed");
+    TRYV(read_source_history(*object, listed));
+    listed.declared_type = string_member(*object, "declared_type");
+    listed.encrypted_data_key = string_member(*object, "encrypted_data_key");
+    TRYV(check_declared(listed.declared_type, listed.encrypted_data_key));
   }
   if (const json::value* const removed = member("removed"); removed != nullptr) {
     if (!removed->is_bool()) return fail(errors::ManifestMemberNotBoolean{.member = "removed"});
@@ -60,11 +114,14 @@ Result<ManifestEntry> read_manifest_entry(const json::value& value) {
 std::string write_listed(const ManifestEntry& config) {
   const std::string format = json_text(to_string(config.format));
   if (config == ManifestEntry{.format = config.format}) return format;
-  return fmt::format(R"({{"format": {}{}{}{}{}{}}})", format, config.secret ? R"(, "secret": true)" : "",
+  const auto if_set = [](std::string_view name, const std::string& text) {
+    return text.empty() ? "" : fmt::format(R"(, "{}": {})", name, json_text(text));
+  };
+  return fmt::format(R"({{"format": {}{}{}{}{}{}{}{}{}}})", format, config.secret ? R"(, "secret": true)" : "",
                      config.revision != 0 ? fmt::format(R"(, "revision": {})", config.revision) : "",
-                     config.md5.empty() ? "" : fmt::format(R"(, "md5": {})", json_text(config.md5)),
-                     config.removed ? R"(, "removed": true)" : "",
-                     config.proposed.empty() ? "" : fmt::format(R"(, "proposed": {})", json_text(config.proposed)));
+                     if_set("md5", config.md5), config.removed ? R"(, "removed": true)" : "",
+                     if_set("proposed", config.proposed), if_set("declared_type", config.declared_type),
+                     if_set("encrypted_data_key", config.encrypted_data_key), write_source_history(config));
 }
 
 }  // namespace
@@ -162,7 +219,7 @@ Result<ExportManifest> read_manifest(std::string_view text) {
   for (const auto& [name, value] : *configs) {
     auto listed = read_manifest_entry(value);
     if (!listed) return invalid_manifest(listed.error());
-    listing.configs.emplace(to_nfc(name), *listed);
+    listing.configs.emplace(to_nfc(name), *std::move(listed));
   }
   return listing;
 }

@@ -19,6 +19,15 @@ constexpr std::string_view kManifestFile = ".config-center.json";
 
 constexpr std::string_view kProposedDeletion = "deleted";
 
+// A release in another product.
+struct SourceRelease {
+  std::string author{};
+  Wall time{};  // 0: unknown
+  std::string comment{};
+  std::string content{}, encrypted_data_key{};  // only of an earlier release
+  bool operator==(const SourceRelease&) const = default;
+};
+
 struct ManifestEntry {
   Format format = Format::text;
   bool secret = false;
@@ -27,6 +36,10 @@ struct ManifestEntry {
   bool removed = false;   // the file was removed, and the config must be deleted
   // MD5 of newer content that was proposed in a change request or saved as a draft, or kProposedDeletion; empty: none
   std::string proposed = {};
+  std::string declared_type = {}, encrypted_data_key = {};  // as in ReleaseInfo
+  // Only in a migration: the release that has the content of the file, and those before it, oldest first.
+  SourceRelease release = {};
+  std::vector<SourceRelease> earlier = {};
   bool operator==(const ManifestEntry&) const = default;
 };
 

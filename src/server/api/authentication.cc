@@ -47,7 +47,7 @@ Result<std::string> emergency_of(const http::Request& request) {
 // header, too, but gains nothing.
 Result<> check_host(const service::Context& context, const http::Request& request) {
   const identity::Policy& policy = context.directory->policy();
-  if (!policy.anonymous_may_read) return {};
+  if (!context.directory->anonymous().may_somewhere(Permission::read)) return {};
   for (const char* header : {"Host", "X-Forwarded-Host"}) {
     if (request.header(header).empty()) continue;
     for (const std::string_view value : request.headers(header)) {

@@ -160,7 +160,7 @@ struct Archive::Impl {
     const state::FeedPosition at = now.is_ours(last) ? last->at : state::FeedPosition();
     TRY(const state::FeedBatch missing, feed.read(at, {.releases = 1, .audits = 1}, {}));
     Wall oldest = Wall::max();
-    if (!missing.releases.empty()) oldest = missing.releases.front().release->time;
+    if (!missing.releases.empty()) oldest = missing.releases.front().committed;
     if (!missing.audits.empty()) oldest = std::min(oldest, missing.audits.front().time);
     const bool behind = oldest != Wall::max();
     if (behind) now.lag = std::max(clock.wall() - oldest, std::chrono::milliseconds(0));

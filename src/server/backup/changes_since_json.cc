@@ -80,6 +80,8 @@ state::LaterAccess read_access(const json::object& object) {
   }
   for (const json::value& each : object.at("subscriptions").as_array())
     access.subscriptions.insert(std::string(each.as_string()));
+  for (const json::value& each : object.at("anonymous_read").as_array())
+    access.anonymous_read.insert(std::string(each.as_string()));
   for (const json::value& each : object.at("withdrawn").as_array())
     access.withdrawn.insert(each.to_number<std::uint64_t>());
   for (const json::value& each : object.at("sent_back").as_array())
@@ -117,6 +119,7 @@ json::object access_json(const state::LaterAccess& access) {
   out["owners"] = std::move(owners);
   out["keys"] = std::move(keys);
   out["subscriptions"] = json::array(access.subscriptions.begin(), access.subscriptions.end());
+  out["anonymous_read"] = json::array(access.anonymous_read.begin(), access.anonymous_read.end());
   out["withdrawn"] = json::array(access.withdrawn.begin(), access.withdrawn.end());
   out["sent_back"] = json::array(access.sent_back.begin(), access.sent_back.end());
   out["keyring"] = to_base64(access.keyring);

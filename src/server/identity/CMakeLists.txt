@@ -1,1 +1,1 @@
-cc_library(identity EXTERNAL OpenSSL::Crypto PkgConfig::sodium PkgConfig::cjose ${CC_ZXCVBN})
+cc_library(identity EXTERNAL OpenSSL::Crypto PkgConfig::sodium PkgConfig::cjose ${CC_ZXCVBN} crypt)

@@ -26,6 +26,17 @@ bool may_hold(std::string_view wanted, std::string_view given) {
   return wanted.empty() || given.empty() || wanted == given;
 }
 
+// Whether an application can be read without a credential there. "": any.
+bool is_open_somewhere(const Caller& caller, std::string_view environment, std::string_view application) {
+  if (!caller.open_applications) return false;
+  const auto is_open = [&](const OpenApplications::value_type& one) {
+    return environment.empty() || std::ranges::find(one.second, environment) != one.second.end();
+  };
+  if (application.empty()) return std::ranges::any_of(*caller.open_applications, is_open);
+  const auto at = caller.open_applications->find(application);
+  return at != caller.open_applications->end() && is_open(*at);
+}
+
 ErrorValue phrase(Permission permission) {
   switch (permission) {
     case Permission::read:
@@ -170,6 +181,9 @@ std::string_view Caller::only_application() const {
 
 bool Caller::may(Permission permission, std::string_view environment, std::string_view application) const {
   if (kind == Kind::system || (anonymous_may_read && permission == Permission::read)) return true;
+  if (permission == Permission::read && !environment.empty() && !application.empty() &&
+      is_open_somewhere(*this, environment, application))
+    return true;
   return is_given(*this, permission, [&](const Scope& granted) {
     return holds(granted.environment, environment) && holds(granted.application, application) &&
            belongs(*this, application, granted.team);
@@ -184,6 +198,7 @@ bool Caller::may(Permission permission, const ConfigKey& key) const {
 
 bool Caller::may_somewhere(Permission permission, std::string_view environment, std::string_view application) const {
   if (kind == Kind::system || (anonymous_may_read && permission == Permission::read)) return true;
+  if (permission == Permission::read && is_open_somewhere(*this, environment, application)) return true;
   if (is_given_as_owner(*this, permission, environment, application, {})) return true;
   return is_given(*this, permission, [&](const Scope& granted) {
     return may_hold(granted.environment, environment) && may_hold(granted.application, application) &&

@@ -1,6 +1,8 @@
 // The caller of a request, and its permissions.
 #pragma once
 
+#include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -16,6 +18,8 @@
 namespace cc::identity {
 
 using ApplicationTeams = std::unordered_map<std::string, std::string>;  // application → team
+// Those that all callers read, each with its environments: Application::anonymous_read. No list is empty.
+using OpenApplications = std::map<std::string, std::vector<std::string>, std::less<>>;
 
 struct Caller {
   enum class Kind { anonymous, user, access_key, system } kind = Kind::anonymous;
@@ -40,6 +44,7 @@ struct Caller {
   std::shared_ptr<const Caller> wider{};              // what narrow_to_keys_that_allow() has made this one from
   std::vector<std::string> names_of_keys{};           // of a workload: all that accept it, also those that add no right
   std::shared_ptr<const ConfigTeams> config_teams{};  // of a user: those of the shared application; may be null
+  std::shared_ptr<const OpenApplications> open_applications{};  // null: none
 
   // Whether this caller is the author or actor with that name. A workload acts under each of its access keys.
   bool is(std::string_view actor) const;

@@ -1,10 +1,13 @@
 #include "server/identity/password.h"
 
+#include <algorithm>
 #include <array>
 
+#include <crypt.h>
 #include <sodium.h>
 #include <zxcvbn.h>
 
+#include "base/crypto/crypto.h"
 #include "base/text/text.h"
 #include "server/identity/errors.h"
 
@@ -31,6 +34,25 @@ bool is_tried_first(std::string_view password, std::string_view user) {
 bool sodium_ready() {
   static const bool ready = sodium_init() >= 0;
   return ready;
+}
+
+// "$2a$10$", the salt and the hash. Nacos uses the cost 10; each step doubles the time.
+bool is_bcrypt(std::string_view hash) {
+  constexpr std::string_view kDigits = "./ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789";
+  if (hash.size() != 60 || !(hash.starts_with("$2a$") || hash.starts_with("$2b$") || hash.starts_with("$2y$")))
+    return false;
+  const auto cost = parse_uint(hash.substr(4, 2), "cost").value_or(0);
+  return cost >= 4 && cost <= 12 && hash[6] == '$' && hash.find_first_not_of(kDigits, 7) == std::string_view::npos;
+}
+
+bool verify_bcrypt(const char* hash, std::string_view password) {
+  // bcrypt ignores what follows 72 bytes or a NUL.
+  std::array<char, 73> text{};
+  if (password.size() >= text.size() || password.contains('\0')) return false;
+  std::ranges::copy(password, text.begin());
+  crypt_data memory{};
+  const char* const computed = crypt_rn(text.data(), hash, &memory, sizeof memory);
+  return computed != nullptr && equal_in_constant_time(computed, hash);
 }
 
 }  // namespace
@@ -61,6 +83,11 @@ Result<std::string> hash_password(std::string_view password) {
   return std::string(out.data());
 }
 
+Result<> check_imported_hash(std::string_view hash) {
+  if (is_bcrypt(hash)) return {};
+  return fail(errors::PasswordHashInvalid{});
+}
+
 bool verify_password(std::string_view hash, std::string_view password) noexcept {
   std::array<char, crypto_pwhash_STRBYTES> text{};
   if (!sodium_ready() || hash.size() >= text.size()) return false;
@@ -68,6 +95,7 @@ bool verify_password(std::string_view hash, std::string_view password) noexcept 
   const bool has_password = hash.starts_with('$');
   const std::string_view looked_at = has_password ? hash : kDummyHash;
   looked_at.copy(text.data(), looked_at.size());
+  if (is_bcrypt(hash)) return verify_bcrypt(text.data(), password);
   const bool right = crypto_pwhash_str_verify(text.data(), password.data(), password.size()) == 0;
   return right && has_password;
 }

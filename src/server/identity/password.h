@@ -15,6 +15,10 @@ Result<> check_password(std::string_view password, std::string_view user = {});
 // the first 100 bytes; takes about 1 ms.
 double estimated_entropy_bits(std::string_view secret);
 Result<std::string> hash_password(std::string_view password);  // PHC string
+// For a hash of another product: invalid_argument unless it is bcrypt, with a cost that a login can afford.
+Result<> check_imported_hash(std::string_view hash);
+// Stored for a user who has no password yet. It matches none.
+inline constexpr std::string_view kLockedHash = "!";
 
 // Verified in place of the hash of an unknown user, so that the check takes the same time: a hash of zeros.
 inline constexpr std::string_view kDummyHash =

@@ -57,6 +57,12 @@ bool is_bearer(std::string_view scheme) {
   return scheme.size() > kBearer.size() && equal_ignoring_case(scheme.substr(0, kBearer.size()), kBearer);
 }
 
+std::string lower_case_name(std::string_view name) {
+  std::string lowered(name);
+  std::ranges::transform(lowered, lowered.begin(), lower);
+  return lowered;
+}
+
 }  // namespace
 
 UserDirectory::UserDirectory(Content content, Policy policy, const UserDirectory* before)
@@ -68,6 +74,8 @@ UserDirectory::UserDirectory(Content content, Policy policy, const UserDirectory
       policy_(std::move(policy)) {
   for (std::size_t i = 0; i < content_.users.size(); ++i)
     user_by_name_.emplace(content_.users[i].name, i);
+  for (std::size_t i = 0; i < content_.applications.size(); ++i)
+    applications_by_lower_case_.emplace(lower_case_name(content_.applications[i]), i);
   for (std::size_t i = 0; i < content_.keys.size(); ++i) {
     key_by_hash_.emplace(content_.keys[i].secret_hash, i);
     for (Scope& scope : scopes_of_key(content_.keys[i].environment, content_.keys[i].applications))
@@ -76,7 +84,8 @@ UserDirectory::UserDirectory(Content content, Policy policy, const UserDirectory
   anonymous_ = std::make_shared<const Caller>(Caller{.name = "anonymous",
                                                      .application_teams = content_.application_teams,
                                                      .anonymous_may_read = policy_.anonymous_may_read,
-                                                     .shared_application = policy_.shared_application});
+                                                     .shared_application = policy_.shared_application,
+                                                     .open_applications = content_.open_applications});
 }
 
 Result<CallerPtr> UserDirectory::authenticate(std::string_view authorization, std::string_view address,
@@ -169,7 +178,8 @@ Caller UserDirectory::caller_of(const AccessKey& key) const {
           .anonymous_may_read = policy_.anonymous_may_read,
           .reveals_what_it_reads = secrets && !key.delegated,
           .shared_application = policy_.shared_application,
-          .key_owner = Owner::of_key(key)};
+          .key_owner = Owner::of_key(key),
+          .open_applications = content_.open_applications};
 }
 
 CallerPtr UserDirectory::caller_of_token(const Claims& claims, Wall now, const RevokedTokens& revoked_since) const {
@@ -220,7 +230,8 @@ Caller UserDirectory::caller_of(const User& user) const {
           .application_teams = content_.application_teams,
           .anonymous_may_read = policy_.anonymous_may_read,
           .shared_application = policy_.shared_application,
-          .config_teams = content_.config_teams};
+          .config_teams = content_.config_teams,
+          .open_applications = content_.open_applications};
 }
 
 CallerPtr UserDirectory::caller_if_valid(const AccessKey& key, Wall now) const {
@@ -247,6 +258,22 @@ std::vector<const AccessKey*> UserDirectory::valid_keys(std::string_view environ
     if (can_sign && (key.environment.empty() || key.environment == environment)) valid.push_back(&key);
   }
   return valid;
+}
+
+bool UserDirectory::is_open(std::string_view environment, std::string_view application) const {
+  if (!content_.open_applications) return false;
+  const auto at = content_.open_applications->find(application);
+  return at != content_.open_applications->end() && std::ranges::find(at->second, environment) != at->second.end();
+}
+
+std::string_view UserDirectory::application_named(std::string_view name) const {
+  std::string_view first;
+  for (auto [at, end] = applications_by_lower_case_.equal_range(lower_case_name(name)); at != end; ++at) {
+    const std::string_view each = content_.applications[at->second];
+    if (each == name) return each;
+    if (first.empty() || each < first) first = each;
+  }
+  return first;
 }
 
 const Team* UserDirectory::find_team(std::string_view name) const {

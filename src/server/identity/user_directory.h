@@ -64,8 +64,10 @@ class UserDirectory {
     RevokedTokens revoked_tokens;
     std::shared_ptr<const ApplicationTeams> application_teams = std::make_shared<const ApplicationTeams>();
     ContentRules rules{};
-    std::vector<Team> teams{};                          // ordered by name
-    std::shared_ptr<const ConfigTeams> config_teams{};  // of the shared application; null if it has none
+    std::vector<Team> teams{};                                    // ordered by name
+    std::shared_ptr<const ConfigTeams> config_teams{};            // of the shared application; null if it has none
+    std::vector<std::string> applications{};                      // without those that a publish has created since
+    std::shared_ptr<const OpenApplications> open_applications{};  // null: none
   };
   // `before`: the directory that it replaces, whose parsed rules of workloads it shares.
   UserDirectory(Content content, Policy policy, const UserDirectory* before = nullptr);
@@ -86,6 +88,8 @@ class UserDirectory {
   CallerPtr caller_if_valid(const AccessKey& key, Wall now) const;  // the same for one of keys()
 
   const User* find_user(std::string_view name) const;
+  // `name`, if Content::applications has it; otherwise the first that differs only in upper and lower case, or "".
+  std::string_view application_named(std::string_view name) const;
   const Team* find_team(std::string_view name) const;
   const std::vector<Team>& teams() const { return *teams_; }  // by name
   const Memberships& memberships() const { return memberships_; }
@@ -96,6 +100,9 @@ class UserDirectory {
   const std::vector<User>& users() const { return content_.users; }     // by name
   const std::vector<AccessKey>& keys() const { return content_.keys; }  // by id
   const std::shared_ptr<const ApplicationTeams>& application_teams() const { return content_.application_teams; }
+  const Caller& anonymous() const { return *anonymous_; }
+  // By Application::anonymous_read, whatever the setting of the node is.
+  bool is_open(std::string_view environment, std::string_view application) const;
   const ContentRules& content_rules() const { return content_.rules; }
   // By ContentRules::with_steps. `config`: its name.
   bool needs_steps(const std::string& environment, const std::string& application, const std::string& config) const;
@@ -113,6 +120,7 @@ class UserDirectory {
   Memberships memberships_;
   std::map<std::string, std::size_t, std::less<>> user_by_name_;
   std::unordered_map<std::string, std::size_t> key_by_hash_;
+  std::unordered_multimap<std::string, std::size_t> applications_by_lower_case_;
   std::multimap<std::string, std::size_t, std::less<>> keys_by_application_;
   std::shared_ptr<const WorkloadRules> workload_rules_;
   CallerPtr anonymous_;

@@ -40,7 +40,7 @@ identity::Policy policy_of(const Settings& settings) {
   return {.token_keys = token_keys(settings),
           .token_lifetime = settings.security.jwt_expiration,
           .anonymous_may_read = settings.security.anonymous_read,
-          .allowed_hosts = settings.security.anonymous_read ? allowed_hosts_of(settings) : std::vector<std::string>(),
+          .allowed_hosts = allowed_hosts_of(settings),
           .shared_application = settings.security.shared_application};
 }
 

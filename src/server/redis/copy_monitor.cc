@@ -88,7 +88,7 @@ Result<milliseconds> CopyMonitor::lag_behind(const Position& state, const Deadli
   if (seen_.release >= state.release) return 0ms;
   TRY(const auto batch, feed_.read(after(seen_), {.releases = 1}, until));
   if (batch.releases.empty()) return 0ms;
-  return std::max(clock_.wall() - batch.releases.front().release->time, 0ms);
+  return std::max(clock_.wall() - batch.releases.front().committed, 0ms);
 }
 
 void CopyMonitor::report_endpoints(const std::string& error) {

@@ -177,19 +177,21 @@ Result<bool> CopyWriter::write(Redis& redis, const state::FeedBatch& batch, cons
   if (found != at_) return false;
   redis.begin();
   std::unordered_map<std::string_view, const Release*> newest;
-  for (const state::FeedRelease& each : batch.releases)
-    newest[each.release->key_text] = each.release.get();
+  for (const state::FeedRelease& each : batch.releases) {
+    if (!each.is_only_history) newest[each.release->key_text] = each.release.get();
+  }
   for (const auto& [key, release] : newest)
     add_release(redis, keys_, *release);
-  for (const state::FeedRelease& each : batch.releases)
-    add_message(redis, keys_, *each.release);
+  for (const state::FeedRelease& each : batch.releases) {
+    if (!each.is_only_history) add_message(redis, keys_, *each.release);
+  }
   add_write_position(redis, keys_, to);
   return redis.commit();
 }
 
 void CopyWriter::report_written(const state::FeedBatch& batch) {
   if (batch.all()) return status_.wrote(at_.revision, 0, 0ms);
-  const auto lag = clock_.wall() - batch.releases.back().release->time;
+  const auto lag = clock_.wall() - batch.releases.back().committed;
   status_.wrote(at_.revision, batch.newest.release - at_.release, std::max(lag, 0ms));
 }
 

@@ -9,7 +9,7 @@ import { useMay } from "../../api/rights";
 import { Failure } from "../../components/Failure";
 import { useTexts } from "../../i18n";
 import type { Release } from "./data";
-import { choose, historyQuery } from "./history/data";
+import { choose, historyQuery, idOf, indexOf } from "./history/data";
 import { GrayContent } from "./history/GrayContent";
 import classes from "./history/History.module.css";
 import { Releases } from "./history/Releases";
@@ -35,8 +35,7 @@ export function History({ configKey }: { configKey: ConfigKey }) {
   const more = useCallback(() => void fetchNextPage(), [fetchNextPage]);
 
   // Of a shared address; and the one before the last that is loaded.
-  const isLoaded = (wanted: number | undefined) =>
-    wanted === undefined || releases.some((one) => one.revision === wanted);
+  const isLoaded = (wanted: number | undefined) => wanted === undefined || indexOf(releases, wanted) >= 0;
   const chosen = choose(releases, revision, base);
   const gray = isLoaded(revision)
     ? undefined
@@ -67,9 +66,9 @@ export function History({ configKey }: { configKey: ConfigKey }) {
     void navigate({ search: (now) => ({ ...now, revision: next.revision, base: next.base }), replace: true });
   };
   const tick = (release: Release) => {
-    const others = ticked.filter((one) => one !== release.revision);
+    const others = ticked.filter((one) => one !== idOf(releases, release));
     if (others.length < ticked.length) show({ revision: others[0] });
-    else show({ revision: release.revision, base: others[0] });
+    else show({ revision: idOf(releases, release), base: others[0] });
   };
 
   const earlier = chosen.after === live ? chosen.before : chosen.after;
@@ -86,7 +85,7 @@ export function History({ configKey }: { configKey: ConfigKey }) {
           chosen={gray ? undefined : chosen}
           shownGray={gray}
           ticked={ticked}
-          open={(release) => show({ revision: release.revision })}
+          open={(id) => show({ revision: id })}
           tick={tick}
           more={hasNextPage ? more : undefined}
         />

@@ -24,11 +24,14 @@ constexpr std::string_view kBearer = "Bearer ", kSigned = "Apollo ";
 constexpr std::size_t kKeysTriedAtOnce = 8;  // each takes about 10 µs
 
 std::unexpected<Error> refuse_signature(service::Context& context, const http::Request& request,
-                                        std::string_view environment, std::string_view application) {
+                                        std::string_view environment) {
+  // As it was sent, in the path of a read or the query of a poll. Its spelling here would show that it exists.
+  const std::string app_id =
+      request.route.contains("{app}") ? request.captures.at(1) : request.query("appId").value_or("");
   auto refused =
       fail(Code::unauthenticated, fmt::format("The signature is missing or wrong. Set an access key of {} in {} as "
                                               "apollo.access-key.secret, and compare the clocks",
-                                              application, environment));
+                                              app_id, environment));
   record_refusal(context, request, refused.error());
   return refused;
 }
@@ -43,7 +46,10 @@ PossibleSigners possible_signers(const service::Context& context, const http::Re
   auto keys = context.directory->valid_keys(environment, application, now);
   // Only keys that name the application demand a signature: one for the whole environment must not lock out all
   // anonymous clients. If a login is required anyway, the refusal must not tell whether the application has keys.
-  const bool is_open = keys.empty() && context.directory->policy().anonymous_may_read;
+  const std::string_view read =
+      equal_ignoring_case(application, kNoApplication) ? context.directory->policy().shared_application : application;
+  const bool is_open =
+      context.directory->is_open(environment, read) || (keys.empty() && context.directory->policy().anonymous_may_read);
   if (!request.header("Authorization").starts_with(kSigned)) return {.keys = {}, .is_open = is_open};
   std::ranges::copy(context.directory->valid_keys(environment, "", now), std::back_inserter(keys));
   if (keys.size() > kKeysTriedAtOnce) {
@@ -66,7 +72,7 @@ const AccessKey* find_signer(const http::Request& request, std::span<const Acces
 
 Result<service::SessionPtr> session_of_signer(service::Context& context, const http::Request& request,
                                               const AccessKey* signer, bool is_open, std::string_view environment,
-                                              std::string_view application, Wall now) {
+                                              Wall now) {
   Result<service::SessionPtr> session;
   if (signer != nullptr) {
     session = context.sessions.open(context.directory, *signer, request.remote_address, now);
@@ -75,7 +81,7 @@ Result<service::SessionPtr> session_of_signer(service::Context& context, const h
   }
   if (!session || !*session) {
     TRYV(context.sessions.admit_unauthenticated(request.remote_address, context.clock.now()));
-    return refuse_signature(context, request, environment, application);
+    return refuse_signature(context, request, environment);
   }
   TRYV((*session)->admit(context.clock));
   return session;
@@ -110,7 +116,7 @@ std::optional<Result<service::SessionPtr>> session_of_client(service::Context& c
   const auto likely = std::span(possible.keys).first(std::min(possible.keys.size(), kKeysTriedAtOnce));
   const AccessKey* const signer = find_signer(request, likely, now);
   if (signer == nullptr && likely.size() < possible.keys.size()) return std::nullopt;
-  return session_of_signer(context, request, signer, possible.is_open, environment, application, now);
+  return session_of_signer(context, request, signer, possible.is_open, environment, now);
 }
 
 Task<Result<service::SessionPtr>> search_session_of_client(service::Context& context, const http::Request& request,
@@ -122,8 +128,7 @@ Task<Result<service::SessionPtr>> search_session_of_client(service::Context& con
   const AccessKey* signer = nullptr;
   CO_TRYV(co_await service::run_on_worker(context, stranger, service::Work::read,
                                           [&](const Deadline&) { signer = find_signer(request, possible.keys, now); }));
-  co_return session_of_signer(context, request, signer, possible.is_open, environment, application,
-                              context.clock.wall());
+  co_return session_of_signer(context, request, signer, possible.is_open, environment, context.clock.wall());
 }
 
 Result<service::Call> call_of_client(service::Context& context, const http::Request& request,

@@ -26,8 +26,7 @@ class AccessReport {
   // Sorted by position().
   std::vector<contract::AccessEntry> entries(Wall now) {
     std::vector<contract::AccessEntry> all;
-    if (const auto anybody = directory_.authenticate("", "", now); anybody && (*anybody)->may(Permission::read))
-      all.push_back(with_permissions({.kind = "anonymous", .name = (*anybody)->name}, **anybody));
+    if (contract::AccessEntry entry = anonymous_entry(); !entry.read.empty()) all.push_back(std::move(entry));
     for (const User& user : directory_.users()) {
       const identity::CallerPtr caller = directory_.find_by_name(user.name, now);
       if (!caller) continue;
@@ -57,6 +56,18 @@ class AccessReport {
   }
 
  private:
+  // It has no reasons if the setting of the node opens all applications.
+  contract::AccessEntry anonymous_entry() const {
+    const identity::Caller& anybody = directory_.anonymous();
+    contract::AccessEntry entry{.kind = "anonymous", .name = anybody.name};
+    for (const ConfigKey& place : places_) {
+      if (anybody.may(Permission::read) || !anybody.may(Permission::read, place)) continue;
+      const Scope scope{.environment = place.environment, .application = place.application};
+      entry.reasons.push_back({.source = "own", .grant = {.role = Role::viewer, .scope = scope}});
+    }
+    return with_permissions(std::move(entry), anybody);
+  }
+
   bool applies(const Grant& grant) {
     probe_.grants = {Grant{.role = Role::viewer, .scope = grant.scope}, grant};
     return std::ranges::any_of(places_, [&](const ConfigKey& place) {

@@ -1,6 +1,8 @@
 #include "server/service/access/load_user_directory.h"
 
+#include <string>
 #include <utility>
+#include <vector>
 
 namespace cc::service {
 
@@ -19,7 +21,12 @@ identity::UserDirectoryPtr make_user_directory(state::Identity identity, identit
     }
   }
   std::shared_ptr<const ConfigTeams> config_teams;
+  identity::OpenApplications open;
+  std::vector<std::string> applications;
+  applications.reserve(identity.applications.size());
   for (Application& application : identity.applications) {
+    applications.push_back(application.name);
+    if (!application.anonymous_read.empty()) open.emplace(application.name, std::move(application.anonymous_read));
     if (application.name == policy.shared_application && !application.config_teams.empty())
       config_teams = std::make_shared<const ConfigTeams>(std::move(application.config_teams));
     if (!application.readers.empty()) rules.readers.emplace(application.name, std::move(application.readers));
@@ -36,7 +43,13 @@ identity::UserDirectoryPtr make_user_directory(state::Identity identity, identit
                                : std::make_shared<const identity::ApplicationTeams>(std::move(teams)),
       .rules = std::move(rules),
       .teams = std::move(identity.teams),
-      .config_teams = std::move(config_teams)};
+      .config_teams = std::move(config_teams),
+      .applications = std::move(applications)};
+  if (!open.empty()) {
+    const auto old = before ? before->anonymous().open_applications : nullptr;
+    content.open_applications =
+        old && *old == open ? old : std::make_shared<const identity::OpenApplications>(std::move(open));
+  }
   return std::make_shared<const identity::UserDirectory>(std::move(content), std::move(policy), before.get());
 }
 

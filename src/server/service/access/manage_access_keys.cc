@@ -123,6 +123,26 @@ Result<> authorize_role(Context& context, const Call& call, Role role, bool secr
   return {};
 }
 
+// Returns the key that has this secret already, or null. That confirms a guess, so it is only for administrators.
+Result<const AccessKey*> check_apollo_secret(Context& context, const Call& call, const contract::KeyRequest& request,
+                                             std::string_view secret) {
+  if (request.applications.size() != 1 || request.environment.empty() || request.workload ||
+      request.role.value_or(Role::viewer) != Role::viewer)
+    return fail(errors::ApolloSecretScope{});
+  const std::string& application = request.applications.front();
+  TRYV(authorize(context, call, Permission::manage_users, AuditAction::key_create, application, request.environment,
+                 application));
+  if (secret.size() < 16 || secret.size() > 128 ||
+      !std::ranges::all_of(secret, [](char c) { return c > ' ' && c <= '~'; }))
+    return fail(errors::ApolloSecretInvalid{});
+  for (const AccessKey& key : context.directory->keys()) {
+    if (key.environment == request.environment && key.applications == request.applications &&
+        equal_in_constant_time(key.text, secret))
+      return &key;
+  }
+  return nullptr;
+}
+
 }  // namespace
 
 Result<Page<AccessKey>> list_keys(Context& context, const Call& call, const PageRequest& page) {
@@ -181,6 +201,12 @@ Task<Result<contract::CreatedKey>> create_key(Context& context, const Call& call
   } else {
     made = identity::make_access_key();
   }
+  if (request.apollo_secret) {
+    CO_TRY(const AccessKey* const known, check_apollo_secret(context, call, request, *request.apollo_secret));
+    if (known != nullptr) co_return contract::CreatedKey{.key = *known, .text = known->id, .repeated = true};
+    // The hash stays that of a random text: the secret is no bearer token, and is stored only in encrypted form.
+    made.text = *request.apollo_secret;
+  }
   log::Command command;
   auto& what = *command.mutable_create_access_key();
   what.set_id(made.id);
@@ -204,7 +230,7 @@ Task<Result<contract::CreatedKey>> create_key(Context& context, const Call& call
   if (call.dry_run) co_return contract::CreatedKey{};
   // If the response was lost, the repeated request returns the same key.
   const AccessKey* key = find_key(context, outcome.id());
-  if (key != nullptr && request.workload) {
+  if (key != nullptr && (request.workload || request.apollo_secret)) {
     co_return contract::CreatedKey{.key = *key, .text = key->id, .repeated = outcome.repeated_request()};
   }
   if (key == nullptr || key->text.empty()) {

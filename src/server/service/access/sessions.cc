@@ -10,8 +10,9 @@ namespace {
 
 bool may_the_same(const Result<identity::CallerPtr>& before, const Result<identity::CallerPtr>& after) {
   if (!before || !after) return before.has_value() == after.has_value();
-  // Equal teams are the same object, since make_user_directory() shares them.
-  return (*before)->grants == (*after)->grants && (*before)->application_teams == (*after)->application_teams;
+  // Equal maps are the same object, since make_user_directory() shares them.
+  return (*before)->grants == (*after)->grants && (*before)->application_teams == (*after)->application_teams &&
+         (*before)->open_applications == (*after)->open_applications;
 }
 
 }  // namespace

@@ -25,6 +25,19 @@ Result<> authorize_seeing(Context& context, const Call& call, AuditAction action
   return authorize(context, call, Permission::manage_users, action, target);
 }
 
+// Never for an existing user, so a repeated migration keeps a password that was changed here.
+Result<> put_imported_hash(Context& context, std::string_view hash, log::PutUser& into) {
+  if (!context.local_passwords) return fail(errors::LocalPasswordsOff{});
+  if (hash.empty() && (context.has_ldap || !context.sso_name.empty()) &&
+      context.directory->find_user(into.name()) == nullptr)
+    return fail(errors::UserWithoutPasswordBlocksAccount{.name = into.name()});
+  if (!hash.empty()) TRYV(identity::check_imported_hash(hash));
+  into.set_create_only(true);
+  into.set_password_hash(seal_credential(context, place_of_password(into.name()),
+                                         std::string(hash.empty() ? identity::kLockedHash : hash)));
+  return {};
+}
+
 }  // namespace
 
 std::vector<Grant> visible_grants(const identity::Caller& caller, const User& user) {
@@ -64,7 +77,8 @@ Task<Result<CommitResult>> put_user(Context& context, const Call& call, contract
   }
   if (there != nullptr && change.password && is_for_ldap(context, change.name))
     co_return fail(errors::PasswordIsInLdap{.name = change.name});
-  if (there == nullptr && !change.password) {
+  if (change.password && change.password_hash) co_return fail(errors::PasswordAndHash{});
+  if (there == nullptr && !change.password && !change.password_hash) {
     co_return fail(errors::NewUserNeedsPassword{.name = change.name});
   }
   log::Command command;
@@ -72,6 +86,7 @@ Task<Result<CommitResult>> put_user(Context& context, const Call& call, contract
   what.set_name(change.name);
   if (change.display_name) what.set_display_name(*change.display_name);
   if (change.disabled) what.set_disabled(*change.disabled);
+  if (change.password_hash) CO_TRYV(put_imported_hash(context, *change.password_hash, what));
   if (change.password) {
     CO_TRY(*what.mutable_password_hash(), co_await on_worker(context, call, Work::password, [&](const Deadline&) {
       return identity::hash_password(*change.password);

@@ -1,6 +1,7 @@
 #include "server/service/configs/environments.h"
 
 #include <algorithm>
+#include <map>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -205,10 +206,24 @@ Result<> put_config_teams(const Context& context, const std::string& application
   return {};
 }
 
+// It is like a role for all callers, so it needs the permission to grant one.
+Result<> put_anonymous_read(Context& context, const Call& call, const std::map<std::string, bool>& environments,
+                            log::PutApplication& into) {
+  for (const auto& [environment, open] : environments) {
+    TRYV(check_name(environment, "environment", context.limits.name));
+    const Scope of_new{.environment = environment, .application = {}, .team = into.team()};
+    if (!into.create_only() || !call.caller->may_throughout(Permission::manage_users, of_new))
+      TRYV(authorize(context, call, Permission::manage_users, AuditAction::application_put, into.name(), environment,
+                     into.name()));
+    *(open ? into.add_open_in() : into.add_close_in()) = environment;
+  }
+  return {};
+}
+
 // Every logged-in user may list them: the result contains only items that the caller may read. Anonymous callers need
 // the permission to read.
 Result<> authorize_list(Context& context, const Call& call, AuditAction action) {
-  if (call.caller->kind != identity::Caller::Kind::anonymous || call.caller->may(Permission::read)) return {};
+  if (call.caller->kind != identity::Caller::Kind::anonymous || call.caller->may_somewhere(Permission::read)) return {};
   return authorize(context, call, Permission::read, action, "");
 }
 
@@ -259,7 +274,7 @@ Result<> put_copy(const Call& call, const sealing::Keyring* keyring, const Confi
   sums.md5 = md5_hex(content);
   sums.sha256 = sha256_hex(content);
   put(policy.key, *into.mutable_key());
-  into.set_format(std::string(to_string(source->format)));
+  put_type(*source, into);
   into.set_secret(policy.secret);
   into.set_flags(source->flags);
   put_warnings(policy.secret, sums.warnings, into);
@@ -456,6 +471,7 @@ Task<Result<PutResult<Application>>> put_application(Context& context, const Cal
     what.set_readers(fmt::format("{}", fmt::join(*change.readers, ",")));
   }
   if (change.config_teams) CO_TRYV(put_config_teams(context, change.name, *change.config_teams, what));
+  if (change.anonymous_read) CO_TRYV(put_anonymous_read(context, call, *change.anonymous_read, what));
   const Application given{.name = change.name,
                           .team = what.team(),
                           .description = what.description(),

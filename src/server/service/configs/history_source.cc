@@ -2,7 +2,10 @@
 
 #include <memory>
 #include <optional>
+#include <variant>
 
+#include "base/text/text.h"
+#include "model/migration.h"
 #include "server/service/configs/errors.h"
 #include "server/service/secrets/content_encryption.h"
 
@@ -41,6 +44,9 @@ Result<Version> HistorySource::version_at(const ConfigKey& key, const contract::
     page.cursor = found.value.next;
   }
   TRYV(check_restore(nullptr));
+  // The other product may have had the config for longer: Nacos deletes history after 30 days.
+  if (restores == Restores::refuse && later && is_imported_author(later->author) && std::holds_alternative<Wall>(at))
+    return fail(errors::ImportedHistoryBeginsLater{.key = key.to_string(), .time = format_time(later->time)});
   if (later && later->version == 1 && !later->deleted) return 0;
   TRY(const bool is_complete, here_.has_first_release(key));
   if (is_complete) return 0;

@@ -34,7 +34,8 @@ class HistorySource {
   Result<Answer<Page<AuditRecord>>> audit(const AuditFilter& filter, const PageRequest& page) const;
 
   // The version that the config had then; 0: it did not exist. not_found if the history does not reach back so far.
-  // `refuse`: also if a later restore has dropped versions, of which one may have been published then.
+  // `refuse`: also if a later restore has dropped versions, of which one may have been published then, or if
+  // an imported history begins after that time.
   enum class Restores : unsigned char { ignore, refuse };
   Result<Version> version_at(const ConfigKey& key, const contract::Moment& at,
                              Restores restores = Restores::ignore) const;

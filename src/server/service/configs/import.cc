@@ -15,11 +15,14 @@
 #include "documents/import/export_manifest.h"
 #include "documents/import/third_party_export.h"
 #include "documents/keys/plain_secrets.h"
+#include "model/migration.h"
+#include "model/rollout.h"
 #include "server/service/authorization.h"
 #include "server/service/checks/content_check.h"
 #include "server/service/cluster/read_consistency.h"
 #include "server/service/configs/command_conversion.h"
 #include "server/service/configs/errors.h"
+#include "server/service/configs/migration.h"
 #include "server/service/configs/transfer_scope.h"
 #include "server/service/on_worker.h"
 #include "server/service/propose.h"
@@ -49,15 +52,24 @@ struct File {
   std::optional<Revision> exported_at{};
   ContentPolicy policy{};
   CheckedContent sums{};
-  bool removed = false;  // not in the zip: the config will be deleted
+  bool removed = false;                               // not in the zip: the config will be deleted
+  std::string declared_type{}, encrypted_data_key{};  // of the listing
+  std::vector<std::string> gray_releases{};           // only in a migration, as is the next
+  log::PublishConfigs::One history{};
 
   bool exists() const { return published && !published->deleted; }
   bool is_secret() const { return secret || (published && published->secret); }
   Revision revision() const { return exists() ? published->revision : 0; }
+  // requires: exists()
+  bool declares_the_same() const {
+    const std::string_view type = published->declared_type;
+    return (declared_type.empty() || declared_type == (type.empty() ? to_string(format) : type)) &&
+           (encrypted_data_key.empty() || encrypted_data_key == published->encrypted_data_key);
+  }
   bool unchanged() const {
     if (removed) return !exists();
     return exists() && published->format == format && published->sha256 == sums.sha256 &&
-           (published->secret || !secret);
+           (published->secret || !secret) && declares_the_same();
   }
 };
 
@@ -177,55 +189,110 @@ bool leaves_unchanged(const identity::Caller& caller, const File& file) {
 
 enum class ChangedSide { source_or_none, here, both, unknown };
 
+bool was_imported(const sealing::Keyring* keyring, const state::ImportedRelease& last, const std::string& content) {
+  return sha256_hex(content) == last.sha256 ||
+         (keyring != nullptr && sha256_hex(keyring->seal(last.key, content)) == last.sha256);
+}
+
 // `last`: null if the config was never migrated. A caller who may not see the content learns nothing about it.
 ChangedSide changed_side(const sealing::Keyring* keyring, const Call& call, const File& file,
                          const state::ImportedRelease* last) {
   if (!file.published || (last == nullptr && !file.exists())) return ChangedSide::source_or_none;
+  const bool is_hidden = is_hidden_from(*call.caller, file);
+  const bool has_same_content = !is_hidden && file.exists() && file.published->sha256 == sha256_hex(file.content);
+  // Publishing the same content again would end the rollout of another one.
+  const auto is_rollout = [](const std::string& name) { return start_of_rollout(name).has_value(); };
+  if (has_same_content && std::ranges::any_of(file.gray_releases, is_rollout)) return ChangedSide::here;
   if (last != nullptr && last->revision == file.revision()) return ChangedSide::source_or_none;
-  if (is_hidden_from(*call.caller, file)) return ChangedSide::unknown;
-  const std::string sha256 = sha256_hex(file.content);
-  const bool has_same_format = file.published->format == file.format;
-  if (file.exists() && file.published->sha256 == sha256)
-    return last == nullptr || has_same_format ? ChangedSide::source_or_none : ChangedSide::here;
+  if (is_hidden) return ChangedSide::unknown;
+  const bool has_same_form = file.exists() && file.published->format == file.format && file.declares_the_same();
+  if (has_same_content) return last == nullptr || has_same_form ? ChangedSide::source_or_none : ChangedSide::here;
   if (last == nullptr) return ChangedSide::unknown;
-  const auto was_imported = [&](const std::string& content) {
-    return sha256_hex(content) == last->sha256 ||
-           (keyring != nullptr && sha256_hex(keyring->seal(last->key, content)) == last->sha256);
-  };
-  if (file.exists() && has_same_format && was_imported(open_content(call, *file.published)))
+  if (has_same_form && was_imported(keyring, *last, open_content(call, *file.published)))
     return ChangedSide::source_or_none;
-  return was_imported(file.content) ? ChangedSide::here : ChangedSide::both;
+  return was_imported(keyring, *last, file.content) ? ChangedSide::here : ChangedSide::both;
 }
 
-// Removes the files whose configs have changed only here, and adds their keys to `kept`. Returns conflict if another
-// file would overwrite a change.
-Result<> keep_changes_made_here(const sealing::Keyring* keyring, const Call& call,
+// For a config that the source no longer has.
+bool may_be_removed(const File& file, std::string_view source, const state::ImportedRelease* last) {
+  return last != nullptr && is_same_source(last->source, source) && last->revision == file.revision() &&
+         file.gray_releases.empty();
+}
+
+// Removes the files whose configs have changed only here, and names them in `imported`. Returns conflict if another
+// file would overwrite a change, unless such files are skipped too.
+Result<> keep_changes_made_here(const sealing::Keyring* keyring, const Call& call, const Import& import,
                                 const std::vector<state::ImportedRelease>& earlier, std::vector<File>& files,
-                                std::vector<std::string>& kept) {
+                                Imported& imported) {
   const std::size_t count = files.size();
-  Faults conflicts;
+  Faults changed, foreign;
   std::erase_if(files, [&](const File& file) {
-    if (file.removed) return false;
     const std::string key = file.key.to_string();
-    const auto last = std::ranges::lower_bound(earlier, key, {}, &state::ImportedRelease::key);
-    const ChangedSide side =
-        changed_side(keyring, call, file, last != earlier.end() && last->key == key ? &*last : nullptr);
-    if (side == ChangedSide::both || side == ChangedSide::unknown) conflicts.add(key, newer_change(file));
-    if (side == ChangedSide::here) kept.push_back(key);
-    return side == ChangedSide::here;
+    const auto keep = [&] {
+      std::erase(imported.deleted, key);
+      if (!file.removed || file.exists()) imported.kept.push_back(key);
+      return true;
+    };
+    const auto conflict = [&](Faults& kind, const Error& why) {
+      if (import.skip_conflicts) {
+        imported.conflicts.push_back({.key = key, .why = why});
+      } else {
+        kind.add(key, why);
+      }
+      return import.skip_conflicts;
+    };
+    const auto at = std::ranges::lower_bound(earlier, key, {}, &state::ImportedRelease::key);
+    const state::ImportedRelease* const last = at != earlier.end() && at->key == key ? &*at : nullptr;
+    if (file.removed) return !may_be_removed(file, import.source, last) && keep();
+    if (last != nullptr && !is_same_source(last->source, import.source))
+      return file.exists() &&
+             conflict(foreign, errors::ImportFromOtherSource{.earlier = last->source, .source = import.source});
+    const ChangedSide side = changed_side(keyring, call, file, last);
+    if (side == ChangedSide::source_or_none) return false;
+    return side == ChangedSide::here ? keep() : conflict(changed, newer_change(file));
   });
-  return conflicts.verdict<errors::ImportOverwritesLocalChanges>(count);
+  TRYV(foreign.verdict<errors::ImportMixesSources>(count));
+  return changed.verdict<errors::ImportOverwritesLocalChanges>(count);
+}
+
+std::set<std::string> other_parts_of_product(const identity::Caller& caller, std::string_view source,
+                                             const std::vector<state::ImportedRelease>& earlier) {
+  std::set<std::string> others;
+  for (const state::ImportedRelease& each : earlier) {
+    if (!is_same_source(each.source, source) && product_of_source(each.source) == product_of_source(source) &&
+        caller.may(Permission::read_draft, ConfigKey::of(parts_of(each.key))))
+      others.insert(each.source);
+  }
+  return others;
+}
+
+// Counts the earlier releases as a dry run reports them. requires: check_all()
+Result<> add_histories(const Limits& limits, const sealing::Keyring* keyring, const Call& call, const Import& import,
+                       const ExportManifest& listing, std::vector<File>& files, Imported& imported,
+                       const Deadline& until) {
+  for (File& file : files) {
+    const ManifestEntry* const listed = listing.find(file.name);
+    if (listed == nullptr || file.removed || leaves_unchanged(*call.caller, file)) continue;
+    const HistoryToImport history{import.source, file.key, *listed, file.published.get(), file.is_secret()};
+    TRY(const std::uint64_t missing, put_imported_history(limits, keyring, *call.caller, history, until, file.history));
+    const auto taken = static_cast<std::uint64_t>(file.history.earlier_size());
+    imported.earlier_releases += taken;
+    imported.history_left_out += missing - taken;
+  }
+  return {};
 }
 
 // --- the checks and the command ---
 
-// Refuses an import that would overwrite changes made since the export, or replace content with a blank file.
-Result<> check_losses(const identity::Caller& caller, const std::vector<File>& files) {
+// Refuses an import that would overwrite changes made since the export, or replace content with a blank file. In a
+// migration, a blank content is what the other product serves.
+Result<> check_losses(const identity::Caller& caller, bool is_migration, const std::vector<File>& files) {
   Faults newer, blank;
   for (const File& file : files) {
     if (leaves_unchanged(caller, file)) continue;
     if (file.exported_at && *file.exported_at != file.revision()) newer.add(file.name, newer_change(file));
-    if (!file.removed && file.exists() && is_blank_text(file.content) && !has_blank_content(*file.published)) {
+    if (!is_migration && !file.removed && file.exists() && is_blank_text(file.content) &&
+        !has_blank_content(*file.published)) {
       const Version version = file.published->version;
       if (is_hidden_from(caller, file)) {
         blank.add(file.name, errors::ImportBlankReplacesHidden{.version = version});
@@ -378,9 +445,10 @@ log::Command command_of(const Context& context, const Call& call, Import& import
   log::PublishConfigs& publishing = *command.mutable_publish_configs();
   publishing.set_comment(std::move(import.comment));
   publishing.set_action(std::string(to_string(AuditAction::config_import)));
-  publishing.set_migration(import.migration);
+  publishing.set_migration(import.source);
   for (File& file : files) {
     auto& one = *publishing.add_configs();
+    one = std::move(file.history);
     put(file.key, *one.mutable_key());
     if (!import.force) guard(*call.caller, file, one);
     if (file.removed) {
@@ -388,6 +456,8 @@ log::Command command_of(const Context& context, const Call& call, Import& import
       continue;
     }
     one.set_format(std::string(to_string(file.format)));
+    one.set_declared_type(file.declared_type);
+    one.set_encrypted_data_key(file.encrypted_data_key);
     mark_same_as_published(file.published, file.sums, one);
     put_warnings(file.is_secret(), file.sums.warnings, one);
     put_content(context.keyring.get(), file.key, file.is_secret(), std::move(file.content), std::move(file.sums), one);
@@ -469,6 +539,8 @@ Task<Result<Imported>> import_configs(Context& context, const Call& request, Imp
            return files_of(std::move(entries), prefix, faults);
          }));
   import.zip = {};
+  CO_TRYV(check_migration(import, listing));
+  if (import.migration && import.source.empty()) import.source = kUnknownSource;
   add_removed(context, prefix, listing, files);
   if (files.empty()) co_return fail(errors::ImportWithoutFiles{});
   CO_TRYV(authorize_import(context, call, import, files));
@@ -485,8 +557,16 @@ Task<Result<Imported>> import_configs(Context& context, const Call& request, Imp
                   : file.exists()   ? file.published->format
                                     : format_of_name(file.key.name);
     file.policy = content_policy(context, file.key, file.is_secret());
+    if (listed != nullptr) {
+      file.declared_type = listed->declared_type;
+      file.encrypted_data_key = listed->encrypted_data_key;
+      if (listed->declared_type == kApolloNamespace) file.policy.is_from_apollo = true;
+    }
     if (file.removed) imported.deleted.push_back(file.key.to_string());
-    if (import.migration) file.exported_at = file.revision();
+    if (import.migration) {
+      file.exported_at = file.revision();
+      file.gray_releases = gray_release_names(context, file.key.to_string());
+    }
     if (imported.compared) file.exported_at = listed != nullptr ? listed->revision : 0;
   }
   const std::vector<Published> masked = take_masked(files);
@@ -506,14 +586,15 @@ Task<Result<Imported>> import_configs(Context& context, const Call& request, Imp
   CO_TRYV(
       co_await on_worker(context, call, Work::parse, [&, keyring = context.keyring](const Deadline& until) -> Result<> {
         if (import.migration && !import.force)
-          overwrites = keep_changes_made_here(keyring.get(), call, earlier, files, imported.kept);
+          overwrites = keep_changes_made_here(keyring.get(), call, import, earlier, files, imported);
+        imported.other_sources = other_parts_of_product(*call.caller, import.source, earlier);
         if (!overwrites && !call.dry_run) return overwrites;
         take_comments_as_text(files, listing, imported.as_text);
         TRYV(check_all(context.limits, keyring.get(), call, import.force, files, faults, until));
         TRYV(faults.verdict<errors::ImportFilesInvalid>(files.size()));
-        if (!import.force) losses = check_losses(*call.caller, files);
+        if (!import.force) losses = check_losses(*call.caller, import.migration, files);
         find_plain_secrets(files, imported);
-        return {};
+        return add_histories(context.limits, keyring.get(), call, import, listing, files, imported, until);
       }));
   if (!losses && (call.dry_run || losses.error().code != Code::conflict)) co_return fail(std::move(losses).error());
   if (call.dry_run) {
@@ -533,6 +614,9 @@ Task<Result<Imported>> import_configs(Context& context, const Call& request, Imp
   log::Command command = command_of(context, call, import, files);
   if (!losses && !co_await is_repeated(context, call, command)) co_return fail(std::move(losses).error());
   CO_TRY(log::Outcome outcome, co_await propose(context, call, std::move(command)));
+  imported.history_left_out +=
+      imported.earlier_releases - std::min(imported.earlier_releases, outcome.earlier_releases());
+  imported.earlier_releases = outcome.earlier_releases();
   static_cast<Change&>(imported) = change_of(context, call, std::move(outcome), std::move(warnings));
   std::erase_if(imported.published, [&](const Published& one) {
     return std::ranges::find(imported.deleted, one.key) != imported.deleted.end();

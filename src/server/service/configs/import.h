@@ -1,8 +1,10 @@
 // Imports a whole environment or application from a zip.
 #pragma once
 
+#include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -26,6 +28,9 @@ struct Imported : Change {
   // environment. A user who may only edit drafts, or needs approvals, can open a change request with the result.
   std::optional<Error> refusal{};
   std::map<std::string, std::vector<contract::PlainSecret>> plain_secrets{};  // by the key of the config
+  std::vector<contract::ImportConflict> conflicts{};  // these and the next: as in contract::Imported
+  std::set<std::string> other_sources{};
+  std::uint64_t earlier_releases = 0, history_left_out = 0;
 };
 
 // Imports everything in one commit or nothing, including the removals in kManifestFile. With Call::dry_run it only
@@ -39,7 +44,8 @@ struct Imported : Change {
 // {"count","errors":[{"name","message",…}]} contain the number of errors and the first hundred.
 //
 // A migration is compared with the last migration of each config, whoever has made it. It skips configs that have
-// changed only here. It returns conflict if one has changed on both sides, or differs and was never migrated.
+// changed only here. It returns conflict if one has changed on both sides, came from another source, or differs and
+// was never migrated. It deletes only what its source has brought.
 Task<Result<Imported>> import_configs(Context& context, const Call& call, Import import);
 
 }  // namespace cc::service

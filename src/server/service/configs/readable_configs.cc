@@ -10,7 +10,7 @@
 namespace cc::service {
 namespace {
 
-// The applications that grants name, directly or by their team, each followed by '/'. In order of key.
+// The applications that are open, or that grants name directly or by their team, each followed by '/'. In order of key.
 std::set<std::string> granted_application_folders(const identity::Caller& caller) {
   std::set<std::string> folders;
   for (const Grant& grant : caller.grants) {
@@ -19,6 +19,10 @@ std::set<std::string> granted_application_folders(const identity::Caller& caller
     for (const auto& [application, team] : *caller.application_teams) {
       if (team == grant.scope.team) folders.insert(application + '/');
     }
+  }
+  if (caller.open_applications) {
+    for (const auto& [application, environments] : *caller.open_applications)
+      folders.insert(application + '/');
   }
   return folders;
 }
@@ -61,6 +65,12 @@ std::set<std::pair<std::string, std::string>> readable_scopes(const identity::Ca
     if (grant.scope.team.empty() || !caller.application_teams) continue;
     for (const auto& [application, team] : *caller.application_teams) {
       if (team == grant.scope.team) consider(grant.scope.environment, application);
+    }
+  }
+  if (caller.open_applications) {
+    for (const auto& [application, environments] : *caller.open_applications) {
+      for (const std::string& environment : environments)
+        scopes.emplace(environment, application);
     }
   }
   return scopes;

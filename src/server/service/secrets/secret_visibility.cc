@@ -23,6 +23,7 @@ ReleasePtr masked_copy(ReleasePtr release) {
   masked->md5.clear();
   masked->sha256.clear();
   masked->warnings.clear();
+  masked->encrypted_data_key.clear();
   masked->key = release->key;
   masked->content = kMask;
   masked->etag = fmt::format("\"{}{}\"", release->revision, kMaskedTag);
@@ -132,7 +133,8 @@ void hide_checksums(const Context& context, const Call& call, ReleaseInfo& info)
   if (!info.secret || info.deleted) return;
   info.warnings.clear();
   const ReleasePtr published = context.view.find(info.key_text);
-  const bool shown = published && published->revision == info.revision && lists_secrets_for(call, published->key);
+  const bool shown = published && published->revision == info.revision && published->version == info.version &&
+                     lists_secrets_for(call, published->key);
   info.size = shown ? published->content.size() : 0;
   info.md5 = shown ? published->md5 : "";
   info.sha256 = shown ? published->sha256 : "";

@@ -123,6 +123,8 @@ Result<> dispatch(ApplyContext& context) {
       return apply(context, command.change_team_grant());
     case log::Command::kPutTeamRules:
       return apply(context, command.put_team_rules());
+    case log::Command::kPutImportMarks:
+      return apply(context, command.put_import_marks());
     case log::Command::WHAT_NOT_SET:
       break;
   }

@@ -12,6 +12,7 @@
 #include "store/state/apply/conflicts.h"
 #include "store/state/apply/draft_rows.h"
 #include "store/state/apply/errors.h"
+#include "store/state/apply/imported_rows.h"
 #include "store/state/apply/pipeline_marks.h"
 #include "store/state/apply/release_rows.h"
 #include "store/state/errors.h"
@@ -69,6 +70,33 @@ bool is_published(const std::optional<LatestRelease>& current, const Release& re
          current->format == to_string(release.format) && current->secret == release.secret;
 }
 
+// Sets the declared type and the data key, as PublishConfigs.One describes it. requires: `release` has all else
+Result<> plan_declared(ApplyContext& context, const log::PublishConfigs::One& one,
+                       const std::optional<LatestRelease>& before, Release& release) {
+  release.declared_type = one.declared_type();
+  release.encrypted_data_key = one.encrypted_data_key();
+  if (!before || !release.encrypted_data_key.empty()) return {};
+  if (release.rolled_back_from && release.declared_type.empty()) {
+    Rows rows = context.db.query(
+        "SELECT declared_type, encrypted_data_key FROM release WHERE config = ? AND version = ? AND deleted = 0",
+        before->number, *release.rolled_back_from);
+    if (rows.next()) {
+      release.declared_type = rows.view(0).empty() ? to_string(release.format) : rows.view(0);
+      release.encrypted_data_key = rows.view(1);
+    } else if (!before->encrypted_data_key.empty()) {
+      return fail(errors::DataKeyWouldBeLost{.key = release.key_text});
+    }
+  } else if (before->sha256 == release.sha256 || before->revision == one.same_as()) {
+    release.encrypted_data_key = before->encrypted_data_key;
+  }
+  return {};
+}
+
+bool declares_the_same(const std::optional<LatestRelease>& before, const Release& release) {
+  return before && before->declared_type == declared_type_after(before, release) &&
+         before->encrypted_data_key == release.encrypted_data_key;
+}
+
 // `planned.release` has the key.
 Result<> plan(ApplyContext& context, const log::PublishConfigs& what, const log::PublishConfigs::One& one,
               PlannedRelease& planned) {
@@ -110,14 +138,17 @@ Result<> plan(ApplyContext& context, const log::PublishConfigs& what, const log:
   TRYV(check_sealed(context, key, release.content.unguarded(), release.secret));
   if (release.secret && !(planned.before && planned.before->secret)) TRYV(check_gray_releases_are_secret(context, key));
   if (one.has_compared_with()) TRYV(check_compared(context, key, planned.before, one.compared_with()));
+  TRYV(plan_imported_history(context, one, planned));
   if (one.has_flags()) planned.flags = one.flags();
   release.warnings = one.warnings();
   if (one.rolled_back_from() != 0) release.rolled_back_from = one.rolled_back_from();
+  TRYV(plan_declared(context, one, planned.before, release));
   planned.has_same_text = (planned.before && planned.before->revision == one.same_text_as()) ||
                           (!release.secret && is_published(planned.before, release));
   const bool same_flags = !planned.flags || (planned.before && planned.before->flags == *planned.flags);
-  planned.unchanged =
-      what.skip_unchanged() && !one.always() && same_flags && is_published(planned.before, release, one.same_as());
+  planned.unchanged = what.skip_unchanged() && !one.always() && same_flags &&
+                      is_published(planned.before, release, one.same_as()) &&
+                      declares_the_same(planned.before, release);
   return planned.unchanged ? Result<>() : check_schemas(context, key, one.schemas());
 }
 
@@ -169,7 +200,13 @@ void write_planned(ApplyContext& context, AuditAction action, PlannedRelease& pl
   if (planned.draft) context.db.run("DELETE FROM draft WHERE key = ?", planned.release.key_text);
   planned.release.source = context.source_of(planned.release.key_text);
   const bool deleted = planned.release.deleted;
-  add_release(context, planned.before, std::move(planned.release), planned.flags);
+  if (planned.imported == nullptr) {
+    add_release(context, planned.before, std::move(planned.release), planned.flags);
+  } else {
+    const auto latest = find_latest_release(context, planned.release.key_text);  // may be of its history
+    add_release(context, latest, std::move(planned.release), planned.flags, 0, planned.by);
+    context.outcome.mutable_published()->rbegin()->set_first(!planned.before);
+  }
   if (!planned.at_once.empty())
     context.outcome.mutable_published()->rbegin()->set_at_once(std::string(planned.at_once));
   audit_release(context, deleted ? AuditAction::config_delete : action, planned.before);
@@ -181,11 +218,14 @@ Result<> commit_planned(ApplyContext& context, std::span<PlannedRelease> all, co
   RolloutGate gate(context, commit);
   TRYV(gate.plan(all));
   gate.begin();
+  // First, because the change log needs consecutive ids for the releases that clients get.
+  for (PlannedRelease& planned : all)
+    store_imported_history(context, planned);
   for (PlannedRelease& planned : all) {
     if (planned.rolls_out) continue;
-    const std::string imported = commit.migration ? planned.release.key_text : "";
+    const std::string imported = commit.migration.empty() ? "" : planned.release.key_text;
     write_planned(context, action, planned);
-    if (commit.migration) note_imported(context, imported);
+    if (!imported.empty()) note_imported(context, imported, commit.migration);
   }
   gate.finish();
   if (!context.changed()) context.audit_unchanged();
@@ -272,7 +312,8 @@ Result<> apply(ApplyContext& context, const log::RollBackConfig& what) {
   if (release.secret && !before->secret) TRYV(check_gray_releases_are_secret(context, key));
   release.comment = what.comment();
   release.rolled_back_from = what.to_version();
-  const bool unchanged = what.skip_unchanged() && is_published(before, release);
+  TRYV(plan_declared(context, what.archived(), before, release));
+  const bool unchanged = what.skip_unchanged() && is_published(before, release) && declares_the_same(before, release);
   if (!unchanged) TRYV(check_schemas(context, key, what.archived().schemas()));
   PlannedRelease planned{.before = before, .release = std::move(release), .unchanged = unchanged};
   return commit_planned(context, {&planned, 1}, {.is_rollback = true});

@@ -149,6 +149,7 @@ Result<> apply(ApplyContext& context, const log::DeleteTeam& what);
 Result<> apply(ApplyContext& context, const log::ChangeTeamMember& what);
 Result<> apply(ApplyContext& context, const log::ChangeTeamGrant& what);
 Result<> apply(ApplyContext& context, const log::PutTeamRules& what);
+Result<> apply(ApplyContext& context, const log::PutImportMarks& what);
 
 // Writes those of its records that the state does not have yet.
 void store_sent_records(ApplyContext& context, const log::RecordAudit& what);

@@ -70,7 +70,8 @@ constexpr auto kApplicationTable = table_of<Application, 1>(
     "application", column("name", &Application::name), column("team", &Application::team),
     column("description", &Application::description), column("revision", &Application::revision),
     column("created", &Application::created), column<CommasCodec>("readers", &Application::readers),
-    column<ConfigTeamsCodec>("config_teams", &Application::config_teams));
+    column<ConfigTeamsCodec>("config_teams", &Application::config_teams),
+    column<NameLinesCodec>("anonymous_read", &Application::anonymous_read));
 
 constexpr auto kClusterTable = table_of<Cluster>(
     "cluster", column("environment", &Cluster::environment), column("application", &Cluster::application),
@@ -159,6 +160,8 @@ std::string describe(const Application& application, const std::vector<std::stri
   if (!application.readers.empty()) object["readers"] = CommasCodec::write(application.readers);
   for (const auto& [config, team] : application.config_teams)
     object["team of " + config] = team;
+  if (const auto& open = application.anonymous_read; !open.empty())
+    object["anonymous_read"] = boost::json::array(open.begin(), open.end());
   if (!weakened.empty()) object["weakened"] = boost::json::array(weakened.begin(), weakened.end());
   return json_text(object);
 }
@@ -469,6 +472,11 @@ Result<> apply(ApplyContext& context, const log::DeleteEnvironment& what) {
   context.db.run("DELETE FROM team_rule WHERE environment = ?", what.name());
   context.db.run("DELETE FROM cluster WHERE environment = ?", what.name());
   context.db.run("DELETE FROM imported WHERE instr(key, ?) = 1", what.name() + "/");
+  for (Application& each : all_applications(context.db)) {
+    if (std::erase(each.anonymous_read, what.name()) == 0) continue;
+    save_record<kApplicationTable>(context, each);
+    context.cursor.changes.identity = true;
+  }
   context.db.run("UPDATE user SET revision = ? WHERE name IN (SELECT user FROM role_grant WHERE environment = ?)",
                  context.revision(), what.name());
   int grants = context.db.run("DELETE FROM role_grant WHERE environment = ?", what.name());
@@ -492,6 +500,8 @@ Result<> apply(ApplyContext& context, const log::PutApplication& what) {
   for (const log::PutApplication::ConfigTeam& each : what.config_teams()) {
     if (!each.team().empty()) TRYV(require_team(context, each.team()));
   }
+  for (const std::string& environment : what.open_in())
+    TRYV(require_environment(context, environment));
   context.outcome.set_created(!before);
   Application after = before.value_or(new_record<Application>(context, what.name()));
   if (what.has_team()) after.team = what.team();
@@ -501,6 +511,11 @@ Result<> apply(ApplyContext& context, const log::PutApplication& what) {
     after.config_teams.erase(each.config());
     if (!each.team().empty()) after.config_teams.emplace(each.config(), each.team());
   }
+  std::set<std::string> open(after.anonymous_read.begin(), after.anonymous_read.end());
+  open.insert(what.open_in().begin(), what.open_in().end());
+  for (const std::string& environment : what.close_in())
+    open.erase(environment);
+  after.anonymous_read.assign(open.begin(), open.end());
   if (before == after) {
     context.audit_unchanged();
     return {};

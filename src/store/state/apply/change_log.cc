@@ -43,10 +43,12 @@ void log_release(ApplyContext& context, const Release& release, std::uint64_t id
       return;
     }
   }
+  // In a migration, each release can have its own comment.
+  const log::PublishConfigs& publishing = context.command.publish_configs();
   parts.push_back({.environment = release.key.environment,
                    .application = release.key.application,
                    .action = action,
-                   .comment = release.comment,
+                   .comment = publishing.migration().empty() ? release.comment : publishing.comment(),
                    .change_request = release.change_request,
                    .first_id = id});
 }

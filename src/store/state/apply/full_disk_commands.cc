@@ -27,6 +27,8 @@ bool is_essential(std::string_view bytes) {
       return !command.end_gray_release().promote();
     case log::Command::kPutUser:
       return command.put_user().disabled() || command.put_user().has_groups();
+    case log::Command::kPutApplication:
+      return command.put_application().close_in_size() != 0;
     case log::Command::kChangeGrant:
       return command.change_grant().revoke();
     case log::Command::kChangeTeamMember:
@@ -37,7 +39,7 @@ bool is_essential(std::string_view bytes) {
       return !command.record_audit().unlocked_user().empty();
     case log::Command::kInitializeCluster:
     case log::Command::kPutEnvironment:
-    case log::Command::kPutApplication:
+    case log::Command::kPutImportMarks:
     case log::Command::kPutCluster:
     case log::Command::kSaveDraft:
     case log::Command::kPublishConfigs:

@@ -52,7 +52,7 @@ std::optional<LatestRelease> find_latest_release(ApplyContext& context, const st
   if (const LatestRelease* known = context.cursor.configs.find(key)) return *known;
   Rows rows = context.db.query(
       "SELECT c.number, c.version, c.deleted, r.revision, r.format, r.md5, r.sha256, r.size, r.secret, c.created, "
-      "c.flags, c.release FROM config c "
+      "c.flags, c.release, r.declared_type, r.encrypted_data_key FROM config c "
       "JOIN release r ON r.id = c.release WHERE c.key = ?",
       key);
   if (!rows.next()) return std::nullopt;
@@ -67,7 +67,9 @@ std::optional<LatestRelease> find_latest_release(ApplyContext& context, const st
                         .md5 = rows.text(5),
                         .sha256 = rows.text(6),
                         .size = rows.number(7),
-                        .flags = rows.number(10)};
+                        .flags = rows.number(10),
+                        .declared_type = rows.text(12),
+                        .encrypted_data_key = rows.text(13)};
   context.cursor.configs.put(key, current);
   return current;
 }
@@ -112,6 +114,24 @@ void read_all_releases(Database& db, const std::function<bool(const Release&)>& 
   }
 }
 
+FirstInRevision first_release_in_revision(Database& db, std::uint64_t config, FirstInRevision last, Revision revision) {
+  Rows rows = db.query(
+      "SELECT id, version, revision FROM release WHERE config = ? AND version < ? ORDER BY version DESC, id DESC",
+      config, last.version);
+  while (rows.next() && rows.number(2) == revision)
+    last = {.id = rows.number(0), .version = rows.number(1)};
+  return last;
+}
+
+bool was_never_served(Database& db, std::uint64_t id) {
+  return db
+      .query(
+          "SELECT 1 FROM release this JOIN release next ON next.config = this.config AND next.version = this.version + "
+          "1 AND next.revision = this.revision WHERE this.id = ?",
+          id)
+      .next();
+}
+
 void delete_old_release(Database& db, std::uint64_t id) {
   Revision revision = 0;
   std::string key;
@@ -136,22 +156,31 @@ Release release_of(const log::Key& key) {
   return release;
 }
 
-void add_release(ApplyContext& context, const std::optional<LatestRelease>& before, Release release,
-                 std::optional<std::uint64_t> flags, Revision promoted) {
+std::string declared_type_after(const std::optional<LatestRelease>& before, const Release& release) {
+  const std::string_view format = to_string(release.format);
+  const bool inherits = published(before) && (before->declared_type == kApolloNamespace ||
+                                              (release.declared_type.empty() && before->format == format));
+  if (inherits) return before->declared_type;
+  return release.declared_type == format ? "" : release.declared_type;
+}
+
+std::uint64_t store_release(ApplyContext& context, const std::optional<LatestRelease>& before, Release& release,
+                            std::optional<std::uint64_t> flags, const Authorship& by) {
   const std::uint64_t id = ++context.cursor.last_release;
   const std::uint64_t config = before ? before->number : id;
   const Version last = before ? before->version : 0;
   release.version = release.deleted ? last : std::max(last, context.cursor.floors.version) + 1;
   release.revision = context.revision();
   release.etag = fmt::format(FMT_COMPILE("\"{}\""), release.revision);
-  release.author = context.author();
-  release.time = context.now();
+  release.author = by.author;
+  release.time = by.time;
   release.size = release.content.size();
   release.change_request = context.reviewed ? context.reviewed->number : 0;
   release.emergency = context.command.emergency();
   if (!release.deleted) {
     release.created = published(before) ? before->created : release.revision;
     release.flags = flags.value_or(published(before) ? before->flags : 0);
+    release.declared_type = declared_type_after(before, release);
   }
 
   const std::string format(to_string(release.format));
@@ -160,7 +189,6 @@ void add_release(ApplyContext& context, const std::optional<LatestRelease>& befo
     context.db.insert_later("release",
                             {id, config, values..., compressed ? Blob{} : Blob{release.content.unguarded()}});
   });
-  log_release(context, release, id);
   if (compressed) {
     const bool follows_compressed = before && may_be_compressed(before->size, before->secret);
     add_compressed_content(context.db, id, release.content.unguarded(),
@@ -190,8 +218,17 @@ void add_release(ApplyContext& context, const std::optional<LatestRelease>& befo
                                                 .md5 = release.md5,
                                                 .sha256 = release.sha256,
                                                 .size = release.content.size(),
-                                                .flags = release.flags});
+                                                .flags = release.flags,
+                                                .declared_type = release.declared_type,
+                                                .encrypted_data_key = release.encrypted_data_key});
+  return id;
+}
 
+void add_release(ApplyContext& context, const std::optional<LatestRelease>& before, Release release,
+                 std::optional<std::uint64_t> flags, Revision promoted, const std::optional<Authorship>& by) {
+  const std::uint64_t id =
+      store_release(context, before, release, flags, by.value_or(Authorship{context.author(), context.now()}));
+  log_release(context, release, id);
   if (context.cursor.gray.contains(release.key_text)) release.gray = gray_releases_after(context, release, promoted);
 
   log::Published& published = *context.outcome.add_published();
@@ -201,16 +238,10 @@ void add_release(ApplyContext& context, const std::optional<LatestRelease>& befo
   published.set_revision(release.revision);
   published.set_md5(release.md5);
   published.set_sha256(release.sha256);
-  published.set_format(format);
+  published.set_format(std::string(to_string(release.format)));
   published.set_size(release.content.size());
   context.cursor.changes.events.push_back(
       {.revision = release.revision, .release = std::make_shared<const Release>(std::move(release))});
-}
-
-void note_imported(ApplyContext& context, const std::string& key) {
-  const auto current = find_latest_release(context, key);
-  if (published(current))
-    context.db.run("INSERT OR REPLACE INTO imported VALUES (?, ?, ?)", key, current->revision, current->sha256);
 }
 
 bool published(const std::optional<LatestRelease>& current) {

@@ -34,20 +34,37 @@ void read_release(CompressedContents& contents, const Rows& rows, std::string_vi
 // Reads all releases of all configs, those of a config from the newest, until `each` returns false.
 void read_all_releases(Database& db, const std::function<bool(const Release&)>& each);
 
+// A migration gives a config several releases in one revision. Clients get only the last one.
+bool was_never_served(Database& db, std::uint64_t id);
+struct FirstInRevision {
+  std::uint64_t id = 0;
+  Version version = 0;
+};
+FirstInRevision first_release_in_revision(Database& db, std::uint64_t config, FirstInRevision last, Revision revision);
+
 // Deletes a release with its content, unless it is the newest of its config.
 void delete_old_release(Database& db, std::uint64_t id);
 
 // A release with only its key.
 Release release_of(const log::Key& key);
 
+// The declared type that add_release() stores: that of `release`, or the one that it inherits.
+std::string declared_type_after(const std::optional<LatestRelease>& before, const Release& release);
+
+struct Authorship {
+  std::string_view author;
+  Wall time;
+};
+
 // Writes the release or tombstone that follows `before`, and adds it to the changes and the outcome. Sets its version,
 // revision, etag, size, author, time, change request and emergency. Without `flags` the config keeps its flags.
-// `promoted`: the GrayRelease::content_id of a gray release that is promoted.
+// `promoted`: the GrayRelease::content_id of a gray release that is promoted. `by`: absent for that of the command.
 void add_release(ApplyContext& context, const std::optional<LatestRelease>& before, Release release,
-                 std::optional<std::uint64_t> flags = {}, Revision promoted = 0);
-
-// Notes the latest release of the config as that of the last import from another product.
-void note_imported(ApplyContext& context, const std::string& key);
+                 std::optional<std::uint64_t> flags = {}, Revision promoted = 0,
+                 const std::optional<Authorship>& by = {});
+// Only writes its rows, and returns its id. The command must then call add_release() for the config.
+std::uint64_t store_release(ApplyContext& context, const std::optional<LatestRelease>& before, Release& release,
+                            std::optional<std::uint64_t> flags, const Authorship& by);
 
 bool published(const std::optional<LatestRelease>& current);
 // {"version":…,"revision":…,"format":…,"size":…,"md5":…,"sha256":…}; "" for a config that does not exist.

@@ -5,6 +5,7 @@
 #include <set>
 #include <utility>
 
+#include "model/migration.h"
 #include "store/state/apply/apply_cursor.h"
 #include "store/state/apply/environment_rows.h"
 #include "store/state/apply/release_rows.h"
@@ -20,17 +21,26 @@ FeedPosition newest_of(Database& db) {
           .audit = std::max(db.number("SELECT max(id) FROM audit"), db.number("SELECT max(id) FROM attempt"))};
 }
 
+FeedRelease feed_release_of(Database& db, std::uint64_t id, const ReleasePtr& release) {
+  FeedRelease one{.id = id, .release = release, .committed = release->time};
+  if (!is_imported_author(release->author)) return one;
+  one.is_only_history = was_never_served(db, id);
+  if (Rows rows = db.query("SELECT time FROM change_log WHERE revision = ? LIMIT 1", release->revision); rows.next())
+    one.committed = rows.time(0);
+  return one;
+}
+
 void read_releases(Database& db, FeedBatch& batch, std::uint64_t after, const FeedLimits& limits) {
   Rows rows = select_releases<
       ", c.key FROM release JOIN config c ON c.number = release.config WHERE release.id > ? ORDER BY "
       "release.id">(db, after);
   std::uint64_t bytes = 0;
   while (rows.next()) {
-    ReleasePtr release = read_release(db, rows, rows.text(kReleaseColumns));
+    const ReleasePtr release = read_release(db, rows, rows.text(kReleaseColumns));
     bytes += release->content.size();
     if (batch.releases.size() == limits.releases || (!batch.releases.empty() && bytes > limits.bytes)) return;
     batch.until.release = rows.number(kReleaseIdColumn);
-    batch.releases.push_back({.id = batch.until.release, .release = std::move(release)});
+    batch.releases.push_back(feed_release_of(db, batch.until.release, release));
   }
   batch.until.release = std::max(after, batch.newest.release);
 }

@@ -30,6 +30,9 @@ inline bool precedes(const FeedPosition& a, const FeedPosition& b) {
 struct FeedRelease {
   std::uint64_t id = 0;
   ReleasePtr release;  // may be a tombstone
+  // Set in a batch. They matter for what a migration has brought, which has its times from the other product.
+  Wall committed{};
+  bool is_only_history = false;  // no client must get it
 };
 
 struct FeedGrayContent {

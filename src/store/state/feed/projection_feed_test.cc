@@ -2,6 +2,7 @@
 
 #include <numeric>
 
+#include "base/crypto/crypto.h"
 #include "store/state/state_fixture.h"
 
 namespace cc::state {
@@ -48,6 +49,28 @@ class Feeds : public StateTest {
 
   ChangeFeed feed{file};
 };
+
+// The edge copy would serve an old content, and both copies would report a lag of years.
+TEST_F(Feeds, MarkImportedHistoryAndGiveTheTimeOfItsCommit) {
+  log::Command command = commands.publish("dev/shop/default/a.txt", "new");
+  log::PublishConfigs::One& current = *command.mutable_publish_configs()->mutable_configs(0);
+  current.mutable_origin()->set_author("apollo/li");
+  current.mutable_origin()->set_time_ms(1);
+  log::PublishConfigs::One& earlier = *current.add_earlier();
+  *earlier.mutable_origin() = current.origin();
+  earlier.set_content("old");
+  earlier.set_sha256(sha256_hex("old"));
+  done(command);
+
+  const FeedBatch batch = read();
+  ASSERT_THAT(contents(batch), ElementsAre("old", "new"));
+  EXPECT_TRUE(batch.releases[0].is_only_history);
+  EXPECT_FALSE(batch.releases[1].is_only_history);
+  for (const FeedRelease& each : batch.releases) {
+    EXPECT_EQ(each.release->time.time_since_epoch().count(), 1);
+    EXPECT_EQ(each.committed.time_since_epoch().count(), command.time_ms());
+  }
+}
 
 TEST_F(Feeds, ReturnReleasesAndAuditRecordsInCommitOrder) {
   done(commands.publish(kKey, "a: 1\n"));

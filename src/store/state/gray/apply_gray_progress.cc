@@ -9,6 +9,7 @@
 #include "store/state/apply/apply_context.h"
 #include "store/state/apply/audit_shares.h"
 #include "store/state/apply/change_log.h"
+#include "store/state/apply/imported_rows.h"
 #include "store/state/apply/json_text.h"
 #include "store/state/apply/release_rows.h"
 #include "store/state/change_requests/change_request_rows.h"
@@ -66,11 +67,12 @@ void promote(ApplyContext& context, const log::EndGrayRelease& what, PlannedProm
   const GrayRelease& gray = planned.gray;
   take_approvals(context, gray);
   if (start_of_rollout(gray.name) && !what.reason().empty()) context.on_behalf_of = gray.started_by;
-  const bool is_migration = complete_rollout(context, gray, planned.release);
+  const std::string migration = complete_rollout(context, gray, planned.release);
   delete_gray_release(context, gray, GrayEnd::promoted);
   planned.release.draft_author = gray.author == context.author() ? "" : gray.author;
+  if (planned.current.sha256 == gray.sha256) planned.release.encrypted_data_key = planned.current.encrypted_data_key;
   add_release(context, planned.current, std::move(planned.release), {}, gray.content_id);
-  if (is_migration) note_imported(context, gray.key);
+  if (!migration.empty()) note_imported(context, gray.key, migration);
   context.changed_parts.back().gray_name = gray.name;
   const Release& made = *context.cursor.changes.events.back().release;
   boost::json::object after = describe_end(what);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "model/errors.h"
 #include "store/state/apply/change_log.h"
 #include "store/state/apply/change_rules.h"
 #include "store/state/apply/json_text.h"
@@ -140,6 +141,7 @@ Result<> RolloutGate::plan_one(PlannedRelease& planned) {
   if (release.deleted) return fail(errors::StepsCannotDelete{.environment = environment, .key = key}, kRuleOfSteps);
   if (release.secret != planned.before->secret)
     return fail(errors::StepsCannotChangeSecrecy{.environment = environment, .key = key}, kRuleOfSteps);
+  if (!release.encrypted_data_key.empty()) return fail(errors::DataKeyWouldBeLost{.key = key}, kRuleOfSteps);
   planned.rolls_out = true;
   to_start_.push_back(&planned);
   return {};
@@ -301,15 +303,15 @@ Result<> check_promotion_by_hand(const ApplyContext& context, const GrayRelease&
   return fail(errors::RolloutKeepsItsSteps{.name = gray.name, .environment = environment}, kRuleOfSteps);
 }
 
-bool complete_rollout(ApplyContext& context, const GrayRelease& gray, Release& release) {
+std::string complete_rollout(ApplyContext& context, const GrayRelease& gray, Release& release) {
   Revision draft = 0;
-  bool migration = false;
+  std::string migration;
   if (Rows rows = context.db.query("SELECT draft, warnings, migration FROM gray_release WHERE key = ? AND name = ?",
                                    gray.key, gray.name);
       rows.next()) {
     draft = rows.number(0);
     release.warnings = rows.text(1);
-    migration = rows.flag(2);
+    migration = rows.text(2);
   }
   if (draft != 0) context.db.run("DELETE FROM draft WHERE key = ? AND revision = ?", gray.key, draft);
   return migration;

@@ -15,6 +15,7 @@
 #include "store/proto/command.pb.h"
 #include "store/state/apply/apply_context.h"
 #include "store/state/apply/latest_releases.h"
+#include "store/state/apply/release_rows.h"
 #include "store/state/change_requests/change_request_rows.h"
 #include "store/state/gray/gray_rows.h"
 
@@ -27,9 +28,11 @@ struct PlannedRelease {
   std::optional<Draft> draft{};          // the published draft, without content
   std::optional<std::uint64_t> flags{};  // absent: unchanged
   bool unchanged = false;
-  bool has_same_text = false;        // as `before`, even if it is encrypted in another way
-  bool has_no_instances = false;     // by a whole list
-  std::vector<Revision> abandons{};  // log::PublishConfigs::One::abandon_gray
+  bool has_same_text = false;                          // as `before`, even if it is encrypted in another way
+  bool has_no_instances = false;                       // by a whole list
+  std::vector<Revision> abandons{};                    // log::PublishConfigs::One::abandon_gray
+  const log::PublishConfigs::One* imported = nullptr;  // if it has an origin: apply/imported_rows.h
+  std::optional<Authorship> by{};
 
   // Set by RolloutGate::plan().
   bool rolls_out = false;      // it gets no release now
@@ -44,7 +47,8 @@ class RolloutGate {
   struct Commit {
     std::string comment{};
     bool is_rollback = false;
-    bool by_other_protocol = false, migration = false;  // as in log::PublishConfigs
+    bool by_other_protocol = false;  // as in log::PublishConfigs
+    std::string migration{};         // likewise
   };
 
   RolloutGate(ApplyContext& context, Commit commit) : context_(context), commit_(std::move(commit)) {}
@@ -88,7 +92,7 @@ Result<> check_gray_by_hand(ApplyContext& context, const log::PutGrayRelease& wh
 Result<> check_promotion_by_hand(const ApplyContext& context, const GrayRelease& gray);
 
 // Does for the promotion of a rollout what its publish has left undone. Must be called while the gray release exists.
-// Returns whether the release must be passed to note_imported().
-bool complete_rollout(ApplyContext& context, const GrayRelease& gray, Release& release);
+// Returns the source for note_imported(); empty if it is no migration.
+std::string complete_rollout(ApplyContext& context, const GrayRelease& gray, Release& release);
 
 }  // namespace cc::state

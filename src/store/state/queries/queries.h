@@ -19,6 +19,7 @@
 #include "model/change_rules.h"
 #include "model/gray.h"
 #include "model/gray_content_info.h"
+#include "model/migration.h"
 #include "model/page.h"
 #include "model/roles.h"
 #include "model/subscription.h"
@@ -79,6 +80,7 @@ struct ImportedRelease {
   std::string key;
   Revision revision = 0;
   std::string sha256;  // of the stored content, which is encrypted for a secret config
+  std::string source;
 };
 
 // A change request with a scheduled publish.
@@ -139,6 +141,9 @@ class Queries {
   Result<std::vector<PublishedContent>> published_contents(const std::vector<std::string>& keys) const;
   // Of the configs whose keys begin with `prefix`, in order of key.
   Result<std::vector<ImportedRelease>> imported_releases(const std::string& prefix) const;
+  Result<Page<MigratedConfig>> migrated_configs(const std::string& prefix, const PageRequest& page,
+                                                const Visible& visible) const;
+  Result<Page<ImportMark>> import_marks(const std::string& prefix, const PageRequest& page) const;
   Result<Sealing> sealing() const;
   Result<std::vector<std::string>> token_keys() const;  // Identity::token_keys
   Result<std::vector<User>> users() const;              // Identity::users

@@ -6,6 +6,7 @@
 #include "documents/formats/format.h"
 #include "documents/keys/plain_secrets.h"
 #include "model/errors.h"
+#include "model/migration.h"
 #include "model/sealed.h"
 #include "store/state/apply/draft_rows.h"
 #include "store/state/apply/encrypted_items.h"
@@ -120,11 +121,12 @@ std::uint64_t first_release_since(Database& db, Revision revision) {
 // 0: no earlier version was published.
 Version version_before(Database& db, std::uint64_t config, std::uint64_t release, const ReleaseInfo& info) {
   if (info.deleted) return info.version;
-  if (release == config) return 0;  // the number of a config is the id of its first release
+  const FirstInRevision first = first_release_in_revision(db, config, {release, info.version}, info.revision);
+  if (first.id == config) return 0;  // the number of a config is the id of its first release
   Rows rows = db.query("SELECT deleted FROM release WHERE config = ? AND id < ? ORDER BY version DESC, id DESC LIMIT 1",
-                       config, release);
+                       config, first.id);
   const bool was_deleted = rows.next() && rows.flag(0);
-  return was_deleted ? 0 : info.version - 1;
+  return was_deleted ? 0 : first.version - 1;
 }
 
 }  // namespace
@@ -219,6 +221,7 @@ Result<std::vector<ConfigChange>> Queries::changes_in(Revision revision) const {
     while (rows.next()) {
       ReleaseInfo info = read_info(rows, rows.text(kInfoColumns + 2));
       if (info.revision != revision) break;
+      if (is_imported_author(info.author) && was_never_served(db, rows.number(kInfoColumns + 1))) continue;
       const Version before = version_before(db, rows.number(kInfoColumns), rows.number(kInfoColumns + 1), info);
       found.push_back({.after = std::move(info), .before = before});
     }

@@ -83,9 +83,10 @@ Result<std::vector<EnvironmentKeys>> Queries::environment_keys() const {
 Result<std::vector<ImportedRelease>> Queries::imported_releases(const std::string& prefix) const {
   return query([&](Database& db) -> Result<std::vector<ImportedRelease>> {
     std::vector<ImportedRelease> found;
-    Rows rows = db.query("SELECT key, revision, sha256 FROM imported WHERE key >= ? ORDER BY key", prefix);
+    Rows rows = db.query("SELECT key, revision, sha256, source FROM imported WHERE key >= ? ORDER BY key", prefix);
     while (rows.next() && rows.view(0).starts_with(prefix))
-      found.push_back({.key = rows.text(0), .revision = rows.number(1), .sha256 = rows.text(2)});
+      found.push_back(
+          {.key = rows.text(0), .revision = rows.number(1), .sha256 = rows.text(2), .source = rows.text(3)});
     return found;
   });
 }

@@ -178,13 +178,14 @@ class ChangeLogReader {
                                                                         .version_after = deleted ? 0 : version,
                                                                         .secret = rows.flag(7),
                                                                         .changed_since = rows.flag(6)});
-      if (id == number) continue;  // the number of a config is the id of its first release
+      const FirstInRevision oldest = first_release_in_revision(db_, number, {id, version}, change.revision);
+      if (oldest.id == number) continue;  // the number of a config is the id of its first release
       Rows previous = db_.query(
           "SELECT id, version, deleted, size, secret FROM release WHERE config = ? AND version <= ? AND id < ? "
           "ORDER BY version DESC, id DESC LIMIT 1",
-          number, version, id);
+          number, version, oldest.id);
       if (!previous.next()) {
-        config.version_before = deleted ? version : version - 1;
+        config.version_before = deleted ? version : oldest.version - 1;
       } else if (!previous.flag(2)) {
         config.version_before = previous.number(1);
         config.secret = config.secret || previous.flag(4);
@@ -268,7 +269,7 @@ Result<std::vector<PublishedContent>> Queries::published_contents(const std::vec
     for (const std::string& key : keys) {
       const ConfigKey place = ConfigKey::of(parts_of(key));
       Rows rows = db.query(
-          "SELECT r.revision, r.time, l.failed_key <> '', l.inconclusive, ifnull(h.history, '') FROM config c "
+          "SELECT r.revision, l.time, l.failed_key <> '', l.inconclusive, ifnull(h.history, '') FROM config c "
           "CROSS JOIN release r ON r.id = c.release CROSS JOIN change_log l INDEXED BY change_log_of_application "
           "ON l.environment = ?2 AND l.application = ?3 AND l.revision = r.revision "
           "LEFT JOIN gray_history h ON h.key = c.key WHERE c.key = ?1 AND c.deleted = 0 LIMIT 1",

@@ -232,6 +232,18 @@ Result<> limit_owners_to(ApplyContext& context, const LaterAccess& later) {
   return {};
 }
 
+Result<> limit_anonymous_read_to(ApplyContext& context, const LaterAccess& later) {
+  for (const Application& each : all_applications(context.db)) {
+    log::PutApplication what;
+    what.set_name(each.name);
+    for (const std::string& environment : each.anonymous_read) {
+      if (!later.anonymous_read.contains(environment + "/" + each.name)) what.add_close_in(environment);
+    }
+    if (what.close_in_size() != 0) TRYV(apply(context, what));
+  }
+  return {};
+}
+
 Result<> limit_keys_to(ApplyContext& context, const LaterAccess& later) {
   for (const auto& [id, key] : unrevoked_keys_in(context.db)) {
     const auto found = later.keys.find(id);
@@ -289,6 +301,10 @@ LaterAccess read_later_access(Database& database, Revision backup) {
     later.users.at(rows.text(0)).password_hash.clear();
   for (const auto& [name, hashes] : receiver_hashes_in(database))
     later.subscriptions.insert(hashes.begin(), hashes.end());
+  for (const Application& each : all_applications(database)) {
+    for (const std::string& environment : each.anonymous_read)
+      later.anonymous_read.insert(environment + "/" + each.name);
+  }
   return later;
 }
 
@@ -296,6 +312,7 @@ Result<> limit_access_to(ApplyContext& context, const LaterAccess& later) {
   TRYV(limit_users_to(context, later));
   TRYV(limit_teams_to(context, later));
   TRYV(limit_owners_to(context, later));
+  TRYV(limit_anonymous_read_to(context, later));
   TRYV(limit_keys_to(context, later));
   TRYV(limit_subscriptions_to(context, later));
   TRYV(repeat_verdict(context, "open", later.sent_back, "send_back"));

@@ -52,6 +52,7 @@ struct LaterAccess {
   std::set<RoleGrant> team_grants{};  // `user` is the team that has the role
   // The team of each application, "" for none; and by "application/name" that of each shared config that has one.
   std::map<std::string, std::string> owners{};
+  std::set<std::string> anonymous_read{};  // "environment/application"
 };
 
 // `backup`: the revision of the backup.

@@ -339,6 +339,27 @@ TEST_F(RestoreTest, DoesNotGiveAnApplicationOrASharedConfigBackToItsTeam) {
   }
 }
 
+TEST_F(RestoreTest, DoesNotOpenAnApplicationAgainThatWasClosed) {
+  const auto set_open = [&](const std::string& application, bool open) {
+    log::Command command = commands.make();
+    log::PutApplication& what = *command.mutable_put_application();
+    what.set_name(application);
+    *(open ? what.add_open_in() : what.add_close_in()) = "dev";
+    done(command);
+  };
+  set_open("kept", true);
+  set_open("closed", true);
+  const Path backup = copy("backup.db");
+  const Revision at_backup = revision();
+  set_open("closed", false);
+
+  restore(backup, {.seen = Seen::since, .since = since(at_backup)});
+
+  const Identity identity = state->identity().value();
+  for (const Application& each : identity.applications)
+    EXPECT_EQ(each.anonymous_read.size(), each.name == "kept" ? 1u : 0u) << each.name;
+}
+
 TEST_F(RestoreTest, TakesNoPasswordFromAnOlderBackupThatWasRestoredBefore) {
   done(commands.put_user("li", "old"));
   const Path older = copy("older.db");

@@ -15,6 +15,7 @@ import { notifyFailed } from "../../../components/notify";
 import { csvText, saveFile } from "../../../components/saveFile";
 import { useTexts } from "../../../i18n";
 import { useGrantName } from "../../access/users/grants";
+import { AnonymousRead } from "./AnonymousRead";
 import { GrantRow } from "./GrantRow";
 import { texts } from "./texts";
 
@@ -74,6 +75,7 @@ export default function Access({ app, isShared }: { app: string; isShared: boole
     source === "own"
       ? grantName(grant)
       : t(source, { role: grantName(grant), team, group, creator: entry.created_by ?? "" });
+  const whyAnonymous = (entry: Entry) => t(entry.reasons.length === 0 ? "anonymous" : "is_open");
   const mayRevoke = ({ source, grant }: Reason) =>
     source === "own" &&
     grant.application === app &&
@@ -86,7 +88,7 @@ export default function Access({ app, isShared }: { app: string; isShared: boole
       entry.name,
       entry.description,
       ...[entry.read, entry.reveal, entry.publish].map((names) => names.join(", ")),
-      entry.kind === "anonymous" ? t("anonymous") : entry.reasons.map((reason) => why(entry, reason)).join("; "),
+      entry.kind === "anonymous" ? whyAnonymous(entry) : entry.reasons.map((reason) => why(entry, reason)).join("; "),
     ]);
     saveFile(`access-${app}.csv`, "text/csv;charset=utf-8", csvText([head, ...rows]));
   };
@@ -131,7 +133,7 @@ export default function Access({ app, isShared }: { app: string; isShared: boole
       wrap: true,
       cell: (entry) =>
         entry.kind === "anonymous"
-          ? t("anonymous")
+          ? whyAnonymous(entry)
           : entry.reasons.map((reason) => (
               <div key={JSON.stringify(reason)}>
                 {why(entry, reason)} {mayRevoke(reason) && <TakeAway name={entry.name} grant={reason.grant} />}
@@ -146,6 +148,7 @@ export default function Access({ app, isShared }: { app: string; isShared: boole
   return (
     <>
       {mayGrant && users && <GrantRow app={app} users={users} environments={where("manage_users")} />}
+      {mayGrant && <AnonymousRead app={app} environments={where("manage_users")} />}
       <Group mb="xs">
         <Select
           aria-label={t("only_environment")}

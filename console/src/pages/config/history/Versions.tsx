@@ -6,16 +6,16 @@ import { Source } from "../../../components/Source";
 import { Time } from "../../../components/Time";
 import { useTexts } from "../../../i18n";
 import type { Release } from "../data";
-import type { Chosen, PastGray } from "./data";
+import { idOf, type Chosen, type PastGray } from "./data";
 import classes from "./History.module.css";
 import { texts } from "./texts";
 
 interface Props {
   releases: readonly Release[];
   chosen: Chosen | undefined;
-  ticked: readonly number[]; // revisions
+  ticked: readonly number[]; // see idOf()
   shownGray: PastGray | undefined;
-  open: (entry: Release | PastGray) => void;
+  open: (id: number) => void;
   tick: (release: Release) => void;
   more: (() => void) | undefined; // loads older ones
 }
@@ -121,23 +121,29 @@ export function Versions({ releases, chosen, shownGray, ticked, open, tick, more
     <ul className={classes.list} aria-label={t("versions")}>
       {releases.flatMap((release, index) => {
         const name = release.deleted ? t("deletion") : t("version", { version: release.version });
+        const id = idOf(releases, release);
         const isShown = release === chosen?.after || release === chosen?.before;
         const grays = (release.gray_contents ?? []).map((gray) => (
-          <GrayEntry key={`@${gray.revision}`} gray={gray} isShown={gray === shownGray} open={() => open(gray)} />
+          <GrayEntry
+            key={`@${gray.revision}`}
+            gray={gray}
+            isShown={gray === shownGray}
+            open={() => open(gray.revision)}
+          />
         ));
         return [
           ...grays,
-          <li key={release.revision} className={classes.version} data-shown={isShown || undefined}>
+          <li key={id} className={classes.version} data-shown={isShown || undefined}>
             <Checkbox
               size="xs"
               className={classes.tick}
-              checked={ticked.includes(release.revision)}
+              checked={ticked.includes(id)}
               onChange={() => tick(release)}
               aria-label={t("compare_this", { version: name })}
             />
             <UnstyledButton
               className={classes.open}
-              onClick={() => open(release)}
+              onClick={() => open(id)}
               aria-current={release === chosen?.after || undefined}
             >
               <Version release={release} isLive={index === 0 && !release.deleted} />

@@ -20,12 +20,21 @@ export interface Chosen {
   after: Release;
 }
 
-// By revision: a deletion has the version of the release before it.
-export function choose(releases: readonly Release[], revision?: number, base?: number): Chosen | undefined {
-  const index = releases.findIndex((one) => one.revision === revision);
-  const after = releases[Math.max(index, 0)];
+// Names a release in an address. It is the revision, because a deletion has the version of the release before it. The
+// history that a migration has brought shares one revision, so these releases have their negated version.
+export function idOf(releases: readonly Release[], release: Release): number {
+  return releases.find((one) => one.revision === release.revision) === release ? release.revision : -release.version;
+}
+
+export const indexOf = (releases: readonly Release[], id: number | undefined) =>
+  releases.findIndex((one) => one.revision === id || -one.version === id);
+
+export function choose(releases: readonly Release[], id?: number, base?: number): Chosen | undefined {
+  const index = Math.max(indexOf(releases, id), 0);
+  const after = releases[index];
   if (!after) return undefined;
-  const other = releases.find((one) => one.revision === base);
-  if (!other) return { after, before: releases[Math.max(index, 0) + 1] };
-  return other.revision < after.revision ? { before: other, after } : { before: after, after: other };
+  const otherIndex = indexOf(releases, base);
+  const other = releases[otherIndex];
+  if (!other) return { after, before: releases[index + 1] };
+  return otherIndex > index ? { before: other, after } : { before: after, after: other };
 }

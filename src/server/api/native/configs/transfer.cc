@@ -8,6 +8,7 @@
 #include "server/api/request_fingerprint.h"
 #include "server/service/configs/export.h"
 #include "server/service/configs/import.h"
+#include "server/service/configs/migration.h"
 
 namespace cc::api::native {
 namespace {
@@ -45,7 +46,11 @@ contract::Imported shown_import(const service::Imported& done, bool is_migration
                            .kept = is_migration ? std::optional(printable_names(done.kept)) : std::nullopt,
                            .refusal = done.refusal,
                            .emergency = done.emergency,
-                           .rollout = done.rollout};
+                           .rollout = done.rollout,
+                           .conflicts = done.conflicts,
+                           .other_sources = {done.other_sources.begin(), done.other_sources.end()},
+                           .earlier_releases = done.earlier_releases,
+                           .history_left_out = done.history_left_out};
   for (const service::Published& one : done.published) {
     shown.published.push_back({.key = one.key,
                                .version = one.version,
@@ -75,6 +80,12 @@ Task<Result<Reply<contract::Imported>>> receive_import(service::Context& context
   co_return Reply{shown_import(done, is_migration), call.dry_run ? ReplyHead{} : head_of_change(done)};
 }
 
+Task<Result<Reply<contract::Nothing>>> mark_import_steps(service::Context& context, const service::Call& call,
+                                                         contract::ImportMarks marks) {
+  CO_TRY(const auto done, co_await service::put_import_marks(context, call, std::move(marks)));
+  co_return Reply{contract::Nothing{}, {.repeated = done.repeated}};
+}
+
 }  // namespace
 
 void add_transfer_routes(Routes& routes) {
@@ -83,6 +94,9 @@ void add_transfer_routes(Routes& routes) {
     return send_export(context, call, {.environment = std::move(which.name), .application = {}}, request);
   });
   routes.serve(contract::kExportApplication, send_export);
+  routes.serve(contract::kListMigratedConfigs, service::list_migrated_configs);
+  routes.serve(contract::kListImportMarks, service::list_import_marks);
+  routes.serve(contract::kPutImportMarks, mark_import_steps);
   routes.serve(contract::kImportEnvironment, receive_import<contract::EnvironmentImport>,
                {.fingerprint = Fingerprint::by_handler});
   routes.serve(contract::kImportApplication, receive_import<contract::ApplicationImport>,

@@ -1,0 +1,39 @@
+#include "model/migration.h"
+
+#include <algorithm>
+#include <array>
+
+#include "base/text/text.h"
+#include "model/types.h"
+
+namespace cc {
+namespace {
+
+bool is_migrated_product(std::string_view name) {
+  constexpr std::array<std::string_view, 4> kProducts{"apollo", "nacos", "consul", "spring"};
+  return std::ranges::find(kProducts, name) != kProducts.end();
+}
+
+}  // namespace
+
+std::string_view product_of_source(std::string_view source) {
+  const std::string_view product = source.substr(0, source.find(':'));
+  return is_migrated_product(product) ? product : std::string_view();
+}
+
+bool is_same_source(std::string_view a, std::string_view b) {
+  return a == b || a == kUnknownSource || b == kUnknownSource || a == product_of_source(b) || b == product_of_source(a);
+}
+
+std::string imported_author(std::string_view source, std::string_view name) {
+  const std::string shown = printable(name, Limits{}.name / 2);
+  const bool is_readable = !shown.empty() && check_label(shown, "author");
+  return std::string(product_of_source(source)) + '/' + (is_readable ? shown : "unknown");
+}
+
+bool is_imported_author(std::string_view author) {
+  const std::size_t slash = author.find('/');
+  return slash != std::string_view::npos && is_migrated_product(author.substr(0, slash));
+}
+
+}  // namespace cc

@@ -1,0 +1,161 @@
+"""Applications keep their credentials of Apollo and Nacos, or still need none."""
+
+import pytest
+
+from client import Client, config, log_in
+from node import Node, free_port
+from old_apollo import signed
+
+SECRET = "0123456789abcdef0123456789abcdef"
+# Of the password "nacos", as Spring Security made it for the first user of Nacos.
+BCRYPT = "$2a$10$EuWPZHzz32dJN7jexM34MOeYirDdFAZm2kuWj7VEOJhhZkDrxfvUu"
+
+READS = {
+    "native": "/v1/configs/{env}/{app}/default/application.properties",
+    "apollo": "/apollo/{env}/configs/{app}/default/application",
+    "nacos": "/nacos/v1/cs/configs?tenant={env}&group={app}&dataId=application.properties",
+    "consul": "/v1/kv/{env}/{app}/default/application.properties?raw",
+    "spring": "/spring/{env}/{app}/default",
+}
+
+
+@pytest.fixture(scope="module")
+def node(tmp_path_factory):
+    node = Node(
+        tmp_path_factory.mktemp("shared"), protocols_nacos="true", protocols_nacos_grpc_port=free_port()
+    ).start()
+    yield node
+    node.stop()
+    node.check_log()
+
+
+@pytest.fixture
+def stranger(node):
+    return Client(node, checked=False)
+
+
+def properties(app, environment="dev"):
+    return f"{environment}/{app}/default/application.properties"
+
+
+def set_open(client, app, expect=(200, 201), **environments):
+    client.put(f"/v1/applications/{app}", {"anonymous_read": environments}, expect=expect)
+
+
+@pytest.mark.parametrize("protocol", READS)
+def test_open_application_opens_nothing_else(admin, stranger, app, protocol):
+    def read(application, environment="dev"):
+        return stranger.get(READS[protocol].format(env=environment, app=application))
+
+    for key in (properties(app), properties(app, "prod"), properties(f"{app}-other")):
+        admin.publish(key, "a=own-value")
+    admin.publish(properties(f"{app}-secret"), "a=own-value", secret="true")
+    admin.publish(properties("application"), "b=shared-value")
+    set_open(admin, app, dev=True)
+    set_open(admin, f"{app}-secret", dev=True)
+
+    assert "own-value" in read(app).text
+    assert "shared-value" not in read(app).text
+    assert "own-value" not in read(f"{app}-secret").text
+    assert {read(app, "prod").status, read(f"{app}-other").status} <= {401, 403}
+    set_open(admin, app, dev=False)
+    assert read(app).status in (401, 403)
+
+
+@pytest.mark.parametrize("path", ["/v1/configs", "/v1/applications", "/v1/clusters", "/v1/kv/dev/?keys"])
+def test_lists_name_only_open_applications(admin, stranger, app, path):
+    admin.publish(properties(app), "a=1")
+    admin.publish(properties("closed"), "a=1")
+    set_open(admin, app, dev=True)
+    listed = stranger.get(path, expect=200).text
+    assert app in listed
+    assert "closed" not in listed
+
+
+def test_open_application_cannot_be_changed_or_read_under_a_foreign_host_name(admin, stranger, app, key):
+    admin.publish(key, "a: 1")
+    set_open(admin, app, dev=True)
+    stranger.put(config(key), b"a: 2", expect=401)
+    stranger.get(config(key), headers={"Host": "rebound.example.com"}, expect=401)
+
+
+def test_closing_ends_a_watch(admin, stranger, app, key):
+    admin.publish(key, "a: 1")
+    set_open(admin, app, dev=True)
+    with stranger.events(config(key)) as events:
+        assert events.next()["data"]["version"] == 1
+        set_open(admin, app, dev=False)
+        while event := events.next():
+            assert "version" not in event["data"]
+
+
+def test_only_its_administrators_open_an_application(admin, make_user, app, key):
+    admin.publish(key, "a: 1")
+    set_open(make_user("publisher"), app, dev=True, expect=403)
+    set_open(make_user("admin", application=app), "application", dev=True, expect=403)
+    set_open(make_user("admin", application=app), app, dev=True)
+
+
+def test_new_environment_with_the_name_of_a_deleted_one_is_closed(admin, stranger, app):
+    set_open(admin, app, trial=True, expect=404)
+    admin.put("/v1/environments/trial", {}, expect=201)
+    set_open(admin, app, trial=True)
+    admin.delete("/v1/environments/trial", expect=200)
+    admin.put("/v1/environments/trial", {}, expect=201)
+    admin.publish(properties(app, "trial"), "a=1")
+    stranger.get(config(properties(app, "trial")), expect=401)
+
+
+def test_command_line_opens_shows_and_closes(cli, app):
+    cli("app", "add", app)
+    assert "shared application" in cli("app", "set", app, "--anonymous-read", "dev").stderr
+    assert cli.json("app", "show", app)["anonymous_read"] == ["dev"]
+    assert cli("app", "access", app).stdout.splitlines()[1].split()[:2] == ["anonymous", "dev"]
+    cli("app", "set", app, "--no-anonymous-read", "dev")
+    assert "anonymous" not in cli("app", "access", app).stdout
+
+
+def test_secret_of_apollo_signs_for_its_application_until_it_is_revoked(admin, stranger, app):
+    def status(application, secret=SECRET):
+        target = f"/configs/{application}/default/application"
+        return stranger.get(f"/apollo/dev{target}", headers=signed(application, secret, target)).status
+
+    def take_over(application):
+        wanted = {"application": application, "environment": "dev", "apollo_secret": SECRET}
+        return admin.post("/v1/keys", wanted, expect=201).json()["id"]
+
+    twin = f"{app}-twin"
+    for each in (app, twin):
+        admin.publish(properties(each), "a=1")
+    taken = take_over(app)
+    assert (status(app), status(app, SECRET[::-1]), status(twin)) == (200, 401, 401)
+    stranger.get(config(properties(app)), headers={"Authorization": f"Bearer {SECRET}"}, expect=401)
+    take_over(twin)
+    admin.delete(f"/v1/keys/{taken}", expect=200)
+    assert take_over(app) == taken
+    assert (status(app), status(twin)) == (401, 200)
+
+
+def test_password_of_nacos_works_until_it_is_changed_here(node, admin, stranger, app):
+    def status(password):
+        return stranger.post("/nacos/v1/auth/login", query={"username": app, "password": password}).status
+
+    admin.put(f"/v1/users/{app}", {"password_hash": BCRYPT}, expect=201)
+    assert [status(each) for each in ("nacos", "nacos\0more", BCRYPT)] == [200, 403, 403]
+    change = {"current_password": "nacos", "password": "a good password"}
+    log_in(node, app, "nacos").put(f"/v1/users/{app}/password", change, expect=204)
+    admin.put(f"/v1/users/{app}", {"password_hash": BCRYPT}, expect=409)
+    assert (status("nacos"), status("a good password")) == (403, 200)
+
+
+@pytest.mark.parametrize("hashed", [BCRYPT.replace("$10$", "$31$"), BCRYPT[:-1], "$1$salt$qJH7.N4xYta3aEG/dfqo/0"])
+def test_other_or_costly_hash_is_refused(admin, app, hashed):
+    admin.put(f"/v1/users/{app}", {"password_hash": hashed}, expect=400)
+
+
+def test_user_without_a_password_logs_in_only_after_getting_one(node, admin, stranger, app):
+    admin.put(f"/v1/users/{app}", {"password_hash": ""}, expect=201)
+    for password in ("", "!"):
+        stranger.post("/v1/login", {"username": app, "password": password}, expect=401)
+    admin.put(f"/v1/users/{app}/password", {"password": "a good password"}, expect=204)
+    log_in(node, app, "a good password")
