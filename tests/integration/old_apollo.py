@@ -30,6 +30,11 @@ def signed(application, secret, target, timestamp=None):
     return {"Authorization": f"Apollo {application}:{base64.b64encode(digest).decode()}", "Timestamp": timestamp}
 
 
+def escaped(text):
+    """For a file of properties."""
+    return text.translate({ord(each): "\\" + each for each in "\\=:#!"} | {ord("\n"): "\\n"})
+
+
 def page_of(items, query):
     page, size = int(query.get("page", 0)), int(query.get("size", 20))
     return items[page * size : (page + 1) * size]
@@ -41,6 +46,7 @@ class Namespace:
     releases: list = dataclasses.field(default_factory=list)  # the newest first
     rules: list | None = None  # of its branch; None: it has none
     gray_keys: dict | None = None  # None: the branch was never released
+    instances: set = dataclasses.field(default_factory=set)  # {(appId, cluster, data center, address)}, as spelled
 
     def latest(self):
         return next((each for each in self.releases if not each["isAbandoned"]), None)
@@ -54,7 +60,10 @@ class Namespace:
     def keys_for(self, application, query):
         matches = any(
             rule["clientAppId"].lower() == application.lower()
-            and ({"*", query.get("ip")} & {*rule["clientIpList"]} or {"*", query.get("label")} & {*rule["clientLabelList"]})
+            and (
+                {"*", query.get("ip")} & {*rule["clientIpList"]}
+                or {"*", query.get("label")} & {*rule["clientLabelList"]}
+            )
             for rule in self.rules or []
         )
         return self.keys_of_branch() if matches and self.gray_keys is not None else self.keys()
@@ -171,6 +180,10 @@ class OldApollo(OldServer):
                 return 200, page_of(list(self.applications.values()), request.query)
             case ["apps", application, *rest] if application in self.applications:
                 return self.answer_admin(request, application, rest)
+            case ["apps", application] if application.lower() in self.applications:
+                return 200, self.applications[application.lower()]
+            case ["instances", "by-namespace"]:
+                return self.answer_instances(request.query)
         return NOT_FOUND
 
     # --- the config service ---
@@ -182,6 +195,9 @@ class OldApollo(OldServer):
             for place, namespace in own.items():
                 is_wanted = [part.lower() for part in place] == [wanted.lower(), name.lower()]
                 if is_wanted and (keys := namespace.keys_for(application, query)) is not None:
+                    namespace.instances.add(
+                        (application, cluster, query.get("dataCenter", ""), query.get("ip", "127.0.0.1"))
+                    )
                     return keys
         return None
 
@@ -215,9 +231,15 @@ class OldApollo(OldServer):
                 return 200, keys
             case ["configfiles", "raw"] if format_of(name) != "properties":
                 return 200, keys["content"]
-        return 200, "".join(f"{key}={value}\n" for key, value in keys.items())
+        return 200, "".join(f"{escaped(key)}={escaped(value)}\n" for key, value in keys.items())
 
     # --- the admin service; it sends an empty body for what does not exist ---
+
+    def answer_instances(self, query):
+        namespace = self.namespaces[query["appId"]].get((query["clusterName"], query["namespaceName"]), Namespace())
+        members = "appId", "clusterName", "dataCenter", "ip"
+        instances = [dict(zip(members, each, strict=True)) for each in sorted(namespace.instances)]
+        return 200, {"content": page_of(instances, query), "total": len(instances)}
 
     def answer_admin(self, request, application, parts):
         own = self.namespaces[application]
@@ -229,9 +251,13 @@ class OldApollo(OldServer):
             case ["accesskeys"]:
                 return 200, self.access_keys.get(application, [])
             case ["clusters"]:
-                return 200, [{"name": each, "appId": application, "parentClusterId": 0} for each in self.clusters_of(application)]
+                return 200, [
+                    {"name": each, "appId": application, "parentClusterId": 0} for each in self.clusters_of(application)
+                ]
             case ["clusters", cluster, "namespaces"]:
-                return 200, [{"appId": application, "clusterName": c, "namespaceName": n} for c, n in own if c == cluster]
+                return 200, [
+                    {"appId": application, "clusterName": c, "namespaceName": n} for c, n in own if c == cluster
+                ]
             case ["clusters", branch, "namespaces", name, "releases", "latest"] if branch.startswith(BRANCH):
                 keys = own[branch.removeprefix(BRANCH), name].keys_of_branch()
                 return 200, "" if keys is None else {"name": "gray", "configurations": json.dumps(keys)}

@@ -27,6 +27,8 @@ PATHS = {
         "/v1/console/namespaces": "namespaces",
         "/v1/cs/configs": "read",
         "/v1/cs/history": "history",
+        "/v1/cs/listener": "listeners",
+        "/v2/core/loader/current": "connections",
         "/v1/auth/users": "users",
         "/v1/auth/roles": "roles",
         "/v1/auth/permissions": "permissions",
@@ -42,6 +44,8 @@ PATHS = {
         "/v3/admin/cs/config/beta": "beta",
         "/v3/admin/cs/history": "history",
         "/v3/admin/cs/history/list": "history",
+        "/v3/admin/cs/listener": "listeners",
+        "/v3/admin/core/loader/current": "connections",
         "/v3/auth/user/list": "users",
         "/v3/auth/role/list": "roles",
         "/v3/auth/permission/list": "permissions",
@@ -75,6 +79,8 @@ class OldNacos(OldServer):
         self.namespaces, self.version, self.needs_login = {"": "public"} | dict(namespaces), version, needs_login
         self.configs, self.history = {}, {}  # by (namespace, group, dataId)
         self.users, self.roles, self.permissions = {}, [], []
+        self.only_beta = {}  # as Config.beta, for places that were never published for all
+        self.clients = {}  # {address: (labels, the places to which it listens)}
         self.numbers = itertools.count(1)
         if needs_login:
             self.add_user("nacos", "nacos", "ROLE_ADMIN")
@@ -113,7 +119,11 @@ class OldNacos(OldServer):
         row = {"id": str(number), "opType": operation.ljust(10), "srcUser": by, "grayName": gray}
         row |= {"publishType": "gray" if gray else "formal", "md5": md5_of(config.content)}
         row |= {"content": config.plain or config.content, "encryptedDataKey": config.key}
-        row |= {"modifyTime": milliseconds} if self.version == 3 else {"lastModifiedTime": when.isoformat(timespec="milliseconds")}
+        row |= (
+            {"modifyTime": milliseconds}
+            if self.version == 3
+            else {"lastModifiedTime": when.isoformat(timespec="milliseconds")}
+        )
         self.history.setdefault(tuple(place.split("/")), []).insert(0, row)
         return milliseconds
 
@@ -137,7 +147,11 @@ class OldNacos(OldServer):
         roles = {each["role"] for each in self.roles if f"token-of-{each['username']}" == token}
         readable = [each["resource"] for each in self.permissions if each["role"] in roles and "r" in each["action"]]
         resource = "{}:{}:config/{}".format(*place)
-        return not self.needs_login or "ROLE_ADMIN" in roles or any(fnmatch.fnmatchcase(resource, each) for each in readable)
+        return (
+            not self.needs_login
+            or "ROLE_ADMIN" in roles
+            or any(fnmatch.fnmatchcase(resource, each) for each in readable)
+        )
 
     def id_of(self, namespace):
         return namespace or ("public" if self.version == 3 else "")
@@ -182,8 +196,11 @@ class OldNacos(OldServer):
         detail = {"content": config.plain or config.content, "md5": md5_of(config.content), "desc": config.desc}
         return self.result(self.row(place) | detail | {"encryptedDataKey": config.key, "modifyTime": config.modified})
 
+    def beta_of(self, place):
+        return (self.configs[place].beta if place in self.configs else self.only_beta.get(place)) or (None, None)
+
     def answer_beta(self, _, place):
-        addresses, content = self.configs[place].beta or (None, None)
+        addresses, content = self.beta_of(place)
         if self.version == 2:
             beta = addresses and {"content": content, "betaIps": addresses}
             return 200, {"code": 200, "message": "query beta ok", "data": beta}
@@ -208,10 +225,28 @@ class OldNacos(OldServer):
 
     def answer_read(self, request, place):
         config, tag = self.configs.get(place), request.query.get("tag")
+        addresses, beta = self.beta_of(place)
+        if addresses and request.headers["X-Forwarded-For"] in addresses.split(","):
+            config = Config(beta, config.type if config else "text")
         if config is None or (tag and tag not in config.tags):
             return 404, "config data not exist\n"
         content = config.tags.get(tag or request.headers["Vipserver-Tag"], config.content)
-        return 200, content, {"Config-Type": config.type, "Content-MD5": md5_of(content), "Encrypted-Data-Key": config.key}
+        # With the plugin, the text is decrypted, but the MD5 and the key are those of the stored one.
+        headers = {"Config-Type": config.type, "Content-MD5": md5_of(content), "Encrypted-Data-Key": config.key}
+        return 200, config.plain or content, headers
+
+    def answer_connections(self, *_):
+        return self.result(
+            {
+                f"1_{address}_5000": {"metaInfo": {"clientIp": address}, "labels": labels}
+                for address, (labels, _) in self.clients.items()
+            }
+        )
+
+    def answer_listeners(self, request, _):
+        _, places = self.clients[request.query["ip"]]
+        keys = {"+".join(reversed(place.split("/"))).removesuffix("+"): "" for place in places}
+        return self.result({"listenersStatus" if self.version == 3 else "lisentersGroupkeyStatus": keys})
 
     def answer_client(self, _, place):
         config = self.configs.get(place)

@@ -1,8 +1,6 @@
-"""apply --verify and --verify-only, with simulated servers. tests/originals has the real server of Spring."""
+"""apply --verify and --verify-only, with simulated servers. tests/originals has the real server of Spring,
+and test_planted_faults.py the moves of whole servers."""
 
-import base64
-import hashlib
-import hmac
 import json
 
 import pytest
@@ -11,7 +9,9 @@ import foreign_servers
 from client import Client
 from foreign_servers import StandIn
 from node import Node, free_port
-from test_import_from import NACOS, packed
+from old_apollo import OldApollo
+from old_nacos import OldNacos
+from test_import_from import packed
 
 
 @pytest.fixture(scope="module")
@@ -38,12 +38,16 @@ def findings(result):
     return {(each["request"], each.get("key"), each["kind"]) for each in result["differences"] + result["unchecked"]}
 
 
+def causes(result):
+    return [each["cause"] for each in result["causes"]]
+
+
 # --- Spring Cloud Config ---
 
 REPOSITORY = {"shop.yml": "pool: 5\npassword: hunter2\n", "shop-dev.yml": "debug: false\n", "map.json": "{}"}
 
 
-def spring_server():
+def spring_server(allowed=lambda headers: True):
     def sources(*keys):
         return 200, {"propertySources": [{"name": "a file", "source": each} for each in keys]}
 
@@ -56,7 +60,8 @@ def spring_server():
             ("GET", "/application/default/map.json?useDefaultLabel"): (200, "{}"),
             ("GET", "/shop/default/map.json?useDefaultLabel"): (200, "{}"),
             ("GET", "/shop/dev/map.json?useDefaultLabel"): (200, "{}"),
-        }
+        },
+        allowed,
     )
 
 
@@ -67,6 +72,9 @@ def test_spring_is_verified_by_keys_types_and_plain_files_without_showing_values
     assert cli.json("list", environment) == []
     with spring_server() as server:
         source += "--source-server", server.url
+        assert f"app set shop --anonymous-read {environment}" in cli("apply", *source, "--verify", expect=1).stdout
+        (tmp_path / "keys").write_text(f"shop={cli.json('key', 'add', 'shop', '--environment', environment)['key']}")
+        source += "--source-secrets-file", tmp_path / "keys"
         assert "no differences; requests: 6, keys in them: 5" in cli("apply", *source, "--verify").stdout
 
         admin.publish(f"{environment}/shop/default/application.yml", b"pool: '5'\npassword: swordfish\n")
@@ -81,9 +89,28 @@ def test_spring_is_verified_by_keys_types_and_plain_files_without_showing_values
         *((f"shop/{profile}", "password", "value") for profile in ("default", "dev")),
         *((f"shop/{profile}", "pool", "type") for profile in ("default", "dev")),
     }
-    assert "shop/default and 1 more" in table.stdout and "differences: 7, not checked: 1" in table.stdout
+    assert "pool  integer -> string" in table.stdout and "differences: 7, not compared: 1" in table.stdout
     printed = json.dumps(result) + table.stdout + table.stderr
     assert "hunter2" not in printed and "swordfish" not in printed
+
+
+def test_spring_is_verified_by_access_order_and_what_was_deleted_there(cli, admin, environment, tmp_path):
+    (tmp_path / "repo.zip").write_bytes(packed(REPOSITORY | {"gone.yml": "a: 1\n"}))
+    (tmp_path / "token").write_text("t")
+    source = tmp_path / "repo.zip", "--to", environment, "--from", "spring"
+    cli("apply", *source)
+    (tmp_path / "repo.zip").write_bytes(packed(REPOSITORY))
+    admin.publish(f"{environment}/shop/default/application.yml", b"password: hunter2\npool: 5\n")
+    cli("app", "set", "shop", "--anonymous-read", environment)
+    with spring_server(lambda headers: headers["X-Config-Token"] == "t") as server:
+        server.answers["GET", "/gone/default"] = 200, {"propertySources": []}
+        source += "--source-server", server.url, "--token-file", tmp_path / "token"
+        assert findings(cli.json("apply", *source, "--verify-only", expect=1)) == {
+            ("shop/default", None, "open"),
+            ("gone/default", "a", "extra"),
+            ("gone/default/map.json", None, "extra"),
+            *((f"shop/{profile}", "password", "order") for profile in ("default", "dev")),
+        }
 
 
 def test_a_file_of_a_spring_repository_is_served_to_other_applications_that_may_read_it(
@@ -100,44 +127,24 @@ def test_a_file_of_a_spring_repository_is_served_to_other_applications_that_may_
 # --- Apollo ---
 
 
-def test_apollo_is_verified_by_its_config_service_with_signed_requests(cli, environment, tmp_path):
-    released = {
-        ("default", "application"): {"url": "http://x", "a": "1"},
-        ("north", "application"): {"a": "2"},
-        **{(cluster, "rules.yaml"): {"content": "a: 1 # one\nb: [x]\n"} for cluster in ("default", "north")},
-        **{(cluster, "TEST.common"): {"currency": "EUR"} for cluster in ("default", "north")},
-    }
+def test_contents_are_compared_although_the_secret_of_apollo_is_refused_here(cli, environment, tmp_path):
+    with OldApollo({"pay/default/application": {"a": "1"}}, secrets={"pay": "0123456789abcdef"}) as apollo:
+        source = apollo.url, "--to", environment, "--from", "apollo"
+        cli("apply", *source)
+        apollo.release("pay/default/application", {"a": "2"})
+        result = cli.json("apply", *source, "--verify-only", expect=1)
+        assert causes(result) == ["credential_refused", "value"] and "0123456789abcdef" not in json.dumps(result)
 
-    def signed(path, keys):
-        def answer(headers, _):
-            digest = hmac.digest(b"s3cret", f"{headers['Timestamp']}\n{path}".encode(), hashlib.sha1)
-            is_signed = headers["Authorization"] == f"Apollo shop:{base64.b64encode(digest).decode()}"
-            return (200, {"configurations": keys}) if is_signed else (401, "")
+        key = cli.json("key", "add", "pay", "--environment", environment)["key"]
+        (tmp_path / "keys").write_text(f"other/pay=ck_wrong\n{environment}/pay={key}\n")
+        cli("apply", *source, "--verify", "--source-secrets-file", tmp_path / "keys")
 
-        return 200, answer
 
-    paths = {f"/configs/shop/{cluster}/{name}": keys for (cluster, name), keys in released.items()}
-    (tmp_path / "secrets").write_text("shop=s3cret\n")
-    with (
-        foreign_servers.recorded("apollo-2.5.2-admin") as admin_service,
-        StandIn({("GET", path): signed(path, keys) for path, keys in paths.items()}) as config_service,
-    ):
-        config_service.answers["GET", "/services/admin"] = 200, [{"homepageUrl": admin_service.url}]
-        source = config_service.url, "--to", environment, "--from", "apollo"
-        unsigned = cli.json("apply", *source, "--verify", expect=1)["verification"]
-        assert [each["detail"] for each in unsigned["unchecked"]] == ["401"] * 6
-
-        source += "--source-secrets-file", tmp_path / "secrets"
-        assert "no differences; requests: 6" in cli("apply", *source, "--verify-only").stdout
-
-        admin_service.answers["GET", "/apps/shop/clusters/north/namespaces/application/branches"] = 200, {"id": 9}
-        released["north", "TEST.common"]["currency"] = "CNY"
-        assert findings(cli.json("apply", *source, "--verify-only", expect=1)) == {
-            ("shop+north+application", None, "old_gray_release"),
-            ("shop+north+TEST.common", "currency", "value"),
-        }
-        refused = cli("apply", admin_service.url, "--to", environment, "--verify-only", "--from", "apollo", expect=2)
-        assert "--source-server" in refused.stderr
+def test_an_export_of_apollo_is_not_verified_without_the_lists_of_the_server(cli, environment, tmp_path):
+    with OldApollo({"pay/default/application": {"a": "1"}}) as apollo:
+        apollo.interfere = lambda request: request.parts[0] == "apps" and (401, "")
+        source = apollo.export(tmp_path / "export.zip"), "--to", environment, "--from", "apollo"
+        assert "admin service" in cli("apply", *source, "--verify", "--source-server", apollo.url, expect=1).stderr
 
 
 # --- Nacos ---
@@ -146,48 +153,84 @@ def test_apollo_is_verified_by_its_config_service_with_signed_requests(cli, envi
 def test_export_of_nacos_is_compared_under_its_original_names(cli, admin, environment, tmp_path):
     (tmp_path / "export.zip").write_bytes(packed({"ORDERS/shop.yml": "a: 1\n", "ORDERS/cipher-aes-db": "word"}))
     source = tmp_path / "export.zip", "--to", environment, "--from", "nacos"
-    cli("apply", *source, "--verify")
-    assert findings(cli.json("apply", *source, "--verify-only", "--source-environment", "not-mapped", expect=1)) == {
-        ("ORDERS/shop.yml", None, "missing"),
-        ("ORDERS/cipher-aes-db", None, "missing"),
-    }
+    cli("apply", *source, "--verify", "--exclude", "cipher-*")
+    cli("apply", *source)
     key = f"{environment}/ORDERS/default"
     admin.publish(f"{key}/deleted-there", b"x")
-    cli("gray", "start", f"{key}/shop.yml", "--name", "canary", "--file", "-", "--percent", "10", input="a: 2\n")
-    assert findings(cli.json("apply", *source, "--verify-only", expect=1)) == {
+    admin.publish(f"{environment}/made-here/default/a", b"x")
+    cli("gray", "start", f"{key}/shop.yml", "--name", "canary", "--file", "-", "--label", "blue", input="a: 2\n")
+    result = cli.json("apply", *source, "--verify-only", expect=1)
+    assert findings(result) == {
         (f"{key}/deleted-there", None, "extra"),
         (f"{key}/shop.yml", None, "new_gray_release"),
+        ("ORDERS/cipher-aes-db", None, "encrypted_in_export"),
     }
+    assert {"limit": "made_here", "names": ["made-here"]} in result["limits"]
 
 
-@pytest.mark.parametrize("version", [2, 3])
-def test_running_nacos_is_asked_as_its_clients_ask(cli, environment, version):
-    with foreign_servers.nacos(NACOS, version) as server:
-        for (group, name), (_, content) in NACOS.items():
-            content = "not yet in the database" if name == "plain" else content
-            older = f"/nacos/v1/cs/configs?dataId={name}&group={group}&tenant=7f", content
-            newer = f"/nacos/v3/client/cs/config?dataId={name}&groupName={group}&namespaceId=7f"
-            path, answer = older if version == 2 else (newer, {"code": 0, "data": {"content": content}})
-            server.answers["GET", path] = 200, answer
-        cli("app", "mapping", "set", "nacos-namespace", "7f", environment)
-        result = cli.json("apply", server.url, "--to", environment, "--from", "nacos", "--verify", expect=1)
-        cli("app", "mapping", "delete", "nacos-namespace", "7f", "--yes")
-    assert findings(result["verification"]) == {("ORDERS/plain", None, "text")}
+def test_the_output_begins_with_cause_and_cure_and_ends_with_what_was_not_checked(cli, environment):
+    with OldNacos({"7f3a": environment}) as nacos:
+        for number in range(100):
+            nacos.publish(f"7f3a/many/{number}.txt", "x")
+        source = nacos.url, "--to", environment, "--from", "nacos"
+        published, cause, cure, *rest = cli("apply", *source, "--verify", expect=1).stdout.splitlines()
+        assert "100 configs" in published and "do not read the environment" in cause and len(rest) < 10
+        cli(*cure.partition("config-center ")[2].split())
+        cli("app", "set", "many", "--anonymous-read", environment)
+        cli("apply", *source, "--verify-only")
+
+        for number in range(100):
+            nacos.publish(f"7f3a/many/{number}.txt", "y")
+        lines = cli("apply", *source, "--verify-only", expect=1).stdout.splitlines()
+    assert lines[0] == "A config has another text (100)" and "repeat the import" in lines[1] and len(lines) < 20
+    assert all(line.startswith("  - ") for line in lines[lines.index("Not checked:") + 1 :])
+
+
+def test_nacos_3_is_verified_without_the_reads_of_version_1(cli, environment):
+    with OldNacos({environment: environment}, version=3, needs_login=True) as nacos:
+        nacos.interfere = lambda request: request.path == "/nacos/v1/cs/configs" and (404, "")
+        nacos.publish(f"{environment}/shop/a.yml", "a: 1", type="yaml")
+        nacos.publish(f"{environment}/shop/cipher-aes-db", "d29yZA==", key="k", plain="word")
+        source = nacos.url, "--to", environment, "--from", "nacos", "--user", "nacos", "--password-stdin"
+        cli("apply", *source, "--verify", input="nacos")
+        nacos.publish(f"{environment}/shop/a.yml", "a: 1", type="text")
+        nacos.publish_for_tag(f"{environment}/shop/a.yml", "canary", "a: 2")
+        assert causes(cli.json("apply", *source, "--verify-only", input="nacos", expect=1)) == [
+            "type",
+            "old_gray_release",
+        ]
 
 
 # --- Consul ---
 
 
-def test_consul_is_compared_by_values_and_flags(cli, environment):
-    with foreign_servers.consul({"shop/db/url": "x", "shop/pool": "5"}) as server:
+def test_consul_is_compared_by_values_flags_and_what_was_deleted_there(cli, environment):
+    pairs = {"config/shop,dev/db/url": "x", "gone/a": "1", "shop/db/url": "x", "shop/pool": "5"}
+    with foreign_servers.consul(pairs) as server:
         source = server.url, "--to", environment, "--from", "consul"
-        assert "new names" in cli("apply", *source, "--verify").stderr
+        assert causes(cli.json("apply", *source, "--verify", expect=1)["verification"]) == ["anonymous_refused"]
+        for application in ("shop", "gone"):
+            cli("app", "set", application, "--anonymous-read", environment)
+        assert "new names" in cli("apply", *source, "--verify-only").stdout
         [(_, entries)] = server.answers.values()
-        entries[0]["Flags"], entries[1]["Value"] = 42, None
+        entries[0]["Value"], entries[2]["Flags"], entries[3]["Value"] = None, 42, None
+        del entries[1]
         assert findings(cli.json("apply", *source, "--verify-only", expect=1)) == {
+            ("config/shop,dev/…", "db.url", "value"),
+            (f"{environment}/gone/default/a", None, "extra"),
             ("shop/db/url", "Flags", "value"),
             ("shop/pool", None, "text"),
         }
+
+
+def test_a_key_that_needs_a_token_in_consul_must_need_one_here(cli, environment):
+    cli.variables["CONSUL_HTTP_TOKEN"] = "t"
+    with foreign_servers.consul({"shop/pool": "5"}, token="t") as server:
+        server.answers["GET", "/v1/kv/shop/pool"] = 403, "Permission denied"
+        source = server.url, "--to", environment, "--from", "consul"
+        cli("apply", *source, "--verify")
+        cli("app", "set", "shop", "--anonymous-read", environment)
+        assert findings(cli.json("apply", *source, "--verify-only", expect=1)) == {("shop/pool", None, "open")}
 
 
 def test_an_empty_source_proves_nothing(cli, environment):

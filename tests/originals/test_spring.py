@@ -104,7 +104,7 @@ def servers(tmp_path_factory):
         except (OSError, http.client.HTTPException):
             return False
 
-    node = Node(folder / "node")
+    node = Node(folder / "node", security_anonymous_read="true")  # as Spring's server is open
     with open(folder / "log", "w") as log:
         # The server looks for placeholders and profiles in its variables, too.
         process = subprocess.Popen(command, cwd=folder, env={}, stdout=log, stderr=log)

@@ -48,7 +48,7 @@ def test_import_is_verified_until_the_old_server_changes(servers, tmp_path):  # 
 
     (servers.folder / "main/order-worker-dev.yml").write_text("ratio: 0.6\n")
     assert cli.json("apply", *source, "--verify-only", expect=1)["differences"] == [
-        {"request": "order-worker/dev", "kind": "value", "key": "ratio"}
+        {"environment": source[2], "request": "order-worker/dev", "kind": "value", "cause": "value", "key": "ratio"}
     ]
     cli("apply", *source, "--verify")
 

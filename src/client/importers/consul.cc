@@ -26,12 +26,10 @@ constexpr auto kConsulAccess = errors::ConsulAccessAdvice{};
 
 struct Pair {
   std::string key, value;
-  std::uint64_t flags = 0;
 };
 
 // Parses [{"key","flags","value"}] of an export, or [{"Key","Value",…}] of a server. The value is Base64 or null.
-Result<std::vector<Pair>> pairs_of(const json::value& all, std::string_view key, std::string_view value,
-                                   std::string_view flags) {
+Result<std::vector<Pair>> pairs_of(const json::value& all, std::string_view key, std::string_view value) {
   std::vector<Pair> out;
   for (const json::value& each : array_of(all)) {
     std::string name = text_of(each, key);
@@ -39,9 +37,7 @@ Result<std::vector<Pair>> pairs_of(const json::value& all, std::string_view key,
     if (name.empty() || !bytes) {
       return fail(errors::ConsulExportEntryInvalid{.number = out.size() + 1});
     }
-    out.push_back({.key = std::move(name),
-                   .value = *std::move(bytes),
-                   .flags = parse_uint(text_of(each, flags), flags).value_or(0)});
+    out.push_back({.key = std::move(name), .value = *std::move(bytes)});
   }
   return out;
 }
@@ -54,7 +50,7 @@ Result<std::vector<Pair>> exported_pairs(const std::vector<ZipEntry>& files) {
     if (broken || !all.is_array()) {
       return fail(errors::NotConsulExport{.file = file.name});
     }
-    TRY(std::vector<Pair> some, pairs_of(all, "key", "value", "flags"));
+    TRY(std::vector<Pair> some, pairs_of(all, "key", "value"));
     std::ranges::move(some, std::back_inserter(out));
   }
   return out;
@@ -67,7 +63,7 @@ Result<std::vector<Pair>> pairs_of_server(const Options& options) {
   const std::string path = fmt::format("/v1/kv/{}?recurse&consistent", percent_encode(options.strip, true));
   TRY(const std::optional<json::value> all, server.find_json(path, kConsulAccess));
   if (!all) return std::vector<Pair>();
-  return pairs_of(*all, "Key", "Value", "Flags");
+  return pairs_of(*all, "Key", "Value");
 }
 
 bool is_spring_key(std::string_view key) {
@@ -86,8 +82,7 @@ Config config_of_value(const Pair& pair, std::string_view key, const ImportTarge
                 .name = std::string(named                             ? key
                                     : slash == std::string_view::npos ? ""
                                                                       : key.substr(slash + 1)),
-                .content = pair.value,
-                .flags = pair.flags};
+                .content = pair.value};
   return config;
 }
 

@@ -1,188 +1,170 @@
 #include "cli/releases/transfer/verify_import.h"
 
-#include <algorithm>
 #include <map>
 #include <memory>
-#include <set>
-#include <tuple>
+#include <mutex>
+#include <string_view>
+#include <utility>
 
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
 #include "base/clock.h"
 #include "base/system/file.h"
-#include "base/text/table.h"
 #include "base/text/text.h"
 #include "cli/address.h"
 #include "cli/terminal.h"
 #include "cli/translated.h"
-#include "client/importers/server.h"
-#include "client/importers/spring_files.h"
-#include "client/importers/verification.h"
+#include "client/importers/verification/ask.h"
+#include "client/importers/verification/questions.h"
+#include "contract/configs/imports.h"
 #include "contract/gray/gray.h"
+#include "model/migration.h"
+#include "model/name_mappings.h"
 #include "server/identity/signed_request.h"
 
 namespace cc::cli {
 namespace {
 
-using importers::ClientRead;
-using importers::Difference;
-
-using ApolloSecrets = std::map<std::string, std::string>;  // by application
-
-Result<ApolloSecrets> read_apollo_secrets(const std::string& file) {
-  ApolloSecrets secrets;
-  if (file.empty()) return secrets;
+Result<> read_secrets_of_clients(const std::string& file, verification::Scope& scope) {
+  constexpr std::string_view kAccessKeyBegin = "ck_";
+  if (file.empty()) return {};
   TRY(const std::string text, read_file(file));
   for (const std::string_view line : split(text, '\n')) {
     if (trim(line).empty()) continue;
     const std::size_t equals = line.find('=');
-    if (equals == std::string_view::npos)
-      return wrong_usage(translated("{}: write APPLICATION=SECRET on each line", file));
-    secrets.emplace(trim(line.substr(0, equals)), trim(line.substr(equals + 1)));
+    if (equals == std::string_view::npos) return wrong_usage(translated("{}: write NAME=SECRET on each line", file));
+    std::string_view name = trim(line.substr(0, equals));
+    const std::string_view secret = trim(line.substr(equals + 1));
+    if (const std::size_t slash = name.find('/'); slash != std::string_view::npos) {
+      if (name.substr(0, slash) != scope.options.target.environment) continue;
+      name.remove_prefix(slash + 1);
+    }
+    (secret.starts_with(kAccessKeyBegin) ? scope.new_keys : scope.old_secrets).emplace(name, secret);
   }
-  return secrets;
+  return {};
 }
 
-importers::Headers apollo_signature(const ApolloSecrets& secrets, const importers::Server& server,
-                                    const ClientRead& read) {
-  const auto secret = secrets.find(read.application);
-  if (secret == secrets.end()) return {};
+importers::Headers apollo_signature(const std::string& application, const std::string& secret,
+                                    const std::string& target) {
   const std::string timestamp = std::to_string(SystemClock().wall().time_since_epoch().count());
-  const std::string signature = identity::sign_target(secret->second, timestamp, server.base() + read.old_target);
-  return {{"Authorization", fmt::format("Apollo {}:{}", read.application, signature)}, {"Timestamp", timestamp}};
+  const std::string signature = identity::sign_target(secret, timestamp, target);
+  return {{"Authorization", fmt::format("Apollo {}:{}", application, signature)}, {"Timestamp", timestamp}};
 }
 
-// The server that applications use. Null for a source that is compared without one.
-Result<std::shared_ptr<importers::Server>> server_of_applications(const SourceOption& option,
-                                                                  const ThirdPartySource& source) {
-  if (!option.server.empty()) {
-    TRY(importers::Server server, source.kind == importers::Kind::spring
-                                      ? importers::connect_to_spring(option.server, source.options)
-                                      : importers::Server::make(option.server, option.ca_file));
-    return std::make_shared<importers::Server>(std::move(server));
-  }
-  if (source.kind == importers::Kind::apollo && !source.found.server) {
-    return wrong_usage(translated(
-        "applications do not read from this server of Apollo: add the URL of the config service with --source-server"));
-  }
-  return source.found.server;
-}
-
-Result<std::vector<ConfigKey>> keys_to_verify(Session& session, const ThirdPartySource& source) {
-  TRY(const auto configs, session.list(contract::kListConfigs, {{source.options.target.environment}}));
-  std::vector<ConfigKey> keys;
+Result<> list_configs_here(Session& session, const std::string& product, verification::Scope& scope) {
+  const std::string& environment = scope.options.target.environment;
+  TRY(const auto configs, session.list(contract::kListConfigs, {{environment}}));
   for (const contract::Config& each : configs) {
-    TRY(ConfigKey key, parse_key(each.key));
-    if (source.selects(key)) keys.push_back(std::move(key));
-  }
-  return keys;
-}
-
-// Instances of a gray release get another content than this program.
-Result<std::vector<Difference>> gray_releases_here(Session& session, const ThirdPartySource& source) {
-  const ImportTarget& target = source.options.target;
-  std::set<std::string> applications(source.options.applications.begin(), source.options.applications.end());
-  for (const importers::Config& each : source.found.configs)
-    applications.insert(each.application);
-  if (source.kind == importers::Kind::apollo || source.kind == importers::Kind::spring)
-    applications.insert(target.shared_application);
-  TRY(const auto found, session.call(contract::kListGrayReleases, {.prefix = target.environment + "/"}));
-  std::vector<Difference> out;
-  for (const GrayRelease& each : found.items) {
     TRY(const ConfigKey key, parse_key(each.key));
-    if (applications.contains(key.application) && source.selects(key))
-      out.push_back({.read = key.to_string(), .kind = Difference::Kind::new_gray_release});
+    scope.here[key].secret = each.secret;
   }
-  return out;
+  TRY(const auto migrated, session.list(contract::kListMigratedConfigs, {.environment = environment}));
+  for (const MigratedConfig& each : migrated) {
+    TRY(const ConfigKey key, parse_key(each.key));
+    if (scope.here.contains(key)) scope.here[key].imported = is_same_source(each.source, product);
+  }
+  TRY(const auto gray, session.call(contract::kListGrayReleases, {.prefix = environment + "/"}));
+  for (const GrayRelease& each : gray.items) {
+    TRY(const ConfigKey key, parse_key(each.key));
+    scope.here[key].gray_rules.push_back(each.rule);
+  }
+  return {};
 }
 
-// --- the report ---
+// One connection for each thread, to the server that the session uses.
+Result<std::vector<verification::NewServer>> connections_of(Session& session) {
+  TRY(const std::string url, session.server());
+  TRY(const TlsFiles tls, session.tls_files());
+  TRY(const std::string token, session.token());
+  const auto session_mutex = std::make_shared<std::mutex>();
+  std::vector<verification::NewServer> all(importers::kConnections);
+  for (verification::NewServer& each : all) {
+    TRY(http::Client made,
+        http::Client::make({.url = url, .ca_file = tls.ca, .cert_file = tls.certificate, .key_file = tls.key}));
+    const auto client = std::make_shared<http::Client>(std::move(made));
+    each.as_client = [client](const http::ClientRequest& request) { return client->send(request); };
+    each.as_user = [&session, session_mutex, client, token](http::ClientRequest request) {
+      if (token.empty()) {  // only the session finds the login at another node of the cluster
+        const std::scoped_lock lock(*session_mutex);
+        return session.send(std::move(request));
+      }
+      request.headers.emplace_back("Authorization", "Bearer " + token);
+      return client->send(request);
+    };
+  }
+  return all;
+}
 
-struct DifferenceWords {
-  std::string_view name;  // in JSON
-  std::string text;
-};
+// An import has chosen it, perhaps by its name. A plan names its ID.
+std::string nacos_namespace_of(const ThirdPartySource& source) {
+  const std::string& chosen = source.found.nacos_namespace;
+  const std::string& id = chosen.empty() ? source.options.environment : chosen;
+  return id.empty() || equal_ignoring_case(id, kNacosPublicNamespace) ? std::string(kNacosPublicNamespace) : id;
+}
 
-DifferenceWords words_of(const Difference& difference) {
-  const std::string& detail = difference.detail;
-  switch (difference.kind) {
-    case Difference::Kind::missing:
-      return {"missing", translated("missing here")};
-    case Difference::Kind::extra:
-      return {"extra", translated("only here")};
-    case Difference::Kind::type:
-      return {"type", translated("another type: {}", detail)};
-    case Difference::Kind::text:
-      return {"text", translated("another text, from line {}", detail)};
-    case Difference::Kind::old_server_failed:
-      return {"old_server_failed", translated("not checked: the old server sent no config (status {})", detail)};
-    case Difference::Kind::new_server_failed:
-      return {"new_server_failed", translated("not checked: config-center sent no config (status {})", detail)};
-    case Difference::Kind::old_gray_release:
-      return {"old_gray_release", translated("not checked: has a gray release on the old server")};
-    case Difference::Kind::new_gray_release:
-      return {"new_gray_release", translated("not checked: has a gray release here")};
-    case Difference::Kind::unknown_gray_releases:
-      return {"unknown_gray_releases", translated("not checked: the old server does not tell its gray releases")};
-    case Difference::Kind::value:
+Result<verification::Survey> survey_of(const verification::Scope& scope, const ThirdPartySource& source,
+                                       const verification::Send& to_new_server) {
+  const Waiting waiting(translated("listing what applications read"));
+  switch (source.kind) {
+    case importers::Kind::apollo:
+      return verification::apollo_questions(scope);
+    case importers::Kind::nacos:
+      return verification::nacos_questions(scope, nacos_namespace_of(source), to_new_server);
+    case importers::Kind::consul:
+      return verification::consul_questions(scope, source.found, source.excluded > 0);
+    case importers::Kind::spring:
       break;
   }
-  return {"value", translated("another value")};
+  TRY(verification::Survey survey, verification::spring_questions(scope, source.found));
+  if (source.excluded > 0) {
+    verification::Strings& patterns = survey.limits[verification::Limit::excluded];
+    patterns.insert(source.exclude.begin(), source.exclude.end());
+    for (const std::string& each : source.include)
+      patterns.insert("!" + each);
+  }
+  return survey;
 }
 
-// A key of a shared config differs in many requests, and has one row.
-std::string table_of_differences(const std::vector<Difference>& differences) {
-  std::vector<std::pair<const Difference*, std::size_t>> rows;  // with the number of further requests
-  std::map<std::tuple<std::string, Difference::Kind, std::string>, std::size_t> places;
-  for (const Difference& each : differences) {
-    const auto [place, is_new] = places.try_emplace({each.key, each.kind, each.detail}, rows.size());
-    if (is_new || each.key.empty()) {
-      rows.emplace_back(&each, 0);
-    } else {
-      ++rows[place->second].second;
+Result<> verify_environment(Session& session, const SourceOption& option, const ThirdPartySource& source,
+                            const verification::Strings& left_behind, Evidence& evidence) {
+  verification::Scope scope{
+      .options = source.options,
+      .server = option.server,
+      .export_files = source.export_files,
+      .selects = [&](const std::string& there, const std::string& here) { return source.selects(there, here); },
+      .left_behind = left_behind,
+      .read_all = option.read_all};
+  TRYV(read_secrets_of_clients(option.secrets_file, scope));
+  if (!scope.old_secrets.empty() && (source.kind == importers::Kind::consul || source.kind == importers::Kind::spring))
+    return wrong_usage(
+        translated("{}: credentials of this product do not move. Name new access keys", option.secrets_file));
+  TRYV(list_configs_here(session, option.kind, scope));
+  TRY(const std::vector<verification::NewServer> connections, connections_of(session));
+  TRY(verification::Survey survey, survey_of(scope, source, connections.front().as_client));
+  Progress progress(translated("comparing"), survey.questions.size());
+  TRY(verification::Answers answers,
+      verification::ask(scope, survey, connections, apollo_signature, [&] { progress.advance(); }));
+  for (auto* const findings : {&survey.findings, &answers.findings}) {
+    for (verification::Finding& each : *findings) {
+      each.environment = source.options.target.environment;
+      evidence.findings.push_back(std::move(each));
     }
   }
-  Table table(columns({"REQUEST", "KEY", "DIFFERENCE"}));
-  for (const auto& [first, more] : rows)
-    table.add({first->read + (more > 0 ? translated(" and {} more", more) : ""), first->key, words_of(*first).text});
-  return rows.empty() ? "" : table.to_text();
+  for (auto& [limit, names] : survey.limits)
+    evidence.limits[limit].merge(names);
+  for (const verification::Question& each : survey.questions)
+    evidence.requests.push_back({{"request", each.name}, {"path", each.new_target}});
+  evidence.contents += answers.contents;
+  evidence.keys += answers.keys;
+  return {};
 }
 
-Verification verification_of(const importers::VerificationPlan& plan, std::size_t keys) {
-  boost::json::array requests, differences, unchecked;
-  for (const ClientRead& read : plan.reads)
-    requests.push_back({{"request", read.name}, {"path", read.new_target}});
-  for (const Difference& each : plan.differences) {
-    boost::json::object item{{"request", each.read}, {"kind", words_of(each).name}};
-    if (!each.key.empty()) item["key"] = each.key;
-    if (!each.detail.empty()) item["detail"] = each.detail;
-    (each.is_unchecked() ? unchecked : differences).push_back(std::move(item));
-  }
-  const bool equal = plan.differences.empty();
-  const std::string summary =
-      equal ? translated("no differences; requests: {}, keys in them: {}\n", requests.size(), keys)
-            : translated("differences: {}, not checked: {}; requests: {}, keys in them: {}\n", differences.size(),
-                         unchecked.size(), requests.size(), keys);
-  return {.json = {{"equal", equal},
-                   {"keys", keys},
-                   {"differences", std::move(differences)},
-                   {"unchecked", std::move(unchecked)},
-                   {"requests", std::move(requests)}},
-          .text = table_of_differences(plan.differences) + summary,
-          .equal = equal};
-}
-
-void tell_limits(const ThirdPartySource& source) {
-  if (source.excluded > 0) fmt::print(stderr, "{}\n", translated("excluded from the comparison: {}", source.excluded));
-  if (source.kind == importers::Kind::consul) {
-    fmt::print(stderr, "{}\n",
-               translated("the keys have new names here, which clients of Consul must use: -o json lists them"));
-  } else if (source.kind == importers::Kind::spring && !source.options.url.empty()) {
-    fmt::print(stderr, "{}\n",
-               translated("a Spring server lists neither profiles nor plain files: to check all of them, give the "
-                          "repository as the source, and the server with --source-server"));
-  }
+Result<Verification> verification_of(Evidence evidence) {
+  if (evidence.contents == 0 && evidence.findings.empty())
+    return fail(Code::not_found, translated("the source has nothing to compare: check its address and the options"));
+  evidence.limits.try_emplace(verification::Limit::only_reads);
+  return report_of(std::move(evidence));
 }
 
 }  // namespace
@@ -201,35 +183,29 @@ Result<> check_verifiable(const SourceOption& option, const std::string& from) {
 }
 
 Result<Verification> verify_import(Session& session, const SourceOption& option, const ThirdPartySource& source) {
-  TRY(const std::shared_ptr<importers::Server> server, server_of_applications(option, source));
-  TRY(const ApolloSecrets secrets, read_apollo_secrets(option.secrets_file));
-  TRY(const std::vector<ConfigKey> here, keys_to_verify(session, source));
-  const bool is_nacos = source.kind == importers::Kind::nacos;
-  const importers::SendRead to_old_server = [&](const ClientRead& read) {
-    return is_nacos ? importers::read_from_nacos(*server, read)
-                    : server->send("GET", read.old_target, {}, apollo_signature(secrets, *server, read));
-  };
-  const importers::SendRead to_new_server = [&](const ClientRead& read) {
-    return session.send({.target = read.new_target});
-  };
+  Evidence evidence;
+  TRYV(verify_environment(session, option, source, {}, evidence));
+  return verification_of(std::move(evidence));
+}
 
-  importers::VerificationPlan plan = importers::plan_verification(source.kind, source.options, source.found, here);
-  TRY(const std::vector<Difference> gray, gray_releases_here(session, source));
-  plan.differences.insert(plan.differences.end(), gray.begin(), gray.end());
-  tell_limits(source);
-  bool any_existed = false;
-  std::size_t keys = 0;
-  Progress progress(translated("comparing"), plan.reads.size());
-  for (const ClientRead& read : plan.reads) {
-    TRY(const importers::ReadOutcome outcome, importers::verify_read(read, to_old_server, to_new_server));
-    plan.differences.insert(plan.differences.end(), outcome.differences.begin(), outcome.differences.end());
-    any_existed = any_existed || outcome.existed;
-    keys += outcome.keys;
-    progress.advance();
+Result<Verification> verify_move(Session& session, const std::vector<MovedSource>& sources,
+                                 const std::vector<std::string>& left_behind) {
+  const verification::Strings left(left_behind.begin(), left_behind.end());
+  Evidence evidence;
+  for (const MovedSource& each : sources)
+    TRYV(verify_environment(session, each.option, each.source, left, evidence));
+  if (auto others = evidence.limits.extract(verification::Limit::other_namespaces)) {
+    for (const MovedSource& each : sources)
+      others.mapped().erase(nacos_namespace_of(each.source));
+    for (const std::string& id : others.mapped()) {
+      if (left.contains(id)) {
+        evidence.limits[verification::Limit::other_namespaces].insert(id);
+      } else {
+        evidence.findings.push_back({.request = id, .kind = verification::Finding::Kind::namespace_not_moved});
+      }
+    }
   }
-  if (!any_existed && plan.differences.empty())
-    return fail(Code::not_found, translated("the source has nothing to compare: check its address and the options"));
-  return verification_of(plan, keys);
+  return verification_of(std::move(evidence));
 }
 
 }  // namespace cc::cli
