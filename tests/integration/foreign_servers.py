@@ -3,12 +3,10 @@ source."""
 
 import base64
 import http.server
-import io
 import json
 import pathlib
 import threading
 import urllib.parse
-import zipfile
 
 
 class StandIn:
@@ -111,92 +109,3 @@ def recorded(name, allowed=lambda headers: True):
         body = base64.b64decode(body["base64"]) if isinstance(body, dict) and list(body) == ["base64"] else body
         answers[tuple(request.split(" ", 1))] = status, body
     return StandIn(answers, allowed)
-
-
-def nacos(configs, version=2, user=None, password=None, betas=None):
-    """`configs`: {(group, dataId): (type, content)} of the namespace `dev`, whose id is "7f". As Nacos 2.5.1 and
-    3.0.3 answer. `betas`: {(group, dataId): (addresses, content)}, as in the sources of their controllers."""
-    token = "a.b.c"
-    zero = {"quota": 200, "configCount": 0, "type": 0}
-    public = {
-        "namespace": "" if version == 2 else "public",
-        "namespaceShowName": "public",
-        "namespaceDesc": None,
-        **zero,
-    }
-    namespaces = [
-        public,
-        {
-            "namespace": "7f",
-            "namespaceShowName": "dev",
-            "namespaceDesc": "",
-            **zero,
-            "configCount": len(configs),
-            "type": 2,
-        },
-    ]
-
-    def login(_, body):
-        given = dict(urllib.parse.parse_qsl(body.decode()))
-        if (given.get("username"), given.get("password")) != (user, password):
-            return (403, "unknown user!") if version == 2 else (500, {"status": 500, "message": "No message available"})
-        return 200, {"accessToken": token, "tokenTtl": 18000, "globalAdmin": True, "username": user}
-
-    if version == 3:
-        out = io.BytesIO()
-        with zipfile.ZipFile(out, "w") as archive:
-            for (group, name), (_, content) in configs.items():
-                archive.writestr(f"{group}/{name}", content)
-            archive.writestr(
-                ".metadata.yml",
-                "metadata:\n"
-                + "".join(
-                    f"- {{appName: '', dataId: {name}, desc: null, group: {group}, type: {kind}}}\n"
-                    for (group, name), (kind, _) in configs.items()
-                ),
-            )
-        answers = {
-            ("POST", "/nacos/v3/auth/user/login"): (200, login),
-            ("GET", "/nacos/v3/admin/core/namespace/list"): (
-                200,
-                {"code": 0, "message": "success", "data": namespaces},
-            ),
-            ("GET", "/nacos/v3/admin/cs/config/export?namespaceId=7f&dataId=&groupName=&ids="): (200, out.getvalue()),
-        }
-    else:
-        items = [
-            {
-                "id": str(number),
-                "dataId": name,
-                "group": group,
-                "content": content,
-                "md5": None,
-                "encryptedDataKey": "",
-                "tenant": "7f",
-                "appName": "",
-                "type": kind,
-            }
-            for number, ((group, name), (kind, content)) in enumerate(configs.items(), 1)
-        ]
-        page = {"totalCount": len(items), "pageNumber": 1, "pagesAvailable": 1, "pageItems": items}
-        answers = {
-            ("POST", "/nacos/v1/auth/users/login"): (200, login),
-            ("GET", "/nacos/v1/console/namespaces"): (200, {"code": 200, "message": None, "data": namespaces}),
-            ("GET", "/nacos/v1/cs/configs?search=accurate&dataId=&group=&tenant=7f&pageNo=1&pageSize=200"): (200, page),
-        }
-    for group, name in configs:
-        addresses, content = (betas or {}).get((group, name), (None, None))
-        if version == 2:
-            beta = addresses and {"content": content, "betaIps": addresses}
-            path = f"/nacos/v1/cs/configs?beta=true&dataId={name}&group={group}&tenant=7f"
-            answers["GET", path] = (200, {"code": 200, "message": "query beta ok", "data": beta})
-        elif addresses:
-            rule = json.dumps({"type": "beta", "version": "1.0.0", "expr": addresses, "priority": 2147483647})
-            path = f"/nacos/v3/admin/cs/config/beta?dataId={name}&groupName={group}&namespaceId=7f"
-            answers["GET", path] = (200, {"code": 0, "data": {"content": content, "grayRule": rule}})
-    return StandIn(
-        answers,
-        lambda headers: (
-            user is None or headers["Authorization"] == f"Bearer {token}" or "form" in headers.get("Content-Type", "")
-        ),
-    )

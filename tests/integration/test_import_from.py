@@ -9,6 +9,8 @@ import zipfile
 import pytest
 
 import foreign_servers
+from old_apollo import OldApollo
+from old_nacos import OldNacos
 
 SHOP = "server:\n  port: 8080   # the usual\ndb:\n  url: jdbc:mysql://${DB_HOST:db}/shop\n"
 
@@ -296,7 +298,7 @@ def test_reads_releases_of_a_running_apollo_in_order_with_comments(cli, environm
         f"apollo-2.5.2-{service}", lambda headers: headers["Authorization"] == "T0KEN"
     ) as server:
         done = cli("apply", server.url, "--to", environment, "--from", "apollo", "--token-file", tmp_path / "token")
-    assert "1 of 4 have unreleased changes" in done.stderr
+    assert "unreleased changes of 1 namespace" in done.stderr
     assert contents(cli, environment) == APOLLO_HERE
 
 
@@ -357,7 +359,40 @@ def test_export_of_the_apollo_portal_becomes_text(cli, environment, tmp_path, ho
     assert contents(cli, environment) == APOLLO_HERE
 
 
+def test_a_public_namespace_of_an_export_belongs_to_its_owner(cli, environment, tmp_path):
+    with OldApollo({"archive/default/T.all": {"a": "2"}, "base/default/T.all": {"a": "一"}}, {"T.all": "base"}) as old:
+        done = cli(
+            "apply", old.export(tmp_path / "a.zip"), "--to", environment, "--from", "apollo", "--exclude", "archive+*"
+        )
+    assert contents(cli, environment) == {"application/default/T.all.properties": ("properties", "a=一\n")}
+    assert "properties-not-ascii" not in done.stderr
+
+
 # --- Nacos ---
+
+
+def nacos(configs, version=2, betas=None, **more):
+    """`configs`: {(group, dataId): (type, content)} of the namespace dev. `betas`: {(group, dataId): (addresses, content)}."""
+    old = OldNacos({"7f": "dev"}, version, **more)
+    for (group, name), (kind, content) in configs.items():
+        old.publish(f"7f/{group}/{name}", content, type=kind, beta=(betas or {}).get((group, name)))
+    return old
+
+
+def test_a_namespace_that_was_never_created_comes_with_history_and_description(cli, environment):
+    with OldNacos() as old:
+        old.publish("unlisted/G/a", "1")
+        old.publish("unlisted/G/a", "2", by="li", desc="ask Li")
+        cli("apply", old.url, "--to", environment, "--from", "nacos", "--source-environment", "unlisted")
+    [config] = cli.json("list", environment)
+    assert (config["version"], config["author"], config["comment"]) == (2, "nacos/li", "ask Li")
+
+
+def test_export_of_nacos_keeps_descriptions_and_names_with_a_dot(cli, environment, tmp_path):
+    metadata = "metadata:\n- {dataId: .env, group: G, type: text, desc: ask Li}\n"
+    (tmp_path / "a.zip").write_bytes(packed({"G/.env": "A=1", ".metadata.yml": metadata}))
+    cli("apply", tmp_path / "a.zip", "--to", environment, "--from", "nacos")
+    assert [(each["name"], each["comment"]) for each in cli.json("list", environment)] == [(".env", "ask Li")]
 
 
 def test_export_of_nacos_keeps_its_types(cli, environment, tmp_path):
@@ -409,7 +444,7 @@ NACOS = {
 @pytest.mark.parametrize("version", [2, 3])
 def test_a_beta_release_of_nacos_is_a_gray_release_while_it_runs(cli, admin, environment, version):
     key = f"{environment}/ORDERS/default/shop.yml"
-    with foreign_servers.nacos(NACOS, version, betas={("ORDERS", "shop.yml"): ("10.0.0.7,127.0.0.1", "a: 2\n")}) as old:
+    with nacos(NACOS, version, betas={("ORDERS", "shop.yml"): ("10.0.0.7,127.0.0.1", "a: 2\n")}) as old:
         assert "would start" in cli("apply", old.url, "--to", environment, "--from", "nacos", "--dry-run").stderr
         for _ in range(2):
             cli("apply", old.url, "--to", environment, "--from", "nacos")
@@ -417,24 +452,24 @@ def test_a_beta_release_of_nacos_is_a_gray_release_while_it_runs(cli, admin, env
     assert (gray["key"], gray["name"], gray["addresses"]) == (key, "beta", ["10.0.0.7", "127.0.0.1"])
     assert gray["md5"] == hashlib.md5(b"a: 2\n").hexdigest()
 
-    with foreign_servers.nacos(NACOS, version) as old:
+    with nacos(NACOS, version) as old:
         assert "abandoned" in cli("apply", old.url, "--to", environment, "--from", "nacos").stderr
     assert admin.get("/v1/gray", query={"key": key}, expect=200).json()["items"] == []
 
 
 def test_a_beta_release_of_nacos_does_not_replace_one_that_was_started_here(cli, admin, environment):
     key = f"{environment}/ORDERS/default/shop.yml"
-    with foreign_servers.nacos(NACOS, 2) as old:
+    with nacos(NACOS, 2) as old:
         cli("apply", old.url, "--to", environment, "--from", "nacos")
     admin.put(f"/v1/gray/{key}", {"content": "a: 3\n", "percent": 5}, query={"gray": "beta"}, expect=201)
-    with foreign_servers.nacos(NACOS, 2, betas={("ORDERS", "shop.yml"): ("10.0.0.7", "a: 2\n")}) as old:
+    with nacos(NACOS, 2, betas={("ORDERS", "shop.yml"): ("10.0.0.7", "a: 2\n")}) as old:
         assert "was started here" in cli("apply", old.url, "--to", environment, "--from", "nacos", expect=1).stderr
     [gray] = admin.get("/v1/gray", query={"key": key}, expect=200).json()["items"]
     assert gray["md5"] == hashlib.md5(b"a: 3\n").hexdigest()
 
 
 def test_invalid_content_of_nacos_is_imported_as_text(cli, environment):
-    with foreign_servers.nacos({("G", "a.yml"): ("yaml", "a: [\n")}) as old:
+    with nacos({("G", "a.yml"): ("yaml", "a: [\n")}) as old:
         assert "G/a.yml is not valid yaml" in cli("apply", old.url, "--to", environment, "--from", "nacos").stderr
     assert contents(cli, environment) == {"G/default/a.yml": ("text", "a: [\n")}
 
@@ -458,7 +493,8 @@ def test_encrypted_configs_of_nacos_become_secret(cli, environment, tmp_path):
 @pytest.mark.parametrize("version", [2, 3])
 def test_reads_a_running_nacos_after_a_login(cli, environment, tmp_path, version):
     (tmp_path / "password").write_text("secret word\n")
-    with foreign_servers.nacos(NACOS, version, "nacos", "secret word") as server:
+    with nacos(NACOS, version, needs_login=True) as server:
+        server.users["nacos"] = "secret word"
         assert "--user" in cli("apply", server.url, "--to", environment, "--from", "nacos", expect=1).stderr
         login = ("--user", "nacos", "--password-file", tmp_path / "password")
         done = cli("apply", server.url, "--to", environment, "--from", "nacos", *login)
@@ -494,7 +530,7 @@ def test_reads_a_running_nacos_after_a_login(cli, environment, tmp_path, version
             expect=1,
         )
         assert "public, dev" in missing.stderr
-        assert not any("secret" in path for _, path, _, _ in server.asked), "an address contains no password"
+        assert not any("secret" in each.target for each in server.asked), "an address contains no password"
     assert contents(cli, environment) == {
         "ORDERS/default/shop.yml": ("yaml", "a: 1\n"),
         "ORDERS/default/plain": ("text", "x"),

@@ -1,5 +1,11 @@
 #include "client/importers/server.h"
 
+#include <algorithm>
+#include <array>
+#include <atomic>
+#include <chrono>
+#include <thread>
+
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
@@ -34,6 +40,12 @@ Result<Server> Server::make(const std::string& url, const std::string& ca_file) 
   const std::string origin = url.substr(0, slash);
   TRYV(http::parse_server_url(origin));
   return Server(ca_file, origin, std::move(base));
+}
+
+Server Server::clone() const {
+  Server copy(options_.ca_file, url_, base_);
+  copy.headers_ = headers_;
+  return copy;
 }
 
 void Server::add_header(std::string name, std::string value) {
@@ -88,6 +100,56 @@ Result<json::value> Server::get_json(const std::string& path, const std::optiona
   TRY(std::optional<json::value> value, find_json(path, advice));
   if (value) return *std::move(value);
   return fail(errors::ImportSourceNotFound{.url = url_ + base_ + std::string(without_query(path))});
+}
+
+Result<> for_each_index(std::size_t count, const std::function<Result<>(std::size_t, std::size_t)>& work) {
+  std::atomic<std::size_t> next = 0;
+  std::array<Result<>, kConnections> results;
+  {
+    std::array<std::jthread, kConnections> threads;
+    for (std::size_t thread = 0; thread < std::min(count, kConnections); ++thread) {
+      threads[thread] = std::jthread([&, thread] {
+        for (std::size_t index = next++; index < count; index = next++) {
+          results[thread] = work(index, thread);
+          if (!results[thread]) next = count;
+        }
+      });
+    }
+  }
+  for (const Result<>& each : results) {
+    if (!each) return each;
+  }
+  return {};
+}
+
+std::vector<Server> connections_to(const Server& server) {
+  std::vector<Server> all;
+  all.reserve(kConnections);
+  while (all.size() < kConnections)
+    all.push_back(server.clone());
+  return all;
+}
+
+Result<> read_in_parallel(const Server& server, std::size_t count,
+                          const std::function<Result<>(Server&, std::size_t)>& read) {
+  std::vector<Server> connections = connections_to(server);
+  return for_each_index(count, [&](std::size_t index, std::size_t thread) { return read(connections[thread], index); });
+}
+
+Wall time_of(const json::value& object, std::string_view member) {
+  constexpr std::uint64_t kYear3000 = 32'503'680'000'000;
+  const std::string text = text_of(object, member);
+  if (const auto number = parse_uint(text, member))
+    return Wall(std::chrono::milliseconds(*number < kYear3000 ? *number : 0));
+  const std::size_t zone = text.find_first_of("+-", text.find('T'));
+  if (zone == std::string::npos) return parse_time(text).value_or(Wall());
+  std::string digits = text.substr(zone + 1);
+  std::erase(digits, ':');
+  const auto local = parse_time(text.substr(0, zone) + "Z");
+  const auto hhmm = parse_uint(digits, member);
+  if (!local || !hhmm || digits.size() != 4) return {};
+  const std::chrono::minutes offset(*hhmm / 100 * 60 + *hhmm % 100);
+  return text[zone] == '+' ? *local - offset : *local + offset;
 }
 
 std::string text_of(const json::value& object, std::string_view member) {

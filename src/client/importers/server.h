@@ -2,6 +2,8 @@
 // which may contain secrets.
 #pragma once
 
+#include <cstddef>
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -10,6 +12,7 @@
 
 #include <boost/json/value.hpp>
 
+#include "base/clock.h"
 #include "base/result.h"
 #include "net/curl/client.h"
 #include "net/http/client/client.h"
@@ -25,6 +28,10 @@ class Server {
 
   // Sends this header with all later requests.
   void add_header(std::string name, std::string value);
+
+  const Headers& headers() const { return headers_; }
+  // With the same headers and its own connection, for another thread.
+  Server clone() const;
 
   // The path of the URL: "/nacos" or "".
   const std::string& base() const { return base_; }
@@ -52,10 +59,22 @@ class Server {
   Headers headers_;
 };
 
+// Requests at the same time. The old server is still in production.
+inline constexpr std::size_t kConnections = 8;
+// Calls `work` for each index below `count`, on kConnections threads. Stops at the first error.
+Result<> for_each_index(std::size_t count, const std::function<Result<>(std::size_t index, std::size_t thread)>& work);
+// One for each of these threads.
+std::vector<Server> connections_to(const Server& server);
+// Calls `read` for 0 … count - 1, on a few threads, each with its own connection. Ends at the first error.
+Result<> read_in_parallel(const Server& server, std::size_t count,
+                          const std::function<Result<>(Server&, std::size_t)>& read);
+
 // Members of a JSON object. Empty if they are missing or have another type.
 std::string text_of(const boost::json::value& object, std::string_view member);
 const boost::json::array& array_of(const boost::json::value& object, std::string_view member);
 const boost::json::array& array_of(const boost::json::value& value);
+// Milliseconds since 1970, or a time with its offset as Java writes it: +0800, +08:00 or Z.
+Wall time_of(const boost::json::value& object, std::string_view member);
 // Whether the member is true under one of the two names: Java's JSON libraries write isPublic as `isPublic` or
 // `public`.
 bool flag_of(const boost::json::value& object, std::string_view member, std::string_view other);

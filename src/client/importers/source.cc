@@ -9,6 +9,7 @@
 
 #include "base/text/text.h"
 #include "client/importers/errors.h"
+#include "documents/formats/format.h"
 
 namespace cc::importers {
 namespace {
@@ -47,6 +48,20 @@ Result<> keep_one(std::vector<Config>& configs, std::string Config::* member, co
 }
 
 }  // namespace
+
+std::string joined_description(std::vector<std::string> parts) {
+  std::erase(parts, "");
+  return fmt::format("{}", fmt::join(parts, "; "));
+}
+
+void use_text_if_invalid(Config& config, std::vector<ErrorValue>& notes) {
+  const Format format = config.format.value_or(format_of_name(config.name));
+  const auto is_valid = [&](const std::string& content) { return check_format(format, content).has_value(); };
+  if (is_valid(config.content) && (!config.grays || std::ranges::all_of(*config.grays, is_valid, &Gray::content)))
+    return;
+  notes.emplace_back(errors::ImportNoteInvalidFormat{.source = printable(config.source), .format = to_string(format)});
+  config.format = Format::text;
+}
 
 Result<> map_to_target(ImportedConfigs& found, const ImportTarget& target) {
   if (target.application.empty()) return {};

@@ -2,20 +2,20 @@
 // servers. It does not change them.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
-#include <memory>
+#include <functional>
 #include <optional>
 #include <string>
 #include <vector>
 
 #include "base/result.h"
 #include "base/system/zip.h"
+#include "documents/import/export_manifest.h"
 #include "documents/import/third_party_export.h"
 #include "model/types.h"
 
 namespace cc::importers {
-
-class Server;
 
 enum class Kind { apollo, consul, nacos, spring };
 
@@ -38,12 +38,13 @@ struct Options {
   Layout layout = Layout::guess;          // Consul
   std::string user, password, token;      // empty: no authentication
   std::string ca_file;                    // PEM; empty: the system's CA certificates
+  bool with_history = false;              // Apollo and Nacos: also read the earlier releases
 };
 
-// Content that a running Nacos gives to the clients with these addresses.
-struct Beta {
-  std::string content;
-  std::vector<std::string> addresses;
+// Content for the clients that have one of the addresses or labels; without any, for all clients.
+struct Gray {
+  std::string name, content;
+  std::vector<std::string> addresses = {}, labels = {};
 };
 
 struct Config {
@@ -52,8 +53,15 @@ struct Config {
   std::string content;
   std::optional<Format> format = {};  // nullopt: determined by the name
   bool secret = false;
-  std::optional<Beta> beta = {};
-  std::uint64_t flags = 0;  // Consul; they are not imported
+  std::string declared_type = {}, encrypted_data_key = {};  // as in ReleaseInfo
+
+  // Only from a running Apollo or Nacos.
+  bool is_released = true;  // false: clients get no content
+  SourceRelease release = {};
+  std::vector<SourceRelease> earlier = {};  // oldest first
+  std::optional<std::string> draft = {};
+  std::optional<std::vector<Gray>> grays = {};  // nullopt: unknown
+  std::vector<Error> left_behind = {};          // what cannot be imported
 
   std::string path() const { return application + "/" + cluster + "/" + name; }
 };
@@ -61,16 +69,23 @@ struct Config {
 struct ImportedConfigs {
   std::vector<Config> configs;
   std::vector<ErrorValue> notes;  // messages for users: what was skipped, and how data were interpreted
-  bool has_all_betas = false;     // a config without a beta release has none in the source
+  std::string part = {};          // of the source, if it is known: model/migration.h
 
   // For the verification.
-  std::vector<Config> skipped = {};             // shared configs that applications read, but that are not imported
-  std::vector<std::string> gray_releases = {};  // Apollo: the namespaces that have one
-  std::string nacos_namespace = {};             // as clients send it
-  std::shared_ptr<Server> server = {};          // the source, logged in; null unless applications read from it
+  std::vector<Config> skipped = {};  // shared configs that applications read, but that are not imported
+  std::string nacos_namespace = {};  // as clients send it
 };
 
 constexpr const char* kDefaultCluster = "default";
+constexpr std::size_t kLongestHistory = 1000;  // earlier releases of one config
+
+// Gets a config with its content, and says whether to read its earlier releases. Called by several threads.
+using NeedsHistory = std::function<bool(const Config&)>;
+
+// The parts that are not empty, with semicolons.
+std::string joined_description(std::vector<std::string> parts);
+// Other products serve a content that is invalid in its format, so such a config becomes text.
+void use_text_if_invalid(Config& config, std::vector<ErrorValue>& notes);
 
 // `files`: the export if `url` is empty. Names may be invalid as config keys; the caller must check them.
 Result<ImportedConfigs> read_source(Kind kind, const Options& options, std::vector<ZipEntry> files);

@@ -1,7 +1,6 @@
 // Reads configs of Spring Cloud Config: the files of a configuration repository, or a running server.
 #include <algorithm>
 #include <map>
-#include <memory>
 #include <set>
 
 #include <boost/json.hpp>
@@ -154,8 +153,7 @@ Result<ImportedConfigs> read_spring_server(const Options& options) {
     return fail(errors::SpringApplicationsNeeded{});
   }
   TRY(Server connected, connect_to_spring(options.url, options));
-  const auto server = std::make_shared<Server>(std::move(connected));
-  SpringReader asker(*server, options);
+  SpringReader asker(connected, options);
   for (const std::string& application : applications) {
     TRYV(asker.ask(application, "default"));
     for (const std::string& profile : options.profiles)
@@ -164,7 +162,6 @@ Result<ImportedConfigs> read_spring_server(const Options& options) {
   Options named = options;
   named.applications = applications;
   ImportedConfigs found{.configs = configs_of_spring_files(asker.take_files(), named), .notes = {}};
-  found.server = server;
   std::vector<Config> others = asker.take_others();
   if (!others.empty()) {
     found.notes.emplace_back(

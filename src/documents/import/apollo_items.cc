@@ -37,6 +37,28 @@ std::string properties_of_apollo(const std::vector<ApolloItem>& items) {
   return out;
 }
 
+std::vector<ApolloItem> with_comments_of(const std::vector<ApolloItem>& edited,
+                                         const std::vector<ApolloItem>& released) {
+  std::map<std::string, std::vector<ApolloItem>> blocks;  // each released item, after the lines above it
+  for (const ApolloItem& each : released)
+    blocks[each.key] = {each};
+  std::vector<ApolloItem> lines;
+  for (const ApolloItem& each : edited) {
+    if (each.key.empty()) {
+      lines.push_back(each);
+    } else if (const auto block = blocks.find(each.key); block != blocks.end()) {
+      block->second.back().comment = each.comment;
+      block->second.insert(block->second.begin(), lines.begin(), lines.end());
+      lines.clear();
+    }
+  }
+  std::vector<ApolloItem> out;
+  for (const ApolloItem& each : released)
+    out.insert(out.end(), blocks[each.key].begin(), blocks[each.key].end());
+  out.insert(out.end(), lines.begin(), lines.end());
+  return out;
+}
+
 std::optional<std::vector<ApolloItem>> read_apollo_items(std::string_view json) {
   boost::system::error_code broken;
   const boost::json::value parsed = boost::json::parse(json, broken);

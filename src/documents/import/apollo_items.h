@@ -20,6 +20,11 @@ struct ApolloItem {
 // A file in the format of java.util.Properties: the items in their order, each after its comment.
 std::string properties_of_apollo(const std::vector<ApolloItem>& items);
 
+// The keys and values of a release in their order, which applications can rely on, with the comments of the `edited`
+// items. These can have other keys and another order.
+std::vector<ApolloItem> with_comments_of(const std::vector<ApolloItem>& edited,
+                                         const std::vector<ApolloItem>& released);
+
 // Parses [{"key":"a","value":"1","comment":"","lineNum":1}, …], sorted by lineNum. nullopt if the text does not have
 // this form.
 std::optional<std::vector<ApolloItem>> read_apollo_items(std::string_view json);

@@ -15,6 +15,13 @@ TEST(ApolloItems, KeepTheirOrderAndComments) {
             "# the shop\n\n# where it is\nurl=http://x\na\\ b=1\\n2\\\\\n");
 }
 
+TEST(ApolloItems, OfAReleaseHaveItsOrderAndTheCommentsOfTheEditedOnes) {
+  const std::vector<ApolloItem> edited{
+      {"", "", "# last"}, {"new", "1", "not released"}, {"a", "edited", "of a"}, {"z", "1", ""}, {"", "", "# end"}};
+  EXPECT_EQ(properties_of_apollo(with_comments_of(edited, {{"z", "1", ""}, {"gone", "2", ""}, {"a", "3", ""}})),
+            "z=1\ngone=2\n# last\n# of a\na=3\n# end\n");
+}
+
 TEST(ApolloItems, BecomeOneTextInOtherFormats) {
   EXPECT_EQ(content_of_apollo_export("x+default+rules.yaml", R"([{"key":"content","value":"a: 1\n","lineNum":1}])"),
             "a: 1\n");

@@ -43,6 +43,11 @@ Format listed_format(const std::string& type, std::string_view name) {
   return type == "html" ? Format::text : format_of_name(name);
 }
 
+// Empty for null.
+std::string nacos_text(const YAML::Node& node) {
+  return node.IsDefined() && node.IsScalar() ? node.Scalar() : "";
+}
+
 std::optional<ExportManifest> read_nacos_metadata(const std::string& content) {
   if (!check_format(Format::yaml, content)) return std::nullopt;  // limits the input of the parser below
   ExportManifest listing;
@@ -53,7 +58,9 @@ std::optional<ExportManifest> read_nacos_metadata(const std::string& content) {
       const auto group = each["group"].as<std::string>(), name = each["dataId"].as<std::string>();
       listing.configs.emplace(fmt::format("{}/{}", group, name),
                               ManifestEntry{.format = listed_format(each["type"].as<std::string>(""), name),
-                                            .secret = is_encrypted_in_nacos(name)});
+                                            .secret = is_encrypted_in_nacos(name),
+                                            .declared_type = nacos_text(each["type"]),
+                                            .release = {.comment = nacos_text(each["desc"])}});
     }
   } catch (const YAML::Exception&) {
     return std::nullopt;
@@ -83,7 +90,10 @@ Result<> adopt_nacos(std::vector<ZipEntry>& tree, ExportManifest& listing, const
       return fail(
           errors::NacosExportNameCollision{.first = other->second, .second = each.name, .key = key.to_string()});
     }
-    if (const ManifestEntry* const listed = listing.find(each.name)) renamed.configs.emplace(name, *listed);
+    if (const ManifestEntry* const listed = listing.find(each.name)) {
+      renamed.configs[name] = *listed;
+      renamed.configs[name].release = {};  // only a migration can have one
+    }
     each.name = std::move(name);
   }
   listing = std::move(renamed);
@@ -120,26 +130,6 @@ Result<std::string> choose(const std::set<std::string_view>& there, const std::s
   return fail(Ambiguous{.names = printable(fmt::format("{}", fmt::join(there, ", ")), 200), .name = wanted});
 }
 
-// Lists each public namespace as "shop/TEST.common.properties": its application and the name of its file.
-std::set<std::string> public_namespaces(const std::vector<ZipEntry>& tree) {
-  std::set<std::string> out;
-  for (const ZipEntry& each : tree) {
-    if (!each.name.ends_with(".appnamespace.metadata")) continue;
-    boost::system::error_code broken;
-    const boost::json::value described = boost::json::parse(each.content, broken);
-    const boost::json::object* const of = broken ? nullptr : described.if_object();
-    const auto text = [&](std::string_view member) -> std::string {
-      const boost::json::value* const value = of != nullptr ? of->if_contains(member) : nullptr;
-      return value != nullptr && value->is_string() ? std::string(value->get_string()) : std::string();
-    };
-    const boost::json::value* const is_public = of != nullptr ? of->if_contains("isPublic") : nullptr;
-    if (is_public == nullptr || *is_public != true) continue;
-    out.insert(
-        fmt::format("{}/{}{}", text("appId"), text("name"), text("format") == "properties" ? ".properties" : ""));
-  }
-  return out;
-}
-
 Result<bool> adopt_apollo(std::vector<ZipEntry>& tree, const ImportTarget& target) {
   std::set<std::string_view> environments, applications;
   for (const ZipEntry& each : tree) {
@@ -156,14 +146,15 @@ Result<bool> adopt_apollo(std::vector<ZipEntry>& tree, const ImportTarget& targe
   if (!target.application.empty()) {
     TRY(application, choose<errors::ApolloExportSeveralApplications>(applications, target.application));
   }
-  const std::set<std::string> shared = public_namespaces(tree);
+  const std::map<std::string, std::string> owners = owners_of_public_namespaces(tree);
   std::vector<ZipEntry> out;
   for (ZipEntry& each : tree) {
     const auto config = apollo_name(each.name);
     if (config && config->environment == environment && (application.empty() || config->application == application)) {
       const std::string name = fmt::format("{}/{}", config->cluster, config->name);
-      const bool is_shared = !target.shared_application.empty() &&
-                             shared.contains(fmt::format("{}/{}", config->application, config->name));
+      const auto owner = owners.find(std::string(config->name));
+      const bool is_shared =
+          !target.shared_application.empty() && owner != owners.end() && owner->second == config->application;
       const std::string_view of = is_shared ? std::string_view(target.shared_application) : config->application;
       std::string content = content_of_apollo_export(each.name, std::move(each.content));
       if (content.empty()) continue;  // this cluster has the namespace, but reads the content of `default`
@@ -178,6 +169,24 @@ Result<bool> adopt_apollo(std::vector<ZipEntry>& tree, const ImportTarget& targe
 }
 
 }  // namespace
+
+std::map<std::string, std::string> owners_of_public_namespaces(const std::vector<ZipEntry>& tree) {
+  std::map<std::string, std::string> out;
+  for (const ZipEntry& each : tree) {
+    if (!each.name.ends_with(".appnamespace.metadata")) continue;
+    boost::system::error_code broken;
+    const boost::json::value described = boost::json::parse(each.content, broken);
+    const boost::json::object* const of = broken ? nullptr : described.if_object();
+    const auto text = [&](std::string_view member) -> std::string {
+      const boost::json::value* const value = of != nullptr ? of->if_contains(member) : nullptr;
+      return value != nullptr && value->is_string() ? std::string(value->get_string()) : std::string();
+    };
+    const boost::json::value* const is_public = of != nullptr ? of->if_contains("isPublic") : nullptr;
+    if (is_public == nullptr || *is_public != true) continue;
+    out.emplace(text("name") + (text("format") == "properties" ? ".properties" : ""), text("appId"));
+  }
+  return out;
+}
 
 bool extract_nacos_metadata(std::vector<ZipEntry>& tree, ExportManifest& listing) {
   const auto at = std::ranges::find_if(tree, [](const ZipEntry& each) { return is_third_party_metadata(each.name); });
@@ -217,7 +226,14 @@ Result<std::string> convert_third_party_export(std::vector<ZipEntry>& tree, Expo
     return "Nacos";
   }
   TRY(const bool is_apollo, adopt_apollo(tree, target));
-  return is_apollo ? "Apollo" : "";
+  if (!is_apollo) return "";
+  for (const ZipEntry& each : tree) {
+    const Format format = format_of_name(each.name);
+    listing.configs[each.name] = {
+        .format = format == Format::json && is_json_with_comments(each.content) ? Format::text : format,
+        .declared_type = std::string(kApolloNamespace)};
+  }
+  return "Apollo";
 }
 
 }  // namespace cc

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <functional>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -31,6 +32,9 @@ struct ImportTarget {
 //           invalid_argument if there is none. Public namespaces go to the shared application if the target has none.
 Result<std::string> convert_third_party_export(std::vector<ZipEntry>& tree, ExportManifest& listing,
                                                const ImportTarget& target);
+
+// Of an export of Apollo: the application that owns each public namespace, by its file name ("TEST.common.properties").
+std::map<std::string, std::string> owners_of_public_namespaces(const std::vector<ZipEntry>& tree);
 
 // Whether the tree has the metadata file of a Nacos export. If so, removes it, and lists its formats by GROUP/dataId.
 bool extract_nacos_metadata(std::vector<ZipEntry>& tree, ExportManifest& listing);

@@ -35,8 +35,9 @@ TEST(ThirdPartyExport, MapsNacosGroupsToApplicationsWithFormats) {
   EXPECT_EQ(convert_third_party_export(tree, listing, {"dev", "", ""}).value(), "Nacos");
   EXPECT_THAT(names_of(tree),
               ElementsAre("DEFAULT_GROUP/default/order-service", "DEFAULT_GROUP/default/cipher-aes-pay.properties"));
-  EXPECT_EQ(*listing.find(tree[0].name), (ManifestEntry{.format = Format::yaml}));
-  EXPECT_EQ(*listing.find(tree[1].name), (ManifestEntry{.format = Format::properties, .secret = true}));
+  EXPECT_EQ(*listing.find(tree[0].name), (ManifestEntry{.format = Format::yaml, .declared_type = "yaml"}));
+  EXPECT_EQ(*listing.find(tree[1].name),
+            (ManifestEntry{.format = Format::properties, .secret = true, .declared_type = "properties"}));
 }
 
 TEST(ThirdPartyExport, PutsConfigsOfNacosWhereClientsReadThem) {
@@ -95,12 +96,15 @@ TEST(ThirdPartyExport, SelectsTheImportedEnvironmentOfApollo) {
   EXPECT_EQ(convert_third_party_export(tree, listing, {"pro", "", ""}).value(), "Apollo");
   EXPECT_THAT(names_of(tree), ElementsAre("shop/default/application.properties", "shop/beijing/routes.yml"));
   EXPECT_EQ(tree[0].content, "a = pro\n");
+  EXPECT_EQ(listing.find(tree[0].name)->declared_type, kApolloNamespace);
 
   tree = kApollo;
+  listing = {};
   EXPECT_TRUE(convert_third_party_export(tree, listing, {"dev", "orders", ""})) << "there is only one application";
   EXPECT_THAT(names_of(tree), ElementsAre("default/application.properties"));
 
   tree = kApollo;
+  listing = {};
   const auto refused = convert_third_party_export(tree, listing, {"staging", "shop", ""});
   ASSERT_FALSE(refused);
   EXPECT_THAT(refused.error().message, HasSubstr("DEV, PRO"));

@@ -22,12 +22,13 @@
 #include "cli/releases/transfer/config_folder.h"
 #include "cli/releases/transfer/folder_manifest.h"
 #include "cli/releases/transfer/folder_revisions.h"
-#include "cli/releases/transfer/import_betas.h"
 #include "cli/releases/transfer/import_drafts.h"
+#include "cli/releases/transfer/import_grays.h"
 #include "cli/releases/transfer/import_options.h"
 #include "cli/releases/transfer/import_request.h"
 #include "cli/releases/transfer/import_source.h"
 #include "cli/releases/transfer/import_target.h"
+#include "cli/releases/transfer/move/move.h"
 #include "cli/releases/transfer/verify_import.h"
 #include "cli/session.h"
 #include "cli/terminal.h"
@@ -140,6 +141,17 @@ void tell_of_plain_secrets(const contract::Imported& outcome, const std::string&
 void tell_exceptions(const contract::Imported& outcome) {
   for (const std::string& key : outcome.as_text)
     fmt::print(stderr, "{}", translated("imported as text, because they are JSON with comments: {}\n", visible(key)));
+  if (!outcome.other_sources.empty()) {
+    fmt::print(stderr, "{}\n",
+               translated("this environment also has configs from {}: the clients of each get those of all",
+                          visible(list_text(outcome.other_sources))));
+  }
+  if (outcome.history_left_out > 0) {
+    fmt::print(stderr, "{}\n",
+               translated("earlier releases that were not imported: {}. They are too large, or you do not administer "
+                          "their application",
+                          outcome.history_left_out));
+  }
   if (!outcome.kept) return;
   for (const std::string& key : *outcome.kept)
     fmt::print(stderr, "{}",
@@ -183,7 +195,8 @@ Result<> print_outcome(Session& session, ImportOutcome outcome, const ImportOpti
     if (!session.dry_run && is_rolling_out(outcome.rollout))
       return table.to_text() + rolling_out_text(*outcome.rollout);
     if (!session.dry_run) {
-      return table.to_text() +
+      // A row for each config would hide what the verification has found.
+      return (verification.empty() ? table.to_text() : "") +
              translated_plural(changed, "published {} config from {}; {} unchanged; revision {}\n",
                                "published {} configs from {}; {} unchanged; revision {}\n", changed, options.from,
                                unchanged, outcome.revision) +
@@ -324,7 +337,6 @@ Result<> import_configs(Session& session, ImportOptions options) {
     TRYV(confirm_new_application(session, {where.environment, where.application, where.cluster, ""}));
   Tree tree;
   Sources sources;
-  std::optional<Betas> betas;
   ThirdPartySource source;
   if (options.source.kind.empty()) {
     session.pipeline = to_header({.source = source_of_files(options.from), .force = options.force});
@@ -332,23 +344,21 @@ Result<> import_configs(Session& session, ImportOptions options) {
     TRY(tree, read_tree(options, import_target_of(session, where)));
     tell_what_was_read(tree);
   } else {
-    TRY(source,
-        read_third_party(options.source, options.from, options.selection.include, import_target_of(session, where)));
+    TRY(source, read_third_party(options.source, options.from, options.selection.include,
+                                 import_target_of(session, where), !options.drafts && !proposes));
     TRY(ThirdPartyConfigs foreign, configs_to_import(source));
     tree = std::move(foreign.tree);
     sources = std::move(foreign.sources);
-    betas = std::move(foreign.betas);
+    options.migration_source = options.source.kind + (source.found.part.empty() ? "" : ":" + source.found.part);
     TRYV(name_formats(options, tree));
     where = {.environment = where.environment, .application = {}, .cluster = {}, .name_prefix = {}};
     options.where = where.environment;
   }
   if (tree.entries.empty()) return fail(Code::not_found, translated("there is nothing to import in {}", options.from));
-  if (options.drafts && betas && !betas->empty())
-    session.add_notice(translated("beta releases are not imported with --draft"));
-  if (proposes && betas && !betas->empty()) {
-    session.add_notice(translated("beta releases are not imported with --change-request"));
-    betas.reset();
-  }
+  const auto has_grays = [](const importers::Config& each) { return each.grays && !each.grays->empty(); };
+  if ((options.drafts || proposes) && std::ranges::any_of(source.found.configs, has_grays))
+    session.add_notice(translated("gray releases are not imported with --draft and --change-request"));
+  if (options.drafts || proposes) TRYV(check_no_new_data_keys(session, options, tree));
   if (options.drafts) return save_drafts(session, options, tree, sources);
 
   const auto contents =
@@ -376,13 +386,15 @@ Result<> import_configs(Session& session, ImportOptions options) {
   if (options.diff) {
     TRY(diff, differences(session, outcome, contents, secrets));
   }
-  const Result<> with_betas = betas ? import_betas(session, where.environment, *betas, outcome) : Result<>();
+  const Result<> with_grays = proposes ? Result<>()
+                                       : import_grays(session, options.source.kind, where.environment,
+                                                      source.found.configs, outcome, options.force);
   const Result<> refusal = proposes                         ? check_request(session, request)
                            : only_checks && outcome.refusal ? fail(*outcome.refusal)
                                                             : Result<>();
-  if (options.verify && with_betas) return print_verified(session, std::move(outcome), options, sources, source);
+  if (options.verify && with_grays) return print_verified(session, std::move(outcome), options, sources, source);
   TRYV(print_outcome(session, std::move(outcome), options, sources, diff));
-  return refusal ? with_betas : refusal;
+  return refusal ? with_grays : refusal;
 }
 
 Result<int> verify_earlier_import(Session& session, const ImportOptions& options) {
@@ -407,6 +419,11 @@ Result<std::string> default_target(const ImportOptions& options) {
 }
 
 Result<int> apply_source(Session& session, ImportOptions options) {
+  if (!options.plan.empty()) return plan_move(session, options);
+  std::error_code unreadable;
+  if (options.source.kind.empty() && options.where.empty() && !is_zip(options.from) &&
+      std::filesystem::is_regular_file(options.from, unreadable))
+    return carry_out_move(session, std::move(options));
   if (options.where.empty()) {
     TRY(options.where, default_target(options));
   }
@@ -429,9 +446,9 @@ void add_apply(CLI::App& root, Session& session) {
   command
       ->add_option("source", options->from,
                    "Folder, file that ends in .zip, or - for a zip on standard input; also exports of Nacos and "
-                   "Apollo. With --from also the URL of a running server")
+                   "Apollo, and the plan of a move. With --from also the URL of a running server")
       ->required()
-      ->type_name("DIR|ZIP|URL");
+      ->type_name("DIR|ZIP|URL|PLAN");
   command
       ->add_option("--to", options->where,
                    "environment[/application[/cluster]]; default: the origin of the export, or the name of the folder")
@@ -445,8 +462,9 @@ void add_apply(CLI::App& root, Session& session) {
   command->add_flag(
       "--force", options->force,
       "Also overwrite rollbacks and changes by hand or since the export, and replace content with empty files");
-  command->add_flag("--prune", options->prune,
-                    "Delete configs that are not in the folder or zip; asks for confirmation");
+  command->add_flag(
+      "--prune", options->prune,
+      "Delete configs that are not in the folder or zip, or no longer in the server of a plan; asks for confirmation");
   command->add_flag("--draft", options->drafts, "Save drafts instead of publishing");
   command->add_flag("--diff", options->diff,
                     "Show the differences without publishing; without --from, --dry-run shows them too");
@@ -469,6 +487,13 @@ void add_apply(CLI::App& root, Session& session) {
       ->excludes("--draft", "--diff", "--dry-run", "--change-request", "--no-wait");
   command->add_flag("--verify-only", options->only_verify, "Compare as --verify does, and import nothing")
       ->excludes("--verify", "--draft", "--diff", "--dry-run", "--change-request", "--prune");
+  command
+      ->add_option("--plan", options->plan,
+                   "Write the plan for the move of a whole Apollo or Nacos, and change nothing")
+      ->type_name("FILE")
+      ->needs("--from")
+      ->excludes("--verify", "--verify-only", "--draft", "--diff", "--dry-run", "--change-request", "--prune",
+                 "--application", "--include", "--format");
   command->footer(examples({
       "config-center apply ./prod --dry-run                     shows the differences",
       "config-center apply ./prod --prune --yes -m \"$(git log -1 --format=%s)\"",
@@ -476,7 +501,8 @@ void add_apply(CLI::App& root, Session& session) {
       "config-center apply ./configs --to dev                   files application/cluster/name",
       "config-center apply shop.zip --to dev/shop               files cluster/name",
       "config-center apply ./petclinic-config --to dev/petclinic/default --include '*.yml'",
-      "config-center apply http://nacos:8848 --to prod --from nacos --user nacos --dry-run",
+      "config-center apply http://nacos:8848 --from nacos --user nacos --plan move.yaml",
+      "config-center apply move.yaml                            moves the whole server",
       "config-center apply http://apollo-config:8080 --to prod --from apollo --verify-only",
   }));
   on_run(*command, session, [&session, options] { return apply_source(session, *options); });

@@ -81,8 +81,11 @@ std::optional<ExportManifest> exported_revisions(const Path& folder) {
 ExportManifest of_names(const ExportManifest& listing) {
   ExportManifest out;
   for (const auto& [name, listed] : listing.configs) {
-    if (listed.secret || is_hidden(name) || listed.format != format_of_name(name))
-      out.configs.emplace(name, ManifestEntry{.format = listed.format, .secret = listed.secret});
+    const ManifestEntry kept{.format = listed.format,
+                             .secret = listed.secret,
+                             .declared_type = listed.declared_type,
+                             .encrypted_data_key = listed.encrypted_data_key};
+    if (is_hidden(name) || kept != ManifestEntry{.format = format_of_name(name)}) out.configs.emplace(name, kept);
   }
   return out;
 }

@@ -18,6 +18,7 @@
 #include "cli/terminal.h"
 #include "cli/translated.h"
 #include "contract/configs/releases.h"
+#include "model/errors.h"
 
 namespace cc::cli {
 namespace {
@@ -81,6 +82,19 @@ void find_older_drafts(Session& session, const ImportOptions& options, const Tre
 }
 
 }  // namespace
+
+Result<> check_no_new_data_keys(Session& session, const ImportOptions& options, const Tree& tree) {
+  for (const ZipEntry& each : tree.entries) {
+    const ManifestEntry* const listed = tree.listing.find(each.name);
+    if (listed == nullptr || listed->encrypted_data_key.empty()) continue;
+    TRY(const ConfigKey key, parse_key(fmt::format("{}/{}", options.where, each.name)));
+    TRY(const auto before, published(session, key));
+    const bool is_published =
+        before && (before->masked ? before->revision == listed->revision : before->content == each.content);
+    if (!is_published) return fail(errors::DataKeyWouldBeLost{.key = key.to_string()});
+  }
+  return {};
+}
 
 Result<> save_drafts(Session& session, const ImportOptions& options, const Tree& tree, const Sources& sources) {
   TRY(const std::vector<DraftToSave> drafts, drafts_to_save(session, options, tree));

@@ -11,4 +11,7 @@ namespace cc::cli {
 // saved, if another user has a draft of one of them, unless ImportOptions::force is set.
 Result<> save_drafts(Session& session, const ImportOptions& options, const Tree& tree, const Sources& sources);
 
+// Drafts and change requests cannot carry the data key of a content that a Nacos client has encrypted.
+Result<> check_no_new_data_keys(Session& session, const ImportOptions& options, const Tree& tree);
+
 }  // namespace cc::cli

@@ -19,6 +19,11 @@ struct ImportOptions {
   SourceOption source;
   bool by_application = false, in_parts = false, force = false, diff = false, drafts = false, prune = false;
   bool verify = false, only_verify = false;
+  std::string plan;  // the file to write
+
+  // Not typed by users.
+  std::string migration_source;  // model/migration.h
+  bool is_part_of_move = false;  // skips conflicts, and prints no line for each config
 };
 
 // The name of each config in the other product, by its name in the tree. Empty for a tree in the format of export.

@@ -66,7 +66,9 @@ Result<ImportOutcome> send_zip(Session& session, const ImportOptions& options, c
                         .zip = std::move(zip),
                         .comment = options.message,
                         .force = options.force,
-                        .migration = !options.source.kind.empty()};
+                        .migration = !options.source.kind.empty(),
+                        .source = options.migration_source,
+                        .skip_conflicts = options.is_part_of_move};
   http::ClientRequest request =
       application.empty() ? client::request_of(contract::kImportEnvironment, {std::move(what), session.dry_run})
                           : client::request_of(contract::kImportApplication, {std::move(what), session.dry_run});
@@ -83,6 +85,7 @@ Result<ImportOutcome> send_at_once(Session& session, const ImportOptions& option
   TRY(ImportOutcome outcome, send_zip(session, options, environment, application, tree));
   if (session.dry_run) return outcome;
   if (!outcome.rollout) {
+    if (options.is_part_of_move) return outcome;
     for (const contract::ImportedConfig& each : outcome.published)
       tell_at_once(each.key, each.at_once);
     return outcome;
@@ -103,6 +106,8 @@ void add_outcome(Session& session, ImportOutcome& to, const contract::Imported& 
   append(to.left_out, from.left_out);
   append(to.as_text, from.as_text);
   if (to.kept && from.kept) append(*to.kept, *from.kept);
+  to.earlier_releases += from.earlier_releases;
+  to.history_left_out += from.history_left_out;
   to.revision = from.revision;
   if (from.rollout) {
     // The response has room for one.
@@ -113,11 +118,6 @@ void add_outcome(Session& session, ImportOutcome& to, const contract::Imported& 
   to.json = contract::to_json<contract::Imported>(to);
 }
 
-// Not if the server is only busy: then the same request can be sent again.
-bool is_too_large(const Error& error) {
-  return error.code == Code::exhausted && !details_of(error).contains("retry_after_seconds");
-}
-
 // Deletions stay in the first half.
 Tree take_second_half(Tree& tree) {
   const auto middle = tree.entries.begin() + static_cast<std::ptrdiff_t>(tree.entries.size() / 2);
@@ -126,10 +126,18 @@ Tree take_second_half(Tree& tree) {
               .left_out = {}};
   std::erase_if(second.listing.configs, [](const auto& config) { return config.second.removed; });
   tree.entries.erase(middle, tree.entries.end());
+  for (const ZipEntry& each : tree.entries)
+    second.listing.configs.erase(each.name);
+  for (const ZipEntry& each : second.entries)
+    tree.listing.configs.erase(each.name);
   return second;
 }
 
 }  // namespace
+
+bool is_too_large(const Error& error) {
+  return error.code == Code::exhausted && !details_of(error).contains("retry_after_seconds");
+}
 
 Result<ImportOutcome> send_tree(Session& session, const ImportOptions& options, const std::string& environment,
                                 const std::string& application, Tree tree) {

@@ -12,6 +12,9 @@ namespace cc::cli {
 
 using ImportOutcome = client::Received<contract::Imported>;
 
+// Not if the server is only busy: then the same request can be sent again.
+bool is_too_large(const Error& error);
+
 // Imports everything or nothing, in one revision. With ImportOptions::in_parts, a tree that is too large for one
 // request is sent in several, each with its own revision. If `application` is "", the folders of the tree are
 // applications. Returns the response of the server; for several requests, their combined responses.

@@ -15,6 +15,7 @@
 #include "cli/terminal.h"
 #include "cli/translated.h"
 #include "client/importers/source.h"
+#include "model/migration.h"
 
 namespace cc::cli {
 namespace {
@@ -44,7 +45,8 @@ Result<std::vector<ZipEntry>> read_export(const SourceOption& option, const std:
     TRY(std::string content, read_file_or_input(from));
     return std::vector<ZipEntry>{{.name = from, .content = std::move(content)}};
   }
-  const Selection all{.include = {}, .hidden = false, .adopt = false};
+  // A dataId can begin with a dot.
+  const Selection all{.include = {}, .hidden = option.kind == "nacos", .adopt = false};
   Tree tree;
   if (from == "-" || from.ends_with(".zip")) {
     TRY(const std::string zip, read_file_or_input(from));
@@ -52,21 +54,27 @@ Result<std::vector<ZipEntry>> read_export(const SourceOption& option, const std:
   } else {
     TRY(tree, read_folder(from, all, {}));
   }
+  std::erase_if(tree.entries, [](const ZipEntry& each) { return each.name.starts_with(".git/"); });
   for (const std::string& each : tree.left_out)
     notes.push_back(translated("left out, {}", each));
   return std::move(tree.entries);
 }
 
-// The reason why a config cannot be imported; empty: it can.
-std::string fault_of(const importers::Config& config, const std::string& environment,
-                     const std::map<std::string, std::string>& before) {
-  if (config.name.empty()) {
-    return translated("the application is missing: import {}/APPLICATION", environment);
+// An import is one revision, which has no room for a long history.
+void drop_long_history(Tree& tree) {
+  constexpr std::size_t kMaxBytes = 8u << 20;
+  std::size_t count = 0, bytes = 0;
+  for (const auto& [name, config] : tree.listing.configs) {
+    count += config.earlier.size();
+    for (const SourceRelease& each : config.earlier)
+      bytes += each.content.size();
   }
-  if (const auto key = ConfigKey::parse(fmt::format("{}/{}", environment, config.path())); !key)
-    return translated_error(key.error());
-  const auto same = before.find(config.path());
-  return same == before.end() ? "" : translated("would become {}, like {}", config.path(), same->second);
+  if (count <= kMaxEarlierReleases && bytes <= kMaxBytes) return;
+  for (auto& [name, config] : tree.listing.configs)
+    config.earlier.clear();
+  fmt::print(stderr, "{}\n",
+             translated("the history is too long for one revision. It is left out, and cannot be added later; to keep "
+                        "it, move with --plan instead"));
 }
 
 }  // namespace
@@ -89,11 +97,33 @@ bool ThirdPartySource::selects(const std::string& source, const std::string& nam
   return !matches(exclude) && (include.empty() || matches(include));
 }
 
+std::string fault_of(const importers::Config& config, const std::string& environment,
+                     const std::map<std::string, std::string>& before) {
+  if (config.name.empty()) {
+    return translated("the application is missing: import {}/APPLICATION", environment);
+  }
+  if (const auto key = ConfigKey::parse(fmt::format("{}/{}", environment, config.path())); !key)
+    return translated_error(key.error());
+  const auto same = before.find(config.path());
+  return same == before.end() ? "" : translated("would become {}, like {}", config.path(), same->second);
+}
+
+void add_to_tree(const importers::Config& config, Tree& tree) {
+  if (config.format || config.secret || !config.declared_type.empty()) {
+    tree.listing.configs[config.path()] = {.format = config.format.value_or(format_of_name(config.name)),
+                                           .secret = config.secret,
+                                           .declared_type = config.declared_type,
+                                           .encrypted_data_key = config.encrypted_data_key,
+                                           .release = config.release,
+                                           .earlier = config.earlier};
+  }
+  tree.entries.push_back({.name = config.path(), .content = config.content});
+}
+
 Result<ThirdPartyConfigs> configs_to_import(const ThirdPartySource& source) {
   const importers::ImportedConfigs& found = source.found;
   const std::string& environment = source.options.target.environment;
   ThirdPartyConfigs out;
-  if (found.has_all_betas) out.betas.emplace();
   std::string faults;
   std::size_t count = 0;
   for (const importers::Config& each : found.configs) {
@@ -103,14 +133,10 @@ Result<ThirdPartyConfigs> configs_to_import(const ThirdPartySource& source) {
       faults += "\n" + translated("{}: {}", visible(each.source), visible(fault));
       continue;
     }
-    const std::string path = each.path();
-    if (each.format || each.secret)
-      out.tree.listing.configs[path] = {.format = each.format.value_or(format_of_name(each.name)),
-                                        .secret = each.secret};
-    if (out.betas && each.beta) out.betas->emplace(path, *each.beta);
-    out.sources.emplace(path, each.source);
-    out.tree.entries.push_back({.name = path, .content = each.content});
+    out.sources.emplace(each.path(), each.source);
+    add_to_tree(each, out.tree);
   }
+  drop_long_history(out.tree);
   if (count == 0) return out;
   return fail(Code::invalid_argument,
               translated("nothing was imported: {} of {} configs have no valid address. Rename them in the source, or "
@@ -132,6 +158,10 @@ void add_source_options(CLI::App& command, SourceOption& option) {
   const auto add = [&](const char* name, auto& value, const char* type, const char* meaning) {
     return command.add_option(name, value, meaning)->type_name(type)->group(kGroup)->needs(from);
   };
+  // A plan names the product itself.
+  const auto add_credential = [&](const char* name, auto& value, const char* type, const char* meaning) {
+    add(name, value, type, meaning)->remove_needs(from);
+  };
   add("--application", option.applications, "NAME", "Only this application of the source; may be repeated");
   add("--source-environment", option.environment, "NAME",
       "Environment of Apollo or namespace of Nacos; default: the name of the target environment");
@@ -144,20 +174,34 @@ void add_source_options(CLI::App& command, SourceOption& option) {
   add("--shared-application", option.shared_application, "NAME",
       "Application for public namespaces and for the files of all applications")
       ->capture_default_str();
-  add("--user", option.user, "NAME", "User on the running server");
+  add_credential("--user", option.user, "NAME", "User on the running server");
   command.add_flag("--password-stdin", option.password.from_input, "Read the password of --user from standard input")
       ->group(kGroup);
-  add("--password-file", option.password.file, "FILE", "Read the password of --user from a file");
-  add("--token-file", option.token_file, "FILE", "Read a token for the running server from a file");
-  add("--source-ca-file", option.ca_file, "FILE", "PEM file with CA certificates for the running server");
+  add_credential("--password-file", option.password.file, "FILE", "Read the password of --user from a file");
+  add_credential("--token-file", option.token_file, "FILE", "Read a token for the running server from a file");
+  add_credential("--source-ca-file", option.ca_file, "FILE", "PEM file with CA certificates for the running server");
   add("--source-server", option.server, "URL",
       "To verify: Spring's server or Apollo's config service, if applications do not read from the source");
-  add("--source-secrets-file", option.secrets_file, "FILE",
-      "To verify: the access keys of Apollo's applications, as lines APPLICATION=SECRET");
+  add_credential("--source-secrets-file", option.secrets_file, "FILE",
+                 "To verify: credentials of clients, as lines USER=PASSWORD or APPLICATION=ACCESS_KEY");
+  command
+      .add_flag("--source-read-all", option.read_all,
+                "To verify: also send Apollo the reads that add an instance to its lists")
+      ->group(kGroup);
 }
 
-Result<ThirdPartySource> read_third_party(const SourceOption& option, const std::string& from,
-                                          const std::string& include, const ImportTarget& target) {
+Result<> add_credentials(const SourceOption& option, importers::Options& into) {
+  into.user = option.user;
+  into.ca_file = option.ca_file;
+  TRY(into.token, token_of(option));
+  if (!option.user.empty()) {
+    TRY(into.password, password_of(option.password, translated("Password of {}: ", visible(option.user)), false));
+  }
+  return {};
+}
+
+Result<importers::Options> importer_options(const SourceOption& option, const std::string& from,
+                                            const ImportTarget& target) {
   importers::Options options{.url = is_server_url(from) ? from : "",
                              .target = target,
                              .environment = option.environment,
@@ -167,24 +211,23 @@ Result<ThirdPartySource> read_third_party(const SourceOption& option, const std:
                              .strip = option.strip,
                              .layout = option.layout == "values"   ? importers::Layout::values
                                        : option.layout == "spring" ? importers::Layout::spring
-                                                                   : importers::Layout::guess,
-                             .user = option.user,
-                             .password = {},
-                             .token = {},
-                             .ca_file = option.ca_file};
+                                                                   : importers::Layout::guess};
   options.target.shared_application = option.shared_application;
+  if (!options.url.empty() || !option.server.empty()) TRYV(add_credentials(option, options));
+  return options;
+}
+
+Result<ThirdPartySource> read_third_party(const SourceOption& option, const std::string& from,
+                                          const std::string& include, const ImportTarget& target, bool with_history) {
+  TRY(importers::Options options, importer_options(option, from, target));
+  options.with_history = with_history;
   std::vector<std::string> notes;
   std::vector<ZipEntry> files;
   if (options.url.empty()) {
     TRY(files, read_export(option, from, notes));
   }
-  if (!options.url.empty() || !option.server.empty()) {
-    TRY(options.token, token_of(option));
-    if (!option.user.empty()) {
-      TRY(options.password, password_of(option.password, translated("Password of {}: ", option.user), false));
-    }
-  }
   ThirdPartySource source{.kind = kind_of(option.kind), .options = std::move(options), .exclude = option.exclude};
+  if (source.kind == Kind::nacos || source.kind == Kind::consul) source.export_files = files;
   if (!include.empty()) source.include.push_back(include);
   importers::ImportedConfigs& found = source.found;
   {
@@ -195,6 +238,10 @@ Result<ThirdPartySource> read_third_party(const SourceOption& option, const std:
       found.configs, [&](const importers::Config& each) { return !source.selects(each.source, each.name); });
   for (const ErrorValue& note : found.notes)
     notes.push_back(translated_phrase(note));
+  for (const importers::Config& each : found.configs) {
+    for (const Error& why : each.left_behind)
+      notes.push_back(translated("{}: {}", each.source, translated_error(why)));
+  }
   for (const std::string& note : notes)
     fmt::print(stderr, "{}\n", visible(note));
   return source;

@@ -2,7 +2,6 @@
 #pragma once
 
 #include <map>
-#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -10,7 +9,6 @@
 #include "base/result.h"
 #include "cli/administration/password_option.h"
 #include "cli/releases/transfer/config_folder.h"
-#include "cli/releases/transfer/import_betas.h"
 #include "client/importers/source.h"
 
 namespace CLI {
@@ -26,6 +24,7 @@ struct SourceOption {
   std::string user, token_file, ca_file;
   PasswordOption password;
   std::string server, secrets_file;  // for the verification
+  bool read_all = false;             // for the verification
 };
 
 void add_source_options(CLI::App& command, SourceOption& option);
@@ -41,21 +40,32 @@ struct ThirdPartySource {
   std::vector<std::string> include{}, exclude{};  // patterns; no `include`: all
   importers::ImportedConfigs found{};             // only the selected configs
   std::size_t excluded = 0;                       // number of the others
+  std::vector<ZipEntry> export_files{};           // of Nacos or Consul, which the verification reads again
 
   // Whether the patterns select a config that has these names.
   bool selects(const std::string& source, const std::string& name) const;
-  bool selects(const ConfigKey& key) const { return selects(key.application + "/" + key.name, key.name); }
 };
+
+// Reads the password and the token.
+Result<> add_credentials(const SourceOption& option, importers::Options& into);
+// With the credentials, if there is a server to log in to.
+Result<importers::Options> importer_options(const SourceOption& option, const std::string& from,
+                                            const ImportTarget& target);
 
 // `from`: a folder, a file, "-", or the URL of a running server. Prints notes to standard error.
 Result<ThirdPartySource> read_third_party(const SourceOption& option, const std::string& from,
-                                          const std::string& include, const ImportTarget& target);
+                                          const std::string& include, const ImportTarget& target,
+                                          bool with_history = false);
 
 struct ThirdPartyConfigs {
   Tree tree;                                   // names are application/cluster/name
   std::map<std::string, std::string> sources;  // the name of each config in the source
-  std::optional<Betas> betas = {};             // nullopt if the source does not tell them
 };
+
+// The reason why a config cannot be imported; empty: it can. `before`: the sources of other configs, by their paths.
+std::string fault_of(const importers::Config& config, const std::string& environment,
+                     const std::map<std::string, std::string>& before);
+void add_to_tree(const importers::Config& config, Tree& tree);
 
 // An error contains all configs without a valid key, with advice.
 Result<ThirdPartyConfigs> configs_to_import(const ThirdPartySource& source);

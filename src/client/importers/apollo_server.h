@@ -1,0 +1,65 @@
+// The admin service of a running Apollo, which serves one environment.
+#pragma once
+
+#include <map>
+#include <span>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include <boost/json/value.hpp>
+
+#include "base/result.h"
+#include "client/importers/server.h"
+#include "client/importers/source.h"
+#include "documents/import/apollo_items.h"
+
+namespace cc::importers {
+
+struct ApolloNamespace {
+  std::string cluster, name, description;
+  bool is_properties = true;
+  bool is_public = false;  // false in an application that only overrides keys of it
+
+  std::string config_name() const { return is_properties ? name + ".properties" : name; }
+};
+
+struct ApolloApplication {
+  std::string id, name, owner, department_id, department;
+  std::map<std::string, std::string> clusters{};  // with their descriptions
+  std::vector<ApolloNamespace> namespaces{};
+};
+
+// What the clients of an application need.
+struct ClientAccess {
+  bool needs_credential = true;
+  std::map<std::string, std::string> secrets{};  // of Apollo's valid access keys, by their ID
+};
+
+class ApolloServer {
+ public:
+  // Options::url is the admin service, or the config service, which names it.
+  static Result<ApolloServer> connect(const Options& options);
+
+  Result<std::vector<ApolloApplication>> applications();
+  Result<ClientAccess> access_of(const std::string& application);
+  // Completes results of config_of().
+  Result<> read(std::span<Config> configs, const NeedsHistory& needs_history) const;
+
+ private:
+  explicit ApolloServer(Server server) : server_(std::move(server)) {}
+  Server server_;
+};
+
+// `definition` has the format, the comment and isPublic. Without a format, the name decides.
+ApolloNamespace apollo_namespace_of(std::string cluster, std::string name, const boost::json::value& definition);
+// Only the names and the description.
+Config config_of(const std::string& application, const ApolloNamespace& space, const std::string& shared_application);
+std::vector<Config> configs_of(const std::vector<ApolloApplication>& applications,
+                               const std::string& shared_application);
+// Sets content, release and draft. `release` is null if there is none.
+void set_apollo_release(Config& config, const std::vector<ApolloItem>& items, const boost::json::value& release);
+// Null for 404, and for the empty body that Apollo sends for what does not exist.
+Result<boost::json::value> find_in_apollo(Server& server, const std::string& path);
+
+}  // namespace cc::importers

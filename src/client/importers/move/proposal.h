@@ -1,0 +1,22 @@
+// Proposes the plan of a move. A role that Apollo or Nacos gives for only a part of an application stays behind.
+#pragma once
+
+#include <set>
+#include <string>
+
+#include "base/result.h"
+#include "client/importers/move/plan.h"
+#include "client/importers/source.h"
+#include "model/name_mappings.h"
+
+namespace cc::importers {
+
+// With Options::user, the URL is the portal, which has all environments, users and roles. Otherwise it is the config
+// service of one environment, or its admin service if `config_service` is not empty.
+Result<MovePlan> propose_apollo_move(const Options& options, const std::string& config_service);
+
+// `mappings` and `environments`: those of the cluster.
+Result<MovePlan> propose_nacos_move(const Options& options, const NameMappings& mappings,
+                                    const std::set<std::string>& environments);
+
+}  // namespace cc::importers

@@ -1,0 +1,368 @@
+"""The move of a whole Apollo or Nacos: apply URL --plan FILE, then apply FILE."""
+
+import pytest
+
+from client import draft, log_in, releases
+from command import Command
+from node import free_port
+from old_apollo import OldApollo
+from old_companies import (
+    DEV,
+    DISABLED_SECRET,
+    PROD,
+    RULES,
+    SECRET_OF_PAY,
+    apollo_client_gets,
+    apollo_of_a_company,
+    edit,
+    nacos_client_gets,
+    nacos_of_a_company,
+)
+from old_nacos import OldNacos
+
+SHOP = "prod/shop/default/application.properties"
+
+
+@pytest.fixture
+def node(make_node):
+    """A move changes the whole cluster, so each test has its own."""
+    return make_node(protocols_nacos="true", protocols_nacos_grpc_port=free_port())
+
+
+@pytest.fixture
+def admin(node):
+    return log_in(node)
+
+
+@pytest.fixture
+def cli(tmp_path, node, admin):
+    return Command(tmp_path / "home", node, CONFIG_CENTER_TOKEN=admin.token)
+
+
+@pytest.fixture
+def plan(tmp_path):
+    return tmp_path / "move.yaml"
+
+
+@pytest.fixture
+def pro(cli, plan):
+    """The environment PRO of an Apollo whose move is planned."""
+    with apollo_of_a_company() as portal:
+        cli(
+            "apply",
+            portal.url,
+            "--from",
+            "apollo",
+            "--user",
+            "apollo",
+            "--password-stdin",
+            "--plan",
+            plan,
+            input="admin",
+        )
+        yield portal.environments["PRO"]
+
+
+def history(admin, key):
+    return [(each["author"], each["comment"]) for each in reversed(admin.items(releases(key)))]
+
+
+def as_user(admin, name):
+    admin.put(f"/v1/users/{name}/password", {"password": f"password of {name}"}, expect=204)
+    return log_in(admin.node, name, f"password of {name}")
+
+
+def revision(admin):
+    return admin.get("/v1/revisions", expect=200).json()["revision"]
+
+
+# --- Apollo ---
+
+
+def test_apollo_moves_with_two_commands_and_one_edit(cli, node, admin, plan, pro):
+    assert SECRET_OF_PAY not in plan.read_text() and "db-1" not in plan.read_text()
+    assert admin.items("/v1/applications") == []
+    edit(plan, "to: fat", "to: staging")
+    assert "no differences" in cli("apply", plan).stdout
+
+    def gets(place, secret=None):
+        return apollo_client_gets(node, "prod", place, secret)
+
+    assert apollo_client_gets(node, "staging", "shop/default/application")["pool"] == "5"
+    assert gets("shop/north/application") == {"db": "db-1", "pool": "10"}
+    assert gets("shop/default/application?dataCenter=shajq") == {"db": "db-shanghai"}
+    assert list(gets("shop/default/rules")) == list(RULES)
+    assert gets("shop/default/TEST1.common") == {"timeout": "60", "greeting": "你好"}
+
+    assert gets("pay/default/application.yml", SECRET_OF_PAY) == {"content": "merchant: 4711\n"}
+    assert gets("pay/default/application.yml") == gets("pay/default/application.yml", DISABLED_SECRET) == 401
+
+    assert (
+        gets("shop/default/application?ip=10.0.0.7")["pool"]
+        == gets("shop/default/application?label=blue")["pool"]
+        == "50"
+    )
+    assert (gets("report/default/TEST1.common")["timeout"], gets("base/default/TEST1.common")["timeout"]) == ("1", "5")
+    assert admin.get(draft("prod/shop/default/planned.properties")).text == "soon=yes\n"
+    assert gets("shop/default/planned") == 404
+
+    assert history(admin, SHOP) == [("apollo/zhang", "first"), ("apollo/li", "sale; more load")]
+    assert admin.items(releases(SHOP))[0]["time"] == "2025-01-01T00:04:00.000Z"
+    assert history(admin, "prod/shop/default/rules.properties") == [
+        ("apollo/zhang", "good"),
+        ("apollo/li", "bad (rolled back)"),
+        ("apollo/wang", "rollback of bad; about rules"),
+    ]
+    cli("rollback", SHOP, "1", "--yes")
+    assert gets("shop/default/application")["pool"] == "5"
+
+
+def test_users_of_apollo_keep_their_rights_and_get_no_others(cli, admin, plan, pro):
+    assert "The rights of zhao for only a part of shop" in plan.read_text()
+    cli("apply", plan)
+    shop = admin.get("/v1/applications/shop").json()
+    assert (shop["team"], shop["description"]) == ("TEST1", "网上商店; Sales; owner: zhang")
+    admin.get("/v1/users/gone", expect=404)
+    zhang, li, zhao = (as_user(admin, name) for name in ("zhang", "li", "zhao"))
+    zhang.publish(SHOP, "a=1")
+    zhang.publish("prod/pay/default/application.yml", "a: 1", expect=403)
+    li.publish("fat/pay/default/application.yml", "a: 1")
+    li.put(draft("prod/pay/default/application.yml"), "a: 1", expect=200)
+    li.publish("prod/pay/default/application.yml", "a: 1", expect=403)
+    zhao.publish("prod/application/default/TEST1.common.properties", "a=1")
+    zhao.publish("prod/base/default/application.properties", "a=1", expect=403)
+    zhao.publish(SHOP, "a=2", expect=403)
+
+
+def test_a_repeated_move_follows_the_old_server(cli, node, admin, plan, pro):
+    cli("apply", plan)
+    before = revision(admin)
+    assert cli.json("apply", plan)["other_changes"] == 0
+    assert revision(admin) == before
+
+    for pool in "11", "12":
+        pro.release("shop/default/application", {"db": "db-1", "pool": pool}, title=pool)
+    pro.release("shop/default/planned", {"soon": "yes"})
+    pro.release("shop/default/TEST1.common", {})
+    pro.end_gray_release("base/default/TEST1.common")
+    pro.add_access_key("report", "a-secret-for-report")
+    for key in pro.access_keys["pay"]:
+        key["enabled"] = not key["enabled"]
+    cli("apply", plan)
+    assert [comment for _, comment in history(admin, SHOP)] == ["first", "sale; more load", "11", "12"]
+    admin.get(draft("prod/shop/default/planned.properties"), expect=404)
+    assert apollo_client_gets(node, "prod", "report/default/TEST1.common") == 401
+    assert apollo_client_gets(node, "prod", "report/default/TEST1.common", "a-secret-for-report")["timeout"] == "5"
+    assert apollo_client_gets(node, "prod", "pay/default/application.yml", SECRET_OF_PAY) == 401
+
+    pro.release("shop/default/application", {"db": "db-2", "pool": "12"})
+    cli("apply", plan)
+    assert apollo_client_gets(node, "prod", "shop/default/application?label=blue") == {"db": "db-2", "pool": "50"}
+
+
+def test_a_repeated_move_takes_back_nothing_that_was_changed_here(cli, admin, plan, pro):
+    cli("apply", plan)
+    admin.publish("prod/shop/SHAJQ/application.properties", "db=hotfix\n")
+    cli("delete", "prod/shop/default/broken.xml", "--yes")
+    admin.delete(f"/v1/gray/{SHOP}", query={"gray": "apollo"}, expect=200)
+    admin.delete(draft("prod/shop/default/planned.properties"), expect=200)
+    admin.put(draft("prod/shop/default/rules.properties"), "mine=1", expect=200)
+    cli("key", "delete", admin.items("/v1/keys")[0]["id"], "--yes")
+    cli("app", "set", "shop", "--no-anonymous-read", "prod", "--description", "ours", "--team", "FIN")
+    cli("app", "delete", "report", "--yes")
+    cli("user", "delete", "zhao", "--yes")
+    cli("team", "member", "delete", "FIN", "wang", "--yes")
+    cli("team", "revoke", "pay-developers", "publisher", "--environment", "fat", "--application", "pay", "--yes")
+    pro.release("shop/SHAJQ/application", {"db": "also changed there"})
+
+    before = len(admin.items("/v1/audit"))
+    done = cli.json("apply", plan, expect=1)
+    changes = {each["action"] for each in admin.items("/v1/audit")[:-before] if each.get("revision")}
+    assert changes <= {"import.mark"}
+    assert [each["names"] for each in done["problems"]] == [["prod/shop/SHAJQ/application.properties"]]
+    assert {"user/zhao", "application/report", "prod/shop/default/broken.xml"} < set(done["notes"][0]["names"])
+
+
+def test_a_right_that_is_removed_from_the_plan_ends(cli, admin, plan, pro):
+    cli("apply", plan)
+    edit(plan, "      - {role: publisher, environment: FAT, application: pay}\n", "")
+    edit(plan, "admins: [wang]", "admins: []")
+    cli("apply", plan)
+    for user in "li", "wang":
+        as_user(admin, user).publish("fat/pay/default/application.yml", "a: 1", expect=403)
+
+
+def test_a_user_who_only_has_the_same_name_gets_no_rights(cli, admin, plan, pro):
+    admin.put("/v1/users/zhang", {"password": "another person"}, expect=201)
+    assert "existing: true" in cli("apply", plan, expect=1).stdout
+    log_in(admin.node, "zhang", "another person").publish(SHOP, "a=1", expect=403)
+    edit(plan, "  zhang:\n", "  zhang:\n    existing: true\n")
+    cli("apply", plan)
+    log_in(admin.node, "zhang", "another person").publish(SHOP, "a=1")
+
+
+def test_a_move_does_not_open_configs_that_were_here_before(cli, anyone, admin, plan, pro):
+    admin.publish("prod/application/default/ours.yaml", "a: 1")
+    assert "anybody could then also read" in cli("apply", plan, expect=1).stdout
+    anyone.get("/v1/configs/prod/application/default/ours.yaml", expect=401)
+
+
+def test_what_cannot_move_is_named_and_stops_nothing_else(cli, node, plan):
+    released = {
+        "base/default/T.all": {"a": "1"},
+        "shop/default/application": {"a": "1"},
+        "shop/default/big.txt": {"content": "x" * 1_900_000},
+    }
+    with OldApollo(released, public={"T.all": "base"}) as old:
+        old.start_gray_release("base/default/T.all", {"a": "2"}, addresses=["10.0.0.7"], application="shop")
+        cli("apply", old.url, "--from", "apollo", "--to", "prod", "--plan", plan)
+        assert "server.max_content" in plan.read_text() and "would reach other applications" in plan.read_text()
+        old.release("later/default/application", {"a": "1"})
+        problems = cli.json("apply", plan, expect=1)["problems"]
+        assert sorted(name for each in problems for name in each["names"]) == [
+            "later+default+application",
+            "prod/application/default/T.all.properties",
+            "prod/shop/default/big.txt",
+        ]
+        assert apollo_client_gets(node, "prod", "shop/default/application") == {"a": "1"}
+
+        old.end_gray_release("base/default/T.all")
+        edit(plan, "exclude: []", "exclude: [later+*, big.txt]")
+        cli("apply", plan)
+
+
+def test_an_interrupted_move_continues_and_reads_no_history_twice(cli, admin, plan):
+    with OldApollo() as old:
+        for number in range(210):
+            for value in "12":
+                old.release(f"shop/default/n{number:03}", {"a": value})
+        cli("apply", old.url, "--from", "apollo", "--to", "prod", "--plan", plan)
+        old.interfere = lambda request: (503, "restarting") if "/n205/" in request.path else None
+        assert "Run it again to continue" in cli("apply", plan, expect=1).stderr
+        arrived = len(cli.json("list", "prod"))
+        assert 0 < arrived < 210
+
+        old.interfere, old.asked = lambda request: None, []
+        cli("apply", plan)
+        assert sum(each.path.endswith("/releases/all") for each in old.asked) == 210 - arrived
+    assert [each["version"] for each in cli.json("list", "prod")] == [2] * 210
+
+
+def test_mistakes_in_the_plan_and_a_dry_run_change_nothing(cli, admin, plan, pro):
+    before = revision(admin)
+    assert SHOP in cli("apply", plan, "--dry-run").stdout
+    cli("apply", plan, "--verify-only", expect=1)
+    assert (
+        "may have your edits"
+        in cli("apply", pro.url, "--from", "apollo", "--to", "prod", "--plan", plan, expect=1).stderr
+    )
+    edit(plan, "to: fat", "to: prod")
+    assert "their configs would be mixed" in cli("apply", plan, expect=2).stderr
+    assert revision(admin) == before
+
+
+# --- Nacos ---
+
+
+@pytest.mark.parametrize("version", [2, 3])
+def test_nacos_moves_with_two_commands_and_one_edit(cli, node, admin, plan, version):
+    with nacos_of_a_company(version) as old:
+        cli("apply", old.url, "--from", "nacos", "--user", "nacos", "--password-stdin", "--plan", plan, input="nacos")
+        assert "$2a$" not in plan.read_text() and "of-pay" not in plan.read_text()
+        edit(plan, ": common\n", ": application\n")
+        assert "no differences" in cli("apply", plan, "--password-stdin", input="nacos").stdout
+
+    def gets(data_id, *login, **more):
+        return nacos_client_gets(node, f"{PROD}/DEFAULT_GROUP/{data_id}", *login, **more)
+
+    for namespace, name in (DEV, "dev"), (PROD, "prod"), ("", "public"), ("never-created", "unlisted"):
+        assert nacos_client_gets(node, f"{namespace}/DEFAULT_GROUP/order.yml", "nacos", "nacos") == f"db: of-{name}\n"
+    assert gets("order.yml") == 403
+    assert gets("cipher-aes-pay.properties", "pay", "pay123") == "password=of-pay\n"
+    assert gets("order.yml", "order", "order123", headers={"Vipserver-Tag": "canary"}) == "db: of-canary\n"
+
+    key = admin.post("/v1/keys", {"application": "order", "environment": "prod"}, expect=201).json()["key"]
+    for login in ("order", "order123"), ("any", key):
+        assert gets("order-prod.yml", *login) == "size: 3\n"
+        assert gets("order-eu.yml", *login) == 404
+        for other in "pay-prod.yml", "cipher-aes-pay.properties", "routes.json", ".env":
+            assert gets(other, *login) == 403
+        assert nacos_client_gets(node, f"{PROD}/application/private.yml", *login) == 403
+    assert gets("common.yml", "any", key) == "log: info\n"
+    log_in(node, "order", "order123").publish("prod/order/default/order.yml", "a: 1")
+    log_in(node, "pay", "pay123").publish("prod/pay/default/pay.yml", "a: 1", expect=403)
+    log_in(node, "nacos", "nacos").get("/v1/users", expect=403)
+
+    order = "prod/order/default/order-prod.yml"
+    assert history(admin, order) == [("nacos/zhang", ""), ("nacos/li", ""), ("nacos/wang", "ask Wang")]
+    assert [admin.read(order, version=number).text for number in (1, 2)] == ["size: 1\n", "size: 2\n"]
+    assert admin.read(order, gray="beta").text == "size: 9\n"
+
+
+def test_the_administrator_of_nacos_gets_no_configs_that_were_here_before(cli, node, admin, plan):
+    admin.publish("dev/ours/default/a.yml", "a: 1")
+    with OldNacos(needs_login=True) as old:
+        old.publish("/G/a", "1")
+        cli("apply", old.url, "--from", "nacos", "--user", "nacos", "--password-stdin", "--plan", plan, input="nacos")
+        assert "team grant" in cli("apply", plan, "--password-stdin", input="nacos", expect=1).stdout
+        assert nacos_client_gets(node, "/ours/a.yml", "nacos", "nacos") == 403
+        for role in "publisher", "secrets":
+            cli("team", "grant", "ROLE_ADMIN", role, "--environment", "dev", "--all-applications")
+        cli("apply", plan, "--password-stdin", input="nacos")
+
+
+def test_a_permission_for_a_group_covers_more_services_than_a_team_has_roles(cli, node, plan):
+    with OldNacos(needs_login=True) as old:
+        for number in range(101):
+            old.publish(f"/DEFAULT_GROUP/s{number:03}.yml", "a: 1")
+        old.add_user("order", "order123", "readers")
+        old.permit("readers", ":DEFAULT_GROUP:*", "r")
+        cli("apply", old.url, "--from", "nacos", "--user", "nacos", "--password-stdin", "--plan", plan, input="nacos")
+        cli("apply", plan, "--password-stdin", input="nacos")
+    assert nacos_client_gets(node, "/DEFAULT_GROUP/s100.yml", "order", "order123") == "a: 1"
+
+
+@pytest.fixture
+def open_nacos(cli, plan):
+    """A Nacos without a login, after its move."""
+    with OldNacos({"old": "old"}) as old:
+        for place in "/DEFAULT_GROUP/order.yml", "/DEFAULT_GROUP/cart.yml", "/SENTINEL_GROUP/rules", "old/G/a":
+            old.publish(place, "a: 1")
+        old.publish("/DEFAULT_GROUP/cipher-kms-order.yml", "wteTbw9Oj61cWwIn", key="b896195a22834176")
+        cli("apply", old.url, "--from", "nacos", "--plan", plan)
+        edit(plan, "to: old", 'to: ""')
+        cli("apply", plan)
+        yield old
+
+
+def test_clients_without_a_login_read_only_what_has_moved(node, admin, open_nacos):
+    admin.publish("dev/ours/default/a.yml", "a: 1")
+    assert nacos_client_gets(node, "/DEFAULT_GROUP/order.yml") == "a: 1"
+    assert nacos_client_gets(node, "/DEFAULT_GROUP/missing.yml") == 404
+    assert nacos_client_gets(node, "/ours/a.yml") == 403
+    admin.get("/v1/environments/old", expect=404)
+
+
+def test_what_the_old_server_has_deleted_goes_with_prune(cli, node, plan, open_nacos):
+    open_nacos.delete("/SENTINEL_GROUP/rules")
+    assert "--prune" in cli("apply", plan, expect=1).stdout
+    cli("apply", plan, "--prune", "--yes")
+    assert nacos_client_gets(node, "/SENTINEL_GROUP/rules") == 404
+
+
+def test_another_division_moves_configs_unless_they_were_changed_here(cli, node, admin, plan, open_nacos):
+    edit(plan, ": cart\n", ": basket\n")
+    cli("apply", plan, "--prune", "--yes")
+    assert {each["application"] for each in cli.json("list", "dev")} == {"order", "basket", "SENTINEL_GROUP"}
+
+    admin.publish("dev/basket/default/cart.yml", "a: hotfix")
+    edit(plan, ": basket\n", ": order\n")
+    assert "dev/basket/default/cart.yml was changed here" in cli("apply", plan, expect=1).stderr
+    assert nacos_client_gets(node, "/DEFAULT_GROUP/cart.yml") == "a: hotfix"
+
+
+def test_a_mapping_that_was_changed_here_stays(cli, admin, plan, open_nacos):
+    cli("app", "mapping", "set", "nacos-group", "DEFAULT_GROUP/cart*", "order", "--yes")
+    mappings = admin.get("/v1/mappings").json()
+    cli("apply", plan, "--prune", "--yes")
+    assert admin.get("/v1/mappings").json() == mappings
