@@ -10,6 +10,7 @@ import yaml
 from client import config, log_in, releases
 from command import Command
 from encryption import retired
+from migrations import day, history_of, migrate
 from node import wait_until
 
 KEY = "dev/shop/default/application.yaml"
@@ -84,6 +85,17 @@ def place(make_postgres, make_node):
         return postgres, node, log_in(node)
 
     return make
+
+
+def test_imported_history_is_archived_forgotten_and_encrypted_again(place, tmp_path):
+    _, _, admin = place(**FORGETFUL)
+    migrate(admin, {KEY: history_of("a: 1", "a: 2", "a: 3", "a: 4", secret=True)})
+    wait_until_forgotten(admin, 2)
+    admin.post("/v1/encryption/rotate", expect=200)
+    retired(admin)
+    assert [each["time"] for each in admin.items(releases(KEY))] == [day(4), day(3), day(2), day(1)]
+    assert admin.read(KEY, version=1).text == "a: 1"
+    assert verified(admin, tmp_path)["equal"]
 
 
 def test_rotation_encrypts_what_only_the_archive_has(place, tmp_path):

@@ -11,6 +11,7 @@ from redis.exceptions import ResponseError
 from client import config, log_in
 from command import Command
 from edge_copy import PREFIX, Copy, next_message
+from migrations import history_of, migrate
 from node import DIES_WITH_THE_TEST, wait_until
 
 KEY = "dev/shop/default/application.yaml"
@@ -80,6 +81,14 @@ def test_copies_any_bytes_unchanged(admin, copy):
     admin.publish("dev/shop/default/a.txt", content)
     copy.wait_for("dev/shop/default/a.txt", content)
     assert copy.is_what_is_published(admin)
+
+
+def test_imported_history_never_reaches_redis(admin, copy):
+    admin.publish(f"{KEY}.first", "a: 1\n")
+    copy.wait_for(f"{KEY}.first", "a: 1\n")
+    subscription = copy.subscribe()
+    migrate(admin, {KEY: history_of("a: 1", "a: 2", "a: 3")})
+    assert next_message(subscription)["version"] == 3
 
 
 def test_secret_content_never_reaches_redis(admin, copy, redis):

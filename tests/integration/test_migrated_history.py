@@ -1,34 +1,7 @@
 """What the server makes of the history and the source that a migration sends."""
 
-import json
-
 from client import config, releases
-from zip_files import zipped
-
-
-def day(number):
-    return f"2025-01-{number:02}T00:00:00.000Z"
-
-
-def history_of(*contents, author="zhang", **members):
-    """A file with its entry in the manifest. Release N is of day N, and the last one is the current one."""
-    *earlier, current = (
-        {"author": author, "time": day(number), "comment": f"change {number}", "content": content}
-        for number, content in enumerate(contents, 1)
-    )
-    return current.pop("content"), {"format": "yaml", "release": current, "earlier": earlier, **members}
-
-
-REMOVED = None, {"format": "yaml", "removed": True}
-
-
-def migrate(client, configs, source="nacos:one", expect=200, **query):
-    environment = next(iter(configs)).partition("/")[0]
-    named = {key.partition("/")[2]: each for key, each in configs.items()}
-    files = {name: content.encode() for name, (content, _) in named.items() if content is not None}
-    files[".config-center.json"] = json.dumps({"configs": {name: each[1] for name, each in named.items()}}).encode()
-    query |= {"migration": "true", "source": source}
-    return client.post(f"/v1/import/{environment}", zipped(files), query=query, expect=expect).json()
+from migrations import REMOVED, day, history_of, migrate
 
 
 def column(client, key, name):
@@ -119,7 +92,7 @@ def test_history_does_not_pass_required_approvals(admin, app):
 
 
 def test_history_does_not_pass_required_steps_and_a_rollout_from_here_goes_on(admin, cli, app):
-    cli("env", "add", app, "--steps", "10,100", "--every", "1h")
+    cli("env", "add", app, "--steps", "10%,100%", "--every", "1h")
     moved, own = keys = [f"{app}/shop/default/{name}.yaml" for name in "ab"]
     migrate(admin, dict.fromkeys(keys, history_of("a: 1")))
     for key in keys:

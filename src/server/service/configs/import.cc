@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <optional>
 #include <set>
+#include <span>
 #include <utility>
 
 #include <boost/json.hpp>
@@ -15,6 +16,7 @@
 #include "documents/import/export_manifest.h"
 #include "documents/import/third_party_export.h"
 #include "documents/keys/plain_secrets.h"
+#include "model/gray.h"
 #include "model/migration.h"
 #include "model/rollout.h"
 #include "server/service/authorization.h"
@@ -54,12 +56,15 @@ struct File {
   CheckedContent sums{};
   bool removed = false;                               // not in the zip: the config will be deleted
   std::string declared_type{}, encrypted_data_key{};  // of the listing
-  std::vector<std::string> gray_releases{};           // only in a migration, as is the next
-  log::PublishConfigs::One history{};
+  log::PublishConfigs::One history{};                 // only `origin` and `earlier`
 
   bool exists() const { return published && !published->deleted; }
   bool is_secret() const { return secret || (published && published->secret); }
   Revision revision() const { return exists() ? published->revision : 0; }
+  std::span<const ReleasePtr> gray_contents() const {
+    if (!published || !published->gray) return {};
+    return published->gray->contents();
+  }
   // requires: exists()
   bool declares_the_same() const {
     const std::string_view type = published->declared_type;
@@ -201,8 +206,8 @@ ChangedSide changed_side(const sealing::Keyring* keyring, const Call& call, cons
   const bool is_hidden = is_hidden_from(*call.caller, file);
   const bool has_same_content = !is_hidden && file.exists() && file.published->sha256 == sha256_hex(file.content);
   // Publishing the same content again would end the rollout of another one.
-  const auto is_rollout = [](const std::string& name) { return start_of_rollout(name).has_value(); };
-  if (has_same_content && std::ranges::any_of(file.gray_releases, is_rollout)) return ChangedSide::here;
+  const auto is_rollout = [](const ReleasePtr& gray) { return start_of_rollout(gray->gray_name).has_value(); };
+  if (has_same_content && std::ranges::any_of(file.gray_contents(), is_rollout)) return ChangedSide::here;
   if (last != nullptr && last->revision == file.revision()) return ChangedSide::source_or_none;
   if (is_hidden) return ChangedSide::unknown;
   const bool has_same_form = file.exists() && file.published->format == file.format && file.declares_the_same();
@@ -216,7 +221,7 @@ ChangedSide changed_side(const sealing::Keyring* keyring, const Call& call, cons
 // For a config that the source no longer has.
 bool may_be_removed(const File& file, std::string_view source, const state::ImportedRelease* last) {
   return last != nullptr && is_same_source(last->source, source) && last->revision == file.revision() &&
-         file.gray_releases.empty();
+         file.gray_contents().empty();
 }
 
 // Removes the files whose configs have changed only here, and names them in `imported`. Returns conflict if another
@@ -563,10 +568,7 @@ Task<Result<Imported>> import_configs(Context& context, const Call& request, Imp
       if (listed->declared_type == kApolloNamespace) file.policy.is_from_apollo = true;
     }
     if (file.removed) imported.deleted.push_back(file.key.to_string());
-    if (import.migration) {
-      file.exported_at = file.revision();
-      file.gray_releases = gray_release_names(context, file.key.to_string());
-    }
+    if (import.migration) file.exported_at = file.revision();
     if (imported.compared) file.exported_at = listed != nullptr ? listed->revision : 0;
   }
   const std::vector<Published> masked = take_masked(files);
