@@ -11,8 +11,8 @@ using google::protobuf::Message;
 
 constexpr const char* kNoText = "\xff\xfe no text";
 
-// Sets all texts of the message, and adds one element to each list.
-void fill(Message& message) {
+// Sets all texts of the message, and adds one element to each list. A message that contains itself does so once.
+void fill(Message& message, bool is_in_itself = false) {
   const auto& reflection = *message.GetReflection();
   const auto& type = *message.GetDescriptor();
   for (int i = 0; i < type.field_count(); ++i) {
@@ -22,8 +22,10 @@ void fill(Message& message) {
       field->is_repeated() ? reflection.AddString(&message, field, kNoText)
                            : reflection.SetString(&message, field, kNoText);
     } else if (field->cpp_type() == FieldDescriptor::CPPTYPE_MESSAGE) {
-      fill(field->is_repeated() ? *reflection.AddMessage(&message, field)
-                                : *reflection.MutableMessage(&message, field));
+      const bool contains_itself = field->message_type() == &type;
+      if (contains_itself && is_in_itself) continue;
+      fill(field->is_repeated() ? *reflection.AddMessage(&message, field) : *reflection.MutableMessage(&message, field),
+           contains_itself);
     }
   }
 }
