@@ -35,6 +35,7 @@ set(CC_HOT_FILES
   server/api/authentication server/api/request_fingerprint server/api/shared_response server/api/native/handler
   server/api/forwarding server/api/session_cookie server/api/native/body_check server/api/native/long_poll server/api/native/serve
   server/api/native/responses server/api/native/configs/configs server/api/native/configs/merged
+  server/api/apollo/namespace server/api/apollo/spellings
   server/api/native/configs/watch server/api/apollo/configs server/api/consul/read server/api/nacos/payload
   server/api/apollo/request server/api/consul/request server/api/spring/request)
 

@@ -70,6 +70,8 @@ CREATE TABLE release (
   change_request bigint NOT NULL DEFAULT 0,  -- its number; 0: none
   emergency text NOT NULL DEFAULT '',        -- the reason of an emergency change
   source text NOT NULL DEFAULT '',           -- JSON: repository, commit and run; '': not from a pipeline
+  declared_type text NOT NULL DEFAULT '',    -- Nacos' type if it is not the format; 'apollo' for a namespace of Apollo
+  encrypted_data_key text NOT NULL DEFAULT '',  -- of a content that a client of Nacos has encrypted
   content bytea NOT NULL                     -- convert_from(content, 'UTF8') shows it as text
 );
 CREATE INDEX release_of_config ON release (key, id);

@@ -1,9 +1,12 @@
 // Mappings from the names that clients of other products send to the names here: docs/users/mappings.md.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -16,7 +19,7 @@ namespace cc {
 // The comments name the target.
 enum class MappingKind : std::uint8_t {
   nacos_namespace,    // an environment
-  nacos_group,        // an application
+  nacos_group,        // an application; the name is a group or a GroupPart
   nacos_data_id,      // the name of a config
   spring_label,       // a cluster
   consul_datacenter,  // always kLocalDatacenter
@@ -43,8 +46,21 @@ struct Mapping {
   auto operator<=>(const Mapping&) const = default;
 };
 
+// In `pattern`, '*' stands for any text.
+bool matches_wildcards(std::string_view pattern, std::string_view name);
+
+// "DEFAULT_GROUP/order*": the dataIds of a group that match a pattern.
+struct GroupPart {
+  std::string_view group, pattern;
+  std::string_view prefix() const { return pattern.substr(0, pattern.find('*')); }
+};
+// Views into the name of a mapping; nullopt if it is no such name.
+std::optional<GroupPart> group_part_of(MappingKind kind, std::string_view name);
+
 // invalid_argument if no client can send this name.
 Result<> check_mapped_name(MappingKind kind, std::string_view name);
+// The same for the name of a mapping, which may also be a GroupPart.
+Result<> check_name_of_mapping(MappingKind kind, std::string_view name);
 // Also checks that the target is a valid name of its kind.
 Result<> check(const Mapping& mapping);
 // Parses and checks a list such as "public=dev, 7f3a=prod".
@@ -60,15 +76,35 @@ class NameMappings {
   // The target, or `name` itself if it has no mapping.
   std::string target_of(MappingKind kind, std::string_view name) const;
 
+  // A copy with this mapping; if its target is "", without one of its name.
+  NameMappings with(const Mapping& changed) const;
+
+  // The first of: the target of exactly this dataId; of the matching pattern with the longest prefix, and of these the
+  // longest pattern; of the group; the group itself.
+  std::string application_of_nacos(std::string_view group, std::string_view data_id) const;
+  bool is_divided(std::string_view group) const { return divisions_.contains(group); }
+  // Whether the group, or one of its parts, has this target.
+  bool may_lead_to(std::string_view group, std::string_view application) const;
   // The config that a Nacos client reads with these names, in the cluster `default`. The names are not checked.
   ConfigKey key_of_nacos(std::string_view tenant, std::string_view group, std::string_view data_id) const;
   // The names for which Consul's API answers, sorted; "dc1" if none is mapped. An agent reports the first as its own.
   std::vector<std::string> datacenters() const;
 
-  bool operator==(const NameMappings&) const = default;
+  bool operator==(const NameMappings& other) const { return targets_ == other.targets_; }
 
  private:
+  // An index of the parts of one group, so that a read does not try all patterns.
+  struct Division {
+    struct Part {
+      std::string pattern, target;
+    };
+    std::map<std::string, std::vector<Part>, std::less<>> by_prefix;  // each list in order of precedence
+    std::set<std::size_t, std::greater<>> prefix_sizes;
+    std::set<std::string, std::less<>> targets;
+  };
+
   std::map<MappingKind, std::map<std::string, std::string, std::less<>>> targets_;
+  std::map<std::string, Division, std::less<>> divisions_;  // by group
 };
 
 }  // namespace cc

@@ -44,5 +44,22 @@ TEST(NameMappings, AreParsedFromLists) {
     EXPECT_FALSE(parse_mappings(kGroup, invalid)) << invalid;
 }
 
+TEST(NameMappings, DivideAGroupByTheMostSpecificPattern) {
+  const NameMappings mappings(
+      *parse_mappings(MappingKind::nacos_group,
+                      "G=rest, G/order*=order, G/order-api*=api, G/order*.json=rules, G/order=exact, G/*-flow=flow"));
+  for (const auto& [data_id, application] : {std::pair("order.yml", "order"),
+                                             {"order-api.json", "api"},
+                                             {"order.json", "rules"},
+                                             {"order", "exact"},
+                                             {"order-flow", "order"},
+                                             {"pay-flow", "flow"},
+                                             {"orde", "rest"}})
+    EXPECT_EQ(mappings.application_of_nacos("G", data_id), application) << data_id;
+  EXPECT_EQ(mappings.application_of_nacos("H", "order.yml"), "H");
+  for (const char* name : {"G/", "/a", "G*/a", "G/a/b", "G/a b"})
+    EXPECT_FALSE(check_name_of_mapping(MappingKind::nacos_group, name)) << name;
+}
+
 }  // namespace
 }  // namespace cc

@@ -51,6 +51,23 @@ Result<Format> parse_format(std::string_view text) {
   return fail(errors::UnknownConfigFormat{.format = text});
 }
 
+bool is_nacos_type(std::string_view type) noexcept {
+  constexpr auto kTypes =
+      std::to_array<std::string_view>({"properties", "xml", "json", "text", "html", "yaml", "toml", "unset"});
+  return std::ranges::find(kTypes, type) != kTypes.end();
+}
+
+Result<> check_declared(std::string_view declared_type, std::string_view encrypted_data_key) {
+  constexpr std::size_t kLongestType = 64, kLongestKey = 1024;  // as in the tables of Nacos
+  const auto check_one = [](std::string_view name, std::string_view text, std::size_t limit) -> Result<> {
+    const auto is_plain = [](char c) { return c > ' ' && c <= '~' && c != '"' && c != '\\'; };
+    if (text.size() <= limit && std::ranges::all_of(text, is_plain)) return {};
+    return fail(errors::InvalidDeclaredValue{.name = name, .limit = limit});
+  };
+  TRYV(check_one("type", declared_type, kLongestType));
+  return check_one("encryptedDataKey", encrypted_data_key, kLongestKey);
+}
+
 Format format_of_name(std::string_view config_name) noexcept {
   const std::size_t dot = config_name.rfind('.');
   if (dot == std::string_view::npos) return Format::text;
@@ -107,6 +124,8 @@ Result<> check_name(std::string_view name, std::string_view what, std::size_t li
   if (name == "." || name == "..") {
     return fail(errors::NameOnlyDots{.what = noun(what), .name = name});
   }
+  // Each read checks names, and most are of this kind.
+  if (std::ranges::all_of(name, [](char c) { return c > ' ' && c <= '~' && c != '/'; })) return {};
   TRYV(check_label(name, what));
   char32_t last = 0;
   for (std::size_t at = 0; at < name.size();) {

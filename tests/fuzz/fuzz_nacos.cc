@@ -1,5 +1,5 @@
-// Input of Nacos' clients: a gRPC message, or the list of a long poll. It must be parsed or rejected, and the result
-// must be a part of it.
+// Input of Nacos' clients: a gRPC message, a multipart form, or the list of a long poll. It must be parsed or rejected,
+// and the result must be a part of it.
 #include <cstdint>
 #include <string>
 #include <string_view>
@@ -33,6 +33,11 @@ void read_list(std::string_view text) {
     must(!api::nacos::encode_changed(one).contains('\n'), "an answer has one line");
 }
 
+void read_form(std::string_view body) {
+  const auto query = api::nacos::multipart_as_query("multipart/form-data; boundary=b", body);
+  must(!query || body.contains("--b--"), "a form that is cut off is refused");
+}
+
 }  // namespace
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
@@ -40,5 +45,6 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const std::string_view input(reinterpret_cast<const char*>(data), size);
   read_message(input);
   read_list(input);
+  read_form(input);
   return 0;
 }

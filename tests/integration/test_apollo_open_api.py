@@ -226,3 +226,34 @@ def test_other_requests_are_told_what_to_use(namespace, app):
     one = namespace()
     for method, path in (("POST", f"/openapi/v1/apps/{app}/appnamespaces"), ("GET", one.path + "/branches")):
         assert "config-center app" in one.send(method, path, expect=400)["message"]
+
+
+def test_names_and_keys_are_found_in_other_capitals(node, admin, app):
+    key = f"dev/{app}/SHAJQ/Limits.properties"
+    admin.publish(key, "pool=1\n")
+    one = Namespace(node, make_key(admin, app, role="publisher")["key"], app.upper(), "limits", cluster="shajq")
+    one.set("POOL", "2")
+    assert one.ask("GET", "/items/Pool")["key"] == "pool"
+    one.release()
+    assert admin.read(key).text == "pool=2\n"
+
+
+def test_each_cluster_has_all_namespaces_of_its_application(admin, namespace, app, key):
+    admin.publish(key, "a=1\n")
+    admin.publish(f"dev/{app}/north/limits.properties", "b=1\n")
+    one = namespace("limits")
+    assert one.items() == {}
+    assert [each["namespaceName"] for each in one.send("GET", one.all)] == ["application", "limits"]
+    assert one.release()["configurations"] == {}
+    namespace("limits", cluster="nroth").ask("GET", "", expect=404)
+    namespace("limist").ask("GET", "", expect=404)
+
+
+def test_an_item_of_a_public_namespace_does_not_become_an_override_by_mistake(admin, namespace, app, key):
+    admin.publish(key, "a=1\n")
+    admin.publish(f"dev/application/default/{app}.properties", "host=r1\n")
+    one = namespace(app)
+    assert "appId application" in one.set("host", "r2", expect=400)["message"]
+    admin.publish(f"dev/{app}/default/{app}.properties", "port=1\n")
+    one.set("host", "r2")
+    assert one.ask("GET", "")["isPublic"]

@@ -127,7 +127,7 @@ def nacos_listener(config):
 
 def apollo_polls(path):
     listed = json.dumps([{"namespaceName": "a.yaml", "notificationId": -1}])
-    return [request(path, appId="app1", cluster="default", notifications=listed)]
+    return [request(path, appId=name, cluster="default", notifications=listed) for name in ("app1", "APP1")]
 
 
 OPEN_API = "/openapi/v1/envs/{env}/apps/{app}/clusters/{cluster}/namespaces"
@@ -138,8 +138,8 @@ def apollo_open_api(rest):
     path = (OPEN_API + rest).replace("{key...}", "YQ==")
     body = {"key": "a", "value": "2", "releaseTitle": "A release"}
     return [
-        request(path.format(env="DEV", app="app1", cluster="default", namespace=name, key="a"), body)
-        for name in ("application", "a.yaml", "secret.yaml")
+        request(path.format(env="DEV", app=app, cluster="default", namespace=name, key="a"), body)
+        for app, name in (("app1", "application"), ("APP1", "a.yaml"), ("app1", "secret.yaml"))
     ]
 
 
@@ -148,6 +148,12 @@ def constant(*patterns):
 
 
 REQUESTS = {
+    **constant("/apollo/{env}/services/config/", "/nacos/actuator/health"),
+    **constant(*(path for _, path in PROTOCOL_ROUTES if path.endswith(("/liveness", "/readiness")))),
+    **constant(
+        *(f"/nacos/v{n}/{rest}" for n in "12" for rest in ("console/{what...}", "cs/history", "cs/history/{what...}"))
+    ),
+    "/nacos/v2/cs/history/configs": [request("/nacos/v2/cs/history/configs", namespaceId="dev")],
     "/v1/kv": consul_keys([""]),
     "/v1/kv/": consul_keys(["/"]),
     "/v1/kv/{key...}": consul_keys("/" + key for key in (CONFIG, SECRET, *PREFIXES[1:])),

@@ -263,3 +263,74 @@ def test_settings_only_seed_a_new_cluster_and_backups_keep_mappings(make_node, c
     command("backup", "restore", backup, "--data-dir", node.data, "--replace", "--yes")
     node.start()
     assert targets()["G"] == "pay"
+
+
+@pytest.fixture
+def order(node, cli, admin, client, app, group):
+    """Divides the group between two services, and returns a client with the key of the first."""
+    for service in ("order", "pay"):
+        cli("app", "mapping", "set", "nacos-group", f"{group}/{service}*", f"{app}-{service}")
+    for data_id in ("order.yml", "pay.yml", "rest.yml"):
+        client.post("/nacos/v1/cs/configs", query={"group": group, "dataId": data_id, "content": data_id}, expect=200)
+    key = admin.post("/v1/keys", {"application": f"{app}-order", "role": "publisher"}, expect=201).json()["key"]
+    return Client(node, key, checked=False)
+
+
+def test_a_service_reads_and_writes_only_its_part_of_a_group(admin, order, app, group):
+    assert admin.read(f"dev/{app}-pay/default/pay.yml").text == "pay.yml"
+    assert read_as_nacos(order, group, "order.yml") == "order.yml"
+    assert read_as_nacos(order, group, "order-dev.yml") is None
+    for send in (order.get, order.post, order.delete):
+        for data_id, status in (("order.yml", 200), ("pay.yml", 403), ("pay-dev.yml", 403), ("rest.yml", 403)):
+            send("/nacos/v1/cs/configs", query={"group": group, "dataId": data_id, "content": "x"}, expect=status)
+    order.get("/nacos/v1/cs/configs", query={"group": f"{group}/order*", "dataId": "order.yml"}, expect=400)
+
+
+def test_lists_and_fuzzy_watches_of_a_divided_group_have_what_the_caller_can_read(
+    node, admin, client, order, app, group
+):
+    # No name of the group leads to these two.
+    admin.publish(f"dev/{group}/default/order-old.yml", "1")
+    admin.publish(f"dev/{app}-order/default/pay-copy.yml", "1")
+    for caller, names in ((client, ["order.yml", "pay.yml", "rest.yml"]), (order, ["order.yml"])):
+        page = caller.get("/nacos/v3/admin/cs/config/list", query={"groupName": group}, expect=200).json()["data"]
+        assert sorted(each["dataId"] for each in page["pageItems"]) == names
+
+    grpc = NacosGrpc(node.host, node.settings["protocols_nacos_grpc_port"], order.token)
+    grpc.request("ConfigFuzzyWatchRequest", {"groupKeyPattern": f"dev>>{group}>>*", "watchType": "WATCH"})
+    assert [each["groupKey"] for each in grpc.push()["contexts"]] == [f"order.yml+{group}+dev"]
+    for service in ("pay", "order"):
+        admin.publish(f"dev/{app}-{service}/default/{service}-2.yml", "1")
+    assert grpc.push()["groupKey"] == f"order-2.yml+{group}+dev"
+    grpc.close()
+
+
+def test_listeners_and_the_preview_follow_a_more_specific_pattern(node, admin, client, order, app, group):
+    old, new = f"dev/{app}-pay/default/pay.yml", f"dev/{app}/default/pay.yml"
+    admin.publish(new, "new")
+    read_as_nacos(client, group, "pay.yml")
+    assert losses(admin, "put", f"nacos-group/{group}%2Fp*", app) == []
+    assert losses(admin, "put", f"nacos-group/{group}%2Fpay.*", app) == [(old, new, ["127.0.0.1"])]
+
+    config = {"dataId": "pay.yml", "group": group}
+    grpc = NacosGrpc(node.host, node.settings["protocols_nacos_grpc_port"], admin.token)
+    grpc.request("ConfigBatchListenRequest", {"configListenContexts": [config | {"md5": md5("pay.yml")}]})
+    admin.put(f"/v1/mappings/nacos-group/{group}%2Fpay.*", {"target": app}, expect=201)
+    assert grpc.push()["dataId"] == "pay.yml"
+    assert grpc.request("ConfigQueryRequest", config)["content"] == "new"
+    grpc.close()
+
+
+def test_approvals_apply_if_a_pattern_takes_a_config_from_another_or_gives_it_back(cli, admin, order, app, group):
+    admin.put(f"/v1/environments/{app}", {}, expect=201)
+    admin.publish(f"{app}/{app}-pay/default/pay.yml", "1")
+    cli("app", "mapping", "set", "nacos-data-id", f"pay-{app}", "pay.yml")
+    admin.put(f"/v1/environments/{app}", {"approvals": 1}, expect=200)
+
+    cli("app", "mapping", "set", "nacos-group", f"{group}/payroll*", app)
+    for pattern in ("pay.*", "pay-*"):
+        name = ("nacos-group", f"{group}/{pattern}")
+        assert "--emergency" in cli("app", "mapping", "set", *name, app, expect=1).stderr
+        cli("app", "mapping", "set", *name, app, "--emergency", "the move")
+        assert "--emergency" in cli("app", "mapping", "delete", *name, "--yes", expect=1).stderr
+    admin.put(f"/v1/environments/{app}", {"approvals": 0}, expect=200)

@@ -240,7 +240,7 @@ def test_a_new_listener_with_an_old_text_gets_a_push(admin, grpc, app):
 def test_unsupported_parameters_are_refused(admin, nacos, grpc, app):
     admin.publish(f"dev/{app}/default/a", b"1")
     config = {"dataId": "a", "group": app, "content": "2"}
-    for name in "tag grayName grayRuleExp encryptedDataKey show export exportV2 import clone delType ids".split():
+    for name in "tag grayName grayRuleExp show export exportV2 import clone delType ids".split():
         for method in ("GET", "POST", "DELETE"):
             for path in (CONFIGS, ADMIN_API):
                 assert name in nacos(method, path, **config, **{name: "x"}, accessToken=admin.token, expect=400).text
@@ -264,7 +264,7 @@ def test_admin_api_publishes_reads_and_deletes(admin, nacos, app):
     done = {"code": 0, "message": "success", "data": True}
     assert nacos("POST", ADMIN_API, config | {"content": "{}", "desc": "first"}, headers=token).json() == done
     found = nacos("GET", ADMIN_API, **config, headers=token).json()["data"]
-    assert found.items() >= (config | {"content": "{}", "type": "json", "desc": "first"}).items()
+    assert found.items() >= (config | {"content": "{}", "type": "text", "desc": "first"}).items()
     admin.put(f"/v1/schemas/dev/{app}/default/a.json", {"type": "object"}, expect=201)
     for headers in (token, token | {"betaIps": "10.0.0.7"}):
         assert (
@@ -453,3 +453,89 @@ def test_push_does_not_confirm_a_guess_of_a_secret(admin, make_user, grpc, app):
     client.pushed = b""
     publisher.publish(key, b"pin: 4711\n")
     assert client.push()["dataId"] == "a.yaml"
+
+
+def test_clients_get_the_declared_type_whatever_the_format_is(admin, nacos, app):
+    names = {"dataId": "a.yaml", "group": app, "accessToken": admin.token}
+    for declared, served in (("yaml", "yaml"), ("", "text"), ("no type", "text"), ("html", "html")):
+        nacos("POST", CONFIGS, {"content": "a: 1\na: 2\n", "type": declared}, **names)
+        assert nacos("GET", CONFIGS, **names).headers["Config-Type"] == served
+    admin.publish(f"dev/{app}/default/a.yaml", "edited here")
+    listed = nacos("GET", ADMIN_API + "/list", type="html", **names).json()["data"]["pageItems"]
+    assert [each["type"] for each in listed] == ["html"]
+
+
+def test_a_data_key_stays_with_its_content(admin, command, nacos, grpc, app):
+    names, key = {"dataId": "cipher-kms-a.json", "group": app}, f"dev/{app}/default/cipher-kms-a.json"
+    client = grpc(admin.token)
+
+    def read(tenant="dev"):
+        answer = nacos("GET", CONFIGS, **names, tenant=tenant, accessToken=admin.token)
+        reply = client.request("ConfigQueryRequest", names | {"tenant": tenant})
+        assert (reply["encryptedDataKey"], reply["contentType"]) == (answer.headers["Encrypted-Data-Key"], "json")
+        return answer.text, reply["encryptedDataKey"]
+
+    first = names | {"content": "Zmlyc3Q=", "type": "json", "encryptedDataKey": "k1+/="}
+    nacos("POST", CONFIGS, first, accessToken=admin.token)
+    client.request(
+        "ConfigPublishRequest", names | {"content": "c2Vj", "additionMap": {"type": "json", "encryptedDataKey": "k2"}}
+    )
+    admin.publish(key, "c2Vj")
+    assert read() == ("c2Vj", "k2")
+    admin.publish(key, "{}")
+    assert read() == ("{}", "")
+    admin.post(f"/v1/releases/{key}", query={"rollback": "1"}, expect=200)
+    assert read() == ("Zmlyc3Q=", "k1+/=")
+
+    command.variables["CONFIG_CENTER_TOKEN"] = admin.token
+    assert "data key" in command("promote", f"dev/{app}", "staging", "--dry-run", expect=1).stderr
+    export = admin.get(f"/v1/export/dev/{app}", expect=200).body
+    admin.post(f"/v1/import/staging/{app}", export, expect=200)
+    assert read("staging") == read()
+    for invalid in ({"betaIps": "10.0.0.7"}, {"encryptedDataKey": "k\r\nSet-Cookie:a"}):
+        nacos("POST", CONFIGS, first | invalid, expect=400, accessToken=admin.token)
+
+
+def test_health_checks_need_no_login(nacos):
+    for check in ("liveness", "readiness"):
+        assert nacos("GET", f"/nacos/v1/console/health/{check}").text == "OK"
+        for folder in ("v2/console/health", "v3/admin/core/state"):
+            assert nacos("GET", f"/nacos/{folder}/{check}").json()["data"] == "ok"
+    assert nacos("GET", "/nacos/actuator/health").json() == {"status": "UP"}
+    nacos("GET", "/nacos/v1/console/namespaces", expect=501)
+
+
+def test_an_upload_is_published_only_if_it_is_complete(node, admin, nacos, app):
+    form = {"dataId": "订单.txt", "group": app, "content": "a+b&c=%41\r\n\r\n--\r\n"}
+    body = "".join(
+        f'--b\r\nContent-Disposition: form-data; name="{name}"\r\n\r\n{text}\r\n' for name, text in form.items()
+    )
+    client, headers = Client(node, admin.token, checked=False), {"Content-Type": "multipart/form-data; boundary=b"}
+    client.post(CONFIGS, body.encode(), headers=headers, expect=400)
+    client.post(CONFIGS, f"{body}--b--\r\n".encode(), headers=headers, expect=200)
+    token = key_of(admin, app)["key"]
+    assert nacos("GET", CONFIGS, dataId="订单.txt", group=app, accessToken=token).text == form["content"]
+    listed = nacos("GET", "/nacos/v2/cs/history/configs", namespaceId="dev", accessToken=token).json()["data"]
+    assert [(each["tenant"], each["group"], each["dataId"]) for each in listed] == [("dev", app, "订单.txt")]
+
+
+def test_the_tag_of_a_client_is_a_label(admin, command, nacos, app, tmp_path):
+    admin.publish(f"dev/{app}/default/a", "plain")
+    (tmp_path / "a").write_text("tagged")
+    command.variables["CONFIG_CENTER_TOKEN"] = admin.token
+    command(
+        "gray",
+        "start",
+        f"dev/{app}/default/a",
+        "--file",
+        str(tmp_path / "a"),
+        "--name",
+        "tag",
+        "--label",
+        "Vipserver-Tag=canary",
+    )
+    for tag, content in (("canary", "tagged"), ("other", "plain")):
+        assert (
+            nacos("GET", CONFIGS, headers={"Vipserver-Tag": tag}, dataId="a", group=app, accessToken=admin.token).text
+            == content
+        )

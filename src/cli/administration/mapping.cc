@@ -24,7 +24,7 @@ struct MappingOptions {
 Result<MappingKind> checked_kind(const MappingOptions& options) {
   const auto kind = parse_mapping_kind(options.kind);
   if (!kind) return wrong_usage(kind.error());
-  if (auto valid = check_mapped_name(*kind, options.name); !valid) return wrong_usage(std::move(valid).error());
+  if (auto valid = check_name_of_mapping(*kind, options.name); !valid) return wrong_usage(std::move(valid).error());
   return kind;
 }
 
@@ -107,7 +107,9 @@ void add_mapping(CLI::App& app, Session& session) {
                      "nacos-namespace, nacos-group, nacos-data-id, spring-label or consul-datacenter")
         ->required()
         ->type_name("KIND");
-    command->add_option("name", options->name, "The name that clients send")->required()->type_name("NAME");
+    command->add_option("name", options->name, "The name that clients send; GROUP/PATTERN for some dataIds of a group")
+        ->required()
+        ->type_name("NAME");
     add_emergency(*command, session);
     add_dry_run(*command, session);
     add_yes(*command, session);
@@ -125,6 +127,7 @@ void add_mapping(CLI::App& app, Session& session) {
       ->required()
       ->type_name("TARGET");
   command->footer(examples({"config-center app mapping set nacos-namespace public prod",
+                            "config-center app mapping set nacos-group 'DEFAULT_GROUP/order*' order",
                             "config-center app mapping set spring-label develop default",
                             "config-center app mapping set consul-datacenter eu local"}));
   on_run(*command, session, [&session, options] { return set_mapping(session, *options); });

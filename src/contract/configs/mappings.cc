@@ -3,7 +3,8 @@
 namespace cc::contract {
 namespace {
 
-constexpr std::string_view kAboutMappedName = "The name that clients send";
+constexpr std::string_view kAboutMappedName =
+    "The name that clients send. For some dataIds of a group: `GROUP/PATTERN`, in which `*` stands for any text";
 constexpr std::string_view kAboutMappingTarget =
     "An environment for a namespace, an application for a group, the name of a config for a dataId, a cluster for a "
     "label, `local` for a data center";

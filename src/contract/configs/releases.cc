@@ -70,7 +70,11 @@ Record describe(Of<ReleaseInfo> of) {
       member<&T::change_request>("change_request", "The change request with which it was published.")
           .if_set()
           .schema(kFromOne),
-      source_member<&T::source>(),
+      member<&T::declared_type>(
+          "declared_type",
+          "The type that Nacos clients get, if it is not the format; `apollo` for a namespace that came from Apollo")
+          .if_set(),
+      hidden<&T::encrypted_data_key>(), source_member<&T::source>(),
       member<&T::emergency>("emergency", "The reason for publishing without approvals or during a freeze time")
           .if_set());
 }

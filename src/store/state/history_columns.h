@@ -15,7 +15,9 @@ inline constexpr auto kReleaseTable = table_of<ReleaseInfo, 1>(
     column("time", &ReleaseInfo::time), column("rolled_back_from", &ReleaseInfo::rolled_back_from),
     column("size", &ReleaseInfo::size), column("draft_author", &ReleaseInfo::draft_author),
     column("warnings", &ReleaseInfo::warnings), column("change_request", &ReleaseInfo::change_request),
-    column("emergency", &ReleaseInfo::emergency), column("source", &ReleaseInfo::source));
+    column("emergency", &ReleaseInfo::emergency), column("source", &ReleaseInfo::source),
+    column("declared_type", &ReleaseInfo::declared_type),
+    column("encrypted_data_key", &ReleaseInfo::encrypted_data_key));
 
 // The state has two tables, each with a part of these columns: store/state/queries/read_audit.h.
 inline constexpr auto kAuditTable =

@@ -499,6 +499,12 @@ void View::forget(Waiter& waiter) {
   --impl_->waiters;
 }
 
+std::string_view View::first_key_from(std::string_view text) const {
+  check_thread();
+  const auto at = impl_->by_key.lower_bound(text);
+  return at == impl_->by_key.end() ? std::string_view() : (*at)->key();
+}
+
 std::vector<PackedPtr> View::list(std::string_view prefix, std::string_view after, std::size_t limit,
                                   Tombstones tombstones) const {
   check_thread();

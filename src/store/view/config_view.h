@@ -138,6 +138,8 @@ class View {
   // Published configs with the prefix, in order of key, from `after` (exclusive), at most `limit`.
   std::vector<PackedPtr> list(std::string_view prefix, std::string_view after, std::size_t limit,
                               Tombstones tombstones = Tombstones::omit) const;
+  // The first key of a config or tombstone that is not less than `text`; "" if there is none. Valid as look_up() is.
+  std::string_view first_key_from(std::string_view text) const;
 
  private:
   void check_thread() const;

@@ -24,7 +24,7 @@ constexpr std::size_t kLargestPackedSecret = 4096;
 constexpr std::size_t kMaxHashedAgain = 512;
 constexpr std::size_t kMd5Size = 16, kSha256Size = 32;
 
-static_assert(boost::pfr::tuple_size_v<ReleaseInfo> == 18,
+static_assert(boost::pfr::tuple_size_v<ReleaseInfo> == 20,
               "store the new member in pack_texts() or pack_details(), and read it in unpack_texts()");
 
 // requires: lower-case hex
@@ -39,19 +39,25 @@ std::string from_hex(std::string_view hex) {
 // Comes before the texts whose sizes it has.
 struct PackedDetails {
   std::uint64_t change_request, draft_author_size, warnings_size, emergency_size, source_size;
+  std::uint32_t declared_type_size, data_key_size;
 };
 
 bool has_details(const ReleaseInfo& info) {
   return info.change_request != 0 || !info.draft_author.empty() || !info.warnings.empty() || !info.emergency.empty() ||
-         !info.source.empty();
+         !info.source.empty() || !info.declared_type.empty() || !info.encrypted_data_key.empty();
 }
 
 std::string pack_details(const ReleaseInfo& info) {
   if (!has_details(info)) return "";
-  const PackedDetails head{info.change_request, info.draft_author.size(), info.warnings.size(), info.emergency.size(),
-                           info.source.size()};
+  const PackedDetails head{info.change_request,
+                           info.draft_author.size(),
+                           info.warnings.size(),
+                           info.emergency.size(),
+                           info.source.size(),
+                           static_cast<std::uint32_t>(info.declared_type.size()),
+                           static_cast<std::uint32_t>(info.encrypted_data_key.size())};
   return std::string(reinterpret_cast<const char*>(&head), sizeof head) + info.draft_author + info.warnings +
-         info.emergency + info.source;
+         info.emergency + info.source + info.declared_type + info.encrypted_data_key;
 }
 
 // A release that is not shown as it was published, such as a masked one, has no checksums or its own entity tag.
@@ -74,6 +80,7 @@ PackedRelease::PackedRelease(const Release& release, Rest rest)
     : key_size_(static_cast<std::uint16_t>(release.key_text.size())),
       deleted_(release.deleted),
       secret_(release.secret),
+      is_from_apollo_(release.declared_type == kApolloNamespace),
       is_gray_(release.gray != nullptr),
       has_details_(has_details(release)),
       revision_(release.revision),
@@ -227,6 +234,8 @@ void PackedRelease::unpack_texts(Release& release) const {
     release.warnings = next(head.warnings_size);
     release.emergency = next(head.emergency_size);
     release.source = next(head.source_size);
+    release.declared_type = next(head.declared_type_size);
+    release.encrypted_data_key = next(head.data_key_size);
   }
   release.etag = fmt::format(FMT_COMPILE("\"{}\""), revision_);
   release.time = small.time;

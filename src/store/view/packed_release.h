@@ -37,6 +37,7 @@ class PackedRelease {
   Revision revision() const { return revision_; }
   bool deleted() const { return deleted_; }
   bool secret() const { return secret_; }
+  bool is_from_apollo() const { return is_from_apollo_; }  // see kApolloNamespace
   Version version() const;
   Format format() const;
   Revision created() const;
@@ -91,7 +92,7 @@ class PackedRelease {
 
   mutable std::atomic<std::uint32_t> references_ = 0;
   std::uint16_t key_size_;
-  bool deleted_ : 1, secret_ : 1;
+  bool deleted_ : 1, secret_ : 1, is_from_apollo_ : 1;
   bool is_gray_ : 1;      // it has gray releases
   bool has_details_ : 1;  // it has members that most releases lack: their texts follow the others
   Revision revision_;

@@ -24,6 +24,7 @@ const Keys = lazy(() => import("./keys/Keys"));
 const Explain = lazy(() => import("./explain/Explain"));
 const Inherited = lazy(() => import("./inherited/Inherited"));
 const Connect = lazy(() => import("./connect/Connect"));
+const NacosNames = lazy(() => import("./NacosNames"));
 
 export default function App() {
   const t = useTexts(texts);
@@ -111,6 +112,7 @@ export default function App() {
             <Keys app={app} />
           </Tabs.Panel>
           <Tabs.Panel value="connect">
+            <NacosNames app={app} />
             <Connect app={app} />
           </Tabs.Panel>
         </Suspense>

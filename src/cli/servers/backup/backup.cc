@@ -301,7 +301,10 @@ Tree tree_of(const std::vector<ReleasePtr>& configs, std::size_t prefix) {
   tree.entries.reserve(configs.size());
   for (const ReleasePtr& config : configs) {
     std::string name = config->key_text.substr(prefix);
-    tree.listing.configs.emplace(name, ManifestEntry{.format = config->format, .secret = config->secret});
+    tree.listing.configs.emplace(name, ManifestEntry{.format = config->format,
+                                                     .secret = config->secret,
+                                                     .declared_type = config->declared_type,
+                                                     .encrypted_data_key = config->encrypted_data_key});
     tree.entries.push_back({std::move(name), config->content.unguarded()});
   }
   return tree;

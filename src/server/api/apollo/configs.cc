@@ -44,8 +44,8 @@ struct Selected {
 using Selections = service::SelectionCache<Selected>;
 
 Selections::Ptr select_namespace(const service::Context& context, Selections& selections, const service::Call& call,
-                                 const http::Request& request) {
-  const std::string &environment = request.captures.at(0), &application = request.captures.at(1);
+                                 const http::Request& request, const std::string& application) {
+  const std::string& environment = request.captures.at(0);
   const std::string data_center =
       request.target.contains("dataCenter=") ? request.query("dataCenter").value_or("") : "";
   const bool with_shared = reads_shared(context, *call.caller, environment);
@@ -55,7 +55,8 @@ Selections::Ptr select_namespace(const service::Context& context, Selections& se
   const std::uint64_t changes =
       changes_of(application) + (with_shared ? changes_of(context.directory->policy().shared_application) : 0);
   const std::string name = fmt::format(FMT_COMPILE("{}{}?{}"), int{with_shared}, request.path(), data_center);
-  if (Selections::Ptr known = selections.find(name, changes)) return known;
+  if (Selections::Ptr known = selections.find(name, changes); known && known->place.application == application)
+    return known;
 
   auto selected = std::make_shared<Selected>();
   selected->place = place_of(environment, application, request.captures.at(2), data_center);
@@ -146,10 +147,15 @@ bool must_catch_up(const service::Context& context, const http::Request& request
 // Captures: environment, application, cluster, namespace.
 Task<Result<http::Response>> read(service::Context& context, Selections& selections, http::Request& request,
                                   Form form) {
-  const std::string &environment = request.captures.at(0), &application = request.captures.at(1);
-  auto opened = session_of_client(context, request, environment, application);
-  if (!opened) opened = co_await search_session_of_client(context, request, environment, application);
+  const std::string &environment = request.captures.at(0), &app_id = request.captures.at(1);
+  if (request.captures.at(3).ends_with('/')) request.captures.at(3).pop_back();
+  const std::string respelled = respelled_application(context, environment, app_id);
+  const std::string& meant = respelled.empty() ? app_id : respelled;
+  auto opened = session_of_client(context, request, environment, meant);
+  if (!opened) opened = co_await search_session_of_client(context, request, environment, meant);
   CO_TRY(const service::SessionPtr session, *std::move(opened));
+  const std::string& application =
+      respelled.empty() || !reads_application(context, session, environment, meant) ? app_id : meant;
   CO_TRY(service::Call call, call_of_client(context, request, session, environment, application));
   // A client that was notified at another site and then receives the old content asks again only after minutes.
   if (must_catch_up(context, request)) {
@@ -157,7 +163,7 @@ Task<Result<http::Response>> read(service::Context& context, Selections& selecti
     CO_TRY(call, call_of_client(context, request, session, environment, application));
   }
 
-  const Selections::Ptr selected = select_namespace(context, selections, call, request);
+  const Selections::Ptr selected = select_namespace(context, selections, call, request, application);
   if (!service::is_all_settled(context))
     co_await service::await_settled_applications(context, environment, {&application, 1});
   const Found found = given_of(selected->published, call.instance);
@@ -171,6 +177,7 @@ Task<Result<http::Response>> read(service::Context& context, Selections& selecti
   CO_TRY(given.shared, service::reveal(context, call, found.shared));
   note_readers(context, request, call, found);
   context.reads->add(environment);
+  if (form == Form::raw && !selected->name.is_text) form = Form::properties;
   if (form == Form::raw) co_return raw_answer(given.own ? given.own : given.shared);
   const std::string release_key = form == Form::incremental      ? incremental_release_key(given)
                                   : given == selected->published ? selected->release_key
@@ -179,8 +186,8 @@ Task<Result<http::Response>> read(service::Context& context, Selections& selecti
     co_return http::Response(304);
 
   const BodyParts parts{.form = form,
-                        .application = application,
-                        .cluster = found.own ? found.own->key.cluster : selected->place.clusters.front(),
+                        .application = app_id,
+                        .cluster = found.own ? found.own->key.cluster : request.captures.at(2),
                         .name = request.captures.at(3),
                         .is_text = selected->name.is_text,
                         .given = std::move(given),

@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "base/text/text.h"
 #include "documents/formats/format.h"
 #include "documents/keys/copy_keys.h"
 #include "documents/keys/set_value.h"
@@ -17,8 +18,7 @@ namespace {
 
 constexpr std::string_view kTextItem = "content";
 
-Result<std::map<std::string, std::string>> items_by_key(const NamespaceContent& content) {
-  TRY(FlatKeys items, items_of(content));
+std::map<std::string, std::string> items_by_key(FlatKeys items) {
   std::map<std::string, std::string> by_key;
   for (FlatKey& item : items)
     by_key.emplace(std::move(item.key), std::move(item.value));
@@ -42,6 +42,13 @@ Error no_item(std::string_view key) {
   return {Code::not_found, fmt::format("there is no item {} in this namespace", quote(key))};
 }
 
+const FlatKey* find_item(const FlatKeys& items, std::string_view key) {
+  auto at = std::ranges::find(items, key, &FlatKey::key);
+  if (at == items.end())
+    at = std::ranges::find_if(items, [&](const FlatKey& item) { return equal_ignoring_case(item.key, key); });
+  return at == items.end() ? nullptr : &*at;
+}
+
 Result<FlatKeys> items_of(const NamespaceContent& content) {
   if (!content.text) return FlatKeys{};
   if (content.is_text) return FlatKeys{{.key = std::string(kTextItem), .value = *content.text}};
@@ -53,13 +60,15 @@ Result<FlatKeys> items_of(const NamespaceContent& content) {
   return items;
 }
 
-Result<std::string> change_item(const NamespaceContent& content, const ItemChange& change) {
+Result<std::string> change_item(const NamespaceContent& content, ItemChange change) {
   using enum ItemChange::Kind;
   if (content.is_text && (change.key != kTextItem || change.kind == remove)) {
     return fail(Code::invalid_argument,
                 "this namespace is one text: set its item \"content\", or delete it with config-center delete");
   }
-  TRY(auto wanted, items_by_key(content));
+  TRY(FlatKeys items, items_of(content));
+  if (const FlatKey* const item = find_item(items, change.key)) change.key = item->key;
+  auto wanted = items_by_key(std::move(items));
   const bool exists = wanted.contains(change.key);
   if (exists && change.kind == create) {
     return fail(Code::invalid_argument,
@@ -74,7 +83,10 @@ Result<std::string> change_item(const NamespaceContent& content, const ItemChang
     wanted[change.key] = change.value;
   }
   auto text = edited_text(content, change, exists);
-  if (text && items_by_key({.is_text = false, .format = content.format, .text = *text}) == wanted) return text;
+  if (text) {
+    auto edited = items_of({.is_text = false, .format = content.format, .text = *text});
+    if (edited && items_by_key(*std::move(edited)) == wanted) return text;
+  }
   return fail(Code::invalid_argument,
               fmt::format("the item {} cannot be changed alone in this {} config: send the whole text, with "
                           "config-center draft save or PUT /v1/drafts",

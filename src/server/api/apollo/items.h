@@ -26,9 +26,11 @@ struct ItemChange {
 };
 // The text after the change. not_found if the item to update or remove is missing. invalid_argument if the item to
 // create exists, or if the text cannot be changed so that only this item differs.
-Result<std::string> change_item(const NamespaceContent& content, const ItemChange& change);
+Result<std::string> change_item(const NamespaceContent& content, ItemChange change);
 
 // The error for a missing item.
 Error no_item(std::string_view key);
+// The item with this key, or else the first whose key differs only in upper and lower case; or null.
+const FlatKey* find_item(const FlatKeys& items, std::string_view key);
 
 }  // namespace cc::api::apollo

@@ -31,7 +31,7 @@ http::Response config_services(const http::Request& request, bool https) {
 }  // namespace
 
 void add_meta_routes(http::Router& router, bool https, const RoutePrefix& at) {
-  for (const char* path : {"/services/config", "/incremental/services/config"})
+  for (const char* path : {"/services/config", "/services/config/", "/incremental/services/config"})
     at.add(router, path, [https](http::Request& request) { return ready(config_services(request, https)); });
   for (const char* other : {"/services/admin", "/services/meta"})
     at.add(router, other, [](http::Request&) { return ready(http::Response::json(200, "[]")); });

@@ -2,45 +2,58 @@
 
 #include <algorithm>
 #include <array>
+#include <iterator>
 #include <utility>
 
+#include <fmt/compile.h>
 #include <fmt/format.h>
 
 #include "base/text/text.h"
+#include "server/api/apollo/spellings.h"
 #include "server/service/configs/config_lookup.h"
 #include "server/service/configs/property_sources.h"
 
 namespace cc::api::apollo {
 namespace {
 
-// Limits of the search without regard to case: spellings of a name, and configs that begin with one of them.
-constexpr std::size_t kMaxSpellings = 8, kMaxEndings = 32;
-
-// `folder` followed by `text`, in each upper and lower case with which the key of a config begins. In order of key. The
-// time does not depend on the number of configs in the folder.
-std::vector<std::string> spellings_in(const view::View& view, const std::string& folder, std::string_view text) {
-  constexpr char kToLower = 'a' - 'A';
-  std::vector<std::string> found{folder};
-  for (std::size_t i = 0; i < text.size() && !found.empty(); ++i) {
-    const char upper = text[i] >= 'a' && text[i] <= 'z' ? static_cast<char>(text[i] - kToLower) : text[i];
-    std::vector<std::string> longer;
-    const auto add = [&](std::string prefix) {
-      if (longer.size() < kMaxSpellings && !view.list(prefix, {}, 1).empty()) longer.push_back(std::move(prefix));
-    };
-    for (const std::string& begun : found) {
-      add(begun + upper);
-      if (upper >= 'A' && upper <= 'Z') add(begun + static_cast<char>(upper + kToLower));
-    }
-    found = std::move(longer);
+Location location_at(const view::View& view, std::string_view folder, std::string_view spelled, const Namespace& name) {
+  Location location;
+  std::string& key = location.stem;
+  key.reserve(folder.size() + name.configs.front().size());
+  const std::size_t size = key.append(folder).append(spelled).size();
+  for (std::size_t i = 0; i < name.configs.size(); ++i) {
+    location.configs[i] = view.look_up(key.append(name.configs[i], name.name.size()));
+    if (location.configs[i] != nullptr && location.configs[i]->is_from_apollo()) location.is_from_apollo = true;
+    key.resize(size);
   }
-  return found;
+  return location;
+}
+
+// `folder`: of one cluster. Returns whether the namespace is published in the client's spelling.
+bool add_locations(const view::View& view, std::string_view folder, const Namespace& name, std::vector<Location>& all) {
+  if (all.emplace_back(location_at(view, folder, name.name, name)).published() != nullptr) return true;
+  for (std::string& spelled : spellings_in(view, folder, name.is_text ? name.name : name.name + '.')) {
+    spelled.resize(name.name.size());
+    if (spelled != name.name) all.push_back(location_at(view, folder, spelled, name));
+  }
+  return false;
+}
+
+// In Apollo, `application` and `application.yml` are two namespaces.
+void separate_imported(std::vector<Location>& all) {
+  if (std::ranges::none_of(all, &Location::is_from_apollo)) return;
+  for (Location& location : all) {
+    location.configs = {location.configs.front()};
+    location.is_from_apollo = true;
+  }
 }
 
 }  // namespace
 
 Place place_of(std::string_view environment, std::string_view application, std::string_view cluster,
                std::string_view data_center) {
-  const std::array<std::string_view, 2> named{cluster, data_center};
+  const std::array<std::string_view, 2> named{cluster == service::kDefaultCluster ? std::string_view() : cluster,
+                                              data_center};
   return {.environment = std::string(environment),
           .application = std::string(application),
           .clusters = service::clusters_to_search(named)};
@@ -56,67 +69,83 @@ std::vector<std::string> applications_of(const service::Context& context, const 
   return applications;
 }
 
-ReleasePtr find_ignoring_case(const view::View& view, const Place& place, std::string_view application,
-                              const Namespace& name) {
-  for (const std::string& cluster : place.clusters) {
-    const std::string folder = fmt::format("{}/{}/{}/", place.environment, application, cluster);
-    for (const std::string& spelled : spellings_in(view, folder, name.is_text ? name.name : name.name + '.')) {
-      for (const view::PackedPtr& release : view.list(spelled, {}, kMaxEndings)) {
-        const std::string_view there = release->key().substr(folder.size());
-        if (std::ranges::any_of(name.configs, [&](std::string_view one) { return equal_ignoring_case(one, there); }))
-          return service::find_config(view, place.environment, application, cluster, there, view::kSeesMain);
-      }
-    }
+std::string respelled_application(const service::Context& context, std::string_view environment,
+                                  std::string_view app_id) {
+  const std::string_view known = context.directory->application_named(app_id);
+  if (known == app_id || app_id.size() > context.limits.name || app_id.contains('/')) return {};
+  const std::string prefix = fmt::format(FMT_COMPILE("{}/{}/"), environment, app_id);
+  if (context.view.first_key_from(prefix).starts_with(prefix)) return {};
+  const std::size_t begin = environment.size() + 1;
+  const auto others = spellings_in(context.view, prefix.substr(0, begin), prefix.substr(begin));
+  return others.empty() ? std::string(known) : others.front().substr(0, app_id.size());
+}
+
+bool reads_application(const service::Context& context, const service::SessionPtr& session,
+                       std::string_view environment, std::string_view application) {
+  const auto& caller = session->caller(context.directory, context.clock.wall());
+  return caller && (*caller)->may(Permission::read, environment, application);
+}
+
+const view::PackedRelease* Location::published() const {
+  for (const view::PackedRelease* const one : configs) {
+    if (one != nullptr && !one->deleted()) return one;
   }
   return nullptr;
 }
 
-namespace {
-
-// Offers the configs that could serve a namespace to `take(application, cluster, config)`, in the order of precedence.
-// It returns whether that config exists, which ends the search in its application.
-template <class Take>
-void search_namespace(const service::Context& context, const Place& place, const Namespace& name, bool with_shared,
-                      const Take& take) {
-  const auto search_in = [&](const std::string& application) -> bool {
-    for (const std::string& cluster : place.clusters) {
-      for (const std::string& config : name.configs) {
-        if (take(application, cluster, config)) return true;
-      }
+std::vector<Location> locations_of(const view::View& view, const Place& place, std::string_view application,
+                                   const Namespace& name) {
+  std::vector<Location> all;
+  all.reserve(place.clusters.size());
+  for (const std::string& cluster : place.clusters) {
+    const std::string folder = fmt::format(FMT_COMPILE("{}/{}/{}/"), place.environment, application, cluster);
+    if (add_locations(view, folder, name, all) || cluster == service::kDefaultCluster) continue;
+    const std::string_view above = std::string_view(folder).substr(0, folder.size() - cluster.size() - 1);
+    const std::string_view sent = std::string_view(folder).substr(above.size());
+    for (const std::string& spelled : spellings_in(view, above, sent)) {
+      if (spelled != sent) add_locations(view, std::string(above) + spelled, name, all);
     }
-    const ReleasePtr other = find_ignoring_case(context.view, place, application, name);
-    return other && take(application, other->key.cluster, other->key.name);
-  };
-  for (const std::string& application : applications_of(context, place, name, with_shared)) {
-    if (search_in(application) && name.is_text) break;  // text is replaced by the application's own; keys are merged
   }
+  separate_imported(all);
+  return all;
 }
 
-}  // namespace
+std::vector<Location> all_locations_of(const service::Context& context, const Place& place, const Namespace& name,
+                                       bool with_shared) {
+  std::vector<Location> all;
+  for (const std::string& application : applications_of(context, place, name, with_shared)) {
+    std::vector<Location> more = locations_of(context.view, place, application, name);
+    if (all.empty()) {
+      all = std::move(more);
+    } else {
+      std::ranges::move(more, std::back_inserter(all));
+    }
+  }
+  return all;
+}
+
+std::vector<const view::PackedRelease*> served_from(const std::vector<Location>& all, const Namespace& name) {
+  std::vector<const view::PackedRelease*> served;
+  for (const Location& location : all) {
+    const view::PackedRelease* const release = location.published();
+    if (release == nullptr) continue;
+    if (served.empty() || parts_of(served.back()->key()).application != parts_of(release->key()).application)
+      served.push_back(release);
+    if (name.is_text) break;  // text is replaced by the application's own; keys are merged
+  }
+  return served;
+}
 
 Found find_namespace(const service::Context& context, const Place& place, const Namespace& name, bool with_shared) {
   Found found;
-  const auto take = [&](std::string_view application, std::string_view cluster, std::string_view config) {
-    ReleasePtr& release = application == place.application ? found.own : found.shared;
-    release = service::find_config(context.view, place.environment, application, cluster, config, view::kSeesMain);
-    return release != nullptr;
-  };
-  search_namespace(context, place, name, with_shared, take);
+  // A name with '/' must not lead to another application.
+  if (place.environment.contains('/') || place.application.contains('/')) return found;
+  for (const view::PackedRelease* const release :
+       served_from(all_locations_of(context, place, name, with_shared), name)) {
+    const bool is_own = parts_of(release->key()).application == place.application;
+    (is_own ? found.own : found.shared) = context.view.find(release->key());
+  }
   return found;
-}
-
-std::vector<std::string> keys_of_namespace(const service::Context& context, const Place& place, const Namespace& name,
-                                           bool with_shared) {
-  std::vector<std::string> keys;
-  const auto take = [&](std::string_view application, std::string_view cluster, std::string_view config) {
-    std::string key = fmt::format("{}/{}/{}/{}", place.environment, application, cluster, config);
-    const view::PackedRelease* const release = context.view.look_up(key);
-    if (release == nullptr || release->deleted()) return false;
-    keys.push_back(std::move(key));
-    return true;
-  };
-  search_namespace(context, place, name, with_shared, take);
-  return keys;
 }
 
 bool has_gray_releases(const Found& published) {

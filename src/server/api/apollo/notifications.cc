@@ -1,7 +1,6 @@
 // Long polls for changes of namespaces. The notification ID of a namespace is the revision of its newest release or
 // deletion.
 #include <algorithm>
-#include <array>
 #include <utility>
 
 #include <boost/asio/as_tuple.hpp>
@@ -34,58 +33,20 @@ constexpr std::chrono::seconds kPause{2};
 // read the change at another node, that costs it a conditional read.
 constexpr std::chrono::seconds kTellAgainAfter{5};
 
-// An application and cluster that may contain a namespace. The names of its configs begin with `text`, or one is equal
-// to it.
-struct Source {
-  std::string label;  // "shop+default+application"
-  std::string text;
+Revision newest_at(const Location& location, const InstanceIdentity& who) {
   Revision newest = 0;
-  bool is_published = false;
-};
-
-Source source_of(const view::View& view, const Place& place, std::string_view application, std::string_view cluster,
-                 const Namespace& name, std::string_view spelled, const InstanceIdentity& who) {
-  Source source{.label = fmt::format("{}+{}+{}", application, cluster, name.name),
-                .text = fmt::format("{}/{}/{}/{}", place.environment, application, cluster, spelled)};
-  const std::size_t length = source.text.size();
-  for (const std::string& config : name.configs) {
-    source.text.resize(length);
-    source.text.append(config, name.name.size());
-    const view::PackedRelease* const release = view.look_up(source.text);
-    if (release == nullptr) continue;
-    source.newest = std::max(source.newest, view::revision_for(*release, who));
-    source.is_published = source.is_published || !release->deleted();
+  for (const view::PackedRelease* const release : location.configs) {
+    if (release != nullptr) newest = std::max(newest, view::revision_for(*release, who));
   }
-  source.text.resize(length);
-  if (!name.is_text) source.text += '.';
-  return source;
+  return newest;
 }
 
-// A config whose name differs only in case is watched under its real name.
-std::vector<Source> sources_of(const service::Context& context, const Place& place, const Namespace& name,
-                               bool with_shared, const InstanceIdentity& who) {
-  std::vector<Source> sources;
-  for (const std::string& application : applications_of(context, place, name, with_shared)) {
-    const auto add = [&](std::string_view spelled) {
-      bool is_published = false;
-      for (const std::string& cluster : place.clusters) {
-        sources.push_back(source_of(context.view, place, application, cluster, name, spelled, who));
-        is_published = is_published || sources.back().is_published;
-      }
-      return is_published;
-    };
-    if (add(name.name)) continue;
-    const ReleasePtr other = find_ignoring_case(context.view, place, application, name);
-    if (!other) continue;
-    sources.resize(sources.size() - place.clusters.size());
-    add(std::string_view(other->key.name).substr(0, name.name.size()));
-  }
-  return sources;
-}
-
+// Captures: the environment, and the application if it is spelled otherwise than in appId. That is decided once, when
+// the permissions are checked.
 Place place_of_poll(const http::Request& request) {
-  return place_of(request.captures.at(0), request.query("appId").value_or(""), request.query("cluster").value_or(""),
-                  request.query("dataCenter").value_or(""));
+  return place_of(request.captures.at(0),
+                  request.captures.size() > 1 ? request.captures[1] : request.query("appId").value_or(""),
+                  request.query("cluster").value_or(""), request.query("dataCenter").value_or(""));
 }
 
 // A notification ID that is newer than all nodes comes from another server, or from before a restore.
@@ -107,10 +68,13 @@ std::optional<http::Response> news_for(const service::Context& context, const ht
     Revision newest = 0;
     bool is_published = false;
     json::object details;
-    for (const Source& source : sources_of(context, place, one.name, with_shared, who)) {
-      newest = std::max(newest, source.newest);
-      is_published = is_published || source.is_published;
-      if (source.newest != 0) details[source.label] = source.newest;
+    for (const Location& location : all_locations_of(context, place, one.name, with_shared)) {
+      const Revision revision = newest_at(location, who);
+      if (revision == 0) continue;
+      newest = std::max(newest, revision);
+      is_published = is_published || location.published() != nullptr;
+      const KeyParts parts = parts_of(location.stem);
+      details[fmt::format("{}+{}+{}", parts.application, parts.cluster, one.name.name)] = revision;
     }
     if ((newest <= seen && !(again && is_published)) || (seen == 0 && !is_published)) continue;
     // The release may be newer than what the client has read. With an older ID its next poll is answered, too.
@@ -134,38 +98,50 @@ struct Poll {
   bool is_java = false;
 };
 
+struct PolledConfig {
+  std::string key;
+  Revision after = 0;
+};
+
 // A client is an instance of the configs that it gets, not of all that could take their place.
 void note_poll(service::Context& context, const http::Request& request, const identity::Caller& caller,
-               const Place& place, const std::vector<WatchedNamespace>& followed, Poll& poll) {
+               const std::vector<PolledConfig>& configs, Poll& poll) {
   const service::Requester requester = requester_of(request, caller, kProtocol.name, poll.instance);
   // The clients without an address in their polls take an ID only after they have read.
   const bool is_notification = poll.instance.sees != InstanceIdentity::Sees::any;
-  for (const WatchedNamespace& one : followed) {
-    for (const std::string& key : keys_of_namespace(context, place, one.name, poll.with_shared))
-      poll.instance_wait.add(context, requester, key, {.after = one.after, .is_notification = is_notification});
-  }
+  for (const PolledConfig& one : configs)
+    poll.instance_wait.add(context, requester, one.key, {.after = one.after, .is_notification = is_notification});
   poll.is_java = is_java_client(request);
 }
 
-Result<Poll> poll_of(service::Context& context, const http::Request& request, const Place& place,
+Result<Poll> poll_of(service::Context& context, http::Request& request, Place place,
                      Result<service::SessionPtr> session) {
   Poll poll;
   TRY(poll.session, std::move(session));
+  if (request.captures.size() > 1 && !reads_application(context, poll.session, place.environment, place.application)) {
+    request.captures.pop_back();
+    place = place_of_poll(request);
+  }
   TRY(const std::vector<WatchedNamespace> followed, watched_namespaces(request));
   if (place.application.empty()) return fail(Code::invalid_argument, "appId is missing");
   TRY(const service::Call call, call_of_client(context, request, poll.session, place.environment, place.application));
   poll.instance = instance_that_waits(request, call.instance);
   poll.with_shared = reads_shared(context, *call.caller, place.environment);
   const Revision newest = context.view.revision();
+  std::vector<PolledConfig> configs;
   for (const WatchedNamespace& one : followed) {
     poll.newest_id = std::max(poll.newest_id, one.after);
-    for (Source& source : sources_of(context, place, one.name, poll.with_shared, poll.instance)) {
+    std::vector<Location> locations = all_locations_of(context, place, one.name, poll.with_shared);
+    for (const view::PackedRelease* const release : served_from(locations, one.name))
+      configs.push_back({.key = std::string(release->key()), .after = one.after});
+    for (Location& location : locations) {
+      if (!one.name.is_text) location.stem += '.';
       poll.interests.push_back(
-          {.text = std::move(source.text), .prefix = !one.name.is_text, .after = seen_by(one, newest)});
+          {.text = std::move(location.stem), .prefix = !one.name.is_text, .after = seen_by(one, newest)});
     }
   }
   TRYV(service::authorize_watch(context, call, poll.interests));
-  note_poll(context, request, *call.caller, place, followed, poll);
+  note_poll(context, request, *call.caller, configs, poll);
   return poll;
 }
 
@@ -243,10 +219,12 @@ Task<http::Response> search_signer_and_poll(service::Context& context, http::Req
 }
 
 Task<http::Response> poll_notifications(service::Context& context, http::Request& request) {
-  const Place place = place_of_poll(request);
+  Place place = place_of_poll(request);
+  if (std::string respelled = respelled_application(context, place.environment, place.application); !respelled.empty())
+    place.application = request.captures.emplace_back(std::move(respelled));
   auto session = session_of_client(context, request, place.environment, place.application);
   if (!session) return search_signer_and_poll(context, request);
-  return begin_poll(context, request, poll_of(context, request, place, *std::move(session)));
+  return begin_poll(context, request, poll_of(context, request, std::move(place), *std::move(session)));
 }
 
 }  // namespace

@@ -136,12 +136,12 @@ OpenResult release_json(const OpenRequest& request, ReleasePtr release) {
   co_return with_author(std::move(out), release->author, release->time);
 }
 
-json::object namespace_json(const OpenRequest& request, const NamespaceAddress& address) {
+json::object namespace_json(const NamespaceAddress& address) {
   std::string format = address.name.is_text ? address.name.name.substr(address.name.name.rfind('.') + 1) : "properties";
   std::ranges::transform(format, format.begin(), lower);
   json::object out = address_json(address);
   out["format"] = format;
-  out["isPublic"] = address.application == request.context.directory->policy().shared_application;
+  out["isPublic"] = address.is_public;
   return out;
 }
 
@@ -154,7 +154,7 @@ struct OpenItems {
 
 Task<Result<OpenItems>> read_items(const OpenRequest& request, const NamespaceAddress& address) {
   CO_TRY(Unreleased source, co_await read_unreleased(request.context, request.call, address));
-  if (!source.content.text)
+  if (!source.content.text && !address.exists_without_items())
     co_return fail(Code::not_found, fmt::format("there is no config and no draft {}", source.key.to_string()));
   CO_TRY(FlatKeys items, co_await parse_items(request, source.content));
   co_return OpenItems{.source = std::move(source), .items = std::move(items)};
@@ -163,8 +163,8 @@ Task<Result<OpenItems>> read_items(const OpenRequest& request, const NamespaceAd
 OpenResult get_item(OpenRequest& request) {
   CO_TRY(const std::string key, item_key_in_path(request.http));
   CO_TRY(const OpenItems found, co_await read_items(request, request.address));
-  const auto item = std::ranges::find(found.items, key, &FlatKey::key);
-  if (item == found.items.end()) co_return fail(no_item(key));
+  const FlatKey* const item = find_item(found.items, key);
+  if (item == nullptr) co_return fail(no_item(key));
   co_return item_json(*item, found.source.author, found.source.time);
 }
 
@@ -207,7 +207,7 @@ OpenResult remove_item(OpenRequest& request) {
 
 OpenResult get_namespace(OpenRequest& request) {
   CO_TRY(const OpenItems found, co_await read_items(request, request.address));
-  json::object out = namespace_json(request, request.address);
+  json::object out = namespace_json(request.address);
   out["items"] = items_json(found.items, found.source);
   co_return with_author(std::move(out), found.source.author, found.source.time);
 }
@@ -216,13 +216,12 @@ OpenResult list_namespaces(OpenRequest& request) {
   // Each item has about 200 bytes of other members.
   constexpr std::size_t kMaxListedBytes = 16u << 20, kBytesOfItem = 200;
   CO_TRY(const bool with_items, flag_in_query(request.http, "fillItemDetail", true));
-  CO_TRY(std::vector<Namespace> names, co_await namespaces_in(request.context, request.call, request.address));
+  CO_TRY(const std::vector<NamespaceAddress> addresses,
+         co_await namespaces_in(request.context, request.call, request.address));
   json::array all;
   std::size_t bytes = 0;
-  NamespaceAddress address = request.address;
-  for (Namespace& name : names) {
-    address.name = std::move(name);
-    json::object one = namespace_json(request, address);
+  for (const NamespaceAddress& address : addresses) {
+    json::object one = namespace_json(address);
     if (!with_items) {
       one["items"].emplace_array();
     } else if (auto found = co_await read_items(request, address)) {
@@ -255,7 +254,8 @@ OpenResult create_release(OpenRequest& request) {
   if (has_true_member(body, "isEmergencyPublish") || has_true_member(body, "emergencyPublish"))
     request.call.emergency = comment;
   CO_TRY(const ConfigKey key, co_await config_of_namespace(request.context, request.call, request.address));
-  CO_TRY(const Version version, co_await release_namespace(request.context, request.call, key, std::move(comment)));
+  CO_TRY(const Version version,
+         co_await release_namespace(request.context, request.call, request.address, key, std::move(comment)));
   CO_TRY(const auto release, co_await service::read_release(request.context, request.call, key, version));
   co_return co_await release_json(request, release.value);
 }
@@ -298,12 +298,16 @@ Task<Result<http::Response>> serve_open_route(service::Context& context, const O
   OpenRequest request{.context = context, .call = std::move(call), .http = http, .address = {}};
   NamespaceAddress& address = request.address;
   if (route.path.contains("{cluster}")) {
-    address.application = http.captures.at(1);
+    address.application =
+        permitted_application(context, request.call, route.permission, http.captures.at(0), http.captures.at(1));
     address.cluster = http.captures.at(2);
   }
   if (route.path.contains("{namespace}")) address.name = Namespace::parse(http.captures.at(3));
   CO_TRY(address.environment, co_await permitted_environment(context, request.call, route.permission, route.action,
                                                              http.captures.at(0), address.application));
+  if (route.path.contains("{cluster}")) {
+    CO_TRY(address, co_await find_address(context, request.call, address));
+  }
   CO_TRY(const json::value body, co_await route.answer(request));
   co_return body.is_null() ? http::Response(200) : http::Response::json(200, json::serialize(body));
 }

@@ -18,7 +18,7 @@ namespace {
 namespace json = boost::json;
 
 constexpr std::string_view kProperties = ".properties";
-constexpr std::array<std::string_view, 5> kFlat{".properties", ".yaml", ".yml", ".json", ".toml"};
+constexpr std::array<std::string_view, Namespace::kMaxConfigs> kFlat{".properties", ".yaml", ".yml", ".json", ".toml"};
 constexpr std::array<std::string_view, 5> kTexts{".yaml", ".yml", ".json", ".xml", ".txt"};
 constexpr JsonLimits kQueryLimits{.bytes = 256u << 10, .values = 4000};
 
@@ -28,6 +28,7 @@ bool ends_with_ignoring_case(std::string_view text, std::string_view end) {
 
 // 0 for -1 and for any other value that is not a revision.
 Revision id_in(const json::value* id) {
+  if (id != nullptr && id->is_string()) return parse_uint(id->get_string(), "notificationId").value_or(0);
   if (id == nullptr || !id->is_number()) return 0;
   boost::system::error_code none;
   const auto number = id->to_number<std::int64_t>(none);
@@ -50,11 +51,18 @@ Namespace Namespace::parse(std::string_view name) {
   return out;
 }
 
+void Namespace::respell(std::string_view spelled) {
+  name = spelled;
+  for (std::string& config : configs)
+    config.replace(0, name.size(), name);
+}
+
 Result<std::vector<WatchedNamespace>> watched_namespaces(const http::Request& request) {
   std::vector<WatchedNamespace> followed;
-  if (const auto one = request.query("namespace"); one && !one->empty()) {
+  const std::string one = request.query("namespace").value_or("");
+  if (!one.empty() || (request.path().ends_with("/notifications") && !request.query("notifications"))) {
     const auto id = parse_uint(request.query("notificationId").value_or(""), "notificationId");
-    followed.push_back({.name = Namespace::parse(*one), .after = id.value_or(0)});
+    followed.push_back({.name = Namespace::parse(one.empty() ? "application" : one), .after = id.value_or(0)});
     return followed;
   }
   const auto refused = [] {

@@ -1,6 +1,7 @@
 // Parses the requests of Apollo's clients.
 #pragma once
 
+#include <cstddef>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -13,11 +14,14 @@ namespace cc::api::apollo {
 
 // "application", "TEST.common", "rules.yaml".
 struct Namespace {
+  static constexpr std::size_t kMaxConfigs = 5;
+
   std::string name;                  // as sent by the client, without .properties
   bool is_text = false;              // rules.yaml, x.json …: a single text. Otherwise keys
   std::vector<std::string> configs;  // possible names of the config, in order of preference
 
   static Namespace parse(std::string_view name);
+  void respell(std::string_view spelled);  // requires: it differs from `name` only in upper and lower case
 };
 
 // One namespace of a long poll.

@@ -8,9 +8,11 @@
 
 #include "base/text/text.h"
 #include "model/quote.h"
+#include "server/api/apollo/authentication.h"
 #include "server/api/apollo/namespace.h"
 #include "server/service/authorization.h"
 #include "server/service/cluster/read_consistency.h"
+#include "server/service/configs/config_lookup.h"
 #include "server/service/configs/configs.h"
 #include "server/service/configs/drafts.h"
 #include "server/service/configs/history.h"
@@ -47,6 +49,36 @@ std::optional<Namespace> namespace_of_config(std::string_view config) {
   return std::nullopt;
 }
 
+// `default`, and the other clusters in which the application has had a config.
+std::vector<std::string> clusters_with_configs(const view::View& view, const NamespaceAddress& address) {
+  const std::string prefix = fmt::format("{}/{}/", address.environment, address.application);
+  std::vector<std::string> clusters{std::string(service::kDefaultCluster)};
+  for (std::string_view key = view.first_key_from(prefix); key.starts_with(prefix);) {
+    const std::string_view cluster = parts_of(key).cluster;
+    if (cluster != service::kDefaultCluster) clusters.emplace_back(cluster);
+    key = view.first_key_from(fmt::format("{}{}0", prefix, cluster));  // '0' follows '/'
+  }
+  return clusters;
+}
+
+bool is_public_namespace(const service::Context& context, const service::Call& call, const NamespaceAddress& address) {
+  if (address.application == context.directory->policy().shared_application) return true;
+  const Place place = place_of(address.environment, kNoApplication, address.cluster, {});
+  const bool with_shared = reads_shared(context, *call.caller, address.environment);
+  return std::ranges::any_of(all_locations_of(context, place, address.name, with_shared), &Location::published);
+}
+
+// The pipeline of its owner would otherwise make an override, and reach no other application.
+Result<> check_is_linked(const service::Context& context, const NamespaceAddress& address) {
+  const std::string& shared = context.directory->policy().shared_application;
+  if (!address.is_public || address.is_in_application || address.application == shared) return {};
+  return fail(Code::invalid_argument,
+              fmt::format("{0} is a public namespace, and {1} does not override it. To change it for all applications, "
+                          "use the appId {2}; to begin an override, publish {3} with config-center publish",
+                          address.name.name, address.application, shared,
+                          key_in_cluster(address, address.name.configs.front()).to_string()));
+}
+
 bool is_about_changed_draft(const Error& error) {
   return error.is<errors::DraftChanged>() || error.is<errors::ExpectedDraftMissing>();
 }
@@ -54,6 +86,7 @@ bool is_about_changed_draft(const Error& error) {
 Task<Result<>> try_to_save_item(service::Context& context, const service::Call& call, const NamespaceAddress& address,
                                 const ItemChange& change) {
   CO_TRY(const Unreleased before, co_await read_unreleased(context, call, address));
+  if (!before.content.text) CO_TRYV(check_is_linked(context, address));
   CO_TRY(std::string text, co_await service::on_worker(context, call, service::Work::parse, [&](const Deadline&) {
            return change_item(before.content, change);
          }));
@@ -91,10 +124,55 @@ Task<Result<std::string>> permitted_environment(service::Context& context, const
                  fmt::format("there is no environment {}; see config-center env list", quote(name)));
 }
 
+std::string permitted_application(const service::Context& context, const service::Call& call, Permission permission,
+                                  const std::string& environment, const std::string& app_id) {
+  for (const std::string& each : environments_meant_by(environment)) {
+    const std::string prefix = fmt::format("{}/{}/", each, app_id);
+    if (context.view.first_key_from(prefix).starts_with(prefix)) return app_id;
+  }
+  for (const std::string& each : environments_meant_by(environment)) {
+    std::string respelled = respelled_application(context, each, app_id);
+    if (!respelled.empty() && call.caller->may_somewhere(permission, each, respelled)) return respelled;
+  }
+  return app_id;
+}
+
+Task<Result<NamespaceAddress>> find_address(service::Context& context, const service::Call& call,
+                                            NamespaceAddress sent) {
+  NamespaceAddress address = std::move(sent);
+  CO_TRYV(check_name(address.cluster, "cluster", context.limits.name));
+  const auto clusters = co_await service::query_state(
+      context, call, service::Work::query,
+      [&](const state::Queries& queries) { return queries.clusters(address.environment, address.application); });
+  if (!clusters && clusters.error().code != Code::not_found) co_return fail(clusters.error());
+  if (clusters) {
+    auto at = std::ranges::find(*clusters, address.cluster, &Cluster::name);
+    if (at == clusters->end())
+      at = std::ranges::find_if(*clusters,
+                                [&](const Cluster& one) { return equal_ignoring_case(one.name, address.cluster); });
+    address.has_cluster = at != clusters->end();
+    if (address.has_cluster) address.cluster = at->name;
+  }
+  if (address.name.configs.empty()) co_return address;
+
+  Place everywhere{.environment = address.environment,
+                   .application = address.application,
+                   .clusters = clusters_with_configs(context.view, address)};
+  everywhere.clusters.insert(everywhere.clusters.begin(), address.cluster);
+  const std::vector<Location> all = locations_of(context.view, everywhere, address.application, address.name);
+  const auto first = std::ranges::find_if(all, &Location::published);
+  if (first != all.end()) address.name.respell(parts_of(first->stem).name);
+  if (all.front().is_from_apollo) address.name.configs.resize(1);
+  address.is_in_application = first != all.end() || address.name.name == "application";
+  address.is_public = is_public_namespace(context, call, address);
+  co_return address;
+}
+
 ReleasePtr published_namespace(const service::Context& context, const NamespaceAddress& address) {
   const Place place{
       .environment = address.environment, .application = address.application, .clusters = {address.cluster}};
-  return service::with_sealed_values(find_namespace(context, place, address.name, /*with_shared=*/false).own);
+  const ReleasePtr found = find_namespace(context, place, address.name, /*with_shared=*/false).own;
+  return found && found->key.cluster == address.cluster ? service::with_sealed_values(found) : nullptr;
 }
 
 Task<Result<ConfigKey>> config_of_namespace(service::Context& context, const service::Call& call,
@@ -154,20 +232,21 @@ Task<Result<>> save_item(service::Context& context, const service::Call& call, c
   }
 }
 
-Task<Result<Version>> release_namespace(service::Context& context, const service::Call& call, const ConfigKey& key,
-                                        std::string comment) {
+Task<Result<Version>> release_namespace(service::Context& context, const service::Call& call,
+                                        const NamespaceAddress& address, const ConfigKey& key, std::string comment) {
   auto change =
       co_await service::publish_draft(context, call, {.key = key, .comment = comment, .by_other_protocol = true});
   if (change ? change->published.at(0).unchanged : change.error().code == Code::not_found) {
     const ReleasePtr published = context.view.find(key.to_string());
-    if (!published || published->deleted)
+    const bool exists = published && !published->deleted;
+    if (!exists && (!address.exists_without_items() || address.name.is_text))
       co_return fail(Code::not_found, fmt::format("there is no config {}: create an item first", key.to_string()));
     change = co_await service::publish(context, call,
                                        {.key = key,
-                                        .content = service::open_for_check(call, *published),
-                                        .format = published->format,
+                                        .content = exists ? service::open_for_check(call, *published) : std::string(),
+                                        .format = exists ? published->format : Format::properties,
                                         .comment = std::move(comment),
-                                        .expected = service::Expected(published->revision),
+                                        .expected = service::Expected(exists ? published->revision : 0),
                                         .force = true,
                                         .by_other_protocol = true});
   }
@@ -194,10 +273,9 @@ Task<Result<>> roll_back_release(service::Context& context, const service::Call&
   co_return Result<>{};
 }
 
-Task<Result<std::vector<Namespace>>> namespaces_in(service::Context& context, const service::Call& call,
-                                                   const NamespaceAddress& cluster) {
+Task<Result<std::vector<NamespaceAddress>>> namespaces_in(service::Context& context, const service::Call& call,
+                                                          const NamespaceAddress& cluster) {
   constexpr std::size_t kMaxConfigs = 1000;
-  CO_TRYV(check_name(cluster.cluster, "cluster", context.limits.name));
   const state::ConfigFilter filter{
       .environment = cluster.environment, .application = cluster.application, .cluster = cluster.cluster};
   CO_TRY(const auto configs, co_await service::list_configs(context, call, filter, {.limit = kMaxConfigs}));
@@ -207,17 +285,34 @@ Task<Result<std::vector<Namespace>>> namespaces_in(service::Context& context, co
                    fmt::format("the cluster has more than {} configs: list them with GET /v1/configs", kMaxConfigs));
   }
   std::map<std::string, Namespace> by_name;
-  const auto add = [&](const std::string& key) {
+  const auto add = [&](std::string_view key) {
     if (const auto one = namespace_of_config(parts_of(key).name)) by_name.emplace(one->name, *one);
   };
   for (const state::FoundConfig& config : configs.items)
     add(config.key_text);
   for (const Draft& draft : drafts.items)
     add(draft.key);
-  std::vector<Namespace> all;
+  if (cluster.has_cluster) {
+    constexpr std::size_t kMaxInApplication = 10 * kMaxConfigs;
+    const std::string prefix = fmt::format("{}/{}/", cluster.environment, cluster.application);
+    for (const view::PackedPtr& release : context.view.list(prefix, {}, kMaxInApplication)) {
+      if (by_name.size() < kMaxConfigs) add(release->key());
+      if (release->is_from_apollo()) by_name.try_emplace("application", Namespace::parse("application"));
+    }
+  }
+  std::vector<NamespaceAddress> all;
   all.reserve(by_name.size());
-  for (auto& [name, one] : by_name)
-    all.push_back(std::move(one));
+  for (auto& [name, one] : by_name) {
+    NamespaceAddress& address = all.emplace_back(cluster);
+    address.name = std::move(one);
+    // The others are listed under their own names.
+    if (!address.name.is_text)
+      std::erase_if(address.name.configs, [](const std::string& config) {
+        return !config.ends_with(".properties") && !config.ends_with(".toml");
+      });
+    address.is_in_application = true;
+    address.is_public = is_public_namespace(context, call, address);
+  }
   co_return all;
 }
 

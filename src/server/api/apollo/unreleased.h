@@ -19,6 +19,13 @@ namespace cc::api::apollo {
 struct NamespaceAddress {
   std::string environment, application, cluster;
   Namespace name;
+  // Set by find_address():
+  bool has_cluster = false;        // the cluster exists
+  bool is_in_application = false;  // the namespace is `application`, or is published in one of the clusters
+  bool is_public = false;          // the shared application has it, as far as the caller may know
+
+  // Apollo has each namespace of an application in each of its clusters.
+  bool exists_without_items() const { return has_cluster && is_in_application; }
 };
 
 // The environment that Apollo's name means: that of the same name, or in small letters; PRO is also prod. Refuses a
@@ -28,7 +35,15 @@ Task<Result<std::string>> permitted_environment(service::Context& context, const
                                                 Permission permission, AuditAction action, std::string name,
                                                 std::string application);
 
+// `app_id`, or the application that it means in other upper and lower case, if the caller has the permission for that.
+std::string permitted_application(const service::Context& context, const service::Call& call, Permission permission,
+                                  const std::string& environment, const std::string& app_id);
+
 // All functions below require that permitted_environment() has accepted the caller.
+
+// The address as its cluster and its namespace, if it has one, are spelled here.
+Task<Result<NamespaceAddress>> find_address(service::Context& context, const service::Call& call,
+                                            NamespaceAddress sent);
 
 // The published config of the namespace in exactly this cluster, with its encrypted values as published; or null.
 ReleasePtr published_namespace(const service::Context& context, const NamespaceAddress& address);
@@ -55,15 +70,15 @@ Task<Result<>> save_item(service::Context& context, const service::Call& call, c
 
 // Publishes the unreleased items, and returns the version. It always makes a new release, as Apollo does: a rollback of
 // the returned release must not undo an earlier one.
-Task<Result<Version>> release_namespace(service::Context& context, const service::Call& call, const ConfigKey& key,
-                                        std::string comment);
+Task<Result<Version>> release_namespace(service::Context& context, const service::Call& call,
+                                        const NamespaceAddress& address, const ConfigKey& key, std::string comment);
 
 // Publishes the release before the one of this revision again. conflict unless it is the latest of its config.
 Task<Result<>> roll_back_release(service::Context& context, const service::Call& call, std::string environment,
                                  Revision revision);
 
-// The namespaces in a cluster that have a config or a draft, by name.
-Task<Result<std::vector<Namespace>>> namespaces_in(service::Context& context, const service::Call& call,
-                                                   const NamespaceAddress& cluster);
+// The namespaces that have a config or a draft in the cluster, or a config in another one; by name.
+Task<Result<std::vector<NamespaceAddress>>> namespaces_in(service::Context& context, const service::Call& call,
+                                                          const NamespaceAddress& cluster);
 
 }  // namespace cc::api::apollo

@@ -43,7 +43,7 @@ json::object detail_json(const service::Call& call, const Address& address, cons
   detail["content"] = service::open_content(call, release);
   detail["desc"] = release.comment;
   detail["createUser"] = release.author;
-  detail["encryptedDataKey"] = "";
+  detail["encryptedDataKey"] = release.encrypted_data_key;
   return detail;
 }
 
@@ -94,7 +94,7 @@ Task<Result<std::vector<ListedConfig>>> find_listed(Exchange& exchange) {
   std::vector<ListedConfig> found;
   for (const view::PackedPtr& release : service::list_readable(exchange.context.view, caller, selection.prefix())) {
     if (!is_listed_for(caller, *release)) continue;
-    if (!type.empty() && std::ranges::find(types, to_string(release->format())) == types.end()) continue;
+    if (!type.empty() && std::ranges::find(types, type_of(*release->unpack())) == types.end()) continue;
     for (Address& address : selection.addresses_of(release->key()))
       found.push_back({.address = std::move(address), .release = release});
   }
@@ -138,7 +138,18 @@ Task<Result<http::Response>> list_page(Exchange& exchange) {
 Task<Result<http::Response>> list_namespace(Exchange& exchange) {
   CO_TRY(const auto all, co_await find_listed(exchange));
   if (all.size() > kMaxInOneList) co_return list_too_long();
-  co_return data_answer(summaries_json(all, 0, all.size()));
+  json::array summaries = summaries_json(all, 0, all.size());
+  if (exchange.version == Version::v2) {
+    for (std::size_t i = 0; i < all.size(); ++i) {
+      json::object& summary = summaries[i].get_object();
+      summary["lastModified"] = summary["modifyTime"].as_int64();
+      summary["group"] = all[i].address.group;
+      summary["tenant"] = all[i].address.tenant;
+      for (const std::string_view newer : {"modifyTime", "groupName", "namespaceId"})
+        summary.erase(newer);
+    }
+  }
+  co_return data_answer(std::move(summaries));
 }
 
 Task<http::Response> refuse_admin_request(http::Request&) {
@@ -211,8 +222,13 @@ void add_admin_routes(http::Router& router, const RouteContextPtr& shared) {
   add(Method::delete_, "config/beta", delete_beta);
   add(Method::get, "config/list", list_page);
   add(Method::get, "history/configs", list_namespace);
-  for (const Method method : {Method::get, Method::post, Method::put, Method::delete_})
-    router.add(method, "/nacos/v3/admin/{what...}", refuse_admin_request);
+  router.add(Method::get, "/nacos/v2/cs/history/configs", handler_of(shared, list_namespace, Version::v2));
+  for (const char* path : {"/nacos/v3/admin/{what...}", "/nacos/v1/console/{what...}", "/nacos/v2/console/{what...}",
+                           "/nacos/v1/cs/history", "/nacos/v1/cs/history/{what...}", "/nacos/v2/cs/history",
+                           "/nacos/v2/cs/history/{what...}"}) {
+    for (const Method method : {Method::get, Method::post, Method::put, Method::delete_})
+      router.add(method, path, refuse_admin_request);
+  }
 }
 
 }  // namespace cc::api::nacos

@@ -72,7 +72,8 @@ Publication publication_in(const json::object& request) {
           .type = text(more, "type"),
           .expected = text(request, "casMd5"),
           .description = text(more, "desc"),
-          .beta_addresses = text(more, "betaIps")};
+          .beta_addresses = text(more, "betaIps"),
+          .encrypted_data_key = text(more, "encryptedDataKey")};
 }
 
 Result<> refuse_unsupported_in(const json::object& request) {

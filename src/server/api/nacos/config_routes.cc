@@ -34,7 +34,7 @@ Task<Result<http::Response>> get_config(Exchange& exchange) {
   if (beta) co_return co_await get_beta(exchange);
   CO_TRY(const ConfigKey key, exchange.key());
   // Applications log in as users.
-  call.instance = instance_of_program(request, *call.caller, application_in(request.header("Client-AppName")));
+  call.instance = instance_of_http_client(request, *call.caller);
   CO_TRY(ReleasePtr release, read(context, call, key));
   if (release)
     record_client(context, request, call, *release, kProtocol.name, ReadKind::by_header, parameters.address().names());
@@ -73,7 +73,8 @@ Task<Result<http::Response>> post_config(Exchange& exchange) {
                                            .type = parameters.get("type"),
                                            .expected = expected,
                                            .description = parameters.get("desc"),
-                                           .beta_addresses = parameters.header_or_parameter("betaIps")});
+                                           .beta_addresses = parameters.header_or_parameter("betaIps"),
+                                           .encrypted_data_key = parameters.get("encryptedDataKey")});
   if (published) {
     http::Response response = done_answer(exchange.version);
     name_gray_releases(response, *published);
@@ -113,6 +114,7 @@ void add_routes(http::Router& router, service::Context& context, const NameMappi
     for (const auto method : {http::Method::get, http::Method::post, http::Method::put, http::Method::delete_})
       router.add(method, discovery, refuse_discovery);
   }
+  add_health_routes(router, context);
   add_admin_routes(router, shared);
 }
 

@@ -28,11 +28,10 @@ struct UnsupportedParameter {
 };
 constexpr std::string_view kUseGrayRelease = "Use betaIps, or a gray release with labels (config-center gray start)",
                            kUseExport = "Use config-center export";
-constexpr std::array<UnsupportedParameter, 11> kUnsupportedParameters{
+constexpr std::array<UnsupportedParameter, 10> kUnsupportedParameters{
     {{"tag", kUseGrayRelease},
      {"grayName", kUseGrayRelease},
      {"grayRuleExp", kUseGrayRelease},
-     {"encryptedDataKey", "Publish the plain content: the server encrypts configs whose dataId begins with cipher-"},
      {"show", "Use GET /nacos/v3/admin/cs/config"},
      {"export", kUseExport},
      {"exportV2", kUseExport},
@@ -73,6 +72,7 @@ Format format_for(const Release* there, const std::string& name, const std::stri
 
 Task<Result<Format>> find_format(service::Context& context, const service::Call& call, const ConfigKey& key,
                                  const Publication& publication) {
+  if (!publication.encrypted_data_key.empty()) co_return Format::text;
   const ReleasePtr there = context.view.find(key.to_string());
   const auto find = [&] { return format_for(there.get(), key.name, publication.type, publication.content); };
   if (!service::is_large(publication.content)) co_return find();
@@ -102,6 +102,9 @@ Task<Result<service::Change>> publish_beta(service::Context& context, const serv
                                            Publication publication) {
   if (!publication.expected.empty())
     co_return fail(Code::invalid_argument, "casMd5 is not supported for a beta release: leave it out");
+  if (!publication.encrypted_data_key.empty())
+    co_return fail(Code::invalid_argument,
+                   "encryptedDataKey is not supported for a beta release: publish the content for all clients");
   CO_TRY(GrayRule rule, beta_rule_of(publication.beta_addresses));
   CO_TRY(const Format format, co_await find_format(context, call, key, publication));
   CO_TRYV(co_await service::put_gray_release(context, call,
@@ -170,7 +173,9 @@ Task<Result<service::Change>> publish(service::Context& context, const service::
                               .secret = secrecy_of(context, key, publication.data_id),
                               .comment = std::move(publication.description),
                               .expected = expected,
-                              .by_other_protocol = true};
+                              .by_other_protocol = true,
+                              .declared_type = is_nacos_type(publication.type) ? publication.type : "text",
+                              .encrypted_data_key = std::move(publication.encrypted_data_key)};
   auto published = co_await service::publish(context, call, release);
   if (!published && published.error().code == Code::not_found && co_await create_environment(context, call, key))
     published = co_await service::publish(context, call, std::move(release));
@@ -194,7 +199,8 @@ Result<> refuse_unsupported(const std::function<std::string(std::string_view nam
 }
 
 std::string_view type_of(const Release& release) {
-  return to_string(release.format);
+  const std::string_view declared = release.declared_type;
+  return declared.empty() || declared == kApolloNamespace ? to_string(release.format) : declared;
 }
 
 }  // namespace cc::api::nacos

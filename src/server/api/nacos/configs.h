@@ -30,10 +30,11 @@ std::optional<std::string> md5_for(const service::Context& context, const servic
 struct Publication {
   std::string data_id;  // as sent
   std::string content;
-  std::string type;            // "yaml"; clients also send "text" when the user chose no type
-  std::string expected;        // MD5 of the expected published content; empty: any
-  std::string description;     // becomes the comment
-  std::string beta_addresses;  // "10.0.0.7,10.0.0.8": only these clients get the content; empty: all
+  std::string type;                  // "yaml"; clients also send "text" when the user chose no type
+  std::string expected;              // MD5 of the expected published content; empty: any
+  std::string description;           // becomes the comment
+  std::string beta_addresses;        // "10.0.0.7,10.0.0.8": only these clients get the content; empty: all
+  std::string encrypted_data_key{};  // if the client has encrypted the content
 };
 // Returns conflict when the published content is not `expected`; if the config does not exist, `expected` is ignored,
 // as in Nacos. A missing environment is created if the caller has the permission. A new config whose dataId begins with
@@ -47,7 +48,7 @@ Task<Result<>> remove(service::Context& context, const service::Call& call, cons
 // `parameter` returns a value by its name; "" if it is absent.
 Result<> refuse_unsupported(const std::function<std::string(std::string_view name)>& parameter);
 
-// The name of a format in Nacos.
+// The type that was declared, or else the format. Like the data key, it needs no escapes in JSON or a header.
 std::string_view type_of(const Release& release);
 
 // ChangeQuestion::after for a client that has sent the MD5 `theirs`. `md5`: of md5_for().

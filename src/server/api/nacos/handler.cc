@@ -12,10 +12,12 @@ namespace {
 
 Task<Result<http::Response>> authenticate_and_act(RouteContext& shared, Act act, Version version,
                                                   http::Request& request) {
-  if (request.header("Content-Type").starts_with("multipart/"))
-    co_return fail(Code::invalid_argument, "The body is a form with parts: send application/x-www-form-urlencoded");
   service::Context& context = shared.context;
   const Parameters parameters(request);
+  if (!parameters.is_valid())
+    co_return fail(Code::invalid_argument,
+                   "The multipart form is invalid or incomplete: send it as curl -F does, or send "
+                   "application/x-www-form-urlencoded");
   Credential credential = parameters.credential();
   std::string authorization = std::move(credential.authorization);
   std::optional<service::Current> current;

@@ -49,6 +49,7 @@ Task<Result<http::Response>> delete_beta(Exchange& exchange);
 void add_config_routes(http::Router& router, const RouteContextPtr& shared);
 void add_admin_routes(http::Router& router, const RouteContextPtr& shared);
 void add_listener_route(http::Router& router, const RouteContextPtr& shared);
+void add_health_routes(http::Router& router, service::Context& context);
 void add_login_routes(http::Router& router, service::Context& context);
 
 }  // namespace cc::api::nacos

@@ -50,7 +50,7 @@ TEST_F(NacosHttp, ReadsPublishedConfigs) {
   const auto response = api.get(at("a.yaml"));
   EXPECT_EQ(response.status, 200u);
   EXPECT_EQ(text(response), "a: 1\r\nb: '名称 '\n");
-  EXPECT_EQ(response.header("Config-Type"), "yaml");
+  EXPECT_EQ(response.header("Config-Type"), "text") << "as it was declared";
   EXPECT_EQ(response.header("Content-MD5"), md5_hex(text(response)));
   const ReleasePtr release = api.node.view().find("dev/shop/default/a.yaml");
   ASSERT_TRUE(release);
@@ -116,7 +116,7 @@ TEST_F(NacosHttp, RejectsWhatCannotBeStored) {
 TEST_F(NacosHttp, StoresContentThatDoesNotMatchItsTypeAsText) {
   const auto type = [&](const std::string& type, const std::string& content) {
     api.post("/nacos/v1/cs/configs", "dataId=t" + type + "&group=shop&type=" + type + "&content=" + content);
-    return std::string(api.get(at("t" + type)).header("Config-Type"));
+    return to_string(api.node.view().find("dev/shop/default/t" + type)->format);
   };
   EXPECT_EQ(type("json", "%7B%7D"), "json");
   EXPECT_EQ(type("xml", "one"), "text");

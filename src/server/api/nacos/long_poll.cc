@@ -38,7 +38,7 @@ Result<Poll> poll_of(service::Context& context, const NameMapping& names, http::
                      std::string_view authorization, std::string_view listened) {
   TRY(service::Call call, call_of(context, request, authorization));
   Poll poll{.session = call.session,
-            .instance = instance_of_program(request, *call.caller, application_in(request.header("Client-AppName"))),
+            .instance = instance_of_http_client(request, *call.caller),
             .listened = {},
             .interests = {},
             .wait = wait_of(request),

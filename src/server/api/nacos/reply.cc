@@ -39,9 +39,10 @@ std::string error_reply(std::string_view type, std::string_view request_id, Erro
 }
 
 std::string config_members(const service::Call& call, const Release& release) {
-  return fmt::format(R"(,"content":{},"md5":"{}","contentType":"{}","lastModified":{},"encryptedDataKey":"","beta":{})",
-                     json_text(service::open_content(call, release)), release.md5, type_of(release),
-                     release.time.time_since_epoch().count(), release.gray_name == kBeta);
+  return fmt::format(
+      R"(,"content":{},"md5":"{}","contentType":"{}","lastModified":{},"encryptedDataKey":"{}","beta":{})",
+      json_text(service::open_content(call, release)), release.md5, type_of(release),
+      release.time.time_since_epoch().count(), release.encrypted_data_key, release.gray_name == kBeta);
 }
 
 std::string config_reply(std::string_view request_id, std::string_view members) {

@@ -1,11 +1,14 @@
 #include "server/api/nacos/request.h"
 
 #include <algorithm>
+#include <cstddef>
 #include <utility>
 
 #include <fmt/format.h>
 
+#include "base/crypto/crypto.h"
 #include "base/text/text.h"
+#include "server/api/authentication.h"
 #include "server/service/watch.h"
 
 namespace cc::api::nacos {
@@ -45,10 +48,62 @@ Credential credential_in(const http::Request& request, const http::Request& form
                             .password = find("password")});
 }
 
+// `b` of the header value `form-data; name="b"`; "" if it has no such attribute.
+std::string_view header_attribute(std::string_view value, std::string_view name) {
+  for (const std::string_view each : split(value, ';')) {
+    const std::size_t equals = each.find('=');
+    if (equals == std::string_view::npos || !equal_ignoring_case(trim(each.substr(0, equals)), name)) continue;
+    const std::string_view text = trim(each.substr(equals + 1));
+    return text.size() >= 2 && text.front() == '"' && text.back() == '"' ? text.substr(1, text.size() - 2) : text;
+  }
+  return {};
+}
+
+std::string_view name_of_form_part(std::string_view headers) {
+  constexpr std::string_view kHeader = "Content-Disposition:";
+  for (const std::string_view line : split(headers, '\n')) {
+    if (equal_ignoring_case(line.substr(0, kHeader.size()), kHeader))
+      return header_attribute(line.substr(0, line.find('\r')), "name");
+  }
+  return {};
+}
+
 }  // namespace
+
+std::optional<std::string> multipart_as_query(std::string_view content_type, std::string_view body) {
+  constexpr std::size_t kLongestBoundary = 70, kMaxParts = 64, kLongestHeaders = 2048;
+  constexpr std::string_view kEndOfLine = "\r\n", kEndOfHeaders = "\r\n\r\n";
+  const std::string_view boundary = header_attribute(content_type, "boundary");
+  if (boundary.empty() || boundary.size() > kLongestBoundary) return std::nullopt;
+  const std::string first = fmt::format("--{}", boundary), delimiter = std::string(kEndOfLine) + first;
+  if (body.starts_with(kEndOfLine)) body.remove_prefix(kEndOfLine.size());
+  if (!body.starts_with(first)) return std::nullopt;
+  body.remove_prefix(first.size());
+  std::string query;
+  for (std::size_t count = 0; !body.starts_with("--"); ++count) {
+    const std::size_t end = body.find(delimiter);
+    if (count == kMaxParts || end == std::string_view::npos || !body.starts_with(kEndOfLine)) return std::nullopt;
+    const std::string_view part = body.substr(0, end);
+    const std::size_t headers = part.substr(0, kLongestHeaders).find(kEndOfHeaders);
+    if (headers == std::string_view::npos) return std::nullopt;
+    const std::string_view name = name_of_form_part(part.substr(0, headers));
+    if (name.empty()) return std::nullopt;
+    if (count != 0) query += '&';
+    query += percent_encode(name) + '=';
+    query += percent_encode(part.substr(headers + kEndOfHeaders.size()));
+    body.remove_prefix(end + delimiter.size());
+  }
+  return query;
+}
 
 Parameters::Parameters(http::Request& request) : request_(request) {
   if (request.body.empty()) return;
+  if (const std::string_view type = request.header("Content-Type"); type.starts_with("multipart/")) {
+    const auto query = multipart_as_query(type, request.body);
+    is_valid_ = query.has_value();
+    if (query) form_.target = '?' + *query;
+    return;
+  }
   // Other requests may be deferred, and are then parsed again. With a key, the body is needed for the fingerprint.
   const bool is_last_use = request.method == http::Method::post && request.header("Idempotency-Key").empty();
   form_.target = is_last_use ? std::move(request.body) : request.body;
@@ -80,6 +135,13 @@ Credential Parameters::credential() const {
 
 std::string authorization_in_head(const http::Request& request) {
   return credential_in(request, http::Request()).authorization;
+}
+
+InstanceIdentity instance_of_http_client(const http::Request& request, const identity::Caller& caller) {
+  InstanceIdentity who = instance_of_program(request, caller, application_in(request.header("Client-AppName")));
+  if (const std::string_view tag = request.header("Vipserver-Tag"); !tag.empty())
+    who.labels.push_back(hash64(fmt::format("Vipserver-Tag={}", tag)));
+  return who;
 }
 
 bool is_nacos_path(std::string_view path) {

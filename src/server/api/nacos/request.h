@@ -8,9 +8,11 @@
 #include <vector>
 
 #include "base/result.h"
+#include "model/gray.h"
 #include "net/http/message/request_response.h"
 #include "server/api/nacos/credentials.h"
 #include "server/api/nacos/name_mapping.h"
+#include "server/identity/caller.h"
 
 namespace cc::api::nacos {
 
@@ -19,6 +21,9 @@ namespace cc::api::nacos {
 class Parameters {
  public:
   explicit Parameters(http::Request& request);
+
+  // False for a multipart form that cannot be read. None of its parts count then.
+  bool is_valid() const { return is_valid_; }
 
   // "" when it is absent.
   std::string get(std::string_view name) const;
@@ -34,7 +39,11 @@ class Parameters {
  private:
   const http::Request& request_;
   http::Request form_;  // the form as its query
+  bool is_valid_ = true;
 };
+
+// Converts multipart/form-data (RFC 7578) to "a=1&b=2". nullopt if it is invalid, or has more than 64 parts.
+std::optional<std::string> multipart_as_query(std::string_view content_type, std::string_view body);
 
 // Credential::authorization from the query and the headers alone, before the body is received.
 std::string authorization_in_head(const http::Request& request);
@@ -54,6 +63,9 @@ std::string encode_changed(const ListenedConfig& one);
 
 // The maximum wait of a poll; nullopt when it must not wait.
 std::optional<std::chrono::milliseconds> wait_of(const http::Request& request);
+
+// Its header Vipserver-Tag becomes the label Vipserver-Tag=VALUE, which clients of gRPC send themselves.
+InstanceIdentity instance_of_http_client(const http::Request& request, const identity::Caller& caller);
 
 // The application in a client's label AppName or header Client-AppName. Clients that know none send "unknown".
 inline std::string_view application_in(std::string_view app_name) {

@@ -45,7 +45,7 @@ json::object with_details(const service::Call& call, const Release& release) {
           {"contentType", type_of(release)},
           {"md5", release.md5},
           {"lastModified", release.time.time_since_epoch().count()},
-          {"encryptedDataKey", ""},
+          {"encryptedDataKey", release.encrypted_data_key},
           {"beta", release.gray_name == kBeta}};
 }
 
@@ -62,7 +62,7 @@ http::Response config_answer(const service::Call& call, Version version, Release
   mark_user_content(response, "text/plain;charset=UTF-8");
   response.header("Config-Type", type_of(*release))
       .header("Content-MD5", release->md5)
-      .header("Encrypted-Data-Key", "")
+      .header("Encrypted-Data-Key", release->encrypted_data_key)
       .header("Cache-Control", "no-cache,no-store");
   if (release->gray_name == kBeta) response.header("isBeta", "true");
   response.content(std::move(release));

@@ -4,6 +4,7 @@
 //   v1/cs/configs/listener                             waits for changes           long_poll.cc
 //   v3/admin/cs/config                                 the same, lists, beta       admin_routes.cc
 //   v1/auth/users/login and others                     user and password → token   login.cc
+//   v1/console/health/readiness and others             what scripts wait for       health.cc
 //
 // Service discovery returns 501. Clients since Nacos 2 also use gRPC: see clients.h.
 #pragma once

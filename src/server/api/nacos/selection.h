@@ -3,6 +3,7 @@
 
 #include <functional>
 #include <map>
+#include <memory>
 #include <set>
 #include <string>
 #include <string_view>
@@ -16,9 +17,6 @@
 #include "store/view/packed_release.h"
 
 namespace cc::api::nacos {
-
-// In `pattern`, '*' stands for any text.
-bool matches_wildcards(std::string_view pattern, std::string_view name);
 
 // Whether lists contain the config: it exists, and the caller may know its name.
 bool is_listed_for(const identity::Caller& caller, const view::PackedRelease& release);
@@ -46,19 +44,22 @@ class Selection {
   class Part {
    public:
     Part(std::string pattern, MappingKind kind, const std::vector<Mapping>& mappings);
-    std::vector<std::string> names_of(std::string_view ours) const;
+    // `leads_there`: whether a client that sends a name gets the config.
+    std::vector<std::string> names_of(std::string_view ours,
+                                      const std::function<bool(std::string_view)>& leads_there) const;
     std::size_t bytes() const { return bytes_; }
 
    private:
     std::string pattern_;
     MappingKind kind_;
     // The entries of the mapping whose name in Nacos matches.
-    std::multimap<std::string, std::string, std::less<>> by_our_name_;
-    std::set<std::string, std::less<>> mapped_;
+    std::map<std::string, std::set<std::string>, std::less<>> by_our_name_;
     std::size_t bytes_ = 0;
   };
-  Selection(const std::vector<Mapping>& mappings, const Address& patterns, const ConfigKey& example);
+  Selection(std::shared_ptr<const NameMappings> mappings, const std::vector<Mapping>& all, const Address& patterns,
+            const ConfigKey& example);
 
+  std::shared_ptr<const NameMappings> mappings_;
   std::string tenant_, environment_, application_;
   Part groups_, data_ids_;
 };

@@ -147,6 +147,11 @@ std::vector<lint::Problem> parser_problems_in(const ContentPolicy& policy, Forma
   if (named && !any_refused) problems = lint::check(format, content, policy.readers);
   const bool for_seen = !named && !any_refused && !problems.empty() && !lint::readers_of(format, policy.seen).empty();
   if (for_seen) problems = lint::check(format, content, policy.seen);
+  if (policy.is_from_apollo) {
+    std::erase_if(problems, [&](const lint::Problem& problem) {
+      return problem.code == "properties-not-ascii" && !is_refused(policy, problem);
+    });
+  }
   if (policy.secret) std::ranges::for_each(problems, hide_values);
   // Which warnings are refused must not depend on the clients that this node has seen. These parsers can have warnings
   // that the common ones do not have.
@@ -213,8 +218,9 @@ ContentPolicy content_policy(const Context& context, const ConfigKey& key, bool 
       if (matches_pattern(schema.pattern, text)) policy.schemas.push_back(&schema);
     }
   }
+  const view::PackedRelease* const published = context.view.look_up(key.to_string());
+  policy.is_from_apollo = published != nullptr && published->is_from_apollo();
   if (!policy.refused.empty() || !policy.schemas.empty()) {
-    const view::PackedRelease* const published = context.view.look_up(key.to_string());
     // A deletion does not end the schemas.
     if (published != nullptr && (!published->deleted() || !policy.schemas.empty()))
       policy.published_format = published->format();

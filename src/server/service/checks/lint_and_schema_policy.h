@@ -26,6 +26,7 @@ struct ContentPolicy {
   std::optional<Format> published_format{};             // absent: none yet, or no rules apply
   // Errors tell nothing of the content, not even its keys. For a stored secret that their readers may not see.
   bool hidden = false;
+  bool is_from_apollo = false;  // its clients get properties as JSON, so their encoding does not matter
   Revision newest_schema() const { return all_schemas ? all_schemas->newest : 0; }
 };
 ContentPolicy content_policy(const Context& context, const ConfigKey& key, bool secret);

@@ -36,7 +36,7 @@ SentNames names_to_remember(const NameMappings& mappings, SentNames names) {
   if (names.group.empty()) return names;
   if (names.tenant.empty()) names.tenant = kNacosPublicNamespace;
   forget_unmapped(MappingKind::nacos_namespace, names.tenant);
-  forget_unmapped(MappingKind::nacos_group, names.group);
+  if (!mappings.is_divided(names.group)) forget_unmapped(MappingKind::nacos_group, names.group);
   forget_unmapped(MappingKind::nacos_data_id, names.data_id);
   return names;
 }

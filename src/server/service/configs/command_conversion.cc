@@ -102,4 +102,10 @@ void put(const Expected& expected, log::Expected& into) {
   into.set_any(expected.any);
 }
 
+void put_type(const ReleaseInfo& release, log::PublishConfigs::One& into) {
+  into.set_format(std::string(to_string(release.format)));
+  into.set_declared_type(release.declared_type.empty() ? into.format() : release.declared_type);
+  into.set_encrypted_data_key(release.encrypted_data_key);
+}
+
 }  // namespace cc::service

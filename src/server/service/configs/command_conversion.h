@@ -34,4 +34,7 @@ void put(const Expected& expected, log::Expected& into);
 Result<> take_as_published(const Context& context, const Call& call, const ConfigKey& key,
                            std::optional<Expected>& expected);
 
+// For a copy of the content of `release`: its format, declared type and data key.
+void put_type(const ReleaseInfo& release, log::PublishConfigs::One& into);
+
 }  // namespace cc::service

@@ -58,6 +58,8 @@ log::Command command_of(const Context& context, const Call& call, const NewRelea
   put_warnings(secret, sums.warnings, one);
   put_content(context.keyring.get(), key, secret, release.content, sums, one);
   if (release.secret) one.set_secret(*release.secret);
+  if (!release.declared_type.empty()) one.set_declared_type(release.declared_type);
+  if (!release.encrypted_data_key.empty()) one.set_encrypted_data_key(release.encrypted_data_key);
   if (release.expected) put(*release.expected, *one.mutable_expected());
   if (!release.force) skip_unchanged(context, call, publishing);
   return command;
@@ -71,6 +73,7 @@ Task<Result<Change>> publish(Context& context, const Call& call, NewRelease rele
   CO_TRYV(authorize_secrecy(context, call, key, release.secret));
   CO_TRYV(check_text(context.limits, release.comment, "comment"));
   CO_TRYV(check_size(context.limits, release.content, key.name));
+  CO_TRYV(check_declared(release.declared_type, release.encrypted_data_key));
   CO_TRYV(check_new_key(context, key));
   CO_TRYV(take_as_published(context, call, key, release.expected));
   if (!release.may_be_empty) CO_TRYV(check_not_emptied(context, key, release.content));

@@ -55,6 +55,7 @@ struct NewRelease {
   bool force = false;              // makes a new release of the same content, so that watchers are notified again
   bool may_be_empty = false;       // accepts blank content for a config that has content
   bool by_other_protocol = false;  // its client reads back what it wrote, so it is refused if it needs a rollout
+  std::string declared_type{}, encrypted_data_key{};  // as in log::PublishConfigs::One
 };
 
 struct DraftToPublish {

@@ -170,6 +170,13 @@ Result<> authorize_shared_application(Context& context, const Call& call, const 
   return authorize(context, call, Permission::manage_applications, AuditAction::application_put, change.name);
 }
 
+// Apollo's clients find `shop` also as `SHOP`, so a new application with that name would take them over.
+Result<> authorize_other_capitals(Context& context, const Call& call, const std::string& name) {
+  const std::string other(context.directory->application_named(name));
+  if (other.empty() || other == name) return {};
+  return authorize(context, call, Permission::manage_applications, AuditAction::application_put, name, "", other);
+}
+
 // An application takes the rules and the members of its team. So it leaves or joins one only with the permission for
 // all applications of that team.
 Result<> authorize_change_of_team(Context& context, const Call& call, const ApplicationChange& change) {
@@ -461,6 +468,7 @@ Task<Result<PutResult<Application>>> put_application(Context& context, const Cal
     CO_TRYV(co_await authorize_new_application(context, call, what));
     what.set_create_only(true);  // another user may create it before this is committed
   }
+  CO_TRYV(authorize_other_capitals(context, call, change.name));
   CO_TRYV(authorize_change_of_team(context, call, change));
   CO_TRYV(check_new_name(change.name, "application", context.limits.name));
   if (!what.team().empty()) CO_TRYV(check_new_name(what.team(), "team", context.limits.name));

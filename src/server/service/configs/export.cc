@@ -64,7 +64,9 @@ Result<> Export::add(const Release& release) {
   listing_.configs.emplace(name, ManifestEntry{.format = release.format,
                                                .secret = release.secret,
                                                .revision = release.revision,
-                                               .md5 = is_masked(release) ? md5_hex(kMask) : release.md5});
+                                               .md5 = is_masked(release) ? md5_hex(kMask) : release.md5,
+                                               .declared_type = release.declared_type,
+                                               .encrypted_data_key = release.encrypted_data_key});
   return {};
 }
 

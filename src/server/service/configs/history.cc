@@ -177,7 +177,7 @@ Task<Result<Change>> roll_back(Context& context, const Call& call, const ConfigK
         const Release& release = *old->value;
         CO_TRYV(co_await check_schemas_of(context, call, policy, release));
         log::PublishConfigs::One& archived = *rolling.mutable_archived();
-        archived.set_format(std::string(to_string(release.format)));
+        put_type(release, archived);
         put_content(context.keyring.get(), key, release.secret || is_secret(context, key),
                     open_for_check(call, release),
                     {.md5 = release.md5, .sha256 = release.sha256, .schemas = policy.newest_schema()}, archived);

@@ -29,13 +29,6 @@ Result<> authorize_mapping(Context& context, const Call& call, AuditAction actio
   return authorize(context, call, Permission::manage_environments, action, fmt::format("{}/{}", to_string(kind), name));
 }
 
-NameMappings with_mapping(const NameMappings& mappings, const Mapping& changed) {
-  std::vector<Mapping> all = mappings.all();
-  std::erase_if(all, [&](const Mapping& each) { return each.kind == changed.kind && each.name == changed.name; });
-  if (!changed.target.empty()) all.push_back(changed);
-  return NameMappings(all);
-}
-
 // The names of clusters and configs among the targets that the caller knows from no config. They refer to `mappings`.
 std::set<std::pair<MappingKind, std::string_view>> foreign_targets(const Context& context,
                                                                    const identity::Caller& caller,
@@ -138,7 +131,7 @@ Task<Result<CommitResult>> put_mapping(Context& context, const Call& call, Mappi
 
 Task<Result<CommitResult>> delete_mapping(Context& context, const Call& call, MappingKind kind, std::string name) {
   CO_TRYV(authorize_mapping(context, call, AuditAction::mapping_delete, kind, name));
-  CO_TRYV(check_mapped_name(kind, name));
+  CO_TRYV(check_name_of_mapping(kind, name));
   log::Command command;
   log::DeleteMapping& what = *command.mutable_delete_mapping();
   what.set_kind(std::string(to_string(kind)));
@@ -149,7 +142,7 @@ Task<Result<CommitResult>> delete_mapping(Context& context, const Call& call, Ma
 Task<Result<contract::MappingPreview>> preview_mapping(Context& context, const Call& call, Mapping after) {
   constexpr std::size_t kPage = 1000, kMaxLosses = 1000, kNamedInstances = 5;
   const auto now = context.mappings;
-  const NameMappings changed = with_mapping(*now, after);
+  const NameMappings changed = now->with(after);
   contract::MappingPreview preview;
   if (changed == *now) co_return preview;
   MappedReads reads(context, call);

@@ -12,6 +12,7 @@
 #include "documents/keys/changed_keys.h"
 #include "documents/keys/flat_keys.h"
 #include "documents/keys/value_kind.h"
+#include "model/errors.h"
 #include "server/service/checks/content_check.h"
 #include "server/service/configs/errors.h"
 #include "server/service/secrets/content_encryption.h"
@@ -142,6 +143,8 @@ Result<> PromotionPlanner::plan(const PromotionJob& job, Promotion& promotion) {
   auto planned = plan_text(job, *source, target, hides_values, config, promotion);
   if (!planned) return fail(std::move(planned).error().with_context(job.key.to_string()));
   if (*planned) TRYV(compare_with_target(target, **planned, config));
+  if (config.result != Promoted::unchanged && !source->encrypted_data_key.empty())
+    return fail(errors::DataKeyWouldBeLost{.key = source->key_text});
   if (config.result != Promoted::unchanged && config.missing.empty())
     promotion.contents.push_back(**std::move(planned));
   promotion.configs.push_back(std::move(config));

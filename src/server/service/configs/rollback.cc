@@ -345,6 +345,15 @@ bool maps_to_any(MappingKind kind, std::string_view target, const std::vector<vi
   });
 }
 
+// Whether a mapping for a part of a group, if it is one, is about one of the configs.
+bool divides_any(const NameMappings& now, const Mapping& mapping, const std::vector<view::PackedPtr>& configs) {
+  const auto part = group_part_of(mapping.kind, mapping.name);
+  return part && std::ranges::any_of(configs, [&](const view::PackedPtr& config) {
+           const KeyParts parts = parts_of(config->key());
+           return matches_wildcards(part->pattern, parts.name) && now.may_lead_to(part->group, parts.application);
+         });
+}
+
 // Mappings are for all environments, so a rollback of one leaves them.
 Result<> name_changed_mappings(const identity::Caller& caller, const HistorySource& source, const NameMappings& now,
                                const std::vector<view::PackedPtr>& configs, const contract::Moment& at,
@@ -357,7 +366,9 @@ Result<> name_changed_mappings(const identity::Caller& caller, const HistorySour
     const auto& [kind, name, target] = change.before;
     if (was_made_at(change.revision, change.time, at) || !seen.emplace(kind, name).second) continue;
     const std::string before = target.empty() ? name : target, after = now.target_of(kind, name);
-    if (before == after || !(maps_to_any(kind, before, configs) || maps_to_any(kind, after, configs))) continue;
+    if (before == after || !(maps_to_any(kind, before, configs) || maps_to_any(kind, after, configs) ||
+                             divides_any(now, change.before, configs)))
+      continue;
     if (target.empty()) {
       plan.not_undone.push_back(errors::RollbackLeavesNewMapping{.kind = to_string(kind), .name = name});
       continue;
@@ -462,7 +473,7 @@ Result<log::PublishConfigs::One> command_for_reversal(const Call& call, const Re
     return one;
   }
   const Release& release = *reversal.then;
-  one.set_format(std::string(to_string(release.format)));
+  put_type(release, one);
   if (reversal.keeps_release()) {
     one.set_same_as(reversal.now->revision);
   } else {

@@ -1,5 +1,9 @@
 // Mappings of the names that clients of other products send. The proposer has checked that the names are valid.
+#include <algorithm>
 #include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
 
 #include <fmt/format.h>
 
@@ -50,17 +54,62 @@ bool leads_to_configs(Database& database, MappingKind kind, const std::string& t
       .next();
 }
 
-// Clients get other contents when their name gets another target, so the rules for these contents apply.
-Result<> check_rules_for_mapping(const ApplyContext& context, MappingKind kind, const std::string& before,
-                                 const std::string& after) {
+// The change of a mapping for a part of a group. It can take dataIds from any other part, or give them back.
+class GroupPartChange {
+ public:
+  GroupPartChange(Database& database, const Mapping& changed, GroupPart part)
+      : database_(database),
+        part_(part),
+        before_(load_mappings(database)),
+        after_(before_.with(changed)),
+        renamed_(before_.all()) {
+    std::erase_if(renamed_, [&](const Mapping& each) {
+      return each.kind != MappingKind::nacos_data_id || !matches_wildcards(part_.pattern, each.name);
+    });
+  }
+
+  // Whether clients begin or cease to get a published config of the application in the environment.
+  bool affects(const std::string& environment, const std::string& application) const {
+    const auto is_moved = [&](std::string_view data_id) {
+      return (before_.application_of_nacos(part_.group, data_id) == application) !=
+             (after_.application_of_nacos(part_.group, data_id) == application);
+    };
+    const std::string first = fmt::format("{}/{}/default/{}", environment, application, part_.prefix());
+    const std::string last = first + "\U0010FFFF";
+    for (Rows rows = database_.query("SELECT key FROM config WHERE key BETWEEN ? AND ? AND NOT deleted", first, last);
+         rows.next();) {
+      if (is_moved(parts_of(rows.view(0)).name)) return true;
+    }
+    return std::ranges::any_of(renamed_, [&](const Mapping& each) {
+      return is_moved(each.name) && leads_to_configs(database_, each.kind, each.target, environment, application);
+    });
+  }
+
+ private:
+  Database& database_;
+  GroupPart part_;
+  NameMappings before_, after_;
+  std::vector<Mapping> renamed_;  // the mappings of the dataIds that match
+};
+
+// Clients get other contents when their name gets another target, so the rules for these contents apply. `changed` has
+// no target if it is deleted. `before`: its target so far, or its name.
+Result<> check_rules_for_mapping(const ApplyContext& context, const Mapping& changed, const std::string& before) {
+  const std::string& after = changed.target.empty() ? changed.name : changed.target;
   if (before == after) return {};
+  const auto part = group_part_of(changed.kind, changed.name);
+  std::optional<GroupPartChange> part_change;
+  const auto affects = [&](const std::string& environment, const std::string& application) {
+    if (part && !part_change) part_change.emplace(context.db, changed, *part);
+    if (part_change) return part_change->affects(environment, application);
+    return leads_to_configs(context.db, changed.kind, before, environment, application) ||
+           leads_to_configs(context.db, changed.kind, after, environment, application);
+  };
   Rows rows = context.db.query("SELECT DISTINCT environment, application FROM cluster ORDER BY 1, 2");
   while (rows.next()) {
     const std::string environment = rows.text(0), application = rows.text(1);
     auto allowed = check_change_allowed(context, ConfigKey{environment, application, {}, {}});
-    if (allowed || (!leads_to_configs(context.db, kind, before, environment, application) &&
-                    !leads_to_configs(context.db, kind, after, environment, application)))
-      continue;
+    if (allowed || !affects(environment, application)) continue;
     // A change request cannot contain a mapping, so the usual advice does not apply.
     return fail(errors::MappingNeedsEmergency{.environment = place_of_rules(
                                                   rules_for(context, ConfigKey{environment, application, {}, {}}))},
@@ -97,7 +146,7 @@ Result<> apply(ApplyContext& context, const log::PutMapping& what) {
   }
   if (!before && context.db.number("SELECT count(*) FROM name_mapping") >= kMaxMappings)
     return fail(errors::TooManyMappings{.limit = kMaxMappings});
-  TRYV(check_rules_for_mapping(context, kind, before.value_or(what.name()), what.target()));
+  TRYV(check_rules_for_mapping(context, {kind, what.name(), what.target()}, before.value_or(what.name())));
   store_mapping(context, what);
   note_mapping_change(context, what.kind(), what.name(), before.value_or(""));
   context.outcome.set_created(!before);
@@ -110,7 +159,7 @@ Result<> apply(ApplyContext& context, const log::DeleteMapping& what) {
   TRY(const MappingKind kind, parse_mapping_kind(what.kind()));
   const auto before = find_mapping_target(context.db, what.kind(), what.name());
   if (!before) return fail(errors::MappingNotFound{.kind = what.kind(), .name = what.name()});
-  TRYV(check_rules_for_mapping(context, kind, *before, what.name()));
+  TRYV(check_rules_for_mapping(context, {kind, what.name(), ""}, *before));
   context.db.run("DELETE FROM name_mapping WHERE kind = ? AND name = ?", what.kind(), what.name());
   note_mapping_change(context, what.kind(), what.name(), *before);
   context.cursor.changes.mappings = true;

@@ -21,6 +21,7 @@ struct LatestRelease {
   bool deleted = false, secret = false;
   std::string format, md5, sha256;
   std::uint64_t size = 0, flags = 0;
+  std::string declared_type{}, encrypted_data_key{};
 };
 
 // A cache of the latest releases, including the open transaction, so that configs that change often are not read from

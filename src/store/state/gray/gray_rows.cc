@@ -72,6 +72,8 @@ ReleasePtr content_of(Database& database, const GrayRelease& gray, const Release
   release->time = gray.started;
   release->created = published.created;
   release->flags = published.flags;
+  if (gray.format == published.format) release->declared_type = published.declared_type;
+  if (gray.sha256 == published.sha256) release->encrypted_data_key = published.encrypted_data_key;
   release->gray_name = gray.name;
   if (sha256_hex(release->content.unguarded()) != release->sha256) {
     throw SQLite::Exception(

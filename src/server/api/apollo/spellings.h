@@ -1,0 +1,16 @@
+// Finds names without regard to upper and lower case, as Apollo does on MySQL.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "store/view/config_view.h"
+
+namespace cc::api::apollo {
+
+// The spellings of `text` that follow `folder` in the key of a config or tombstone; at most 8, in order of key. Only
+// ASCII letters have two cases. It usually takes one to three searches, however many configs the folder has.
+std::vector<std::string> spellings_in(const view::View& view, std::string_view folder, std::string_view text);
+
+}  // namespace cc::api::apollo
