@@ -96,9 +96,7 @@ export default function App() {
           <Tabs.Panel value="configs">
             <Configs app={app} matrix={matrix} />
           </Tabs.Panel>
-          <Tabs.Panel value="inherited">
-            {shared && <Inherited app={app} sharedApplication={shared.name} />}
-          </Tabs.Panel>
+          <Tabs.Panel value="inherited">{shared && <Inherited app={app} sharedApplication={shared.name} />}</Tabs.Panel>
           <Tabs.Panel value="instances">
             <InstanceTable application={app} />
           </Tabs.Panel>
