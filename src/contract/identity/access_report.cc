@@ -37,7 +37,8 @@ Record describe(Of<AccessEntry> of) {
                       {"source": "group", "team": "sales", "group": "sales-developers",
                        "grant": {"role": "viewer", "environment": "", "application": "", "team": "sales"}}]})"},
       member<&T::kind>("kind",
-                       "anonymous: all callers, by the setting security.anonymous_read. group: its members, also "
+                       "anonymous: all callers, by anonymous_read of the application or the setting "
+                       "security.anonymous_read. group: its members, also "
                        "before their first login")
           .schema(R"({"enum": ["anonymous", "user", "group", "access_key"]})"),
       member<&T::name>("name", "As in audit records"),

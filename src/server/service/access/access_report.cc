@@ -27,8 +27,7 @@ class AccessReport {
   // Sorted by position().
   std::vector<contract::AccessEntry> entries(Wall now) {
     std::vector<contract::AccessEntry> all;
-    if (const auto anybody = directory_.authenticate("", "", now); anybody && (*anybody)->may(Permission::read))
-      all.push_back(with_permissions({.kind = "anonymous", .name = (*anybody)->name}, **anybody));
+    if (contract::AccessEntry entry = anonymous_entry(); !entry.read.empty()) all.push_back(std::move(entry));
     for (const User& user : directory_.users()) {
       if (!user.disabled) add_person(all, {.kind = "user", .name = user.name, .description = user.display_name}, user);
     }
@@ -72,6 +71,18 @@ class AccessReport {
   static bool may_there(const identity::Caller& caller, Permission permission, const ConfigKey& place) {
     return place.name.empty() ? caller.may_somewhere(permission, place.environment, place.application)
                               : caller.may(permission, place);
+  }
+
+  // It has no reasons if the setting of the node opens all applications.
+  contract::AccessEntry anonymous_entry() const {
+    const identity::Caller& anybody = directory_.anonymous();
+    contract::AccessEntry entry{.kind = "anonymous", .name = anybody.name};
+    for (const ConfigKey& place : places_) {
+      if (anybody.may(Permission::read) || !anybody.may(Permission::read, place)) continue;
+      const Scope scope{.environment = place.environment, .application = place.application};
+      entry.reasons.push_back({.source = "own", .grant = {.role = Role::viewer, .scope = scope}});
+    }
+    return with_permissions(std::move(entry), anybody);
   }
 
   bool applies(const Grant& grant) {

@@ -1,6 +1,7 @@
 #include "server/service/configs/environments.h"
 
 #include <algorithm>
+#include <map>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -169,6 +170,13 @@ Result<> authorize_shared_application(Context& context, const Call& call, const 
   return authorize(context, call, Permission::manage_applications, AuditAction::application_put, change.name);
 }
 
+// Apollo's clients find `shop` also as `SHOP`, so a new application with that name would take them over.
+Result<> authorize_other_capitals(Context& context, const Call& call, const std::string& name) {
+  const std::string other(context.directory->application_named(name));
+  if (other.empty() || other == name) return {};
+  return authorize(context, call, Permission::manage_applications, AuditAction::application_put, name, "", other);
+}
+
 // An application takes the rules and the members of its team. So it leaves or joins one only with the permission for
 // all applications of that team.
 Result<> authorize_change_of_team(Context& context, const Call& call, const ApplicationChange& change) {
@@ -205,10 +213,24 @@ Result<> put_config_teams(const Context& context, const std::string& application
   return {};
 }
 
+// It is like a role for all callers, so it needs the permission to grant one.
+Result<> put_anonymous_read(Context& context, const Call& call, const std::map<std::string, bool>& environments,
+                            log::PutApplication& into) {
+  for (const auto& [environment, open] : environments) {
+    TRYV(check_name(environment, "environment", context.limits.name));
+    const Scope of_new{.environment = environment, .application = {}, .team = into.team()};
+    if (!into.create_only() || !call.caller->may_throughout(Permission::manage_users, of_new))
+      TRYV(authorize(context, call, Permission::manage_users, AuditAction::application_put, into.name(), environment,
+                     into.name()));
+    *(open ? into.add_open_in() : into.add_close_in()) = environment;
+  }
+  return {};
+}
+
 // Every logged-in user may list them: the result contains only items that the caller may read. Anonymous callers need
 // the permission to read.
 Result<> authorize_list(Context& context, const Call& call, AuditAction action) {
-  if (call.caller->kind != identity::Caller::Kind::anonymous || call.caller->may(Permission::read)) return {};
+  if (call.caller->kind != identity::Caller::Kind::anonymous || call.caller->may_somewhere(Permission::read)) return {};
   return authorize(context, call, Permission::read, action, "");
 }
 
@@ -259,7 +281,7 @@ Result<> put_copy(const Call& call, const sealing::Keyring* keyring, const Confi
   sums.md5 = md5_hex(content);
   sums.sha256 = sha256_hex(content);
   put(policy.key, *into.mutable_key());
-  into.set_format(std::string(to_string(source->format)));
+  put_type(*source, into);
   into.set_secret(policy.secret);
   into.set_flags(source->flags);
   put_warnings(policy.secret, sums.warnings, into);
@@ -446,6 +468,7 @@ Task<Result<PutResult<Application>>> put_application(Context& context, const Cal
     CO_TRYV(co_await authorize_new_application(context, call, what));
     what.set_create_only(true);  // another user may create it before this is committed
   }
+  CO_TRYV(authorize_other_capitals(context, call, change.name));
   CO_TRYV(authorize_change_of_team(context, call, change));
   CO_TRYV(check_new_name(change.name, "application", context.limits.name));
   if (!what.team().empty()) CO_TRYV(check_new_name(what.team(), "team", context.limits.name));
@@ -456,6 +479,7 @@ Task<Result<PutResult<Application>>> put_application(Context& context, const Cal
     what.set_readers(fmt::format("{}", fmt::join(*change.readers, ",")));
   }
   if (change.config_teams) CO_TRYV(put_config_teams(context, change.name, *change.config_teams, what));
+  if (change.anonymous_read) CO_TRYV(put_anonymous_read(context, call, *change.anonymous_read, what));
   const Application given{.name = change.name,
                           .team = what.team(),
                           .description = what.description(),
