@@ -297,9 +297,8 @@ def test_gray_releases_of_a_request_change_together(admin, make_user, guarded, a
     for refused in (
         of_one.put(gray, {"percent": 80}, query=canary, expect=403),
         of_one.post(gray, query=canary, expect=403),
-        of_one.delete(gray, query=canary, expect=403),
     ):
-        assert f"{app}-other" in refused.text, "the user must be able to change both"
+        assert "only pause or abandon" in refused.text and f"{app}-other" not in refused.text
     assert li.put(gray, {"percent": 80}, query=canary, expect=200).json()["together_with"] == [other]
     [changed] = li.get("/v1/gray", query={"key": other}, expect=200).json()["items"]
     assert (changed["percent"], changed["group"], changed["together_with"]) == (80, request["number"], [guarded])
