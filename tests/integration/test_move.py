@@ -1,5 +1,7 @@
 """The move of a whole Apollo or Nacos: apply URL --plan FILE, then apply FILE."""
 
+import itertools
+
 import pytest
 
 from client import draft, log_in, releases
@@ -132,6 +134,14 @@ def test_users_of_apollo_keep_their_rights_and_get_no_others(cli, admin, plan, p
     zhao.publish("prod/application/default/TEST1.common.properties", "a=1")
     zhao.publish("prod/base/default/application.properties", "a=1", expect=403)
     zhao.publish(SHOP, "a=2", expect=403)
+
+
+def test_no_team_takes_over_the_clients_that_spell_an_application_in_other_capitals(cli, node, admin, plan, pro):
+    cli("apply", plan)
+    wang = as_user(admin, "wang")
+    wang.put("/v1/applications/SHOP", {"team": "FIN"}, expect=403)
+    wang.put("/v1/applications/PAY", {"team": "FIN"}, expect=201)
+    assert apollo_client_gets(node, "prod", "SHOP/default/application")["db"] == "db-1"
 
 
 def test_a_repeated_move_follows_the_old_server(cli, node, admin, plan, pro):
@@ -323,6 +333,94 @@ def test_a_permission_for_a_group_covers_more_services_than_a_team_has_roles(cli
 
 
 @pytest.fixture
+def nacos():
+    with nacos_of_a_company() as old:
+        yield old
+
+
+def plan_nacos(cli, plan, old):
+    cli("apply", old.url, "--from", "nacos", "--user", "nacos", "--password-stdin", "--plan", plan, input="nacos")
+
+
+def move_nacos(cli, plan, expect=0):
+    return cli("apply", plan, "--password-stdin", input="nacos", expect=expect).stdout
+
+
+def test_a_user_of_ldap_does_not_get_the_password_that_nacos_stores_for_all_of_them(cli, node, plan, nacos):
+    for user in "LDAP_wang", "LDAP_order":
+        nacos.add_user(user, "nacos", "payments")
+    plan_nacos(cli, plan, nacos)
+    move_nacos(cli, plan)
+    for login in ("LDAP_wang", "nacos"), ("wang", "nacos"), ("LDAP_order", "nacos"), ("order", "order123"):
+        assert nacos_client_gets(node, f"{PROD}/DEFAULT_GROUP/cipher-aes-pay.properties", *login) == 403
+    assert "  wang:\n    existing: true\n" in plan.read_text()
+
+
+def test_a_permission_of_nacos_is_a_regular_expression(cli, node, plan, nacos):
+    nacos.add_user("report", "pay123", "reports")
+    nacos.permit("reports", f"{PROD}:DEFAULT_GROUP:config/order.*", "r")
+    nacos.permit("reports", f"{PROD}:(A|B):*", "r")
+    plan_nacos(cli, plan, nacos)
+    move_nacos(cli, plan)
+    assert nacos_client_gets(node, f"{PROD}/DEFAULT_GROUP/order-prod.yml", "report", "pay123") == "size: 3\n"
+    assert nacos_client_gets(node, f"{PROD}/DEFAULT_GROUP/pay-prod.yml", "report", "pay123") == 403
+    assert "(A|B)" in plan.read_text().partition("What else stays behind")[2]
+
+
+def test_a_repeated_move_names_the_logins_that_have_changed_in_nacos(cli, plan, nacos):
+    plan_nacos(cli, plan, nacos)
+    move_nacos(cli, plan)
+    nacos.users = {"nacos": "nacos", "order": "pay123", "later": "order123"}
+    output = move_nacos(cli, plan)
+    assert "cannot log in here\n  later\n" in output and "the same is done here\n  order, pay\n" in output
+
+
+def test_a_team_gets_no_configs_by_taking_the_name_of_their_application(cli, admin, plan, nacos):
+    plan_nacos(cli, plan, nacos)
+    cli("team", "add", "others")
+    cli("app", "add", "pay", "--team", "others")
+    assert "belong to the team others" in move_nacos(cli, plan, expect=1)
+    admin.get("/v1/configs/prod/pay/default/pay-prod.yml", expect=404)
+    edit(plan, "pay-prod.yml\n  pay:\n", "pay-prod.yml\n  pay:\n    team: others\n")
+    edit(plan, "\nteams:\n", "\nteams:\n  others:\n    existing: true\n")
+    move_nacos(cli, plan)
+
+
+def test_what_was_deleted_after_a_killed_move_stays_deleted(cli, admin, plan):
+    with OldNacos() as old:
+        for number in range(15):
+            old.add_user(f"u{number:02}", "pay123")
+        old.publish("/G/a", "1")
+        cli("apply", old.url, "--from", "nacos", "--plan", plan)
+        with cli.start("apply", plan) as move:
+            while move.poll() is None and admin.get("/v1/users/u01").status == 404:
+                pass
+            move.kill()
+        cli("user", "delete", "u00", "--yes")
+        cli("apply", plan)
+    admin.get("/v1/users/u00", expect=404)
+    admin.get("/v1/users/u14", expect=200)
+
+
+@pytest.mark.parametrize("fault", ["expired history", "clock ahead"])
+def test_a_repeated_move_adds_no_release_twice(cli, admin, plan, fault):
+    with OldNacos() as old:
+        if fault == "clock ahead":
+            old.numbers = itertools.count(100 * 365 * 24 * 60)
+        for content in "12":
+            old.publish("/G/a", content)
+        cli("apply", old.url, "--from", "nacos", "--plan", plan)
+        cli("apply", plan)
+        if fault == "expired history":
+            old.history.clear()
+        for content in "34":
+            old.publish("/G/a", content)
+        cli("apply", plan)
+    key = "dev/G/default/a"
+    assert [admin.read(key, version=each["version"]).text for each in admin.items(releases(key))] == list("4321")
+
+
+@pytest.fixture
 def open_nacos(cli, plan):
     """A Nacos without a login, after its move."""
     with OldNacos({"old": "old"}) as old:
@@ -348,6 +446,23 @@ def test_what_the_old_server_has_deleted_goes_with_prune(cli, node, plan, open_n
     assert "--prune" in cli("apply", plan, expect=1).stdout
     cli("apply", plan, "--prune", "--yes")
     assert nacos_client_gets(node, "/SENTINEL_GROUP/rules") == 404
+
+
+def test_prune_deletes_no_config_that_has_slipped_between_two_pages(cli, admin, plan):
+    with OldNacos() as old:
+        for number in range(201):
+            old.publish(f"/G/n{number}", "1")
+        cli("apply", old.url, "--from", "nacos", "--plan", plan)
+        cli("apply", plan)
+
+        def replace_the_first(request):
+            if request.query.get("pageNo") == "2" and ("", "G", "n5") in old.configs:
+                old.delete("/G/n5")
+                old.publish("/G/new", "1")
+
+        old.interfere = replace_the_first
+        cli("apply", plan, "--prune", "--yes", expect=1)
+    admin.get("/v1/configs/dev/G/default/n200", expect=200)
 
 
 def test_another_division_moves_configs_unless_they_were_changed_here(cli, node, admin, plan, open_nacos):

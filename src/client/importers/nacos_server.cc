@@ -267,6 +267,11 @@ Result<std::vector<NacosName>> NacosServer::list(const std::string& namespace_id
          .data_id = text_of(each, "dataId"),
          .app_name = text_of(each, "appName")});
   }));
+  if (is_all || names.size() <= kNacosPage) return names;
+  // A deletion and an addition between two pages keep the total but hide a config, which --prune would delete.
+  std::vector<std::string> again;
+  TRYV(read_nacos_pages(server_, path, [&](const json::value& each) { again.push_back(text_of(each, "dataId")); }));
+  if (!std::ranges::equal(names, again, {}, &NacosName::data_id)) return fail(errors::NacosChangedDuringImport{});
   return names;
 }
 
@@ -295,7 +300,9 @@ Result<NacosAccounts> NacosServer::accounts() {
   };
   NacosAccounts all;
   TRYV(read_nacos_pages(server_, path_of("user"), [&](const json::value& each) {
-    all.password_hashes.emplace(text_of(each, "username"), text_of(each, "password"));
+    // For each user of LDAP, Nacos stores the hash of one well-known password.
+    const std::string user = text_of(each, "username");
+    all.password_hashes.emplace(user, user.starts_with("LDAP_") ? "" : text_of(each, "password"));
   }));
   TRYV(read_nacos_pages(server_, path_of("role"), [&](const json::value& each) {
     all.members[text_of(each, "role")].insert(text_of(each, "username"));

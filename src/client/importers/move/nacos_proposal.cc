@@ -2,6 +2,7 @@
 #include <map>
 #include <set>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -19,6 +20,33 @@ namespace {
 constexpr auto kNacosAdministrators = "ROLE_ADMIN";
 constexpr std::size_t kRolesInTeam = 90;  // leaves room below the limit of 100
 constexpr auto kAnyName = "\n";           // only a wildcard matches it
+
+// Nacos makes a regular expression of a permission, with ".*" for each '*'. So `order.*` also covers order-prod.yml.
+bool permission_covers(std::string_view permission, std::string_view resource) {
+  const auto is_equal = [](char given, char wanted) {
+    return given == wanted || (wanted == '.' && given != *kAnyName);
+  };
+  std::size_t star = permission.find('*');
+  if (!std::ranges::equal(resource.substr(0, star), permission.substr(0, star), is_equal)) return false;
+  if (star == std::string_view::npos) return true;
+  resource.remove_prefix(star);
+  permission.remove_prefix(star + 1);
+  for (star = permission.find('*'); star != std::string_view::npos; star = permission.find('*')) {
+    const auto found = std::ranges::search(resource, permission.substr(0, star), is_equal);
+    if (found.size() != star) return false;
+    resource = std::string_view(found.end(), resource.end());
+    permission.remove_prefix(star + 1);
+  }
+  return resource.size() >= permission.size() &&
+         std::ranges::equal(resource.substr(resource.size() - permission.size()), permission, is_equal);
+}
+
+// Nacos calls a user of LDAP `LDAP_name`. The prefix stays if another user has that name.
+std::string user_name_here(const std::string& user, const NacosAccounts& accounts) {
+  constexpr std::string_view kOfLdap = "LDAP_";
+  if (!user.starts_with(kOfLdap) || accounts.password_hashes.contains(user.substr(kOfLdap.size()))) return user;
+  return user.substr(kOfLdap.size());
+}
 
 class NacosProposal {
  public:
@@ -58,7 +86,8 @@ class NacosProposal {
   // Each gets an environment of its own. `public` chooses last, because a new cluster maps it to dev.
   void add_environments(const std::set<std::string>& existing) {
     std::vector<NacosNamespace> all = all_namespaces();
-    std::ranges::stable_partition(all, [](const NacosNamespace& each) { return each.id != kNacosPublicNamespace; });
+    if (const auto at = std::ranges::find(all, kNacosPublicNamespace, &NacosNamespace::id); at != all.end())
+      std::rotate(at, at + 1, all.end());
     std::set<std::string> taken;
     for (const NacosNamespace& each : all) {
       const std::string name = free_name(check_new_name(each.name, "environment") ? each.name : each.id,
@@ -83,11 +112,19 @@ class NacosProposal {
     permissions_ = std::move(accounts->permissions);
     permissions_.push_back({.role = kNacosAdministrators, .resource = "*", .action = "rw"});
     std::erase_if(permissions_, [&](const NacosPermission& each) { return !accounts->members.contains(each.role); });
-    for (const auto& [user, hash] : accounts->password_hashes)
-      plan_.users.try_emplace(user);
-    for (auto& [role, users] : accounts->members) {
-      std::erase_if(users, [&](const std::string& user) { return !plan_.users.contains(user); });
-      plan_.teams[role].members = users;
+    for (const NacosPermission& each : permissions_) {
+      if (each.resource.find_first_of("()[]{}|?+^$\\") != std::string::npos)
+        plan_.left_behind.emplace_back(errors::PlanLeftExpression{.resource = each.resource, .role = each.role});
+    }
+    for (const auto& [user, hash] : accounts->password_hashes) {
+      const std::string name = user_name_here(user, *accounts);
+      plan_.users[name].existing = name != user;
+    }
+    for (const auto& [role, users] : accounts->members) {
+      std::set<std::string>& members = plan_.teams[role].members;
+      for (const std::string& user : users) {
+        if (accounts->password_hashes.contains(user)) members.insert(user_name_here(user, *accounts));
+      }
       if (role == kNacosAdministrators) plan_.teams[role].remarks.emplace_back(errors::PlanNacosAdministrators{});
     }
     return {};
@@ -99,7 +136,7 @@ class NacosProposal {
       const std::string resource = fmt::format("{}:{}:config/{}", id, group, data_id);
       std::map<std::string, std::string> actions;  // by role
       for (const NacosPermission& each : permissions_) {
-        if (matches_wildcards(each.resource, resource)) actions[each.role] += each.action;
+        if (permission_covers(each.resource, resource)) actions[each.role] += each.action;
       }
       for (const auto& [role, action] : actions) {
         if (action.contains('r')) {

@@ -1,5 +1,7 @@
 #include "server/service/configs/migration.h"
 
+#include <algorithm>
+#include <span>
 #include <string>
 #include <utility>
 
@@ -14,6 +16,7 @@
 #include "server/service/configs/errors.h"
 #include "server/service/on_worker.h"
 #include "server/service/secrets/content_encryption.h"
+#include "server/service/secrets/secret_visibility.h"
 
 namespace cc::service {
 namespace {
@@ -38,6 +41,13 @@ bool can_enter_history(const Limits& limits, const SourceRelease& release) {
   return release.time > Wall{} && release.content.size() <= limits.content &&
          check_format(Format::text, release.content) && !sealing::has_sealed_values(release.content) &&
          check_declared("", release.encrypted_data_key);
+}
+
+// Times alone do not show which releases are here already: the old server's clock can be ahead, and Nacos forgets when
+// an old content was published.
+std::span<const SourceRelease> releases_after(const std::string& sha256, std::span<const SourceRelease> all) {
+  const auto same = std::ranges::find(all, sha256, [](const SourceRelease& each) { return sha256_hex(each.content); });
+  return same == all.end() ? all : std::span(same + 1, all.end());
 }
 
 }  // namespace
@@ -72,7 +82,11 @@ Result<std::uint64_t> put_imported_history(const Limits& limits, const sealing::
   // The history would show the values that were encrypted here.
   const bool would_reveal = published != nullptr && published->with_values;
   std::uint64_t missing = 0;
-  for (const SourceRelease& each : listed.earlier) {
+  std::span<const SourceRelease> earlier = listed.earlier;
+  // The count would confirm a guess of a hidden content.
+  if (published != nullptr && !would_reveal && (!is_secret || may_reveal(caller, key)))
+    earlier = releases_after(published->sha256, earlier);
+  for (const SourceRelease& each : earlier) {
     if (until.passed()) return fail(errors::ImportCheckTimeout{});
     if (published != nullptr && each.time <= published->time) continue;
     ++missing;

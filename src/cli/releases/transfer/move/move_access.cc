@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "base/crypto/crypto.h"
 #include "cli/terminal.h"
 #include "cli/translated.h"
 #include "contract/identity/keys.h"
@@ -68,17 +69,40 @@ Result<NameSet> create_named(MoveRun& run, const std::string& kind, const std::m
   return usable;
 }
 
+// The verification knows no passwords, so it cannot find these.
+void note_changed_logins(MoveRun& run, const NameSet& here, const std::map<std::string, std::string>& password_hashes) {
+  for (const auto& [name, hash] : password_hashes) {
+    if (!hash.empty() && !here.contains(name) && !run.plan.users.contains(name))
+      run.report.notes[translated("these users are not in the plan, so their clients cannot log in here")].insert(name);
+  }
+  for (const auto& [name, digest] : run.marks.below("password/")) {
+    if (!here.contains(name) || !run.plan.users.contains(name)) continue;
+    if (const auto now = password_hashes.find(name); now == password_hashes.end() || sha256_hex(now->second) != digest)
+      run.report
+          .notes[translated("since these users moved, Nacos has deleted them or changed their passwords. Make sure "
+                            "that the same is done here")]
+          .insert(name);
+  }
+}
+
 Result<NameSet> move_users(MoveRun& run, const std::map<std::string, std::string>& password_hashes) {
   TRY(const NameSet here, names_here(run.session, contract::kListUsers));
+  note_changed_logins(run, here, password_hashes);
   return create_named(run, "user", run.plan.users, here, [&](const std::string& name) -> Result<> {
     const auto found = password_hashes.find(name);
     const std::string hash = found == password_hashes.end() ? "" : found->second;
     TRYV(run.session.call(contract::kPutUser,
                           {.name = name, .display_name = run.plan.users.at(name).display_name, .password_hash = hash}));
-    if (hash.empty())
-      run.report.notes[translated("these users need a password: config-center user password NAME")].insert(name);
+    if (!hash.empty()) return run.marks.set("password/" + name, sha256_hex(hash));
+    run.report.notes[translated("these users need a password: config-center user password NAME")].insert(name);
     return {};
   });
+}
+
+// The administrator of any team can create an application with a name that the old server has.
+bool belongs_to_other_team(const MoveRun& run, const Application& here, const NameSet& teams) {
+  if (here.team.empty() || here.name == run.plan.shared_application) return false;
+  return here.team != run.plan.applications.at(here.name).team || !teams.contains(here.team);
 }
 
 Result<> move_applications(MoveRun& run, const NameSet& teams) {
@@ -90,6 +114,15 @@ Result<> move_applications(MoveRun& run, const NameSet& teams) {
   for (const auto& [name, planned] : run.plan.applications) {
     progress.advance();
     const std::string mark = "application/" + name;
+    if (here.contains(name) && run.marks.value_of(mark).empty() && belongs_to_other_team(run, here[name], teams)) {
+      run.report
+          .problems[translated(
+              "these applications belong to the team {} here, which would get their configs. If that is right, make it "
+              "their `team` in the plan, and add it to `teams` with `existing: true`",
+              here[name].team)]
+          .insert(name);
+      continue;
+    }
     TRY(const bool exists, run.create(mark, here.contains(name), run.by(contract::kPutApplication, {.name = name})));
     if (!exists) continue;
     const Application& now = run.applications.emplace(name, here[name]).first->second;
@@ -183,7 +216,8 @@ Result<> move_access_keys(MoveRun& run, const std::string& environment, const st
       valid.insert(created.key.id);
       if (created.key.revoked) run.report.add_kept(prefix + created.key.id);
       run.report.other_changes += run.marks.value_of(prefix + created.key.id).empty() ? 1 : 0;
-      return run.marks.set(prefix + created.key.id, "yes");
+      TRYV(run.marks.set(prefix + created.key.id, "yes"));
+      return run.marks.store();
     };
     TRY(const bool is_added, run.succeeded(prefix + id, add()));
     if (!is_added) return {};

@@ -78,6 +78,7 @@ Result<> MappingMove::apply() {
       ++run_.report.other_changes;
     }
     TRYV(run_.marks.set(mapping_mark(wanted), wanted.target));
+    if (wanted.target != here) TRYV(run_.marks.store());
     progress.advance();
   }
   return {};

@@ -90,6 +90,8 @@ Result<bool> MoveRun::bring(const std::string& name, const std::string& wanted, 
     ++report.other_changes;
   }
   TRYV(marks.set(name, mark_of(wanted)));
+  // At once: after an interruption, a change without its mark would be made again, although it was undone here.
+  if (here != wanted) TRYV(marks.store());
   return true;
 }
 
