@@ -1,6 +1,6 @@
 """What the server makes of the history and the source that a migration sends."""
 
-from client import config, releases
+from client import Client, config, releases
 from migrations import REMOVED, day, history_of, migrate
 
 
@@ -40,6 +40,16 @@ def test_repetition_adds_only_newer_releases_and_is_one_change_of_the_importing_
     assert [(each["author"], len(each["configs"])) for each in changes] == [("admin", 1)] * 2
     cli("rollback", "--revision", str(second), "--yes")
     assert content_of(admin, key) == "a: 2"
+
+
+def test_an_open_application_does_not_show_its_imported_history(node, admin, make_user, app, key):
+    migrate(admin, {key: history_of("dsn: old-password", "a: 2")})
+    admin.put(f"/v1/applications/{app}", {"anonymous_read": {"dev": True}}, expect=200)
+    for path, query in ((config(key), {"version": 1}), (releases(key), {"diff": "1..2"})):
+        assert "old-password" in admin.get(path, query=query, expect=200).text
+        for stranger in (Client(node), make_user("viewer", application="another")):
+            assert content_of(stranger, key) == "a: 2"
+            stranger.get(path, query=query, expect=404)
 
 
 def test_no_import_names_a_local_user_as_author(admin, key):

@@ -61,6 +61,9 @@ Result<Answer<Page<ReleaseInfo>>> HistorySource::history(const ConfigKey& key, c
 Result<Answer<ReleasePtr>> HistorySource::release(const ConfigKey& key, Version version) const {
   TRY(auto found, archive_ != nullptr ? archive_->release(here_, key, version, until_)
                                       : archive::from_here(here_.release(key, version)));
+  if (is_imported_author(found.value->author) &&
+      !caller_.may_throughout(Permission::read, {.environment = key.environment, .application = key.application}))
+    return fail(errors::ImportedReleaseNeedsRole{.key = key.to_string()});
   TRY(found.value, decrypted(std::move(found.value)));
   return found;
 }

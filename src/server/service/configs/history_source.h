@@ -24,11 +24,12 @@ bool was_published_at(const ReleaseInfo& release, const contract::Moment& at);
 class HistorySource {
  public:
   // The arguments must outlive it. `archive` and `keyring` may be null.
-  HistorySource(const state::Queries& here, archive::Archive* archive, const sealing::Keyring* keyring,
-                const Deadline& until)
-      : here_(here), archive_(archive), keyring_(keyring), until_(until) {}
+  HistorySource(const identity::Caller& caller, const state::Queries& here, archive::Archive* archive,
+                const sealing::Keyring* keyring, const Deadline& until)
+      : caller_(caller), here_(here), archive_(archive), keyring_(keyring), until_(until) {}
 
   // Like state::Queries, with contents decrypted. A content is also secret if its config is secret now.
+  // Imported releases need a role: the other product showed its history to nobody without a login.
   Result<Answer<Page<ReleaseInfo>>> history(const ConfigKey& key, const PageRequest& page) const;
   Result<Answer<ReleasePtr>> release(const ConfigKey& key, Version version) const;
   Result<Answer<Page<AuditRecord>>> audit(const AuditFilter& filter, const PageRequest& page) const;
@@ -53,6 +54,7 @@ class HistorySource {
  private:
   Result<ReleasePtr> decrypted(ReleasePtr stored) const;
 
+  const identity::Caller& caller_;
   const state::Queries& here_;
   archive::Archive* archive_;
   const sealing::Keyring* keyring_;
@@ -67,7 +69,7 @@ Task<std::invoke_result_t<Question&, const HistorySource&>> query_history(Contex
   const Work work = context.archive != nullptr ? Work::archive_query : kind;
   co_return co_await on_worker(context, call, work, [&, keyring = context.keyring](const Deadline& until) {
     const state::Queries here = context.queries.until(until);
-    return question(HistorySource(here, context.archive, keyring.get(), until));
+    return question(HistorySource(*call.caller, here, context.archive, keyring.get(), until));
   });
 }
 

@@ -211,7 +211,7 @@ Task<Result<Promotion>> plan_promotion(Context& context, const Call& call, const
         if (!request.fingerprint.empty() && request.fingerprint != promotion.fingerprint)
           return fail(errors::PromotionPreviewOutdated{});
         TRYV(planner.check_all_found());
-        const HistorySource history(queries, nullptr, keyring.get(), until);
+        const HistorySource history(*call.caller, queries, nullptr, keyring.get(), until);
         std::uint64_t budget = context.limits.transfer;
         for (PromotedConfig& config : promotion.configs)
           mark_later_changes(call, history, jobs.at(config.key.to_string()), config, budget);
