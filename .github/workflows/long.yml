@@ -17,7 +17,7 @@ jobs:
       matrix:
         suite:
           [sanitized-integration, faults, services, console, operations, chart, fuzz, frameworks, originals, stack, vault,
-           ldap, bit-flips, drill, containers, image-from-source, kubernetes, pod-tokens, deploy, deploy-13, fresh, under-load,
+           ldap, large-move, bit-flips, drill, containers, image-from-source, kubernetes, pod-tokens, deploy, deploy-13, fresh, under-load,
            tsan, soak, simulation, tidy, bench]
     uses: ./.github/workflows/debian.yml
     with:
