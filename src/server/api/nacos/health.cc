@@ -2,6 +2,7 @@
 #include <string>
 #include <utility>
 
+#include "server/api/authentication.h"
 #include "server/api/nacos/handler.h"
 #include "server/api/nacos/responses.h"
 #include "server/service/cluster/status.h"
