@@ -6,7 +6,6 @@ As a program, it makes them with CONFIG_CENTER_BINARY. docs/developers/releasing
 import json
 import pathlib
 import re
-import subprocess
 import sys
 import tarfile
 import tempfile
@@ -212,7 +211,7 @@ def main():
     with tempfile.TemporaryDirectory() as name:
         work = pathlib.Path(name)
         version = Command(work / "home")("--version").stdout.split()[1]
-        if subprocess.run(["git", "tag", "--list", f"v{version}"], cwd=ROOT, capture_output=True).stdout:
+        if (RELEASES / version / "commit").exists():
             sys.exit(f"{version} is released, so its data must not change")
         make(RELEASES / version, work)
     print(RELEASES / version)
