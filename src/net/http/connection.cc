@@ -156,6 +156,8 @@ Task<> Connection::resume() {
         break;
       }
       co_await wait();
+      if (phase_ == Phase::body && !error_ && !all_->turns_of_changes().try_take())
+        co_await all_->turns_of_changes().take();
       received = error_ ? interrupted() : receive();
     }
     if (received == Received::closed) co_return;
@@ -164,6 +166,10 @@ Task<> Connection::resume() {
     if (received == Received::refused) {
       answer_refusal();
     } else if (const Handler* handler = route()) {
+      if (request_->method == Method::put && !moved_ && !all_->turns_of_changes().try_take()) {
+        co_await all_->turns_of_changes().take();
+        if (aborted_) co_return;
+      }
       try {
         Response response = co_await (*handler)(*request_);
         if (!had_moved && request_->is_deferred()) {

@@ -13,6 +13,7 @@
 
 #include <boost/asio/steady_timer.hpp>
 
+#include "base/async/turn_queue.h"
 #include "base/clock.h"
 #include "net/http/connection.h"
 #include "net/http/disconnect_watcher.h"
@@ -67,6 +68,7 @@ class ConnectionManager {
   std::array<char, kReadSize>& read_buffer() { return read_buffer_; }
   std::string& head_buffer() { return head_buffer_; }
   bool has_background() const { return background_ != nullptr && !stopping_; }
+  TurnQueue& turns_of_changes() { return turns_of_changes_; }   // for their bodies and handlers: reads take no turns
   Task<> compress(const Request& request, Response& response);  // requires: is_compressible(response)
 
  private:
@@ -97,6 +99,7 @@ class ConnectionManager {
   ResourceUsage& usage_;
   const Clock& clock_;
   const std::chrono::milliseconds period_;
+  TurnQueue turns_of_changes_{context_, clock_, std::chrono::microseconds(300)};
   std::list<Connection> connections_;
   ConnectionManager* background_ = nullptr;
   ConnectionManager* for_reads_ = nullptr;  // null if background_ is
