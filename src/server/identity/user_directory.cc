@@ -1,6 +1,7 @@
 #include "server/identity/user_directory.h"
 
 #include <algorithm>
+#include <map>
 #include <set>
 #include <utility>
 
@@ -63,29 +64,103 @@ std::string lower_case_name(std::string_view name) {
   return lowered;
 }
 
+std::vector<const AccessKey*> addresses_of(const AccessKeys& keys) {
+  std::vector<const AccessKey*> all;
+  all.reserve(keys.size());
+  for (const AccessKey& key : keys)
+    all.push_back(&key);
+  return all;
+}
+
 }  // namespace
 
 UserDirectory::UserDirectory(Content content, Policy policy, const UserDirectory* before)
-    : content_(std::move(content)),
-      teams_(std::make_shared<const std::vector<Team>>(std::move(content_.teams))),
-      memberships_(*teams_),
+    : organization_(new Organization{.application_teams = std::move(content.application_teams),
+                                     .rules = std::move(content.rules),
+                                     .config_teams = std::move(content.config_teams),
+                                     .open_applications = std::move(content.open_applications),
+                                     .teams = std::move(content.teams)}),
+      users_(std::move(content.users)),
+      keys_(std::move(content.keys)),
+      revoked_tokens_(std::make_shared<const RevokedTokens>(std::move(content.revoked_tokens))),
       workload_rules_(std::make_shared<const WorkloadRules>(
-          content_.keys, before != nullptr ? before->workload_rules_.get() : nullptr)),
+          addresses_of(keys_), before != nullptr ? before->workload_rules_.get() : nullptr)),
+      workload_keys_(keys_),
       policy_(std::move(policy)) {
-  for (std::size_t i = 0; i < content_.users.size(); ++i)
-    user_by_name_.emplace(content_.users[i].name, i);
-  for (std::size_t i = 0; i < content_.applications.size(); ++i)
-    applications_by_lower_case_.emplace(lower_case_name(content_.applications[i]), i);
-  for (std::size_t i = 0; i < content_.keys.size(); ++i) {
-    key_by_hash_.emplace(content_.keys[i].secret_hash, i);
-    for (Scope& scope : scopes_of_key(content_.keys[i].environment, content_.keys[i].applications))
-      keys_by_application_.emplace(std::move(scope.application), i);
-  }
+  index_keys({}, addresses_of(keys_));
+  add_applications(std::move(content.applications));
   anonymous_ = std::make_shared<const Caller>(Caller{.name = "anonymous",
-                                                     .application_teams = content_.application_teams,
+                                                     .application_teams = organization_->application_teams,
                                                      .anonymous_may_read = policy_.anonymous_may_read,
                                                      .shared_application = policy_.shared_application,
-                                                     .open_applications = content_.open_applications});
+                                                     .open_applications = organization_->open_applications});
+}
+
+UserDirectory UserDirectory::updated(Update update) const {
+  UserDirectory next = *this;
+  ++next.updates_;
+  next.updated_users_ = {update.user_names.begin(), update.user_names.end()};
+  next.updated_keys_ = {update.key_ids.begin(), update.key_ids.end()};
+  next.users_ = users_.replacing(update.user_names, std::move(update.users));
+  next.keys_ = keys_.replacing(update.key_ids, std::move(update.keys));
+  std::vector<const AccessKey*> removed, added;
+  for (const std::string& id : next.updated_keys_) {
+    if (const AccessKey* const key = keys_.find(id)) removed.push_back(key);
+    if (const AccessKey* const key = next.keys_.find(id)) added.push_back(key);
+  }
+  const auto has_rule = [](const AccessKey* key) { return is_stored_workload_rule(key->secret_hash); };
+  if (std::ranges::any_of(removed, has_rule) || std::ranges::any_of(added, has_rule)) {
+    next.workload_rules_ = std::make_shared<const WorkloadRules>(addresses_of(next.keys_), workload_rules_.get());
+    next.workload_keys_ = next.keys_;
+  }
+  next.index_keys(std::move(removed), added);
+  if (update.revoked_tokens)
+    next.revoked_tokens_ = std::make_shared<const RevokedTokens>(*std::move(update.revoked_tokens));
+  next.add_applications(std::move(update.new_applications));
+  return next;
+}
+
+bool UserDirectory::keeps(const Caller& caller, const UserDirectory& before) const {
+  if (before.organization_ != organization_ || before.updates_ + 1 != updates_) return false;
+  if (caller.kind == Caller::Kind::anonymous) return true;
+  if (caller.kind == Caller::Kind::user)
+    return before.revoked_tokens_ == revoked_tokens_ && !updated_users_.contains(caller.name);
+  // A new key can also stand for a workload. With a user, its delegated keys are updated.
+  if (!caller.names_of_keys.empty()) return before.workload_rules_ == workload_rules_;
+  return !updated_keys_.contains(key_of_actor(caller.name).id);
+}
+
+void UserDirectory::index_keys(std::vector<const AccessKey*> removed, std::span<const AccessKey* const> added) {
+  KeyIndex by_hash, by_application;
+  for (const AccessKey* key : added) {
+    by_hash.emplace_back(key->secret_hash, key);
+    if (key->applications.empty()) by_application.emplace_back("", key);
+    for (const std::string& application : key->applications)
+      by_application.emplace_back(application, key);
+  }
+  std::ranges::sort(removed);
+  const auto order = [](const KeyIndex::value_type& a, const KeyIndex::value_type& b) {
+    return a.first != b.first ? a.first < b.first : a.second->id < b.second->id;
+  };
+  for (const auto& [index, more] :
+       {std::pair(&keys_by_hash_, &by_hash), std::pair(&keys_by_application_, &by_application)}) {
+    std::erase_if(*index, [&](const auto& entry) { return std::ranges::binary_search(removed, entry.second); });
+    std::ranges::sort(*more, order);  // so a whole directory is only appended
+    for (const auto& entry : *more)
+      index->insert(std::ranges::upper_bound(*index, entry, order), entry);
+  }
+}
+
+void UserDirectory::add_applications(std::vector<std::string> names) {
+  if (names.empty()) return;
+  Names all = *applications_;
+  for (std::string& name : names) {
+    Names::value_type entry(lower_case_name(name), "");
+    entry.second = std::move(name);
+    const auto at = std::ranges::lower_bound(all, entry);
+    if (at == all.end() || *at != entry) all.insert(at, std::move(entry));
+  }
+  applications_ = std::make_shared<const Names>(std::move(all));
 }
 
 Result<CallerPtr> UserDirectory::authenticate(std::string_view authorization, std::string_view address,
@@ -120,16 +195,16 @@ Result<CallerPtr> UserDirectory::find_caller(const Credential& credential, std::
 }
 
 CallerPtr UserDirectory::caller_of_key(const std::string& hash, std::string_view address, Wall now) const {
-  const auto at = key_by_hash_.find(hash);
-  if (at == key_by_hash_.end()) return nullptr;
-  const AccessKey& key = content_.keys[at->second];
+  const auto at = std::ranges::lower_bound(keys_by_hash_, hash, {}, &KeyIndex::value_type::first);
+  if (at == keys_by_hash_.end() || at->first != hash) return nullptr;
+  const AccessKey& key = *at->second;
   return is_usable_from(key, address, now) ? std::make_shared<const Caller>(caller_of(key)) : nullptr;
 }
 
 Result<CallerPtr> UserDirectory::caller_of_workload(const Workload& workload, std::string_view address,
                                                     Wall now) const {
   TRYV(workload.check_valid(now));
-  const auto is_usable = [&](std::size_t index) { return is_usable_from(content_.keys[index], address, now); };
+  const auto is_usable = [&](std::size_t index) { return is_usable_from(workload_keys_.at(index), address, now); };
   TRY(const std::vector<std::size_t> found, workload_rules_->find_keys(workload, is_usable));
   // Anybody who creates keys can make them match, so the cost of a check is limited for each creator.
   constexpr std::size_t kMaxScopesOfCreator = 1000;
@@ -138,7 +213,7 @@ Result<CallerPtr> UserDirectory::caller_of_workload(const Workload& workload, st
   std::vector<CallerPtr> keys;
   std::vector<std::string> names;
   for (const std::size_t index : found) {
-    const AccessKey& key = content_.keys[index];
+    const AccessKey& key = workload_keys_.at(index);
     std::size_t& used = scopes[key.created_by];
     if (used >= kMaxScopesOfCreator) continue;
     used += std::max<std::size_t>(key.applications.size(), 1);
@@ -174,17 +249,16 @@ Caller UserDirectory::caller_of(const AccessKey& key) const {
           .grants = std::move(grants),
           .token_id = {},
           .expires = key.expires.value_or(Wall{}),
-          .application_teams = content_.application_teams,
+          .application_teams = organization_->application_teams,
           .anonymous_may_read = policy_.anonymous_may_read,
           .reveals_what_it_reads = secrets && !key.delegated,
           .shared_application = policy_.shared_application,
           .key_owner = Owner::of_key(key),
-          .open_applications = content_.open_applications};
+          .open_applications = organization_->open_applications};
 }
 
 CallerPtr UserDirectory::caller_of_token(const Claims& claims, Wall now, const RevokedTokens& revoked_since) const {
-  if (claims.expires <= now || content_.revoked_tokens.contains(claims.token_id) ||
-      revoked_since.contains(claims.token_id))
+  if (claims.expires <= now || revoked_tokens_->contains(claims.token_id) || revoked_since.contains(claims.token_id))
     return nullptr;
   // The keys of an observer change while it runs.
   if (std::ranges::count(policy_.token_keys, claims.public_key) == 0) return nullptr;
@@ -194,7 +268,7 @@ CallerPtr UserDirectory::caller_of_token(const Claims& claims, Wall now, const R
                                                  .name = claims.user,
                                                  .grants = {{.role = Role::operator_, .scope = {}}},
                                                  .expires = claims.expires,
-                                                 .application_teams = content_.application_teams});
+                                                 .application_teams = organization_->application_teams});
   }
   const User* user = find_user(claims.user);
   // Tokens are compared by epoch, not by time, since clocks differ between nodes. A user who was deleted and created
@@ -209,16 +283,16 @@ CallerPtr UserDirectory::caller_of_token(const Claims& claims, Wall now, const R
 }
 
 Caller UserDirectory::caller_of(const User& user) const {
-  std::vector<Grant> grants = memberships_.effective_grants(user);
+  std::vector<Grant> grants = memberships().effective_grants(user);
   // Each key reads the shared application, and a key must not read more than its creator.
   for (const std::string& environment : environments_of_delegated_keys(grants))
     add_shared_application(grants, policy_, environment);
   // The members of a team see what its applications get, and whoever has a role for it sees the configs that it owns.
   const auto owns_config = [&](const std::string& team) {
-    return content_.config_teams &&
-           std::ranges::any_of(*content_.config_teams, [&](const auto& one) { return one.second == team; });
+    return organization_->config_teams &&
+           std::ranges::any_of(*organization_->config_teams, [&](const auto& one) { return one.second == team; });
   };
-  for (const HeldGrant& held : memberships_.held_by(user)) {
+  for (const HeldGrant& held : memberships().held_by(user)) {
     const std::string& team = held.grant.scope.team;
     if (!team.empty() && allows(held.grant.role, Permission::read) && (team == held.team || owns_config(team)))
       add_shared_application(grants, policy_, held.grant.scope.environment);
@@ -227,11 +301,11 @@ Caller UserDirectory::caller_of(const User& user) const {
           .name = user.name,
           .grants = std::move(grants),
           .token_id = {},
-          .application_teams = content_.application_teams,
+          .application_teams = organization_->application_teams,
           .anonymous_may_read = policy_.anonymous_may_read,
           .shared_application = policy_.shared_application,
-          .config_teams = content_.config_teams,
-          .open_applications = content_.open_applications};
+          .config_teams = organization_->config_teams,
+          .open_applications = organization_->open_applications};
 }
 
 CallerPtr UserDirectory::caller_if_valid(const AccessKey& key, Wall now) const {
@@ -240,8 +314,8 @@ CallerPtr UserDirectory::caller_if_valid(const AccessKey& key, Wall now) const {
 
 CallerPtr UserDirectory::find_by_name(std::string_view name, Wall now) const {
   if (const std::string_view id = key_of_actor(name).id; !id.empty()) {
-    const auto key = std::ranges::find(content_.keys, id, &AccessKey::id);
-    return key == content_.keys.end() ? nullptr : caller_if_valid(*key, now);
+    const AccessKey* const key = keys_.find(id);
+    return key == nullptr ? nullptr : caller_if_valid(*key, now);
   }
   const User* const user = find_user(name);
   if (user == nullptr || user->disabled) return nullptr;
@@ -251,9 +325,9 @@ CallerPtr UserDirectory::find_by_name(std::string_view name, Wall now) const {
 std::vector<const AccessKey*> UserDirectory::valid_keys(std::string_view environment, std::string_view application,
                                                         Wall now) const {
   std::vector<const AccessKey*> valid;
-  const auto [first, last] = keys_by_application_.equal_range(application);
-  for (auto at = first; at != last; ++at) {
-    const AccessKey& key = content_.keys[at->second];
+  for (const auto& entry :
+       std::ranges::equal_range(keys_by_application_, application, {}, &KeyIndex::value_type::first)) {
+    const AccessKey& key = *entry.second;
     const bool can_sign = key.role == Role::viewer && is_valid(key, now) && !is_stored_workload_rule(key.secret_hash);
     if (can_sign && (key.environment.empty() || key.environment == environment)) valid.push_back(&key);
   }
@@ -261,41 +335,39 @@ std::vector<const AccessKey*> UserDirectory::valid_keys(std::string_view environ
 }
 
 bool UserDirectory::is_open(std::string_view environment, std::string_view application) const {
-  if (!content_.open_applications) return false;
-  const auto at = content_.open_applications->find(application);
-  return at != content_.open_applications->end() && std::ranges::find(at->second, environment) != at->second.end();
+  if (!organization_->open_applications) return false;
+  const auto at = organization_->open_applications->find(application);
+  return at != organization_->open_applications->end() &&
+         std::ranges::find(at->second, environment) != at->second.end();
 }
 
 std::string_view UserDirectory::application_named(std::string_view name) const {
-  std::string_view first;
-  for (auto [at, end] = applications_by_lower_case_.equal_range(lower_case_name(name)); at != end; ++at) {
-    const std::string_view each = content_.applications[at->second];
-    if (each == name) return each;
-    if (first.empty() || each < first) first = each;
-  }
-  return first;
+  const auto alike = std::ranges::equal_range(*applications_, lower_case_name(name), {}, &Names::value_type::first);
+  if (alike.empty()) return {};
+  const auto same = std::ranges::find(alike, name, &Names::value_type::second);
+  return same != alike.end() ? same->second : alike.front().second;
 }
 
 const Team* UserDirectory::find_team(std::string_view name) const {
-  const auto at = std::ranges::lower_bound(*teams_, name, std::less<>(), &Team::name);
-  return at == teams_->end() || at->name != name ? nullptr : &*at;
+  const auto at = std::ranges::lower_bound(teams(), name, std::less<>(), &Team::name);
+  return at == teams().end() || at->name != name ? nullptr : &*at;
 }
 
 bool UserDirectory::needs_steps(const std::string& environment, const std::string& application,
                                 const std::string& config) const {
-  const auto required = content_.rules.with_steps.find(environment);
-  if (required == content_.rules.with_steps.end()) return false;
-  const auto owner = content_.application_teams->find(application);
-  const ConfigTeams* const shared = application == policy_.shared_application ? content_.config_teams.get() : nullptr;
+  const auto required = organization_->rules.with_steps.find(environment);
+  if (required == organization_->rules.with_steps.end()) return false;
+  const auto owner = organization_->application_teams->find(application);
+  const ConfigTeams* const shared =
+      application == policy_.shared_application ? organization_->config_teams.get() : nullptr;
   return std::ranges::any_of(required->second, [&](const std::string& team) {
     if (shared != nullptr && team_with_rules_for(*shared, config) == team) return true;
-    return team.empty() || (owner != content_.application_teams->end() && owner->second == team);
+    return team.empty() || (owner != organization_->application_teams->end() && owner->second == team);
   });
 }
 
 const User* UserDirectory::find_user(std::string_view name) const {
-  const auto at = user_by_name_.find(name);
-  return at == user_by_name_.end() ? nullptr : &content_.users[at->second];
+  return users_.find(name);
 }
 
 }  // namespace cc::identity

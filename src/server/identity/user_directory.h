@@ -1,18 +1,23 @@
 // Users, access keys and permissions. An immutable value that all I/O threads share, and replace when the state
-// changes. Lookups take no lock and do no I/O.
+// changes. Lookups take no lock and do no I/O. A directory with other users or keys shares all else with the one
+// before.
 #pragma once
 
 #include <chrono>
-#include <map>
+#include <cstdint>
 #include <memory>
 #include <optional>
+#include <set>
+#include <span>
 #include <string>
 #include <string_view>
 #include <unordered_map>
+#include <utility>
 #include <vector>
 
 #include "base/clock.h"
 #include "base/result.h"
+#include "base/shared_list.h"
 #include "model/roles.h"
 #include "model/team.h"
 #include "model/types.h"
@@ -25,6 +30,8 @@ struct Workload;
 class WorkloadRules;
 class WorkloadVerifier;
 
+using Users = SharedList<User, &User::name>;
+using AccessKeys = SharedList<AccessKey, &AccessKey::id>;
 using RevokedTokens = std::unordered_map<std::string, Wall>;  // token id → its expiry
 
 // Settings for checking contents: server/service/checks/lint_and_schema_policy.h.
@@ -59,8 +66,8 @@ struct Policy {
 class UserDirectory {
  public:
   struct Content {
-    std::vector<User> users;      // ordered by name
-    std::vector<AccessKey> keys;  // ordered by id
+    std::vector<User> users;
+    std::vector<AccessKey> keys;
     RevokedTokens revoked_tokens;
     std::shared_ptr<const ApplicationTeams> application_teams = std::make_shared<const ApplicationTeams>();
     ContentRules rules{};
@@ -71,6 +78,18 @@ class UserDirectory {
   };
   // `before`: the directory that it replaces, whose parsed rules of workloads it shares.
   UserDirectory(Content content, Policy policy, const UserDirectory* before = nullptr);
+
+  struct Update {
+    // Of the users and keys that have changed. Those that `users` and `keys` lack were deleted.
+    std::vector<std::string> user_names{}, key_ids{};
+    std::vector<User> users{};
+    std::vector<AccessKey> keys{};
+    std::optional<RevokedTokens> revoked_tokens{};  // all of them, if they have changed
+    std::vector<std::string> new_applications{};    // without a team or any other property
+  };
+  UserDirectory updated(Update update) const;
+  // Whether `caller`, which `before` has found, is certainly the same here. Much cheaper than to find it again.
+  bool keeps(const Caller& caller, const UserDirectory& before) const;
 
   // `authorization`: value of the Authorization header ("Bearer <jwt or access key>") or "" (anonymous). Errors are
   // unauthenticated, here and below, and do not reveal which part was wrong; for tokens of workloads, see
@@ -94,19 +113,19 @@ class UserDirectory {
   // `name`, if Content::applications has it; otherwise the first that differs only in upper and lower case, or "".
   std::string_view application_named(std::string_view name) const;
   const Team* find_team(std::string_view name) const;
-  const std::vector<Team>& teams() const { return *teams_; }  // by name
-  const Memberships& memberships() const { return memberships_; }
+  const std::vector<Team>& teams() const { return organization_->teams; }  // by name
+  const Memberships& memberships() const { return organization_->memberships; }
   // The valid access keys of an application for the environment, without those of pipelines and workloads. Their
   // address ranges are not checked. With the application "": the keys for all applications, which are not among those
   // of any other.
   std::vector<const AccessKey*> valid_keys(std::string_view environment, std::string_view application, Wall now) const;
-  const std::vector<User>& users() const { return content_.users; }     // by name
-  const std::vector<AccessKey>& keys() const { return content_.keys; }  // by id
-  const std::shared_ptr<const ApplicationTeams>& application_teams() const { return content_.application_teams; }
+  const Users& users() const { return users_; }
+  const AccessKeys& keys() const { return keys_; }
+  const std::shared_ptr<const ApplicationTeams>& application_teams() const { return organization_->application_teams; }
   const Caller& anonymous() const { return *anonymous_; }
   // By Application::anonymous_read, whatever the setting of the node is.
   bool is_open(std::string_view environment, std::string_view application) const;
-  const ContentRules& content_rules() const { return content_.rules; }
+  const ContentRules& content_rules() const { return organization_->rules; }
   // By ContentRules::with_steps. `config`: its name.
   bool needs_steps(const std::string& environment, const std::string& application, const std::string& config) const;
   const Policy& policy() const { return policy_; }
@@ -117,14 +136,31 @@ class UserDirectory {
   Caller caller_of(const AccessKey& key) const;
   CallerPtr caller_of_token(const Claims& claims, Wall now, const RevokedTokens& revoked_since) const;
 
-  Content content_;                                 // without its teams
-  std::shared_ptr<const std::vector<Team>> teams_;  // shared by copies, because memberships_ points into it
-  Memberships memberships_;
-  std::map<std::string, std::size_t, std::less<>> user_by_name_;
-  std::unordered_map<std::string, std::size_t> key_by_hash_;
-  std::unordered_multimap<std::string, std::size_t> applications_by_lower_case_;
-  std::multimap<std::string, std::size_t, std::less<>> keys_by_application_;
+  void index_keys(std::vector<const AccessKey*> removed, std::span<const AccessKey* const> added);
+  void add_applications(std::vector<std::string> names);
+
+  // What no Update changes.
+  struct Organization {
+    std::shared_ptr<const ApplicationTeams> application_teams;
+    ContentRules rules;
+    std::shared_ptr<const ConfigTeams> config_teams;
+    std::shared_ptr<const OpenApplications> open_applications;
+    std::vector<Team> teams;
+    Memberships memberships{teams};  // points into `teams`
+  };
+  using KeyIndex = std::vector<std::pair<std::string_view, const AccessKey*>>;  // sorted by text, then by id
+  using Names = std::vector<std::pair<std::string, std::string>>;               // in lower case, and as it is; sorted
+
+  std::shared_ptr<const Organization> organization_;
+  Users users_;
+  AccessKeys keys_;
+  KeyIndex keys_by_hash_, keys_by_application_;
+  std::shared_ptr<const RevokedTokens> revoked_tokens_;
+  std::shared_ptr<const Names> applications_ = std::make_shared<const Names>();
   std::shared_ptr<const WorkloadRules> workload_rules_;
+  AccessKeys workload_keys_;   // keys_, when workload_rules_ were made: these have indexes into it
+  std::uint64_t updates_ = 0;  // since organization_ was made
+  std::set<std::string, std::less<>> updated_users_, updated_keys_;  // by the last Update
   CallerPtr anonymous_;
   Policy policy_;
 };

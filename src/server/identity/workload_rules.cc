@@ -129,20 +129,20 @@ std::shared_ptr<const WorkloadRules::Parsed> WorkloadRules::parse(const AccessKe
   return std::make_shared<const Parsed>(std::move(parsed));
 }
 
-WorkloadRules::WorkloadRules(std::span<const AccessKey> keys, const WorkloadRules* before) {
+WorkloadRules::WorkloadRules(std::span<const AccessKey* const> keys, const WorkloadRules* before) {
   std::unordered_map<std::string_view, std::shared_ptr<const Parsed>> known;  // by key
   if (before != nullptr) {
     for (const Entry& entry : before->entries_)
       known.emplace(entry.parsed->key_id, entry.parsed);
   }
   for (std::size_t i = 0; i < keys.size(); ++i) {
-    const auto old = known.find(keys[i].id);
-    auto parsed = old != known.end() && old->second->stored == keys[i].secret_hash ? old->second : parse(keys[i]);
+    const auto old = known.find(keys[i]->id);
+    auto parsed = old != known.end() && old->second->stored == keys[i]->secret_hash ? old->second : parse(*keys[i]);
     if (parsed) entries_.push_back({.parsed = std::move(parsed), .key = i});
   }
   // The first key that allows a change is its actor. So a user with the role keys cannot become the author of others.
   std::ranges::sort(entries_, {}, [&](const Entry& entry) {
-    return std::tuple(keys[entry.key].delegated, keys[entry.key].created, entry.key);
+    return std::tuple(keys[entry.key]->delegated, keys[entry.key]->created, entry.key);
   });
   for (std::size_t i = 0; i < entries_.size(); ++i) {
     for (const auto& [hash, owner] : entries_[i].parsed->owners)

@@ -29,7 +29,7 @@ Result<> check_workload_rule(const WorkloadRule& rule, std::string_view owner_cl
 class WorkloadRules {
  public:
   // Parses only the rules that `before` does not have.
-  explicit WorkloadRules(std::span<const AccessKey> keys, const WorkloadRules* before = nullptr);
+  explicit WorkloadRules(std::span<const AccessKey* const> keys, const WorkloadRules* before = nullptr);
 
   // The indexes of the keys whose rule matches and that `is_usable`: at least one, the oldest first, delegated keys
   // last. The error is unauthenticated. It names a claim that does not match only if the rule names the owner of this

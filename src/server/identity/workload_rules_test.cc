@@ -23,19 +23,26 @@ AccessKey key_with_rule(RuleClaims claims, int created = 0) {
           .created = Wall(std::chrono::seconds(created))};
 }
 
+std::vector<const AccessKey*> pointers_to(const std::vector<AccessKey>& keys) {
+  std::vector<const AccessKey*> all;
+  for (const AccessKey& key : keys)
+    all.push_back(&key);
+  return all;
+}
+
 Result<std::vector<std::size_t>> keys_for(const std::vector<AccessKey>& keys, WorkloadClaims claims,
                                           std::string issuer = "github", std::string owner_claim = "") {
-  return WorkloadRules(keys).find_keys(
-      {.issuer = std::move(issuer), .claims = std::move(claims), .owner_claim = std::move(owner_claim)},
-      [&](std::size_t key) { return !keys[key].revoked; });
+  return WorkloadRules(pointers_to(keys))
+      .find_keys({.issuer = std::move(issuer), .claims = std::move(claims), .owner_claim = std::move(owner_claim)},
+                 [&](std::size_t key) { return !keys[key].revoked; });
 }
 
 TEST(WorkloadRules, FollowTheKeysWhenTheyReuseParsedRules) {
   std::vector<AccessKey> keys{key_with_rule({{"repository", {"acme/shop"}}})};
   keys[0].id = "ck_shop";
-  auto before = std::make_unique<WorkloadRules>(keys);
+  auto before = std::make_unique<WorkloadRules>(pointers_to(keys));
   keys.insert(keys.begin(), key_with_rule({{"repository", {"acme/bill"}}}));
-  const WorkloadRules after(keys, before.get());
+  const WorkloadRules after(pointers_to(keys), before.get());
   before.reset();
   const auto found =
       after.find_keys({.issuer = "github", .claims = {{"repository", "acme/shop"}}}, [](std::size_t) { return true; });

@@ -56,7 +56,7 @@ Result<> StateMachine::broadcast_everything() {
   TRY(message->releases, read_or_take_releases());
   message->everything = true;
   message->keyring = keyring_;
-  TRY(message->directory, read_directory());
+  TRY(message->directory, read_directory(true));
   TRY(message->schemas, read_schemas());
   TRY(message->mappings, read_mappings());
   const state::Position at = state_.position();
@@ -103,10 +103,11 @@ Result<StateMachine::Releases> StateMachine::read_releases(const sealing::Keyrin
   return all;
 }
 
-Result<identity::UserDirectoryPtr> StateMachine::read_directory() {
-  TRY(state::Identity identity, state_.identity());
-  if (keyring_) service::open_credentials(*keyring_, identity);
-  directory_ = service::make_user_directory(std::move(identity), policy_, directory_);
+Result<identity::UserDirectoryPtr> StateMachine::read_directory(bool everything) {
+  TRY(auto update, state_.take_identity_update(everything || !directory_ || keyring_of_directory_ != keyring_));
+  if (keyring_) service::open_credentials(*keyring_, update.rows);
+  directory_ = service::update_user_directory(std::move(update), policy_, directory_);
+  keyring_of_directory_ = keyring_;
   return directory_;
 }
 
@@ -185,7 +186,7 @@ Result<> StateMachine::deliver(std::move_only_function<void()> then) {
 Result<MessagePtr> StateMachine::message_of(const state::Changes& changes, bool with_releases) {
   auto message = std::make_shared<Message>();
   if (changes.identity) {
-    TRY(message->directory, read_directory());
+    TRY(message->directory, read_directory(false));
   } else {
     message->revoked_tokens = service::make_revoked(changes.revoked_tokens);
   }

@@ -96,7 +96,7 @@ class StateMachine final : public consensus::StateMachine {
   Result<Releases> read_releases(const sealing::KeyringPtr& keyring) const;
   Result<Releases> read_or_take_releases();
   Result<MessagePtr> message_of(const state::Changes& changes, bool with_releases);
-  Result<identity::UserDirectoryPtr> read_directory();
+  Result<identity::UserDirectoryPtr> read_directory(bool everything);
   Result<> read_keyring();
   Result<bool> follow_keyring(const state::Changes& changes);
   std::string cluster_id_to_serve() const;
@@ -118,9 +118,10 @@ class StateMachine final : public consensus::StateMachine {
   };
   std::optional<ReadAhead> read_ahead_;  // until start_serving()
   identity::UserDirectoryPtr directory_;
-  Revision delivered_ = 0;  // the newest delivered revision
-  bool behind_ = false;     // the I/O threads lack changes: the next message contains everything
-  bool named_ = false;      // the I/O threads have received the cluster id
+  sealing::KeyringPtr keyring_of_directory_;  // that has opened its credentials
+  Revision delivered_ = 0;                    // the newest delivered revision
+  bool behind_ = false;                       // the I/O threads lack changes: the next message contains everything
+  bool named_ = false;                        // the I/O threads have received the cluster id
 };
 
 }  // namespace cc::node

@@ -24,8 +24,8 @@ Task<Result<CommitResult>> propose_done(Context& context, const Call& call, log:
 
 // One page of the `items` for which `shown` is true. requires: `items` are sorted by `name_of`, and these names are
 // unique.
-template <class T, class NameOf, class Shown>
-Result<Page<T>> page_by_name(const std::vector<T>& items, const PageRequest& request, const NameOf& name_of,
+template <class Items, class NameOf, class Shown, class T = Items::value_type>
+Result<Page<T>> page_by_name(const Items& items, const PageRequest& request, const NameOf& name_of,
                              const Shown& shown) {
   constexpr char kByName = 'n';
   TRY(const std::string after, state::decode_cursor(request, kByName));

@@ -20,6 +20,7 @@
 #include "store/state/sqlite/checksum.h"
 #include "store/state/sqlite/damage_watch.h"
 #include "store/state/sqlite/database.h"
+#include "store/state/sqlite/identity_changes.h"
 #include "store/state/sqlite/migrations.h"
 #include "store/state/sqlite/page_checksums.h"
 #include "store/state/sqlite/reader_pool.h"
@@ -120,6 +121,7 @@ Result<> State::Impl::open() {
       opened = std::make_unique<Database>(file, Database::Access::write);
       TRYV(migrate(*opened, file, options.known_version));
       check_structure(*opened, file);
+      track_identity_changes(*opened);
     } catch (const SQLite::Exception& failure) {
       if (error_of(failure, file).code == Code::corruption)
         DamageWatch::report(file, fmt::format("{}: {}", file.string(), failure.what()));
@@ -262,6 +264,13 @@ Result<Identity> State::identity() {
   return guarded(impl_->file, [&]() -> Result<Identity> {
     if (!impl_->database) TRYV(impl_->open());
     return load_all_identity(*impl_->database);
+  });
+}
+
+Result<IdentityUpdate> State::take_identity_update(bool everything) {
+  return guarded(impl_->file, [&]() -> Result<IdentityUpdate> {
+    if (!impl_->database) TRYV(impl_->open());
+    return take_identity_changes(*impl_->database, everything);
   });
 }
 

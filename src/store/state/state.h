@@ -49,7 +49,7 @@ struct Changes {
   bool keyring = false;                      // the keyring has changed: State::keyring()
   bool schemas = false;                      // schemas have changed: State::schemas()
   bool mappings = false;                     // mappings of names have changed: State::mappings()
-  bool identity = false;                     // something in Identity has changed: reload it
+  bool identity = false;                     // something in Identity has changed: State::take_identity_update()
   std::vector<RevokedToken> revoked_tokens;  // new revoked tokens, which are also in Identity
   std::vector<LoginAddress> logins;          // successful logins that the nodes have recorded
   // Users with a new password, and users who were enabled or unlocked: their earlier failed logins no longer count.
@@ -68,7 +68,7 @@ struct Position {
   std::uint64_t running_hash = 0;  // State::running_hash()
 };
 
-// Everything that is needed to check permissions; completely reloaded after a change.
+// Everything that is needed to check permissions.
 struct Identity {
   std::vector<User> users;
   std::vector<AccessKey> keys;
@@ -77,6 +77,16 @@ struct Identity {
   std::vector<Environment> environments;  // needed for the warnings that they refuse
   std::vector<std::string> token_keys{};  // public keys, sorted
   std::vector<Team> teams{};              // by name
+};
+
+// The difference between two Identities.
+struct IdentityUpdate {
+  bool is_complete = false;  // `rows` has everything; the other members do not count
+  // The users and keys with these names and ids, unless they were deleted; all revoked tokens, or none.
+  Identity rows{};
+  std::vector<std::string> user_names{}, key_ids{};
+  bool has_revoked_tokens = false;
+  std::vector<std::string> new_applications{};  // without a team or any other property that permissions depend on
 };
 
 struct Options {
@@ -126,6 +136,8 @@ class State {
 
   // The current data, including uncommitted changes.
   Result<Identity> identity();
+  // What has changed in identity() since the last call. Complete if `everything` is set, and after the file was opened.
+  Result<IdentityUpdate> take_identity_update(bool everything);
   // See PutKeyring; empty if there is none.
   Result<std::string> keyring();
   Result<Schemas> schemas();

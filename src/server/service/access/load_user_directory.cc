@@ -53,6 +53,18 @@ identity::UserDirectoryPtr make_user_directory(state::Identity identity, identit
   return std::make_shared<const identity::UserDirectory>(std::move(content), std::move(policy), before.get());
 }
 
+identity::UserDirectoryPtr update_user_directory(state::IdentityUpdate update, const identity::Policy& policy,
+                                                 const identity::UserDirectoryPtr& before) {
+  if (update.is_complete) return make_user_directory(std::move(update.rows), policy, before);
+  identity::UserDirectory::Update changed{.user_names = std::move(update.user_names),
+                                          .key_ids = std::move(update.key_ids),
+                                          .users = std::move(update.rows.users),
+                                          .keys = std::move(update.rows.keys),
+                                          .new_applications = std::move(update.new_applications)};
+  if (update.has_revoked_tokens) changed.revoked_tokens = make_revoked(update.rows.revoked_tokens);
+  return std::make_shared<const identity::UserDirectory>(before->updated(std::move(changed)));
+}
+
 identity::RevokedTokens make_revoked(const std::vector<state::RevokedToken>& tokens) {
   identity::RevokedTokens revoked;
   revoked.reserve(tokens.size());

@@ -13,6 +13,10 @@ namespace cc::service {
 identity::UserDirectoryPtr make_user_directory(state::Identity identity, identity::Policy policy,
                                                const identity::UserDirectoryPtr& before = nullptr);
 
+// requires: `before` is not null, unless the update is complete.
+identity::UserDirectoryPtr update_user_directory(state::IdentityUpdate update, const identity::Policy& policy,
+                                                 const identity::UserDirectoryPtr& before);
+
 identity::RevokedTokens make_revoked(const std::vector<state::RevokedToken>& tokens);
 
 }  // namespace cc::service

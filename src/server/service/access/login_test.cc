@@ -11,6 +11,10 @@
 namespace cc::service {
 namespace {
 
+std::vector<User> users_of(const Context& context) {
+  return {context.directory->users().begin(), context.directory->users().end()};
+}
+
 using namespace std::chrono_literals;
 using testing::HasSubstr;
 using testing::Not;
@@ -190,7 +194,7 @@ TEST_F(LoginTest, DoesNotAcceptARememberedPasswordAfterAChangeOfTheUser) {
 TEST_F(LoginTest, RejectsAUserWhoIsDisabledDuringTheCheck) {
   const Call call = node.nobody();
   const auto trying = node.start(service::log_in(node.context(), call, "ann", "password of ann"));
-  auto directory = identity::UserDirectory::Content{.users = node.context().directory->users()};
+  auto directory = identity::UserDirectory::Content{.users = users_of(node.context())};
   for (User& user : directory.users)
     user.disabled = true;
   replace_directory(node.context(),
@@ -264,7 +268,7 @@ TEST_F(LoginTest, AcceptsOnlyARecentlyResetPasswordWhileLocalPasswordsAreOff) {
   node.clock().advance(1h);
   EXPECT_EQ(service::renew_login(node.context(), node.as("Bearer " + before.token)).value().expires, before.expires);
 
-  std::vector<User> users = node.context().directory->users();
+  std::vector<User> users = users_of(node.context());
   for (User& user : users)
     user.password_reset = node.clock().wall();
   replace_directory(node.context(),
@@ -435,7 +439,7 @@ TEST_F(LoginTest, RejectsAPasswordChangeAfterALogoutDuringTheCheck) {
   const Call ann = node.as("Bearer " + login.token);
   const auto changing = node.start(set_password(node.context(), ann, "ann", "a new password", "password of ann"));
   EXPECT_FALSE(changing->done()) << "a worker looks at the password";
-  auto content = identity::UserDirectory::Content{.users = node.context().directory->users()};
+  auto content = identity::UserDirectory::Content{.users = users_of(node.context())};
   content.revoked_tokens.emplace(ann.caller->token_id, ann.caller->expires);
   replace_directory(node.context(),
                     std::make_shared<identity::UserDirectory>(std::move(content), node.context().directory->policy()));

@@ -29,12 +29,6 @@ namespace {
 constexpr std::size_t kMaxAddresses = 100, kMaxKeyApplications = 100, kLongestAccessKeyName = 64;
 constexpr std::chrono::days kKeyInUseFor{7};
 
-const AccessKey* find_key(const Context& context, std::string_view id) {
-  const auto& keys = context.directory->keys();
-  const auto at = std::ranges::find(keys, id, &AccessKey::id);
-  return at == keys.end() ? nullptr : &*at;
-}
-
 bool may_in_all(const identity::Caller& caller, Permission permission, const std::vector<Scope>& scopes) {
   return std::ranges::all_of(scopes, [&](const Scope& scope) { return caller.may_throughout(permission, scope); });
 }
@@ -229,7 +223,7 @@ Task<Result<contract::CreatedKey>> create_key(Context& context, const Call& call
   CO_TRY(const log::Outcome outcome, co_await propose(context, call, std::move(command)));
   if (call.dry_run) co_return contract::CreatedKey{};
   // If the response was lost, the repeated request returns the same key.
-  const AccessKey* key = find_key(context, outcome.id());
+  const AccessKey* key = context.directory->keys().find(outcome.id());
   if (key != nullptr && (request.workload || request.apollo_secret)) {
     co_return contract::CreatedKey{.key = *key, .text = key->id, .repeated = outcome.repeated_request()};
   }
@@ -241,7 +235,7 @@ Task<Result<contract::CreatedKey>> create_key(Context& context, const Call& call
 }
 
 Task<Result<PutResult<contract::ShownKey>>> revoke_key(Context& context, const Call& call, std::string id) {
-  const AccessKey* key = find_key(context, id);
+  const AccessKey* key = context.directory->keys().find(id);
   // The refusal is the same as for a key that does not exist, and does not name its application.
   if (key == nullptr || !may_manage_key(*call.caller, *key)) {
     CO_TRYV(authorize(context, call, Permission::manage_keys, AuditAction::key_revoke, id));

@@ -96,8 +96,10 @@ TEST_F(AccessKeysTest, RejectsARepeatedRequestIfItsKeyIsGone) {
   const Call call = node.admin();
   ASSERT_TRUE(create(call, {.applications = {"shop"}}));
   const auto before = node.context().directory;
-  replace_directory(node.context(), std::make_shared<identity::UserDirectory>(
-                                        identity::UserDirectory::Content{.users = before->users()}, before->policy()));
+  replace_directory(node.context(),
+                    std::make_shared<identity::UserDirectory>(
+                        identity::UserDirectory::Content{.users = {before->users().begin(), before->users().end()}},
+                        before->policy()));
   const auto repeated = create(call, {.applications = {"shop"}});
   ASSERT_FALSE(repeated);
   EXPECT_EQ(repeated.error().code, Code::conflict);

@@ -115,6 +115,10 @@ void Sessions::refresh(const identity::UserDirectoryPtr& directory, Wall now) {
   revoked_since_.clear();
   forget_unused();
   for (const auto& [shown, session] : sessions_) {
+    if (session->directory_ && session->caller_ && directory->keeps(**session->caller_, *session->directory_)) {
+      session->directory_ = directory;
+      continue;
+    }
     const auto before = session->caller_;
     if (!may_the_same(before, session->caller(directory, now))) session->wake();
   }

@@ -22,7 +22,7 @@ std::string account_of(const SsoIdentity& identity) {
 }
 
 const User* find_sso_user(const Context& context, const std::string& account) {
-  const std::vector<User>& users = context.directory->users();
+  const identity::Users& users = context.directory->users();
   const auto at = std::ranges::find(users, account, &User::account);
   return at == users.end() ? nullptr : &*at;
 }

@@ -34,7 +34,7 @@ Result<> check_user_name(const std::string& name, const Limits& limits) {
   return fail(errors::UserNameReserved{.name = name});
 }
 
-Result<> check_new_user_name(const std::string& name, const std::vector<User>& users, const Limits& limits) {
+Result<> check_new_user_name(const std::string& name, const identity::Users& users, const Limits& limits) {
   TRYV(check_user_name(name, limits));
   TRYV(check_nfc(name, "user name"));
   if (looks_reserved(name)) {

@@ -7,6 +7,7 @@
 #include "base/result.h"
 #include "model/roles.h"
 #include "model/types.h"
+#include "server/identity/user_directory.h"
 
 namespace cc::service {
 
@@ -15,6 +16,6 @@ namespace cc::service {
 Result<> check_user_name(const std::string& name, const Limits& limits);
 // For a user that does not exist yet. Also invalid_argument if the name is not in NFC, or if readers of the audit log
 // could take it for a reserved name or for one of `users`.
-Result<> check_new_user_name(const std::string& name, const std::vector<User>& users, const Limits& limits);
+Result<> check_new_user_name(const std::string& name, const identity::Users& users, const Limits& limits);
 
 }  // namespace cc::service

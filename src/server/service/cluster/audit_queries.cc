@@ -67,9 +67,8 @@ Result<> add_comments(const state::Queries& queries, const Call& call, std::vect
 std::string whole_actor(const Context& context, const std::string& actor) {
   const KeyActor given = key_of_actor(actor);
   if (given.id.empty() || !given.name.empty()) return actor;
-  const std::vector<AccessKey>& keys = context.directory->keys();
-  const auto key = std::ranges::find(keys, given.id, &AccessKey::id);
-  return key == keys.end() ? actor : actor_of_key(key->id, key->name);
+  const AccessKey* const key = context.directory->keys().find(given.id);
+  return key == nullptr ? actor : actor_of_key(key->id, key->name);
 }
 
 }  // namespace

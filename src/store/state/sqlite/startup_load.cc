@@ -40,8 +40,8 @@ constexpr auto kAccessKeyTable = table_of<AccessKey, 1>(
     column<RoleCodec>("role", &AccessKey::role), column("secrets", &AccessKey::secrets),
     column("delegated", &AccessKey::delegated), column("name", &AccessKey::name));
 
-std::vector<AccessKey> load_keys(Database& database) {
-  std::vector<AccessKey> keys = all_rows<kAccessKeyTable, "ORDER BY id">(database);
+// Sets AccessKey::paused.
+std::vector<AccessKey> with_pauses(Database& database, std::vector<AccessKey> keys) {
   std::unordered_map<std::string, std::vector<Grant>> grants;
   for (AccessKey& key : keys) {
     if (key.revoked || !key.depends_on_creator()) continue;
@@ -55,6 +55,14 @@ std::vector<AccessKey> load_keys(Database& database) {
         lacks_permission_for(key, lacks) && database.query("SELECT 1 FROM user WHERE name = ?", key.created_by).next();
   }
   return keys;
+}
+
+#define CC_GRANT_COLUMNS "SELECT role, environment, application, team, user FROM role_grant "
+
+Result<> add_grant(const Rows& rows, User& user) {
+  TRY(const Role role, parse_role(rows.view(0)));
+  user.grants.push_back({role, {rows.text(1), rows.text(2), rows.text(3)}});
+  return {};
 }
 
 // A range of configs in order of key.
@@ -105,16 +113,40 @@ Result<std::vector<User>> load_users(Database& database) {
   std::unordered_map<std::string, std::size_t> place;
   for (std::size_t i = 0; i < users.size(); ++i)
     place.emplace(users[i].name, i);
-  Rows grants = database.query(
-      "SELECT user, role, environment, application, team FROM role_grant "
-      "ORDER BY user, role, environment, application, team");
+  Rows grants = database.query(CC_GRANT_COLUMNS "ORDER BY user, role, environment, application, team");
   while (grants.next()) {
-    const auto user = place.find(grants.text(0));
-    if (user == place.end()) continue;
-    TRY(const Role role, parse_role(grants.view(1)));
-    users[user->second].grants.push_back({role, {grants.text(2), grants.text(3), grants.text(4)}});
+    if (const auto user = place.find(grants.text(4)); user != place.end()) TRYV(add_grant(grants, users[user->second]));
   }
   return users;
+}
+
+Result<std::vector<User>> load_users(Database& database, std::span<const std::string> names) {
+  std::vector<User> users;
+  for (const std::string& name : names) {
+    auto user = find_row<kUserTable, "WHERE name = ?">(database, name);
+    if (!user) continue;
+    Rows grants = database.query(CC_GRANT_COLUMNS "WHERE user = ? ORDER BY role, environment, application, team", name);
+    while (grants.next())
+      TRYV(add_grant(grants, *user));
+    users.push_back(*std::move(user));
+  }
+  return users;
+}
+#undef CC_GRANT_COLUMNS
+
+std::vector<AccessKey> load_keys(Database& database, std::span<const std::string> ids) {
+  std::vector<AccessKey> keys;
+  for (const std::string& id : ids) {
+    if (auto key = find_row<kAccessKeyTable, "WHERE id = ?">(database, id)) keys.push_back(*std::move(key));
+  }
+  return with_pauses(database, std::move(keys));
+}
+
+std::vector<RevokedToken> load_revoked_tokens(Database& database) {
+  std::vector<RevokedToken> tokens;
+  for (Rows rows = database.query("SELECT id, expires FROM revoked_token ORDER BY id"); rows.next();)
+    tokens.push_back({rows.text(0), rows.time(1)});
+  return tokens;
 }
 
 Result<> load_all_releases(const Path& file, std::size_t parts, const State::EachRelease& each) {
@@ -143,10 +175,8 @@ std::vector<std::string> load_token_keys(Database& database) {
 Result<Identity> load_all_identity(Database& database) {
   Identity identity;
   TRY(identity.users, load_users(database));
-  identity.keys = load_keys(database);
-  Rows tokens = database.query("SELECT id, expires FROM revoked_token ORDER BY id");
-  while (tokens.next())
-    identity.revoked_tokens.push_back({tokens.text(0), tokens.time(1)});
+  identity.keys = with_pauses(database, all_rows<kAccessKeyTable, "ORDER BY id">(database));
+  identity.revoked_tokens = load_revoked_tokens(database);
   identity.token_keys = load_token_keys(database);
   identity.applications = all_applications(database);
   identity.teams = all_teams(database);

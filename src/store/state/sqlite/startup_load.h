@@ -1,6 +1,8 @@
 // Loads the data that a node keeps in memory, at its start.
 #pragma once
 
+#include <span>
+
 #include "store/state/sqlite/database.h"
 #include "store/state/state.h"
 
@@ -10,6 +12,10 @@ namespace cc::state {
 Result<> load_all_releases(const Path& file, std::size_t parts, const State::EachRelease& each);
 std::vector<std::string> load_token_keys(Database& database);  // sorted
 Result<std::vector<User>> load_users(Database& database);      // by name
+// Those of these users and keys that exist.
+Result<std::vector<User>> load_users(Database& database, std::span<const std::string> names);
+std::vector<AccessKey> load_keys(Database& database, std::span<const std::string> ids);
+std::vector<RevokedToken> load_revoked_tokens(Database& database);
 Result<Identity> load_all_identity(Database& database);
 
 }  // namespace cc::state

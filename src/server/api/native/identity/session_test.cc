@@ -132,7 +132,7 @@ TEST_F(SessionApi, ReadsAConfigWithTheCookie) {
 TEST_F(SessionApi, ReadsPublishedContentWhereAnonymousClientsGetAGrayRelease) {
   service::Context& context = api.node.context();
   identity::UserDirectory::Content content;
-  content.users = context.directory->users();
+  content.users.assign(context.directory->users().begin(), context.directory->users().end());
   identity::Policy policy = context.directory->policy();
   policy.anonymous_may_read = true;
   service::replace_directory(context, std::make_shared<const identity::UserDirectory>(std::move(content), policy));
