@@ -89,7 +89,7 @@ Record::About about_page(const Record& item);
 template <Described T>
 Record describe(Of<Page<T>> of) {
   return record(of, about_page(record_of<T>()), member<&Page<T>::items>("items"),
-                member<&Page<T>::next>("next", "The cursor for the next page").if_set());
+                member<&Page<T>::next>("next", "The cursor for the next page").if_set(), hidden<&Page<T>::remaining>());
 }
 
 // The result of a deletion.

@@ -2,9 +2,11 @@
 #pragma once
 
 #include <optional>
+#include <set>
 #include <string>
 
 #include "base/clock.h"
+#include "model/types.h"
 
 namespace cc {
 
@@ -24,6 +26,15 @@ struct AuditFilter {
     std::string environment{}, application{};
   };
   Place application_place() const;
+
+  bool selects(const AuditRecord& record) const;
 };
+
+// What the flags of a filter select.
+bool is_of_emergency(const AuditRecord& record);
+bool is_config_change(const AuditRecord& record);
+bool is_team_change(const AuditRecord& record);
+// Those of a change request, for the record of one of its events; otherwise none.
+std::set<std::string> applications_in_record(const AuditRecord& record);
 
 }  // namespace cc

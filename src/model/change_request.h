@@ -99,7 +99,7 @@ void keep_part_of_application(AuditRecord& record, const std::string& applicatio
 
 struct ChangeRequestFilter {
   std::string environment, application, author;  // "" for any
-  std::string status;                            // "" for those that are not closed; "all" for any
+  std::string status;                            // "" for those that are not closed; "closed"; "all" for any
   bool waiting = false;                          // only those that wait for `caller`
   std::string caller{};                          // set by services
 };

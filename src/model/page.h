@@ -17,6 +17,7 @@ template <class T>
 struct Page {
   std::vector<T> items;
   std::string next;
+  std::size_t remaining = 0;  // only if a search has ended its page early: the items that it has yet to look at
 };
 
 }  // namespace cc

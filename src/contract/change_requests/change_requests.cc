@@ -92,7 +92,7 @@ Result<> check_change_request_edit(const ChangeRequestEdit& edit) {
 }
 
 Result<> check_change_request_filter(const ChangeRequestFilter& filter) {
-  constexpr std::string_view kKnown[] = {"", "all", "open", "sent_back", "published", "withdrawn"};
+  constexpr std::string_view kKnown[] = {"", "all", "closed", "open", "sent_back", "published", "withdrawn"};
   if (std::ranges::count(kKnown, filter.status) == 0) return fail(errors::InvalidChangeRequestStatus{});
   return {};
 }
@@ -317,11 +317,12 @@ Record describe(Of<ChangeRequestFilter> of) {
   using T = ChangeRequestFilter;
   return checked_by<T, check_change_request_filter>(
       record(of, {}, environment_filter<&T::environment>(), application_filter<&T::application>(),
-             in_query<&T::status>("status",
-                                  "Only requests with this status; all: also closed requests. Default: open requests "
-                                  "and those that were sent back",
-                                  R"("open")")
-                 .schema(R"({"enum": ["open", "sent_back", "published", "withdrawn", "all"]})"),
+             in_query<&T::status>(
+                 "status",
+                 "Only requests with this status; closed: published or withdrawn; all: any. Default: open requests "
+                 "and those that were sent back",
+                 R"("open")")
+                 .schema(R"({"enum": ["open", "sent_back", "published", "withdrawn", "closed", "all"]})"),
              in_query<&T::author>("author", "Only requests of this user", R"("li")"),
              in_query<&T::waiting>(
                  "waiting",

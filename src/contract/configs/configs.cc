@@ -72,6 +72,16 @@ Record describe(Of<KeyFilter> of) {
                 in_query<&T::name_prefix>("prefix", "Only names that begin with this", R"("application")"));
 }
 
+Record describe(Of<Page<Config>> of) {
+  using T = Page<Config>;
+  return record(of, about_page(record_of<Config>()), member<&T::items>("items"),
+                member<&T::next>("next", "The cursor for the next page").if_set(),
+                member<&T::remaining>("remaining",
+                                      "A search in contents can end a page early, also without items. It then has "
+                                      "yet to search so many configs")
+                    .if_set());
+}
+
 Record describe(Of<ConfigSearch> of) {
   using T = ConfigSearch;
   return record(
@@ -83,7 +93,7 @@ Record describe(Of<ConfigSearch> of) {
           "the document, "
           "nested ones with their full name (server.port). all: in all of these, and server.port=80 also as a key with "
           "its value. keys and all ignore case. passwords: ignores q, and finds passwords in clear text, without their "
-          "values.",
+          "values. The contents of secret configs are only searched with application.",
           R"("content")")
           .schema(R"({"enum": ["content", "keys", "all", "passwords"]})"),
       flat<&T::page>());

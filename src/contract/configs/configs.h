@@ -62,6 +62,7 @@ struct Config {
   std::vector<TextMatch> matches;
 };
 Record describe(Of<Config>);
+Record describe(Of<Page<Config>>);
 
 inline constexpr Operation<ConfigSearch, Page<Config>> kListConfigs{
     {.path = "/v1/configs",

@@ -58,20 +58,26 @@ std::string_view line_at(std::string_view content, std::size_t number) {
 
 TextSearch::TextSearch(std::string_view wanted, bool exact) : exact_(exact), wanted_(wanted) {
   if (!exact) std::ranges::transform(wanted_, wanted_.begin(), lower);
-  std::string part;
-  const auto end_part = [&] {
-    const bool is_index = std::ranges::all_of(part, [](char c) { return c >= '0' && c <= '9'; });
-    if (!is_index) parts_.push_back(part);
-    part.clear();
-  };
-  for (const char c : wanted_) {
-    if (c == '.' || c == '[' || c == ']') {
-      end_part();
-    } else {
-      part += c;
-    }
+  // A key can be spread over several lines, and the text does not have the indexes of its lists.
+  const std::string_view text = wanted_, key = is_assignment() ? trim(text.substr(0, separator())) : text;
+  for (std::size_t begin = 0, end = 0; begin <= key.size(); begin = end + 1) {
+    end = std::min(key.find_first_of(".[]", begin), key.size());
+    const std::string_view part = key.substr(begin, end - begin);
+    const bool is_index = std::ranges::all_of(part, [](char c) { return c >= '0' && c <= '9'; }) &&
+                          (key.substr(0, begin).ends_with('[') || key.substr(end).starts_with(']'));
+    if (!part.empty() && !is_index) parts_.emplace_back(part);
   }
-  end_part();
+  // First, because a value is rarer than its key.
+  if (is_assignment()) parts_.emplace(parts_.begin(), trim(text.substr(separator() + 1)));
+}
+
+std::size_t TextSearch::separator() const {
+  return std::min(wanted_.find('='), wanted_.find(": "));
+}
+
+bool TextSearch::may_match(std::string_view content) const {
+  return std::ranges::all_of(parts_,
+                             [&](const std::string& part) { return find(content, part) != std::string_view::npos; });
 }
 
 std::size_t TextSearch::find(std::string_view text, std::string_view wanted) const {
@@ -105,8 +111,7 @@ std::vector<TextMatch> TextSearch::lines(std::string_view content) const {
 
 std::vector<TextMatch> TextSearch::keys(Format format, std::string_view content) const {
   std::vector<TextMatch> found;
-  const auto stands_there = [&](const std::string& part) { return find(content, part) != std::string_view::npos; };
-  if (wanted_.empty() || !std::ranges::all_of(parts_, stands_there)) return found;
+  if (wanted_.empty() || !may_match(content)) return found;
   each_key(format, content, [&](const KeyPosition& key) {
     if (found.size() == kMaxMatches) return;
     // A match that ends before this key's own part was already reported for the parent key.
@@ -122,9 +127,8 @@ std::vector<TextMatch> TextSearch::keys(Format format, std::string_view content)
 std::vector<TextMatch> TextSearch::assignments(Format format, std::string_view content) const {
   std::vector<TextMatch> found;
   const std::string_view wanted = wanted_;
-  const std::size_t separator = std::min(wanted.find('='), wanted.find(": "));
-  if (separator == std::string_view::npos) return found;
-  const std::string_view key = trim(wanted.substr(0, separator)), value = trim(wanted.substr(separator + 1));
+  if (!is_assignment() || !may_match(content)) return found;
+  const std::string_view key = trim(wanted.substr(0, separator())), value = trim(wanted.substr(separator() + 1));
   // Parsing is slow, so the lines of the keys are looked at first.
   const auto has_value = [&](const TextMatch& match) {
     return find(line_at(content, match.line), value) != std::string_view::npos;

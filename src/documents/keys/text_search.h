@@ -35,6 +35,10 @@ class TextSearch {
   // with its value. So it finds in all formats what it finds in the text of properties. `content` passes
   // check_format().
   std::vector<TextMatch> assignments(Format format, std::string_view content) const;
+  bool is_assignment() const { return separator() != std::string::npos; }
+  // Texts that each content has in which one of these functions finds something. In lower case, unless exact.
+  const std::vector<std::string>& required_parts() const { return parts_; }
+  bool may_match(std::string_view content) const;  // whether it has them
   // Whether keys() can find a line that lines() does not find.
   bool spans_lines() const { return wanted_.find_first_of(".[") != std::string::npos; }
 
@@ -42,9 +46,12 @@ class TextSearch {
   // The position of `wanted` in `text`, or npos.
   std::size_t find(std::string_view text, std::string_view wanted) const;
 
+  // The position of the = or : of an assignment, or npos.
+  std::size_t separator() const;
+
   bool exact_;
-  std::string wanted_;              // in lower case, unless exact
-  std::vector<std::string> parts_;  // the parts of wanted_ between dots, without list indexes
+  std::string wanted_;  // in lower case, unless exact
+  std::vector<std::string> parts_;
 };
 
 // Finds the keys of the lines. Parses the content.

@@ -36,6 +36,8 @@ constexpr auto kCatalog = std::to_array<MetricInfo>({
      "From a commit until the last watcher of an I/O thread was answered"},
     {"config_center_configs", gauge, "configs", "", always, "Published configs"},
     {"config_center_config_bytes", gauge, "bytes", "", always, "Content of all published configs in memory"},
+    {"config_center_index_lag", gauge, "entries", "", always,
+     "Releases, audit records and revisions that the search index lacks"},
     {"config_center_revision", gauge, "revision", "", always, "Newest revision that this node serves"},
     {"config_center_reads_total", counter, "reads", "environment", environments,
      "Configs read that were there; answers to watchers are not counted"},

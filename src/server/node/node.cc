@@ -35,6 +35,7 @@
 #include "server/node/disk_reserve.h"
 #include "server/node/edge_copy.h"
 #include "server/node/errors.h"
+#include "server/node/index_updater.h"
 #include "server/node/io_thread.h"
 #include "server/node/issuer_keys.h"
 #include "server/node/leader/create_cluster.h"
@@ -132,6 +133,7 @@ struct Node::Impl {
     maintenance_thread = std::jthread();  // stops it and waits for it: it uses the log
     admission_thread = std::jthread();
     keys_thread = std::jthread();
+    index_thread = std::jthread();
     jobs.stop();
     workers.join();
     metrics_worker.join();
@@ -221,6 +223,7 @@ struct Node::Impl {
   std::jthread maintenance_thread;              // ends before the objects that it uses
   std::jthread admission_thread;                // likewise
   std::jthread keys_thread;                     // likewise
+  std::jthread index_thread;                    // likewise
   std::unique_ptr<ControlSocket> local_socket;  // likewise; null if it could not be created
 };
 
@@ -575,6 +578,10 @@ Result<std::unique_ptr<Node>> Node::start(Settings settings, DataFolder folder, 
                                .ldap = impl->ldap.get()});
   impl->keys_thread = std::jthread([node = impl.get()](const std::stop_token& stop) {
     if (const auto ran = node->own_keys->run(stop); !ran) node->events.failed(ran.error());
+  });
+  impl->index_thread = std::jthread([node = impl.get()](const std::stop_token& stop) {
+    set_background_priority();
+    update_index(node->settings, node->committed, node->counters.index_lag, stop);
   });
   if (impl->maintenance) {
     impl->maintenance_thread = std::jthread([maintenance = &*impl->maintenance](const std::stop_token& stop) {

@@ -52,7 +52,7 @@ std::size_t threads_for_one_owner(Work kind) {
 }
 
 bool needs_processor(Work kind) {
-  return kind == Work::scan || kind == Work::parse || kind == Work::check || kind == Work::read;
+  return kind == Work::parse || kind == Work::check || kind == Work::read;
 }
 
 // A thread cannot get its priority back, so the work gets a thread of its own.
@@ -123,7 +123,7 @@ void Workers::start(JobPtr job) {
   asio::thread_pool& threads = of(job->key.first);
   asio::post(threads, [this, job = std::move(job)] {
     auto resume = take(*job);
-    if (resume && job->has_waited && needs_processor(job->key.first)) {
+    if (resume && (job->key.first == Work::scan || (job->has_waited && needs_processor(job->key.first)))) {
       run_at_low_priority(*job->work);
     } else if (resume) {
       (*job->work)();

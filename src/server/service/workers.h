@@ -23,8 +23,8 @@
 namespace cc::service {
 
 enum class Work : unsigned char {
-  query,          // SQL queries that use an index
-  scan,           // SQL queries that may scan whole tables; exports
+  query,          // SQL queries whose cost depends on their answer, or on one application
+  scan,           // work that grows with the installation, at a low priority: searches, comparisons, exports
   parse,          // parsing and comparing documents: up to 100 MiB of memory each
   password,       // hashing passwords: 19 MiB and some tens of milliseconds each
   archive_query,  // queries to PostgreSQL, which may be slow

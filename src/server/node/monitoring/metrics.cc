@@ -299,6 +299,7 @@ std::string page_of(const MetricsSources& sources, std::size_t watchers, const I
   page.add("config_center_watchers", static_cast<double>(watchers));
   page.add("config_center_configs", static_cast<double>(figures.configs));
   page.add("config_center_config_bytes", static_cast<double>(figures.content_bytes));
+  page.add("config_center_index_lag", static_cast<double>(sources.counters.index_lag.load()));
   page.add("config_center_revision", static_cast<double>(figures.revision));
   page.add("config_center_http_connections", static_cast<double>(sources.usage.connections.load()));
   page.add("config_center_http_connections_max", static_cast<double>(sources.usage.max_connections));

@@ -608,7 +608,8 @@ Task<Result<Page<contract::ShownChangeRequest>>> list_change_requests(Context& c
     CO_TRYV(authorize_somewhere(context, call, Permission::read_draft, AuditAction::change_request_list,
                                 filter.environment, filter.application));
   }
-  CO_TRY(Page<ChangeRequest> found, co_await query_state(context, call, Work::scan, [&](const state::Queries& queries) {
+  CO_TRY(Page<ChangeRequest> found,
+         co_await query_state(context, call, Work::query, [&](const state::Queries& queries) {
            return queries.change_requests(filter, query.page, visible_or_inspected(call));
          }));
   Page<contract::ShownChangeRequest> shown{.items = {}, .next = std::move(found.next)};

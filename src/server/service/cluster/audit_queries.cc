@@ -54,7 +54,7 @@ void hide_quotes_of_drafts(const identity::Caller& caller, AuditRecord& record) 
 // A comment belongs to the history of a config, and needs the same permission.
 Result<> add_comments(const state::Queries& queries, const Call& call, std::vector<AuditRecord>& records) {
   for (AuditRecord& record : records) {
-    if (record.revision == 0 || !(record.action.starts_with("config.") || record.action.starts_with("gray."))) continue;
+    if (!is_config_change(record)) continue;
     const KeyParts place = parts_of(record.target);
     if (!call.caller->may(Permission::read, place.environment, place.application)) continue;
     TRY(record.comment,
@@ -100,7 +100,7 @@ Task<Result<Answer<Page<AuditRecord>>>> audit_records(Context& context, const Ca
     CO_TRYV(allowed);
   }
   filter.actor = whole_actor(context, filter.actor);
-  CO_TRY(auto found, co_await query_history(context, call, Work::scan,
+  CO_TRY(auto found, co_await query_history(context, call, Work::query,
                                             [&](const HistorySource& source) { return source.audit(filter, page); }));
   const bool reads_only_application =
       !place.application.empty() && !call.caller->may(Permission::read_audit, place.environment);
@@ -110,7 +110,7 @@ Task<Result<Answer<Page<AuditRecord>>>> audit_records(Context& context, const Ca
     if (reads_only_application) keep_part_of_application(record, std::string(place.application));
     hide_quotes_of_drafts(*call.caller, record);
   }
-  CO_TRYV(co_await query_state(context, call, Work::scan, [&](const state::Queries& queries) {
+  CO_TRYV(co_await query_state(context, call, Work::query, [&](const state::Queries& queries) {
     return add_comments(queries, call, found.value.items);
   }));
   co_return found;

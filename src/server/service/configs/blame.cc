@@ -319,7 +319,7 @@ Task<Result<contract::Blame>> blame_config(Context& context, const Call& call, c
   if (release->secret) CO_TRYV(authorize(context, call, Permission::reveal, AuditAction::config_history, key));
   const WalkRules rules = walk_rules(context, key);
   co_return co_await query_history(
-      context, call, Work::scan, [&](const HistorySource& source) -> Result<contract::Blame> {
+      context, call, Work::parse, [&](const HistorySource& source) -> Result<contract::Blame> {
         TRY(const FlatConfig config, config_as_written(call, release));
         LineBlamer blamer(call, config);
         TRYV(HistoryWalker(call, source, rules)
@@ -332,7 +332,7 @@ Task<Result<KeyHistory>> blame_key(Context& context, const Call& call, const Fla
                                    const std::string& key) {
   const Release& release = *config.release;
   const WalkRules rules = walk_rules(context, release.key);
-  co_return co_await query_history(context, call, Work::scan, [&](const HistorySource& source) -> Result<KeyHistory> {
+  co_return co_await query_history(context, call, Work::parse, [&](const HistorySource& source) -> Result<KeyHistory> {
     TRY(const FlatConfig written, config_as_written(call, config.release));
     const FlatKeys& keys = written.documents[document].keys;
     ValueTracker value(written, {{document, *std::ranges::find(keys, key, &FlatKey::key)}});

@@ -5,6 +5,7 @@
 #include "server/service/authorization.h"
 #include "server/service/checks/content_check.h"
 #include "server/service/configs/command_conversion.h"
+#include "server/service/configs/readable_configs.h"
 #include "server/service/errors.h"
 #include "server/service/on_worker.h"
 #include "server/service/propose.h"
@@ -187,7 +188,9 @@ Task<Result<Page<state::FoundConfig>>> list_configs(Context& context, const Call
     return open_text(keyring.get(), call, {.config = key, .content = content, .is_secret = true, .version = version});
   };
   filter.without_secrets = call.caller->kind == identity::Caller::Kind::anonymous;
-  CO_TRY(auto found, co_await query_state(context, call, Work::scan, [&](const state::Queries& queries) {
+  filter.scopes = readable_scopes(*call.caller);
+  const Work work = filter.in == state::ConfigFilter::In::names ? Work::query : Work::scan;
+  CO_TRY(auto found, co_await query_state(context, call, work, [&](const state::Queries& queries) {
            return queries.configs(filter, page, visible_to(call, Permission::read));
          }));
   for (state::FoundConfig& config : found.items)

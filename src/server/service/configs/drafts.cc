@@ -115,7 +115,7 @@ Task<Result<Page<Draft>>> list_drafts(Context& context, const Call& call, state:
   filter.open = [keyring = context.keyring](std::string_view key, Version, std::string_view content) {
     return decrypt_unguarded(keyring.get(), key, content);  // for sizes and checksums
   };
-  CO_TRY(auto found, co_await query_state(context, call, Work::scan, [&](const state::Queries& queries) {
+  CO_TRY(auto found, co_await query_state(context, call, Work::query, [&](const state::Queries& queries) {
            return queries.drafts(filter, page, visible_to(call, Permission::read_draft));
          }));
   for (Draft& draft : found.items) {

@@ -128,13 +128,13 @@ Result<> check_cluster(const ClusterName& cluster, const Limits& limits) {
 // Whether releases or audit records of a deleted application with this name can still be read. Its deletion has the
 // newest of its audit records.
 Task<Result<bool>> has_history(Context& context, const Call& call, const std::string& name) {
-  CO_TRY(const bool published, co_await query_state(context, call, Work::scan, [&](const state::Queries& queries) {
+  CO_TRY(const bool published, co_await query_state(context, call, Work::query, [&](const state::Queries& queries) {
            return queries.has_releases(name);
          }));
   if (published) co_return true;
   const AuditFilter deletion{
       .action = std::string(to_string(AuditAction::application_delete)), .target = name, .outcome = "done"};
-  CO_TRY(const auto found, co_await query_history(context, call, Work::scan, [&](const HistorySource& source) {
+  CO_TRY(const auto found, co_await query_history(context, call, Work::query, [&](const HistorySource& source) {
            return source.audit(deletion, {.limit = 1});
          }));
   co_return !found.value.items.empty();
@@ -434,19 +434,14 @@ Task<Result<Page<Application>>> list_applications(Context& context, const Call& 
   CO_TRYV(authorize_list(context, call, AuditAction::application_list));
   // Filtered before the page is cut: its cursor contains the last name.
   const auto visible = [&](const std::string& name) { return may_see_place(call, "", name); };
-  co_return co_await query_state(
-      context, call, Work::scan, [&](const state::Queries& queries) -> Result<Page<Application>> {
-        TRY(Page<Application> found, queries.applications(page, visible));
-        TRY(const std::vector<Environment> environments, queries.environments());
-        for (Application& application : found.items) {
-          for (const Environment& environment : environments) {
-            if (!call.caller->may(Permission::read, environment.name, application.name)) continue;
-            TRY(const std::optional<Wall> last, queries.last_change(environment.name, application.name));
-            application.changed = std::max(application.changed, last);
-          }
-        }
-        return found;
-      });
+  co_return co_await query_state(context, call, Work::query,
+                                 [&](const state::Queries& queries) -> Result<Page<Application>> {
+                                   TRY(Page<Application> found, queries.applications(page, visible));
+                                   TRYV(queries.add_last_changes(found.items, [&](const ConfigKey& place) {
+                                     return call.caller->may(Permission::read, place.environment, place.application);
+                                   }));
+                                   return found;
+                                 });
 }
 
 Task<Result<Application>> read_application(Context& context, const Call& call, std::string name) {
@@ -522,7 +517,7 @@ Task<Result<ApplicationDeletion>> delete_application(Context& context, const Cal
 Task<Result<Page<Cluster>>> list_clusters(Context& context, const Call& call, std::string environment,
                                           std::string application, PageRequest page) {
   CO_TRYV(authorize_list(context, call, AuditAction::cluster_list));
-  CO_TRY(auto all, co_await query_state(context, call, Work::scan, [&](const state::Queries& queries) {
+  CO_TRY(auto all, co_await query_state(context, call, Work::query, [&](const state::Queries& queries) {
            return queries.clusters(environment, application);
          }));
   const auto name_of = [](const Cluster& one) { return path_of(one); };

@@ -62,11 +62,11 @@ class HistorySource {
 };
 
 // `kind`: type of work when there is no archive. With one, the query uses separate threads, so that a slow database
-// does not block queries of the node's own state.
+// does not block queries of the node's own state. Long work stays in its pool, so that it does not take those threads.
 template <class Question>
 Task<std::invoke_result_t<Question&, const HistorySource&>> query_history(Context& context, const Call& call, Work kind,
                                                                           Question question) {
-  const Work work = context.archive != nullptr ? Work::archive_query : kind;
+  const Work work = context.archive != nullptr && kind != Work::scan ? Work::archive_query : kind;
   co_return co_await on_worker(context, call, work, [&, keyring = context.keyring](const Deadline& until) {
     const state::Queries here = context.queries.until(until);
     return question(HistorySource(*call.caller, here, context.archive, keyring.get(), until));

@@ -106,7 +106,7 @@ Task<Result<Page<MigratedConfig>>> list_migrated_configs(Context& context, const
   CO_TRYV(authorize_somewhere(context, call, Permission::read_draft, AuditAction::config_list, filter.environment));
   CO_TRYV(check_name(filter.environment, "environment"));
   const state::Visible visible = visible_to(call, Permission::read_draft);
-  co_return co_await query_state(context, call, Work::scan, [&](const state::Queries& queries) {
+  co_return co_await query_state(context, call, Work::query, [&](const state::Queries& queries) {
     return queries.migrated_configs(filter.environment + '/', filter.page, visible);
   });
 }

@@ -140,8 +140,7 @@ Task<Result<Page<contract::RecentChange>>> list_recent_changes(Context& context,
   CO_TRYV(authorize_somewhere(context, call, Permission::read, AuditAction::revision_list, query.environment,
                               query.application));
   if (query.page.limit <= PageRequest::kMaxItems) query.page.limit = std::min(query.page.limit, kMaxRecentChanges);
-  const Work work = query.author.empty() && !query.until ? Work::query : Work::scan;  // these two have no index
-  std::set<Revision> of_ended_gray;                                                   // no instance can have these
+  std::set<Revision> of_ended_gray;  // no instance can have these
   const auto read = [&, keyring = context.keyring](const state::Queries& queries) -> Result<Shown> {
     TRY(const auto found, queries.recent_changes(change_filter(*call.caller, query), query.page));
     Shown shown{.items = {}, .next = found.next};
@@ -152,7 +151,7 @@ Task<Result<Page<contract::RecentChange>>> list_recent_changes(Context& context,
     }
     return shown;
   };
-  CO_TRY(Shown page, co_await query_state(context, call, work, read));
+  CO_TRY(Shown page, co_await query_state(context, call, Work::query, read));
   std::vector<std::string> keys;
   for (const contract::RecentChange& change : page.items) {
     for (const contract::ConfigSummary& config : change.configs)

@@ -400,7 +400,8 @@ Task<Result<RollbackPlan>> plan_for_place(Context& context, const Call& call, co
       also_read[place] = newest_releases_in(context, {.place = place});
   }
   const auto mappings = context.mappings;
-  CO_TRYV(co_await query_history(context, call, Work::scan, [&](const HistorySource& source) -> Result<> {
+  const Work work = target.place.contains('/') ? Work::query : Work::scan;
+  CO_TRYV(co_await query_history(context, call, work, [&](const HistorySource& source) -> Result<> {
     const identity::Caller& caller = *call.caller;
     TRY(plan.running, running_gray_releases(source.here()));
     TRYV(plan_configs(call, context.limits, source, newest, at, target.version, plan));

@@ -20,8 +20,8 @@ constexpr char kByNumber = 'c';
 
 bool is_wanted(const ChangeRequestFilter& filter, const Visible& visible, const ChangeRequest& request) {
   const auto is = [](const std::string& wanted, const std::string& given) { return wanted.empty() || wanted == given; };
-  const bool has_status =
-      filter.status.empty() ? !request.is_closed() : filter.status == "all" || filter.status == request.status;
+  const bool has_status = filter.status == "all" || filter.status == request.status ||
+                          filter.status == (request.is_closed() ? "closed" : "");
   return has_status && is(filter.environment, request.environment) && is(filter.author, request.author) &&
          std::ranges::any_of(request.configs, [&](const ProposedConfig& config) {
            return is(filter.application, config.key.application) && (!visible || visible(config.key));
@@ -36,7 +36,7 @@ Result<Page<ChangeRequest>> Queries::change_requests(const ChangeRequestFilter& 
   return query([&](Database& db) -> Result<Page<ChangeRequest>> {
     Page<ChangeRequest> found;
     ChangeRulesCache rules;
-    // Each open console asks for the waiting ones after each commit, so closed ones are not read for that.
+    // Each open console asks for the waiting ones often, so closed ones are not read for that.
     Rows rows =
         filter.status.empty()
             ? db.query("SELECT " CC_CHANGE_REQUEST_COLUMNS

@@ -12,6 +12,10 @@
 
 namespace cc::state {
 
+inline bool is_visible(const Visible& visible, std::string_view key) {
+  return !visible || visible(ConfigKey::of(parts_of(key)));
+}
+
 class KeyRange {
  public:
   explicit KeyRange(const ConfigFilter& filter) : filter_(filter) {}
@@ -21,6 +25,7 @@ class KeyRange {
   // to `each`.
   template <class RowsFrom, class Each>
   void walk(const std::string& after, const RowsFrom& rows_from, const Each& each) const;
+  bool contains(std::string_view key) const { return matches_parts(key) && has_text(key); }
 
  private:
   static constexpr int kPassedBeforeSeeking = 16;  // a seek costs about as much as ten steps

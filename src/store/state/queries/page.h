@@ -13,6 +13,7 @@ namespace cc::state {
 // Types of cursors for lists of releases and audit records, by number.
 constexpr char kByRelease = 'r';
 constexpr char kByRecord = 'u';
+constexpr char kByKey = 'k';  // of configs and drafts
 
 // The position after which the page begins, from the cursor; "" at the start. invalid_argument for an invalid limit, or
 // a cursor of another list.

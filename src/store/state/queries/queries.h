@@ -7,8 +7,10 @@
 #include <memory>
 #include <optional>
 #include <set>
+#include <span>
 #include <string>
 #include <type_traits>
+#include <utility>
 #include <vector>
 
 #include "base/async/deadline.h"
@@ -36,6 +38,7 @@ struct EncryptedItem;
 namespace cc::state {
 
 class Database;
+class IndexReader;
 struct ChangeFilter;
 struct ChangeOfRevision;
 struct GrayPeriod;
@@ -54,9 +57,11 @@ struct ConfigFilter {
     passwords,  // no text is searched, but passwords in clear text; matches have no text
   } in = In::names;
   // Decrypts the content of a secret config for a user who may see it; nullopt: only the name is searched. Not set: the
-  // stored bytes are searched.
+  // stored bytes are searched. Without `application`, only the names of secret configs are searched.
   std::function<std::optional<std::string>(std::string_view key, Version version, std::string_view content)> open{};
   bool without_secrets = false;  // secret configs are left out
+  // Environments and applications ("": any) outside of which no config is visible.
+  std::set<std::pair<std::string, std::string>> scopes{{"", ""}};
 };
 
 struct FoundConfig : ReleaseInfo {
@@ -122,6 +127,7 @@ class Queries {
   // The same queries with a deadline; after it they return `timeout`.
   Queries until(Deadline deadline) const;
 
+  // A search in contents reads a limited amount, so its page can end early: Page::remaining.
   Result<Page<FoundConfig>> configs(const ConfigFilter& filter, const PageRequest& page, const Visible& visible) const;
   // Newest first, with numbers (store/state/feed/projection_feed.h) greater than `newer_than`. not_found when the
   // config never existed.
@@ -200,8 +206,9 @@ class Queries {
   Result<Page<Application>> applications(const PageRequest& page,
                                          const std::function<bool(const std::string& name)>& visible = {}) const;
   Result<Application> application(const std::string& name) const;
-  // When a config of the application was last changed in the environment.
-  Result<std::optional<Wall>> last_change(const std::string& environment, const std::string& application) const;
+  // Sets Application::changed: when a config of it was last changed in an environment in which it is visible. `visible`
+  // gets keys without cluster and name.
+  Result<> add_last_changes(std::span<Application> applications, const Visible& visible) const;
   // Empty if the revision has none there, or is no longer kept.
   Result<std::string> comment_of(Revision revision, const std::string& environment,
                                  const std::string& application) const;
@@ -270,6 +277,8 @@ class Queries {
   std::invoke_result_t<const Question&, Database&> query(const Question& question) const;
   template <class Question>
   std::invoke_result_t<const Question&, Database&> query_committed(const Question& question) const;
+  template <class Question>
+  std::invoke_result_t<const Question&, Database&, const IndexReader&> query_indexed(const Question& question) const;
 
   std::shared_ptr<const Impl> impl_;
   Deadline until_;

@@ -3,8 +3,6 @@
 #include <limits>
 
 #include "base/crypto/crypto.h"
-#include "documents/formats/format.h"
-#include "documents/keys/plain_secrets.h"
 #include "model/errors.h"
 #include "model/migration.h"
 #include "model/sealed.h"
@@ -16,13 +14,10 @@
 #include "store/state/queries/key_range.h"
 #include "store/state/queries/page.h"
 #include "store/state/queries/queries_impl.h"
-#include "store/state/sqlite/errors.h"
 #include "store/state/sqlite/startup_load.h"
 
 namespace cc::state {
 namespace {
-
-constexpr char kByKey = 'k';
 
 constexpr int kInfoColumns = decltype(kReleaseTable)::kColumns;
 
@@ -31,67 +26,6 @@ ReleaseInfo read_info(const Rows& rows, std::string key) {
   info.key_text = std::move(key);
   return info;
 }
-
-bool is_visible(const Visible& visible, std::string_view key) {
-  return !visible || visible(ConfigKey::of(parts_of(key)));
-}
-
-// Searches contents for one page of a list.
-class ContentSearch {
- public:
-  explicit ContentSearch(const ConfigFilter& filter)
-      : filter_(filter), search_(filter.text, filter.in == ConfigFilter::In::content) {}
-
-  // For a config whose content may not be searched.
-  bool find_by_name(std::string_view key) const {
-    return filter_.text.empty() || (filter_.in == ConfigFilter::In::all && search_.is_in(key));
-  }
-
-  // Returns whether the config matches, and the matching lines. `content` must pass check_format().
-  bool find(std::string_view key, Format format, std::string_view content, std::vector<TextMatch>& matches) {
-    using In = ConfigFilter::In;
-    if (filter_.in == In::passwords) {
-      searched_ += parsing_cost(format, content, kSearchedForPage) + kCostOfConfig;
-      matches = plain_secrets_in(format, content);
-      return !matches.empty();
-    }
-    if (filter_.text.empty()) return true;
-    if (filter_.in != In::keys) matches = search_.lines(content);
-    if (!matches.empty()) add_keys_of_lines(matches, format, content);
-    if (filter_.in != In::content && (matches.empty() || search_.spans_lines()))
-      add_matches(matches, search_.keys(format, content));
-    if (filter_.in == In::all) add_matches(matches, search_.assignments(format, content));
-    return !matches.empty() || (filter_.in == In::all && search_.is_in(key));
-  }
-
-  // The search for passwords reads about a megabyte in a second. So a page ends early, and the caller asks for the
-  // next.
-  bool must_end_page() const { return searched_ >= kSearchedForPage; }
-
- private:
-  static constexpr std::size_t kSearchedForPage = 1u << 20, kCostOfConfig = 100;
-
-  // Keeps the order of the lines, and one match for each.
-  static void add_matches(std::vector<TextMatch>& matches, std::vector<TextMatch> more) {
-    for (TextMatch& match : more) {
-      const auto at = std::ranges::lower_bound(matches, match.line, {}, &TextMatch::line);
-      if (at == matches.end() || at->line != match.line) matches.insert(at, std::move(match));
-    }
-    matches.resize(std::min(matches.size(), TextSearch::kMaxMatches));
-  }
-
-  // Optional information: only for contents that can be parsed quickly.
-  void add_keys_of_lines(std::vector<TextMatch>& matches, Format format, std::string_view content) {
-    const std::uint64_t cost = parsing_cost(format, content, may_read_);
-    if (cost > may_read_) return;
-    may_read_ -= cost;
-    add_keys(matches, format, content);
-  }
-
-  const ConfigFilter& filter_;
-  TextSearch search_;
-  std::size_t may_read_ = 1u << 20, searched_ = 0;
-};
 
 Result<std::uint64_t> number_of_config(Database& db, const ConfigKey& key) {
   Rows rows = db.query("SELECT number FROM config WHERE key = ?", key.to_string());
@@ -130,54 +64,6 @@ Version version_before(Database& db, std::uint64_t config, std::uint64_t release
 }
 
 }  // namespace
-
-Result<Page<FoundConfig>> Queries::configs(const ConfigFilter& filter, const PageRequest& page,
-                                           const Visible& visible) const {
-  TRY(const std::string after, decode_cursor(page, kByKey));
-  return query([&](Database& db) -> Result<Page<FoundConfig>> {
-    Page<FoundConfig> found;
-    ContentSearch search(filter);
-    std::string last;  // the last key that the caller may read
-    bool is_late = false;
-    const auto keys_from = [&](const std::string& key) {
-      return db.query("SELECT key, release FROM config WHERE key >= ? AND deleted = 0 ORDER BY key", key);
-    };
-    KeyRange(filter).walk(after, keys_from, [&](const Rows& keys) {
-      const std::string_view key = keys.view(0);
-      if (!is_visible(visible, key)) return true;
-      // SQLite looks at the deadline only every few dozen rows, and parsing one can take long.
-      is_late = filter.in != ConfigFilter::In::names && until_.passed();
-      if (is_late) return false;
-      if (search.must_end_page()) {
-        found.next = make_cursor(kByKey, last);
-        return false;
-      }
-      last = key;
-      const bool reads_content = filter.in != ConfigFilter::In::names;
-      Rows row = reads_content ? select_releases<" FROM release WHERE id = ?">(db, keys.number(1))
-                               : select_rows<kReleaseTable, "WHERE id = ?">(db, keys.number(1));
-      if (!row.next()) return true;
-      FoundConfig config{read_info(row, std::string(key))};
-      if (config.secret && (filter.without_secrets || filter.in == ConfigFilter::In::passwords)) return true;
-      const ReleasePtr stored = reads_content ? read_release(db, row, key) : nullptr;
-      if (stored && config.secret && filter.open) {
-        const auto content = filter.open(key, config.version, stored->content.unguarded());
-        if (content ? !search.find(key, config.format, *content, config.matches) : !search.find_by_name(key))
-          return true;
-      } else if (stored && !search.find(key, config.format, stored->content.unguarded(), config.matches)) {
-        return true;
-      }
-      if (config.secret) {
-        for (TextMatch& match : config.matches)
-          match.text.clear();
-      }
-      return add_to_page(found, page.limit, kByKey, std::move(config),
-                         [](const FoundConfig& each) { return each.key_text; });
-    });
-    if (is_late) return fail(errors::QueryTooSlow{});
-    return found;
-  });
-}
 
 Result<Page<ReleaseInfo>> Queries::history(const ConfigKey& key, const PageRequest& page,
                                            std::uint64_t newer_than) const {

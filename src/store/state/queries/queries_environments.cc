@@ -44,13 +44,19 @@ Result<Application> Queries::application(const std::string& name) const {
   });
 }
 
-Result<std::optional<Wall>> Queries::last_change(const std::string& environment, const std::string& application) const {
-  return query([&](Database& db) -> Result<std::optional<Wall>> {
-    Rows rows =
-        db.query("SELECT time FROM change_log WHERE environment = ? AND application = ? ORDER BY revision DESC LIMIT 1",
-                 environment, application);
-    if (!rows.next()) return std::nullopt;
-    return rows.time(0);
+Result<> Queries::add_last_changes(std::span<Application> applications, const Visible& visible) const {
+  return query([&](Database& db) -> Result<> {
+    for (const Environment& environment : all_environments(db)) {
+      for (Application& application : applications) {
+        if (!visible({.environment = environment.name, .application = application.name, .cluster = {}, .name = {}}))
+          continue;
+        Rows rows = db.query(
+            "SELECT time FROM change_log WHERE environment = ? AND application = ? ORDER BY revision DESC LIMIT 1",
+            environment.name, application.name);
+        if (rows.next()) application.changed = std::max(application.changed, std::optional(rows.time(0)));
+      }
+    }
+    return {};
   });
 }
 
@@ -67,10 +73,16 @@ Result<std::string> Queries::comment_of(Revision revision, const std::string& en
 Result<bool> Queries::has_releases(const std::string& application) const {
   return query([&](Database& db) -> Result<bool> {
     // Deleted configs keep their row. The environment, which is the first part of a key, may be deleted, too.
-    return db
-        .query("SELECT 1 FROM config WHERE substr(key, instr(key, '/') + 1, length(?1) + 1) = ?1 || '/' LIMIT 1",
-               application)
-        .next();
+    const auto first_key_from = [&](const std::string& text) {
+      Rows rows = db.query("SELECT min(key) FROM config WHERE key >= ?", text);
+      return rows.next() ? rows.text(0) : std::string();
+    };
+    for (std::string key = first_key_from(""); !key.empty();) {
+      const std::string environment(parts_of(key).environment), prefix = environment + '/' + application + '/';
+      if (first_key_from(prefix).starts_with(prefix)) return true;
+      key = first_key_from(environment + static_cast<char>('/' + 1));
+    }
+    return false;
   });
 }
 

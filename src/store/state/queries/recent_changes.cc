@@ -6,6 +6,7 @@
 
 #include "store/state/apply/release_rows.h"
 #include "store/state/gray/gray_periods.h"
+#include "store/state/index/index_reader.h"
 #include "store/state/queries/page.h"
 #include "store/state/queries/queries_impl.h"
 
@@ -54,21 +55,22 @@ class ChangeLogReader {
  public:
   ChangeLogReader(Database& db, const ChangeFilter& filter) : db_(db), filter_(filter) {}
 
-  // The newest selected revision before this one, in one application or (null) anywhere; 0: none.
-  Revision previous(Revision before, const LoggedPlace* place) {
+  // The newest selected revision before this one, in one application or (null) anywhere; 0: none from `oldest` on.
+  Revision previous(Revision before, const LoggedPlace* place, Revision oldest = 0) {
     const std::int64_t since = filter_.since ? milliseconds(*filter_.since) : -kLargestNumber;
     const std::int64_t until = filter_.until ? milliseconds(*filter_.until) : kLargestNumber;
     // A row that is too old ends the search.
     static constexpr SqlPart kSelected =
-        " revision < ?1 AND (time < ?2 OR (time < ?3 AND (?4 = '' OR author = ?4))) ORDER BY revision DESC LIMIT 1";
+        " revision < ?1 AND revision >= ?5 AND (time < ?2 OR (time < ?3 AND (?4 = '' OR author = ?4))) "
+        "ORDER BY revision DESC LIMIT 1";
     const std::string& author = filter_.author;
     Rows rows =
         place != nullptr
-            ? select<"INDEXED BY change_log_of_application WHERE environment = ?5 AND application = ?6 AND", kSelected>(
-                  before, since, until, author, place->first, place->second)
+            ? select<"INDEXED BY change_log_of_application WHERE environment = ?6 AND application = ?7 AND", kSelected>(
+                  before, since, until, author, oldest, place->first, place->second)
         : filter_.emergency ? select<"INDEXED BY change_log_emergencies WHERE emergency <> '' AND", kSelected>(
-                                  before, since, until, author)
-                            : select<"WHERE", kSelected>(before, since, until, author);
+                                  before, since, until, author, oldest)
+                            : select<"WHERE", kSelected>(before, since, until, author, oldest);
     return rows.next() && rows.integer(1) >= since ? rows.number(0) : 0;
   }
 
@@ -222,21 +224,43 @@ class ChangeLogReader {
 
 }  // namespace
 
-std::vector<ChangeOfRevision> read_recent_changes(Database& db, const ChangeFilter& filter, Revision before,
-                                                  std::size_t limit) {
+std::vector<ChangeOfRevision> read_recent_changes(Database& db, const IndexReader& index, const ChangeFilter& filter,
+                                                  Revision before, std::size_t limit) {
   ChangeLogReader reader(db, filter);
-  // The lists of the applications are merged. Emergencies are few, and have a list of their own.
-  const bool has_one_list = filter.emergency || filter.scopes.contains({"", ""});
-  const std::set<LoggedPlace> places = has_one_list ? std::set<LoggedPlace>() : logged_places(db, filter.scopes);
+  std::vector<ChangeOfRevision> found;
+  const auto read_range = [&](Revision first, Revision last) {
+    for (Revision revision = last + 1; (revision = reader.previous(revision, nullptr, first)) != 0;) {
+      ChangeOfRevision change{.revision = revision};
+      reader.read(nullptr, change);
+      if (!change.places.empty()) found.push_back(std::move(change));
+      if (found.size() == limit) return false;
+    }
+    return true;
+  };
+  // Emergencies are few, and have a list of their own in the state.
+  if (filter.emergency) {
+    read_range(0, before - 1);
+    return found;
+  }
+  const bool has_environment = std::ranges::any_of(filter.scopes, [](const auto& one) { return one.second.empty(); });
+  if (filter.scopes.contains({"", ""}) || (has_environment && index.indexed_until(IndexedList::changes) != 0)) {
+    index.find({.list = IndexedList::changes,
+                .query = query_of_changes(filter.scopes, filter.author),
+                .from = filter.since,
+                .to = filter.until,
+                .before = before},
+               read_range);
+    return found;
+  }
+
+  // The lists of the applications are merged.
+  const std::set<LoggedPlace> places = logged_places(db, filter.scopes);
   std::map<Revision, std::set<const LoggedPlace*>> heads;
   const auto advance = [&](const LoggedPlace* place, Revision from) {
     if (const Revision revision = reader.previous(from, place); revision != 0) heads[revision].insert(place);
   };
-  if (has_one_list) advance(nullptr, before);
   for (const LoggedPlace& place : places)
     advance(&place, before);
-
-  std::vector<ChangeOfRevision> found;
   while (found.size() < limit && !heads.empty()) {
     const auto newest = heads.extract(std::prev(heads.end()));
     std::vector<const LoggedPlace*> changed(newest.mapped().begin(), newest.mapped().end());
@@ -253,10 +277,10 @@ std::vector<ChangeOfRevision> read_recent_changes(Database& db, const ChangeFilt
 
 Result<Page<ChangeOfRevision>> Queries::recent_changes(const ChangeFilter& filter, const PageRequest& page) const {
   TRY(const Revision before, decode_numbered_cursor(page, kByChange, kLargestNumber));
-  return query([&](Database& db) -> Result<Page<ChangeOfRevision>> {
+  return query_indexed([&](Database& db, const IndexReader& index) -> Result<Page<ChangeOfRevision>> {
     Page<ChangeOfRevision> found;
     const auto name = [](const ChangeOfRevision& change) { return std::to_string(change.revision); };
-    for (ChangeOfRevision& change : read_recent_changes(db, filter, before, page.limit + 1))
+    for (ChangeOfRevision& change : read_recent_changes(db, index, filter, before, page.limit + 1))
       add_to_page(found, page.limit, kByChange, std::move(change), name);
     return found;
   });

@@ -1,5 +1,5 @@
 // The revisions that have changed what instances read, newest first. The work for a page depends on its revisions and
-// on the number of applications in the scopes: not on the number of releases, nor on the changes of other applications.
+// on the applications that the scopes name: not on the number of releases, nor on the changes of other applications.
 #pragma once
 
 #include <cstddef>
@@ -16,6 +16,7 @@
 namespace cc::state {
 
 class Database;
+class IndexReader;
 
 struct ChangeFilter {
   std::set<std::pair<std::string, std::string>> scopes{{"", ""}};  // environment and application; "": any
@@ -70,7 +71,7 @@ struct ChangeOfRevision {
 };
 
 // At most `limit` revisions that are older than `before`.
-std::vector<ChangeOfRevision> read_recent_changes(Database& db, const ChangeFilter& filter, Revision before,
-                                                  std::size_t limit);
+std::vector<ChangeOfRevision> read_recent_changes(Database& db, const IndexReader& index, const ChangeFilter& filter,
+                                                  Revision before, std::size_t limit);
 
 }  // namespace cc::state

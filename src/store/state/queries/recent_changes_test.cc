@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 #include <sqlite3.h>
 
+#include "store/state/index/index_reader.h"
 #include "store/state/sqlite/database.h"
 #include "store/state/state_fixture.h"
 
@@ -33,14 +34,14 @@ class RecentChanges : public StateTest {
   // The instructions that SQLite runs for the first page.
   std::uint64_t steps_of_page(const ChangeFilter& filter, std::size_t expected_items) {
     Database database(file, Database::Access::read);
-    read_recent_changes(database, filter, kFromNewest, expected_items);  // reads the schema
+    read_recent_changes(database, {}, filter, kFromNewest, expected_items);  // reads the schema
     std::uint64_t steps = 0;
     const auto count = [](void* counter) {
       ++*static_cast<std::uint64_t*>(counter);
       return 0;
     };
     sqlite3_progress_handler(database.handle(), 1, count, &steps);
-    EXPECT_EQ(read_recent_changes(database, filter, kFromNewest, expected_items).size(), expected_items);
+    EXPECT_EQ(read_recent_changes(database, {}, filter, kFromNewest, expected_items).size(), expected_items);
     sqlite3_progress_handler(database.handle(), 0, nullptr, nullptr);
     return steps;
   }
@@ -73,7 +74,7 @@ TEST_F(RecentChanges, TakeTheSameWorkForALargeRevision) {
   publish_together(3000, 3);
   EXPECT_LE(steps_of_page({}, 1), small * 11 / 10);
   Database database(file, Database::Access::read);
-  EXPECT_EQ(read_recent_changes(database, {}, kFromNewest, 1).at(0).config_count, 3000u);
+  EXPECT_EQ(read_recent_changes(database, {}, {}, kFromNewest, 1).at(0).config_count, 3000u);
 }
 
 class FailedChanges : public StateTest {

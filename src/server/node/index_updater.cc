@@ -1,0 +1,63 @@
+#include "server/node/index_updater.h"
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+#include "base/async/interruptible_sleep.h"
+#include "base/system/file.h"
+#include "server/node/logger.h"
+#include "store/state/index/index_writer.h"
+
+namespace cc::node {
+namespace {
+
+// A step for several commits costs little more than one for a single commit.
+constexpr std::chrono::milliseconds kCollectsCommitsFor{100};
+constexpr std::chrono::seconds kIndexRetry{5}, kLongestIndexPause{5};
+// At this rate of commits in a second, the index gets half of a processor; at 20 times the rate, a twentieth.
+constexpr double kCommitsForHalf = 100;
+// Nobody waits for a new index, and any publisher can cause one.
+constexpr double kPauseWhileRebuilding = 1;
+
+}  // namespace
+
+void update_index(const Settings& settings, EventNotifier& committed, std::atomic<std::uint64_t>& lag,
+                  const std::stop_token& stop) {
+  using std::chrono::steady_clock;
+  using Seconds = std::chrono::duration<double>;
+  state::IndexWriter writer(settings.state_file());
+  std::uint64_t revision = 0;
+  steady_clock::time_point revision_at = steady_clock::now();
+  bool has_failed = false;
+  while (!stop.stop_requested()) {
+    // The room that is left belongs to deletions and revocations.
+    if (free_space(settings.data_dir).value_or(settings.server.min_free_disk) < settings.server.min_free_disk) {
+      interruptible_sleep(kIndexRetry, stop);
+      continue;
+    }
+    const std::uint64_t heard = committed.count();
+    const steady_clock::time_point began = steady_clock::now();
+    const auto progress = writer.step();
+    if (!progress) {
+      if (!std::exchange(has_failed, true))
+        kLog.warn("cannot update the search index; searches may be slow; retrying", {{"reason", progress.error()}});
+      interruptible_sleep(kIndexRetry, stop);
+      continue;
+    }
+    has_failed = false;
+    lag = progress->lag;
+    const steady_clock::time_point now = steady_clock::now();
+    const std::uint64_t commits = revision == 0 ? 0 : progress->revision - std::min(progress->revision, revision);
+    const double rate = static_cast<double>(commits) / Seconds(now - std::exchange(revision_at, now)).count();
+    revision = progress->revision;
+    const double times = rate / kCommitsForHalf + (progress->lag == 0 ? kPauseWhileRebuilding : 0);
+    const Seconds pause = std::min<Seconds>(Seconds(now - began) * times, kLongestIndexPause);
+    interruptible_sleep(std::chrono::duration_cast<std::chrono::milliseconds>(pause), stop);
+    if (progress->lag != 0 || progress->is_rebuilding) continue;
+    committed.wait(heard, std::chrono::minutes(1), stop);
+    interruptible_sleep(kCollectsCommitsFor, stop);
+  }
+}
+
+}  // namespace cc::node

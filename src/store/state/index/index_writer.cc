@@ -1,0 +1,269 @@
+#include "store/state/index/index_writer.h"
+
+#include <algorithm>
+#include <atomic>
+#include <filesystem>
+#include <map>
+#include <mutex>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include <fmt/format.h>
+
+#include "store/state/apply/release_rows.h"
+#include "store/state/index/index_reader.h"
+#include "store/state/queries/read_audit.h"
+#include "store/state/sqlite/damage_watch.h"
+#include "store/state/sqlite/reader_pool.h"
+
+namespace cc::state {
+namespace {
+
+// Of one step.
+constexpr std::uint64_t kRowsOfStep = 2000, kBytesOfStep = 512u << 10;
+
+// The tables of an index have one of these prefixes.
+constexpr std::string_view kCurrentIndex = "", kNextIndex = "next_";
+
+// The row of the table `position`.
+struct StoredIndex {
+  IndexPosition position{};
+  std::uint64_t first_release = 0;     // the newest one when it was begun
+  std::uint64_t bytes = 0;             // of all terms that were added
+  std::uint64_t bytes_when_built = 0;  // 0: it has never been complete
+  bool has_secret = false;             // a config has become secret
+};
+
+// What one step adds.
+struct IndexBatch {
+  std::vector<std::pair<std::uint64_t, std::string>> entries;                    // rows and their terms, in order
+  std::map<std::pair<IndexedList, std::uint64_t>, std::pair<Wall, Wall>> spans;  // oldest and newest time
+
+  void add_time(IndexedList list, std::uint64_t number, Wall time) {
+    auto& [oldest, newest] = spans.try_emplace({list, number / kEntriesOfSpan}, time, time).first->second;
+    oldest = std::min(oldest, time);
+    newest = std::max(newest, time);
+  }
+};
+
+// These three read the entries after a number. They return the last number that is done, or nothing if all are.
+
+std::optional<std::uint64_t> read_releases_to_index(Database& state, std::uint64_t after, IndexBatch& batch) {
+  std::uint64_t count = 0, bytes = 0;
+  Rows ids = state.query(
+      "SELECT r.id, c.key, c.release = r.id AND NOT r.deleted, r.secret FROM release r CROSS JOIN config c "
+      "ON c.number = r.config WHERE r.id > ? ORDER BY r.id",
+      after);
+  while (ids.next()) {
+    const std::uint64_t id = ids.number(0);
+    if (ids.flag(2)) {
+      ReleasePtr release;
+      if (!ids.flag(3)) {
+        Rows row = select_releases<" FROM release WHERE id = ?">(state, id);
+        if (row.next()) release = read_release(state, row, ids.view(1));
+      }
+      const std::string_view content = release ? std::string_view(release->content.unguarded()) : std::string_view();
+      batch.entries.emplace_back(row_of_entry(IndexedList::releases, id), terms_of_config(ids.view(1), content));
+      bytes += ids.view(1).size() + content.size();
+    }
+    if (++count == kRowsOfStep || bytes >= kBytesOfStep) return id;
+  }
+  return std::nullopt;
+}
+
+std::optional<std::uint64_t> read_records_to_index(Database& state, std::uint64_t after, IndexBatch& batch) {
+  std::uint64_t count = 0;
+  for (Rows rows = state.query(CC_ALL_AUDITS("id > ?1") " ORDER BY id", after); rows.next();) {
+    const AuditRecord record = kAuditTable.read(rows);
+    batch.entries.emplace_back(row_of_entry(IndexedList::audit, record.id), terms_of_record(record));
+    batch.add_time(IndexedList::audit, record.id, record.time);
+    if (++count == kRowsOfStep) return record.id;
+  }
+  return std::nullopt;
+}
+
+std::optional<std::uint64_t> read_changes_to_index(Database& state, Revision after, IndexBatch& batch) {
+  std::uint64_t count = 0;
+  Rows rows = state.query(
+      "SELECT revision, environment, application, author, time FROM change_log WHERE revision > ? ORDER BY revision",
+      after);
+  for (Revision last = after; rows.next(); ++count) {
+    if (const Revision revision = rows.number(0); revision != last) {
+      if (count >= kRowsOfStep) return last;
+      last = revision;
+      batch.entries.emplace_back(row_of_entry(IndexedList::changes, revision), "");
+    }
+    batch.entries.back().second += terms_of_change(rows.view(1), rows.view(2), rows.view(3)) + ' ';
+    batch.add_time(IndexedList::changes, last, rows.time(4));
+  }
+  return std::nullopt;
+}
+
+bool has_config_that_became_secret(Database& state, std::uint64_t after, std::uint64_t until) {
+  return state
+      .query(
+          "SELECT 1 FROM release r WHERE id > ? AND id <= ? AND secret AND (SELECT NOT secret FROM release "
+          "WHERE config = r.config AND version <= r.version AND id < r.id ORDER BY version DESC, id DESC LIMIT 1)",
+          after, until)
+      .next();
+}
+
+// Advances `stored` to the end of the batch.
+IndexBatch read_index_batch(Database& state, const IndexPosition& newest, StoredIndex& stored) {
+  IndexBatch batch;
+  const auto [release, record, revision] = stored.position.until;
+  stored.position = newest;
+  ListPositions& until = stored.position.until;
+  until = {read_releases_to_index(state, release, batch).value_or(until[0]),
+           read_records_to_index(state, record, batch).value_or(until[1]),
+           read_changes_to_index(state, revision, batch).value_or(until[2])};
+  if (has_config_that_became_secret(state, std::max(release, stored.first_release), until[0])) stored.has_secret = true;
+  for (const auto& [row, terms] : batch.entries)
+    stored.bytes += terms.size();
+  if (stored.bytes_when_built == 0 && until == newest.until) stored.bytes_when_built = stored.bytes + 1;
+  return batch;
+}
+
+std::optional<StoredIndex> read_stored_index(Database& index, std::string_view prefix) {
+  if (!index.query("SELECT 1 FROM sqlite_master WHERE name = ?", fmt::format("{}position", prefix)).next())
+    return std::nullopt;
+  SQLite::Statement statement = index.prepare(fmt::format("SELECT * FROM {}position", prefix));
+  Rows rows(statement);
+  if (!rows.next() || rows.number(0) != kIndexFormat) return std::nullopt;
+  return StoredIndex{.position = {{rows.number(1), rows.number(2), rows.number(3)}, rows.number(4), rows.number(5)},
+                     .first_release = rows.number(6),
+                     .bytes = rows.number(7),
+                     .bytes_when_built = rows.number(8),
+                     .has_secret = rows.flag(9)};
+}
+
+void drop_index(Database& index, std::string_view prefix) {
+  for (const auto* table : {"terms", "spans", "position"})
+    index.execute(fmt::format("DROP TABLE IF EXISTS {}{}", prefix, table));
+}
+
+void create_index(Database& index, std::string_view prefix) {
+  drop_index(index, prefix);
+  index.execute(fmt::format(
+      "CREATE VIRTUAL TABLE {0}terms USING fts5(text, content='', detail=none, columnsize=0, tokenize='ascii');"
+      "CREATE TABLE {0}spans (list, span, oldest, newest, PRIMARY KEY (list, span)) WITHOUT ROWID;"
+      "CREATE TABLE {0}position (format, release, audit, revision, witness, witness_hash, first_release, bytes, "
+      "bytes_when_built, has_secret);",
+      prefix));
+}
+
+void write_index_batch(Database& index, std::string_view prefix, const IndexBatch& batch, const StoredIndex& stored) {
+  SQLite::Statement entry = index.prepare(fmt::format("INSERT INTO {}terms (rowid, text) VALUES (?, ?)", prefix));
+  for (const auto& [row, terms] : batch.entries) {
+    const Rows reset_after(entry);
+    entry.bind(1, static_cast<std::int64_t>(row));
+    entry.bindNoCopy(2, terms);
+    entry.exec();
+  }
+  for (const auto& [span, times] : batch.spans) {
+    index.execute(fmt::format(
+        "INSERT INTO {}spans VALUES ({}, {}, {}, {}) ON CONFLICT DO UPDATE "
+        "SET oldest = min(oldest, excluded.oldest), newest = max(newest, excluded.newest)",
+        prefix, std::to_underlying(span.first), span.second, milliseconds(times.first), milliseconds(times.second)));
+  }
+  const IndexPosition& at = stored.position;
+  index.execute(
+      fmt::format("DELETE FROM {0}position; INSERT INTO {0}position VALUES ({1}, {2}, {3}, {4}, {5}, {6}, {7}, "
+                  "{8}, {9}, {10})",
+                  prefix, kIndexFormat, at.until[0], at.until[1], at.until[2], at.witness, at.witness_hash,
+                  stored.first_release, stored.bytes, stored.bytes_when_built, stored.has_secret));
+}
+
+void replace_current_index(Database& index) {
+  drop_index(index, kCurrentIndex);
+  for (const auto* table : {"terms", "spans", "position"})
+    index.execute(fmt::format("ALTER TABLE {0}{1} RENAME TO {1}", kNextIndex, table));
+  index.execute("PRAGMA incremental_vacuum");
+}
+
+}  // namespace
+
+struct IndexWriter::Impl {
+  Impl(Path state_file, std::uint64_t slack_) : states(std::move(state_file), 1), slack(slack_) {}
+
+  Progress step();
+  void open();
+  // Adds a batch to one of the two indexes. Begins it if it is missing or of another history.
+  StoredIndex advance(std::string_view prefix, IndexPosition& newest);
+
+  ReaderPool states;
+  const std::uint64_t slack;
+  const Path file = index_file_of(states.file());
+  std::atomic<bool> is_damaged = false;  // also queries can find that
+  const DamageWatch damage_watch{file, [this](const std::string&) { is_damaged = true; }};
+  std::unique_ptr<Database> index;  // null after an error
+};
+
+void IndexWriter::Impl::open() {
+  if (is_damaged.exchange(false)) {
+    index.reset();
+    const std::lock_guard no_reader_opens(state_file_mutex());
+    std::error_code missing;
+    for (const auto* suffix : {"-wal", "-shm", ""})
+      std::filesystem::remove(file.string() + suffix, missing);
+  }
+  if (std::error_code unknown; index && std::filesystem::exists(file, unknown)) return;
+  index.reset();
+  index = std::make_unique<Database>(file, Database::Access::write);
+  index->execute("PRAGMA secure_delete = ON; PRAGMA cache_size = -2000; PRAGMA journal_size_limit = 4194304");
+}
+
+StoredIndex IndexWriter::Impl::advance(std::string_view prefix, IndexPosition& newest) {
+  std::optional<StoredIndex> stored = read_stored_index(*index, prefix);
+  IndexBatch batch;
+  bool is_new = false;
+  {
+    const auto state = states.take({});
+    newest = IndexPosition::newest_of(*state);
+    is_new = !stored || !stored->position.is_of(*state);
+    if (is_new) stored = StoredIndex{.first_release = newest.until[0]};
+    if (!is_new && stored->position.until == newest.until) return *stored;
+    batch = read_index_batch(*state, newest, *stored);
+  }
+  if (is_new) create_index(*index, prefix);
+  write_index_batch(*index, prefix, batch, *stored);
+  return *stored;
+}
+
+IndexWriter::Progress IndexWriter::Impl::step() {
+  open();
+  index->execute("BEGIN");
+  IndexPosition newest;
+  const StoredIndex current = advance(kCurrentIndex, newest);
+  Progress progress{.revision = newest.until[2]};
+  for (std::size_t list = 0; list < kIndexedLists; ++list)
+    progress.lag += newest.until[list] - current.position.until[list];
+  const bool is_outgrown = current.bytes_when_built != 0 && current.bytes > 2 * current.bytes_when_built + slack;
+  progress.is_rebuilding = is_outgrown || current.has_secret;
+  bool was_replaced = false;
+  if (!progress.is_rebuilding) {
+    drop_index(*index, kNextIndex);
+  } else if (progress.lag == 0 && advance(kNextIndex, newest).position.until == newest.until) {
+    replace_current_index(*index);
+    was_replaced = true;
+  }
+  index->execute("COMMIT");
+  if (was_replaced) index->execute("PRAGMA wal_checkpoint(TRUNCATE)");  // it can have terms of a secret config
+  return progress;
+}
+
+IndexWriter::IndexWriter(Path state_file, std::uint64_t slack)
+    : impl_(std::make_unique<Impl>(std::move(state_file), slack)) {}
+IndexWriter::~IndexWriter() = default;
+
+Result<IndexWriter::Progress> IndexWriter::step() {
+  auto progress = guarded(impl_->file, [&]() -> Result<Progress> { return impl_->step(); });
+  if (progress) return progress;
+  impl_->index.reset();
+  if (progress.error().code == Code::corruption || progress.error().code == Code::internal) impl_->is_damaged = true;
+  return progress;
+}
+
+}  // namespace cc::state

@@ -1,0 +1,35 @@
+// Writes the index of a state file. One thread at a time; it only reads the state, so no command waits for it.
+//
+// Entries are only added. Those of replaced releases and deleted records stay until the index has grown to twice its
+// size, or until a config becomes secret. Then a new index is built beside the old one, and takes its place.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+
+#include "base/result.h"
+#include "base/system/file.h"
+
+namespace cc::state {
+
+class IndexWriter {
+ public:
+  // `slack`: so many bytes of terms are added in any case before the index is built again.
+  explicit IndexWriter(Path state_file, std::uint64_t slack = 4u << 20);
+  ~IndexWriter();
+
+  struct Progress {
+    std::uint64_t lag = 0;  // releases, audit records and revisions that the index lacks
+    bool is_rebuilding = false;
+    std::uint64_t revision = 0;  // of the state
+  };
+  // Works for some tens of milliseconds at most. Creates the index if it is missing, damaged, or of another history.
+  // Call it again after an error.
+  Result<Progress> step();
+
+ private:
+  struct Impl;
+  std::unique_ptr<Impl> impl_;
+};
+
+}  // namespace cc::state

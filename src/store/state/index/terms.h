@@ -1,0 +1,53 @@
+// The terms under which the index has an entry, and the queries that find it. A query finds each entry that its filter
+// selects, and can find others.
+#pragma once
+
+#include <array>
+#include <cstddef>
+#include <cstdint>
+#include <set>
+#include <span>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "model/audit_filter.h"
+#include "model/types.h"
+
+namespace cc::state {
+
+// Raise it with each change of the terms or of the tables: nodes then build their index again.
+inline constexpr std::uint64_t kIndexFormat = 1;
+
+// The entries of a list have numbers that only grow.
+enum class IndexedList : unsigned char {
+  releases,  // by release.id; only those that were published when they were indexed
+  audit,     // by id
+  changes,   // by revision
+};
+inline constexpr std::size_t kIndexedLists = 3;
+using ListPositions = std::array<std::uint64_t, kIndexedLists>;  // by list
+
+// The row of an entry in the table of terms.
+constexpr std::uint64_t row_of_entry(IndexedList list, std::uint64_t number) {
+  return std::uint64_t{std::to_underlying(list)} << 56 | number;
+}
+// The index knows the oldest and the newest time of so many consecutive numbers.
+inline constexpr std::uint64_t kEntriesOfSpan = 256;
+
+using Scopes = std::set<std::pair<std::string, std::string>>;  // environment and application; "": any
+
+// Terms are separated by blanks. Queries are expressions of FTS5; "" finds all.
+
+// `content`: empty for a secret config.
+std::string terms_of_config(std::string_view key, std::string_view content);
+// For the configs that have each of `texts` in their key or content, in upper or lower case.
+std::string query_of_configs(const Scopes& scopes, std::span<const std::string> texts);
+
+std::string terms_of_record(const AuditRecord& record);
+std::string query_of_records(const AuditFilter& filter);
+
+std::string terms_of_change(std::string_view environment, std::string_view application, std::string_view author);
+std::string query_of_changes(const Scopes& scopes, std::string_view author);
+
+}  // namespace cc::state
