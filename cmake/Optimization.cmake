@@ -31,7 +31,8 @@ set(CC_HOT_FILES
   server/service/cluster/cluster_instances server/service/cluster/instance_*
   server/service/cluster/instances server/service/cluster/settled server/service/configs/command_conversion
   server/service/configs/config_lookup server/service/configs/configs server/service/configs/property_sources
-  server/service/context server/service/current server/service/propose server/service/watch
+  server/service/context server/service/current server/service/propose server/service/recently_touched
+  server/service/watch
   server/api/authentication server/api/request_fingerprint server/api/shared_response server/api/native/handler
   server/api/forwarding server/api/session_cookie server/api/native/body_check server/api/native/long_poll server/api/native/serve
   server/api/native/responses server/api/native/configs/configs server/api/native/configs/merged
@@ -41,6 +42,8 @@ set(CC_HOT_FILES
 
 set(CC_WARM_FILES
   documents/diff/* documents/keys/* documents/lint/* documents/schema/*
+  store/state/index/* store/state/queries/key_range store/state/queries/queries_audit store/state/queries/queries_history
+  store/state/queries/queries_search server/service/configs/compare
   contract/operation contract/record contract/type contract/configs/published contract/configs/releases
   server/node/admission server/node/io_thread server/node/state_machine server/node/wake_up_policy
   cli/servers/cluster/bench/latencies cli/servers/cluster/bench/load* cli/servers/cluster/bench/reply_reader)

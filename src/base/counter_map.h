@@ -1,5 +1,4 @@
-// Counters by name. One thread increments them and locks only for a new name; all threads may read them. Names are
-// never removed, so their number must be small.
+// Counters by name. One thread increments them and locks only for a new name; all threads may read them.
 #pragma once
 
 #include <atomic>
@@ -22,6 +21,12 @@ class CounterMap {
     count->second.store(count->second.load(std::memory_order_relaxed) + more, std::memory_order_relaxed);
   }
 
+  // Only on the thread that increments them.
+  void remove(const std::string& name) {
+    const std::lock_guard lock(mutex_);
+    counts_.erase(name);
+  }
+
   // Adds the counters to `counts`.
   void sample(std::map<std::string, std::uint64_t>& counts) const {
     const std::lock_guard lock(mutex_);
@@ -30,7 +35,8 @@ class CounterMap {
   }
 
  private:
-  mutable std::mutex mutex_;  // guards insertions against readers on other threads; the owner reads without it
+  mutable std::mutex
+      mutex_;  // guards insertions and removals against readers on other threads; the owner reads without it
   std::map<std::string, std::atomic<std::uint64_t>, std::less<>> counts_;
 };
 

@@ -385,6 +385,7 @@ Result<json::array> Session::read_pages(const contract::OperationInfo& operation
                                         PageRequest& page, const ListOptions& options,
                                         const ReadConsistency& consistency) {
   json::array items;
+  ProgressByRest progress(translated("searching"));
   for (page.cursor = options.cursor;;) {
     page.limit = std::min(PageRequest::kMaxItems, options.limit == 0 ? SIZE_MAX : options.limit - items.size());
     auto response = call(client::consistent(client::make_request(operation, request), consistency));
@@ -403,6 +404,8 @@ Result<json::array> Session::read_pages(const contract::OperationInfo& operation
     const json::value* const next = body.get_object().if_contains("next");
     if (next == nullptr || !next->is_string() || next->get_string().empty()) return items;
     page.cursor = next->get_string();
+    if (const json::value* const rest = body.get_object().if_contains("remaining"); rest != nullptr && rest->is_int64())
+      progress.set_rest(static_cast<std::uint64_t>(rest->get_int64()));
     if (options.limit != 0 && items.size() >= options.limit) {
       notice = translated("there are more; to continue: --cursor {}", page.cursor);
       return items;

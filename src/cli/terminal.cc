@@ -199,6 +199,15 @@ void Progress::draw() {
   fmt::print(stderr, "\r\033[K{} {} {}/{}", label_, bar, done_, total_);
 }
 
+void ProgressByRest::set_rest(std::uint64_t rest) {
+  if (rest == 0) return;
+  if (!progress_) {
+    progress_.emplace(label_, rest);
+    rest_ = rest;
+  }
+  if (rest < rest_) progress_->advance(std::exchange(rest_, rest) - rest);
+}
+
 Waiting::Waiting(std::string label) : label_(std::move(label)), line_(errors_are_terminal()) {
   thread_ = std::jthread([this](const std::stop_token& stop) {
     const std::chrono::seconds each = line_ ? std::chrono::seconds(1) : kBetweenLines;

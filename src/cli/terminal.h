@@ -5,9 +5,11 @@
 #include <condition_variable>
 #include <cstdint>
 #include <mutex>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <thread>
+#include <utility>
 
 #include "base/result.h"
 
@@ -55,6 +57,18 @@ class Progress {
   std::uint64_t total_, done_ = 0;
   std::chrono::steady_clock::time_point drawn_;
   bool bar_;
+};
+
+// Progress of work in parts, each of which tells how much is left. Shows nothing for a single part.
+class ProgressByRest {
+ public:
+  explicit ProgressByRest(std::string label) : label_(std::move(label)) {}
+  void set_rest(std::uint64_t rest);
+
+ private:
+  std::string label_;
+  std::optional<Progress> progress_;
+  std::uint64_t rest_ = 0;
 };
 
 // Shows that a server is working, and for how long. Like Progress, for operations without steps.

@@ -18,7 +18,8 @@ constexpr std::size_t kShownOfResponse = 80;
 
 struct WatchResponse {
   ChangeBatch batch;
-  WatchPosition node;  // what the node has
+  WatchPosition node;      // what the node has
+  Revision forgotten = 0;  // it no longer has the deletions up to this revision
 
   bool includes(const WatchPosition& known) const {
     return known.revision == 0 || (node.timeline == known.timeline && node.revision >= known.revision);
@@ -48,6 +49,7 @@ Result<WatchResponse> watch_once(const Send& send, std::vector<contract::WatchIt
   WatchResponse response;
   response.batch.is_stale = is_stale(answer);
   response.node.timeline = answer.header(contract::kTimelineHeader);
+  response.forgotten = parse_uint(answer.header(contract::kForgottenHeader), "revision").value_or(0);
   response.node.revision = revision_of(answer).value_or(body->revision);
   response.batch.position = {.timeline = response.node.timeline, .revision = body->revision};
   for (std::size_t i = 0; i < body->changes.size(); ++i)
@@ -99,6 +101,7 @@ Result<ChangeBatch> read_everything(const Send& send, std::vector<contract::Watc
 Result<ChangeBatch> await_changes(const Send& send, std::vector<contract::WatchItem> items, const WatchPosition& after,
                                   std::chrono::milliseconds wait, Revision at_least) {
   TRY(WatchResponse response, watch_once(send, items, after, wait, with_revision(at_least)));
+  if (after.revision != 0 && after.revision < response.forgotten) return read_everything(send, std::move(items), after);
   // A stale node of the same timeline that is behind has no changes for the client. That is not an error.
   if (response.includes(after) || (response.batch.is_stale && response.node.timeline == after.timeline))
     return std::move(response.batch);

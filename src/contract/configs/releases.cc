@@ -157,9 +157,20 @@ Record describe(Of<RevisionWait> of) {
           "wait", "How long to wait for a newer revision: 30s, at most 5m. Default: do not wait", R"("30s")"));
 }
 
+Record describe(Of<Touched> of) {
+  return record(of, {},
+                member<&Touched::kind>("kind", "The part of an audit action before the dot, such as config or user"),
+                member<&Touched::environment>("environment", "For the kinds config, draft, gray and release").if_set(),
+                member<&Touched::application>("application").if_set());
+}
+
 Record describe(Of<NewestRevision> of) {
-  return record(of, {.name = "NewestRevision", .example = R"({"revision": 42})"},
-                member<&NewestRevision::revision>("revision", "The value of after for the next request"));
+  return record(of, {.name = "NewestRevision", .example = R"({"revision": 42, "changed": [
+                   {"kind": "config", "environment": "prod", "application": "order-service"}]})"},
+                member<&NewestRevision::revision>("revision", "The value of after for the next request"),
+                member<&NewestRevision::changed>("changed",
+                                                 "What the commits after after have changed, without the places that "
+                                                 "the caller may not read. Absent: anything may have changed"));
 }
 
 Record describe(Of<OfRevision> of) {

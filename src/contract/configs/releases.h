@@ -9,6 +9,7 @@
 #include "contract/common.h"
 #include "contract/configs/published.h"
 #include "model/gray_content_info.h"
+#include "model/touched.h"
 
 namespace cc::contract {
 
@@ -72,8 +73,11 @@ struct RevisionWait {
 };
 Record describe(Of<RevisionWait>);
 
+Record describe(Of<Touched>);
+
 struct NewestRevision {
   Revision revision = 0;
+  std::optional<std::vector<Touched>> changed{};
 };
 Record describe(Of<NewestRevision>);
 

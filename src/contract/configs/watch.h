@@ -11,6 +11,7 @@
 namespace cc::contract {
 
 inline constexpr std::string_view kTimelineHeader = "X-Config-Timeline";
+inline constexpr std::string_view kForgottenHeader = "X-Config-Forgotten";
 
 // Has either a key or a prefix.
 struct WatchItem {
@@ -48,7 +49,7 @@ inline constexpr Operation<WatchRequest, Changes> kWatch{
                 "The changes that the client does not have. With Accept: text/event-stream: the latest release or "
                 "deletion of each config in the order of revisions, first those that the client does not have, then "
                 "new ones. Releases that were replaced before they could be sent are skipped.",
-            .headers = "X-Config-Timeline X-Config-Revision",
+            .headers = "X-Config-Timeline X-Config-Revision X-Config-Forgotten",
             .content = R"({"application/json": {"schema": {"$ref": "#/components/schemas/Changes"},
                          "example": {"revision": 42, "changes": [{"key": "prod/order-service/default/application.yaml",
                            "version": 3, "revision": 42, "md5": "65d12ed8d6d0dd9c1bd63adbeafcd5ab",

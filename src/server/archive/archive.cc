@@ -241,15 +241,16 @@ Result<Answer<Page<ReleaseInfo>>> Archive::history(const state::Queries& here, c
   using Found = Page<ReleaseInfo>;
   TRY(const std::uint64_t before,
       state::decode_numbered_cursor(page, state::kByRelease, std::numeric_limits<std::int64_t>::max()));
-  // The node knows all configs that ever existed.
+  // The node knows which configs there are.
   TRY(Found own, here.history(key, page));
+  TRY(const std::uint64_t first_release, here.first_own_release(key));
   const auto answer =
       impl_->query<Found>(until, [&](Connection& connection, const state::FeedPosition& at) -> Result<Found> {
         TRY(Found found, here.history(key, page, at.release));
         if (!found.next.empty()) return found;
         const std::uint64_t from = std::min(before, at.release + 1);
         const std::size_t room = page.limit - found.items.size();
-        const auto older = query_history(connection, key.to_string(), from, room + 1);
+        const auto older = query_history(connection, {key, first_release}, from, room + 1);
         std::uint64_t last = from;
         for (const auto& each : older) {
           if (found.items.size() == page.limit) {
@@ -269,9 +270,10 @@ Result<Answer<ReleasePtr>> Archive::release(const state::Queries& here, const Co
                                             const Deadline& until) {
   auto own = here.release(key, version);
   if (own || own.error().code != Code::not_found) return from_here(std::move(own));
+  TRY(const std::uint64_t first_release, here.first_own_release(key));
   const auto answer =
       impl_->query<ReleasePtr>(until, [&](Connection& connection, const state::FeedPosition&) -> Result<ReleasePtr> {
-        return query_release(connection, key, version);
+        return query_release(connection, {key, first_release}, version);
       });
   if (!answer || !answer->value) return from_here(std::move(own));
   if (const Release& found = *answer->value; sha256_hex(found.content.unguarded()) != found.sha256) {
@@ -316,9 +318,10 @@ Result<ReleasePtr> Archive::gray_content(const state::Queries& here, const Confi
                                          const Deadline& until) {
   TRY(ReleasePtr own, here.gray_content(key, revision));
   if (own) return own;
+  TRY(const std::uint64_t first_release, here.first_own_release(key));
   const auto answer =
       impl_->query<ReleasePtr>(until, [&](Connection& connection, const state::FeedPosition&) -> Result<ReleasePtr> {
-        return query_gray_content(connection, key, revision);
+        return query_gray_content(connection, {key, first_release}, revision);
       });
   if (!answer || !answer->value) return nullptr;
   if (sha256_hex(answer->value->content.unguarded()) != answer->value->sha256)
@@ -331,9 +334,10 @@ Result<std::vector<GrayContentInfo>> Archive::gray_contents(const state::Queries
   using Found = std::vector<GrayContentInfo>;
   constexpr std::size_t kLimit = 1000;
   TRY(Found found, here.gray_contents(key));
+  TRY(const std::uint64_t first_release, here.first_own_release(key));
   const auto answer =
       impl_->query<Found>(until, [&](Connection& connection, const state::FeedPosition&) -> Result<Found> {
-        return query_gray_contents(connection, key, first, last, kLimit);
+        return query_gray_contents(connection, {key, first_release}, first, last, kLimit);
       });
   if (answer) found.insert(found.end(), answer->value.begin(), answer->value.end());
   // The node has the newer status.
@@ -371,7 +375,7 @@ Result<Archive::Verified> Archive::verify(const state::FeedPosition& after, cons
     verified.differences.insert(verified.differences.end(), of_audits.begin(), of_audits.end());
     for (const auto& [content, status] : here.gray_contents) {
       if (content->revision > position->revision) continue;
-      const ReleasePtr there = query_gray_content(connection, content->key, content->revision);
+      const ReleasePtr there = query_gray_content(connection, {content->key}, content->revision);
       if (there && there->content.unguarded() == content->content.unguarded() && there->sha256 == content->sha256)
         continue;
       verified.differences.push_back(fmt::format("gray release {} of {}, revision {}: {}", content->gray_name,

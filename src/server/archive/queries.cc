@@ -67,11 +67,13 @@ std::string literally(std::string_view text) {
 
 }  // namespace
 
-std::vector<Numbered<ReleaseInfo>> query_history(Connection& connection, const std::string& key, std::uint64_t before,
-                                                 std::size_t limit) {
+std::vector<Numbered<ReleaseInfo>> query_history(Connection& connection, const ArchivedConfig& config,
+                                                 std::uint64_t before, std::size_t limit) {
   std::vector<Numbered<ReleaseInfo>> found;
-  for (const auto& row : connection.run(select_releases("", "key = $1 AND id < $2 ORDER BY id DESC LIMIT $3"),
-                                        {key, std::to_string(before), std::to_string(limit)}))
+  for (const auto& row :
+       connection.run(select_releases("", "key = $1 AND id < $2 AND id >= $4 ORDER BY id DESC LIMIT $3"),
+                      {config.key.to_string(), std::to_string(before), std::to_string(limit),
+                       std::to_string(config.first_release)}))
     found.push_back({.id = row["id"].as<std::uint64_t>(), .item = info_of(row)});
   return found;
 }
@@ -122,18 +124,20 @@ std::vector<AuditRecord> query_audit(Connection& connection, const AuditFilter& 
   return found;
 }
 
-ReleasePtr query_release(Connection& connection, const ConfigKey& key, Version version) {
-  const auto found = find_releases(connection, "key = $1 AND version = $2 AND NOT deleted",
-                                   {key.to_string(), std::to_string(version)});
+ReleasePtr query_release(Connection& connection, const ArchivedConfig& config, Version version) {
+  const auto found =
+      find_releases(connection, "key = $1 AND version = $2 AND id >= $3 AND NOT deleted",
+                    {config.key.to_string(), std::to_string(version), std::to_string(config.first_release)});
   return found.empty() ? nullptr : found.front().release;
 }
 
-ReleasePtr query_gray_content(Connection& connection, const ConfigKey& key, Revision revision) {
+ReleasePtr query_gray_content(Connection& connection, const ArchivedConfig& config, Revision revision) {
   const pqxx::result rows = connection.run(
       fmt::format(
-          "SELECT {}, key, name, encode(content, 'hex') AS content FROM gray_content WHERE key = $1 AND revision = $2",
+          "SELECT {}, key, name, encode(content, 'hex') AS content FROM gray_content WHERE key = $1 AND revision = $2 "
+          "AND revision >= (SELECT revision FROM release WHERE key = $1 AND id >= $3 ORDER BY id LIMIT 1)",
           select_list(kArchivedGrayContents)),
-      {key.to_string(), std::to_string(revision)});
+      {config.key.to_string(), std::to_string(revision), std::to_string(config.first_release)});
   if (rows.empty()) return nullptr;
   auto content = release_in_row(kArchivedGrayContents, rows[0]);
   content->gray_name = rows[0]["name"].as<std::string>();
@@ -174,17 +178,18 @@ void update_encrypted_item(Connection& connection, const EncryptedItem& item) {
       {item.key, std::to_string(item.number), to_hex(item.bytes), md5_hex(item.bytes), sha256_hex(item.bytes)});
 }
 
-std::vector<GrayContentInfo> query_gray_contents(Connection& connection, const ConfigKey& key, Version first,
+std::vector<GrayContentInfo> query_gray_contents(Connection& connection, const ArchivedConfig& config, Version first,
                                                  Version last, std::size_t limit) {
   const std::string select = fmt::format(
       "SELECT {}, name, status FROM gray_content WHERE key = $1 AND base_version BETWEEN $2 AND $3 "
+      "AND revision >= (SELECT revision FROM release WHERE key = $1 AND id >= $5 ORDER BY id LIMIT 1) "
       "ORDER BY revision DESC LIMIT $4",
       select_list(kArchivedGrayContents));
   std::vector<GrayContentInfo> found;
-  for (const auto& row :
-       connection.run(select, {key.to_string(), std::to_string(first), std::to_string(last), std::to_string(limit)})) {
+  for (const auto& row : connection.run(select, {config.key.to_string(), std::to_string(first), std::to_string(last),
+                                                 std::to_string(limit), std::to_string(config.first_release)})) {
     const ReleaseInfo info = read_row(kArchivedGrayContents, row);
-    found.push_back({.key = key.to_string(),
+    found.push_back({.key = config.key.to_string(),
                      .name = row["name"].as<std::string>(),
                      .revision = info.revision,
                      .base_version = info.version,

@@ -15,6 +15,13 @@
 
 namespace cc::archive {
 
+// The archive also has the releases of an earlier config with the same key that the nodes have forgotten. They are not
+// read: their versions repeat, and nothing says any more whether they are secret.
+struct ArchivedConfig {
+  ConfigKey key;
+  std::uint64_t first_release = 0;  // Queries::first_own_release()
+};
+
 template <class T>
 struct Numbered {
   std::uint64_t id;
@@ -22,8 +29,8 @@ struct Numbered {
 };
 
 // Newest first, with numbers less than `before`, at most `limit`.
-std::vector<Numbered<ReleaseInfo>> query_history(Connection& connection, const std::string& key, std::uint64_t before,
-                                                 std::size_t limit);
+std::vector<Numbered<ReleaseInfo>> query_history(Connection& connection, const ArchivedConfig& config,
+                                                 std::uint64_t before, std::size_t limit);
 std::vector<AuditRecord> query_audit(Connection& connection, const AuditFilter& filter, std::uint64_t before,
                                      std::size_t limit);
 // The next releases or gray contents after `last` that are encrypted, or may have encrypted values. Sets `last` to the
@@ -32,11 +39,11 @@ std::optional<std::vector<EncryptedItem>> query_encrypted_items(Connection& conn
 // Stores the bytes of such an item, and their checksums.
 void update_encrypted_item(Connection& connection, const EncryptedItem& item);
 // Null if there is none.
-ReleasePtr query_release(Connection& connection, const ConfigKey& key, Version version);
+ReleasePtr query_release(Connection& connection, const ArchivedConfig& config, Version version);
 // The content that a gray release got in this revision; null if there is none.
-ReleasePtr query_gray_content(Connection& connection, const ConfigKey& key, Revision revision);
+ReleasePtr query_gray_content(Connection& connection, const ArchivedConfig& config, Revision revision);
 // The newest `limit` contents of gray releases that are based on the releases `first` to `last`, newest first.
-std::vector<GrayContentInfo> query_gray_contents(Connection& connection, const ConfigKey& key, Version first,
+std::vector<GrayContentInfo> query_gray_contents(Connection& connection, const ArchivedConfig& config, Version first,
                                                  Version last, std::size_t limit);
 
 // All releases with numbers in (after, until], by number.

@@ -369,13 +369,19 @@ void IoThread::handle_message(const Message& message, Mono committed) {
   if (message.directory) service::replace_directory(context_, message.directory);
   if (!message.revoked_tokens.empty()) service::revoke_tokens(context_, message.revoked_tokens);
   if (message.revision > view_.revision()) service::note_unsettled_change(context_);
+  context_.recently_touched.add(view_.revision(), message.revision, message.touched);
   if (message.everything) {
     view_.load(message.releases, message.revision);
   } else {
     view_.update(message.releases, message.revision);
   }
+  for (const state::ForgottenConfig& config : message.forgotten)
+    view_.remove_tombstone(config.key, config.revision);
+  if (message.forgotten_until) context_.forgotten_until = *message.forgotten_until;
   if (message.mappings && service::replace_mappings(context_, message.mappings) && nacos_clients_)
     nacos_clients_->follow_mappings();
+  for (const std::string& name : message.deleted_environments)
+    context_.reads->remove(name);
   if (!message.probes.empty()) context_.probes.add(message.probes);
   // The watchers that this wakes are first in the queue of this thread, and are answered there.
   if (view_.waiters() < waiting)

@@ -59,6 +59,8 @@ Result<> StateMachine::broadcast_everything() {
   TRY(message->directory, read_directory(true));
   TRY(message->schemas, read_schemas());
   TRY(message->mappings, read_mappings());
+  TRY(const state::Forgotten forgotten, state_.forgotten());
+  message->forgotten_until = forgotten.revision;
   const state::Position at = state_.position();
   message->revision = at.revision;
   message->version = at.version;
@@ -174,7 +176,7 @@ Result<> StateMachine::deliver(std::move_only_function<void()> then) {
   // as soon as it has its response.
   if (message && !message->cluster_id.empty()) named_ = true;
   delivered_ = std::max(delivered_, changes.revision);
-  count(changes.events);
+  count(changes);
   if (message) {
     broadcast_(std::move(message), std::move(then));
   } else {
@@ -183,7 +185,7 @@ Result<> StateMachine::deliver(std::move_only_function<void()> then) {
   return {};
 }
 
-Result<MessagePtr> StateMachine::message_of(const state::Changes& changes, bool with_releases) {
+Result<MessagePtr> StateMachine::message_of(state::Changes& changes, bool with_releases) {
   auto message = std::make_shared<Message>();
   if (changes.identity) {
     TRY(message->directory, read_directory(false));
@@ -197,6 +199,12 @@ Result<MessagePtr> StateMachine::message_of(const state::Changes& changes, bool 
   if (changes.mappings) {
     TRY(message->mappings, read_mappings());
   }
+  if (!changes.forgotten.empty()) {
+    TRY(const state::Forgotten forgotten, state_.forgotten());
+    message->forgotten_until = forgotten.revision;
+    message->forgotten = std::move(changes.forgotten);
+  }
+  message->touched = std::make_shared<const TouchedSet>(std::move(changes.touched));
   message->logins = changes.logins;
   for (const Event& event : changes.events) {
     if (!with_releases) break;
@@ -204,6 +212,7 @@ Result<MessagePtr> StateMachine::message_of(const state::Changes& changes, bool 
     message->releases.push_back(view::PackedRelease::pack(in_clear));
   }
   message->unlocked_users = changes.unlocked_users;
+  message->deleted_environments = changes.deleted_environments;
   message->probes = changes.probes;
   message->revision = changes.revision;
   message->version = changes.version;
@@ -215,13 +224,17 @@ Result<MessagePtr> StateMachine::message_of(const state::Changes& changes, bool 
   return message;
 }
 
-void StateMachine::count(const std::vector<Event>& events) {
-  if (events.empty()) return;
+void StateMachine::count(const state::Changes& changes) {
+  if (changes.events.empty() && changes.deleted_environments.empty()) return;
   const std::lock_guard lock(counters_.mutex);
-  for (const Event& event : events) {
+  for (const Event& event : changes.events) {
     if (event.release->revision != event.revision) continue;  // only its gray releases have changed
     auto& counts = event.release->deleted ? counters_.deletes : counters_.publishes;
     ++counts[event.release->key.environment];
+  }
+  for (const std::string& name : changes.deleted_environments) {
+    counters_.publishes.erase(name);
+    counters_.deletes.erase(name);
   }
 }
 

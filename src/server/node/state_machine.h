@@ -30,13 +30,16 @@ namespace cc::node {
 struct Message {
   std::vector<view::PackedPtr> releases;          // the changed releases and tombstones, or all releases
   bool everything = false;                        // replaces the whole view by `releases`
+  std::vector<state::ForgottenConfig> forgotten;  // their tombstones go, after `releases`
+  std::optional<Revision> forgotten_until;        // Forgotten::revision, if it has changed
+  std::shared_ptr<const TouchedSet> touched;      // by the commits since the last message; null with `everything`
   identity::UserDirectoryPtr directory;           // set if it has changed
   sealing::KeyringPtr keyring;                    // set if it has changed
   std::shared_ptr<const state::Schemas> schemas;  // set if they have changed
   std::shared_ptr<const NameMappings> mappings;   // set if they have changed
   identity::RevokedTokens revoked_tokens;         // tokens revoked since the newest directory
   std::vector<state::LoginAddress> logins;        // see state::Changes, here and below
-  std::vector<std::string> unlocked_users;
+  std::vector<std::string> unlocked_users, deleted_environments;
   std::vector<std::string> probes;
   Revision revision = 0;
   std::uint32_t version = 0;            // version of the commands that the group may use
@@ -95,14 +98,14 @@ class StateMachine final : public consensus::StateMachine {
   using Releases = std::vector<view::PackedPtr>;  // ordered by key
   Result<Releases> read_releases(const sealing::KeyringPtr& keyring) const;
   Result<Releases> read_or_take_releases();
-  Result<MessagePtr> message_of(const state::Changes& changes, bool with_releases);
+  Result<MessagePtr> message_of(state::Changes& changes, bool with_releases);
   Result<identity::UserDirectoryPtr> read_directory(bool everything);
   Result<> read_keyring();
   Result<bool> follow_keyring(const state::Changes& changes);
   std::string cluster_id_to_serve() const;
   Result<std::shared_ptr<const state::Schemas>> read_schemas();
   Result<std::shared_ptr<const NameMappings>> read_mappings();
-  void count(const std::vector<Event>& events);
+  void count(const state::Changes& changes);
 
   state::State& state_;
   Counters& counters_;

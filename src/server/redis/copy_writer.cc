@@ -150,6 +150,12 @@ Result<bool> CopyWriter::is_of_this_history(const Position& found, const Deadlin
 Result<bool> CopyWriter::write_next(Redis& redis, const std::stop_token& stop, std::uint64_t term) {
   TRY(const auto batch, feed_.read(after(at_), kBatch, {clock_, clock_.now() + kReading, stop}));
   newest_ = batch.newest.release;
+  if (at_.release < batch.forgotten) {
+    kLog.warn("the edge copy lacks deletions that are no longer kept; filling it again", {{"release", at_.release}});
+    TRY(at_, full_sync(redis, keys_, feed_, at_, term, clock_, stop));
+    reached_ = at_;
+    return true;
+  }
   if (batch.releases.empty() && batch.revision <= at_.revision) {
     if (batch.revision == at_.revision) report_written(batch);
     return false;

@@ -30,6 +30,7 @@
 #include "server/service/cluster/settled.h"
 #include "server/service/configs/flat_config_cache.h"
 #include "server/service/current.h"
+#include "server/service/recently_touched.h"
 #include "server/service/response_work.h"
 #include "server/service/selection_cache.h"
 #include "server/service/watch_memory.h"
@@ -145,7 +146,8 @@ struct Context : ServiceSettings, SharedParts {
   std::shared_ptr<const state::Schemas> schemas = std::make_shared<const state::Schemas>();
   std::shared_ptr<const NameMappings> mappings = std::make_shared<const NameMappings>();
   std::string cluster_id{};
-  std::string timeline{};                         // state::Timeline::id
+  std::string timeline{};        // state::Timeline::id
+  Revision forgotten_until = 0;  // the view may lack the tombstones up to this revision: store/state/forgotten.h
   std::uint32_t version = state::kNewestVersion;  // of the commands that may be proposed
   UnsettledChanges unsettled{};
 
@@ -172,6 +174,7 @@ struct Context : ServiceSettings, SharedParts {
   std::unique_ptr<CounterMap> reads = std::make_unique<CounterMap>();
   RecentReads recent_reads{};
   RecentProbes probes{};
+  RecentlyTouched recently_touched{};
 };
 
 // Replaces the directory. Wakes waiting requests whose session has ended or whose permissions have changed.

@@ -177,10 +177,11 @@ bool RevisionWatch::must_wait(Mono until) {
   return true;
 }
 
-Result<Revision> RevisionWatch::revision() const {
+Result<contract::NewestRevision> RevisionWatch::revision() const {
   const auto& caller = session_->caller(context_.directory, context_.clock.wall());
   if (!caller) return fail(caller.error());
-  return std::max(context_.view.revision(), after_);
+  return contract::NewestRevision{.revision = std::max(context_.view.revision(), after_),
+                                  .changed = context_.recently_touched.since(after_, **caller)};
 }
 
 }  // namespace cc::service

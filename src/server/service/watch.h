@@ -21,6 +21,7 @@
 #include <boost/asio/deferred.hpp>
 
 #include "base/result.h"
+#include "contract/configs/releases.h"
 #include "server/service/cluster/instance_tracking.h"
 #include "server/service/context.h"
 
@@ -108,7 +109,7 @@ class RevisionWatch {
   auto sleep() { return timer_.async_wait(asio::as_tuple(asio::deferred)); }
 
   // The newest revision, or `after` if there is no newer one. An error if the session has ended.
-  Result<Revision> revision() const;
+  Result<contract::NewestRevision> revision() const;
 
  private:
   Context& context_;

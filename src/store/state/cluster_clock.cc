@@ -16,9 +16,9 @@ std::chrono::milliseconds ClusterClock::age_of(Revision revision) const {
   return newer == samples_.end() ? std::chrono::milliseconds(0) : now() - newer->elapsed;
 }
 
-std::uint64_t ClusterClock::audit_older_than(std::chrono::milliseconds age) const {
+ClockSample ClusterClock::sample_older_than(std::chrono::milliseconds age) const {
   const auto younger = std::ranges::upper_bound(samples_, now() - age, {}, &ClockSample::elapsed);
-  return younger == samples_.begin() ? 0 : std::prev(younger)->audit;
+  return younger == samples_.begin() ? ClockSample{} : *std::prev(younger);
 }
 
 ClusterClock read_cluster_clock(Database& database) {

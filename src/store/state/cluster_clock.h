@@ -36,9 +36,14 @@ class ClusterClock {
   // The minimum time since a newer revision exists.
   std::chrono::milliseconds age_of(Revision revision) const;
   // Audit records up to this id are older than `age`; 0: none.
-  std::uint64_t audit_older_than(std::chrono::milliseconds age) const;
+  std::uint64_t audit_older_than(std::chrono::milliseconds age) const { return sample_older_than(age).audit; }
+  Revision revision_older_than(std::chrono::milliseconds age) const {
+    return sample_older_than(age).revision;
+  }  // likewise
 
  private:
+  ClockSample sample_older_than(std::chrono::milliseconds age) const;
+
   std::vector<ClockSample> samples_;
 };
 

@@ -296,6 +296,13 @@ Result<NameMappings> State::mappings() {
   });
 }
 
+Result<Forgotten> State::forgotten() {
+  return guarded(impl_->file, [&]() -> Result<Forgotten> {
+    if (!impl_->database) TRYV(impl_->open());
+    return read_forgotten(*impl_->database);
+  });
+}
+
 Result<std::string> State::checksum() const {
   return guarded(impl_->file, [&]() -> Result<std::string> {
     const auto database = open_reader(impl_->file);

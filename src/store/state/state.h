@@ -24,8 +24,10 @@
 #include "model/name_mappings.h"
 #include "model/roles.h"
 #include "model/team.h"
+#include "model/touched.h"
 #include "model/types.h"
 #include "store/state/command_version.h"
+#include "store/state/forgotten.h"
 #include "store/state/queries/login_address.h"
 #include "store/state/schemas/schema_rows.h"
 
@@ -45,7 +47,9 @@ struct RevokedToken {
 
 // The changes of a batch of commands.
 struct Changes {
-  std::vector<Event> events;                 // in order of revision
+  std::vector<Event> events;  // in order of revision
+  std::vector<ForgottenConfig> forgotten;
+  TouchedSet touched;
   bool keyring = false;                      // the keyring has changed: State::keyring()
   bool schemas = false;                      // schemas have changed: State::schemas()
   bool mappings = false;                     // mappings of names have changed: State::mappings()
@@ -54,6 +58,7 @@ struct Changes {
   std::vector<LoginAddress> logins;          // successful logins that the nodes have recorded
   // Users with a new password, and users who were enabled or unlocked: their earlier failed logins no longer count.
   std::vector<std::string> unlocked_users;
+  std::vector<std::string> deleted_environments;
   std::vector<std::string> probes;  // ids of log::WriteProbe
   Revision revision = 0;            // newest revision after the batch
   std::uint32_t version = 0;        // command version that the group may use from now on
@@ -142,6 +147,7 @@ class State {
   Result<std::string> keyring();
   Result<Schemas> schemas();
   Result<NameMappings> mappings();
+  Result<Forgotten> forgotten();
 
   // Ends the open transaction, if any.
   Result<> commit();

@@ -274,7 +274,8 @@ void View::load(std::span<const PackedPtr> releases, Revision revision) {
     }
     impl_->count(*release, true);
   }
-  std::ranges::sort(by_revision);
+  // The releases of a revision are mostly neighbours, and in order of address. A merge sort gains from such runs.
+  std::ranges::stable_sort(by_revision);
   impl_->by_revision.insert(by_revision.begin(), by_revision.end());
   revision_ = revision;
 
@@ -325,6 +326,16 @@ void View::update(std::span<const PackedPtr> releases, Revision revision) {
   take_waiters_for_revision(wakes);
   for (const auto& wake : wakes)
     wake();
+}
+
+void View::remove_tombstone(std::string_view key_text, Revision revision) {
+  check_thread();
+  const auto there = impl_->by_key.find(key_text);
+  if (there == impl_->by_key.end() || !(*there)->deleted() || (*there)->revision() != revision) return;
+  impl_->order_of(**there).erase({(*there)->changed(), there->get()});
+  impl_->by_key.erase(there);
+  if (ReleasePtr* const unpacked = impl_->unpacked_cache.find(key_text)) *unpacked = nullptr;
+  impl_->change_counters.add(key_text);
 }
 
 void View::take_waiters(const std::vector<Waiter*>& due, std::vector<std::function<void()>>& wakes) {

@@ -83,10 +83,12 @@ class View {
   // The releases and tombstones of a commit, in order; releases that are not newer than the current one are ignored.
   // Then wakes.
   void update(std::span<const PackedPtr> releases, Revision revision);
+  // Removes the tombstone with this revision, if the config still has it. Wakes nobody.
+  void remove_tombstone(std::string_view key_text, Revision revision);
 
   Revision revision() const { return revision_; }
-  // Null when the config never existed; a tombstone when it was deleted. Later calls may return another copy: see
-  // same().
+  // Null when the config never existed or is forgotten; a tombstone when it was deleted. Later calls may return another
+  // copy: see same().
   ReleasePtr find(std::string_view key_text) const;
   // The release that `who` gets, which may be a gray release.
   ReleasePtr find(std::string_view key_text, const InstanceIdentity& who) const;

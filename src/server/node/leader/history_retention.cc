@@ -50,6 +50,8 @@ log::Command command_of(const state::Queries::Forgettable& old, const state::Arc
   what.set_archived_audit(archived.audit);
   for (const std::uint64_t id : old.releases)
     what.add_releases(id);
+  for (const std::uint64_t id : old.tombstones)
+    what.add_tombstones(id);
   what.set_audit_until(old.audit_until);
   for (const std::string& token : old.tokens)
     what.add_tokens(token);
@@ -58,10 +60,11 @@ log::Command command_of(const state::Queries::Forgettable& old, const state::Arc
   return command;
 }
 
-// Returns whether there is more to delete.
-Result<bool> forget_some(const Retention& retention, Elapsed& elapsed, const std::stop_token& stop) {
+// Returns whether there is more to delete. `from`: the key at which it continues with the configs.
+Result<bool> forget_some(const Retention& retention, Elapsed& elapsed, std::string& from, const std::stop_token& stop) {
   const Wall now = retention.clock.wall();
-  TRY(auto old, retention.queries.forgettable(retention.keep, now, kAtOnce));
+  TRY(auto old, retention.queries.forgettable(retention.keep, now, kAtOnce, from));
+  from = old.next;
   state::ArchiveProgress archived{.used = retention.archive != nullptr};
   if (archived.used) {
     const auto at = retention.archive->position();
@@ -69,10 +72,12 @@ Result<bool> forget_some(const Retention& retention, Elapsed& elapsed, const std
     archived.audit = at ? at->audit : old.archived.audit;
     // The database may have been lost after everything was archived. Then the node writes the archive again.
     const state::FeedPosition there = at.value_or(state::FeedPosition{});
-    std::erase_if(old.releases, [&](std::uint64_t id) { return id > there.release; });
+    for (auto* const ids : {&old.releases, &old.tombstones})
+      std::erase_if(*ids, [&](std::uint64_t id) { return id > there.release; });
     old.audit_until = std::min(old.audit_until, there.audit);
   }
-  const bool nothing = old.releases.empty() && old.audit_until == 0 && old.tokens.empty() && old.keys.empty();
+  const bool nothing =
+      old.releases.empty() && old.tombstones.empty() && old.audit_until == 0 && old.tokens.empty() && old.keys.empty();
   const auto moved = elapsed.due(old.elapsed);
   if (nothing && archived == old.archived && !moved) return false;
 
@@ -89,9 +94,11 @@ Result<bool> forget_some(const Retention& retention, Elapsed& elapsed, const std
 
 void forget_history(const Retention& retention, const std::stop_token& stop) {
   const milliseconds max = kElapsedEvery;
-  Elapsed elapsed(retention.clock, std::clamp(retention.keep.audit / 50, std::min(retention.every, max), max));
+  const milliseconds shortest_age = std::min(retention.keep.audit, retention.keep.releases);
+  Elapsed elapsed(retention.clock, std::clamp(shortest_age / 50, std::min(retention.every, max), max));
+  std::string from;
   while (!stop.stop_requested()) {
-    const auto more = forget_some(retention, elapsed, stop);
+    const auto more = forget_some(retention, elapsed, from, stop);
     if (!more && !stop.stop_requested()) kLog.warn("cannot delete old history; retrying", {{"reason", more.error()}});
     interruptible_sleep(more && *more ? milliseconds(100) : retention.every, stop);
   }

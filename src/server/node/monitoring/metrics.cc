@@ -173,23 +173,17 @@ void add_counters(monitor::Exposition& page, const Counters& counters) {
 // above 0.
 void add_environments(monitor::Exposition& page, const MetricsSources& sources) {
   std::map<std::string, std::uint64_t> reads, publishes, deletes;
-  for (const Environment& each : sources.queries.environments().value_or(std::vector<Environment>()))
-    for (auto* counts : {&reads, &publishes, &deletes})
-      counts->try_emplace(each.name);
   for (const auto& thread : sources.threads)
     thread->reads().sample(reads);
   {
     const std::lock_guard lock(sources.counters.mutex);
-    for (const auto& [name, count] : sources.counters.publishes)
-      publishes[name] = count;
-    for (const auto& [name, count] : sources.counters.deletes)
-      deletes[name] = count;
+    publishes = sources.counters.publishes;
+    deletes = sources.counters.deletes;
   }
-  for (const auto& [metric, counts] :
-       {std::pair("config_center_reads_total", &reads), std::pair("config_center_publishes_total", &publishes),
-        std::pair("config_center_deletes_total", &deletes)}) {
-    for (const auto& [name, count] : *counts)
-      page.add(metric, static_cast<double>(count), {{"environment", name}});
+  for (const Environment& each : sources.queries.environments().value_or(std::vector<Environment>())) {
+    page.add("config_center_reads_total", static_cast<double>(reads[each.name]), {{"environment", each.name}});
+    page.add("config_center_publishes_total", static_cast<double>(publishes[each.name]), {{"environment", each.name}});
+    page.add("config_center_deletes_total", static_cast<double>(deletes[each.name]), {{"environment", each.name}});
   }
 }
 

@@ -75,7 +75,7 @@ struct Settings {
   } raft;
   struct {
     std::uint64_t releases;
-    std::chrono::milliseconds audit;
+    std::chrono::milliseconds age, audit;
   } history;
   struct {
     std::string jwt_secret, previous_jwt_secret, encryption_key, previous_encryption_key;

@@ -21,6 +21,14 @@ bool was_published_at(const ReleaseInfo& release, const contract::Moment& at) {
   return was_made_at(release.revision, release.time, at);
 }
 
+Result<> check_has_deleted_configs(const state::Queries& queries, const std::string& place,
+                                   const contract::Moment& at) {
+  if (std::holds_alternative<std::monostate>(at)) return {};
+  TRY(const state::Forgotten forgotten, queries.forgotten());
+  if (forgotten.revision == 0 || was_made_at(forgotten.revision, forgotten.time, at)) return {};
+  return fail(errors::DeletedConfigsNotKept{.place = place, .time = format_time(forgotten.time)});
+}
+
 Result<Version> HistorySource::version_at(const ConfigKey& key, const contract::Moment& at, Restores restores) const {
   std::optional<ReleaseInfo> later;  // the oldest release after `at` so far
   // What happened between a backup and its restore is unknown.
@@ -47,10 +55,12 @@ Result<Version> HistorySource::version_at(const ConfigKey& key, const contract::
   // The other product may have had the config for longer: Nacos deletes history after 30 days.
   if (restores == Restores::refuse && later && is_imported_author(later->author) && std::holds_alternative<Wall>(at))
     return fail(errors::ImportedHistoryBeginsLater{.key = key.to_string(), .time = format_time(later->time)});
-  if (later && later->version == 1 && !later->deleted) return 0;
-  TRY(const bool is_complete, here_.has_first_release(key));
-  if (is_complete) return 0;
-  return fail(errors::HistoryNotKept{.key = key.to_string()});
+  if (!later || later->version != 1 || later->deleted) {
+    TRY(const bool is_complete, here_.has_first_release(key));
+    if (!is_complete) return fail(errors::HistoryNotKept{.key = key.to_string()});
+  }
+  TRYV(check_has_deleted_configs(here_, key.to_string(), at));  // it may have existed once before
+  return 0;
 }
 
 Result<Answer<Page<ReleaseInfo>>> HistorySource::history(const ConfigKey& key, const PageRequest& page) const {

@@ -21,6 +21,9 @@ bool was_made_at(Revision revision, Wall time, const contract::Moment& at);
 // The same for a release or tombstone.
 bool was_published_at(const ReleaseInfo& release, const contract::Moment& at);
 
+// not_found if `place` may have had configs at that time that the nodes have forgotten since (history.age).
+Result<> check_has_deleted_configs(const state::Queries& queries, const std::string& place, const contract::Moment& at);
+
 class HistorySource {
  public:
   // The arguments must outlive it. `archive` and `keyring` may be null.

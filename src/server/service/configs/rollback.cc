@@ -402,6 +402,7 @@ Task<Result<RollbackPlan>> plan_for_place(Context& context, const Call& call, co
   const auto mappings = context.mappings;
   const Work work = target.place.contains('/') ? Work::query : Work::scan;
   CO_TRYV(co_await query_history(context, call, work, [&](const HistorySource& source) -> Result<> {
+    if (!names_config(target)) TRYV(check_has_deleted_configs(source.here(), target.place, at));
     const identity::Caller& caller = *call.caller;
     TRY(plan.running, running_gray_releases(source.here()));
     TRYV(plan_configs(call, context.limits, source, newest, at, target.version, plan));

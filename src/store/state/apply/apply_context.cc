@@ -53,6 +53,14 @@ std::string approvers_member(const ReviewedChange& change, const std::string& ta
   return fmt::format(R"("approved_by":{},)", boost::json::serialize(boost::json::array(names.begin(), names.end())));
 }
 
+void add_touched(TouchedSet& touched, std::string_view action, std::string_view target) {
+  const std::string_view kind = action.substr(0, action.find('.'));
+  if (kind != "config" && kind != "draft" && kind != "gray" && kind != "release") return touched.add(kind, "", "");
+  const KeyParts place = parts_of(target);
+  if (place.application.empty()) return touched.set_unknown();
+  touched.add(kind, place.environment, place.application);
+}
+
 }  // namespace
 
 ApplyContext::ApplyContext(Database& database, ApplyCursor& so_far, const Options& given, const log::Command& what)
@@ -111,6 +119,7 @@ void ApplyContext::audit_change(AuditAction action, const std::string& target, c
                             change.request_id, change.action, change.target, change.outcome, change.message, before,
                             values, revision(), change.node, share});
   count_record(share);
+  add_touched(cursor.changes.touched, change.action, target);
 }
 
 void ApplyContext::audit_unchanged() {

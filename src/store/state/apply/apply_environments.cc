@@ -465,6 +465,7 @@ Result<> apply(ApplyContext& context, const log::DeleteEnvironment& what) {
   TRYV(require_empty(count_below(context.db, what.name() + "/"), errors::NamedEnvironment{.name = what.name()}));
   TRYV(require_no_change_requests(context, what.name()));
   context.db.run("DELETE FROM environment WHERE name = ?", what.name());
+  context.cursor.changes.deleted_environments.push_back(what.name());
   const int teams = context.db.run(
       "UPDATE team SET revision = ?1 WHERE name IN (SELECT holder FROM team_grant WHERE environment = ?2 UNION SELECT "
       "team FROM team_rule WHERE environment = ?2)",

@@ -1,12 +1,54 @@
 // Deletes old history that the leader has selected (store/state/queries/queries.h: forgettable).
 #include <algorithm>
+#include <utility>
 
 #include "store/state/apply/apply_context.h"
 #include "store/state/apply/change_log.h"
 #include "store/state/apply/release_rows.h"
 #include "store/state/cluster_clock.h"
+#include "store/state/forgotten.h"
 
 namespace cc::state {
+namespace {
+
+void forget_config(ApplyContext& context, std::uint64_t tombstone) {
+  Database& db = context.db;
+  std::string key;
+  Forgotten deletion{.release = tombstone};
+  // The newest release stays, so that its id is not used again.
+  if (Rows rows = db.query(
+          "SELECT c.key, r.revision, r.time FROM release r CROSS JOIN config c ON c.number = r.config "
+          "WHERE r.id = ?1 AND c.release = ?1 AND r.id < (SELECT max(id) FROM release) AND " CC_MAY_FORGET_CONFIG
+          " AND NOT EXISTS (SELECT 1 FROM release WHERE config = c.number AND id <> ?1)",
+          tombstone);
+      rows.next()) {
+    key = rows.text(0);
+    deletion.revision = rows.number(1);
+    deletion.time = rows.time(2);
+  } else {
+    return;
+  }
+  db.run("DELETE FROM release WHERE id = ?", tombstone);
+  forget_change_of_release(db, tombstone, deletion.revision);
+  db.run("DELETE FROM config WHERE key = ?", key);
+  db.run("DELETE FROM imported WHERE key = ?", key);
+  db.run("DELETE FROM pipeline_mark WHERE key = ?", key);
+  db.run("DELETE FROM gray_history WHERE key = ?", key);
+  db.run("DELETE FROM gray_period WHERE key = ?", key);
+  db.run("DELETE FROM gray_content WHERE key = ?", key);
+  db.run("UPDATE forgotten SET release = max(release, ?), revision = max(revision, ?), time = max(time, ?)", tombstone,
+         deletion.revision, milliseconds(deletion.time));
+  context.cursor.configs.erase(key);
+  context.cursor.gray.erase(key);
+  context.cursor.changes.forgotten.push_back({.key = std::move(key), .revision = deletion.revision});
+}
+
+}  // namespace
+
+Forgotten read_forgotten(Database& database) {
+  Rows rows = database.query("SELECT release, revision, time FROM forgotten");
+  return rows.next() ? Forgotten{rows.number(0), rows.number(1), rows.time(2)} : Forgotten{};
+}
 
 Result<> apply(ApplyContext& context, const log::ForgetHistory& what) {
   // Deletes only rows that the archive already had at the previous command: since then, every node knows this and reads
@@ -15,6 +57,9 @@ Result<> apply(ApplyContext& context, const log::ForgetHistory& what) {
   const std::uint64_t audits_until = std::min(context.cursor.archived.forgettable_audit(), what.audit_until());
   for (const std::uint64_t id : what.releases()) {
     if (id <= releases_until) delete_old_release(context.db, id);
+  }
+  for (const std::uint64_t id : what.tombstones()) {
+    if (id <= releases_until && context.has_version(kVersionOfRetention)) forget_config(context, id);
   }
   context.cursor.audit_shares.delete_until(context.db, audits_until);
   forget_gray_changes(context.db);

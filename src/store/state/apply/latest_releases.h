@@ -36,6 +36,7 @@ class LatestReleaseCache {
     if (all_.size() >= kMax) all_.clear();
     all_.insert_or_assign(key, std::move(current));
   }
+  void erase(const std::string& key) { all_.erase(key); }
 
  private:
   static constexpr std::size_t kMax = 2048;

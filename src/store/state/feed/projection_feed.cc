@@ -9,6 +9,7 @@
 #include "store/state/apply/apply_cursor.h"
 #include "store/state/apply/environment_rows.h"
 #include "store/state/apply/release_rows.h"
+#include "store/state/forgotten.h"
 #include "store/state/gray/gray_periods.h"
 #include "store/state/queries/read_audit.h"
 #include "store/state/sqlite/reader_pool.h"
@@ -107,6 +108,7 @@ Result<FeedBatch> ChangeFeed::read(const FeedPosition& after, const FeedLimits& 
     const Position position = read_position(*db);
     FeedBatch batch{.until = after, .newest = newest_of(*db), .cluster_id = position.cluster_id};
     const ArchiveProgress archived = read_archive_progress(*db);
+    batch.forgotten = read_forgotten(*db).release;
     batch.archived = {.release = archived.release, .audit = archived.audit};
     read_releases(*db, batch, after.release, limits);
     read_audits(*db, batch, after.audit, limits);

@@ -63,8 +63,9 @@ struct FeedBatch {
   FeedPosition until;                        // the last position in this batch
   FeedPosition newest;                       // `after` may be greater: other history, or this node is behind
   std::string cluster_id;
-  Revision revision = 0;  // all changes up to this revision have been read
-  FeedPosition archived;  // the position of the archive; this node has deleted no later rows
+  Revision revision = 0;        // all changes up to this revision have been read
+  FeedPosition archived;        // the position of the archive; this node has deleted no later rows
+  std::uint64_t forgotten = 0;  // tombstones up to this release may be missing: store/state/forgotten.h
   bool all() const { return until.release >= newest.release && until.audit >= newest.audit; }
 };
 

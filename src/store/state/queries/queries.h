@@ -27,6 +27,7 @@
 #include "model/subscription.h"
 #include "model/types.h"
 #include "store/state/feed/archive_progress.h"
+#include "store/state/forgotten.h"
 #include "store/state/queries/login_address.h"
 
 namespace cc {
@@ -231,19 +232,27 @@ class Queries {
   struct Keep {
     std::uint64_t versions = 0;          // number of latest versions of each config
     std::chrono::milliseconds audit{0};  // maximum age of audit records
+    // How long a release is kept after it was replaced, and a config after it was deleted.
+    std::chrono::milliseconds releases = std::chrono::milliseconds::max();
     // Revoked tokens are kept for this time, even if they have expired by this node's clock.
     std::chrono::milliseconds tokens = std::chrono::hours(24);
     std::uint64_t ended_keys = 1000;  // number of latest access keys that were revoked or have expired
   };
   // Rows that may be deleted, oldest first, up to a limit; with an archive, only rows that the archive has.
   struct Forgettable {
-    std::vector<std::uint64_t> releases;  // ids of releases
-    std::uint64_t audit_until = 0;        // audit records up to this id
+    std::vector<std::uint64_t> releases;    // ids of releases
+    std::vector<std::uint64_t> tombstones;  // of the configs of which nothing else is left after that
+    std::string next;                       // `from` of the next call
+    std::uint64_t audit_until = 0;          // audit records up to this id
     std::vector<std::string> tokens, keys;
     ArchiveProgress archived;              // as last reported to the state
     std::chrono::milliseconds elapsed{0};  // the time of the cluster's clock
   };
-  Result<Forgettable> forgettable(const Keep& keep, Wall now, std::size_t limit) const;
+  // Looks at the releases of some thousand configs, from the key `from` on.
+  Result<Forgettable> forgettable(const Keep& keep, Wall now, std::size_t limit, const std::string& from = {}) const;
+  Result<Forgotten> forgotten() const;
+  // Releases of this key with a lower id are those of an earlier config, which was forgotten.
+  Result<std::uint64_t> first_own_release(const ConfigKey& key) const;
 
   // By name.
   Result<std::vector<Subscription>> subscriptions() const;

@@ -18,25 +18,79 @@ std::uint64_t notified_until(Database& db) {
   return rows.next() && !rows.null(0) ? rows.number(0) : ArchiveProgress::kAll;
 }
 
+// `old`: revisions up to this one are older than Keep::releases.
+void add_forgettable_releases(Database& db, const Queries::Keep& keep, Revision old, std::size_t limit,
+                              const std::string& from, Queries::Forgettable& found) {
+  constexpr std::uint64_t kConfigsAtOnce = 5000;
+  const std::uint64_t archived = found.archived.forgettable_release();
+  const bool forgets_configs = db.number("SELECT version FROM position") >= kVersionOfRetention;
+  const auto add = [&](Rows rows) {
+    while (found.releases.size() + found.tombstones.size() < limit && rows.next()) {
+      if (rows.number(0) <= archived) found.releases.push_back(rows.number(0));
+    }
+  };
+  Rows configs =
+      db.query("SELECT key, number, version, release, deleted FROM config WHERE key >= ? ORDER BY key", from);
+  for (std::uint64_t count = 0; configs.next(); ++count) {
+    if (count == kConfigsAtOnce) {
+      found.next = configs.text(0);
+      return;
+    }
+    const std::uint64_t config = configs.number(1), version = configs.number(2), latest = configs.number(3);
+    // All releases below this id go. Versions are counted, because a restore skips some.
+    std::uint64_t kept = 0;
+    if (version > keep.versions) {
+      Rows rows = db.query(
+          "SELECT min(id) FROM release WHERE config = ?1 AND version <= ?3 "
+          "AND EXISTS (SELECT 1 FROM release WHERE config = ?1 AND version <= ?3 - ?2) "
+          "GROUP BY version ORDER BY version DESC LIMIT 1 OFFSET ?2 - 1",
+          config, keep.versions, version);
+      if (rows.next()) kept = rows.number(0);
+    }
+    // The newest of the old ones stays: it was still published at the beginning of the time that is kept.
+    if (old != 0 && config != latest) {
+      Rows rows =
+          db.query("SELECT id, revision FROM release WHERE config = ? ORDER BY version, id LIMIT ?", config, limit + 1);
+      while (rows.next() && rows.number(1) <= old)
+        kept = std::max(kept, rows.number(0));
+    }
+    if (kept != 0)
+      add(db.query("SELECT id FROM release WHERE config = ? AND id < ? ORDER BY version, id", config, kept));
+    if (found.releases.size() + found.tombstones.size() == limit) {
+      found.next = configs.text(0);
+      return;
+    }
+    if (forgets_configs && configs.flag(4) && latest <= archived &&
+        db.query(
+              "SELECT 1 FROM config c CROSS JOIN release r ON r.id = c.release WHERE c.number = ? AND r.revision <= ? "
+              "AND r.id < (SELECT max(id) FROM release) AND " CC_MAY_FORGET_CONFIG,
+              config, old)
+            .next())
+      found.tombstones.push_back(latest);
+  }
+}
+
 }  // namespace
 
-Result<Queries::Forgettable> Queries::forgettable(const Keep& keep, Wall now, std::size_t limit) const {
+Result<Forgotten> Queries::forgotten() const {
+  return query([](Database& db) -> Result<Forgotten> { return read_forgotten(db); });
+}
+
+Result<std::uint64_t> Queries::first_own_release(const ConfigKey& key) const {
+  return query([&](Database& db) -> Result<std::uint64_t> {
+    // The number of a config is the id of its first release.
+    Rows rows = db.query("SELECT number FROM config WHERE key = ?", key.to_string());
+    const std::uint64_t after_forgotten = read_forgotten(db).release + 1;
+    return rows.next() ? std::min(rows.number(0), after_forgotten) : after_forgotten;
+  });
+}
+
+Result<Queries::Forgettable> Queries::forgettable(const Keep& keep, Wall now, std::size_t limit,
+                                                  const std::string& from) const {
   return query_committed([&](Database& db) -> Result<Forgettable> {
     const ClusterClock ages = read_cluster_clock(db);
     Forgettable found{.archived = read_archive_progress(db), .elapsed = ages.now()};
-    {
-      // CROSS JOIN: starts with the configs, few of which have so many releases. Otherwise SQLite would read all
-      // releases. Versions are counted, because a restore skips some; EXISTS saves that for most configs.
-      Rows rows = db.query(
-          "SELECT r.id FROM config c CROSS JOIN release r ON r.config = c.number AND r.version <= "
-          "(SELECT version FROM release WHERE config = c.number "
-          "GROUP BY version ORDER BY version DESC LIMIT 1 OFFSET ?1) WHERE c.version > ?1 "
-          "AND EXISTS (SELECT 1 FROM release WHERE config = c.number AND version <= c.version - ?1) "
-          "AND r.id <> c.release AND r.id <= ?2 LIMIT ?3",
-          keep.versions, found.archived.forgettable_release(), limit);
-      while (rows.next())
-        found.releases.push_back(rows.number(0));
-    }
+    add_forgettable_releases(db, keep, ages.revision_older_than(keep.releases), limit, from, found);
     {
       Rows rows = db.query(
           "SELECT id FROM audit WHERE id <= ?1 AND id < (SELECT max(id) FROM audit) UNION ALL "

@@ -53,8 +53,8 @@ Result<AwaitedRevision> revision_in_query(service::Context& context, const http:
 }
 
 http::Response revision_answer(const service::Context& context, const http::Request& request,
-                               const Result<Revision>& revision) {
-  http::Response response = revision ? json_response(200, contract::to_json(contract::NewestRevision{*revision}))
+                               const Result<contract::NewestRevision>& revision) {
+  http::Response response = revision ? json_response(200, contract::to_json(*revision))
                                      : http::Response::error(revision.error(), request.request_id);
   mark_stale(context, response);
   return response;
@@ -66,7 +66,7 @@ Task<http::Response> wait_and_answer(service::Context& context, http::Request& r
   service::RevisionWatch watch(context, std::move(session), after);
   while (watch.must_wait(until))
     co_await watch.sleep();
-  const Result<Revision> revision = watch.revision();
+  const auto revision = watch.revision();
   co_await service::await_settled(context, context.view.revision());
   co_return revision_answer(context, request, revision);
 }

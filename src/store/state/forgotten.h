@@ -1,0 +1,34 @@
+// Deleted configs that the state no longer has, because their deletion is older than the setting history.age. Whoever
+// knows the configs only as they were before the newest of these deletions cannot catch up by the changes since.
+#pragma once
+
+#include <cstdint>
+#include <string>
+
+#include "base/clock.h"
+#include "model/types.h"
+
+namespace cc::state {
+
+class Database;
+
+// The newest forgotten deletion; zeros if there is none.
+struct Forgotten {
+  std::uint64_t release = 0;  // id of its tombstone
+  Revision revision = 0;
+  Wall time{};
+};
+Forgotten read_forgotten(Database& database);
+
+// A condition for the row `c` of config, and its latest release `r`. That a config was secret also hides its draft, and
+// its contents in change requests.
+#define CC_MAY_FORGET_CONFIG                                              \
+  "c.deleted AND NOT EXISTS (SELECT 1 FROM draft WHERE key = c.key) AND " \
+  "NOT (r.secret AND EXISTS (SELECT 1 FROM change_content WHERE key = c.key))"
+
+struct ForgottenConfig {
+  std::string key;
+  Revision revision = 0;  // of its tombstone
+};
+
+}  // namespace cc::state

@@ -1,0 +1,233 @@
+// The index makes queries quicker, and never changes their answers.
+#include <fstream>
+#include <random>
+
+#include <fmt/format.h>
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "store/state/index/index_reader.h"
+#include "store/state/index/index_writer.h"
+#include "store/state/queries/recent_changes.h"
+#include "store/state/sqlite/database.h"
+#include "store/state/state_fixture.h"
+
+namespace cc::state {
+namespace {
+
+using testing::ElementsAre;
+using testing::IsEmpty;
+
+class SearchIndex : public StateTest {
+ protected:
+  void catch_up() {
+    for (int steps = 0; steps < 1000; ++steps) {
+      const IndexWriter::Progress progress = writer.step().value();
+      if (progress.lag == 0 && !progress.is_rebuilding) return;
+    }
+    FAIL() << "it does not catch up";
+  }
+
+  // The same state, without an index.
+  Queries without_index() {
+    const Path copy = other_directory_.path() / "state.db";
+    std::filesystem::remove(copy);
+    EXPECT_TRUE(state->begin_snapshot().value()->write(copy));
+    return Queries(copy);
+  }
+
+  // Of all pages. `looked_at` counts the configs that were candidates.
+  std::vector<std::string> search(const Queries& in, const ConfigFilter& filter) {
+    std::vector<std::string> keys;
+    looked_at = 0;
+    const auto count = [&](const ConfigKey&) { return ++looked_at != 0; };
+    for (PageRequest page{.limit = 1000, .cursor = {}};;) {
+      const auto found = in.configs(filter, page, count).value();
+      for (const FoundConfig& config : found.items)
+        keys.push_back(config.key_text);
+      if (page.cursor = found.next; page.cursor.empty()) return keys;
+    }
+  }
+  std::vector<std::string> search(std::string text) {
+    return search(queries, text_filter(std::move(text), ConfigFilter::In::all));
+  }
+  static ConfigFilter text_filter(std::string text, ConfigFilter::In in) {
+    return {.environment = {}, .application = {}, .cluster = {}, .prefix = {}, .text = std::move(text), .in = in};
+  }
+
+  std::size_t candidates(const IndexReader::Selection& selection) {
+    Database index(index_file_of(file), Database::Access::read), database(file, Database::Access::read);
+    const IndexReader reader(index, database);
+    const std::uint64_t newest = reader.indexed_until(selection.list);
+    std::size_t count = 0;
+    reader.find(selection, [&](std::uint64_t first, std::uint64_t last) {
+      count += std::min(last, newest) + 1 - std::min(first, newest + 1);
+      return true;
+    });
+    return count;
+  }
+
+  void publish_many(int count, int value = 0) {
+    for (int i = 0; i < count; ++i)
+      apply(commands.publish(fmt::format("prod/app{}/default/a.yaml", i), fmt::format("timeout: {}\n", i + value)));
+    commit();
+  }
+
+  IndexWriter writer{file, 0};
+  std::size_t looked_at = 0;
+
+ private:
+  TempDirectory other_directory_;
+};
+
+TEST_F(SearchIndex, FindsWhatASearchOfAllContentsFinds) {
+  const std::vector<std::string> words{
+      "Timeout", "url", "x",          "db", "pool-size",
+      "99999",   "80",  "数据库连接", "é",  "aVeryLongWordWithMoreThanTwentyFourBytes0123"};
+  std::mt19937 random(1);
+  const auto word = [&] { return words[random() % words.size()] + (random() % 2 == 0 ? "" : words[random() % 3]); };
+  std::vector<std::string> texts{"url[0]", "db.x[1]", "x=80", "timeout: 99", "url.", "=", "a b"};
+  for (int i = 0; i < 60; ++i) {
+    const std::string outer = word(), inner = word(), value = word(), name = word();
+    const std::string content = fmt::format("{}:\n  {}: [{}, {}]\n  k: {}\n", outer, inner, word(), word(), value);
+    const std::string config = fmt::format("{}/app{}/default/{}.yaml", i % 2 == 0 ? "dev" : "prod", i % 7, name);
+    done(commands.publish(config, content));
+    if (i % 9 == 0) done(commands.remove(config));
+    if (i == 30 || i == 50) catch_up();  // the newest ones are not in it
+    texts.insert(texts.end(), {outer + "." + inner + "[1]", outer + ".k=" + value.substr(0, 6), name + ".ya",
+                               content.substr(random() % content.size(), 1 + random() % 12)});
+  }
+  const Queries plain = without_index();
+  std::size_t found = 0;
+  for (const std::string& text : texts) {
+    using In = ConfigFilter::In;
+    for (const In in : {In::names, In::content, In::keys, In::all}) {
+      const auto expected = search(plain, text_filter(text, in));
+      EXPECT_EQ(search(queries, text_filter(text, in)), expected) << text;
+      found += expected.size();
+    }
+  }
+  EXPECT_GT(found, texts.size());
+}
+
+TEST_F(SearchIndex, LooksOnlyAtConfigsWithTheWords) {
+  publish_many(2100, 10'000);
+  catch_up();
+  EXPECT_THAT(search("timeout=11999"), ElementsAre("prod/app1999/default/a.yaml"));
+  EXPECT_EQ(looked_at, 1u);
+  EXPECT_THAT(search("nowhere"), IsEmpty());
+  EXPECT_EQ(looked_at, 0u);
+  EXPECT_EQ(search("IMEOU").size(), 2100u);
+
+  ConfigFilter of_one = text_filter("timeout", ConfigFilter::In::all);
+  of_one.scopes = {{"", "app7"}, {"dev", ""}};
+  EXPECT_THAT(search(queries, of_one), ElementsAre("prod/app7/default/a.yaml"));
+}
+
+TEST_F(SearchIndex, HasTheNameOfASecretConfigButNotItsContent) {
+  done(commands.publish(kKey, "password: swordfish\n"));
+  catch_up();
+  const IndexReader::Selection password{.list = IndexedList::releases, .query = "swordf"};
+  EXPECT_EQ(candidates(password), 1u);
+
+  done(commands.publish_uncompressed(kKey, "password: swordfish\n"));
+  catch_up();
+  EXPECT_EQ(candidates(password), 0u);
+  EXPECT_THAT(search("application.yaml"), ElementsAre(kKey));
+  for (const char* suffix : {"", "-wal"})
+    EXPECT_FALSE(read_file(index_file_of(file).string() + suffix).value().contains("ordfi")) << suffix;
+}
+
+TEST_F(SearchIndex, DropsReplacedReleases) {
+  for (int round = 0; round < 20; ++round) {
+    publish_many(10, 100 * round);
+    catch_up();
+    // Their audit records are indexed too, and would soon be the larger part.
+    log::Command forget = commands.make();
+    forget.mutable_forget_history()->set_audit_until(audit().at(1).id);
+    done(forget);
+  }
+  EXPECT_LT(candidates({.list = IndexedList::releases, .query = "timeou"}), 150u);
+  EXPECT_EQ(search("timeout").size(), 10u);
+}
+
+TEST_F(SearchIndex, IsNotUsedForAnotherHistory) {
+  const Path before = directory.path() / "before.db";
+  ASSERT_TRUE(state->begin_snapshot().value()->write(before));
+  done(commands.publish(kKey, "color: green\n"));
+  catch_up();
+  ASSERT_TRUE(state->restore(before));
+  done(commands.publish(kKey, "color: yellow\n"));  // with the same id
+  EXPECT_THAT(search("yellow"), ElementsAre(kKey));
+  catch_up();
+  EXPECT_EQ(candidates({.list = IndexedList::releases, .query = "yellow"}), 1u);
+}
+
+TEST_F(SearchIndex, IsBuiltAgainIfItIsDamagedOrLost) {
+  done(commands.publish(kKey, "color: green\n"));
+  for (const bool is_lost : {false, true}) {
+    ASSERT_TRUE(IndexWriter(file).step());  // and closed
+    if (is_lost) {
+      std::filesystem::remove(index_file_of(file));
+    } else {
+      const std::string garbage(std::filesystem::file_size(index_file_of(file)) - 5000, 'x');
+      std::fstream(index_file_of(file), std::ios::in | std::ios::out).seekp(5000) << garbage;
+    }
+    EXPECT_THAT(search(Queries(file), text_filter("green", ConfigFilter::In::all)), ElementsAre(kKey));
+    IndexWriter next(file);
+    EXPECT_TRUE(next.step() || next.step());
+    EXPECT_EQ(candidates({.list = IndexedList::releases, .query = "green"}), 1u);
+  }
+}
+
+TEST_F(SearchIndex, SelectsTheAuditRecordsAndChangesThatAScanSelects) {
+  for (int i = 0; i < 700; ++i) {
+    log::Command command =
+        i % 50 == 7
+            ? commands.remove("dev/none/default/a")
+            : commands.publish(fmt::format("{}/app{}/default/a{}.yaml", i % 3 == 0 ? "dev" : "prod", i % 20, i % 2),
+                               fmt::format("a: {}\n", i));
+    command.set_actor(i % 100 == 5 ? "rare" : "usual");
+    apply(command);
+    if (i == 650) commit(), catch_up();
+  }
+  commit();
+  const Queries plain = without_index();
+  const Wall early = wall(kStart + 100'000), late = wall(kStart + 600'000);
+  const auto records = [](const Queries& in, const AuditFilter& filter) {
+    std::vector<std::uint64_t> ids;
+    for (PageRequest page{.limit = 40, .cursor = {}};;) {
+      const auto found = in.audit(filter, page).value();
+      for (const AuditRecord& record : found.items)
+        ids.push_back(record.id);
+      if (page.cursor = found.next; page.cursor.empty()) return ids;
+    }
+  };
+  const auto with = [](auto member, auto value, AuditFilter filter = {}) { return filter.*member = value, filter; };
+  const AuditFilter of_rare = with(&AuditFilter::actor, "rare"), since_late = with(&AuditFilter::from, late);
+  for (const AuditFilter& filter :
+       {of_rare, since_late, with(&AuditFilter::to, early), with(&AuditFilter::to, late, of_rare),
+        with(&AuditFilter::outcome, "not_found"), with(&AuditFilter::action, "cluster.create"),
+        with(&AuditFilter::target, "dev"), with(&AuditFilter::target, "app3"), with(&AuditFilter::target, "prod/app1"),
+        with(&AuditFilter::target, "prod/app1/default/a"), with(&AuditFilter::config_changes, true, of_rare)}) {
+    EXPECT_FALSE(records(plain, filter).empty());
+    EXPECT_EQ(records(queries, filter), records(plain, filter));
+  }
+  EXPECT_LT(candidates({.list = IndexedList::audit, .query = query_of_records(of_rare)}), 20u);
+  EXPECT_LE(candidates({.list = IndexedList::audit, .from = late}), kEntriesOfSpan);
+
+  const auto revisions = [](const Queries& in, const ChangeFilter& filter) {
+    std::vector<Revision> all;
+    for (const auto& change : in.recent_changes(filter, {.limit = 1000, .cursor = {}}).value().items)
+      all.push_back(change.revision);
+    return all;
+  };
+  for (const ChangeFilter& filter : {ChangeFilter{.author = "rare"}, ChangeFilter{.until = early},
+                                     ChangeFilter{.scopes = {{"dev", ""}, {"prod", "app1"}}, .since = early}}) {
+    EXPECT_FALSE(revisions(plain, filter).empty());
+    EXPECT_EQ(revisions(queries, filter), revisions(plain, filter));
+  }
+}
+
+}  // namespace
+}  // namespace cc::state
