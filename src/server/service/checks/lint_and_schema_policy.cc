@@ -213,10 +213,7 @@ ContentPolicy content_policy(const Context& context, const ConfigKey& key, bool 
     policy.refused = refused->second;
   if (!context.schemas->all.empty()) {
     policy.all_schemas = context.schemas;
-    const std::string text = key.to_string();
-    for (const state::Schema& schema : context.schemas->all) {
-      if (matches_pattern(schema.pattern, text)) policy.schemas.push_back(&schema);
-    }
+    policy.schemas = context.schemas->matching(key);
   }
   const view::PackedRelease* const published = context.view.look_up(key.to_string());
   policy.is_from_apollo = published != nullptr && published->is_from_apollo();

@@ -46,11 +46,22 @@ Result<> check_expected_schema(const log::Expected* expected, const std::string&
       details);
 }
 
+std::string_view application_of_pattern(std::string_view pattern) {
+  const std::string_view application = parts_of(pattern).application;
+  return application.contains('*') ? "*" : application;
+}
+
 Result<> check_room(ApplyContext& context, const std::string& pattern, std::uint64_t size) {
-  Rows rows = context.db.query(
-      "SELECT count(*), ifnull(sum(length(CAST(content AS BLOB))), 0) FROM json_schema WHERE pattern <> ?", pattern);
-  rows.next();
-  if (rows.number(0) < kMaxSchemas && rows.number(1) + size <= kLargestSchemas) return {};
+  const bool counts_all = !context.has_version(kVersionOfRetention);
+  std::uint64_t count = 1;
+  for (Rows rows = context.db.query("SELECT pattern FROM json_schema WHERE pattern <> ?", pattern); rows.next();) {
+    if (!counts_all && application_of_pattern(rows.view(0)) != application_of_pattern(pattern)) continue;
+    Rows content =
+        context.db.query("SELECT length(CAST(content AS BLOB)) FROM json_schema WHERE pattern = ?", rows.text(0));
+    ++count;
+    size += content.next() ? content.number(0) : 0;
+  }
+  if (count <= kMaxSchemas && size <= kLargestSchemas) return {};
   return fail(errors::TooManySchemas{.limit = kMaxSchemas, .size = format_size(kLargestSchemas)});
 }
 
@@ -71,8 +82,21 @@ Schemas load_schemas(Database& database) {
                            .revision = rows.number(3),
                            .time = rows.time(4)});
     schemas.newest = std::max(schemas.newest, schemas.all.back().revision);
+    schemas.by_application.emplace(application_of_pattern(rows.view(0)), schemas.all.size() - 1);
   }
   return schemas;
+}
+
+std::vector<const Schema*> Schemas::matching(const ConfigKey& key) const {
+  const std::string text = key.to_string();
+  std::vector<const Schema*> found;
+  for (const std::string_view application : {std::string_view(key.application), std::string_view("*")}) {
+    for (auto [at, end] = by_application.equal_range(application); at != end; ++at) {
+      if (matches_pattern(all[at->second].pattern, text)) found.push_back(&all[at->second]);
+    }
+  }
+  std::ranges::sort(found);
+  return found;
 }
 
 Revision newest_schema_revision(Database& database) {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -19,11 +20,15 @@ struct Schema {
 };
 
 struct Schemas {
-  std::vector<Schema> all{};  // sorted by pattern
-  Revision newest = 0;        // the highest revision; 0: no schemas
+  std::vector<Schema> all{};                                              // sorted by pattern
+  Revision newest = 0;                                                    // the highest revision; 0: no schemas
+  std::multimap<std::string, std::size_t, std::less<>> by_application{};  // indexes into `all`; "*" for each with a *
+
+  // Those whose pattern matches the key, by pattern.
+  std::vector<const Schema*> matching(const ConfigKey& key) const;
 };
 
-// Limits for the whole cluster, because each node has all schemas in memory.
+// Limits for each application, because each node has all schemas in memory. The patterns for several count as one more.
 inline constexpr std::uint64_t kMaxSchemas = 1000;
 inline constexpr std::uint64_t kLargestSchemas = 16u << 20;  // total size in bytes
 
