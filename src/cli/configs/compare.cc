@@ -1,5 +1,7 @@
 #include "cli/configs/compare.h"
 
+#include <algorithm>
+#include <iterator>
 #include <vector>
 
 #include <boost/json.hpp>
@@ -10,6 +12,7 @@
 #include "cli/configs/time_option.h"
 #include "cli/session.h"
 #include "cli/table_output.h"
+#include "cli/terminal.h"
 #include "cli/translated.h"
 #include "contract/configs/compare.h"
 #include "documents/diff/diff.h"
@@ -91,6 +94,36 @@ Result<contract::ComparedPlace> place_at(const std::string& place, const std::st
   return contract::ComparedPlace{place, at};
 }
 
+// Two environments are compared in parts, each within the time of one request.
+Result<client::Received<contract::Comparison>> read_comparison(Session& session, contract::ComparedPlaces places,
+                                                               const contract::ReadConsistency& consistency) {
+  const auto read_part = [&]() -> Result<client::Received<contract::Comparison>> {
+    TRY(const http::ClientResponse response,
+        session.call(client::consistent(client::request_of(contract::kCompare, places), consistency)));
+    return client::response_of(contract::kCompare, response);
+  };
+  if (places.left.place.contains('/')) return read_part();
+  places.limit = PageRequest::kMaxItems;
+  auto all = read_part();
+  if (!all && all.error().code == Code::invalid_argument) {
+    places.limit.reset();  // version 1.0.0 has no parts
+    return read_part();
+  }
+  if (!all || all->next.empty()) return all;
+  for (ProgressByRest progress(translated("comparing")); !all->next.empty();) {
+    progress.set_rest(all->remaining);
+    places.cursor = all->next;
+    TRY(auto part, read_part());
+    all->equal += part.equal;
+    std::ranges::move(part.configs, std::back_inserter(all->configs));
+    std::ranges::move(part.environment_specific, std::back_inserter(all->environment_specific));
+    all->next = part.next;
+    all->remaining = part.remaining;
+  }
+  all->json = contract::to_json<contract::Comparison>(*all);
+  return all;
+}
+
 }  // namespace
 
 std::string compared_key_text(const contract::ComparedKey& key) {
@@ -114,10 +147,7 @@ Result<bool> compare_places(Session& session, DiffOptions options) {
   TRY(const auto right, place_at(options.right, options.right_at));
   const auto environment = [](const std::string& place) { return place.substr(0, place.find('/')); };
   const bool ignores = !options.all && environment(options.left) != environment(options.right);
-  TRY(const http::ClientResponse response,
-      session.call(client::consistent(client::request_of(contract::kCompare, {left, right, ignores}),
-                                      options.read_consistency)));
-  TRY(auto found, client::response_of(contract::kCompare, response));
+  TRY(auto found, read_comparison(session, {left, right, ignores}, options.read_consistency));
   const auto& configs = found.configs;
   TRY(const std::string diffs, options.text ? add_diffs(session, options, found) : Result<std::string>());
   TRYV(session.print(found.json, [&] {

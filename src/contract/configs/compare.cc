@@ -47,7 +47,13 @@ Record describe(Of<ComparedPlaces> of) {
       in_query<&ComparedPlaces::skip_secrets>(
           "skip_secrets", "Compares as for a caller without the permission reveal, so that no access is audited",
           "true")
-          .schema(R"({"default": false})"));
+          .schema(R"({"default": false})"),
+      in_query<&ComparedPlaces::limit>("limit",
+                                       "Compares only a part, with at most so many configs that differ. A part can end "
+                                       "earlier. Default: all, in one response",
+                                       "100")
+          .schema(R"({"minimum": 1, "maximum": 1000})"),
+      in_query<&ComparedPlaces::cursor>("cursor", "The value of next in the previous part"));
 }
 
 std::string_view to_string(Difference difference) noexcept {
@@ -97,15 +103,18 @@ Record describe(Of<ComparedConfig> of) {
 }
 
 Record describe(Of<Comparison> of) {
-  return record(of, {.name = "Comparison", .example = R"({"equal": 4, "configs": [
+  return record(
+      of, {.name = "Comparison", .example = R"({"equal": 4, "configs": [
                    {"name": "shop/default/application.yaml", "difference": "keys", "left_version": 3,
                     "right_version": 7, "keys": [{"key": "server.port", "left": "8080", "right": "80"}]}]})"},
-                member<&Comparison::equal>("equal", "The number of equal configs"),
-                member<&Comparison::configs>("configs", "The configs that differ, by name"),
-                member<&Comparison::environment_specific>("environment_specific",
-                                                          "With ignore_environment_keys: the values that differ, but "
-                                                          "are not counted as differences. Passwords are masked")
-                    .if_set());
+      member<&Comparison::equal>("equal", "The number of equal configs"),
+      member<&Comparison::configs>("configs", "The configs that differ, by name"),
+      member<&Comparison::environment_specific>("environment_specific",
+                                                "With ignore_environment_keys: the values that differ, but "
+                                                "are not counted as differences. Passwords are masked")
+          .if_set(),
+      member<&Comparison::next>("next", "With limit: the cursor for the next part").if_set(),
+      member<&Comparison::remaining>("remaining", "With next: the configs that are not compared yet").if_set());
 }
 
 }  // namespace cc::contract

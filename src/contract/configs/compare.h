@@ -26,6 +26,8 @@ struct ComparedPlaces {
   ComparedPlace left, right;
   bool ignore_environment_keys = false;
   bool skip_secrets = false;
+  std::optional<std::uint64_t> limit{};  // absent: one response has all
+  std::string cursor{};
 };
 Record describe(Of<ComparedPlaces>);
 
@@ -60,6 +62,8 @@ struct Comparison {
   std::uint64_t equal = 0;
   std::vector<ComparedConfig> configs;
   std::vector<ComparedConfig> environment_specific{};
+  std::string next{};
+  std::uint64_t remaining = 0;
 };
 Record describe(Of<Comparison>);
 

@@ -1,11 +1,12 @@
 #include "server/service/configs/compare.h"
 
 #include <algorithm>
-#include <limits>
-#include <map>
+#include <cstdint>
+#include <span>
 #include <utility>
 
 #include "documents/keys/changed_keys.h"
+#include "documents/keys/equal_sections.h"
 #include "documents/keys/pairing.h"
 #include "documents/keys/promote_text.h"
 #include "documents/keys/value_kind.h"
@@ -17,6 +18,7 @@
 #include "server/service/on_worker.h"
 #include "server/service/secrets/secret_visibility.h"
 #include "store/state/errors.h"
+#include "store/state/queries/page.h"
 
 namespace cc::service {
 namespace {
@@ -30,38 +32,68 @@ struct Standing {
   bool is_secret = false, is_hidden = false;
   bool may_see = false;  // whether the caller may see its secret contents
 };
-using Configs = std::map<std::string, Standing>;  // by name relative to the place
+
+// The configs of both places that have one name; one of them may be null.
+struct ConfigPair {
+  std::string_view name;  // relative to the places; a part of a key
+  view::PackedPtr left{}, right{};
+};
+
+constexpr char kByComparedName = 'd';
+// In bytes of contents. A slice takes about a second at most, and other long work has its turn in between.
+constexpr std::uint64_t kCostOfSlice = 1u << 20, kCostOfPair = 1000;
+constexpr int kSlicesOfPage = 4;
 
 bool is_config(std::string_view place) {
   return std::ranges::count(place, '/') >= 3;
 }
 
-// With tombstones.
-std::vector<view::PackedPtr> releases_to_compare(const Context& context, const Call& call, const std::string& place) {
-  if (!is_config(place)) return list_readable(context.view, *call.caller, place + '/', view::Tombstones::include);
-  std::vector<view::PackedPtr> found = context.view.list(place, "", 1, view::Tombstones::include);
-  if (!found.empty() && (found.front()->key() != place || !may_read_all_below(*call.caller, place))) found.clear();
+// With tombstones, in order of key. `after`: a name relative to the place, or "".
+std::vector<view::PackedPtr> releases_to_compare(const Context& context, const Call& call, const std::string& place,
+                                                 const std::string& after) {
+  std::vector<view::PackedPtr> found;
+  if (!is_config(place)) {
+    found = list_readable(context.view, *call.caller, place + '/', after.empty() ? "" : place + '/' + after, SIZE_MAX,
+                          view::Tombstones::include);
+  } else if (after.empty() && may_read_all_below(*call.caller, place)) {
+    found = context.view.list(place, "", 1, view::Tombstones::include);
+    std::erase_if(found, [&](const view::PackedPtr& first) { return first->key() != place; });
+  }
+  if (call.caller->kind == identity::Caller::Kind::anonymous)
+    std::erase_if(found, [](const view::PackedPtr& each) { return each->secret(); });
   return found;
 }
 
-// `in_clear`: encrypted values are decrypted, if the caller may see them. The same value has different ciphertexts in
-// different configs, but one ciphertext in all releases of a config.
-Configs configs_in(const std::vector<view::PackedPtr>& releases, const Call& call, const std::string& place,
-                   bool skips_secrets, bool in_clear) {
-  Configs configs;
-  for (const view::PackedPtr& packed : releases) {
-    ReleasePtr release = packed->unpack();
-    if (release->secret && call.caller->kind == identity::Caller::Kind::anonymous) continue;
-    const std::string name = is_config(place) ? "" : release->key_text.substr(place.size() + 1);
-    const bool may_see = !skips_secrets && may_reveal(*call.caller, release->key);
-    const bool secret = release->secret, has_values = release->with_values != nullptr;
-    release = in_clear && may_see ? with_values_for(*call.caller, std::move(release)) : std::move(release);
-    configs.emplace(name, Standing{.release = std::move(release),
-                                   .is_secret = secret || has_values,
-                                   .is_hidden = secret && !may_see,
-                                   .may_see = may_see});
+std::vector<ConfigPair> pair_by_name(const contract::ComparedPlaces& places, std::span<view::PackedPtr> left,
+                                     std::span<view::PackedPtr> right) {
+  const auto first_name = [](std::span<view::PackedPtr> side, const std::string& place) -> std::string_view {
+    if (side.empty()) return "\xff";  // after all names: UTF-8 does not have this byte
+    return side.front()->key().substr(place.size() + (is_config(place) ? 0 : 1));
+  };
+  const auto take_first = [](std::span<view::PackedPtr>& side) {
+    return std::move(std::exchange(side, side.subspan(1)).front());
+  };
+  std::vector<ConfigPair> pairs;
+  while (!left.empty() || !right.empty()) {
+    const std::string_view on_left = first_name(left, places.left.place),
+                           on_right = first_name(right, places.right.place);
+    pairs.push_back({.name = std::min(on_left, on_right),
+                     .left = on_left <= on_right ? take_first(left) : nullptr,
+                     .right = on_right <= on_left ? take_first(right) : nullptr});
   }
-  return configs;
+  return pairs;
+}
+
+Standing standing_now(const Call& call, const contract::ComparedPlaces& places, const view::PackedRelease& packed) {
+  // The same value has different ciphertexts in different configs, but one in all releases of a config. Encrypted
+  // values are environment-specific, which only shows while they are encrypted.
+  const bool in_clear = !places.ignore_environment_keys && places.left.at.index() == 0 && places.right.at.index() == 0;
+  const ReleasePtr release = packed.unpack();
+  const bool may_see = !places.skip_secrets && may_reveal(*call.caller, release->key);
+  return {.release = in_clear && may_see ? with_values_for(*call.caller, release) : release,
+          .is_secret = release->secret || release->with_values != nullptr,
+          .is_hidden = release->secret && !may_see,
+          .may_see = may_see};
 }
 
 // The release at that time; null when there was none.
@@ -162,41 +194,51 @@ ReleasePtr with_values_of_right(const Call& call, const ReleasePtr& left, const 
   return copy;
 }
 
-// `keys`: the patterns of environment-specific keys, if these are ignored.
-Result<Comparison> compare_all(const Call& call, const HistorySource& source, const Configs& left,
-                               const Moment& left_at, const Configs& right, const Moment& right_at,
-                               const std::optional<std::vector<EnvironmentKeys>>& keys) {
-  std::map<std::string, std::pair<const Standing*, const Standing*>> names;
-  for (const auto& [name, standing] : left)
-    names[name].first = &standing;
-  for (const auto& [name, standing] : right)
-    names[name].second = &standing;
-  Comparison comparison;
-  for (const auto& [name, sides] : names) {
-    if (source.until().passed()) return fail(errors::CompareTimeout{});
-    const auto& [left_now, right_now] = sides;
-    Standing before, after;
-    if (left_now != nullptr) {
-      TRY(before, standing_at(source, *left_now, left_at));
-    }
-    if (right_now != nullptr) {
-      TRY(after, standing_at(source, *right_now, right_at));
-    }
-    ComparedConfig specific{.name = name, .difference = Difference::keys, .left = {}, .right = {}};
-    if (keys && !before.is_hidden && !after.is_hidden)
-      before.release = with_values_of_right(call, before.release, after.release, *keys, source.until(), specific.keys);
-    if (!specific.keys.empty()) comparison.environment_specific.push_back(std::move(specific));
-    auto compared = compare_configs(call, before.release, after.release, before.is_secret || after.is_secret,
-                                    before.is_hidden || after.is_hidden, source.until(), keys ? kMask : "");
-    if (!compared) {
-      comparison.equal += before.release ? 1 : 0;
-      continue;
-    }
-    compared->name = name;
-    comparison.configs.push_back(*std::move(compared));
+// Replaces both releases by shorter ones with the same differences, if it can.
+void leave_out_equal_sections(const Call& call, ReleasePtr& left, ReleasePtr& right) {
+  if (!left || !right || left == right || left->format != right->format) return;
+  const std::string &on_left = open_content(call, *left), &on_right = open_content(call, *right);
+  if (on_left == on_right) return;
+  auto shorter = without_equal_sections(left->format, on_left, on_right);
+  if (!shorter) return;
+  const auto replace = [](ReleasePtr& release, std::string content) {
+    auto copy = std::make_shared<Release>(*release);
+    copy->content = std::move(content);
+    release = std::move(copy);
+  };
+  replace(left, std::move(shorter->front()));
+  replace(right, std::move(shorter->back()));
+}
+
+// `keys`: the patterns of environment-specific keys, if these are ignored. Returns its cost.
+Result<std::uint64_t> compare_pair(const Call& call, const HistorySource& source,
+                                   const contract::ComparedPlaces& places, const ConfigPair& pair,
+                                   const std::optional<std::vector<EnvironmentKeys>>& keys, Comparison& into) {
+  Standing before, after;
+  if (pair.left) {
+    TRY(before, standing_at(source, standing_now(call, places, *pair.left), places.left.at));
   }
+  if (pair.right) {
+    TRY(after, standing_at(source, standing_now(call, places, *pair.right), places.right.at));
+  }
+  const bool is_hidden = before.is_hidden || after.is_hidden, is_secret = before.is_secret || after.is_secret;
+  if (!is_hidden) leave_out_equal_sections(call, before.release, after.release);
+  ComparedConfig specific{.name = std::string(pair.name), .difference = Difference::keys, .left = {}, .right = {}};
+  if (keys && !is_hidden)
+    before.release = with_values_of_right(call, before.release, after.release, *keys, source.until(), specific.keys);
+  if (!specific.keys.empty()) into.environment_specific.push_back(std::move(specific));
+  auto compared =
+      compare_configs(call, before.release, after.release, is_secret, is_hidden, source.until(), keys ? kMask : "");
   if (source.until().passed()) return fail(errors::CompareTimeout{});
-  return comparison;
+  if (compared) {
+    compared->name = pair.name;
+    into.configs.push_back(*std::move(compared));
+  } else if (before.release) {
+    ++into.equal;
+  }
+  // The end of a page must not tell the size of a hidden content.
+  const auto size_of = [&](const ReleasePtr& release) { return release && !is_hidden ? release->content.size() : 0; };
+  return kCostOfPair + size_of(before.release) + size_of(after.release);
 }
 
 // not_found for a mistyped name, because a place without configs would have no differences. A cluster or a config can
@@ -255,26 +297,44 @@ Task<Result<Comparison>> compare(Context& context, const Call& call, contract::C
   if (depth(left) != depth(right)) {
     co_return fail(errors::CompareDifferentKinds{.left = left.place, .right = right.place});
   }
-  // Encrypted values are environment-specific, which only shows while they are encrypted.
-  const bool in_clear = !places.ignore_environment_keys && left.at.index() == 0 && right.at.index() == 0;
-  const auto on_left = releases_to_compare(context, call, left.place);
-  const auto on_right = releases_to_compare(context, call, right.place);
-  Configs before, after;
+  CO_TRY(const std::string after,
+         state::decode_cursor({.limit = places.limit.value_or(1), .cursor = places.cursor}, kByComparedName));
+  auto on_left = releases_to_compare(context, call, left.place, after);
+  auto on_right = releases_to_compare(context, call, right.place, after);
+  std::vector<ConfigPair> pairs;
   std::optional<std::vector<EnvironmentKeys>> keys;
-  CO_TRYV(co_await run_on_worker(context, call, Work::query, [&](const Deadline&) {
-    before = configs_in(on_left, call, left.place, places.skip_secrets, in_clear);
-    after = configs_in(on_right, call, right.place, places.skip_secrets, in_clear);
-  }));
   CO_TRYV(co_await query_state(context, call, Work::query, [&](const state::Queries& queries) -> Result<> {
+    pairs = pair_by_name(places, on_left, on_right);
     if (places.ignore_environment_keys) {
       TRY(keys, queries.environment_keys());
     }
-    TRYV(check_place_exists(queries, left.place, !before.empty(), !after.empty()));
-    return check_place_exists(queries, right.place, !after.empty(), !before.empty());
+    if (!after.empty()) return {};
+    TRYV(check_place_exists(queries, left.place, !on_left.empty(), !on_right.empty()));
+    TRYV(check_place_exists(queries, right.place, !on_right.empty(), !on_left.empty()));
+    if (is_config(left.place)) return {};
+    TRYV(check_has_deleted_configs(queries, left.place, left.at));
+    return check_has_deleted_configs(queries, right.place, right.at);
   }));
-  co_return co_await query_history(context, call, Work::scan, [&](const HistorySource& source) {
-    return compare_all(call, source, before, left.at, after, right.at, keys);
-  });
+
+  Comparison comparison;
+  std::size_t done = 0;
+  const auto has_more = [&] {
+    const std::size_t listed = std::max(comparison.configs.size(), comparison.environment_specific.size());
+    return done < pairs.size() && listed < places.limit.value_or(UINT64_MAX);
+  };
+  const auto compare_slice = [&](const HistorySource& source) -> Result<> {
+    for (std::uint64_t cost = 0; cost < kCostOfSlice && has_more(); ++done) {
+      TRY(const std::uint64_t of_pair, compare_pair(call, source, places, pairs[done], keys, comparison));
+      cost += of_pair;
+    }
+    return {};
+  };
+  const Work work = depth(left) == 0 ? Work::scan : Work::parse;
+  for (int slices = 0; has_more() && (!places.limit || slices < kSlicesOfPage); ++slices)
+    CO_TRYV(co_await query_history(context, call, work, compare_slice));
+  comparison.remaining = pairs.size() - done;
+  if (comparison.remaining != 0) comparison.next = state::make_cursor(kByComparedName, pairs[done - 1].name);
+  co_return comparison;
 }
 
 }  // namespace cc::service

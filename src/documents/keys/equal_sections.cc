@@ -1,0 +1,152 @@
+#include "documents/keys/equal_sections.h"
+
+#include <algorithm>
+#include <cstddef>
+#include <unordered_map>
+#include <utility>
+#include <vector>
+
+#include "base/text/text.h"
+
+namespace cc {
+namespace {
+
+struct TopSection {
+  std::string_view name;    // the first part of its keys; "" for the comments before the first key
+  std::string_view text;    // whole lines
+  bool has_scalar = false;  // `name` itself has a value, which can say what its neighbours are: "name: password"
+};
+
+// The end of the quoted text that begins at `at`; npos if it does not end in this line.
+std::size_t closing_quote(std::string_view line, std::size_t at) {
+  const char quote = line[at];
+  for (++at; at < line.size(); ++at) {
+    const bool escapes = quote == '"' ? line[at] == '\\' : line.substr(at).starts_with("''");
+    if (escapes) {
+      ++at;
+    } else if (line[at] == quote) {
+      return at;
+    }
+  }
+  return std::string_view::npos;
+}
+
+// Whether this line of YAML certainly leaves no quote or bracket open: only these continue in a line without indent.
+bool closes_what_it_opens(std::string_view line) {
+  if (std::ranges::none_of(line, [](char c) { return c == '"' || c == '\'' || c == '[' || c == '{'; })) return true;
+  int depth = 0;
+  bool begins_value = true;
+  for (std::size_t at = 0; at < line.size(); ++at) {
+    const char c = line[at];
+    const bool follows_blank = at == 0 || line[at - 1] == ' ', precedes_blank = line.substr(at + 1).starts_with(' ');
+    if (c == '#' && follows_blank) break;
+    if (c == '\t') return false;
+    if (c == ' ' || (c == '-' && begins_value && precedes_blank && depth == 0)) continue;
+    const bool is_quote = c == '"' || c == '\'', is_bracket = c == '[' || c == '{';
+    if ((is_quote || is_bracket) && !begins_value && (follows_blank || depth > 0)) return false;
+    if (is_quote && begins_value) at = closing_quote(line, at);
+    if (at == std::string_view::npos) return false;
+    const bool opens = is_bracket && begins_value;
+    if (opens) ++depth;
+    if ((c == ']' || c == '}') && depth > 0) --depth;
+    begins_value = opens || (c == ':' && precedes_blank) || (c == ',' && depth > 0);
+  }
+  return depth == 0;
+}
+
+constexpr bool is_name_byte(char c) {
+  return (lower(c) >= 'a' && lower(c) <= 'z') || (c >= '0' && c <= '9') || c == '_' || c == '-';
+}
+
+std::string_view leading_name(std::string_view line) {
+  return {line.begin(), std::ranges::find_if_not(line, is_name_byte)};
+}
+
+// These two return the section that the line begins, one without a name if it begins none, or nothing to give up.
+
+std::optional<TopSection> section_of_yaml_line(std::string_view line) {
+  if (!closes_what_it_opens(line)) return std::nullopt;
+  if (line.empty() || line.front() == ' ' || line.front() == '#' || line.starts_with("- ")) return TopSection{};
+  const std::string_view name = leading_name(line);
+  const std::size_t colon = line.find(':');
+  const auto is_of_key = [](char c) { return is_name_byte(c) || c == '.'; };
+  if (name.empty() || name.front() == '-' || colon == std::string_view::npos ||
+      !std::ranges::all_of(line.substr(0, colon), is_of_key))
+    return std::nullopt;
+  const std::string_view rest = line.substr(colon + 1);
+  if (!rest.empty() && rest.front() != ' ') return std::nullopt;
+  return TopSection{.name = name, .text = {}, .has_scalar = !trim(rest).empty()};
+}
+
+std::optional<TopSection> section_of_properties_line(std::string_view line) {
+  line = trim(line);
+  if (line.contains('\\') || line.starts_with("#---") || line.starts_with("!---")) return std::nullopt;
+  if (line.empty() || line.front() == '#' || line.front() == '!') return TopSection{};
+  const std::string_view name = leading_name(line), rest = line.substr(name.size());
+  if (name.empty()) return std::nullopt;
+  return TopSection{.name = name, .text = {}, .has_scalar = !rest.starts_with('.') && !rest.starts_with('[')};
+}
+
+// Empty if they cannot be found.
+std::vector<TopSection> top_sections(Format format, std::string_view content) {
+  std::vector<TopSection> sections{{.name = {}, .text = content.substr(0, 0)}};
+  for (std::size_t begin = 0, end = 0; begin < content.size(); begin = end) {
+    end = std::min(content.find('\n', begin), content.size() - 1) + 1;
+    std::string_view line = content.substr(begin, end - begin);
+    line.remove_suffix(line.ends_with("\r\n") ? 2 : line.ends_with('\n') ? 1 : 0);
+    const auto begun = format == Format::yaml ? section_of_yaml_line(line) : section_of_properties_line(line);
+    if (!begun || line.contains('\r')) return {};
+    if (!begun->name.empty() && begun->name != sections.back().name)
+      sections.push_back({.name = begun->name, .text = content.substr(begin, 0)});
+    TopSection& last = sections.back();
+    last.text = {last.text.data(), content.data() + end};
+    last.has_scalar = last.has_scalar || begun->has_scalar;
+  }
+  return sections;
+}
+
+// Whether no row for another section depends on this one.
+bool stands_alone(const TopSection& section) {
+  constexpr std::string_view kAboutDocument = "kind metadata spring name key value";
+  // Anchors and aliases; and patterns, whose order counts.
+  return !section.has_scalar && !is_word_in(section.name, kAboutDocument) && !section.text.contains('&') &&
+         !section.text.contains('*');
+}
+
+}  // namespace
+
+std::optional<std::array<std::string, 2>> without_equal_sections(Format format, std::string_view left,
+                                                                 std::string_view right) {
+  if (format != Format::yaml && format != Format::properties) return std::nullopt;
+  const std::array<std::vector<TopSection>, 2> sides{top_sections(format, left), top_sections(format, right)};
+  struct Namesakes {
+    std::array<std::size_t, 2> counts{};
+    std::string_view text{};
+    bool is_needed = false;
+  };
+  std::unordered_map<std::string_view, Namesakes> by_name;
+  for (const std::size_t side : {0u, 1u}) {
+    for (std::size_t i = 0; i < sides[side].size(); ++i) {
+      const TopSection& section = sides[side][i];
+      Namesakes& all = by_name.try_emplace(section.name, Namesakes{.text = section.text}).first->second;
+      // The first key stays, so that the document does not become empty.
+      if (++all.counts[side] > 1 || i <= 1 || all.text != section.text || !stands_alone(section)) all.is_needed = true;
+    }
+  }
+  std::array<std::string, 2> shorter;
+  bool has_equal = false;
+  for (const std::size_t side : {0u, 1u}) {
+    for (const TopSection& section : sides[side]) {
+      const Namesakes& all = by_name.at(section.name);
+      if (all.is_needed || all.counts[1 - side] == 0) {
+        shorter[side] += section.text;
+      } else {
+        shorter[side].append("# ").append(section.name).append("\n");  // texts in another order stay different
+        has_equal = true;
+      }
+    }
+  }
+  return has_equal ? std::optional(std::move(shorter)) : std::nullopt;
+}
+
+}  // namespace cc

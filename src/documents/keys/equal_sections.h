@@ -1,0 +1,20 @@
+// Spares a comparison the parsing of what is equal. Two environments mostly differ in a few lines of a long config.
+#pragma once
+
+#include <array>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "model/types.h"
+
+namespace cc {
+
+// Both contents, with a comment in place of each top-level section that has the same text in both. changed_keys() has
+// the same rows for them. Nothing if there is no such section, if the format is neither YAML nor properties, or if a
+// content uses a notation in which sections cannot be found without a parser.
+// requires: both pass check_format()
+std::optional<std::array<std::string, 2>> without_equal_sections(Format format, std::string_view left,
+                                                                 std::string_view right);
+
+}  // namespace cc

@@ -1,0 +1,154 @@
+"""What keeps a large, old installation quick: the index, work in parts, and the end of what only grows."""
+
+import pytest
+
+from client import config, log_in, releases
+from command import Command
+from node import wait_until
+
+LINES = "".join(f"section{number}:\n  timeout: {number}\n" for number in range(1500))  # 40 kB
+
+
+def publish_all(admin, contents):
+    admin.post("/v1/configs", {"configs": [{"key": key, "content": text} for key, text in contents.items()]}, expect=200)
+
+
+def parts(client, path, **query):
+    found = [client.get(path, query=query, expect=200).json()]
+    while "next" in found[-1]:
+        found.append(client.get(path, query=query | {"cursor": found[-1]["next"]}, expect=200).json())
+    return found
+
+
+def found_keys(client, text, **where):
+    return [each["key"] for each in client.items("/v1/configs", q=text, **{"in": "all"}, **where)]
+
+
+def wait_for_index(node):
+    wait_until(lambda: node.metrics()["config_center_index_lag"] == 0, "the index is complete")
+
+
+def test_search_has_each_acknowledged_change(admin, key):
+    for number in range(20):
+        admin.publish(key, f"color: shade{number}of{key.split('/')[1]}\n")
+        assert found_keys(admin, f"shade{number}of{key.split('/')[1]}") == [key]
+
+
+@pytest.mark.parametrize("fault", ["lost", "damaged"])
+def test_index_is_built_again(make_node, fault):
+    node = make_node()
+    log_in(node).publish("dev/shop/default/a.yaml", "color: green\n")
+    node.stop()
+    for file in node.data.glob("index.db*"):
+        file.unlink()
+    if fault == "damaged":
+        (node.data / "index.db").write_bytes(b"x" * 10_000)
+    node.start()
+    assert found_keys(log_in(node), "green") == ["dev/shop/default/a.yaml"]
+    wait_for_index(node)
+    assert found_keys(log_in(node), "green") == ["dev/shop/default/a.yaml"]
+
+
+def test_secret_contents_are_searched_only_in_a_named_application(admin, cli, app):
+    key = f"dev/{app}/default/db.yaml"
+    admin.publish(key, f"password: sword{app}fish\n", secret="true")
+    assert found_keys(admin, f"sword{app}fish") == []
+    assert found_keys(admin, f"{app}/default/db") == [key]
+    assert found_keys(admin, f"sword{app}fish", application=app) == [key]
+    assert "secret configs were not searched" in cli("search", f"sword{app}fish").stderr
+
+
+def test_long_search_comes_in_parts(admin, cli, app):
+    keys = [f"dev/{app}/default/{number:02}.yaml" for number in range(30)]
+    publish_all(admin, {key: LINES + ("last:\n  timeout: 7\n" if key == keys[-1] else "last: 7\n") for key in keys})
+    pages = parts(admin, "/v1/configs", q="last.timeout", application=app, **{"in": "keys"})
+    assert pages[0]["items"] == [] and 0 < pages[0]["remaining"] < len(keys)
+    assert [each["key"] for page in pages for each in page["items"]] == keys[-1:]
+    assert keys[-1] in cli("search", "last.timeout", f"dev/{app}").stdout
+
+
+def test_comparison_in_parts_equals_the_whole(make_node, tmp_path):
+    node = make_node()
+    admin = log_in(node)
+    for place in ("staging", "prod"):
+        own = {f"{place}/shop/default/{n:02}.yaml": LINES + f"size: {len(place) * (n % 3)}\n" for n in range(60)}
+        publish_all(admin, own | {f"{place}/only-in-{place}/default/a.txt": "a\n"})
+    sides = {"left": "staging", "right": "prod"}
+    (whole,) = parts(admin, "/v1/compare", **sides)
+    assert (whole["equal"], len(whole["configs"])) == (20, 42)
+    assert whole["configs"][-1]["keys"] == [{"key": "size", "left": "14", "right": "8"}]
+    pages = parts(admin, "/v1/compare", **sides, limit=10)
+    assert [each for page in pages for each in page["configs"]] == whole["configs"]
+    assert sum(page["equal"] for page in pages) == 20
+    assert max(len(page["configs"]) for page in pages) == 10
+    assert pages[0]["remaining"] == 62 - 10 - pages[0]["equal"]
+
+    publish_all(admin, {f"prod/wide/default/{number}.txt": "a\n" for number in range(1000)})
+    shown = Command(tmp_path / "home", node, CONFIG_CENTER_TOKEN=admin.token)("diff", "staging", "prod", "--all")
+    assert "1042 configs differ, 20 equal" in shown.stdout
+
+
+def test_commits_tell_what_they_have_touched(admin, make_user, app):
+    def touched_by(change, client=admin):
+        before = client.get("/v1/revisions", expect=200).json()["revision"]
+        change()
+        changed = client.get("/v1/revisions", query={"after": before}, expect=200).json()["changed"]
+        return {"/".join(each.values()) for each in changed}
+
+    key, stranger = f"dev/{app}/default/a.yaml", make_user("viewer", environment="prod")
+    assert touched_by(lambda: admin.publish(key, "a: 1\n")) == {"application", "cluster", f"config/dev/{app}"}
+    assert touched_by(lambda: admin.publish(key, "a: 2\n"), stranger) == set()
+    assert touched_by(lambda: admin.post(releases(key), query={"rollback": 1}, expect=200)) == {f"config/dev/{app}"}
+    assert touched_by(lambda: admin.post("/v1/keys", {"application": app}, expect=201)) == {"key"}
+    before = admin.get("/v1/revisions", expect=200).json()["revision"]
+    for number in range(100):
+        admin.publish(key, f"b: {number}\n")
+    assert "changed" not in admin.get("/v1/revisions", query={"after": before}, expect=200).json()
+
+
+def test_deleted_config_ends_without_a_wrong_answer(make_node, tmp_path):
+    node = make_node(history_age="1s")
+    admin, gone, kept = log_in(node), "dev/shop/default/gone.yaml", "dev/shop/default/kept.yaml"
+    admin.publish(kept, "a: 1\n")
+    with_both = admin.publish(gone, "password: short\n")["revision"]
+    admin.publish(gone, "password: short\n", secret="true")
+    admin.delete(config(gone), expect=200)
+    admin.publish(kept, "a: 2\n")
+    wait_until(lambda: admin.get(releases(gone)).status == 404, "the deleted config is forgotten")
+    wait_until(lambda: [each["version"] for each in admin.items(releases(kept))] == [2], "the old release is deleted")
+
+    watched = admin.post("/v1/watch", {"items": [{"prefix": "dev/shop/", "revision": with_both}]}, expect=200)
+    assert [each["key"] for each in watched.json()["changes"]] == [kept]
+    assert int(watched.headers["X-Config-Forgotten"]) > with_both
+    for path, query in {
+        "/v1/rollback": {"place": "dev/shop", "to": with_both},
+        "/v1/compare": {"left": "dev/shop", "right": "dev/shop", "left_at": with_both},
+    }.items():
+        assert admin.get(path, query=query, expect=404).json()["error"]["reason"] == "deleted_configs_not_kept"
+    assert not [record for record in admin.items("/v1/audit", target=gone) if "md5" in str(record)]
+    assert admin.publish(gone, "a: 1\n")["version"] == 1
+
+
+def test_series_of_a_deleted_environment_go(admin, node, app):
+    def series():
+        return [name for name in node.metrics() if f'environment="{app}"' in name]
+
+    admin.put(f"/v1/environments/{app}", {}, expect=201)
+    admin.publish(f"{app}/shop/default/a.yaml", "a: 1\n")
+    admin.read(f"{app}/shop/default/a.yaml")
+    admin.delete(config(f"{app}/shop/default/a.yaml"), expect=200)
+    wait_until(series, "the environment has series")
+    admin.delete(f"/v1/environments/{app}", expect=200)
+    wait_until(lambda: not series(), "they are gone")
+
+
+def test_schemas_are_limited_for_each_application(make_node):
+    admin = log_in(make_node(), checked=False)
+    for number in range(1000):
+        admin.put(f"/v1/schemas/*/full/*/{number}.yaml", "{}", expect=201)
+    assert admin.put("/v1/schemas/*/full/*/more.yaml", "{}").json()["error"]["reason"] == "too_many_schemas"
+    admin.put("/v1/schemas/*/shop/*/a.yaml", '{"required": ["port"]}', expect=201)
+    admin.put("/v1/schemas/*/s*/*/a.yaml", '{"required": ["host"]}', expect=201)
+    for content in ("port: 1\n", "host: a\n"):
+        admin.publish("dev/shop/default/a.yaml", content, expect=400)
+    admin.publish("dev/shop/default/a.yaml", "port: 1\nhost: a\n")
