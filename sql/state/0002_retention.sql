@@ -9,3 +9,4 @@ CREATE TABLE forgotten (
 INSERT INTO forgotten VALUES (1, 0, 0, 0);
 
 CREATE INDEX access_key_of_creator ON access_key (created_by);
+CREATE INDEX subscription_of_owner ON subscription (owner);

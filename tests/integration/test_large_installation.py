@@ -125,8 +125,54 @@ def test_deleted_config_ends_without_a_wrong_answer(make_node, tmp_path):
         "/v1/compare": {"left": "dev/shop", "right": "dev/shop", "left_at": with_both},
     }.items():
         assert admin.get(path, query=query, expect=404).json()["error"]["reason"] == "deleted_configs_not_kept"
-    assert not [record for record in admin.items("/v1/audit", target=gone) if "md5" in str(record)]
-    assert admin.publish(gone, "a: 1\n")["version"] == 1
+    again = admin.publish(gone, "a: 1\n")
+    assert again["version"] == 1
+    with_sums = [record["revision"] for record in admin.items("/v1/audit", target=gone) if "md5" in str(record)]
+    assert with_sums == [again["revision"]]
+
+
+def test_change_request_keeps_its_deleted_config_until_it_ends_itself(make_node):
+    admin = log_in(make_node(history_age="1s"))
+    named, other, kept = (f"dev/shop/default/{name}.yaml" for name in ("named", "other", "kept"))
+
+    def withdrawn_request(key):
+        opened = admin.post("/v1/change-requests", {"title": "t", "configs": [{"key": key, "content": "a: 2\n"}]})
+        path = f"/v1/change-requests/{opened.json()['number']}"
+        admin.delete(path, expect=200)
+        return path
+
+    for key in (named, other):
+        admin.publish(key, "a: 1\n")
+    request = withdrawn_request(named)  # the newest one is never deleted
+    for key in (named, other):
+        admin.delete(config(key), expect=200)
+    admin.publish(kept, "a: 1\n")
+    wait_until(lambda: admin.get(releases(other)).status == 404, "a config that was deleted later is forgotten")
+    admin.get(releases(named), expect=200)
+    assert len(admin.items("/v1/change-requests", status="closed")) == 1
+    withdrawn_request(kept)
+    wait_until(lambda: admin.get(releases(named)).status == 404, "the config is forgotten")
+    admin.get(request, expect=404)
+
+
+def test_restore_tells_clients_of_a_config_that_was_forgotten_since_the_backup(make_node, tmp_path):
+    node = make_node(history_age="1s")
+    admin, gone, backup = log_in(node), "dev/shop/default/gone.yaml", tmp_path / "old.ccbackup"
+    command = Command(tmp_path / "home", DATA_DIR=str(node.data))
+    admin.publish(gone, "a: 1\n")
+    node.stop()
+    command("backup", "create", backup)
+    node.start()
+    admin = log_in(node)
+    admin.delete(config(gone), expect=200)
+    seen = admin.publish("dev/shop/default/other.yaml", "a: 1\n")["revision"]
+    wait_until(lambda: admin.get(releases(gone)).status == 404, "the deleted config is forgotten")
+    node.stop()
+    assert "this list lacks configs" in command("backup", "compare", backup).stdout
+    (tmp_path / "since.json").write_text(command("backup", "compare", backup, "-o", "json").stdout)
+    command("backup", "restore", backup, "--since", tmp_path / "since.json", "--yes")
+    node.start()
+    assert log_in(node).read(gone).revision > seen
 
 
 def test_series_of_a_deleted_environment_go(admin, node, app):

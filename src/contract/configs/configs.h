@@ -108,7 +108,7 @@ inline constexpr Operation<ConfigToRead, Raw> kReadConfig{
                          "unless the client has it, then each new one, as events named published and deleted. Releases "
                          "that were replaced before they could be sent are skipped.",
                      .headers = "ETag X-Config-Revision X-Config-Version X-Config-Format X-Config-Secret "
-                                "X-Config-Masked X-Config-Md5 X-Config-Source X-Config-Gray",
+                                "X-Config-Masked X-Config-Md5 X-Config-Source X-Config-Gray X-Config-Forgotten",
                      .content = R"({"text/plain": {"schema": {"type": "string"}, "example": "pool:\n  size: 20\n"},
                        "*/*": {"schema": {}, "example": "pool:\n  size: 20\n"},
                        "text/event-stream": {"schema": {"type": "string"},

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <ranges>
 #include <unordered_map>
-#include <utility>
 #include <vector>
 
 #include "base/text/text.h"
@@ -12,9 +12,8 @@ namespace cc {
 namespace {
 
 struct TopSection {
-  std::string_view name;    // the first part of its keys; "" for the comments before the first key
-  std::string_view text;    // whole lines
-  bool has_scalar = false;  // `name` itself has a value, which can say what its neighbours are: "name: password"
+  std::string_view name;  // the first part of its keys; "" for the comments before the first key
+  std::string_view text;  // whole lines
 };
 
 // The end of the quoted text that begins at `at`; npos if it does not end in this line.
@@ -62,11 +61,11 @@ std::string_view leading_name(std::string_view line) {
   return {line.begin(), std::ranges::find_if_not(line, is_name_byte)};
 }
 
-// These two return the section that the line begins, one without a name if it begins none, or nothing to give up.
+// These two return the name of the section that the line begins, "" if it begins none, or nothing to give up.
 
-std::optional<TopSection> section_of_yaml_line(std::string_view line) {
+std::optional<std::string_view> section_of_yaml_line(std::string_view line) {
   if (!closes_what_it_opens(line)) return std::nullopt;
-  if (line.empty() || line.front() == ' ' || line.front() == '#' || line.starts_with("- ")) return TopSection{};
+  if (line.empty() || line.front() == ' ' || line.front() == '#' || line.starts_with("- ")) return "";
   const std::string_view name = leading_name(line);
   const std::size_t colon = line.find(':');
   const auto is_of_key = [](char c) { return is_name_byte(c) || c == '.'; };
@@ -75,16 +74,15 @@ std::optional<TopSection> section_of_yaml_line(std::string_view line) {
     return std::nullopt;
   const std::string_view rest = line.substr(colon + 1);
   if (!rest.empty() && rest.front() != ' ') return std::nullopt;
-  return TopSection{.name = name, .text = {}, .has_scalar = !trim(rest).empty()};
+  return name;
 }
 
-std::optional<TopSection> section_of_properties_line(std::string_view line) {
+std::optional<std::string_view> section_of_properties_line(std::string_view line) {
   line = trim(line);
   if (line.contains('\\') || line.starts_with("#---") || line.starts_with("!---")) return std::nullopt;
-  if (line.empty() || line.front() == '#' || line.front() == '!') return TopSection{};
-  const std::string_view name = leading_name(line), rest = line.substr(name.size());
-  if (name.empty()) return std::nullopt;
-  return TopSection{.name = name, .text = {}, .has_scalar = !rest.starts_with('.') && !rest.starts_with('[')};
+  if (line.empty() || line.front() == '#' || line.front() == '!') return "";
+  const std::string_view name = leading_name(line);
+  return name.empty() ? std::nullopt : std::optional(name);
 }
 
 // Empty if they cannot be found.
@@ -96,21 +94,19 @@ std::vector<TopSection> top_sections(Format format, std::string_view content) {
     line.remove_suffix(line.ends_with("\r\n") ? 2 : line.ends_with('\n') ? 1 : 0);
     const auto begun = format == Format::yaml ? section_of_yaml_line(line) : section_of_properties_line(line);
     if (!begun || line.contains('\r')) return {};
-    if (!begun->name.empty() && begun->name != sections.back().name)
-      sections.push_back({.name = begun->name, .text = content.substr(begin, 0)});
+    if (!begun->empty() && *begun != sections.back().name)
+      sections.push_back({.name = *begun, .text = content.substr(begin, 0)});
     TopSection& last = sections.back();
     last.text = {last.text.data(), content.data() + end};
-    last.has_scalar = last.has_scalar || begun->has_scalar;
   }
   return sections;
 }
 
-// Whether no row for another section depends on this one.
+// Whether no row for another section depends on this one: it does not say what the document is, and has no anchor,
+// alias or pattern, whose order counts.
 bool stands_alone(const TopSection& section) {
-  constexpr std::string_view kAboutDocument = "kind metadata spring name key value";
-  // Anchors and aliases; and patterns, whose order counts.
-  return !section.has_scalar && !is_word_in(section.name, kAboutDocument) && !section.text.contains('&') &&
-         !section.text.contains('*');
+  return !section.name.empty() && section.name != "kind" && section.name != "metadata" && section.name != "spring" &&
+         !section.text.contains('&') && !section.text.contains('*');
 }
 
 }  // namespace
@@ -126,27 +122,30 @@ std::optional<std::array<std::string, 2>> without_equal_sections(Format format, 
   };
   std::unordered_map<std::string_view, Namesakes> by_name;
   for (const std::size_t side : {0u, 1u}) {
-    for (std::size_t i = 0; i < sides[side].size(); ++i) {
-      const TopSection& section = sides[side][i];
+    for (const TopSection& section : sides[side]) {
       Namesakes& all = by_name.try_emplace(section.name, Namesakes{.text = section.text}).first->second;
-      // The first key stays, so that the document does not become empty.
-      if (++all.counts[side] > 1 || i <= 1 || all.text != section.text || !stands_alone(section)) all.is_needed = true;
+      if (++all.counts[side] > 1 || all.text != section.text || !stands_alone(section)) all.is_needed = true;
     }
   }
+  // One key must stay on each side: an empty document is not paired with another.
+  const auto stays = [](const Namesakes& all) { return all.is_needed || all.counts[0] == 0 || all.counts[1] == 0; };
+  for (const std::vector<TopSection>& side : sides) {
+    const auto has_key = [&](const TopSection& one) { return !one.name.empty() && stays(by_name.at(one.name)); };
+    if (side.size() > 1 && std::ranges::none_of(side, has_key)) by_name.at(side[1].name).is_needed = true;
+  }
+  if (std::ranges::all_of(std::views::values(by_name), stays)) return std::nullopt;
+  const bool has_same_order = std::ranges::equal(sides[0], sides[1], {}, &TopSection::name, &TopSection::name);
   std::array<std::string, 2> shorter;
-  bool has_equal = false;
   for (const std::size_t side : {0u, 1u}) {
     for (const TopSection& section : sides[side]) {
-      const Namesakes& all = by_name.at(section.name);
-      if (all.is_needed || all.counts[1 - side] == 0) {
+      if (stays(by_name.at(section.name))) {
         shorter[side] += section.text;
-      } else {
-        shorter[side].append("# ").append(section.name).append("\n");  // texts in another order stay different
-        has_equal = true;
+      } else if (!has_same_order) {
+        shorter[side].append("# ").append(section.name).append("\n");  // so the texts stay different
       }
     }
   }
-  return has_equal ? std::optional(std::move(shorter)) : std::nullopt;
+  return shorter;
 }
 
 }  // namespace cc

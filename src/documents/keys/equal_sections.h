@@ -10,7 +10,7 @@
 
 namespace cc {
 
-// Both contents, with a comment in place of each top-level section that has the same text in both. changed_keys() has
+// Both contents, without the top-level sections that have the same text in both. changed_keys() has
 // the same rows for them. Nothing if there is no such section, if the format is neither YAML nor properties, or if a
 // content uses a notation in which sections cannot be found without a parser.
 // requires: both pass check_format()

@@ -44,8 +44,7 @@ int expect_same_rows(Format format, const std::vector<std::string>& pieces) {
 
 TEST(EqualSections, AreLeftOut) {
   const std::string same = "first:\n  a: 1\npool:\n  hosts: [a, 'b']\n  url: ${URL}\n";
-  EXPECT_EQ(without_equal_sections(Format::yaml, same + "port: 1\n", same + "port: 2\n").value().back(),
-            "first:\n  a: 1\n# pool\nport: 2\n");
+  EXPECT_EQ(without_equal_sections(Format::yaml, same + "port: 1\n", same + "port: 2\n").value().back(), "port: 2\n");
 }
 
 TEST(EqualSections, AreNotSoughtInsideQuotesAndBrackets) {

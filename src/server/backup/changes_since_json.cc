@@ -139,6 +139,10 @@ state::ChangesSince read_since(const json::object& object) {
                             .last_change_request = number_of(object, "last_change_request"),
                             .version_floor = number_of(object, "version_floor"),
                             .access = read_access(object.at("access").as_object())};
+  if (const json::value* const given = object.if_contains("forgotten"); given != nullptr && !given->is_null()) {
+    const json::object& forgotten = given->as_object();
+    since.forgotten = {number_of(forgotten, "release"), number_of(forgotten, "revision"), time_of(forgotten, "time")};
+  }
   for (const json::value& each : object.at("configs").as_array()) {
     const json::object& config = each.as_object();
     since.configs.push_back({.key = text_of(config, "key"),
@@ -156,6 +160,11 @@ state::ChangesSince read_since(const json::object& object) {
                             .time = time_of(other, "time")});
   }
   return since;
+}
+
+json::value forgotten_json(const state::Forgotten& forgotten) {
+  if (forgotten.revision == 0) return nullptr;
+  return {{"release", forgotten.release}, {"revision", forgotten.revision}, {"time", format_time(forgotten.time)}};
 }
 
 }  // namespace
@@ -179,12 +188,19 @@ json::object to_json(const state::ChangesSince& since) {
                       {"actor", other.actor},
                       {"time", format_time(other.time)}});
   }
-  return {{"cluster_id", since.cluster_id},       {"from_revision", since.from},
-          {"found", format_time(since.found)},    {"applied", since.applied},
-          {"revision", since.revision},           {"last_release", since.last_release},
-          {"last_audit", since.last_audit},       {"last_change_request", since.last_change_request},
-          {"version_floor", since.version_floor}, {"configs", std::move(configs)},
-          {"others", std::move(others)},          {"access", access_json(since.access)}};
+  return {{"cluster_id", since.cluster_id},
+          {"from_revision", since.from},
+          {"found", format_time(since.found)},
+          {"applied", since.applied},
+          {"revision", since.revision},
+          {"last_release", since.last_release},
+          {"last_audit", since.last_audit},
+          {"last_change_request", since.last_change_request},
+          {"version_floor", since.version_floor},
+          {"configs", std::move(configs)},
+          {"others", std::move(others)},
+          {"access", access_json(since.access)},
+          {"forgotten", forgotten_json(since.forgotten)}};
 }
 
 Result<state::ChangesSince> parse_changes_since(std::string_view text) {

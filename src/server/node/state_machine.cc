@@ -57,6 +57,7 @@ Result<> StateMachine::broadcast_everything() {
   message->everything = true;
   message->keyring = keyring_;
   TRY(message->directory, read_directory(true));
+  schemas_ = std::make_shared<const state::Schemas>();
   TRY(message->schemas, read_schemas());
   TRY(message->mappings, read_mappings());
   TRY(const state::Forgotten forgotten, state_.forgotten());
@@ -145,8 +146,9 @@ std::string StateMachine::cluster_id_to_serve() const {
 }
 
 Result<std::shared_ptr<const state::Schemas>> StateMachine::read_schemas() {
-  TRY(state::Schemas schemas, state_.schemas());
-  return std::make_shared<const state::Schemas>(std::move(schemas));
+  TRY(state::Schemas schemas, state_.schemas(*schemas_));
+  schemas_ = std::make_shared<const state::Schemas>(std::move(schemas));
+  return schemas_;
 }
 
 Result<std::shared_ptr<const NameMappings>> StateMachine::read_mappings() {

@@ -120,6 +120,7 @@ class StateMachine final : public consensus::StateMachine {
     std::future<Result<Releases>> releases;
   };
   std::optional<ReadAhead> read_ahead_;  // until start_serving()
+  std::shared_ptr<const state::Schemas> schemas_;
   identity::UserDirectoryPtr directory_;
   sealing::KeyringPtr keyring_of_directory_;  // that has opened its credentials
   Revision delivered_ = 0;                    // the newest delivered revision

@@ -19,12 +19,17 @@ struct Forgotten {
   Wall time{};
 };
 Forgotten read_forgotten(Database& database);
+void raise_forgotten(Database& database, const Forgotten& deletion);
 
 // A condition for the row `c` of config, and its latest release `r`. That a config was secret also hides its draft, and
 // its contents in change requests.
 #define CC_MAY_FORGET_CONFIG                                              \
   "c.deleted AND NOT EXISTS (SELECT 1 FROM draft WHERE key = c.key) AND " \
   "NOT (r.secret AND EXISTS (SELECT 1 FROM change_content WHERE key = c.key))"
+
+// A condition for a row of change_request. The newest one stays, so that its number is not used again.
+#define CC_MAY_FORGET_REQUEST \
+  "status IN ('published', 'withdrawn') AND number < (SELECT max(number) FROM change_request)"
 
 struct ForgottenConfig {
   std::string key;

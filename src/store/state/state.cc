@@ -282,10 +282,10 @@ Result<std::string> State::keyring() {
   });
 }
 
-Result<Schemas> State::schemas() {
+Result<Schemas> State::schemas(const Schemas& before) {
   return guarded(impl_->file, [&]() -> Result<Schemas> {
     if (!impl_->database) TRYV(impl_->open());
-    return load_schemas(*impl_->database);
+    return load_schemas(*impl_->database, before);
   });
 }
 

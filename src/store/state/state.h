@@ -145,7 +145,7 @@ class State {
   Result<IdentityUpdate> take_identity_update(bool everything);
   // See PutKeyring; empty if there is none.
   Result<std::string> keyring();
-  Result<Schemas> schemas();
+  Result<Schemas> schemas(const Schemas& before = {});  // shares the unchanged ones with `before`, of the same history
   Result<NameMappings> mappings();
   Result<Forgotten> forgotten();
 

@@ -66,7 +66,8 @@ std::string text_of(const backup::Manifest& manifest) {
 }
 
 std::string text_of(const state::ChangesSince& since) {
-  if (since.configs.empty() && since.others.empty()) return translated("no changes since revision {}\n", since.from);
+  if (since.configs.empty() && since.others.empty() && since.forgotten.revision == 0)
+    return translated("no changes since revision {}\n", since.from);
   std::string out =
       translated("since revision {} (now {}): {}, {}\n\n", since.from, since.revision,
                  translated_plural(since.changed_configs(), "{} config", "{} configs", since.changed_configs()),
@@ -79,7 +80,14 @@ std::string text_of(const state::ChangesSince& since) {
   }
   for (const auto& other : since.others)
     table.add({other.target, other.action, other.actor, format_time(other.time)});
-  return out + table.to_text() + changed_teams_warning(since);
+  out += table.to_text();
+  if (since.forgotten.revision != 0) {
+    out += translated(
+        "warning: this list lacks configs that were deleted until {} (history.age). A restore brings them back if the "
+        "backup has them, and publishes all configs again\n",
+        format_time(since.forgotten.time));
+  }
+  return out + changed_teams_warning(since);
 }
 
 std::string changed_teams_warning(const state::ChangesSince& since) {

@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 
 #include "base/text/text.h"
+#include "contract/configs/watch.h"
 #include "server/api/authentication.h"
 #include "server/api/native/errors.h"
 #include "server/api/native/handler.h"
@@ -66,6 +67,7 @@ http::Response event_stream(service::Context& context, Waiting waiting) {
   // A later event can have the checksums of a secret.
   response.header("Content-Type", "text/event-stream").header("Cache-Control", "no-cache, no-store, no-transform");
   mark_stale(context, response);
+  mark_forgotten(context, response);
   response.stream(
       [&context, watch = std::move(watch)](http::StreamWriter& writer) { return tell(context, watch, writer); });
   return response;
@@ -133,6 +135,11 @@ void note_wait(service::Context& context, const http::Request& request, bool eve
 }
 
 }  // namespace
+
+void mark_forgotten(const service::Context& context, http::Response& response) {
+  if (context.forgotten_until != 0)
+    response.header(contract::kForgottenHeader, std::to_string(context.forgotten_until));
+}
 
 bool wants_events(const http::Request& request) {
   return request.method != http::Method::head && request.header("Accept").contains("text/event-stream");

@@ -46,4 +46,7 @@ using BuildResponse = Task<http::Response> (*)(service::Context& context, http::
 Task<http::Response> wait_or_stream(service::Context& context, http::Request& request, Result<Waiting> waiting,
                                     BuildResponse say);
 
+// Tells a client that continues from an old revision which deletions it can have missed.
+void mark_forgotten(const service::Context& context, http::Response& response);
+
 }  // namespace cc::api::native

@@ -52,6 +52,8 @@ log::Command command_of(const state::Queries::Forgettable& old, const state::Arc
     what.add_releases(id);
   for (const std::uint64_t id : old.tombstones)
     what.add_tombstones(id);
+  for (const std::uint64_t number : old.change_requests)
+    what.add_change_requests(number);
   what.set_audit_until(old.audit_until);
   for (const std::string& token : old.tokens)
     what.add_tokens(token);
@@ -76,8 +78,8 @@ Result<bool> forget_some(const Retention& retention, Elapsed& elapsed, std::stri
       std::erase_if(*ids, [&](std::uint64_t id) { return id > there.release; });
     old.audit_until = std::min(old.audit_until, there.audit);
   }
-  const bool nothing =
-      old.releases.empty() && old.tombstones.empty() && old.audit_until == 0 && old.tokens.empty() && old.keys.empty();
+  const bool nothing = old.releases.empty() && old.tombstones.empty() && old.change_requests.empty() &&
+                       old.audit_until == 0 && old.tokens.empty() && old.keys.empty();
   const auto moved = elapsed.due(old.elapsed);
   if (nothing && archived == old.archived && !moved) return false;
 

@@ -28,9 +28,9 @@ void remove_sums(std::string& object) {
 // always removed, since a draft may be published as a secret. Nor can an auditor confirm a guessed content.
 void hide_checksums(const Context& context, const identity::Caller& caller, AuditRecord& record) {
   const view::PackedRelease* const published = context.view.look_up(record.target);
-  // A forgotten config may have been secret.
-  const bool is_secret =
-      published != nullptr ? published->secret() : context.forgotten_until != 0 && is_config_change(record);
+  // So old a record may be that of a forgotten config, which may have been secret.
+  const bool is_secret = (published != nullptr && published->secret()) ||
+                         (record.revision != 0 && record.revision <= context.forgotten_until);
   if (record.action.starts_with("draft.") || is_secret ||
       !caller.may(Permission::read, ConfigKey::of(parts_of(record.target))))
     remove_checksums(record);

@@ -41,7 +41,7 @@ struct ConfigPair {
 
 constexpr char kByComparedName = 'd';
 // In bytes of contents. A slice takes about a second at most, and other long work has its turn in between.
-constexpr std::uint64_t kCostOfSlice = 1u << 20, kCostOfPair = 1000;
+constexpr std::uint64_t kCostOfSlice = 1u << 20, kCostOfPair = 1000, kReadForOneParsed = 32;
 constexpr int kSlicesOfPage = 4;
 
 bool is_config(std::string_view place) {
@@ -194,20 +194,8 @@ ReleasePtr with_values_of_right(const Call& call, const ReleasePtr& left, const 
   return copy;
 }
 
-// Replaces both releases by shorter ones with the same differences, if it can.
-void leave_out_equal_sections(const Call& call, ReleasePtr& left, ReleasePtr& right) {
-  if (!left || !right || left == right || left->format != right->format) return;
-  const std::string &on_left = open_content(call, *left), &on_right = open_content(call, *right);
-  if (on_left == on_right) return;
-  auto shorter = without_equal_sections(left->format, on_left, on_right);
-  if (!shorter) return;
-  const auto replace = [](ReleasePtr& release, std::string content) {
-    auto copy = std::make_shared<Release>(*release);
-    copy->content = std::move(content);
-    release = std::move(copy);
-  };
-  replace(left, std::move(shorter->front()));
-  replace(right, std::move(shorter->back()));
+std::uint64_t size_or_zero(const ReleasePtr& release) {
+  return release ? release->content.size() : 0;
 }
 
 // `keys`: the patterns of environment-specific keys, if these are ignored. Returns its cost.
@@ -222,6 +210,9 @@ Result<std::uint64_t> compare_pair(const Call& call, const HistorySource& source
     TRY(after, standing_at(source, standing_now(call, places, *pair.right), places.right.at));
   }
   const bool is_hidden = before.is_hidden || after.is_hidden, is_secret = before.is_secret || after.is_secret;
+  // The end of a page must not tell the size of a hidden content.
+  const auto size = [&] { return is_hidden ? 0 : size_or_zero(before.release) + size_or_zero(after.release); };
+  const std::uint64_t cost_of_reading = kCostOfPair + size() / kReadForOneParsed;
   if (!is_hidden) leave_out_equal_sections(call, before.release, after.release);
   ComparedConfig specific{.name = std::string(pair.name), .difference = Difference::keys, .left = {}, .right = {}};
   if (keys && !is_hidden)
@@ -236,9 +227,7 @@ Result<std::uint64_t> compare_pair(const Call& call, const HistorySource& source
   } else if (before.release) {
     ++into.equal;
   }
-  // The end of a page must not tell the size of a hidden content.
-  const auto size_of = [&](const ReleasePtr& release) { return release && !is_hidden ? release->content.size() : 0; };
-  return kCostOfPair + size_of(before.release) + size_of(after.release);
+  return cost_of_reading + size();
 }
 
 // not_found for a mistyped name, because a place without configs would have no differences. A cluster or a config can
@@ -281,6 +270,21 @@ Result<> check_place(const std::string& place, const Limits& limits) {
 std::optional<std::vector<ComparedKey>> compare_keys(Format left_format, std::string_view left, Format right_format,
                                                      std::string_view right, bool is_secret, const Deadline& until) {
   return masked_keys(left_format, left, right_format, right, is_secret, until, "");
+}
+
+void leave_out_equal_sections(const Call& call, ReleasePtr& left, ReleasePtr& right) {
+  if (!left || !right || left == right || left->format != right->format) return;
+  const std::string &on_left = open_content(call, *left), &on_right = open_content(call, *right);
+  if (on_left == on_right) return;
+  auto shorter = without_equal_sections(left->format, on_left, on_right);
+  if (!shorter) return;
+  const auto replace = [](ReleasePtr& release, std::string content) {
+    auto copy = std::make_shared<Release>(*release);
+    copy->content = std::move(content);
+    release = std::move(copy);
+  };
+  replace(left, std::move(shorter->front()));
+  replace(right, std::move(shorter->back()));
 }
 
 Task<Result<Comparison>> compare(Context& context, const Call& call, contract::ComparedPlaces places) {

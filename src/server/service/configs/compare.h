@@ -27,6 +27,9 @@ std::optional<std::vector<ComparedKey>> compare_keys(Format left_format, std::st
                                                      std::string_view right, bool is_secret,
                                                      const Deadline& until = {});
 
+// Replaces both releases by shorter ones with the same differences, if it can. Opens them. Each may be null.
+void leave_out_equal_sections(const Call& call, ReleasePtr& left, ReleasePtr& right);
+
 // Compares the configs that the caller may read. not_found if an environment or application does not exist, or if
 // a cluster or config exists in neither of the places; invalid_argument if the places are of different types.
 Task<Result<Comparison>> compare(Context& context, const Call& call, contract::ComparedPlaces places);

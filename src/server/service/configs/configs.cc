@@ -193,6 +193,7 @@ Task<Result<Page<state::FoundConfig>>> list_configs(Context& context, const Call
   CO_TRY(auto found, co_await query_state(context, call, work, [&](const state::Queries& queries) {
            return queries.configs(filter, page, visible_to(call, Permission::read));
          }));
+  if (filter.without_secrets) found.remaining = 0;  // it counts them too
   for (state::FoundConfig& config : found.items)
     hide_checksums(context, call, config);
   co_return found;

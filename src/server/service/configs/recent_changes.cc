@@ -44,9 +44,10 @@ contract::ConfigSummary summary_of_change(const Call& call, const sealing::Keyri
   auto summary = summary_of_versions(config.key, config.version_before, config.version_after, is_hidden);
   summary.changed_since = config.changed_since;
   if (is_hidden || !config.before || !config.after) return summary;
-  const auto before = sealing::open_release(keyring, config.before);
-  const auto after = sealing::open_release(keyring, config.after);
+  auto before = sealing::open_release(keyring, config.before);
+  auto after = sealing::open_release(keyring, config.after);
   if (!before || !after) return summary;
+  leave_out_equal_sections(call, *before, *after);
   const std::uint64_t cost = parsing_cost((*before)->format, open_content(call, **before), room) +
                              parsing_cost((*after)->format, open_content(call, **after), room);
   if (cost > room) return summary;

@@ -90,12 +90,6 @@ Result<> check_published(const Call& call, const schema::Schema& schema, const s
   return {};
 }
 
-const state::Schema* find_schema(const Context& context, const std::string& pattern) {
-  const auto& all = context.schemas->all;
-  const auto found = std::ranges::find(all, pattern, &state::Schema::pattern);
-  return found == all.end() ? nullptr : &*found;
-}
-
 }  // namespace
 
 Task<Result<SavedSchema>> put_schema(Context& context, const Call& call, NewSchema wanted) {
@@ -118,7 +112,7 @@ Task<Result<SavedSchema>> put_schema(Context& context, const Call& call, NewSche
   putting.set_content(std::move(wanted.content));
   if (wanted.expected) put(*wanted.expected, *putting.mutable_expected());
   CO_TRY(const CommitResult done, co_await propose_done(context, call, std::move(command)));
-  const state::Schema* const now = find_schema(context, pattern);
+  const state::Schema* const now = context.schemas->all.find(pattern);
   saved.revision = now != nullptr ? now->revision : call.dry_run ? 0 : done.revision;
   saved.created = done.created;
   saved.repeated = done.repeated;
@@ -153,7 +147,7 @@ Result<state::Schema> read_schema(Context& context, const Call& call, const Conf
   const std::string text = pattern.to_string();
   TRYV(authorize_somewhere(context, call, Permission::read, AuditAction::schema_read, place_in(pattern.environment),
                            place_in(pattern.application)));
-  const state::Schema* const found = find_schema(context, text);
+  const state::Schema* const found = context.schemas->all.find(text);
   if (found == nullptr) return fail(errors::NoSchemaApplies{.key = text});
   return *found;
 }

@@ -11,6 +11,12 @@
 namespace cc::state {
 namespace {
 
+void forget_change_request(Database& db, std::uint64_t number) {
+  if (db.run("DELETE FROM change_request WHERE number = ? AND " CC_MAY_FORGET_REQUEST, number) == 0) return;
+  db.run("DELETE FROM change_event WHERE request = ?", number);
+  db.run("DELETE FROM change_content WHERE request = ?", number);
+}
+
 void forget_config(ApplyContext& context, std::uint64_t tombstone) {
   Database& db = context.db;
   std::string key;
@@ -36,8 +42,7 @@ void forget_config(ApplyContext& context, std::uint64_t tombstone) {
   db.run("DELETE FROM gray_history WHERE key = ?", key);
   db.run("DELETE FROM gray_period WHERE key = ?", key);
   db.run("DELETE FROM gray_content WHERE key = ?", key);
-  db.run("UPDATE forgotten SET release = max(release, ?), revision = max(revision, ?), time = max(time, ?)", tombstone,
-         deletion.revision, milliseconds(deletion.time));
+  raise_forgotten(db, deletion);
   context.cursor.configs.erase(key);
   context.cursor.gray.erase(key);
   context.cursor.changes.forgotten.push_back({.key = std::move(key), .revision = deletion.revision});
@@ -45,7 +50,14 @@ void forget_config(ApplyContext& context, std::uint64_t tombstone) {
 
 }  // namespace
 
+void raise_forgotten(Database& database, const Forgotten& deletion) {
+  database.run("UPDATE forgotten SET release = max(release, ?), revision = max(revision, ?), time = max(time, ?)",
+               deletion.release, deletion.revision, milliseconds(deletion.time));
+}
+
 Forgotten read_forgotten(Database& database) {
+  // Commands read the file of a node of 1.0.0 as it is.
+  if (!database.query("SELECT 1 FROM sqlite_master WHERE name = 'forgotten'").next()) return {};
   Rows rows = database.query("SELECT release, revision, time FROM forgotten");
   return rows.next() ? Forgotten{rows.number(0), rows.number(1), rows.time(2)} : Forgotten{};
 }
@@ -58,8 +70,12 @@ Result<> apply(ApplyContext& context, const log::ForgetHistory& what) {
   for (const std::uint64_t id : what.releases()) {
     if (id <= releases_until) delete_old_release(context.db, id);
   }
-  for (const std::uint64_t id : what.tombstones()) {
-    if (id <= releases_until && context.has_version(kVersionOfRetention)) forget_config(context, id);
+  if (context.has_version(kVersionOfRetention)) {
+    for (const std::uint64_t number : what.change_requests())
+      forget_change_request(context.db, number);
+    for (const std::uint64_t id : what.tombstones()) {
+      if (id <= releases_until) forget_config(context, id);
+    }
   }
   context.cursor.audit_shares.delete_until(context.db, audits_until);
   forget_gray_changes(context.db);

@@ -238,8 +238,25 @@ std::vector<StoredChangeRequest> find_open_requests(Database& database) {
   return open;
 }
 
+namespace {
+
+// At least the open ones that name this user or access key. It parses few others.
+std::vector<StoredChangeRequest> find_open_requests_naming(Database& database, const std::string& actor) {
+  std::vector<StoredChangeRequest> open;
+  Rows rows =
+      database.query("SELECT " CC_CHANGE_REQUEST_COLUMNS
+                     " FROM change_request INDEXED BY change_request_open WHERE status IN ('open', 'sent_back') "
+                     "AND instr(body, CAST(? AS BLOB)) ORDER BY number",
+                     actor);
+  while (rows.next())
+    open.push_back(read_stored(rows));
+  return open;
+}
+
+}  // namespace
+
 std::vector<StoredChangeRequest> find_scheduled_by(Database& database, const std::string& actor) {
-  std::vector<StoredChangeRequest> scheduled = find_open_requests(database);
+  std::vector<StoredChangeRequest> scheduled = find_open_requests_naming(database, actor);
   std::erase_if(scheduled, [&](const StoredChangeRequest& request) {
     return request.due == 0 || request.body.scheduled_by() != actor;
   });
@@ -254,7 +271,7 @@ void cancel_publishes_scheduled_by(ApplyContext& context, const std::string& act
 }
 
 std::vector<StoredChangeRequest> find_approved_by(Database& database, const std::string& user) {
-  std::vector<StoredChangeRequest> approved = find_open_requests(database);
+  std::vector<StoredChangeRequest> approved = find_open_requests_naming(database, user);
   std::erase_if(approved, [&](const StoredChangeRequest& request) {
     const auto& approvals = request.body.approvals();
     return std::ranges::find(approvals, user) == approvals.end();

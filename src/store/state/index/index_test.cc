@@ -83,7 +83,7 @@ class SearchIndex : public StateTest {
 TEST_F(SearchIndex, FindsWhatASearchOfAllContentsFinds) {
   const std::vector<std::string> words{
       "Timeout", "url", "x",          "db", "pool-size",
-      "99999",   "80",  "数据库连接", "é",  "aVeryLongWordWithMoreThanTwentyFourBytes0123"};
+      "99999",   "80",  "数据库连接", "é",  "a-very-long-word_WithManyMoreThanFortyBytes0123"};
   std::mt19937 random(1);
   const auto word = [&] { return words[random() % words.size()] + (random() % 2 == 0 ? "" : words[random() % 3]); };
   std::vector<std::string> texts{"url[0]", "db.x[1]", "x=80", "timeout: 99", "url.", "=", "a b"};

@@ -24,22 +24,25 @@ namespace {
 // Of one step.
 constexpr std::uint64_t kRowsOfStep = 2000, kBytesOfStep = 512u << 10;
 
+constexpr std::uint64_t kWeightOfEntry = 200;  // beside its content
+
 // The tables of an index have one of these prefixes.
 constexpr std::string_view kCurrentIndex = "", kNextIndex = "next_";
 
 // The row of the table `position`.
 struct StoredIndex {
   IndexPosition position{};
-  std::uint64_t first_release = 0;     // the newest one when it was begun
-  std::uint64_t bytes = 0;             // of all terms that were added
-  std::uint64_t bytes_when_built = 0;  // 0: it has never been complete
-  bool has_secret = false;             // a config has become secret
+  std::uint64_t first_release = 0;  // the newest one when it was begun
+  std::uint64_t weight = 0;         // of all entries: about the bytes that they were made of
+  std::uint64_t weigh_at = 0;       // the weight at which it is next compared with that of the state
+  bool needs_rebuild = false;
 };
 
 // What one step adds.
 struct IndexBatch {
   std::vector<std::pair<std::uint64_t, std::string>> entries;                    // rows and their terms, in order
   std::map<std::pair<IndexedList, std::uint64_t>, std::pair<Wall, Wall>> spans;  // oldest and newest time
+  std::uint64_t content_bytes = 0;
 
   void add_time(IndexedList list, std::uint64_t number, Wall time) {
     auto& [oldest, newest] = spans.try_emplace({list, number / kEntriesOfSpan}, time, time).first->second;
@@ -51,7 +54,7 @@ struct IndexBatch {
 // These three read the entries after a number. They return the last number that is done, or nothing if all are.
 
 std::optional<std::uint64_t> read_releases_to_index(Database& state, std::uint64_t after, IndexBatch& batch) {
-  std::uint64_t count = 0, bytes = 0;
+  std::uint64_t count = 0;
   Rows ids = state.query(
       "SELECT r.id, c.key, c.release = r.id AND NOT r.deleted, r.secret FROM release r CROSS JOIN config c "
       "ON c.number = r.config WHERE r.id > ? ORDER BY r.id",
@@ -66,9 +69,9 @@ std::optional<std::uint64_t> read_releases_to_index(Database& state, std::uint64
       }
       const std::string_view content = release ? std::string_view(release->content.unguarded()) : std::string_view();
       batch.entries.emplace_back(row_of_entry(IndexedList::releases, id), terms_of_config(ids.view(1), content));
-      bytes += ids.view(1).size() + content.size();
+      batch.content_bytes += content.size();
     }
-    if (++count == kRowsOfStep || bytes >= kBytesOfStep) return id;
+    if (++count == kRowsOfStep || batch.content_bytes >= kBytesOfStep) return id;
   }
   return std::nullopt;
 }
@@ -101,17 +104,28 @@ std::optional<std::uint64_t> read_changes_to_index(Database& state, Revision aft
   return std::nullopt;
 }
 
+// Also if its previous release is no longer kept.
 bool has_config_that_became_secret(Database& state, std::uint64_t after, std::uint64_t until) {
   return state
       .query(
-          "SELECT 1 FROM release r WHERE id > ? AND id <= ? AND secret AND (SELECT NOT secret FROM release "
-          "WHERE config = r.config AND version <= r.version AND id < r.id ORDER BY version DESC, id DESC LIMIT 1)",
+          "SELECT 1 FROM release r WHERE id > ? AND id <= ? AND secret AND coalesce((SELECT NOT secret FROM release "
+          "WHERE config = r.config AND version <= r.version AND id < r.id ORDER BY version DESC, id DESC LIMIT 1), "
+          "id <> config)",
           after, until)
       .next();
 }
 
+// What a new index would have.
+std::uint64_t weight_of_state(Database& state) {
+  const std::uint64_t entries = state.number("SELECT count(*) FROM config WHERE deleted = 0") +
+                                state.number("SELECT sum(records) FROM audit_share") +
+                                state.number("SELECT count(*) FROM change_log");
+  return kWeightOfEntry * entries +
+         state.number("SELECT sum(r.size) FROM config c CROSS JOIN release r ON r.id = c.release WHERE NOT r.secret");
+}
+
 // Advances `stored` to the end of the batch.
-IndexBatch read_index_batch(Database& state, const IndexPosition& newest, StoredIndex& stored) {
+IndexBatch read_index_batch(Database& state, const IndexPosition& newest, std::uint64_t slack, StoredIndex& stored) {
   IndexBatch batch;
   const auto [release, record, revision] = stored.position.until;
   stored.position = newest;
@@ -119,10 +133,14 @@ IndexBatch read_index_batch(Database& state, const IndexPosition& newest, Stored
   until = {read_releases_to_index(state, release, batch).value_or(until[0]),
            read_records_to_index(state, record, batch).value_or(until[1]),
            read_changes_to_index(state, revision, batch).value_or(until[2])};
-  if (has_config_that_became_secret(state, std::max(release, stored.first_release), until[0])) stored.has_secret = true;
-  for (const auto& [row, terms] : batch.entries)
-    stored.bytes += terms.size();
-  if (stored.bytes_when_built == 0 && until == newest.until) stored.bytes_when_built = stored.bytes + 1;
+  if (has_config_that_became_secret(state, std::max(release, stored.first_release), until[0]))
+    stored.needs_rebuild = true;
+  stored.weight += kWeightOfEntry * batch.entries.size() + batch.content_bytes;
+  if (stored.weight > stored.weigh_at) {
+    const std::uint64_t limit = 2 * weight_of_state(state) + slack;
+    if (stored.weight > limit) stored.needs_rebuild = true;
+    stored.weigh_at = std::max(limit, stored.weight + stored.weight / 8);
+  }
   return batch;
 }
 
@@ -134,9 +152,9 @@ std::optional<StoredIndex> read_stored_index(Database& index, std::string_view p
   if (!rows.next() || rows.number(0) != kIndexFormat) return std::nullopt;
   return StoredIndex{.position = {{rows.number(1), rows.number(2), rows.number(3)}, rows.number(4), rows.number(5)},
                      .first_release = rows.number(6),
-                     .bytes = rows.number(7),
-                     .bytes_when_built = rows.number(8),
-                     .has_secret = rows.flag(9)};
+                     .weight = rows.number(7),
+                     .weigh_at = rows.number(8),
+                     .needs_rebuild = rows.flag(9)};
 }
 
 void drop_index(Database& index, std::string_view prefix) {
@@ -147,10 +165,11 @@ void drop_index(Database& index, std::string_view prefix) {
 void create_index(Database& index, std::string_view prefix) {
   drop_index(index, prefix);
   index.execute(fmt::format(
-      "CREATE VIRTUAL TABLE {0}terms USING fts5(text, content='', detail=none, columnsize=0, tokenize='ascii');"
+      "CREATE VIRTUAL TABLE {0}terms USING fts5(text, content='', detail=none, columnsize=0, tokenize=\"ascii "
+      "tokenchars '-_'\");"
       "CREATE TABLE {0}spans (list, span, oldest, newest, PRIMARY KEY (list, span)) WITHOUT ROWID;"
-      "CREATE TABLE {0}position (format, release, audit, revision, witness, witness_hash, first_release, bytes, "
-      "bytes_when_built, has_secret);",
+      "CREATE TABLE {0}position (format, release, audit, revision, witness, witness_hash, first_release, weight, "
+      "weigh_at, needs_rebuild);",
       prefix));
 }
 
@@ -173,7 +192,7 @@ void write_index_batch(Database& index, std::string_view prefix, const IndexBatc
       fmt::format("DELETE FROM {0}position; INSERT INTO {0}position VALUES ({1}, {2}, {3}, {4}, {5}, {6}, {7}, "
                   "{8}, {9}, {10})",
                   prefix, kIndexFormat, at.until[0], at.until[1], at.until[2], at.witness, at.witness_hash,
-                  stored.first_release, stored.bytes, stored.bytes_when_built, stored.has_secret));
+                  stored.first_release, stored.weight, stored.weigh_at, stored.needs_rebuild));
 }
 
 void replace_current_index(Database& index) {
@@ -225,7 +244,7 @@ StoredIndex IndexWriter::Impl::advance(std::string_view prefix, IndexPosition& n
     is_new = !stored || !stored->position.is_of(*state);
     if (is_new) stored = StoredIndex{.first_release = newest.until[0]};
     if (!is_new && stored->position.until == newest.until) return *stored;
-    batch = read_index_batch(*state, newest, *stored);
+    batch = read_index_batch(*state, newest, slack, *stored);
   }
   if (is_new) create_index(*index, prefix);
   write_index_batch(*index, prefix, batch, *stored);
@@ -240,8 +259,7 @@ IndexWriter::Progress IndexWriter::Impl::step() {
   Progress progress{.revision = newest.until[2]};
   for (std::size_t list = 0; list < kIndexedLists; ++list)
     progress.lag += newest.until[list] - current.position.until[list];
-  const bool is_outgrown = current.bytes_when_built != 0 && current.bytes > 2 * current.bytes_when_built + slack;
-  progress.is_rebuilding = is_outgrown || current.has_secret;
+  progress.is_rebuilding = current.needs_rebuild;
   bool was_replaced = false;
   if (!progress.is_rebuilding) {
     drop_index(*index, kNextIndex);

@@ -1,7 +1,7 @@
 // Writes the index of a state file. One thread at a time; it only reads the state, so no command waits for it.
 //
-// Entries are only added. Those of replaced releases and deleted records stay until the index has grown to twice its
-// size, or until a config becomes secret. Then a new index is built beside the old one, and takes its place.
+// Entries are only added. Those of replaced releases and deleted records stay until they are half of the index, or
+// until a config becomes secret. Then a new index is built beside the old one, and takes its place.
 #pragma once
 
 #include <cstdint>
@@ -14,7 +14,7 @@ namespace cc::state {
 
 class IndexWriter {
  public:
-  // `slack`: so many bytes of terms are added in any case before the index is built again.
+  // `slack`: the entries of so many bytes may be outdated in any case.
   explicit IndexWriter(Path state_file, std::uint64_t slack = 4u << 20);
   ~IndexWriter();
 

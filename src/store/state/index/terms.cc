@@ -19,7 +19,7 @@ namespace {
 
 constexpr std::size_t kShortestTerm = 3, kLongestTerm = 6;
 // Longer words, such as certificates, get only the shortest terms: nearly each longer one would be new to the index.
-constexpr std::size_t kLongestWord = 24;
+constexpr std::size_t kLongestWord = 40;
 // A config with more terms is a candidate of each search.
 constexpr std::size_t kMaxTermsOfConfig = 60'000;
 constexpr std::size_t kMaxWordsOfQuery = 6, kMaxScopesOfQuery = 2000;
@@ -53,7 +53,6 @@ std::string terms_of_place(TermKind kind, std::string_view environment, std::str
                      term_of_scope(kind, environment, application));
 }
 
-// Terms are in lower case, so none is an operator.
 std::string all_queries(std::vector<std::string> queries) {
   std::erase(queries, "");
   return queries.empty() ? "" : fmt::format("({})", fmt::join(queries, " AND "));
@@ -67,9 +66,10 @@ std::string query_of_scopes(TermKind kind, const Scopes& scopes) {
   return fmt::format("({})", fmt::join(terms, " OR "));
 }
 
-// As for the tokenizer "ascii" of FTS5.
+// As for the tokenizer of the table. A name such as order-service is one word: its parts are in most configs.
 constexpr bool is_word_byte(char c) {
-  return static_cast<unsigned char>(c) >= 0x80 || (c >= '0' && c <= '9') || (lower(c) >= 'a' && lower(c) <= 'z');
+  return static_cast<unsigned char>(c) >= 0x80 || c == '-' || c == '_' || (c >= '0' && c <= '9') ||
+         (lower(c) >= 'a' && lower(c) <= 'z');
 }
 
 constexpr bool begins_character(char c) {
@@ -89,15 +89,14 @@ void each_indexed_word(std::string_view text, const auto& each) {
   }
 }
 
-// The first and the last piece of this size that begin with a character; none if the word is shorter.
-std::vector<std::string> outer_pieces(std::string_view word, std::size_t size) {
+// Terms for the first, a middle and the last piece of this size that begin with a character.
+std::vector<std::string> pieces_of_word(std::string_view word, std::size_t size) {
   std::vector<std::string> pieces;
   for (std::size_t at = 0; at + size <= word.size(); ++at) {
-    if (!begins_character(word[at])) continue;
-    if (pieces.size() == 2) pieces.pop_back();
-    pieces.emplace_back(word.substr(at, size));
+    if (begins_character(word[at])) pieces.push_back(fmt::format("\"{}\"", word.substr(at, size)));
   }
-  return pieces;
+  if (pieces.size() <= 3) return pieces;
+  return {pieces.front(), pieces[pieces.size() / 2], pieces.back()};
 }
 
 std::string query_of_word(std::string_view word) {
@@ -105,9 +104,9 @@ std::string query_of_word(std::string_view word) {
     word.remove_prefix(1);
   if (word.size() < kShortestTerm) return "";
   const std::string in_short_word =
-      word.size() < kLongestTerm ? fmt::format("{}*", word) : all_queries(outer_pieces(word, kLongestTerm));
+      word.size() < kLongestTerm ? fmt::format("\"{}\"*", word) : all_queries(pieces_of_word(word, kLongestTerm));
   return fmt::format("({} OR ({} AND {}))", in_short_word, term_of(TermKind::long_word),
-                     all_queries(outer_pieces(word, kShortestTerm)));
+                     all_queries(pieces_of_word(word, kShortestTerm)));
 }
 
 // The beginnings of a target that a filter can select exactly: "prod/", "prod/shop/" and "prod/shop/default/".

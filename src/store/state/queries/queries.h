@@ -232,7 +232,8 @@ class Queries {
   struct Keep {
     std::uint64_t versions = 0;          // number of latest versions of each config
     std::chrono::milliseconds audit{0};  // maximum age of audit records
-    // How long a release is kept after it was replaced, and a config after it was deleted.
+    // How long a release is kept after it was replaced, a config after it was deleted, and a change request after it
+    // was closed.
     std::chrono::milliseconds releases = std::chrono::milliseconds::max();
     // Revoked tokens are kept for this time, even if they have expired by this node's clock.
     std::chrono::milliseconds tokens = std::chrono::hours(24);
@@ -240,10 +241,11 @@ class Queries {
   };
   // Rows that may be deleted, oldest first, up to a limit; with an archive, only rows that the archive has.
   struct Forgettable {
-    std::vector<std::uint64_t> releases;    // ids of releases
-    std::vector<std::uint64_t> tombstones;  // of the configs of which nothing else is left after that
-    std::string next;                       // `from` of the next call
-    std::uint64_t audit_until = 0;          // audit records up to this id
+    std::vector<std::uint64_t> releases;         // ids of releases
+    std::vector<std::uint64_t> tombstones;       // of the configs of which nothing else is left after that
+    std::vector<std::uint64_t> change_requests;  // numbers
+    std::string next;                            // `from` of the next call
+    std::uint64_t audit_until = 0;               // audit records up to this id
     std::vector<std::string> tokens, keys;
     ArchiveProgress archived;              // as last reported to the state
     std::chrono::milliseconds elapsed{0};  // the time of the cluster's clock

@@ -1,8 +1,11 @@
 // Finds history that nodes no longer need to keep.
 #include <algorithm>
+#include <set>
 
+#include "store/state/apply/apply_context.h"
 #include "store/state/apply/apply_cursor.h"
 #include "store/state/apply/mapping_rows.h"
+#include "store/state/change_requests/change_request_rows.h"
 #include "store/state/cluster_clock.h"
 #include "store/state/queries/queries_impl.h"
 
@@ -16,6 +19,26 @@ constexpr std::chrono::hours kKeptForSubscribers{24 * 30};
 std::uint64_t notified_until(Database& db) {
   Rows rows = db.query("SELECT min(position) FROM subscription");
   return rows.next() && !rows.null(0) ? rows.number(0) : ArchiveProgress::kAll;
+}
+
+std::set<std::string> keys_in_change_requests(Database& db) {
+  std::set<std::string> keys;
+  for (Rows rows = db.query("SELECT " CC_CHANGE_REQUEST_COLUMNS " FROM change_request"); rows.next();) {
+    for (const log::ChangeRequest body = read_change_request_body(rows); const log::ChangeItem& item : body.items())
+      keys.insert(key_of(item.key()).to_string());
+  }
+  return keys;
+}
+
+// A change request refers to its configs by their versions, and hides its comments if they are secret. So they stay as
+// long as it does.
+void keep_configs_of_change_requests(Database& db, std::vector<std::uint64_t>& tombstones) {
+  if (tombstones.empty()) return;
+  const std::set<std::string> named = keys_in_change_requests(db);
+  std::erase_if(tombstones, [&](std::uint64_t id) {
+    Rows rows = db.query("SELECT key FROM config WHERE number = (SELECT config FROM release WHERE id = ?)", id);
+    return rows.next() && named.contains(rows.text(0));
+  });
 }
 
 // `old`: revisions up to this one are older than Keep::releases.
@@ -90,7 +113,18 @@ Result<Queries::Forgettable> Queries::forgettable(const Keep& keep, Wall now, st
   return query_committed([&](Database& db) -> Result<Forgettable> {
     const ClusterClock ages = read_cluster_clock(db);
     Forgettable found{.archived = read_archive_progress(db), .elapsed = ages.now()};
-    add_forgettable_releases(db, keep, ages.revision_older_than(keep.releases), limit, from, found);
+    const Revision old = ages.revision_older_than(keep.releases);
+    add_forgettable_releases(db, keep, old, limit, from, found);
+    keep_configs_of_change_requests(db, found.tombstones);
+    if (old != 0 && from.empty() && db.number("SELECT version FROM position") >= kVersionOfRetention) {
+      // The state has only the time at which one was closed. The revision of its contents guards against a wrong clock.
+      Rows rows =
+          db.query("SELECT number FROM change_request WHERE revision <= ? AND updated < ? AND " CC_MAY_FORGET_REQUEST
+                   " ORDER BY number LIMIT ?",
+                   old, milliseconds(now - keep.releases), limit);
+      while (rows.next())
+        found.change_requests.push_back(rows.number(0));
+    }
     {
       Rows rows = db.query(
           "SELECT id FROM audit WHERE id <= ?1 AND id < (SELECT max(id) FROM audit) UNION ALL "

@@ -1,6 +1,7 @@
 // Schemas that published configs must satisfy. Configs are validated before a command is proposed. Applying only checks
 // that this was done with the current schemas.
 #include <algorithm>
+#include <set>
 
 #include <boost/json.hpp>
 #include <fmt/format.h>
@@ -72,18 +73,31 @@ void schemas_have_changed(ApplyContext& context) {
 
 }  // namespace
 
-Schemas load_schemas(Database& database) {
+Schemas load_schemas(Database& database, const Schemas& before) {
+  std::set<std::string> changed;
+  for (const Schema& each : before.all)
+    changed.insert(changed.end(), each.pattern);
+  std::vector<Schema> added;
   Schemas schemas;
-  Rows rows = database.query("SELECT pattern, content, author, revision, time FROM json_schema ORDER BY pattern");
-  while (rows.next()) {
-    schemas.all.push_back({.pattern = rows.text(0),
-                           .content = rows.text(1),
-                           .author = rows.text(2),
-                           .revision = rows.number(3),
-                           .time = rows.time(4)});
-    schemas.newest = std::max(schemas.newest, schemas.all.back().revision);
-    schemas.by_application.emplace(application_of_pattern(rows.view(0)), schemas.all.size() - 1);
+  for (Rows rows = database.query("SELECT pattern, revision FROM json_schema ORDER BY pattern"); rows.next();) {
+    std::string pattern = rows.text(0);
+    schemas.newest = std::max(schemas.newest, rows.number(1));
+    if (const Schema* const known = before.all.find(pattern); known != nullptr && known->revision == rows.number(1)) {
+      changed.erase(pattern);
+      continue;
+    }
+    Rows rest = database.query("SELECT content, author, time FROM json_schema WHERE pattern = ?", pattern);
+    if (!rest.next()) continue;
+    added.push_back({.pattern = pattern,
+                     .content = rest.text(0),
+                     .author = rest.text(1),
+                     .revision = rows.number(1),
+                     .time = rest.time(2)});
+    changed.insert(std::move(pattern));
   }
+  schemas.all = before.all.replacing(std::vector(changed.begin(), changed.end()), std::move(added));
+  for (const Schema& each : schemas.all)
+    schemas.by_application.emplace(application_of_pattern(each.pattern), &each);
   return schemas;
 }
 
@@ -92,10 +106,10 @@ std::vector<const Schema*> Schemas::matching(const ConfigKey& key) const {
   std::vector<const Schema*> found;
   for (const std::string_view application : {std::string_view(key.application), std::string_view("*")}) {
     for (auto [at, end] = by_application.equal_range(application); at != end; ++at) {
-      if (matches_pattern(all[at->second].pattern, text)) found.push_back(&all[at->second]);
+      if (matches_pattern(at->second->pattern, text)) found.push_back(at->second);
     }
   }
-  std::ranges::sort(found);
+  std::ranges::sort(found, {}, &Schema::pattern);
   return found;
 }
 

@@ -33,9 +33,9 @@ TEST_F(ApplySchemas, KeepsASchemaUntilItIsDeleted) {
   reopen();
   Schemas schemas = state->schemas().value();
   ASSERT_EQ(schemas.all.size(), 1);
-  EXPECT_EQ(schemas.all[0].pattern, kPattern);
-  EXPECT_EQ(schemas.all[0].content, R"({"type":"object"})");
-  EXPECT_EQ(schemas.all[0].author, "wang");
+  EXPECT_EQ(schemas.all.at(0).pattern, kPattern);
+  EXPECT_EQ(schemas.all.at(0).content, R"({"type":"object"})");
+  EXPECT_EQ(schemas.all.at(0).author, "wang");
   EXPECT_EQ(schemas.newest, revision());
   EXPECT_EQ(audit({.action = "schema.put"}).front().target, kPattern);
 

@@ -4,8 +4,10 @@
 #include <cstdint>
 #include <map>
 #include <string>
+#include <string_view>
 #include <vector>
 
+#include "base/shared_list.h"
 #include "model/types.h"
 
 namespace cc::state {
@@ -20,9 +22,9 @@ struct Schema {
 };
 
 struct Schemas {
-  std::vector<Schema> all{};                                              // sorted by pattern
-  Revision newest = 0;                                                    // the highest revision; 0: no schemas
-  std::multimap<std::string, std::size_t, std::less<>> by_application{};  // indexes into `all`; "*" for each with a *
+  SharedList<Schema, &Schema::pattern> all{};
+  Revision newest = 0;                                              // the highest revision; 0: no schemas
+  std::multimap<std::string_view, const Schema*> by_application{};  // "*" for each pattern with a * there
 
   // Those whose pattern matches the key, by pattern.
   std::vector<const Schema*> matching(const ConfigKey& key) const;
@@ -32,7 +34,8 @@ struct Schemas {
 inline constexpr std::uint64_t kMaxSchemas = 1000;
 inline constexpr std::uint64_t kLargestSchemas = 16u << 20;  // total size in bytes
 
-Schemas load_schemas(Database& database);
+// Reads only those that `before` does not have.
+Schemas load_schemas(Database& database, const Schemas& before);
 Revision newest_schema_revision(Database& database);
 
 }  // namespace cc::state

@@ -68,6 +68,7 @@ void add_known_changes(ChangesSince& assumed, const ChangesSince& known) {
   assumed.last_change_request = std::max(assumed.last_change_request, known.last_change_request);
   assumed.version_floor = std::max(assumed.version_floor, known.version_floor);
   assumed.access = known.access;
+  assumed.forgotten = known.forgotten;
   std::map<std::string, ChangesSince::Config> configs;
   for (const ChangesSince::Config& each : assumed.configs)
     configs[each.key] = each;
@@ -179,6 +180,7 @@ Result<> restore(Database& database, ApplyCursor& cursor, const RestoreOptions& 
   cursor.last_release = since.last_release;
   cursor.last_audit = since.last_audit + kMaxAttemptsSince;
   raise_number_floors(database, cursor, since);
+  raise_forgotten(database, since.forgotten);  // the archive still has their releases
   if (how.seen != RestoreOptions::Seen::unknown) TRYV(limit_access_to(context, since.access));
   context.set_action(AuditAction::cluster_restore, how.what);
   const std::string comment = "restored: " + how.what;
@@ -230,6 +232,8 @@ Result<ChangesSince> changed_since(const Path& file, const Position& earlier, Wa
     since.access = read_later_access(*database, earlier.revision);
     since.from = earlier.revision;
     since.found = now;
+    if (const Forgotten newest = read_forgotten(*database); newest.revision > earlier.revision)
+      since.forgotten = newest;
     for (Rows rows = database->query("SELECT c.key, c.version, c.deleted, r.author, r.time, r.revision FROM config c "
                                      "JOIN release r ON r.id = c.release WHERE r.revision > ?1 OR c.key IN "
                                      "(SELECT key FROM gray_history WHERE revision > ?1) ORDER BY c.key",
@@ -259,19 +263,20 @@ Result<Position> restore_state(const Path& file, const RestoreOptions& how) {
     Database database(file, Database::Access::write);
     TRYV(migrate(database, file));
     ApplyCursor cursor = read_cursor(database);
+    const Seen seen = how.seen == Seen::since && how.since.forgotten.revision != 0 ? Seen::at_least : how.seen;
     ChangesSince since =
-        how.seen == Seen::since ? how.since
-        : how.seen == Seen::nothing_newer
+        seen == Seen::since ? how.since
+        : seen == Seen::nothing_newer
             ? nothing_since(database, cursor)
             : unknown(database, cursor, how.made, far_above(cursor.position.applied, how.replaced.applied));
-    if (how.seen == Seen::at_least) add_known_changes(since, how.since);
+    if (seen == Seen::at_least) add_known_changes(since, how.since);
     if (since.cluster_id != cursor.position.cluster_id || since.from != cursor.position.revision) {
       return fail(errors::ComparisonOfOtherBackup{.revision = since.from,
                                                   .cluster = since.cluster_id,
                                                   .backup_revision = cursor.position.revision,
                                                   .backup_cluster = cursor.position.cluster_id});
     }
-    TRYV(must_include_all_changes(since, how));
+    TRYV(must_include_all_changes(how.seen == Seen::since ? how.since : since, how));
     database.execute("BEGIN IMMEDIATE");
     if (how.seen != Seen::nothing_newer) TRYV(restore(database, cursor, how, since));
     cursor.position.applied = since.applied + far_above(since.applied, how.replaced.applied);

@@ -9,6 +9,7 @@
 #include "base/clock.h"
 #include "base/result.h"
 #include "base/system/file.h"
+#include "store/state/forgotten.h"
 #include "store/state/sqlite/later_access.h"
 #include "store/state/state.h"
 
@@ -46,6 +47,8 @@ struct ChangesSince {
   };
   std::vector<Other> others;  // other changes: users, environments, drafts, …; oldest first
   LaterAccess access;
+  // Set if the later state has forgotten deletions since then. `configs` lacks them, so a restore publishes all again.
+  Forgotten forgotten{};
 };
 
 // `file`: the later state; its node may be running. conflict if the two belong to different clusters, or if `earlier`

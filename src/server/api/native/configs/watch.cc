@@ -82,7 +82,7 @@ Task<http::Response> changes_answer(service::Context& context, http::Request& re
   const bool is_shared = found.releases.size() > kMaxUnsharedChanges;
   http::Response head = http::Response::json(200, is_shared ? std::string() : changes_json(found));
   head.header(contract::kTimelineHeader, context.timeline);
-  if (context.forgotten_until != 0) head.header(contract::kForgottenHeader, std::to_string(context.forgotten_until));
+  mark_forgotten(context, head);
   head.header("X-Config-Revision", std::to_string(context.view.revision()));
   if (!is_shared) co_return head;
   auto response = co_await shared_response(context, request, std::move(head),
