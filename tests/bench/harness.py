@@ -77,13 +77,23 @@ def ratio(ours, theirs):
 
 
 def processor_seconds(*pids):
-    """The CPU time of all threads of these processes so far. Other load hardly changes it."""
+    """The CPU time of these processes so far, also of threads that have ended. Other load hardly changes it."""
     total = 0
     for pid in pids:
-        for task in pathlib.Path(f"/proc/{pid}/task").glob("*/schedstat"):
-            with contextlib.suppress(OSError):  # the thread has ended
-                total += int(task.read_text().split()[0])
-    return total / 1e9
+        with contextlib.suppress(OSError):  # the process has ended
+            total += time.clock_gettime(~int(pid) << 3 | 2)  # the result of clock_getcpuclockid(), which Python lacks
+    return total
+
+
+def thread_seconds(pid, name):
+    """The CPU time of the threads with this name so far."""
+    times = []
+    for task in pathlib.Path(f"/proc/{pid}/task").iterdir():
+        with contextlib.suppress(OSError):  # the thread has ended
+            if (task / "comm").read_text().strip() == name:
+                times.append(int((task / "schedstat").read_text().split()[0]))
+    assert times, f"there is no thread {name}"
+    return sum(times) / 1e9
 
 
 @contextlib.contextmanager

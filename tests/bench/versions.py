@@ -12,7 +12,6 @@ from group import Group
 from harness import (
     BUILD,
     CLIENTS,
-    CONFIGS,
     CONTENT,
     SIZE,
     Bar,
@@ -22,10 +21,10 @@ from harness import (
     program,
     ratio,
     say,
-    seconds_to_ready,
     wrk,
 )
 from node import Node
+from start import compare_start
 
 KEY = "dev/bench/default/read.txt"
 SLOWER = 1.05  # the most that a duration may grow
@@ -221,47 +220,10 @@ def compare_checks(folder, options):
     return bars
 
 
-def compare_start(folder, options):
-    """Both builds start with the same configs, in turn."""
-    binaries = [BUILD / "config-center", options.against]
-    nodes = [Node(folder / f"{name}-start") for name in ("new", "old")]
-    for each, binary in zip(nodes, binaries):
-        with program(binary):
-            import_configs(log_in(each.start(), checked=False))
-            each.stop()
-    took, memory = ([], []), ([], [])
-    for _ in range(options.rounds):
-        for side, (each, binary) in enumerate(zip(nodes, binaries)):
-            with program(binary):
-                took[side].append(seconds_to_ready(each))
-            memory[side].append(each.resident() / 2**20)
-            each.stop()
-        say(
-            f"  start: {took[0][-1]:.2f} s and {memory[0][-1]:.0f} MiB, the other {took[1][-1]:.2f} s and {memory[1][-1]:.0f} MiB"
-        )
-    what = f"one node with {CONFIGS:,} configs of {SIZE} bytes, against the other build"
-    return [
-        Bar(
-            f"{what}: ready",
-            *(f"{statistics.median(side):.2f} s" for side in took),
-            ratio(*took),
-            most=SLOWER,
-            unit="×",
-        ),
-        Bar(
-            f"{what}: anonymous memory when it is",
-            *(f"{statistics.median(side):.0f} MiB" for side in memory),
-            ratio(*memory),
-            most=1.1,
-            unit="×",
-        ),
-    ]
-
-
 MEASUREMENTS = {
     "one": lambda folder, options: compare(folder, options, 1),
     "three": lambda folder, options: compare(folder, options, 3),
     "failover": compare_failover,
     "check": compare_checks,
-    "start": compare_start,
+    "start": lambda folder, options: compare_start(folder, options, most=SLOWER),
 }

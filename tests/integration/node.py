@@ -245,12 +245,16 @@ class Node:
     def descriptors(self):
         return len(os.listdir(f"/proc/{self.process.pid}/fd"))
 
-    def metrics(self):
-        """{name{labels}: value} of the metrics page."""
+    def metrics_page(self):
         connection = http.client.HTTPConnection(self.host, self.metrics_port, timeout=30)
         connection.request("GET", "/metrics")
         text = connection.getresponse().read().decode()
         connection.close()
+        return text
+
+    def metrics(self):
+        """{name{labels}: value} of the metrics page."""
+        text = self.metrics_page()
         return {
             name: float(value)
             for name, value in (line.rsplit(" ", 1) for line in text.splitlines() if line and not line.startswith("#"))

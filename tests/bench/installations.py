@@ -1,0 +1,71 @@
+"""Data folders that take minutes to fill. Each program has its own, and --keep keeps them for the next run."""
+
+import json
+import os
+import shutil
+import time
+
+from client import log_in
+from harness import BUILD, processor_seconds, program, say
+from node import Node, wait_until
+
+SETTINGS = {"server_timeout": "10m", "server_trusted_proxies": "127.0.0.1", "notifications_receivers": "any"}
+
+
+def programs(options):
+    """This build, and the other one if there is one."""
+    return [BUILD / "config-center", *([options.against] if options.against else [])]
+
+
+def wait_idle(node):
+    """Waits until the search index is complete, and other work in the background has ended."""
+
+    def is_idle():
+        before = processor_seconds(node.process.pid)
+        time.sleep(0.5)
+        if processor_seconds(node.process.pid) - before > 0.025:
+            return False
+        return node.metrics().get("config_center_index_lag", 0) == 0  # builds before 1.1.0 have no index
+
+    wait_until(is_idle, "the node is idle, and its search index is complete", 720)
+
+
+class Installation:
+    """One node of `binary`. If it does not exist yet, `fill(admin)` fills it, and returns its `facts`."""
+
+    def __init__(self, folder, options, binary, name, fill):
+        # Named by the path of the program, not by its content: a new build in the same place uses the same data.
+        place = os.path.abspath(binary.parent).strip("/").replace("/", "-")
+        self.binary, self.folder = binary, (options.keep or folder) / f"{place}-{name}"
+        facts = self.folder / "facts.json"
+        is_complete = facts.exists()
+        if not is_complete:
+            shutil.rmtree(self.folder, ignore_errors=True)
+        self.node = Node(self.folder, **SETTINGS)
+        if not is_complete:
+            facts.write_text(json.dumps(self._build(fill)))
+        self.facts = json.loads(facts.read_text())
+
+    def _build(self, fill):
+        say(f"  building {self.folder}")
+        admin = self.start()
+        facts = fill(admin)
+        wait_idle(self.node)
+        counts = admin.get("/v1/cluster", expect=200).json()["counts"]
+        say(f"  built with {processor_seconds(self.node.process.pid):.0f} s of the node's processor time: {counts}")
+        self.node.stop()
+        return facts
+
+    def start(self):
+        """Returns a client of the administrator, when the node is idle."""
+        with program(self.binary):
+            self.node.start()
+        admin = self.log_in("admin")
+        wait_idle(self.node)
+        return admin
+
+    def log_in(self, user):
+        client = log_in(self.node, user, checked=False)
+        client.close()  # the next connection has the longer timeout
+        client.timeout = 600
+        return client

@@ -1,0 +1,477 @@
+"""What operations cost in the installation of company.py. Times are processor time of the node unless a row says
+"elapsed", so other load matters little.
+
+With --against, the bars are the goals of 1.1.0 against commit 60b940f4. Without it they are guards."""
+
+import contextlib
+import functools
+import json
+import multiprocessing
+import os
+import random
+import shutil
+import statistics
+import time
+import typing
+
+import growth
+import start
+from browser import Browser
+from client import Client, log_in
+from company import MAIN, PLAIN, SHARED, Builder, Company, Request, forwarded_for, key_of, send_all, time_text
+from harness import CLIENTS, SIZE, Bar, own_load, per_second, processor_seconds, program, ratio, say, thread_seconds
+from installations import SETTINGS, Installation, programs, wait_idle
+from node import ADMIN_PASSWORD, Node
+
+APPLICATIONS = 3000  # the size that the guards are for
+RARE_VALUE = {"in": "all", "q": "timeout=99999"}
+ABSENT_WORD = {"in": "all", "q": "no.such.key"}
+TWO_ENVIRONMENTS = {"left": "staging", "right": "prod"}
+
+
+class Figure(typing.NamedTuple):
+    """A result of one program. With `goal`, the row is its ratio to the other build, if there is one."""
+
+    what: str
+    value: float
+    unit: str = "ms"
+    guard: float | None = None  # the most for the value
+    goal: float | None = None  # the most for the ratio
+    note: str = ""
+
+    def text(self):
+        return f"{self.value:,.{0 if self.value >= 100 else 2}f} {self.unit}" + (f" ({self.note})" if self.note else "")
+
+    def bar(self, other=None):
+        if other and self.goal:
+            figure = self.value / other.value if other.value > 0 else float("inf")
+            return Bar(self.what, self.text(), other.text(), figure, most=self.goal, unit="×")
+        bar = Bar(self.what, self.note, "", self.value, most=self.guard, unit=self.unit)
+        bar.before = other.value if other else None
+        return bar
+
+
+def repeated(measure, times, budget):
+    """The results of several calls. Stops early when their sum is above the budget, so slow requests run once."""
+    results = []
+    while len(results) < times and sum(results) < budget:
+        results.append(measure())
+    return results
+
+
+class AgedInstallation(Installation):
+    def __init__(self, folder, options, binary):
+        def fill(admin):
+            return Builder(admin, Company(options.applications, options.seed)).build()
+
+        super().__init__(folder, options, binary, f"{options.applications}-applications-seed-{options.seed}", fill)
+        self.company = Company(options.applications, options.seed)
+        self.scale = max(1, options.applications / APPLICATIONS)  # of guards for work on everything
+        self.admin = None  # while the node runs
+
+    def seconds(self):
+        return processor_seconds(self.node.process.pid)
+
+    def log_seconds(self):
+        """Of the thread that applies all changes. Publishes wait while it works."""
+        return thread_seconds(self.node.process.pid, "cc-log")
+
+    def cost_once(self, action, clock):
+        before = clock()
+        action()
+        time.sleep(0.005)  # the kernel adds the time of a thread when it stops running
+        return (clock() - before) * 1000
+
+    def cost(self, action):
+        """The median processor time, in milliseconds."""
+        costs = repeated(lambda: self.cost_once(action, self.seconds), times=5, budget=1500)
+        if costs[0] > 2 * statistics.median(costs) + 5:
+            say(f"  the next figure had {costs[0]:.0f} ms at its first request")
+        return statistics.median(costs)
+
+    def cost_of_get(self, path, client=None):
+        return self.cost(lambda: (client or self.admin).get(path, expect=200))
+
+    def compares_in_pages(self):
+        operation = self.admin.get("/openapi.json", expect=200).json()["paths"]["/v1/compare"]["get"]
+        return "cursor" in json.dumps(operation["parameters"]).lower()
+
+
+def side_by_side(measure):
+    """Makes a measurement of `measure(installation, folder, options)`, which yields the Figures of one program."""
+
+    def figures(folder, options, binary, may_be_recorded):
+        aged = AgedInstallation(folder, options, binary)
+        record = aged.folder / f"{measure.__name__}.json"
+        if may_be_recorded and record.exists():
+            return [Figure(*each) for each in json.loads(record.read_text())]
+        aged.admin, results = aged.start(), []
+        for figure in measure(aged, folder / aged.folder.name, options):
+            say(f"  {binary}: {figure.what}: {figure.text()}")
+            results.append(figure)
+        if aged.node.process:
+            aged.node.stop()
+        record.write_text(json.dumps(results))
+        return results
+
+    @functools.wraps(measure)
+    def both(folder, options):
+        sides = [
+            figures(folder, options, binary, options.recorded and number > 0)
+            for number, binary in enumerate(programs(options))
+        ]
+        return [ours.bar(*theirs) for ours, *theirs in zip(*sides, strict=True)]
+
+    return both
+
+
+def build(folder, options):
+    for binary in programs(options):
+        AgedInstallation(folder, options, binary)
+    return []
+
+
+# --- requests for everything ---
+
+
+@side_by_side
+def measure_search(aged, folder, options):
+    def search(query, least, most):
+        found = aged.admin.items("/v1/configs", **query)
+        assert least <= len(found) <= most, f"{query} finds {len(found)} configs"
+
+    cost = aged.cost(lambda: search(RARE_VALUE, 0, 0))
+    yield Figure("search everywhere for timeout=99999", cost, guard=300 * aged.scale, goal=0.01)
+    cost = aged.cost(lambda: search(ABSENT_WORD, 0, 0))
+    yield Figure("search everywhere for a word that is nowhere", cost, guard=100 * aged.scale, goal=0.05)
+    # An empty index would meet the two bars above.
+    present = {"in": "all", "q": f"//{aged.company.measured}.prod.internal"}
+    cost = aged.cost(lambda: search(present, len(PLAIN), len(PLAIN) + 1))
+    yield Figure("search everywhere for a value of one application", cost)
+
+
+def comparison_pages(client, limit):
+    """Yields the configs of each page. `limit` is None for a program without pages."""
+    query = TWO_ENVIRONMENTS | {"limit": limit}
+    while True:
+        page = client.get("/v1/compare", query=query, expect=200).json()
+        yield page["configs"]
+        if "next" not in page:
+            return
+        query["cursor"] = page["next"]
+
+
+@side_by_side
+def measure_compare(aged, folder, options):
+    def compare(limit, only_first=False):
+        """The cost, and what the answers had."""
+        counts = []
+
+        def request():
+            pages = comparison_pages(aged.admin, limit)
+            counts.append(len(next(pages)) if only_first else sum(map(len, pages)))
+
+        return aged.cost(request), f"{counts[0]:,} configs"
+
+    if aged.compares_in_pages():
+        first, whole = compare(100, only_first=True), compare(1000)
+    else:
+        first = whole = compare(None)
+    yield Figure("compare two environments: the first page", first[0], guard=400, goal=0.02, note=first[1])
+    yield Figure("compare two environments: all", whole[0], guard=6000 * aged.scale, goal=0.3, note=whole[1])
+
+
+@side_by_side
+def measure_audit(aged, folder, options):
+    company = aged.company
+    since = time_text(time.time() - 1)  # not a whole minute: that could include the end of the build
+    for what, query, client in (
+        ("of the last minute", f"from={since}&limit=1000", aged.admin),
+        ("of an application", f"target=prod/{company.measured}", aged.log_in(company.developer)),
+        ("of a user", f"actor={company.idle_user}", aged.admin),
+    ):
+        yield Figure(f"audit log {what}", aged.cost_of_get(f"/v1/audit?{query}", client), guard=20, goal=0.02)
+
+
+# --- commits ---
+
+
+def waits_of_publishes(aged, changes):
+    """Makes these changes in order, five times. Returns {what: median milliseconds of the log thread}."""
+    costs = {what: [] for what in changes}
+    for _ in range(5):
+        for what, change in changes.items():
+            costs[what].append(aged.cost_once(change, aged.log_seconds))
+            time.sleep(0.1)
+    return {f"{what}: publishes wait": statistics.median(each) for what, each in costs.items()}
+
+
+@side_by_side
+def measure_access(aged, folder, options):
+    admin, user, keys = aged.admin, f"/v1/users/new{time.time_ns()}", []
+    scope = {"application": aged.company.measured}
+    changes = {
+        "create an access key": lambda: keys.append(admin.post("/v1/keys", scope, expect=201)),
+        "revoke an access key": lambda: admin.delete(f"/v1/keys/{keys.pop().json()['id']}", expect=(200, 204)),
+        "create a user": lambda: admin.put(user, {"password": ADMIN_PASSWORD}, expect=201),
+        "grant a role": lambda: admin.post(f"{user}/grants", scope | {"role": "viewer"}, expect=(200, 201)),
+        "delete a user": lambda: admin.delete(user, expect=(200, 204)),
+    }
+    for what, cost in waits_of_publishes(aged, changes).items():
+        yield Figure(what, cost, guard=3, goal=0.1)
+
+
+def publish_again(aged, environment, application):
+    """Publishes a content that no earlier run has published."""
+    content = aged.company.next_content(environment, application, MAIN) + f"serial: {time.time_ns()}\n"
+    aged.admin.publish(key_of(environment, application, MAIN), content)
+
+
+def measure_publishes(folder, options):
+    """On copies, because the load would double the state."""
+    sides = []
+    for number, binary in enumerate(programs(options)):
+        node = Node(folder / f"publishes-{number}", **SETTINGS)
+        shutil.copytree(AgedInstallation(folder, options, binary).node.data, node.data)
+        with program(binary):
+            sides.append((node, log_in(node.start(), checked=False).token, []))
+    os.sync()
+    load = ("--connections", CLIENTS, "--size", SIZE, "--duration", f"{options.seconds}s")
+    for number in range(options.rounds):
+        for node, token, rates in reversed(sides) if number % 2 else sides:
+            for each, _, _ in sides:
+                wait_idle(each)  # the index of one side must not slow down the other
+            rates.append(own_load(node, token, "publish", *load)["per_second"])
+        say("  publishes: " + ", the other ".join(f"{rates[-1]:,.0f}/s" for _, _, rates in sides))
+    for node, _, _ in sides:
+        node.kill()
+    what, rates = f"publish, {SIZE} bytes, {CLIENTS} clients", [rates for _, _, rates in sides]
+    if not options.against:
+        return [Bar(what, "", "", statistics.median(rates[0]), least=1000, unit="/s")]
+    return [Bar(what, *map(per_second, rates), ratio(*rates), least=0.9, unit="×")]
+
+
+# --- the console ---
+
+
+def answered_requests(node):
+    return sum(count for name, count in node.metrics().items() if name.startswith("config_center_http_requests_total"))
+
+
+def load_of_publishes(aged, seconds, rng):
+    """Publishes once a second, each time in any application. Returns the node's milliseconds and requests per second."""
+    requests = answered_requests(aged.node)
+    began, before = time.monotonic(), aged.seconds()
+    for second in range(1, seconds + 1):
+        publish_again(aged, "dev", rng.choice(aged.company.applications))
+        time.sleep(max(0, began + second - time.monotonic()))
+    used, elapsed = aged.seconds() - before, time.monotonic() - began
+    return used * 1000 / elapsed, (answered_requests(aged.node) - requests) / elapsed
+
+
+def open_tabs(aged, browser, count):
+    """Each profile of the browser has one tab of each kind, and its own application."""
+    pages = ("/", "/apps", "/apps/{}", "/audit", "/apps/{}?tab=connect")
+    login = {"username": "admin", "password": ADMIN_PASSWORD}
+    session = Client(aged.node, checked=False).post(
+        "/v1/session", login, headers={"X-Requested-With": "config-center-console"}, expect=200
+    )
+    for first, application in zip(range(0, count, len(pages)), aged.company.applications):
+        profile = browser.new_profile(aged.node.url, session.headers["Set-Cookie"])
+        for page in pages[: count - first]:
+            tab = browser.open(profile, f"{aged.node.url}/console{page.format(application)}")
+            browser.wait_drawn(tab)
+            yield tab
+
+
+@side_by_side
+def measure_tabs(aged, folder, options):
+    seconds, rng = 6 * options.seconds, random.Random(options.seed)
+    alone, own_requests = load_of_publishes(aged, seconds, rng)
+    with Browser(folder / "browser") as browser:
+        tabs = list(open_tabs(aged, browser, options.tabs))
+        load_of_publishes(aged, 2 * options.seconds, rng)  # until the first requests of the pages have ended
+        with_tabs, requests = load_of_publishes(aged, seconds, rng)
+        for tab in tabs:
+            browser.wait_drawn(tab)  # it has not crashed, and is still logged in
+    aged.node.kill()  # it may still work for the tabs
+    yield Figure(
+        f"{options.tabs} idle tabs, one publish a second",
+        with_tabs - alone,
+        "ms/s",
+        guard=2 * options.tabs,
+        goal=0.05,
+        note=f"{requests - own_requests:.1f} requests/s; without tabs {alone:.1f} ms/s",
+    )
+
+
+# --- a bounded request beside long ones ---
+
+
+def request_for_ever(client, path, query):
+    """Follows all pages, and begins again."""
+    os.nice(19)  # only the work of the node shall delay the rollback
+    cursor = None
+    while True:
+        answer = client.get(path, query=query | {"cursor": cursor}, expect=(200, 429))
+        if answer.status == 200:
+            cursor = answer.json().get("next")
+        else:
+            time.sleep(0.05)
+
+
+@contextlib.contextmanager
+def long_requests(aged):
+    """Two users search and two compare. Each is a process, so that it does not hold the interpreter's lock here."""
+    comparison = TWO_ENVIRONMENTS | {"limit": 1000 if aged.compares_in_pages() else None}
+    requests = [("/v1/configs", RARE_VALUE), ("/v1/compare", comparison)] * 2
+    processes = [
+        multiprocessing.get_context("fork").Process(target=request_for_ever, args=(aged.log_in(user), *request))
+        for user, request in zip(aged.company.publishers, requests)
+    ]
+    try:
+        for each in processes:
+            each.start()
+        time.sleep(1)
+        yield
+        assert all(each.is_alive() for each in processes), "a search or a comparison has failed"
+    finally:
+        for each in processes:
+            each.kill()
+            each.join()
+
+
+@side_by_side
+def measure_rollback(aged, folder, options):
+    application = aged.company.measured
+    query = {"place": f"test/{application}", "to": aged.facts["halfway"]}
+
+    def milliseconds():
+        configs = aged.company.next_configs(["test"], application, PLAIN)
+        aged.admin.post("/v1/configs", {"configs": configs}, expect=(200, 201))  # what the rollback undoes
+        time.sleep(0.1)
+        began = time.monotonic()
+        aged.admin.post("/v1/rollback", query=query, expect=200)
+        return (time.monotonic() - began) * 1000
+
+    alone = statistics.median(repeated(milliseconds, times=21, budget=5000))
+    with long_requests(aged):
+        beside = statistics.median(repeated(milliseconds, times=21, budget=5000))
+    aged.node.kill()  # an old build does not end requests whose caller is gone
+    what = "a rollback beside four searches and comparisons, against alone, elapsed"
+    yield Figure(what, beside / alone, "×", guard=2, note=f"{beside:,.1f} ms, alone {alone:.1f} ms")
+
+
+# --- sizes, and the start ---
+
+
+@side_by_side
+def measure_size(aged, folder, options):
+    aged.node.stop()
+    state, index = (
+        sum(file.stat().st_size for file in aged.node.data.glob(pattern)) / 1e6
+        for pattern in ("state.db*", "index.db*")
+    )
+    note = f"index {index:,.0f} MB"
+    yield Figure("size of the state", state + index, "MB", guard=800 * aged.scale, goal=1.5, note=note)
+
+
+def measure_start(folder, options):
+    if options.against:
+        return start.compare_start(folder, options, most=0.5)
+    return start.measure_start(folder, options)
+
+
+# --- other requests ---
+
+
+def start_instances(aged):
+    """Ten for each application, each with its own address. Returns how many belong to the measured one: a twentieth."""
+    applications = aged.company.applications
+
+    def read(number):
+        index = 0 if number % 20 == 0 else 1 + number % (len(applications) - 1)
+        path = f"/spring/prod/{applications[index]}/default"
+        return Request("GET", path, token=aged.facts["keys"][index], headers=forwarded_for(number))
+
+    numbers = range(10 * len(applications))
+    send_all(aged.admin, map(read, numbers))
+    return len(numbers[::20])
+
+
+def other_reads(aged):
+    """{what: path} of an administrator, and of a developer of one application."""
+    app, halfway = aged.company.measured, aged.facts["halfway"]
+    key, changes = key_of("prod", app, MAIN), "/v1/changes?limit=30"
+    refusals = f"action=config.read&outcome=permission_denied&from={time_text(time.time() - 1)}&limit=1"
+    of_admin = {
+        "configs of an application": f"/v1/configs?application={app}&limit=1000",
+        "history of a config": f"/v1/releases/{key}",
+        "blame": f"/v1/blame/{key}",
+        "explain": f"/v1/explain/prod/{app}/default?key=tuning0",
+        "compare an application": f"/v1/compare?left=staging/{app}&right=prod/{app}",
+        "rollback of an application: preview": f"/v1/rollback?place=prod/{app}&to={halfway}",
+        "export of an application": f"/v1/export/prod/{app}",
+        "search in an application": f"/v1/configs?application={app}&in=all&q=no.such.key",
+        "a change request": f"/v1/change-requests/{aged.facts['change_request']}",
+        "change requests of an application": f"/v1/change-requests?application={app}&status=all",
+        "gray releases of an application": f"/v1/gray?prefix=prod/{app}/",
+        "status of the cluster": "/v1/cluster",
+        "recent changes": changes,
+        "recent changes of an application": f"{changes}&application={app}",
+        "recent changes of an environment": f"{changes}&environment=prod",
+        "recent changes of a user who made none": f"{changes}&author={aged.company.idle_user}",
+        "recent changes until a time": f"{changes}&until={halfway}",
+        "audit log: the first page": "/v1/audit",
+        "search everywhere, by name": "/v1/configs?q=no.such.key",
+        "count the instances of the shared config": f"/v1/instances/counts?key={key_of('prod', SHARED, MAIN)}",
+    }
+    of_developer = {
+        "applications of a developer": "/v1/applications?limit=1000",
+        "change requests that wait for a developer": "/v1/change-requests?waiting=true&limit=1000",
+        "search by a developer of one application": "/v1/configs?in=all&q=no.such.key",
+        "audit log: the latest refusal, as the page Connect asks": f"/v1/audit?target=prod/{app}&{refusals}",
+    }
+    return of_admin, of_developer
+
+
+@side_by_side
+def measure_others(aged, folder, options):
+    admin, app = aged.admin, aged.company.measured
+    yield Figure("applications whose schema was refused", aged.facts["refused_schemas"], "", guard=0)
+    started = start_instances(aged)
+    counted = sum(each["instances"] for each in admin.items("/v1/instances/counts", key=key_of("prod", app, MAIN)))
+    yield Figure("instances of the largest application that are not counted", started - counted, "", guard=0)
+    for client, reads in zip((admin, aged.log_in(aged.company.developer)), other_reads(aged)):
+        for what, path in reads.items():
+            yield Figure(what, aged.cost_of_get(path, client))
+    for what, path in (("applications", "/v1/applications"), ("users", "/v1/users"), ("access keys", "/v1/keys")):
+        yield Figure(f"all {what}", aged.cost(lambda: admin.items(path, limit=1000)))
+    promotion = {"from": f"staging/{app}", "to": "prod", "dry_run": True}
+    yield Figure("promote an application: preview", aged.cost(lambda: admin.post("/v1/promote", promotion, expect=200)))
+    yield Figure("publish", aged.cost(lambda: publish_again(aged, "dev", app)))
+    new = f"/v1/applications/new{time.time_ns()}"
+    changes = {
+        "create an application": lambda: admin.put(new, {}, expect=201),
+        "delete an application": lambda: admin.delete(new, expect=(200, 204)),
+    }
+    for what, cost in waits_of_publishes(aged, changes).items():
+        yield Figure(what, cost)
+    yield Figure("size of /metrics", len(aged.node.metrics_page()) / 1000, "kB", guard=200)
+    yield Figure("anonymous memory after these requests", aged.node.resident() / 2**20, "MiB")
+
+
+MEASUREMENTS = {
+    "build": build,
+    "size": measure_size,
+    "search": measure_search,
+    "compare": measure_compare,
+    "audit": measure_audit,
+    "access": measure_access,
+    "tabs": measure_tabs,
+    "rollback": measure_rollback,
+    "publishes": measure_publishes,
+    "start": measure_start,
+    "others": measure_others,
+    "soak": growth.measure_soak,
+}
