@@ -30,7 +30,7 @@ PEAKS = {
     "memory": "anonymous memory, KiB",
     "descriptors": "descriptors",
     "files": "files in the data folders",
-    "kilobytes": "size of the data folders, kB",
+    "kilobytes": "size of the data folders without reserves, kB",
     "rows": "rows of the states",
     "metrics": "lines of /metrics",
 }
@@ -53,7 +53,7 @@ def start_group(folder, minutes):
         "backup_retention_max_backups": 2,
         "backup_storage_path": folder / "backups",
     }
-    if "history.age" in Command(folder / "home")("config", "reference").stdout:
+    if "history.age" in Command(folder / "home")("node", "settings", "reference").stdout:
         settings["history_age"] = "5m"
     else:
         say("  this build has no setting history.age")
@@ -74,7 +74,8 @@ def take_sample(group):
     totals, tables, sizes = collections.Counter(), collections.Counter(), collections.Counter()
     for node in group:
         metrics = node.metrics_page().splitlines()
-        files = [file for file in node.data.rglob("*") if file.is_file()]
+        # The reserves have a fixed size, and are so large that they would hide growth.
+        files = [file for file in node.data.rglob("*") if file.is_file() and not file.name.startswith("reserve")]
         totals.update(
             memory=node.resident() >> 10, descriptors=node.descriptors(), files=len(files), metrics=len(metrics)
         )

@@ -26,7 +26,7 @@ TCP_REPAIR = 19  # from linux/tcp.h
 # Seconds between two steps of each kind. A node keeps 1,000 ended access keys: they are reached in the first hour.
 PERIODS = {
     "publish": 1,
-    "read": 1,
+    "read": 2,
     "vanish": 2,
     "access_key": 3,
     "secret": 10,
@@ -37,7 +37,7 @@ PERIODS = {
     "audit": 10,
     "import_configs": 20,
     "rollback": 20,
-    "compare": 20,
+    "compare": 30,
     "environment": 20,
     "application": 30,
     "user": 40,

@@ -276,12 +276,18 @@ def open_tabs(aged, browser, count):
     session = Client(aged.node, checked=False).post(
         "/v1/session", login, headers={"X-Requested-With": "config-center-console"}, expect=200
     )
-    for first, application in zip(range(0, count, len(pages)), aged.company.applications):
-        profile = browser.new_profile(aged.node.url, session.headers["Set-Cookie"])
-        for page in pages[: count - first]:
-            tab = browser.open(profile, f"{aged.node.url}/console{page.format(application)}")
+    cookie, tabs = session.headers["Set-Cookie"], []
+    profiles = [browser.new_profile(aged.node.url, cookie) for _ in range(0, count, len(pages))]
+    for number, page in enumerate(pages):  # Connect is the last, because its polls can keep an old build busy
+        opened = [
+            browser.open(profile, f"{aged.node.url}/console{page.format(application)}")
+            for _, profile, application in zip(range(number, count, len(pages)), profiles, aged.company.applications)
+        ]
+        for tab in opened:
             browser.wait_drawn(tab)
-            yield tab
+        tabs += opened
+        say(f"  {len(tabs)} tabs are open")
+    return tabs
 
 
 @side_by_side
@@ -289,7 +295,7 @@ def measure_tabs(aged, folder, options):
     seconds, rng = 6 * options.seconds, random.Random(options.seed)
     alone, own_requests = load_of_publishes(aged, seconds, rng)
     with Browser(folder / "browser") as browser:
-        tabs = list(open_tabs(aged, browser, options.tabs))
+        tabs = open_tabs(aged, browser, options.tabs)
         load_of_publishes(aged, 2 * options.seconds, rng)  # until the first requests of the pages have ended
         with_tabs, requests = load_of_publishes(aged, seconds, rng)
         for tab in tabs:
