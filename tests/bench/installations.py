@@ -18,16 +18,16 @@ def programs(options):
 
 
 def wait_idle(node):
-    """Waits until the search index is complete, and other work in the background has ended."""
-
-    def is_idle():
+    """Waits until the search index is complete, and then up to 20 s for other work in the background."""
+    # Builds before 1.1.0 have no index.
+    wait_until(lambda: node.metrics().get("config_center_index_lag", 0) == 0, "the search index is complete", 720)
+    for _ in range(40):
         before = processor_seconds(node.process.pid)
         time.sleep(0.5)
-        if processor_seconds(node.process.pid) - before > 0.025:
-            return False
-        return node.metrics().get("config_center_index_lag", 0) == 0  # builds before 1.1.0 have no index
-
-    wait_until(is_idle, "the node is idle, and its search index is complete", 720)
+        share = (processor_seconds(node.process.pid) - before) / 0.5
+        if share < 0.05:
+            return
+    say(f"  the node still uses {share:.0%} of a core without requests")
 
 
 class Installation:
