@@ -10,6 +10,16 @@ export default defineConfig(
   {
     files: ["src/**/*.{ts,tsx}"],
     plugins: { "react-hooks": reactHooks },
-    rules: { "react-hooks/rules-of-hooks": "error", "react-hooks/exhaustive-deps": "error" },
+    rules: {
+      "react-hooks/rules-of-hooks": "error",
+      "react-hooks/exhaustive-deps": "error",
+      "no-restricted-syntax": [
+        "error",
+        {
+          selector: "ObjectExpression:has(> Property[key.name='queryFn']):not(:has(> Property[key.name='meta']))",
+          message: "Declare in `meta` which commits change this query: see src/api/dependencies.ts.",
+        },
+      ],
+    },
   },
 );

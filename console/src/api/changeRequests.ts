@@ -2,6 +2,7 @@
 import { useQuery } from "@tanstack/react-query";
 
 import { api, ask, askAll, type Schemas } from "./client";
+import { dependsOn, dependsOnListed } from "./dependencies";
 import { formatKey, inApplication, parseKey, placeOfConfig, type ConfigKey } from "./keys";
 import { useMay } from "./rights";
 import { emergencyHeader } from "./rules";
@@ -12,9 +13,12 @@ export type Proposed = Schemas["ProposedConfigWithContent"];
 export type ReviewEvent = Schemas["ReviewEvent"];
 export type NewItem = Schemas["NewChangeRequest"]["configs"][number];
 
+const keysOf = ({ configs }: ChangeRequest) => configs.map(({ key }) => key);
+
 export const openRequestsQuery = {
   queryKey: ["change-requests"],
   queryFn: () => askAll((cursor) => api.GET("/v1/change-requests", { params: { query: { limit: 1000, cursor } } })),
+  meta: dependsOnListed<ChangeRequest[]>("change_request", (all) => all.filter(({ gray }) => gray).flatMap(keysOf)),
 };
 
 export const closedRequestsQuery = {
@@ -23,6 +27,7 @@ export const closedRequestsQuery = {
     const { items } = await ask(api.GET("/v1/change-requests", { params: { query: { status: "all", limit: 1000 } } }));
     return items.filter(isClosed);
   },
+  meta: dependsOn(["change_request"]),
 };
 
 // The requests that wait for the user: open ones to review, and own ones that were sent back.
@@ -33,6 +38,7 @@ export function useWaitingRequests(): ChangeRequest[] {
     queryFn: () =>
       askAll((cursor) => api.GET("/v1/change-requests", { params: { query: { waiting: true, limit: 1000, cursor } } })),
     enabled: may("read_draft"),
+    meta: dependsOn(["change_request", "token"]), // each page has this query, so it notices a revoked login
   });
   return data ?? [];
 }
@@ -40,6 +46,7 @@ export function useWaitingRequests(): ChangeRequest[] {
 export const requestQuery = (number: number) => ({
   queryKey: ["change-requests", number],
   queryFn: () => ask(api.GET("/v1/change-requests/{number}", { params: { path: { number } } })),
+  meta: dependsOnListed("change_request", keysOf),
 });
 
 export const isClosed = ({ status }: ChangeRequest) => status === "published" || status === "withdrawn";

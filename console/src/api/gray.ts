@@ -1,5 +1,6 @@
 // Gray releases: another content of a config for some instances first.
 import { api, ask, type Schemas } from "./client";
+import { dependsOn, dependsOnListed } from "./dependencies";
 import { formatKey, parseKey, type ConfigKey } from "./keys";
 import { emergencyHeader } from "./rules";
 
@@ -19,6 +20,7 @@ export const allGrayQuery = {
   queryKey: ["gray"],
   queryFn: async () => (await ask(api.GET("/v1/gray"))).items,
   refetchInterval,
+  meta: dependsOnListed<Gray[]>("gray", (all) => all.map(({ key }) => key)),
 };
 
 // Gray releases that change together, as the one with most instances. They select the same instances, which can read several of the configs.
@@ -43,6 +45,7 @@ export const grayQuery = (key: ConfigKey) => ({
   queryKey: ["gray", formatKey(key)],
   queryFn: async () => (await ask(api.GET("/v1/gray", { params: { query: { key: formatKey(key) } } }))).items,
   refetchInterval,
+  meta: dependsOn(["config"], key),
 });
 
 // Its text; what is encrypted in it stays so.

@@ -2,6 +2,7 @@
 import { useQuery, type QueryClient } from "@tanstack/react-query";
 
 import { api, ask, type Schemas } from "./client";
+import { dependsOn } from "./dependencies";
 import { formatKey, type ConfigKey } from "./keys";
 import { environmentsQuery } from "./rights";
 
@@ -107,6 +108,7 @@ export function useInstances(readers: Readers, { isQuick = false } = {}) {
       return found;
     },
     refetchInterval: ({ state }) => interval(state.data?.items.length ?? 0, isQuick),
+    meta: dependsOn(["config"], readers.config ?? { env: readers.environment, app: readers.application }),
   });
 }
 
@@ -117,5 +119,6 @@ export function useInstanceCounts(config: ConfigKey, { isQuick = false } = {}) {
     queryFn: () => ask(api.GET("/v1/instances/counts", { params: { query: { key } } })),
     refetchInterval: ({ state }) =>
       interval(state.data?.items.reduce((sum, { instances }) => sum + instances, 0) ?? 0, isQuick),
+    meta: dependsOn(["config"], config),
   });
 }

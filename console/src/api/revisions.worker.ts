@@ -1,9 +1,9 @@
 // One waiting request for all tabs: over HTTP/1.1 a browser has six connections for a host, and each request takes one.
 // The browser ends this worker with the last tab.
-import { followRevisions } from "./revisions";
+import { followRevisions, type Commits } from "./revisions";
 
 const tabs = new Set<MessagePort>();
-let newest: number | undefined;
+let newest: Commits | undefined;
 
 (self as unknown as { onconnect: (event: MessageEvent) => void }).onconnect = ({ ports }) => {
   const tab = ports[0] as MessagePort;
@@ -12,7 +12,7 @@ let newest: number | undefined;
   if (newest !== undefined) tab.postMessage(newest);
 };
 
-void followRevisions((revision) => {
-  newest = revision;
-  for (const tab of tabs) tab.postMessage(revision);
+void followRevisions((commits) => {
+  newest = commits;
+  for (const tab of tabs) tab.postMessage(commits);
 });

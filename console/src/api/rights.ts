@@ -2,6 +2,7 @@
 import { useQuery } from "@tanstack/react-query";
 
 import { api, ask, askAll, type Schemas } from "./client";
+import { dependsOnPermissions } from "./dependencies";
 import { mayWith, type May } from "./permissions";
 import { useUser } from "./session";
 
@@ -15,11 +16,14 @@ export const rolesQuery = {
 export const applicationsQuery = {
   queryKey: ["applications"],
   queryFn: () => askAll((cursor) => api.GET("/v1/applications", { params: { query: { limit: 1000, cursor } } })),
+  staleTime: 5 * 60_000, // it is large, and each new row of a list uses it for useMay()
+  meta: dependsOnPermissions,
 };
 
 export const environmentsQuery = {
   queryKey: ["environments"],
   queryFn: () => askAll((cursor) => api.GET("/v1/environments", { params: { query: { limit: 1000, cursor } } })),
+  meta: dependsOnPermissions,
 };
 
 // Made once for all components: a table has some in each row.

@@ -1,5 +1,6 @@
 // JSON Schemas: what configs can contain. Each applies to a pattern: a key in which "*" matches any text without "/".
 import { api, ask, askAll, type Schemas } from "./client";
+import { dependsOn } from "./dependencies";
 import { formatKey, parseKey, type ConfigKey } from "./keys";
 
 export type SchemaInfo = Schemas["SchemaInfo"];
@@ -10,6 +11,7 @@ const path = "/v1/schemas/{env}/{app}/{cluster}/{name}";
 export const schemasQuery = {
   queryKey: ["schemas"],
   queryFn: () => askAll((cursor) => api.GET("/v1/schemas", { params: { query: { limit: 1000, cursor } } })),
+  meta: dependsOn(["schema"]),
 };
 
 // All that hold for a config, as one; {} when there is none.
@@ -17,6 +19,7 @@ export const effectiveSchemaQuery = (key: ConfigKey) => ({
   queryKey: ["schemas", "effective", formatKey(key)],
   queryFn: async () =>
     (await ask(api.GET(path, { params: { path: key, query: { effective: true } } }))) as Record<string, unknown>,
+  meta: dependsOn(["schema"]),
 });
 
 export const schemaTextQuery = ({ pattern, revision }: SchemaInfo) => ({

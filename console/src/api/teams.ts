@@ -1,10 +1,12 @@
 import { api, askAll } from "./client";
+import { dependsOn } from "./dependencies";
 import { useUser } from "./session";
 
 // The user's own teams, and those that the user administers or audits.
 export const teamsQuery = {
   queryKey: ["teams"],
   queryFn: () => askAll((cursor) => api.GET("/v1/teams", { params: { query: { limit: 1000, cursor } } })),
+  meta: dependsOn(["key", "subscription", "change_request"]), // its dependents
 };
 
 // Whether the user administers all applications of a team: in all environments, or in this one.

@@ -3,6 +3,7 @@ import { Alert, Button, Checkbox, Group, Loader, Modal, Select, Stack } from "@m
 import { useMutation, useQuery } from "@tanstack/react-query";
 
 import { api, ask } from "../api/client";
+import { dependsOn } from "../api/dependencies";
 import { isConflict, messageOf } from "../api/errors";
 import { applicationsQuery, environmentsQuery, useMay } from "../api/rights";
 import { useApplicationOption } from "../components/ApplicationName";
@@ -61,6 +62,7 @@ export default function Import({ app: given, close }: { app?: string; close: () 
     },
     enabled: isReady,
     retry: false,
+    meta: dependsOn(["config", "schema"], target),
   });
   const run = useMutation({
     mutationFn: (zip: Blob) => send(zip, target, false),

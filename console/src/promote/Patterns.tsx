@@ -2,11 +2,16 @@ import { Stack, TagsInput, Text } from "@mantine/core";
 import { useMutation, useQuery, useQueryClient } from "@tanstack/react-query";
 
 import { api, ask } from "../api/client";
+import { dependsOn } from "../api/dependencies";
 import { useMay, useMayEverywhere } from "../api/rights";
 import { useTexts } from "../i18n";
 import { texts } from "./texts";
 
-const patternsQuery = { queryKey: ["environment-keys"], queryFn: () => ask(api.GET("/v1/environment-keys")) };
+const patternsQuery = {
+  queryKey: ["environment-keys"],
+  queryFn: () => ask(api.GET("/v1/environment-keys")),
+  meta: dependsOn(["environment_keys"]),
+};
 
 // The patterns of environment-specific keys. "" stands for all applications.
 export function usePatterns() {

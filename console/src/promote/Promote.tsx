@@ -5,6 +5,7 @@ import { useNavigate } from "@tanstack/react-router";
 import { IconArrowRight } from "@tabler/icons-react";
 
 import { api, ask, type Schemas } from "../api/client";
+import { dependsOn } from "../api/dependencies";
 import { linkTo, parseKey } from "../api/keys";
 import { environmentsQuery, useMay } from "../api/rights";
 import { useUser } from "../api/session";
@@ -62,6 +63,7 @@ export default function Promote({ app, cluster, configs, from: givenFrom, to: gi
     enabled: from !== null && to !== null && from !== to,
     placeholderData: keepPreviousData,
     retry: false,
+    meta: dependsOn(["config", "environment_keys", "schema", "cluster"], { app }),
   });
   const all = plan.data?.configs ?? [];
   const changed = all.filter(isChanged);

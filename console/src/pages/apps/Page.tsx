@@ -6,7 +6,9 @@ import { IconPlus, IconSearch, IconStar, IconStarFilled, IconUpload } from "@tab
 
 import type { Schemas } from "../../api/client";
 import { toggleFavourite, useFavourites } from "../../api/favourites";
+import { changeTimes } from "../../api/live";
 import { applicationsQuery, useMay } from "../../api/rights";
+import { useStore } from "../../api/store";
 import { SharedBadge } from "../../components/ApplicationName";
 import { DataTable, type Column } from "../../components/DataTable";
 import { Failure } from "../../components/Failure";
@@ -31,6 +33,8 @@ type Application = Schemas["Application"];
 
 function useColumns(drafts: Map<string, number>, favourites: ReadonlySet<string>): Column<Application>[] {
   const t = useTexts(texts);
+  const times = useStore(changeTimes);
+  const changedAt = ({ name, changed = "" }: Application) => [changed, times.get(name) ?? ""].sort()[1] ?? "";
   return [
     {
       id: "favourite",
@@ -67,8 +71,8 @@ function useColumns(drafts: Map<string, number>, favourites: ReadonlySet<string>
       title: t("changed"),
       width: 150,
       wide: true,
-      sort: (row) => row.changed ?? "",
-      cell: ({ changed }) => changed && <Time at={changed} />,
+      sort: changedAt,
+      cell: (row) => changedAt(row) && <Time at={changedAt(row)} />,
     },
     {
       id: "drafts",

@@ -2,12 +2,14 @@
 import { useMemo } from "react";
 import { useQuery } from "@tanstack/react-query";
 
-import { api, askAll } from "../../api/client";
+import { api, askAll, type Schemas } from "../../api/client";
+import { dependsOnListed } from "../../api/dependencies";
 import { parseKey } from "../../api/keys";
 
 export const draftsQuery = {
   queryKey: ["drafts"],
   queryFn: () => askAll((cursor) => api.GET("/v1/drafts", { params: { query: { limit: 1000, cursor } } })),
+  meta: dependsOnListed<Schemas["Draft"][]>("draft", (all) => all.map(({ key }) => key)),
 };
 
 export function useDraftCounts(): Map<string, number> {

@@ -1,6 +1,8 @@
-import { useInfiniteQuery, useQuery } from "@tanstack/react-query";
+import { useEffect } from "react";
+import { useInfiniteQuery, useQuery, useQueryClient } from "@tanstack/react-query";
 
 import { api, ask, type Schemas } from "../../api/client";
+import { dependsOnAnyCommit } from "../../api/dependencies";
 
 export interface Filters {
   actor?: string;
@@ -25,9 +27,6 @@ export function whyOf({ after, comment }: AuditRecord): string {
   return [reason, comment].filter((one) => typeof one === "string" && one !== "").join(" · ");
 }
 
-// Records of refusals are written a moment after their time, so a newer one may have an older time.
-const aMinuteBefore = (time: string) => new Date(new Date(time).getTime() - 60_000).toISOString();
-
 // The answer may also be lines of text, where one asks for that: see save.ts.
 const askRecords = (query: Filters & { limit: number; cursor?: string }, signal: AbortSignal) =>
   ask(api.GET("/v1/audit", { params: { query: queryOf(query) }, signal })) as Promise<Schemas["AuditPage"]>;
@@ -35,6 +34,7 @@ const askRecords = (query: Filters & { limit: number; cursor?: string }, signal:
 // Newest first, a page at a time. What comes in meanwhile is put before the first while `follows`: a table in whose
 // middle one reads stays as it is.
 export function useRecords(filters: Filters, follows: boolean) {
+  const client = useQueryClient();
   const pages = useInfiniteQuery({
     queryKey: ["audit", filters],
     queryFn: ({ pageParam, signal }) => askRecords({ ...filters, limit: 100, cursor: pageParam }, signal),
@@ -43,13 +43,18 @@ export function useRecords(filters: Filters, follows: boolean) {
     meta: { live: false },
   });
   const known = pages.data?.pages.flatMap((page) => page.items) ?? [];
-  const newest = known[0];
-  const from = newest ? aMinuteBefore(newest.time) : filters.from;
-  const since = useQuery({
-    queryKey: ["audit", "since", filters, newest?.id],
-    queryFn: ({ signal }) => askRecords({ ...filters, from, limit: 1000 }, signal),
+  const { data: latest } = useQuery({
+    queryKey: ["audit", "first page", filters],
+    queryFn: ({ signal }) => askRecords({ ...filters, limit: 100 }, signal),
     enabled: follows && pages.isSuccess && !filters.to,
+    meta: dependsOnAnyCommit,
   });
-  const added = since.data?.items.filter((record) => record.id > (newest?.id ?? -1)) ?? [];
+  const added = latest?.items.filter((record) => record.id > (known[0]?.id ?? -1)) ?? [];
+  // A whole page is new, so records can be missing after it: the list begins again with this page.
+  const hasGap =
+    pages.isSuccess && latest?.next !== undefined && added.length > 0 && added.length === latest.items.length;
+  useEffect(() => {
+    if (hasGap) client.setQueryData(["audit", filters], { pages: [latest], pageParams: [undefined] });
+  }, [hasGap, client, filters, latest]);
   return { ...pages, records: [...added, ...known] };
 }

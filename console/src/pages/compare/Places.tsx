@@ -3,6 +3,7 @@ import { useQuery } from "@tanstack/react-query";
 import { IconArrowsExchange } from "@tabler/icons-react";
 
 import { api, askAll } from "../../api/client";
+import { dependsOn } from "../../api/dependencies";
 import { applicationsQuery, environmentsQuery } from "../../api/rights";
 import { useApplicationOption } from "../../components/ApplicationName";
 import { useTexts } from "../../i18n";
@@ -16,6 +17,7 @@ const clustersQuery = (environment: string, application: string) => ({
     askAll((cursor) =>
       api.GET("/v1/clusters", { params: { query: { environment, application, limit: 1000, cursor } } }),
     ),
+  meta: dependsOn(["cluster"]),
 });
 
 function Side({ name, place, change }: { name: string; place: Place | undefined; change: (place: Place) => void }) {

@@ -1,5 +1,6 @@
 // What there is on each side, found from two lists without contents and from the comparison of the node.
 import { api, askAll, type Schemas } from "../../api/client";
+import { dependsOn } from "../../api/dependencies";
 import { formatPlace, nameIn, type Place } from "./places";
 
 type Config = Schemas["Config"];
@@ -26,6 +27,7 @@ export const configsQuery = (place: Place) => ({
     const configs = await askAll((cursor) => api.GET("/v1/configs", { params: { query: { ...query, cursor } } }));
     return place.name ? configs.filter((config) => config.name === place.name) : configs;
   },
+  meta: dependsOn(["config"], place),
 });
 
 export const draftsQuery = (place: Place) => ({
@@ -34,6 +36,7 @@ export const draftsQuery = (place: Place) => ({
     const query = { environment: place.env, application: place.app, cluster: place.cluster, limit: 1000 };
     return askAll((cursor) => api.GET("/v1/drafts", { params: { query: { ...query, cursor } } }));
   },
+  meta: dependsOn(["config"], place),
 });
 
 const order = ["differs", "unreadable", "only_from", "only_to", "hidden", "equivalent", "same"];

@@ -4,6 +4,7 @@ import { IconAlertOctagon, IconCircleCheck } from "@tabler/icons-react";
 import { useQuery } from "@tanstack/react-query";
 
 import { api, ask, type Schemas } from "../../api/client";
+import { dependsOn } from "../../api/dependencies";
 import { isHarmed, useInstances, type Instance } from "../../api/instances";
 import { formatKey, parseKey, type ConfigKey } from "../../api/keys";
 import { Harmed } from "../../components/instances/Harmed";
@@ -21,6 +22,7 @@ function useLastChange(configKey: ConfigKey): Change | undefined {
   return useQuery({
     queryKey: ["recent changes", "of application", query],
     queryFn: () => ask(api.GET("/v1/changes", { params: { query } })),
+    meta: dependsOn(["config"], configKey),
   }).data?.items.find(({ configs, failure }) => failure?.key === key || configs.some(({ name }) => name === key));
 }
 

@@ -2,6 +2,7 @@
 import type { QueryClient } from "@tanstack/react-query";
 
 import { api, ask, type Schemas } from "../../api/client";
+import { dependsOn } from "../../api/dependencies";
 import { isNotFound } from "../../api/errors";
 import { formatKey, type ConfigKey } from "../../api/keys";
 
@@ -31,6 +32,7 @@ export const newestQuery = (key: ConfigKey) => ({
     if (newest) noteRevision(newest.revision); // its text is requested next
     return newest;
   },
+  meta: dependsOn(["config"], key),
 });
 
 export const releasesQuery = (key: ConfigKey) => ({
@@ -40,6 +42,7 @@ export const releasesQuery = (key: ConfigKey) => ({
     return ((await ask(api.GET("/v1/releases/{env}/{app}/{cluster}/{name}", { params }))) as Schemas["ReleasePage"])
       .items;
   },
+  meta: dependsOn(["config"], key),
 });
 
 // A release never changes. Its text comes within JSON: that keeps a byte order mark, which the browser cuts off otherwise.
@@ -61,6 +64,7 @@ export const draftQuery = (key: ConfigKey) => ({
     const { items } = await ask(api.GET("/v1/drafts", { params: { query } }));
     return items.find((draft) => draft.key === formatKey(key)) ?? null;
   },
+  meta: dependsOn(["config"], key),
 });
 
 // After the user has saved or removed it: an answer that is still under way would bring the old one back.
@@ -96,4 +100,5 @@ export const siblingsQuery = ({ app, cluster, name }: ConfigKey) => ({
     const { items } = await ask(api.GET("/v1/configs", { params: { query } }));
     return items.filter((config) => config.name === name);
   },
+  meta: dependsOn(["config"], { app }),
 });

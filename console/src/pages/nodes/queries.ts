@@ -1,4 +1,5 @@
 import { api, ask, type Schemas } from "../../api/client";
+import { dependsOn } from "../../api/dependencies";
 import { isNotFound } from "../../api/errors";
 
 export type NodeStatus = Schemas["Node"];
@@ -9,12 +10,14 @@ export const clusterQuery = {
   queryKey: ["cluster"],
   queryFn: () => ask(api.GET("/v1/cluster")),
   refetchInterval: 3000,
+  meta: dependsOn(["node"]),
 };
 
 export const healthQuery = {
   queryKey: ["health"],
   queryFn: () => ask(api.GET("/healthz")),
   refetchInterval: 10_000,
+  meta: dependsOn(["node"]),
 };
 
 // null: the node has none.
@@ -28,12 +31,14 @@ export const archiveQuery = {
   queryKey: ["archive"],
   queryFn: () => ifSetUp(ask(api.GET("/v1/archive"))),
   refetchInterval: 10_000,
+  meta: { live: false },
 };
 
 export const edgeQuery = {
   queryKey: ["edge"],
   queryFn: () => ifSetUp(ask(api.GET("/v1/edge"))),
   refetchInterval: 10_000,
+  meta: { live: false },
 };
 
 // The node looks into the storage for it, so not at every commit.

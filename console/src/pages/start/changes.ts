@@ -1,6 +1,7 @@
 import { useInfiniteQuery } from "@tanstack/react-query";
 
 import { api, ask, type Schemas } from "../../api/client";
+import { dependsOn } from "../../api/dependencies";
 import { minutesAgo } from "../../components/TimeInput";
 
 export type Change = Schemas["RecentChange"];
@@ -37,5 +38,6 @@ export function useChanges(filters: Filters) {
     getNextPageParam: (page) => page.next,
     // Instances get a change without a commit. Each page is work for all nodes.
     refetchInterval: ({ state }) => 10_000 * (state.data?.pages.length ?? 1),
+    meta: dependsOn(["config"], { env: environment, app: application }),
   });
 }

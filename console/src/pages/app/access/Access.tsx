@@ -5,6 +5,7 @@ import { useMutation, useQuery } from "@tanstack/react-query";
 import { IconDownload } from "@tabler/icons-react";
 
 import { api, ask, askAll, type Schemas } from "../../../api/client";
+import { dependsOn } from "../../../api/dependencies";
 import { environmentsQuery, useMay } from "../../../api/rights";
 import { usersQuery } from "../../../api/users";
 import { DataTable, type Column } from "../../../components/DataTable";
@@ -64,6 +65,7 @@ export default function Access({ app, isShared }: { app: string; isShared: boole
           },
         }),
       ),
+    meta: dependsOn(["key"]),
   });
   const environments = (useQuery(environmentsQuery).data ?? []).map((one) => one.name);
   const where = (permission: Schemas["Permission"]) =>

@@ -2,6 +2,7 @@ import { Alert, Text } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 
 import { api, ask, type Schemas } from "../../../api/client";
+import { dependsOnAnyCommit } from "../../../api/dependencies";
 import { useMay, useMayEverywhere } from "../../../api/rights";
 import { Time } from "../../../components/Time";
 import { useTexts } from "../../../i18n";
@@ -17,8 +18,8 @@ function useLatestRecord(filter: { action: string; outcome?: string; target?: st
       return ((await ask(api.GET("/v1/audit", { params: { query } }))) as Schemas["AuditPage"]).items[0] ?? null;
     },
     enabled,
-    refetchInterval: 3000,
-    meta: { live: false },
+    refetchInterval: 60_000, // a record stops being recent without a commit
+    meta: dependsOnAnyCommit,
   }).data;
 }
 

@@ -4,8 +4,10 @@ import { useMutation, useQuery, useQueryClient } from "@tanstack/react-query";
 import { getRouteApi, useNavigate } from "@tanstack/react-router";
 
 import { api, ask, type Schemas } from "../../../api/client";
+import { dependsOn } from "../../../api/dependencies";
 import { linkTo, parseKey } from "../../../api/keys";
 import { environmentsQuery, useMay } from "../../../api/rights";
+import { useSharedApplication } from "../../../api/session";
 import { DataTable, type Column } from "../../../components/DataTable";
 import { Failure } from "../../../components/Failure";
 import { ConfigLink } from "../../../components/links";
@@ -50,6 +52,7 @@ function Keys({ app, env, configs, shared }: KeysProps) {
   const client = useQueryClient();
   const navigate = useNavigate();
   const { cluster = "default", profiles } = route.useSearch();
+  const shared = useSharedApplication();
   const { data, error, refetch } = useQuery({
     queryKey: ["inherited", app, env, cluster, configs, profiles],
     queryFn: () =>
@@ -58,6 +61,7 @@ function Keys({ app, env, configs, shared }: KeysProps) {
           params: { path: { env, app, cluster }, query: { configs, profiles } },
         }),
       ),
+    meta: dependsOn(["config", "cluster"], { env, app }, { env, app: shared }),
   });
   const override = useMutation({
     mutationFn: async ({ key, source }: { key: string; source: Source }) => {

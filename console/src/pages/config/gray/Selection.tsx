@@ -5,7 +5,9 @@ import { IconAlertTriangle } from "@tabler/icons-react";
 import { keepPreviousData, useQuery } from "@tanstack/react-query";
 
 import { api, ask, type Schemas } from "../../../api/client";
+import { dependsOn } from "../../../api/dependencies";
 import { messageOf } from "../../../api/errors";
+import { parseKey } from "../../../api/keys";
 import { useTexts } from "../../../i18n";
 import { toRule, toSteps, type Rule } from "./rule";
 import { texts } from "./texts";
@@ -26,6 +28,7 @@ function usePreview(body: Schemas["PreviewedRule"]) {
     placeholderData: keepPreviousData,
     refetchInterval: 5000 * body.keys.length,
     retry: false,
+    meta: dependsOn(["config"], ...body.keys.map(parseKey)),
   });
 }
 

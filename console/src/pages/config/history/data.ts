@@ -1,4 +1,5 @@
 import { api, ask, type Schemas } from "../../../api/client";
+import { dependsOn } from "../../../api/dependencies";
 import { formatKey, type ConfigKey } from "../../../api/keys";
 import type { Release } from "../data";
 
@@ -11,6 +12,7 @@ export const historyQuery = (key: ConfigKey) => ({
   },
   initialPageParam: undefined as string | undefined,
   getNextPageParam: (last: Schemas["ReleasePage"]) => last.next,
+  meta: dependsOn(["config"], key),
 });
 
 export type PastGray = Schemas["GrayContent"];

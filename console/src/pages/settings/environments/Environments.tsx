@@ -15,6 +15,7 @@ import { useMutation, useQuery } from "@tanstack/react-query";
 import { IconArrowDown, IconArrowUp, IconTrash } from "@tabler/icons-react";
 
 import { api, ask, askAll, type Schemas } from "../../../api/client";
+import { dependsOn } from "../../../api/dependencies";
 import { environmentsQuery, useMayEverywhere } from "../../../api/rights";
 import { ConfirmPopover } from "../../../components/ConfirmPopover";
 import { DataTable, type Column } from "../../../components/DataTable";
@@ -89,6 +90,7 @@ function Delete({ name }: Environment) {
     queryKey: ["configs", "any", name],
     queryFn: () => ask(api.GET("/v1/configs", { params: { query: { environment: name, limit: 1 } } })),
     enabled: asked,
+    meta: dependsOn(["config"], { env: name }),
   });
   const remove = useMutation({
     mutationFn: () => ask(api.DELETE("/v1/environments/{env}", { params: { path: { env: name } } })),

@@ -1,4 +1,5 @@
 import { api, ask, askAll, type Schemas } from "../../../api/client";
+import { dependsOn, dependsOnAnyCommit } from "../../../api/dependencies";
 
 export type Subscription = Schemas["Subscription"];
 export type Delivery = Schemas["Delivery"];
@@ -40,6 +41,7 @@ export const subscriptionsQuery = {
   queryKey: ["subscriptions"],
   queryFn: () =>
     askAll((cursor) => api.GET("/v1/notifications/subscriptions", { params: { query: { limit: 1000, cursor } } })),
+  meta: dependsOnAnyCommit, // a message about any change can fail
 };
 
 const of = (subscription: string) => ({ params: { path: { subscription } } });
@@ -51,6 +53,7 @@ export const deliveriesQuery = (name: string) => ({
     return (await ask(api.GET("/v1/notifications/subscriptions/{subscription}/deliveries", { params }))).items;
   },
   refetchInterval: 5000, // they are sent without a commit
+  meta: dependsOn(["subscription"]),
 });
 
 export const putSubscription = (name: string, body: Change) =>
