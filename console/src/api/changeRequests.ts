@@ -23,10 +23,10 @@ export const openRequestsQuery = {
 
 export const closedRequestsQuery = {
   queryKey: ["change-requests", "closed"],
-  queryFn: async () => {
-    const { items } = await ask(api.GET("/v1/change-requests", { params: { query: { status: "all", limit: 1000 } } }));
-    return items.filter(isClosed);
-  },
+  queryFn: ({ pageParam: cursor }: { pageParam: string | undefined }) =>
+    ask(api.GET("/v1/change-requests", { params: { query: { status: "closed", limit: 100, cursor } } })),
+  initialPageParam: undefined as string | undefined,
+  getNextPageParam: (last: { next?: string }) => last.next,
   meta: dependsOn(["change_request"]),
 };
 

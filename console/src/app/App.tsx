@@ -37,8 +37,9 @@ function Content({ first }: { first: Promise<Session | null> }) {
 }
 
 export function App({ session: first }: { session: Promise<Session | null> }) {
-  const close = useTexts(texts)("close");
-  const theme = useMemo(() => themeWith(close), [close]);
+  const t = useTexts(texts);
+  const [close, moreOptions] = [t("close"), t("more_options")];
+  const theme = useMemo(() => themeWith(close, moreOptions), [close, moreOptions]);
   return (
     <MantineProvider theme={theme} cssVariablesResolver={readableColors} defaultColorScheme="auto">
       <QueryClientProvider client={queries}>

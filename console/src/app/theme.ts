@@ -3,6 +3,7 @@ import {
   Badge,
   Button,
   createTheme,
+  defaultOptionsFilter,
   Menu,
   Modal,
   MultiSelect,
@@ -16,6 +17,7 @@ import {
   TextInput,
   Tooltip,
   type MantineColorsTuple,
+  type OptionsFilter,
 } from "@mantine/core";
 
 const brand: MantineColorsTuple = [
@@ -37,9 +39,19 @@ const sans =
 const mono =
   'ui-monospace, "SF Mono", "Cascadia Mono", Menlo, Consolas, "DejaVu Sans Mono", "Noto Sans Mono CJK SC", monospace';
 
-// `close` names the cross of a dialog or a notification, in the user's language.
-export const themeWith = (close: string) =>
-  createTheme({
+// A list of options that `limit` cuts short ends with this text.
+const filterWith =
+  (label: string): OptionsFilter =>
+  (input) => {
+    const found = defaultOptionsFilter({ ...input, limit: input.limit + 1 });
+    const isCut = found.flatMap((one) => ("items" in one ? one.items : [one])).length > input.limit;
+    return isCut ? [...defaultOptionsFilter(input), { value: "\0more", label, disabled: true }] : found;
+  };
+
+// The texts are in the user's language. `close` names the cross of a dialog or a notification.
+export const themeWith = (close: string, moreOptions: string) => {
+  const filter = filterWith(moreOptions);
+  return createTheme({
     colors: { brand },
     primaryColor: "brand",
     primaryShade: { light: 7, dark: 4 },
@@ -60,9 +72,11 @@ export const themeWith = (close: string) =>
       PasswordInput: PasswordInput.extend({ defaultProps: { size: "sm" } }),
       // Enter takes the first that matches what was typed.
       Select: Select.extend({
-        defaultProps: { size: "sm", checkIconPosition: "right", selectFirstOptionOnChange: true },
+        defaultProps: { size: "sm", checkIconPosition: "right", selectFirstOptionOnChange: true, filter },
       }),
-      MultiSelect: MultiSelect.extend({ defaultProps: { selectFirstOptionOnChange: true } }),
+      MultiSelect: MultiSelect.extend({ defaultProps: { selectFirstOptionOnChange: true, filter } }),
+      Autocomplete: { defaultProps: { filter } },
+      TagsInput: { defaultProps: { filter } },
       NativeSelect: NativeSelect.extend({ defaultProps: { size: "sm" } }),
       Textarea: Textarea.extend({ defaultProps: { size: "sm" } }),
       Table: Table.extend({ defaultProps: { verticalSpacing: "xs", highlightOnHover: true } }),
@@ -74,3 +88,4 @@ export const themeWith = (close: string) =>
       Menu: Menu.extend({ defaultProps: { withInitialFocusPlaceholder: false } }),
     },
   });
+};

@@ -18,6 +18,12 @@ export const texts = defineTexts("components", {
     frozen_because: "{{environment}} is frozen until {{time}}: {{reason}}",
     rows_one: "{{count}} row",
     rows_other: "{{count}} rows",
+    show_more: "Show more",
+    not_shown_one: "{{count}} more is not shown.",
+    not_shown_other: "{{count}} more are not shown.",
+    loading: "Loading …",
+    remaining_one: "Still running: {{count}} config left",
+    remaining_other: "Still running: {{count}} configs left",
     cancel: "Cancel",
   },
   zh: {
@@ -36,6 +42,10 @@ export const texts = defineTexts("components", {
     frozen: "{{environment}} 正在封网，直到 {{time}}",
     frozen_because: "{{environment}} 正在封网，直到 {{time}}：{{reason}}",
     rows_other: "{{count}} 行",
+    show_more: "显示更多",
+    not_shown_other: "另有 {{count}} 项未显示。",
+    loading: "正在加载……",
+    remaining_other: "仍在进行中，还剩 {{count}} 个配置",
     cancel: "取消",
   },
 });

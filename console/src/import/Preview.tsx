@@ -3,6 +3,7 @@ import { Anchor, Badge, Group, ScrollArea, Switch, Table, Text } from "@mantine/
 
 import type { Schemas } from "../api/client";
 import { parseKey } from "../api/keys";
+import { NotShown } from "../components/More";
 import { useTexts } from "../i18n";
 import type { Package } from "./files";
 import { ImportDifference } from "./ImportDifference";
@@ -42,7 +43,8 @@ export function Preview({ result, files, application }: Props) {
   const [withEqual, setWithEqual] = useState(false);
   const [open, setOpen] = useState<string>();
   const lines = linesOf(result, t("as_text"));
-  const shown = lines.filter(({ kind }) => withEqual || kind !== "equal").slice(0, shownAtMost);
+  const wanted = lines.filter(({ kind }) => withEqual || kind !== "equal");
+  const shown = wanted.slice(0, shownAtMost);
   const count = (kind: Kind) => lines.filter((line) => line.kind === kind).length;
   const nameOf = (key: string) => {
     const { app, cluster, name } = parseKey(key);
@@ -131,9 +133,11 @@ export function Preview({ result, files, application }: Props) {
           </Table>
         </ScrollArea.Autosize>
       )}
+      <NotShown count={wanted.length - shown.length} />
       {passwords.length > 0 && (
         <Text size="sm" mt="xs" lineClamp={4}>
           {t("passwords", { count: passwords.length, places: passwords.slice(0, 10).join(", ") })}
+          {passwords.length > 10 && ", …"}
         </Text>
       )}
       {result.left_out.length > 0 && (

@@ -157,15 +157,13 @@ export function useEntries(
     content: <ConfigName to={key} />,
     act: () => open(key),
   }));
-  const appEntries = applications
-    .filter(({ name }) => words.length > 0 && matches(words, name))
-    .slice(0, 5)
-    .map(({ name }) => ({
-      id: `application ${name}`,
-      icon: IconApps,
-      content: <ApplicationName name={name} />,
-      act: () => void navigate({ to: "/apps/$app", params: { app: name } }),
-    }));
+  const matching = applications.filter(({ name }) => words.length > 0 && matches(words, name));
+  const appEntries = matching.slice(0, 5).map(({ name }) => ({
+    id: `application ${name}`,
+    icon: IconApps,
+    content: <ApplicationName name={name} />,
+    act: () => void navigate({ to: "/apps/$app", params: { app: name } }),
+  }));
   const isNew = (hit: Hit) =>
     hit.line !== undefined || !recent.slice(0, 3).some((key) => formatKey(key) === formatKey(hit.to));
   const hitEntries = hits
@@ -185,7 +183,10 @@ export function useEntries(
     }));
   return [
     { title: t("recent"), entries: recentEntries },
-    { title: t("applications"), entries: appEntries },
+    {
+      title: matching.length > 5 ? t("some_applications", { shown: 5, all: matching.length }) : t("applications"),
+      entries: appEntries,
+    },
     { title: t("commands"), entries: commands },
     { title: t("configs"), entries: hitEntries },
   ].filter(({ entries }) => entries.length > 0);

@@ -4,6 +4,7 @@ import { useQuery } from "@tanstack/react-query";
 
 import { applicationsQuery, environmentsQuery, useMay } from "../../api/rights";
 import { ButtonLink } from "../../components/links";
+import { NotShown } from "../../components/More";
 import { useTexts } from "../../i18n";
 import { texts } from "./texts";
 
@@ -31,6 +32,7 @@ export function Places() {
           </ButtonLink>
         ))}
       </Group>
+      <NotShown count={places.length - 40} />
     </EmptyState>
   );
 }

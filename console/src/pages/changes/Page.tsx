@@ -1,5 +1,5 @@
 import { Badge, EmptyState, Loader, SegmentedControl, Text } from "@mantine/core";
-import { useQuery } from "@tanstack/react-query";
+import { useInfiniteQuery, useQuery } from "@tanstack/react-query";
 import { IconGitPullRequest } from "@tabler/icons-react";
 import { getRouteApi } from "@tanstack/react-router";
 
@@ -16,6 +16,7 @@ import { DataTable, type Column } from "../../components/DataTable";
 import { EnvironmentBadge } from "../../components/EnvironmentBadge";
 import { Failure } from "../../components/Failure";
 import { AnchorLink, ButtonLink } from "../../components/links";
+import { ShowMore } from "../../components/More";
 import { Page as Frame } from "../../components/Page";
 import { Time } from "../../components/Time";
 import { useTexts } from "../../i18n";
@@ -33,8 +34,10 @@ export default function Page() {
   const { show } = route.useSearch();
   const navigate = route.useNavigate();
   const open = useQuery(openRequestsQuery);
-  const closed = useQuery({ ...closedRequestsQuery, enabled: show === "closed" });
-  const { data, error, refetch } = show === "closed" ? closed : open;
+  const closed = useInfiniteQuery({ ...closedRequestsQuery, enabled: show === "closed" });
+  const { error, refetch } = show === "closed" ? closed : open;
+  const data = show === "closed" ? closed.data?.pages.flatMap(({ items }) => items) : open.data;
+  const hasMore = show === "closed" && closed.hasNextPage;
 
   const toReview = useWaitingRequests();
   const mine = (open.data ?? []).filter((one) => one.author === user);
@@ -107,9 +110,9 @@ export default function Page() {
           void navigate({ search: value === "all" ? {} : { show: value as typeof show }, replace: true })
         }
       />
-      {error && !rows && <Failure error={error} retry={() => void refetch()} />}
+      {error && (!rows || closed.isFetchNextPageError) && <Failure error={error} retry={() => void refetch()} />}
       {!rows && !error && <Loader display="block" />}
-      {rows?.length === 0 && (
+      {rows?.length === 0 && !hasMore && (
         <EmptyState
           mt="xl"
           icon={<IconGitPullRequest size={36} stroke={1.5} />}
@@ -130,6 +133,7 @@ export default function Page() {
           open={(one) => void navigate(linkOf(one))}
         />
       )}
+      {hasMore && <ShowMore of={closed} />}
     </Frame>
   );
 }

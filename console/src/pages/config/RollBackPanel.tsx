@@ -25,7 +25,8 @@ export function RollBackPanel({
   const t = useTexts(texts);
   const [chosen, setChosen] = useState<number>();
   const rollout = useRollout(configKey);
-  const releases = useQuery(releasesQuery(configKey)).data?.filter(
+  const page = useQuery(releasesQuery(configKey)).data;
+  const releases = page?.items.filter(
     (one) => !one.deleted && (newest.deleted || rollout !== undefined || one.version !== newest.version),
   );
   const target =
@@ -43,6 +44,7 @@ export function RollBackPanel({
         <>
           <NativeSelect
             label={t("to_version")}
+            description={page?.next && t("older_in_history")}
             value={target.version}
             onChange={(event) => setChosen(Number(event.currentTarget.value))}
             data={releases.map(({ version, author, time, comment }) => ({

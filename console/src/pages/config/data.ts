@@ -1,7 +1,7 @@
 // What the page of a config asks the node for.
 import type { QueryClient } from "@tanstack/react-query";
 
-import { api, ask, type Schemas } from "../../api/client";
+import { api, ask, askAll, type Schemas } from "../../api/client";
 import { dependsOn } from "../../api/dependencies";
 import { isNotFound } from "../../api/errors";
 import { formatKey, type ConfigKey } from "../../api/keys";
@@ -39,8 +39,7 @@ export const releasesQuery = (key: ConfigKey) => ({
   queryKey: ["config", formatKey(key), "releases"],
   queryFn: async () => {
     const params = { path: key, query: { limit: 100, min_revision: known } };
-    return ((await ask(api.GET("/v1/releases/{env}/{app}/{cluster}/{name}", { params }))) as Schemas["ReleasePage"])
-      .items;
+    return (await ask(api.GET("/v1/releases/{env}/{app}/{cluster}/{name}", { params }))) as Schemas["ReleasePage"];
   },
   meta: dependsOn(["config"], key),
 });
@@ -97,7 +96,7 @@ export const siblingsQuery = ({ app, cluster, name }: ConfigKey) => ({
   queryKey: ["siblings", app, cluster, name],
   queryFn: async () => {
     const query = { application: app, cluster, prefix: name, limit: 1000, min_revision: known };
-    const { items } = await ask(api.GET("/v1/configs", { params: { query } }));
+    const items = await askAll((cursor) => api.GET("/v1/configs", { params: { query: { ...query, cursor } } }));
     return items.filter((config) => config.name === name);
   },
   meta: dependsOn(["config"], { app }),

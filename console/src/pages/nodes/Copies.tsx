@@ -5,6 +5,7 @@ import { useQuery } from "@tanstack/react-query";
 
 import type { Schemas } from "../../api/client";
 import { Failure } from "../../components/Failure";
+import { NotShown } from "../../components/More";
 import { formatSize } from "../../components/size";
 import { exactTime, Time } from "../../components/Time";
 import { useTexts } from "../../i18n";
@@ -96,6 +97,7 @@ function Backups({ found }: { found: Schemas["Backups"] }) {
           </li>
         ))}
       </ul>
+      <NotShown count={found.items.length - 5} />
       {found.next ? (
         <Text size="sm">{t("backups_next", { time: exactTime(new Date(found.next)) })}</Text>
       ) : (

@@ -1,7 +1,8 @@
 import { Badge, Button, Group, Loader, Table, Text } from "@mantine/core";
-import { useMutation, useQuery, useQueryClient } from "@tanstack/react-query";
+import { useInfiniteQuery, useMutation, useQueryClient } from "@tanstack/react-query";
 
 import { Failure } from "../../../components/Failure";
+import { ShowMore } from "../../../components/More";
 import { notifyDone, notifyFailed } from "../../../components/notify";
 import { exactTime } from "../../../components/Time";
 import { useTexts } from "../../../i18n";
@@ -16,7 +17,9 @@ export function Deliveries({ name }: { name: string }) {
   const t = useTexts(texts);
   const tAction = useTexts(actionTexts);
   const client = useQueryClient();
-  const { data, error, refetch } = useQuery(deliveriesQuery(name));
+  const pages = useInfiniteQuery(deliveriesQuery(name));
+  const { error, refetch } = pages;
+  const data = pages.data?.pages.flatMap(({ items }) => items);
   const retry = useMutation({
     mutationFn: (ids?: number[]) => retryDeliveries(name, ids),
     onSuccess: () => notifyDone(t("retried")),
@@ -77,6 +80,7 @@ export function Deliveries({ name }: { name: string }) {
           </Table.Tbody>
         </Table>
       </Table.ScrollContainer>
+      <ShowMore of={pages} />
       {data.some(({ state }) => state !== "delivered") && (
         <Group justify="flex-end" mt="xs">
           <Button size="xs" variant="default" loading={retry.isPending} onClick={() => retry.mutate(undefined)}>

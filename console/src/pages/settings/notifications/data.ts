@@ -48,10 +48,12 @@ const of = (subscription: string) => ({ params: { path: { subscription } } });
 
 export const deliveriesQuery = (name: string) => ({
   queryKey: ["subscriptions", name, "deliveries"],
-  queryFn: async () => {
-    const params = { ...of(name).params, query: { limit: 50 } };
-    return (await ask(api.GET("/v1/notifications/subscriptions/{subscription}/deliveries", { params }))).items;
+  queryFn: ({ pageParam: cursor }: { pageParam: string | undefined }) => {
+    const params = { ...of(name).params, query: { limit: 50, cursor } };
+    return ask(api.GET("/v1/notifications/subscriptions/{subscription}/deliveries", { params }));
   },
+  initialPageParam: undefined as string | undefined,
+  getNextPageParam: (last: { next?: string }) => last.next,
   refetchInterval: 5000, // they are sent without a commit
   meta: dependsOn(["subscription"]),
 });
