@@ -147,3 +147,19 @@ test("an edit does not replace contents that another user has saved meanwhile, a
   const now = await node.ask<{ configs: { content: string }[] }>("GET", `change-requests/${number}`);
   assert.equal(now.configs[0]?.content, contents(80).configs[0]?.content);
 });
+
+test("older closed requests are loaded with Show more", async () => {
+  for (let count = 0; count <= 100; count++) {
+    const configs = [{ key: "prod/shop/default/closed.txt", content: String(count), format: "text" }];
+    const opened = { title: `Closed ${count}`, configs };
+    const { number } = await node.ask<{ number: number }>("POST", "change-requests", opened);
+    await node.ask("POST", `change-requests/${number}/reviews`, { verdict: "withdraw" });
+  }
+  const page = await console.open("/changes?show=closed");
+  const oldest = page.getByRole("link", { name: "Closed 0", exact: true });
+  await page.getByRole("link", { name: "Closed 100" }).waitFor();
+  assert.equal(await oldest.count(), 0);
+  await page.getByRole("button", { name: "Show more" }).click();
+  await oldest.waitFor();
+  assert.equal(await page.getByRole("button", { name: "Show more" }).count(), 0);
+});

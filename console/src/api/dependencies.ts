@@ -12,7 +12,7 @@ export interface Change {
 }
 
 type Meta = {
-  live: false | ((change: Change, data: unknown) => boolean);
+  live: boolean | ((change: Change, data: unknown) => boolean);
   pause?: number; // ms, at least, between two repetitions
 };
 
@@ -30,7 +30,7 @@ const configKinds = ["config", "draft", "gray", "release", "change_request"] as 
 const narrowKinds = [
   ...configKinds,
   ...(["schema", "mapping", "environment_keys", "subscription", "cluster", "import", "node", "encryption"] as const),
-  ...(["key", "token", "login", "authenticate", "audit"] as const),
+  ...(["key", "token", "audit"] as const),
 ];
 
 type Kind = (typeof narrowKinds)[number];
@@ -64,7 +64,7 @@ export function dependsOn(kinds: Kind[], ...places: Place[]): Meta {
 
 export const dependsOnPermissions = dependsOn([]);
 
-export const dependsOnAnyCommit: Meta = { live: () => true, pause: longPause };
+export const dependsOnAnyCommit: Meta = { live: true, pause: longPause };
 
 // For drafts, gray releases or change requests of all applications. A publish adds none, but can change those of its
 // application. `keysOf` returns the configs in the data.

@@ -44,11 +44,10 @@ export const changesSince = (revision: number | undefined, { after, changed }: C
   revision !== undefined && after !== undefined && after <= revision ? changed : undefined;
 
 function isAffected({ meta, state }: Query, changed: Change[] | undefined) {
-  const live = meta?.live;
-  if (live === false) return false;
-  if (!live || !changed) return true;
-  // Each commit has an audit record, also if the user may not see what it has touched.
-  return [...changed, { kind: "audit" }].some((change) => affectsAll(change) || live(change, state.data));
+  const live = meta?.live ?? true;
+  if (typeof live === "boolean") return live;
+  if (!changed) return true;
+  return changed.some((change) => affectsAll(change) || live(change, state.data));
 }
 
 const shortPause = 250; // ms
@@ -109,7 +108,10 @@ export const changeTimes = createStore<ReadonlyMap<string | undefined, string>>(
 
 function noteTimes(changed: Change[] = []) {
   const now = new Date().toISOString();
-  const times = changed.filter(({ kind }) => kind === "config").map(({ application }) => [application, now] as const);
+  // The last step of a rollout publishes a config, and has only the kind "gray".
+  const times = changed
+    .filter(({ kind }) => kind === "config" || kind === "gray")
+    .map(({ application }) => [application, now] as const);
   if (times.length > 0) changeTimes.set(new Map([...changeTimes.get(), ...times]));
 }
 

@@ -43,9 +43,10 @@ const mono =
 const filterWith =
   (label: string): OptionsFilter =>
   (input) => {
-    const found = defaultOptionsFilter({ ...input, limit: input.limit + 1 });
+    const first = (limit: number) => defaultOptionsFilter({ ...input, limit }) as typeof input.options;
+    const found = first(input.limit + 1);
     const isCut = found.flatMap((one) => ("items" in one ? one.items : [one])).length > input.limit;
-    return isCut ? [...defaultOptionsFilter(input), { value: "\0more", label, disabled: true }] : found;
+    return isCut ? [...first(input.limit), { value: "\0more", label, disabled: true }] : found;
   };
 
 // The texts are in the user's language. `close` names the cross of a dialog or a notification.

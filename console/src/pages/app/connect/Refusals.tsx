@@ -2,7 +2,6 @@ import { Alert, Text } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 
 import { api, ask, type Schemas } from "../../../api/client";
-import { dependsOnAnyCommit } from "../../../api/dependencies";
 import { useMay, useMayEverywhere } from "../../../api/rights";
 import { Time } from "../../../components/Time";
 import { useTexts } from "../../../i18n";
@@ -18,8 +17,8 @@ function useLatestRecord(filter: { action: string; outcome?: string; target?: st
       return ((await ask(api.GET("/v1/audit", { params: { query } }))) as Schemas["AuditPage"]).items[0] ?? null;
     },
     enabled,
-    refetchInterval: 60_000, // a record stops being recent without a commit
-    meta: dependsOnAnyCommit,
+    refetchInterval: 5000, // a refusal is recorded without a commit
+    meta: { live: false },
   }).data;
 }
 

@@ -52,7 +52,7 @@ function Keys({ app, env, configs, shared }: KeysProps) {
   const client = useQueryClient();
   const navigate = useNavigate();
   const { cluster = "default", profiles } = route.useSearch();
-  const shared = useSharedApplication();
+  const sharedApplication = useSharedApplication();
   const { data, error, refetch } = useQuery({
     queryKey: ["inherited", app, env, cluster, configs, profiles],
     queryFn: () =>
@@ -61,7 +61,7 @@ function Keys({ app, env, configs, shared }: KeysProps) {
           params: { path: { env, app, cluster }, query: { configs, profiles } },
         }),
       ),
-    meta: dependsOn(["config", "cluster"], { env, app }, { env, app: shared }),
+    meta: dependsOn(["config", "cluster"], { env, app }, { env, app: sharedApplication }),
   });
   const override = useMutation({
     mutationFn: async ({ key, source }: { key: string; source: Source }) => {
