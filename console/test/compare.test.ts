@@ -160,3 +160,28 @@ test("when the sides are swapped, the draft of the other side cannot be undone",
   assert.equal(await page.getByRole("button", { name: "Undo" }).count(), 0);
   assert.equal(await draft(prod), "port: 3\n");
 });
+
+test("a comparison of environments shows the differences found so far, and is repeated only on request", async () => {
+  for (const app of ["a", "b"])
+    for (const env of ["left", "right"]) {
+      await node.ask("PUT", `environments/${env}`, {});
+      await node.publish(`${env}/${app}/default/long.yaml`, `size: ${env.length}\n`);
+    }
+  const page = await console.open("/compare");
+  let resume = () => {};
+  const resumed = new Promise<void>((resolve) => (resume = resolve));
+  await page.route(/\/v1\/compare\?/, async (route) => {
+    const url = route.request().url();
+    if (url.includes("cursor=")) await resumed;
+    await route.continue({ url: url.replace("limit=1000", "limit=1") });
+  });
+  await page.goto(`${console.url}/console/compare?from=left&to=right`);
+  await page.getByText("1 config differs so far").waitFor();
+  await page.getByText("Still running: 1 config left").waitFor();
+  assert.equal(await page.getByRole("row", { name: /long\.yaml/ }).count(), 1);
+  resume();
+  await page.getByText("2 of 2 configs differ").waitFor();
+  await node.publish("right/a/default/long.yaml", "size: 4\n");
+  await page.getByRole("button", { name: "Compare again" }).click();
+  await page.getByText("1 of 2 configs differs").waitFor();
+});

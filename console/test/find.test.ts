@@ -104,8 +104,31 @@ test("part of a nested key is found in all applications; the hit opens at its li
   await hits.waitFor();
 });
 
-test("what is secret is found, and not shown", async () => {
+test("a long search shows what it has found and what remains, and ends when the user leaves", async () => {
+  const page = await console.open("/search");
+  await page.route(/\/v1\/configs\?/, async (route) => {
+    if (route.request().url().includes("cursor=")) return; // never answered
+    await route.fulfill({ json: { ...(await (await route.fetch()).json()), next: "more", remaining: 700 } });
+  });
+  const second = page.waitForRequest(/cursor=more/);
+  await page.getByRole("textbox", { name: "Search configs" }).fill("redis.host");
+  await page.getByText("Still running: 700 configs left").waitFor();
+  await page
+    .getByRole("row", { name: /payment/ })
+    .first()
+    .waitFor();
+  await second;
+  const aborted = page.waitForEvent("requestfailed", (request) => request.url().includes("cursor=more"));
+  await page.getByRole("navigation").getByRole("link", { name: "Applications" }).click();
+  await aborted;
+});
+
+test("what is secret is found in an application, and not shown", async () => {
   const page = await console.open("/search?q=hunter&environment=prod");
+  await page.getByText("Nothing found for").waitFor();
+  await page.getByText("To search the contents of secret configs too, select an application.").waitFor();
+  await page.getByRole("combobox", { name: "Application" }).click();
+  await page.getByRole("option", { name: "shop" }).click();
   await page.getByRole("link", { name: "passwords.yaml" }).waitFor();
   assert.doesNotMatch(await page.locator("main").innerText(), /hunter2/);
 });

@@ -77,44 +77,41 @@ function rank({ to, path, text }: Hit, words: readonly string[]) {
 // Of one config, the node names so many lines at most.
 export const mostLines = 20;
 
-async function findWord(
-  q: string | undefined,
+// What the search for one word has found so far.
+interface Found {
+  q: string | undefined;
+  configs: Schemas["Config"][];
+  isCut: boolean;
+  remaining: number; // configs that are still to be searched
+}
+
+// Searches for all words at the same time, and calls `show` after each page but the last. `most`: configs for each word.
+async function findWords(
+  words: (string | undefined)[],
   places: Places & { in?: "passwords" },
   most: number,
   signal: AbortSignal,
+  show: (soFar: Found[]) => void,
 ) {
-  const configs: Schemas["Config"][] = [];
-  let cursor: string | undefined;
-  do {
-    const query = {
-      ...places,
-      q,
-      in: q === undefined ? places.in : ("all" as const),
-      cursor,
-      limit: Math.min(most, 1000),
-    };
-    const page = await ask(api.GET("/v1/configs", { params: { query }, signal }));
-    configs.push(...page.items);
-    cursor = page.next;
-  } while (cursor && configs.length < most);
-  return { q, configs, isCut: Boolean(cursor) };
+  const all = words.map((q): Found => ({ q, configs: [], isCut: false, remaining: 0 }));
+  const find = async (found: Found) => {
+    const query = { ...places, q: found.q, in: found.q ? ("all" as const) : places.in, limit: Math.min(most, 1000) };
+    for (let cursor: string | undefined; ;) {
+      const page = await ask(api.GET("/v1/configs", { params: { query: { ...query, cursor } }, signal }));
+      cursor = page.next;
+      found.configs.push(...page.items);
+      found.isCut = Boolean(cursor) && found.configs.length >= most;
+      found.remaining = found.isCut ? 0 : (page.remaining ?? 0);
+      if (!cursor || found.isCut) return;
+      show(all);
+    }
+  };
+  await Promise.all(all.map(find));
+  return all;
 }
 
-// The lines with passwords in clear text, without their texts. `most`: configs.
-export async function findPasswords(places: Places, most: number, signal: AbortSignal) {
-  const { configs, isCut } = await findWord(undefined, { ...places, in: "passwords" }, most, signal);
-  return { hits: configs.flatMap(hitsOf), isCut };
-}
-
-// The hits that have all words, the best first. Each word is asked for, because only the node can say where one stands.
-// `most`: configs for each word.
-export async function findHits(
-  { words, environment, application }: ReturnType<typeof understand>,
-  most: number,
-  signal: AbortSignal,
-) {
-  const asked = words.length > 0 ? words.slice(0, 3) : [undefined];
-  const found = await Promise.all(asked.map((q) => findWord(q, { environment, application }, most, signal)));
+// The hits that have all words, the best first.
+function resultOf(found: Found[], words: string[]) {
   const hits = new Map<string, Hit>();
   let lacksLines = false;
   for (const { q, configs } of found) {
@@ -128,5 +125,20 @@ export async function findHits(
     hits: [...hits.values()].sort((a, b) => rank(a, words) - rank(b, words)),
     isCut: found.some(({ isCut }) => isCut),
     lacksLines,
+    remaining: Math.max(...found.map(({ remaining }) => remaining)),
   };
+}
+
+export type SearchResult = ReturnType<typeof resultOf>;
+
+// Each word is asked for, because only the node can say where one stands. With `in` and without words: the lines with
+// passwords in clear text, without their texts.
+export async function findHits(
+  { words, ...places }: ReturnType<typeof understand> & { in?: "passwords" },
+  most: number,
+  signal: AbortSignal,
+  show?: (soFar: SearchResult) => void,
+) {
+  const asked = words.length > 0 ? words.slice(0, 3) : [undefined];
+  return resultOf(await findWords(asked, places, most, signal, (soFar) => show?.(resultOf(soFar, words))), words);
 }

@@ -5,7 +5,7 @@ import { useNavigate } from "@tanstack/react-router";
 import { IconArrowRight } from "@tabler/icons-react";
 
 import { api, ask, type Schemas } from "../api/client";
-import { dependsOn } from "../api/dependencies";
+import { dependsOn, dependsOnPermissions } from "../api/dependencies";
 import { linkTo, parseKey } from "../api/keys";
 import { environmentsQuery, useMay } from "../api/rights";
 import { useUser } from "../api/session";
@@ -59,11 +59,12 @@ export default function Promote({ app, cluster, configs, from: givenFrom, to: gi
   const body = { from: place, to: to ?? "", configs, ...choices };
   const plan = useQuery({
     queryKey: ["promote", body],
-    queryFn: () => ask(api.POST("/v1/promote", { body: { ...body, dry_run: true, diff: true } })),
+    queryFn: ({ signal }) => ask(api.POST("/v1/promote", { body: { ...body, dry_run: true, diff: true }, signal })),
     enabled: from !== null && to !== null && from !== to,
     placeholderData: keepPreviousData,
     retry: false,
-    meta: dependsOn(["config", "environment_keys", "schema", "cluster"], { app }),
+    // The preview of a whole environment is long work. The node refuses the promotion if it is outdated.
+    meta: app ? dependsOn(["config", "environment_keys", "schema", "cluster"], { app }) : dependsOnPermissions,
   });
   const all = plan.data?.configs ?? [];
   const changed = all.filter(isChanged);

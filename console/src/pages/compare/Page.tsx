@@ -1,15 +1,17 @@
 import { lazy, Suspense, useMemo, useState } from "react";
 import { Button, EmptyState, Group, Loader, Switch, Text, TextInput } from "@mantine/core";
-import { useQuery } from "@tanstack/react-query";
+import { useQuery, useQueryClient, type QueryClient } from "@tanstack/react-query";
 import { getRouteApi } from "@tanstack/react-router";
 import { IconArrowsDiff, IconArrowUpRight, IconEqual, IconSearch } from "@tabler/icons-react";
 
-import { comparisonQuery } from "../../api/comparison";
+import { comparisonQuery, longComparisonQuery } from "../../api/comparison";
 import { rolesQuery, useMay } from "../../api/rights";
 import { Failure } from "../../components/Failure";
 import { KeyChanges } from "../../components/KeyChanges";
 import { AnchorLink } from "../../components/links";
+import { Progress } from "../../components/More";
 import { Page as Frame } from "../../components/Page";
+import { Time } from "../../components/Time";
 import { useTexts } from "../../i18n";
 import { Configs } from "./Configs";
 import { Pair } from "./Pair";
@@ -22,9 +24,14 @@ const Promote = lazy(() => import("../../promote/Promote"));
 
 const route = getRouteApi("/compare");
 
+// A comparison of whole environments does not follow commits.
+const compareAgain = (client: QueryClient) =>
+  client.resetQueries({ predicate: ({ queryKey: [name] }) => name === "compare" || name === "comparison" });
+
 function Comparison({ from, to }: { from: Place; to: Place }) {
   const t = useTexts(texts);
   const may = useMay();
+  const client = useQueryClient();
   const hasRoles = useQuery(rolesQuery).data !== undefined;
   const { open: opened, all: allKeys, q = "" } = route.useSearch();
   const all = allKeys !== undefined;
@@ -34,7 +41,11 @@ function Comparison({ from, to }: { from: Place; to: Place }) {
   const drafts = useQuery(draftsQuery(to)).data ?? [];
   const [typed, setTyped] = useState(q);
   const comparison = useQuery({
-    ...comparisonQuery(formatPlace(from), formatPlace(to), all || from.env === to.env),
+    ...(from.app ? comparisonQuery : longComparisonQuery)(
+      formatPlace(from),
+      formatPlace(to),
+      all || from.env === to.env,
+    ),
     enabled: !from.name,
     retry: false,
   });
@@ -52,7 +63,9 @@ function Comparison({ from, to }: { from: Place; to: Place }) {
           <Failure error={query.error} retry={() => void query.refetch()} />
         </>
       );
-  if (!left.data || !right.data || !hasRoles || comparison.isLoading) return <Loader m="xl" />;
+  const isPartial = comparison.data?.next !== undefined;
+  const progress = <Progress remaining={comparison.data?.remaining} />;
+  if (!left.data || !right.data || !hasRoles || comparison.isLoading) return from.app ? <Loader m="xl" /> : progress;
 
   if (from.name && to.name) {
     const [one, other] = [
@@ -83,7 +96,7 @@ function Comparison({ from, to }: { from: Place; to: Place }) {
   const rows = match([from, to], [left.data, right.data], comparison.data, (environment, application) =>
     may("read", { environment, application }),
   );
-  if (rows.length === 0)
+  if (rows.length === 0 && !isPartial)
     return <EmptyState mt="xl" icon={<IconArrowsDiff size={36} stroke={1.5} />} title={t("no_configs")} />;
   const different = rows.filter((row) => !isSame(row) && row.state !== "hidden" && row.state !== "unreadable");
   const text = typed.trim().toLowerCase();
@@ -94,6 +107,20 @@ function Comparison({ from, to }: { from: Place; to: Place }) {
   const ignored = specific.reduce((sum, { keys }) => sum + keys.length, 0);
   return (
     <>
+      {isPartial && comparison.error && <Failure error={comparison.error} mb="sm" />}
+      {!from.app &&
+        (comparison.isFetching ? (
+          progress
+        ) : (
+          <Group gap="xs" mb="sm">
+            <Text size="sm" c="dimmed">
+              {t("compared_at")} <Time at={new Date(left.dataUpdatedAt).toISOString()} />
+            </Text>
+            <Button size="compact-sm" variant="subtle" onClick={() => void compareAgain(client)}>
+              {t("again")}
+            </Button>
+          </Group>
+        ))}
       <Group mb="sm" gap="sm">
         <TextInput
           value={typed}
@@ -108,7 +135,9 @@ function Comparison({ from, to }: { from: Place; to: Place }) {
           w={260}
         />
         <Text size="sm" fw={500} mr="auto">
-          {t("differing", { count: different.length, all: rows.length })}
+          {isPartial
+            ? t("differing_so_far", { count: different.length })
+            : t("differing", { count: different.length, all: rows.length })}
           {comparison.data &&
             ` · ${t("keys", { count: different.reduce((sum, { keys = [] }) => sum + keys.length, 0) })}`}
         </Text>
@@ -120,8 +149,8 @@ function Comparison({ from, to }: { from: Place; to: Place }) {
           />
         )}
       </Group>
-      {found.length === 0 && <Text size="sm">{t("nothing_found")}</Text>}
-      {rows.every(isSame) && (
+      {found.length === 0 && !isPartial && <Text size="sm">{t("nothing_found")}</Text>}
+      {rows.every(isSame) && !isPartial && (
         <EmptyState
           my="xl"
           icon={<IconEqual size={36} stroke={1.5} />}

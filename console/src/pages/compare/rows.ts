@@ -1,6 +1,9 @@
 // What there is on each side, found from two lists without contents and from the comparison of the node.
+import { queryOptions } from "@tanstack/react-query";
+
 import { api, askAll, type Schemas } from "../../api/client";
 import { dependsOn } from "../../api/dependencies";
+import { longQuery } from "../../api/longQuery";
 import { formatPlace, nameIn, type Place } from "./places";
 
 type Config = Schemas["Config"];
@@ -14,21 +17,28 @@ export interface Row {
   keys?: Compared["keys"]; // those that differ
 }
 
-export const configsQuery = (place: Place) => ({
-  queryKey: ["compare", formatPlace(place)],
-  queryFn: async () => {
-    const query = {
-      environment: place.env,
-      application: place.app,
-      cluster: place.cluster,
-      prefix: place.name,
-      limit: 1000,
-    };
-    const configs = await askAll((cursor) => api.GET("/v1/configs", { params: { query: { ...query, cursor } } }));
-    return place.name ? configs.filter((config) => config.name === place.name) : configs;
-  },
-  meta: dependsOn(["config"], place),
-});
+async function listConfigs(place: Place, signal: AbortSignal) {
+  const query = {
+    environment: place.env,
+    application: place.app,
+    cluster: place.cluster,
+    prefix: place.name,
+    limit: 1000,
+  };
+  const configs = await askAll((cursor) => api.GET("/v1/configs", { params: { query: { ...query, cursor } }, signal }));
+  return place.name ? configs.filter((config) => config.name === place.name) : configs;
+}
+
+export function configsQuery(place: Place) {
+  const queryKey = ["compare", formatPlace(place)];
+  return place.app
+    ? queryOptions<Config[]>({
+        queryKey,
+        queryFn: ({ signal }) => listConfigs(place, signal),
+        meta: dependsOn(["config"], place),
+      })
+    : longQuery(queryKey, (signal) => listConfigs(place, signal));
+}
 
 export const draftsQuery = (place: Place) => ({
   queryKey: ["compare", formatPlace(place), "drafts"],
@@ -87,5 +97,7 @@ export function match(
       to: config,
       state: mayRead(from.env, from.app ?? config.application) ? "only_to" : "unreadable",
     });
-  return rows.sort((a, b) => order.indexOf(a.state) - order.indexOf(b.state));
+  // While the comparison is not complete, only the differences that it has found are known.
+  const known = comparison?.next ? rows.filter(({ name }) => compared.has(name)) : rows;
+  return known.sort((a, b) => order.indexOf(a.state) - order.indexOf(b.state));
 }

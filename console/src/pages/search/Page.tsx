@@ -7,10 +7,12 @@ import { getRouteApi } from "@tanstack/react-router";
 
 import { ApiError } from "../../api/errors";
 import { formatKey } from "../../api/keys";
+import { longQuery } from "../../api/longQuery";
 import { applicationsQuery, environmentsQuery } from "../../api/rights";
-import { findHits, mostLines, understand, wordsOf, type Places } from "../../api/search";
+import { findHits, mostLines, understand, wordsOf, type Places, type SearchResult } from "../../api/search";
 import { Failure } from "../../components/Failure";
 import { AnchorLink } from "../../components/links";
+import { Progress } from "../../components/More";
 import { Page } from "../../components/Page";
 import { PlaceFilter } from "../../components/PlaceFilter";
 import { useTexts } from "../../i18n";
@@ -41,12 +43,9 @@ function useFound(q: string | undefined, selected: Places) {
   };
   const isAsked = q !== undefined || selected.application !== undefined;
   const found = useQuery({
-    queryKey: ["search", wanted],
-    queryFn: ({ signal }) => findHits(wanted, mostConfigs, signal),
+    ...longQuery<SearchResult>(["search", wanted], (signal, show) => findHits(wanted, mostConfigs, signal, show)),
     enabled: isAsked && environments !== undefined && applications !== undefined,
     placeholderData: keepPreviousData,
-    retry: (_, error) => !(error instanceof ApiError),
-    meta: { live: false }, // it reads all contents
   });
   return { found, isAsked, meant };
 }
@@ -125,6 +124,12 @@ export default function SearchPage() {
         <PlaceFilter environment={environment} application={application} onChange={filter} />
       </Group>
       {!isAsked && <Start />}
+      {isAsked && !application && !meant.application && (
+        <Text size="sm" c="dimmed" mb="xs">
+          {t("no_secrets")}
+        </Text>
+      )}
+      {found.isFetching && !found.isPlaceholderData && found.data && <Progress remaining={found.data.remaining} />}
       {found.error && !tookTooLong(found.error) && (
         <Failure error={found.error} retry={() => void found.refetch()} mb="md" />
       )}
@@ -160,7 +165,7 @@ export default function SearchPage() {
           <Results hits={hits} words={meant.words} />
         </>
       )}
-      {isAsked && found.isSuccess && !found.isPlaceholderData && hits.length === 0 && (
+      {isAsked && found.isSuccess && !found.isFetching && !found.isPlaceholderData && hits.length === 0 && (
         <EmptyState
           mt="xl"
           icon={<IconSearchOff size={36} stroke={1.5} />}

@@ -1,9 +1,11 @@
-import { Group, Loader, Text } from "@mantine/core";
+import { Group, Text } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 import { getRouteApi } from "@tanstack/react-router";
 
-import { findPasswords } from "../../api/search";
+import { longQuery } from "../../api/longQuery";
+import { findHits, type SearchResult } from "../../api/search";
 import { Failure } from "../../components/Failure";
+import { Progress } from "../../components/More";
 import { Page } from "../../components/Page";
 import { PlaceFilter } from "../../components/PlaceFilter";
 import { useTexts } from "../../i18n";
@@ -19,21 +21,19 @@ export default function PasswordsPage() {
   const { environment, application } = route.useSearch();
   const navigate = route.useNavigate();
   const filter = (change: object) => void navigate({ search: (now) => ({ ...now, ...change }), replace: true });
-  const { data, error, isPending, refetch } = useQuery({
-    queryKey: ["passwords", environment, application],
-    queryFn: ({ signal }) => findPasswords({ environment, application }, mostConfigs, signal),
-    retry: false,
-    gcTime: 0, // the user comes back after encrypting one
-    meta: { live: false }, // it reads all contents
-  });
+  const { data, error, isFetching, refetch } = useQuery(
+    longQuery<SearchResult>(["passwords", environment, application], (signal, show) =>
+      findHits({ words: [], environment, application, in: "passwords" }, mostConfigs, signal, show),
+    ),
+  );
   return (
     <Page title={t("passwords")} name={t("passwords")} note={t("passwords_advice")}>
       <Group gap="sm" mb="md">
         <PlaceFilter environment={environment} application={application} onChange={filter} />
       </Group>
-      {isPending && <Loader size="sm" />}
+      {isFetching && <Progress remaining={data?.remaining} />}
       {error && <Failure error={error} retry={() => void refetch()} mb="md" />}
-      {data && (
+      {data && (data.hits.length > 0 || !(isFetching || error)) && (
         <Text size="sm" c="dimmed" role="status" mb="xs">
           {data.hits.length > 0 ? t("hits", { count: data.hits.length }) : t("no_passwords")}
           {data.isCut && ` · ${t("passwords_cut", { number: mostConfigs })}`}

@@ -1,0 +1,15 @@
+// A query that can read all configs, in many requests. Its data is what it has found so far. It ends when the user leaves
+// the page, and is repeated only when the user asks for that.
+import { queryOptions, type QueryKey } from "@tanstack/react-query";
+
+import { ApiError } from "./errors";
+
+export const longQuery = <T>(queryKey: QueryKey, run: (signal: AbortSignal, show: (soFar: T) => void) => Promise<T>) =>
+  queryOptions({
+    queryKey,
+    queryFn: ({ client, signal }) => run(signal, (soFar) => signal.aborted || client.setQueryData(queryKey, soFar)),
+    gcTime: 0, // a part must not be taken for the whole later
+    refetchOnWindowFocus: false,
+    retry: (_, error) => !(error instanceof ApiError),
+    meta: { live: false },
+  });
