@@ -1,7 +1,8 @@
 // What the page of a config asks the node for.
 import type { QueryClient } from "@tanstack/react-query";
 
-import { api, ask, type Schemas } from "../../api/client";
+import { api, ask, askAll, type Schemas } from "../../api/client";
+import { dependsOn } from "../../api/dependencies";
 import { isNotFound } from "../../api/errors";
 import { formatKey, type ConfigKey } from "../../api/keys";
 
@@ -31,15 +32,16 @@ export const newestQuery = (key: ConfigKey) => ({
     if (newest) noteRevision(newest.revision); // its text is requested next
     return newest;
   },
+  meta: dependsOn(["config"], key),
 });
 
 export const releasesQuery = (key: ConfigKey) => ({
   queryKey: ["config", formatKey(key), "releases"],
   queryFn: async () => {
     const params = { path: key, query: { limit: 100, min_revision: known } };
-    return ((await ask(api.GET("/v1/releases/{env}/{app}/{cluster}/{name}", { params }))) as Schemas["ReleasePage"])
-      .items;
+    return (await ask(api.GET("/v1/releases/{env}/{app}/{cluster}/{name}", { params }))) as Schemas["ReleasePage"];
   },
+  meta: dependsOn(["config"], key),
 });
 
 // A release never changes. Its text comes within JSON: that keeps a byte order mark, which the browser cuts off otherwise.
@@ -61,6 +63,7 @@ export const draftQuery = (key: ConfigKey) => ({
     const { items } = await ask(api.GET("/v1/drafts", { params: { query } }));
     return items.find((draft) => draft.key === formatKey(key)) ?? null;
   },
+  meta: dependsOn(["config"], key),
 });
 
 // After the user has saved or removed it: an answer that is still under way would bring the old one back.
@@ -93,7 +96,8 @@ export const siblingsQuery = ({ app, cluster, name }: ConfigKey) => ({
   queryKey: ["siblings", app, cluster, name],
   queryFn: async () => {
     const query = { application: app, cluster, prefix: name, limit: 1000, min_revision: known };
-    const { items } = await ask(api.GET("/v1/configs", { params: { query } }));
+    const items = await askAll((cursor) => api.GET("/v1/configs", { params: { query: { ...query, cursor } } }));
     return items.filter((config) => config.name === name);
   },
+  meta: dependsOn(["config"], { app }),
 });

@@ -17,7 +17,7 @@ function useLatestRecord(filter: { action: string; outcome?: string; target?: st
       return ((await ask(api.GET("/v1/audit", { params: { query } }))) as Schemas["AuditPage"]).items[0] ?? null;
     },
     enabled,
-    refetchInterval: 3000,
+    refetchInterval: 5000, // a refusal is recorded without a commit
     meta: { live: false },
   }).data;
 }

@@ -1,4 +1,5 @@
 import { api, ask, askAll, type Schemas } from "../../../api/client";
+import { dependsOn, dependsOnAnyCommit } from "../../../api/dependencies";
 
 export type Subscription = Schemas["Subscription"];
 export type Delivery = Schemas["Delivery"];
@@ -40,17 +41,21 @@ export const subscriptionsQuery = {
   queryKey: ["subscriptions"],
   queryFn: () =>
     askAll((cursor) => api.GET("/v1/notifications/subscriptions", { params: { query: { limit: 1000, cursor } } })),
+  meta: dependsOnAnyCommit, // a message about any change can fail
 };
 
 const of = (subscription: string) => ({ params: { path: { subscription } } });
 
 export const deliveriesQuery = (name: string) => ({
   queryKey: ["subscriptions", name, "deliveries"],
-  queryFn: async () => {
-    const params = { ...of(name).params, query: { limit: 50 } };
-    return (await ask(api.GET("/v1/notifications/subscriptions/{subscription}/deliveries", { params }))).items;
+  queryFn: ({ pageParam: cursor }: { pageParam: string | undefined }) => {
+    const params = { ...of(name).params, query: { limit: 50, cursor } };
+    return ask(api.GET("/v1/notifications/subscriptions/{subscription}/deliveries", { params }));
   },
+  initialPageParam: undefined as string | undefined,
+  getNextPageParam: (last: { next?: string }) => last.next,
   refetchInterval: 5000, // they are sent without a commit
+  meta: dependsOn(["subscription"]),
 });
 
 export const putSubscription = (name: string, body: Change) =>
