@@ -98,6 +98,25 @@ def test_imported_history_is_archived_forgotten_and_encrypted_again(place, tmp_p
     assert verified(admin, tmp_path)["equal"]
 
 
+def test_does_not_serve_a_config_that_the_nodes_have_forgotten(place, tmp_path):
+    postgres, _, admin = place(history_age="1s")
+    publish(admin, "first", "second")
+    admin.publish(KEY, "a: second\n", secret="true")
+    admin.delete(config(KEY), expect=200)
+    publish(admin, 1, key=KEY + ".other")
+    wait_until(lambda: admin.get(releases(KEY)).status == 404, "the config is forgotten")
+    admin.get(config(KEY), query={"version": 2}, expect=404)
+
+    publish(admin, "new")
+    admin.get(config(KEY), query={"version": 2}, expect=404)
+    publish(admin, "newer")
+    wait_until_forgotten(admin, 1)
+    assert admin.read(KEY, version=1).text == "a: new\n"
+    assert [each["version"] for each in admin.items(releases(KEY))] == [2, 1]
+    assert ids(postgres, "release") == [1, 2, 3, 4, 5, 6, 7]
+    assert verified(admin, tmp_path)["equal"]
+
+
 def test_rotation_encrypts_what_only_the_archive_has(place, tmp_path):
     _, _, admin = place(**FORGETFUL)
     value = admin.post("/v1/seal/dev/shop", b"correct-horse", expect=200).json()["sealed"]

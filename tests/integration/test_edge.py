@@ -76,6 +76,17 @@ def test_copies_content_and_metadata_of_published_configs(admin, copy):
     assert copy.is_what_is_published(admin)
 
 
+def test_copy_that_has_missed_a_forgotten_deletion_is_filled_again(node, admin, copy, cache):
+    admin.publish(KEY, "a: 1\n")
+    copy.wait_for(KEY, "a: 1\n")
+    away = log_in(node.restart(cache_host="", history_age="1s"))
+    away.delete(f"/v1/configs/{KEY}", expect=200)
+    away.publish(KEY + ".other", "a: 1\n")
+    wait_until(lambda: away.get(f"/v1/releases/{KEY}").status == 404, "the config is forgotten")
+    back = log_in(node.restart(**cache.settings()))
+    wait_until(lambda: copy.is_what_is_published(back), "the copy lacks the config")
+
+
 def test_copies_any_bytes_unchanged(admin, copy):
     content = "价: ¥\r\n\t\u00a0"
     admin.publish("dev/shop/default/a.txt", content)

@@ -1,5 +1,8 @@
 """What keeps a large, old installation quick: the index, work in parts, and the end of what only grows."""
 
+import json
+import signal
+
 import pytest
 
 from client import config, log_in, releases
@@ -131,6 +134,25 @@ def test_deleted_config_ends_without_a_wrong_answer(make_node, tmp_path):
     assert with_sums == [again["revision"]]
 
 
+def test_watcher_that_was_away_learns_of_a_forgotten_deletion(make_node, tmp_path):
+    node = make_node(history_age="1s")
+    admin, gone, kept = log_in(node), "dev/shop/default/gone.yaml", "dev/shop/default/kept.yaml"
+    admin.publish(gone, "a: 1\n")
+    command = Command(tmp_path / "home", node, CONFIG_CENTER_TOKEN=admin.token)
+    with command.start("watch", "dev/shop", "-o", "json") as watcher:
+        try:
+            wait_until(lambda: node.metrics()["config_center_watchers"] == 1, "it waits")
+            watcher.send_signal(signal.SIGSTOP)
+            admin.publish(kept, "a: 1\n")  # answers its request
+            admin.delete(config(gone), expect=200)
+            admin.publish(kept, "a: 2\n")
+            wait_until(lambda: admin.get(releases(gone)).status == 404, "the deleted config is forgotten")
+            watcher.send_signal(signal.SIGCONT)
+            assert next(each["key"] for each in map(json.loads, watcher.stdout) if each["deleted"]) == gone
+        finally:
+            watcher.kill()
+
+
 def test_change_request_keeps_its_deleted_config_until_it_ends_itself(make_node):
     admin = log_in(make_node(history_age="1s"))
     named, other, kept = (f"dev/shop/default/{name}.yaml" for name in ("named", "other", "kept"))
@@ -138,7 +160,7 @@ def test_change_request_keeps_its_deleted_config_until_it_ends_itself(make_node)
     def withdrawn_request(key):
         opened = admin.post("/v1/change-requests", {"title": "t", "configs": [{"key": key, "content": "a: 2\n"}]})
         path = f"/v1/change-requests/{opened.json()['number']}"
-        admin.delete(path, expect=200)
+        admin.post(f"{path}/reviews", {"verdict": "withdraw"}, headers={"If-Match": "*"}, expect=200)
         return path
 
     for key in (named, other):
@@ -170,7 +192,7 @@ def test_restore_tells_clients_of_a_config_that_was_forgotten_since_the_backup(m
     node.stop()
     assert "this list lacks configs" in command("backup", "compare", backup).stdout
     (tmp_path / "since.json").write_text(command("backup", "compare", backup, "-o", "json").stdout)
-    command("backup", "restore", backup, "--since", tmp_path / "since.json", "--yes")
+    command("backup", "restore", backup, "--since", tmp_path / "since.json", "--replace", "--yes")
     node.start()
     assert log_in(node).read(gone).revision > seen
 
