@@ -123,12 +123,15 @@ test("a long search shows what it has found and what remains, and ends when the 
   await aborted;
 });
 
-test("what is secret is found in an application, and not shown", async () => {
-  const page = await console.open("/search?q=hunter&environment=prod");
-  await page.getByText("Nothing found for").waitFor();
+test("a search says that it has left out the secret contents", async () => {
+  const page = await console.open("/search");
+  await page.route(/\/v1\/configs\?/, (route) => route.fulfill({ json: { items: [], remaining: 101 } }));
+  await page.getByRole("textbox", { name: "Search configs" }).fill("hunter");
   await page.getByText("To search the contents of secret configs too, select an application.").waitFor();
-  await page.getByRole("combobox", { name: "Application" }).click();
-  await page.getByRole("option", { name: "shop" }).click();
+});
+
+test("what is secret is found, and not shown", async () => {
+  const page = await console.open("/search?q=hunter&environment=prod");
   await page.getByRole("link", { name: "passwords.yaml" }).waitFor();
   assert.doesNotMatch(await page.locator("main").innerText(), /hunter2/);
 });

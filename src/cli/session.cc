@@ -402,10 +402,14 @@ Result<json::array> Session::read_pages(const contract::OperationInfo& operation
     for (json::value& each : got->get_array())
       items.push_back(std::move(each));
     const json::value* const next = body.get_object().if_contains("next");
-    if (next == nullptr || !next->is_string() || next->get_string().empty()) return items;
+    const json::value* const rest = body.get_object().if_contains("remaining");
+    if (next == nullptr || !next->is_string() || next->get_string().empty()) {
+      if (rest != nullptr)
+        add_notice(translated("the contents of secret configs were not searched; for that, name an application"));
+      return items;
+    }
     page.cursor = next->get_string();
-    if (const json::value* const rest = body.get_object().if_contains("remaining"); rest != nullptr && rest->is_int64())
-      progress.set_rest(static_cast<std::uint64_t>(rest->get_int64()));
+    if (rest != nullptr && rest->is_int64()) progress.set_rest(static_cast<std::uint64_t>(rest->get_int64()));
     if (options.limit != 0 && items.size() >= options.limit) {
       notice = translated("there are more; to continue: --cursor {}", page.cursor);
       return items;

@@ -52,13 +52,22 @@ def test_index_is_built_again(make_node, fault):
     assert found_keys(log_in(node), "green") == ["dev/shop/default/a.yaml"]
 
 
-def test_secret_contents_are_searched_only_in_a_named_application(admin, cli, app):
-    key = f"dev/{app}/default/db.yaml"
-    admin.publish(key, f"password: sword{app}fish\n", secret="true")
-    assert found_keys(admin, f"sword{app}fish") == []
-    assert found_keys(admin, f"{app}/default/db") == [key]
-    assert found_keys(admin, f"sword{app}fish", application=app) == [key]
-    assert "secret configs were not searched" in cli("search", f"sword{app}fish").stderr
+def test_many_secret_contents_are_searched_only_in_a_named_application(make_node, tmp_path):
+    node = make_node()
+    admin, key = log_in(node), "dev/shop/default/db.yaml"
+    admin.publish(key, "password: swordfish\n", secret="true")
+    for number in range(99):
+        admin.publish(f"prod/other/default/{number}.yaml", "password: other\n", secret="true")
+    wait_for_index(node)
+    assert found_keys(admin, "swordfish") == [key]
+
+    admin.publish("prod/other/default/more.yaml", "password: other\n", secret="true")
+    assert parts(admin, "/v1/configs", q="swordfish", **{"in": "all"}) == [{"items": [], "remaining": 101}]
+    assert found_keys(admin, "shop/default/db") == [key]
+    assert found_keys(admin, "swordfish", application="shop") == [key]
+    assert found_keys(admin, "swordfish", environment="dev") == [key]
+    command = Command(tmp_path / "home", node, CONFIG_CENTER_TOKEN=admin.token)
+    assert "secret configs were not searched" in command("search", "swordfish").stderr
 
 
 def test_long_search_comes_in_parts(admin, cli, app):

@@ -83,6 +83,7 @@ interface Found {
   configs: Schemas["Config"][];
   isCut: boolean;
   remaining: number; // configs that are still to be searched
+  lacksSecrets: boolean; // there are too many to search their contents
 }
 
 // Searches for all words at the same time, and calls `show` after each page but the last. `most`: configs for each word.
@@ -93,7 +94,7 @@ async function findWords(
   signal: AbortSignal,
   show: (soFar: Found[]) => void,
 ) {
-  const all = words.map((q): Found => ({ q, configs: [], isCut: false, remaining: 0 }));
+  const all = words.map((q): Found => ({ q, configs: [], isCut: false, remaining: 0, lacksSecrets: false }));
   const find = async (found: Found) => {
     const query = { ...places, q: found.q, in: found.q ? ("all" as const) : places.in, limit: Math.min(most, 1000) };
     for (let cursor: string | undefined; ;) {
@@ -101,7 +102,8 @@ async function findWords(
       cursor = page.next;
       found.configs.push(...page.items);
       found.isCut = Boolean(cursor) && found.configs.length >= most;
-      found.remaining = found.isCut ? 0 : (page.remaining ?? 0);
+      found.remaining = !cursor || found.isCut ? 0 : (page.remaining ?? 0);
+      found.lacksSecrets = !cursor && page.remaining !== undefined;
       if (!cursor || found.isCut) return;
       show(all);
     }
@@ -125,6 +127,7 @@ function resultOf(found: Found[], words: string[]) {
     hits: [...hits.values()].sort((a, b) => rank(a, words) - rank(b, words)),
     isCut: found.some(({ isCut }) => isCut),
     lacksLines,
+    lacksSecrets: found.some(({ lacksSecrets }) => lacksSecrets),
     remaining: Math.max(...found.map(({ remaining }) => remaining)),
   };
 }

@@ -35,8 +35,6 @@ Result<> search(Session& session, const SearchOptions& options) {
   TRY(const auto configs,
       session.list(contract::kListConfigs, {.where = where, .text = options.text, .in = options.keys ? "keys" : "all"},
                    options.page, options.read_consistency));
-  if (configs.empty() && where.application.empty())
-    session.add_notice(translated("the contents of secret configs were not searched; for that, name an application"));
   return session.print(configs.json, [&] { return search_text(configs); });
 }
 

@@ -78,7 +78,8 @@ Record describe(Of<Page<Config>> of) {
                 member<&T::next>("next", "The cursor for the next page").if_set(),
                 member<&T::remaining>("remaining",
                                       "A search in contents can end a page early, also without items. It then has "
-                                      "yet to search so many configs")
+                                      "yet to search so many configs. On the last page: the contents of at least so "
+                                      "many secret configs were not searched")
                     .if_set());
 }
 
@@ -93,7 +94,7 @@ Record describe(Of<ConfigSearch> of) {
           "the document, "
           "nested ones with their full name (server.port). all: in all of these, and server.port=80 also as a key with "
           "its value. keys and all ignore case. passwords: ignores q, and finds passwords in clear text, without their "
-          "values. The contents of secret configs are only searched with application.",
+          "values. If you may see more than 100 secret configs, their contents are only searched with application.",
           R"("content")")
           .schema(R"({"enum": ["content", "keys", "all", "passwords"]})"),
       flat<&T::page>());

@@ -14,7 +14,8 @@ namespace {
 
 std::string rows_as_text(Format format, std::string_view left, std::string_view right) {
   std::string text;
-  for (const ChangedKey& row : changed_keys(format, left, format, right, {}, "***").value())
+  const auto rows = changed_keys(format, left, format, right, {}, "***");
+  for (const ChangedKey& row : rows.value())
     text += fmt::format("{} {} {} {}\n", row.key, row.before.value_or("-"), row.after.value_or("-"), row.item_name);
   return text;
 }
@@ -23,7 +24,7 @@ std::string rows_as_text(Format format, std::string_view left, std::string_view 
 int expect_same_rows(Format format, const std::vector<std::string>& pieces) {
   std::mt19937 random(1);
   int shortened = 0;
-  for (int round = 0; round < 1500; ++round) {
+  for (int round = 0; round < 2500; ++round) {
     std::array<std::string, 2> contents;
     for (int i = 0; i < 6; ++i) {
       const std::string& piece = pieces[random() % pieces.size()];

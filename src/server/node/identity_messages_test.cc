@@ -103,8 +103,8 @@ TEST_F(IdentityMessages, HaveTheDirectoryThatAFullLoadGives) {
       case 2:
       case 3:
       case 4:
-        command = commands_.grant(user, "admin", "", application);
-        command.mutable_change_grant()->set_revoke(random() % 2 == 0);
+        command = commands_.grant(user, "admin", "", random() % 2 == 0);
+        command.mutable_change_grant()->mutable_scope()->set_application(application);
         return command;
       case 5:
         command.mutable_delete_user()->set_name(user);

@@ -124,7 +124,7 @@ export default function SearchPage() {
         <PlaceFilter environment={environment} application={application} onChange={filter} />
       </Group>
       {!isAsked && <Start />}
-      {isAsked && !application && !meant.application && (
+      {isAsked && found.data?.lacksSecrets && (
         <Text size="sm" c="dimmed" mb="xs">
           {t("no_secrets")}
         </Text>

@@ -189,6 +189,7 @@ Task<Result<Page<state::FoundConfig>>> list_configs(Context& context, const Call
   };
   filter.without_secrets = call.caller->kind == identity::Caller::Kind::anonymous;
   filter.scopes = readable_scopes(*call.caller);
+  filter.secret_scopes = readable_scopes(*call.caller, Permission::reveal);
   const Work work = filter.in == state::ConfigFilter::In::names ? Work::query : Work::scan;
   CO_TRY(auto found, co_await query_state(context, call, work, [&](const state::Queries& queries) {
            return queries.configs(filter, page, visible_to(call, Permission::read));

@@ -54,11 +54,11 @@ std::vector<std::string> readable_prefixes(const view::View& view, const identit
   }
 }
 
-std::set<std::pair<std::string, std::string>> readable_scopes(const identity::Caller& caller) {
-  if (caller.may(Permission::read)) return {{"", ""}};
+std::set<std::pair<std::string, std::string>> readable_scopes(const identity::Caller& caller, Permission permission) {
+  if (caller.may(permission)) return {{"", ""}};
   std::set<std::pair<std::string, std::string>> scopes;
   const auto consider = [&](const std::string& environment, const std::string& application) {
-    if (caller.may(Permission::read, environment, application)) scopes.emplace(environment, application);
+    if (caller.may(permission, environment, application)) scopes.emplace(environment, application);
   };
   for (const Grant& grant : caller.grants) {
     consider(grant.scope.environment, grant.scope.application);

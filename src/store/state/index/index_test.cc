@@ -134,6 +134,7 @@ TEST_F(SearchIndex, HasTheNameOfASecretConfigButNotItsContent) {
   catch_up();
   EXPECT_EQ(candidates(password), 0u);
   EXPECT_THAT(search("application.yaml"), ElementsAre(kKey));
+  EXPECT_THAT(search("swordfish"), ElementsAre(kKey)) << "it is opened";
   for (const char* suffix : {"", "-wal"})
     EXPECT_FALSE(read_file(index_file_of(file).string() + suffix).value().contains("ordfi")) << suffix;
 }

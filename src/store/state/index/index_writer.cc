@@ -67,9 +67,10 @@ std::optional<std::uint64_t> read_releases_to_index(Database& state, std::uint64
         Rows row = select_releases<" FROM release WHERE id = ?">(state, id);
         if (row.next()) release = read_release(state, row, ids.view(1));
       }
-      const std::string_view content = release ? std::string_view(release->content.unguarded()) : std::string_view();
+      std::optional<std::string_view> content;
+      if (release) content = release->content.unguarded();
       batch.entries.emplace_back(row_of_entry(IndexedList::releases, id), terms_of_config(ids.view(1), content));
-      batch.content_bytes += content.size();
+      batch.content_bytes += content.value_or("").size();
     }
     if (++count == kRowsOfStep || batch.content_bytes >= kBytesOfStep) return id;
   }

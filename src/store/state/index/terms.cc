@@ -28,6 +28,7 @@ constexpr std::size_t kMaxWordsOfQuery = 6, kMaxScopesOfQuery = 2000;
 enum class TermKind : char {
   long_word = 'l',
   too_many_terms = 'm',
+  secret = 's',
   scope_of_config = 'p',
   scope_of_change = 'q',
   author = 'w',
@@ -120,7 +121,12 @@ std::vector<std::string_view> folders_of_target(std::string_view target) {
 
 }  // namespace
 
-std::string terms_of_config(std::string_view key, std::string_view content) {
+bool is_in_scopes(const Scopes& scopes, const std::string& environment, const std::string& application) {
+  return scopes.contains({"", ""}) || scopes.contains({environment, ""}) || scopes.contains({"", application}) ||
+         scopes.contains({environment, application});
+}
+
+std::string terms_of_config(std::string_view key, std::optional<std::string_view> content) {
   const KeyParts place = parts_of(key);
   const std::string of_place = terms_of_place(TermKind::scope_of_config, place.environment, place.application);
   std::string terms = of_place;
@@ -139,10 +145,15 @@ std::string terms_of_config(std::string_view key, std::string_view content) {
     return known.size() <= kMaxTermsOfConfig;
   };
   each_indexed_word(key, add_word);
-  each_indexed_word(content, add_word);
+  if (!content) terms.append(1, ' ').append(term_of(TermKind::secret));
+  if (content) each_indexed_word(*content, add_word);
   if (known.size() > kMaxTermsOfConfig) return fmt::format("{} {}", of_place, term_of(TermKind::too_many_terms));
   if (has_long_word) terms.append(1, ' ').append(term_of(TermKind::long_word));
   return terms;
+}
+
+std::string query_of_secrets(const Scopes& scopes) {
+  return all_queries({query_of_scopes(TermKind::scope_of_config, scopes), term_of(TermKind::secret)});
 }
 
 std::string query_of_configs(const Scopes& scopes, std::span<const std::string> texts) {

@@ -5,6 +5,7 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <set>
 #include <span>
 #include <string>
@@ -36,11 +37,13 @@ constexpr std::uint64_t row_of_entry(IndexedList list, std::uint64_t number) {
 inline constexpr std::uint64_t kEntriesOfSpan = 256;
 
 using Scopes = std::set<std::pair<std::string, std::string>>;  // environment and application; "": any
+bool is_in_scopes(const Scopes& scopes, const std::string& environment, const std::string& application);
 
 // Terms are separated by blanks. Queries are expressions of FTS5; "" finds all.
 
-// `content`: empty for a secret config.
-std::string terms_of_config(std::string_view key, std::string_view content);
+// `content`: nothing for a secret config.
+std::string terms_of_config(std::string_view key, std::optional<std::string_view> content);
+std::string query_of_secrets(const Scopes& scopes);
 // For the configs that have each of `texts` in their key or content, in upper or lower case.
 std::string query_of_configs(const Scopes& scopes, std::span<const std::string> texts);
 

@@ -58,11 +58,14 @@ struct ConfigFilter {
     passwords,  // no text is searched, but passwords in clear text; matches have no text
   } in = In::names;
   // Decrypts the content of a secret config for a user who may see it; nullopt: only the name is searched. Not set: the
-  // stored bytes are searched. Without `application`, only the names of secret configs are searched.
+  // stored bytes are searched. Each opened content leaves an audit record. So without `application`, only the names of
+  // secret configs are searched if `secret_scopes` have more than kMaxSearchedSecrets.
   std::function<std::optional<std::string>(std::string_view key, Version version, std::string_view content)> open{};
   bool without_secrets = false;  // secret configs are left out
   // Environments and applications ("": any) outside of which no config is visible.
   std::set<std::pair<std::string, std::string>> scopes{{"", ""}};
+  std::set<std::pair<std::string, std::string>> secret_scopes{{"", ""}};  // likewise for `open`
+  static constexpr std::size_t kMaxSearchedSecrets = 100;
 };
 
 struct FoundConfig : ReleaseInfo {
@@ -128,7 +131,8 @@ class Queries {
   // The same queries with a deadline; after it they return `timeout`.
   Queries until(Deadline deadline) const;
 
-  // A search in contents reads a limited amount, so its page can end early: Page::remaining.
+  // A search in contents reads a limited amount, so its page can end early: Page::remaining. On the last page, that is
+  // a lower bound of the secret contents that were left out.
   Result<Page<FoundConfig>> configs(const ConfigFilter& filter, const PageRequest& page, const Visible& visible) const;
   // Newest first, with numbers (store/state/feed/projection_feed.h) greater than `newer_than`. not_found when the
   // config never existed.

@@ -75,6 +75,30 @@ class ContentSearch {
   std::size_t may_read_ = 1u << 20, cost_ = 0;
 };
 
+// The releases of the secret configs whose contents may be searched: all, or one more than the limit.
+std::vector<std::uint64_t> find_searchable_secrets(Database& db, const IndexReader& index, const ConfigFilter& filter) {
+  Scopes scopes;
+  for (const auto& [environment, application] : filter.secret_scopes) {
+    if (filter.environment.empty() || environment.empty() || environment == filter.environment)
+      scopes.emplace(environment.empty() ? filter.environment : environment, application);
+  }
+  std::vector<std::uint64_t> found;
+  const auto add = [&](std::uint64_t first, std::uint64_t last) {
+    Rows rows = db.query(
+        "SELECT c.key, r.id FROM release r CROSS JOIN config c ON c.number = r.config "
+        "WHERE r.id BETWEEN ? AND ? AND r.secret AND c.release = r.id AND c.deleted = 0",
+        first, last);
+    while (found.size() <= ConfigFilter::kMaxSearchedSecrets && rows.next()) {
+      const ConfigKey key = ConfigKey::of(parts_of(rows.view(0)));
+      if (is_in_scopes(scopes, key.environment, key.application) && KeyRange(filter).contains(rows.view(0)))
+        found.push_back(rows.number(1));
+    }
+    return found.size() <= ConfigFilter::kMaxSearchedSecrets;
+  };
+  if (!scopes.empty()) index.find({.list = IndexedList::releases, .query = query_of_secrets(scopes)}, add);
+  return found;
+}
+
 // "" if the index cannot help. The configs of one application are a range of keys, and the index lacks their secrets.
 std::string query_of_search(const ConfigFilter& filter) {
   if (!filter.application.empty()) return "";
@@ -83,17 +107,19 @@ std::string query_of_search(const ConfigFilter& filter) {
 }
 
 // Calls `each` for the published configs after the key `after` that can match, in order of key, until it returns false.
+// `found`: releases that are candidates in any case.
 void walk_candidates(Database& db, const IndexReader& index, const ConfigFilter& filter, const std::string& after,
+                     std::vector<std::uint64_t> found,
                      const std::function<bool(std::string_view key, std::uint64_t release)>& each) {
   // So many are looked up and sorted. Among more, a walk through the keys fills a page sooner.
   constexpr std::uint64_t kFewCandidates = 2000;
-  std::vector<std::uint64_t> found;  // newest first
   std::uint64_t indexed_until = 0;
   if (const std::string query = query_of_search(filter); !query.empty()) {
     indexed_until = index.indexed_until(IndexedList::releases);
     index.find({.list = IndexedList::releases, .query = query, .before = indexed_until + 1},
                [&](std::uint64_t release, std::uint64_t) { return found.push_back(release), true; });
   }
+  std::ranges::sort(found, std::greater());
   const KeyRange range(filter);
   if (indexed_until == 0 || found.size() + db.number("SELECT max(id) FROM release") > indexed_until + kFewCandidates) {
     const auto keys_from = [&](const std::string& key) {
@@ -126,7 +152,7 @@ void walk_candidates(Database& db, const IndexReader& index, const ConfigFilter&
 
 // Nothing if the config does not match.
 std::optional<FoundConfig> search_config(Database& db, const ConfigFilter& filter, ContentSearch& search,
-                                         std::string_view key, std::uint64_t release) {
+                                         std::string_view key, std::uint64_t release, bool opens_secrets) {
   const bool reads_content = filter.in != In::names;
   Rows row = reads_content ? select_releases<" FROM release WHERE id = ?">(db, release)
                            : select_rows<kReleaseTable, "WHERE id = ?">(db, release);
@@ -135,7 +161,7 @@ std::optional<FoundConfig> search_config(Database& db, const ConfigFilter& filte
   config.key_text = key;
   if (config.secret && (filter.without_secrets || filter.in == In::passwords)) return std::nullopt;
   if (!reads_content) return config;
-  const ReleasePtr stored = config.secret && filter.application.empty() ? nullptr : read_release(db, row, key);
+  const ReleasePtr stored = config.secret && !opens_secrets ? nullptr : read_release(db, row, key);
   std::optional<std::string> opened;
   const std::string* content = stored ? &stored->content.unguarded() : nullptr;
   if (stored && config.secret && filter.open) {
@@ -161,7 +187,12 @@ Result<Page<FoundConfig>> Queries::configs(const ConfigFilter& filter, const Pag
     ContentSearch search(filter);
     std::string last;  // the last key that was searched
     bool is_late = false;
-    walk_candidates(db, index, filter, after, [&](std::string_view key, std::uint64_t release) {
+    const bool searches_text = !filter.text.empty() && filter.in != In::names && filter.in != In::passwords;
+    std::vector<std::uint64_t> secrets;
+    if (searches_text && filter.application.empty()) secrets = find_searchable_secrets(db, index, filter);
+    const std::size_t left_out = secrets.size() > ConfigFilter::kMaxSearchedSecrets ? secrets.size() : 0;
+    if (left_out != 0) secrets.clear();
+    walk_candidates(db, index, filter, after, std::move(secrets), [&](std::string_view key, std::uint64_t release) {
       if (!is_visible(visible, key)) return true;
       if (search.must_end_page()) {
         if (found.remaining++ == 0) found.next = make_cursor(kByKey, last);
@@ -171,11 +202,12 @@ Result<Page<FoundConfig>> Queries::configs(const ConfigFilter& filter, const Pag
       is_late = filter.in != In::names && until_.passed();
       if (is_late) return false;
       last = key;
-      auto config = search_config(db, filter, search, key, release);
+      auto config = search_config(db, filter, search, key, release, searches_text && left_out == 0);
       return !config || add_to_page(found, page.limit, kByKey, *std::move(config),
                                     [](const FoundConfig& each) { return each.key_text; });
     });
     if (is_late) return fail(errors::QueryTooSlow{});
+    if (found.next.empty()) found.remaining = left_out;
     return found;
   });
 }

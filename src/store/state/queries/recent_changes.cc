@@ -88,7 +88,7 @@ class ChangeLogReader {
 #undef CC_CHANGE_COLUMNS
     while (rows.next()) {
       const std::string environment = rows.text(0), application = rows.text(1);
-      if (!is_in_scopes(environment, application)) continue;
+      if (!is_in_scopes(filter_.scopes, environment, application)) continue;
       const bool of_releases = rows.number(8) != 0;
       // The rollout that these releases have replaced.
       if (change.has_releases && rows.view(4) == AuditAction::gray_abandon) continue;
@@ -135,12 +135,6 @@ class ChangeLogReader {
       return sql;
     }();
     return db_.query(kSql.text, values...);
-  }
-
-  bool is_in_scopes(const std::string& environment, const std::string& application) const {
-    const auto& scopes = filter_.scopes;
-    return scopes.contains({"", ""}) || scopes.contains({environment, ""}) || scopes.contains({"", application}) ||
-           scopes.contains({environment, application});
   }
 
   bool has_changed_since(const std::string& key, const ChangeOfRevision& change) {
