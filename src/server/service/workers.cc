@@ -1,15 +1,15 @@
 #include "server/service/workers.h"
 
-#include <system_error>
-
 #include <algorithm>
+#include <future>
 #include <optional>
-#include <thread>
 
 #include <boost/asio/associated_executor.hpp>
 #include <boost/asio/async_result.hpp>
+#include <boost/asio/packaged_task.hpp>
 #include <boost/asio/post.hpp>
 #include <boost/asio/use_awaitable.hpp>
+#include <boost/system/system_error.hpp>
 
 #include "base/system/resources.h"
 #include "base/system/thread_priority.h"
@@ -55,17 +55,16 @@ bool needs_processor(Work kind) {
   return kind == Work::parse || kind == Work::check || kind == Work::read;
 }
 
-// A thread cannot get its priority back, so the work gets a thread of its own.
+// A thread cannot get its priority back, so each worker has a second one. It lasts: Linux would give a new thread for
+// each job the processor before an I/O thread that has just used it.
 void run_at_low_priority(const std::function<void()>& work) {
-  std::jthread thread;
+  thread_local std::optional<asio::thread_pool> second;
   try {
-    thread = std::jthread([&work] {
-      set_background_priority();
-      work();
-    });
-  } catch (const std::system_error&) {
-    work();
+    if (!second) asio::post(second.emplace(1), set_background_priority);
+  } catch (const boost::system::system_error&) {
+    return work();
   }
+  asio::post(*second, std::packaged_task<void()>(work)).get();
 }
 
 }  // namespace

@@ -216,6 +216,23 @@ void cancel_schedule(ApplyContext& context, StoredChangeRequest& request, const 
                        event_details(request, {{"title", request.body.title()}, {"why", why}}));
 }
 
+namespace {
+
+// At least the open ones that name this user or access key. It parses few others.
+std::vector<StoredChangeRequest> find_open_requests_naming(Database& database, const std::string& actor) {
+  std::vector<StoredChangeRequest> open;
+  Rows rows =
+      database.query("SELECT " CC_CHANGE_REQUEST_COLUMNS
+                     " FROM change_request INDEXED BY change_request_open WHERE status IN ('open', 'sent_back') "
+                     "AND (?1 IN (author, owner) OR instr(body, CAST(?1 AS BLOB))) ORDER BY number",
+                     actor);
+  while (rows.next())
+    open.push_back(read_stored(rows));
+  return open;
+}
+
+}  // namespace
+
 void release_user_name(ApplyContext& context, const std::string& user) {
   const std::string released = std::string(kDeletedUser) + user;
   context.db.run("UPDATE draft SET author = ? WHERE author = ?", released, user);
@@ -223,8 +240,17 @@ void release_user_name(ApplyContext& context, const std::string& user) {
   context.db.run("UPDATE subscription SET created_by = ? WHERE created_by = ?", released, user);
   context.db.run("UPDATE subscription SET owner = ? WHERE owner = ?", released, user);
   context.db.run("UPDATE gray_release SET steps_by = ? WHERE steps_by = ?", released, user);
-  for (StoredChangeRequest& request : find_open_requests(context.db)) {
-    release_name_in_comments(context.db, request.number, user, released);
+  std::vector<std::uint64_t> with_comments;
+  for (Rows rows =
+           context.db.query("SELECT DISTINCT request FROM change_request r INDEXED BY change_request_open "
+                            "CROSS JOIN change_event e ON e.request = r.number WHERE status IN ('open', 'sent_back') "
+                            "AND instr(e.event, CAST(? AS BLOB))",
+                            user);
+       rows.next();)
+    with_comments.push_back(rows.number(0));
+  for (const std::uint64_t number : with_comments)
+    release_name_in_comments(context.db, number, user, released);
+  for (StoredChangeRequest& request : find_open_requests_naming(context.db, user)) {
     if (release_name_in(request, user, released)) write_without_contents(context.db, request);
   }
 }
@@ -237,23 +263,6 @@ std::vector<StoredChangeRequest> find_open_requests(Database& database) {
     open.push_back(read_stored(rows));
   return open;
 }
-
-namespace {
-
-// At least the open ones that name this user or access key. It parses few others.
-std::vector<StoredChangeRequest> find_open_requests_naming(Database& database, const std::string& actor) {
-  std::vector<StoredChangeRequest> open;
-  Rows rows =
-      database.query("SELECT " CC_CHANGE_REQUEST_COLUMNS
-                     " FROM change_request INDEXED BY change_request_open WHERE status IN ('open', 'sent_back') "
-                     "AND instr(body, CAST(? AS BLOB)) ORDER BY number",
-                     actor);
-  while (rows.next())
-    open.push_back(read_stored(rows));
-  return open;
-}
-
-}  // namespace
 
 std::vector<StoredChangeRequest> find_scheduled_by(Database& database, const std::string& actor) {
   std::vector<StoredChangeRequest> scheduled = find_open_requests_naming(database, actor);
