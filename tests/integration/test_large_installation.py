@@ -13,7 +13,9 @@ LINES = "".join(f"section{number}:\n  timeout: {number}\n" for number in range(1
 
 
 def publish_all(admin, contents):
-    admin.post("/v1/configs", {"configs": [{"key": key, "content": text} for key, text in contents.items()]}, expect=200)
+    admin.post(
+        "/v1/configs", {"configs": [{"key": key, "content": text} for key, text in contents.items()]}, expect=200
+    )
 
 
 def parts(client, path, **query):
