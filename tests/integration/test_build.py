@@ -2,6 +2,7 @@
 
 import os
 import pathlib
+import shutil
 import subprocess
 
 import pytest
@@ -61,3 +62,25 @@ def test_compiler_gets_relative_paths_in_a_clone_at_any_place(tmp_path, clone):
         text=True,
     )
     assert output.splitlines() == [*unchanged, "-I../../src", "-Igenerated", "../../src/main.cc"]
+
+
+def test_second_clone_finds_what_the_first_has_compiled_with_a_precompiled_header(tmp_path):
+    def cache_results_of_build(name, header):
+        clone = tmp_path / name
+        (clone / "cmake").mkdir(parents=True)
+        for file in ("Ccache.cmake", "ccache_launcher"):
+            shutil.copy(ROOT / "cmake" / file, clone / "cmake")
+        (clone / "cmake/precompiled.h").write_text(header)
+        (clone / "part.cc").write_text("int answer() { return kAnswer; }\n")
+        (clone / "CMakeLists.txt").write_text(
+            "cmake_minimum_required(VERSION 3.25)\nproject(clone CXX)\ninclude(cmake/Ccache.cmake)\n"
+            "add_library(part OBJECT part.cc)\ntarget_precompile_headers(part PRIVATE cmake/precompiled.h)\n"
+        )
+        variables = os.environ | {"CCACHE_DIR": str(tmp_path / "cache"), "CCACHE_STATSLOG": str(clone / "results")}
+        for command in (["-GNinja", "-DCMAKE_CXX_COMPILER=clang++-19", "-Bbuild"], ["--build", "build"]):
+            subprocess.run(["cmake", *command], cwd=clone, env=variables, check=True)
+        return (clone / "results").read_text().split()
+
+    assert "cache_miss" in cache_results_of_build("first", "constexpr int kAnswer = 1;\n")
+    assert "direct_cache_hit" in cache_results_of_build("second", "constexpr int kAnswer = 1;\n")
+    assert "cache_miss" in cache_results_of_build("changed", "constexpr int kAnswer = 2;\n")
