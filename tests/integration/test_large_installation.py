@@ -106,14 +106,15 @@ def test_commits_tell_what_they_have_touched(admin, make_user, app):
     def touched_by(change, client=admin):
         before = client.get("/v1/revisions", expect=200).json()["revision"]
         change()
-        changed = client.get("/v1/revisions", query={"after": before}, expect=200).json()["changed"]
-        return {"/".join(each.values()) for each in changed}
+        changed = client.get("/v1/revisions", query={"after": before}, expect=200).json().get("changed")
+        return None if changed is None else {"/".join(each.values()) for each in changed}
 
     key, stranger = f"dev/{app}/default/a.yaml", make_user("viewer", environment="prod")
     assert touched_by(lambda: admin.publish(key, "a: 1\n")) == {"application", "cluster", f"config/dev/{app}"}
     assert touched_by(lambda: admin.publish(key, "a: 2\n"), stranger) == set()
     assert touched_by(lambda: admin.post(releases(key), query={"rollback": 1}, expect=200)) == {f"config/dev/{app}"}
     assert touched_by(lambda: admin.post("/v1/keys", {"application": app}, expect=201)) == {"key"}
+    assert touched_by(lambda: admin.post("/v1/keys", {"application": app}, expect=201), stranger) is None
     before = admin.get("/v1/revisions", expect=200).json()["revision"]
     for number in range(100):
         admin.publish(key, f"b: {number}\n")

@@ -21,6 +21,8 @@ std::optional<std::vector<Touched>> RecentlyTouched::since(Revision revision, co
     if (batch.after <= revision) break;
     if (batch.touched->is_unknown()) return std::nullopt;
     for (const Touched& each : batch.touched->items()) {
+      // Such a kind can be that of an object which the caller may not see.
+      if (each.application.empty() && !caller.may(Permission::read)) return std::nullopt;
       const Permission needed = each.kind == "draft" ? Permission::read_draft : Permission::read;
       if (each.application.empty() || caller.may(needed, each.environment, each.application))
         all.add(each.kind, each.environment, each.application);
