@@ -5,7 +5,8 @@ script/test -R integration/cli only these of its tests. Such arguments go to cte
 script/test --faults           another suite
 script/test --changed          what CI runs: the suites marked "always", those marked "changed" if they cover a changed
                                file, and a part of one of the others in turn. The changes are those after the commit
-                               CI_BASE, or else after origin/main, or else those of the last four hours of commits
+                               CI_BASE, or else after origin/main, or else those of the last four hours of commits.
+                               After CI_MINUTES, only the suites marked "always" begin; the others are listed as NOT RUN
 script/test --all              all tests: each suite that is not marked "release". It takes hours
 script/test --release          all suites. Records each result in build/results.json, and runs a suite that has passed
                                again only after a change of what it covers
@@ -332,11 +333,17 @@ def main(words):
         refuse(f"--{needing[0]} needs root: run it with sudo")
 
     rows = [(each.name, "passed", f"on {results.by_suite[each.name]['commit']}") for each in valid]
-    sanitized = [run for run in runs if run.suite.preset == "asan" and selection == "changed"]
-    others = [run for run in runs if run not in sanitized]
-    runs = others + sanitized
+    first = [run for run in runs if run.suite.when == "always" or selection != "changed"]
+    sanitized = [run for run in runs if run not in first and run.suite.preset == "asan"]
+    others = [run for run in runs if run not in first + sanitized]
+    runs, too_late = first + others + sanitized, []
+    last_start = time.monotonic() + 60 * float(os.environ.get("CI_MINUTES") or "inf")
 
     def perform(run):
+        if run not in first and time.monotonic() >= last_start:
+            too_late.append(run)
+            rows.append((str(run), "NOT RUN", f"CI_MINUTES had passed. Run it yourself: {run.suite.invocation}"))
+            return
         print(f"\n===== [{runs.index(run) + 1}/{len(runs)}] {run}: {run.suite.what}{run.why and f' ({run.why})'} =====")
         began = time.monotonic()
 
@@ -348,15 +355,15 @@ def main(words):
             (" ".join([str(run), *arguments]), "passed" if passed else "FAILED", f"{time.monotonic() - began:.0f} s")
         )
 
-    for run in others[:1]:  # it builds, which leaves no time
+    for run in first:
         perform(run)
     with building_ahead([] if "--preset" in options else [run.suite for run in sanitized]):
-        for run in others[1:]:
+        for run in others:
             perform(run)
     for run in sanitized:
         perform(run)
 
-    whole = [*valid, *(run.suite for run in runs if run.part is None)]
+    whole = [*valid, *(run.suite for run in runs if run.part is None and run not in too_late)]
     if not_run := [each for each in suites.values() if each not in whole]:
         print(f"\nSuites that did not run:\n{list_of(not_run)}")
     print(f"\n{table(rows)}")

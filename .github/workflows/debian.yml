@@ -35,6 +35,7 @@ jobs:
       CCACHE_DIR: /var/cache/ccache
       CCACHE_MAXSIZE: 1G
       CI_BASE: ${{ github.event.pull_request.base.sha || github.event.before }}
+      CI_MINUTES: 180
     steps:
       # Without git, the checkout is an archive without history. A cache is found only with the compression that saved
       # it, so zstd is installed first. The clone belongs to the user of the runner, not to root.

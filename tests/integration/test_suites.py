@@ -68,13 +68,13 @@ class Clone:
         self.git("add", "--all")
         self.git("commit", "--quiet", "-m", path, GIT_COMMITTER_DATE=f"2026-01-01T{hour:02}:00:00Z")
 
-    def test(self, *arguments, status=0, base=""):
+    def test(self, *arguments, status=0, base="", minutes=""):
         """The suites that ran. `output` has what was printed."""
         ran = self.folder / "ran"
         ran.write_text("")
         done = subprocess.run(
             [self.folder / "script/test", *arguments],
-            env={**os.environ, "CI_BASE": base},
+            env={**os.environ, "CI_BASE": base, "CI_MINUTES": minutes},
             stdout=subprocess.PIPE,
             stderr=subprocess.STDOUT,
             text=True,
@@ -121,6 +121,13 @@ def test_ci_runs_the_other_suites_in_turn(clone):
 def test_ci_runs_all_its_suites_for_a_change_of_the_build_or_an_unknown_base(clone, changed, base):
     clone.commit(changed)
     assert clone.test("--changed", base=base) == ["short", "store", "web"]
+
+
+def test_ci_names_the_suites_that_it_had_no_time_for(clone):
+    clone.commit("cmake/Flags.cmake")
+    assert clone.test("--changed", base="HEAD~1", minutes="0") == ["short"]
+    assert re.findall(r"(\w+) +NOT RUN", clone.output) == ["store", "web"]
+    assert clone.test("--all", minutes="0") == ["short", "store", "web"]
 
 
 def test_new_clone_of_main_takes_the_commits_of_the_last_hours(clone):
