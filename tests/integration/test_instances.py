@@ -268,3 +268,17 @@ def test_a_list_that_is_filling_does_not_show_that_a_rule_selects_no_instance(ma
     assert warns("before")
     node.restart()
     assert not warns("after")
+
+
+def test_first_read_with_a_new_key_counts_right_after_the_read_of_somebody_else(make_node):
+    node = make_node()
+    admin = log_in(node)
+    for number in range(25):
+        key = f"dev/app{number}/default/a.yaml"
+        admin.publish(key, b"a: 1\n")
+        with contextlib.closing(Client(node, admin.token)) as person:
+            person.read(key)
+        created = admin.post("/v1/keys", {"application": f"app{number}"}, expect=201).json()
+        with contextlib.closing(Client(node, created["key"])) as instance:
+            instance.read(key)
+        assert admin.get("/v1/instances", query={"key": key}, expect=200).json()["items"], number
