@@ -404,7 +404,7 @@ Result<json::array> Session::read_pages(const contract::OperationInfo& operation
     const json::value* const next = body.get_object().if_contains("next");
     const json::value* const rest = body.get_object().if_contains("remaining");
     if (next == nullptr || !next->is_string() || next->get_string().empty()) {
-      if (rest != nullptr)
+      if (body.get_object().contains("skips_secrets"))
         add_notice(translated("the contents of secret configs were not searched; for that, name an application"));
       return items;
     }

@@ -89,7 +89,8 @@ Record::About about_page(const Record& item);
 template <Described T>
 Record describe(Of<Page<T>> of) {
   return record(of, about_page(record_of<T>()), member<&Page<T>::items>("items"),
-                member<&Page<T>::next>("next", "The cursor for the next page").if_set(), hidden<&Page<T>::remaining>());
+                member<&Page<T>::next>("next", "The cursor for the next page").if_set(), hidden<&Page<T>::remaining>(),
+                hidden<&Page<T>::skips_secrets>());
 }
 
 // The result of a deletion.

@@ -1,7 +1,9 @@
 """How soon a node with many configs is ready after kill -9."""
 
 import statistics
+import time
 
+from client import config, log_in
 from harness import SIZE, Bar, import_configs, program, ratio, say, seconds_to_ready
 from installations import Installation, programs, wait_idle
 
@@ -13,7 +15,7 @@ def count_of(options):
 
 
 def description(options):
-    return f"ready after kill -9 with {count_of(options):,} configs of {SIZE} bytes"
+    return f"ready and a first read after kill -9 with {count_of(options):,} configs of {SIZE} bytes"
 
 
 class Restarts:
@@ -22,13 +24,17 @@ class Restarts:
         self.installation = Installation(
             folder, options, binary, f"{self.count}-configs", lambda admin: import_configs(admin, self.count)
         )
-        self.seconds, self.mebibytes = [], []
+        self.seconds, self.mebibytes, self.reader = [], [], None
 
     def restart(self):
         """Leaves the node killed, so that it does not disturb the start of another one."""
         node = self.installation.node
+        began = time.monotonic()
         with program(self.installation.binary):
-            self.seconds.append(seconds_to_ready(node))
+            seconds_to_ready(node)
+        # Ready must mean that it serves: a node loads its configs in order of key, and this one is nearly the last.
+        self.reader.get(config("dev/application9/default/9999.txt"), expect=200)
+        self.seconds.append(time.monotonic() - began)
         node.wait_ready()
         wait_idle(node)
         self.mebibytes.append(node.resident() / 2**20)
@@ -42,6 +48,7 @@ def restart_in_turn(folder, options, binaries):
     sides = [Restarts(folder, options, binary) for binary in binaries]
     for side in sides:
         side.installation.start()
+        side.reader = log_in(side.installation.node, checked=False)
         side.installation.node.kill()
     for _ in range(options.rounds):
         for side in sides:

@@ -93,7 +93,7 @@ int main(int count, char** arguments) {
 
   std::size_t loaded = 0;
   fmt::print("load {} releases: {:.3f} s\n", configs, seconds_of([&] {
-               must(state->load_releases(1, [&](std::size_t, const Release&, std::string_view) {
+               must(state->read_releases().value()->read_all([&](const Release&, std::string_view) {
                  ++loaded;
                  return Result<>();
                }));

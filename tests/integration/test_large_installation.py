@@ -5,9 +5,11 @@ import signal
 
 import pytest
 
-from client import config, log_in, releases
+from accounts import make_key
+from client import Client, config, log_in, releases
 from command import Command
 from node import wait_until
+from state_file import edited_state
 
 LINES = "".join(f"section{number}:\n  timeout: {number}\n" for number in range(1500))  # 40 kB
 
@@ -54,6 +56,63 @@ def test_index_is_built_again(make_node, fault):
     assert found_keys(log_in(node), "green") == ["dev/shop/default/a.yaml"]
 
 
+def test_lag_of_the_index_is_true_while_it_cannot_be_written(make_node):
+    node = make_node()
+    admin = log_in(node)
+    node.stop()
+    for file in node.data.glob("index.db*"):
+        file.unlink()
+    (node.data / "index.db/in the way").mkdir(parents=True)
+    node.start()
+    wait_until(lambda: node.metrics()["config_center_index_lag"] > 1, "the lag is known")
+    before = node.metrics()["config_center_index_lag"]
+    admin.publish("dev/shop/default/a.yaml", "color: green\n")
+    wait_until(lambda: node.metrics()["config_center_index_lag"] > before, "the lag grows")
+    assert found_keys(admin, "green") == ["dev/shop/default/a.yaml"]
+
+
+def publish_more_than_a_start_waits_for(admin):
+    keys = [f"dev/shop{number // 1000:02}/default/{number:05}.txt" for number in range(11_000)]
+    for first in range(0, len(keys), 1000):
+        publish_all(admin, {key: key for key in keys[first : first + 1000]})
+    return keys
+
+
+def test_large_node_answers_completely_from_its_first_request(make_node):
+    node = make_node()
+    admin = log_in(node, checked=False)
+    keys = publish_more_than_a_start_waits_for(admin)
+    node.kill()
+    node.start()
+    assert admin.read(keys[-1]).text == keys[-1]
+    admin.publish(keys[-2], "changed")
+    assert node.metrics()["config_center_configs"] == len(keys)
+    assert admin.get("/v1/kv/dev/", query={"keys": ""}, expect=200).json() == keys
+    assert admin.read(keys[-2]).text == "changed"
+
+
+def test_large_node_repairs_damage_that_it_finds_after_its_start(make_node):
+    node = make_node()
+    admin = log_in(node)
+    keys = publish_more_than_a_start_waits_for(admin)
+    node.stop()
+    with edited_state(node) as state:
+        state.execute("UPDATE release SET content = x'30' WHERE id = (SELECT max(id) FROM release)")
+    node.settings["server_port"] = node.port
+    node.start(wait=False)
+
+    def has_the_config():
+        try:
+            answer = Client(node, admin.token, checked=False).get(config(keys[-1]))
+        except OSError:
+            return False
+        assert answer.status >= 500 or answer.text == keys[-1], answer
+        return answer.status == 200
+
+    wait_until(has_the_config, "the node has rebuilt its state", 120)
+    assert (node.data / "damaged-state").is_dir()
+
+
 def test_many_secret_contents_are_searched_only_in_a_named_application(make_node, tmp_path):
     node = make_node()
     admin, key = log_in(node), "dev/shop/default/db.yaml"
@@ -64,7 +123,7 @@ def test_many_secret_contents_are_searched_only_in_a_named_application(make_node
     assert found_keys(admin, "swordfish") == [key]
 
     admin.publish("prod/other/default/more.yaml", "password: other\n", secret="true")
-    assert parts(admin, "/v1/configs", q="swordfish", **{"in": "all"}) == [{"items": [], "remaining": 101}]
+    assert parts(admin, "/v1/configs", q="swordfish", **{"in": "all"}) == [{"items": [], "skips_secrets": True}]
     assert found_keys(admin, "shop/default/db") == [key]
     assert found_keys(admin, "swordfish", application="shop") == [key]
     assert found_keys(admin, "swordfish", environment="dev") == [key]
@@ -207,6 +266,15 @@ def test_restore_tells_clients_of_a_config_that_was_forgotten_since_the_backup(m
     command("backup", "restore", backup, "--since", tmp_path / "since.json", "--replace", "--yes")
     node.start()
     assert log_in(node).read(gone).revision > seen
+
+
+def test_revoked_access_key_ends_and_stays_refused(make_node):
+    node = make_node(history_age="1s")
+    admin = log_in(node)
+    made = make_key(admin, "shop")
+    admin.delete(f"/v1/keys/{made['id']}", expect=(200, 204))
+    wait_until(lambda: made["id"] not in admin.get("/v1/keys", expect=200).text, "the access key is forgotten")
+    Client(node, made["key"]).get("/v1/whoami", expect=401)
 
 
 def test_series_of_a_deleted_environment_go(admin, node, app):

@@ -103,7 +103,7 @@ async function findWords(
       found.configs.push(...page.items);
       found.isCut = Boolean(cursor) && found.configs.length >= most;
       found.remaining = !cursor || found.isCut ? 0 : (page.remaining ?? 0);
-      found.lacksSecrets = !cursor && page.remaining !== undefined;
+      found.lacksSecrets = page.skips_secrets ?? false;
       if (!cursor || found.isCut) return;
       show(all);
     }

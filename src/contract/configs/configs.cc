@@ -78,8 +78,11 @@ Record describe(Of<Page<Config>> of) {
                 member<&T::next>("next", "The cursor for the next page").if_set(),
                 member<&T::remaining>("remaining",
                                       "A search in contents can end a page early, also without items. It then has "
-                                      "yet to search so many configs. On the last page: the contents of at least so "
-                                      "many secret configs were not searched")
+                                      "yet to search so many configs")
+                    .if_set(),
+                member<&T::skips_secrets>("skips_secrets",
+                                          "On the last page: the contents of secret configs were not searched, because "
+                                          "there are more than 100. To search them, name an application")
                     .if_set());
 }
 

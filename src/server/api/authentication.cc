@@ -203,8 +203,8 @@ service::Requester requester_of(const http::Request& request, const identity::Ca
 
 void record_client(service::Context& context, const http::Request& request, const service::Call& call,
                    const Release& release, std::string_view protocol, ReadKind kind, const service::SentNames& names) {
-  if (!service::is_read_due(context, call.session.get(), service::hash_of_instance(call.instance), release.key_text,
-                            release.revision, context.clock.wall()))
+  if (!service::is_read_due(context, service::reader_of(call), service::hash_of_instance(call.instance),
+                            release.key_text, release.revision, context.clock.wall()))
     return;
   service::Requester requester = requester_of(request, *call.caller, protocol, call.instance);
   if (names != service::SentNames{}) requester.names = names;
@@ -253,7 +253,7 @@ ReleasePtr try_fast_read(service::Context& context, const http::Request& request
   context.reads->add(release->key.environment);
   // Instances with the same credential and address share a session.
   const std::uint64_t instance = who ? who->place : std::hash<std::string_view>()(request.header(kInstance));
-  if (service::is_read_due(context, session->get(), instance, release->key_text, release->revision, now)) {
+  if (service::is_read_due(context, (*session)->id, instance, release->key_text, release->revision, now)) {
     note_read_of_request(context, request, requester_of(request, **caller, protocol, instance_of(request, **caller)),
                          *release, ReadKind::by_header);
   }

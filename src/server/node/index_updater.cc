@@ -17,8 +17,8 @@ constexpr std::chrono::milliseconds kCollectsCommitsFor{100};
 constexpr std::chrono::seconds kIndexRetry{5}, kLongestIndexPause{5};
 // At this rate of commits in a second, the index gets half of a processor; at 20 times the rate, a twentieth.
 constexpr double kCommitsForHalf = 100;
-// Nobody waits for a new index, and any publisher can cause one.
-constexpr double kPauseWhileRebuilding = 1;
+// Without a lag, further steps only build a new index. Nobody waits for that, and any publisher can cause it.
+constexpr double kPauseWithoutLag = 1;
 
 }  // namespace
 
@@ -30,10 +30,14 @@ void update_index(const Settings& settings, EventNotifier& committed, std::atomi
   std::uint64_t revision = 0;
   steady_clock::time_point revision_at = steady_clock::now();
   bool has_failed = false;
+  const auto wait_without_step = [&] {
+    lag = writer.lag().value_or(std::max<std::uint64_t>(lag, 1));
+    interruptible_sleep(kIndexRetry, stop);
+  };
   while (!stop.stop_requested()) {
     // The room that is left belongs to deletions and revocations.
     if (free_space(settings.data_dir).value_or(settings.server.min_free_disk) < settings.server.min_free_disk) {
-      interruptible_sleep(kIndexRetry, stop);
+      wait_without_step();
       continue;
     }
     const std::uint64_t heard = committed.count();
@@ -42,7 +46,7 @@ void update_index(const Settings& settings, EventNotifier& committed, std::atomi
     if (!progress) {
       if (!std::exchange(has_failed, true))
         kLog.warn("cannot update the search index; searches may be slow; retrying", {{"reason", progress.error()}});
-      interruptible_sleep(kIndexRetry, stop);
+      wait_without_step();
       continue;
     }
     has_failed = false;
@@ -51,7 +55,7 @@ void update_index(const Settings& settings, EventNotifier& committed, std::atomi
     const std::uint64_t commits = revision == 0 ? 0 : progress->revision - std::min(progress->revision, revision);
     const double rate = static_cast<double>(commits) / Seconds(now - std::exchange(revision_at, now)).count();
     revision = progress->revision;
-    const double times = rate / kCommitsForHalf + (progress->lag == 0 ? kPauseWhileRebuilding : 0);
+    const double times = rate / kCommitsForHalf + (progress->lag == 0 ? kPauseWithoutLag : 0);
     const Seconds pause = std::min<Seconds>(Seconds(now - began) * times, kLongestIndexPause);
     interruptible_sleep(std::chrono::duration_cast<std::chrono::milliseconds>(pause), stop);
     if (progress->lag != 0 || progress->is_rebuilding) continue;

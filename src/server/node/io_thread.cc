@@ -370,7 +370,10 @@ void IoThread::handle_message(const Message& message, Mono committed) {
   if (!message.revoked_tokens.empty()) service::revoke_tokens(context_, message.revoked_tokens);
   if (message.revision > view_.revision()) service::note_unsettled_change(context_);
   context_.recently_touched.add(view_.revision(), message.revision, message.touched);
-  if (message.everything) {
+  if (message.parts) {
+    view_.load_on_demand(message.parts, message.revision);
+    run_task("fill the view", fill_view());
+  } else if (message.everything) {
     view_.load(message.releases, message.revision);
   } else {
     view_.update(message.releases, message.revision);
@@ -392,6 +395,16 @@ void IoThread::handle_message(const Message& message, Mono committed) {
   if (server_) server_->use(router_);
   for (OwnPort& own : own_ports_)
     own.server->use(own.router);
+}
+
+// Requests are served between the parts.
+Task<> IoThread::fill_view() {
+  constexpr std::chrono::milliseconds kWaitForPart{5};
+  asio::steady_timer timer(io_);
+  while (view_.is_loading() && !stopping_) {
+    timer.expires_after(view_.take_loaded_part() ? std::chrono::milliseconds(0) : kWaitForPart);
+    co_await timer.async_wait(asio::as_tuple(asio::deferred));
+  }
 }
 
 void IoThread::revoke(const identity::RevokedTokens& tokens) {

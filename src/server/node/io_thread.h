@@ -137,6 +137,7 @@ class IoThread {
   std::vector<http::Server*> api_servers() const;
   Task<> handle_forwarded(std::string observer, std::string request, consensus::Log::Answer answer);
   Task<> accept_when_caught_up();
+  Task<> fill_view();
   Task<> send_nacos_clients_away(std::chrono::milliseconds after);
   void handle_message(const Message& message, Mono committed);
   Result<> admit(const http::Request& request);

@@ -242,7 +242,6 @@ Result<> Node::Impl::open(const std::stop_token& stop, bool fetch_state) {
   policy.workloads =
       &issuer_keys.emplace(std::move(issuers), std::move(audiences), folder.path() / "issuers").verifier();
   machine = std::make_unique<StateMachine>(*state, counters, committed, std::move(policy), encryption_keys(settings));
-  machine->read_ahead();
   TRY(log, consensus::Log::open({.directory = folder.path() / "raft",
                                  .node_id = settings.raft.node_id,
                                  .address = settings.raft.address,
@@ -405,9 +404,13 @@ Result<> Node::Impl::start_serving() {
   std::promise<Result<>> live;
   log->flush([&](Result<> settled) {
     if (settled) {
-      settled = machine->start_serving([this](const MessagePtr& message, std::move_only_function<void()> then) {
-        broadcast(message, std::move(then));
-      });
+      settled = machine->start_serving(
+          [this](const MessagePtr& message, std::move_only_function<void()> then) {
+            broadcast(message, std::move(then));
+          },
+          [events = events](const Error& why) {
+            why.code == Code::corruption ? events.state_is_wrong(why.message) : events.failed(why);
+          });
     }
     if (settled && redis) start_shared_limits();
     live.set_value(std::move(settled));

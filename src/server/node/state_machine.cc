@@ -1,9 +1,6 @@
 #include "server/node/state_machine.h"
 
 #include <algorithm>
-#include <iterator>
-#include <span>
-#include <thread>
 #include <utility>
 
 #include "base/system/resources.h"
@@ -32,6 +29,8 @@ class SnapshotOfState final : public consensus::StateMachine::Snapshot {
 
 // For a large state. More threads would wait for each other's allocations and for the disk.
 constexpr unsigned kMaxThreadsToLoad = 4;
+// So many are loaded in less than a tenth of a second. A node with more serves while it loads them.
+constexpr std::size_t kConfigsToWaitFor = 10'000;
 
 Result<view::PackedPtr> pack_in_clear(const sealing::Keyring* keyring, Release& release, std::string_view frame) {
   if (!release.gray && !is_sealed(release.content.unguarded()) &&
@@ -43,17 +42,17 @@ Result<view::PackedPtr> pack_in_clear(const sealing::Keyring* keyring, Release& 
 
 }  // namespace
 
-Result<> StateMachine::start_serving(Broadcast broadcast) {
+Result<> StateMachine::start_serving(Broadcast broadcast, LoadFailed failed) {
   broadcast_ = std::move(broadcast);
-  return broadcast_everything();
+  return broadcast_everything(std::move(failed));
 }
 
-Result<> StateMachine::broadcast_everything() {
+Result<> StateMachine::broadcast_everything(LoadFailed failed) {
   behind_ = true;
   TRYV(state_.commit());  // the following code reads the file
   auto message = std::make_shared<Message>();
   TRYV(read_keyring());
-  TRY(message->releases, read_or_take_releases());
+  TRYV(add_all_releases(*message, std::move(failed)));
   message->everything = true;
   message->keyring = keyring_;
   TRY(message->directory, read_directory(true));
@@ -73,37 +72,28 @@ Result<> StateMachine::broadcast_everything() {
   return {};
 }
 
-void StateMachine::read_ahead() {
-  if (!read_keyring()) return;  // start_serving() reports the error
-  read_ahead_ = {
-      .applied = state_.position().applied,
-      .releases = std::async(std::launch::async, [this, keyring = keyring_] { return read_releases(keyring); })};
-}
-
-// Uses the preloaded releases only if nothing was applied since. Otherwise they may be a mixture of two states.
-Result<StateMachine::Releases> StateMachine::read_or_take_releases() {
-  if (auto ahead = std::exchange(read_ahead_, std::nullopt)) {
-    Result<Releases> releases = ahead->releases.get();
-    if (releases && ahead->applied == state_.position().applied) return releases;
-  }
-  return read_releases(keyring_);
-}
-
-Result<StateMachine::Releases> StateMachine::read_releases(const sealing::KeyringPtr& keyring) const {
-  struct alignas(64) Part {  // each thread writes to its own cache line
-    Releases releases;
+Result<> StateMachine::add_all_releases(Message& message, LoadFailed failed) const {
+  const unsigned threads = std::min(parallel_threads(), kMaxThreadsToLoad);
+  TRY(const std::shared_ptr<state::ReleaseReader> reader, state_.read_releases(threads + 1));  // one for requests
+  if (reader->configs() <= kConfigsToWaitFor) failed = nullptr;
+  const auto load = [reader, keyring = keyring_, failed](std::size_t part) -> Result<view::ReleaseParts::Releases> {
+    view::ReleaseParts::Releases releases;
+    const Result<> read = reader->read(part, [&](Release& release, std::string_view frame) -> Result<> {
+      TRY(releases.emplace_back(), pack_in_clear(keyring.get(), release, frame));
+      return {};
+    });
+    if (read) return releases;
+    if (failed) failed(read.error());
+    return fail(read.error());
   };
-  std::vector<Part> parts(std::min(parallel_threads(), kMaxThreadsToLoad));
-  TRYV(state_.load_releases(parts.size(), [&](std::size_t part, Release& release, std::string_view frame) -> Result<> {
-    TRY(parts[part].releases.emplace_back(), pack_in_clear(keyring.get(), release, frame));
-    return {};
-  }));
-  Releases all = std::move(parts.front().releases);
-  for (Part& part : std::span(parts).subspan(1)) {
-    std::ranges::move(part.releases, std::back_inserter(all));
-    part.releases = {};
+  auto parts = std::make_shared<view::ReleaseParts>(reader->first_keys(), reader->configs(), load);
+  parts->load_in_background(threads);
+  if (failed) {
+    message.parts = std::move(parts);
+  } else {
+    TRY(message.releases, parts->get_all());
   }
-  return all;
+  return {};
 }
 
 Result<identity::UserDirectoryPtr> StateMachine::read_directory(bool everything) {

@@ -5,7 +5,6 @@
 #pragma once
 
 #include <functional>
-#include <future>
 #include <memory>
 #include <mutex>
 #include <optional>
@@ -23,13 +22,15 @@
 #include "store/state/apply/observer_commands.h"
 #include "store/state/state.h"
 #include "store/view/packed_release.h"
+#include "store/view/release_parts.h"
 
 namespace cc::node {
 
 // A message to every I/O thread, in order. Contents are in plain text. Immutable, and shared between the threads.
 struct Message {
-  std::vector<view::PackedPtr> releases;          // the changed releases and tombstones, or all releases
-  bool everything = false;                        // replaces the whole view by `releases`
+  std::vector<view::PackedPtr> releases;      // the changed releases and tombstones, or all releases
+  bool everything = false;                    // replaces the whole view by `releases`
+  std::shared_ptr<view::ReleaseParts> parts;  // with `everything`, in place of `releases`: only in the first message
   std::vector<state::ForgottenConfig> forgotten;  // their tombstones go, after `releases`
   std::optional<Revision> forgotten_until;        // Forgotten::revision, if it has changed
   std::shared_ptr<const TouchedSet> touched;      // by the commits since the last message; null with `everything`
@@ -63,13 +64,11 @@ class StateMachine final : public consensus::StateMachine {
         policy_(std::move(policy)),
         encryption_keys_(std::move(encryption_keys)) {}
 
-  // Loads the published releases on other threads while the log is opened. Optional: otherwise start_serving() loads
-  // them.
-  void read_ahead();
-
   // Broadcasts everything that exists now, and from then on every change (nothing while there is no cluster). Call it
-  // once, on the log thread, after the log has been opened.
-  Result<> start_serving(Broadcast broadcast);
+  // once, on the log thread, after the log has been opened. A large state is still being loaded afterwards: if that
+  // fails, `failed` is called, on any thread.
+  using LoadFailed = std::function<void(const Error&)>;
+  Result<> start_serving(Broadcast broadcast, LoadFailed failed = {});
 
   // As of the last delivered command; null if there is none. Any thread.
   sealing::KeyringPtr keyring() const;
@@ -94,10 +93,9 @@ class StateMachine final : public consensus::StateMachine {
   Result<> restore(const Path& file) override;
 
  private:
-  Result<> broadcast_everything();
-  using Releases = std::vector<view::PackedPtr>;  // ordered by key
-  Result<Releases> read_releases(const sealing::KeyringPtr& keyring) const;
-  Result<Releases> read_or_take_releases();
+  // With `failed`, it does not wait for the releases of a large state.
+  Result<> broadcast_everything(LoadFailed failed = {});
+  Result<> add_all_releases(Message& message, LoadFailed failed) const;
   Result<MessagePtr> message_of(state::Changes& changes, bool with_releases);
   Result<identity::UserDirectoryPtr> read_directory(bool everything);
   Result<> read_keyring();
@@ -115,11 +113,6 @@ class StateMachine final : public consensus::StateMachine {
   mutable std::mutex keyring_mutex_;
   sealing::KeyringPtr keyring_;  // null if there is none. Other threads than the log thread need keyring_mutex_
   Broadcast broadcast_;          // empty until start_serving()
-  struct ReadAhead {
-    consensus::Index applied;
-    std::future<Result<Releases>> releases;
-  };
-  std::optional<ReadAhead> read_ahead_;  // until start_serving()
   std::shared_ptr<const state::Schemas> schemas_;
   identity::UserDirectoryPtr directory_;
   sealing::KeyringPtr keyring_of_directory_;  // that has opened its credentials

@@ -75,22 +75,11 @@ TEST_F(StateMachineTest, TellsIoThreadsOfTheClusterInASnapshot) {
   EXPECT_EQ(delivered_.back(), commands_.initialize().initialize_cluster().cluster_id());
 }
 
-TEST_F(StateMachineTest, UsesDataReadAheadIfUnchanged) {
+TEST_F(StateMachineTest, BeginsWithAllReleasesInOrderOfKey) {
   deliver(commands_.initialize());
   deliver(commands_.publish("dev/shop/default/b", "1", "text"));
   deliver(commands_.publish("dev/shop/default/a", "2", "text"));
-  ASSERT_TRUE(machine_.commit());
-  machine_.read_ahead();
   EXPECT_THAT(contents_delivered(), testing::ElementsAre("2", "1"));
-}
-
-TEST_F(StateMachineTest, ReadsDataAgainAfterAChange) {
-  deliver(commands_.initialize());
-  deliver(commands_.publish("dev/shop/default/a", "old", "text"));
-  ASSERT_TRUE(machine_.commit());
-  machine_.read_ahead();
-  deliver(commands_.publish("dev/shop/default/a", "new", "text"));
-  EXPECT_THAT(contents_delivered(), testing::ElementsAre("new"));
 }
 
 // A client may read the metrics as soon as it has the response to its publish.

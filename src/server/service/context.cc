@@ -7,8 +7,6 @@ namespace cc::service {
 void replace_directory(Context& context, identity::UserDirectoryPtr directory) {
   context.directory = std::move(directory);
   context.sessions.refresh(context.directory, context.clock.wall());
-  // That has freed the unused sessions. A new one at the address of such a session must not pass for the same reader.
-  context.recent_reads = {};
 }
 
 bool replace_mappings(Context& context, std::shared_ptr<const NameMappings> mappings) {

@@ -256,8 +256,8 @@ Result<> State::restore(const Path& snapshot) {
   return impl_->open();
 }
 
-Result<> State::load_releases(std::size_t parts, const EachRelease& each) const {
-  return load_all_releases(impl_->file, parts, each);
+Result<std::unique_ptr<ReleaseReader>> State::read_releases(std::size_t connections) const {
+  return ReleaseReader::open(impl_->file, connections);
 }
 
 Result<Identity> State::identity() {

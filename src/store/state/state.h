@@ -30,6 +30,7 @@
 #include "store/state/forgotten.h"
 #include "store/state/queries/login_address.h"
 #include "store/state/schemas/schema_rows.h"
+#include "store/state/sqlite/release_reader.h"
 
 namespace cc::log {
 class Command;
@@ -172,13 +173,8 @@ class State {
 
   // --- reading committed data; any thread ---
 
-  // Calls `each` for every published config and every tombstone, until it returns an error. The state is read in
-  // `parts`, each on its own thread: in order of key within a part, and all keys of a part are before those of the
-  // next. `release` is the same object each time; `each` may move its members. requires: nothing is committed at the
-  // same time
-  // `frame`: the content as zstd_compress() makes it, if the state has it so; else empty.
-  using EachRelease = std::function<Result<>(std::size_t part, Release& release, std::string_view frame)>;
-  Result<> load_releases(std::size_t parts, const EachRelease& each) const;
+  // See ReleaseReader::open().
+  Result<std::unique_ptr<ReleaseReader>> read_releases(std::size_t connections = 1) const;
 
   // SHA-256 over the replicated content of all tables (README.md): equal on all nodes at the same applied index.
   Result<std::string> checksum() const;

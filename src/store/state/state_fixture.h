@@ -191,7 +191,7 @@ class StateTest : public testing::Test {
   }
   std::vector<ReleasePtr> releases() const {
     std::vector<ReleasePtr> all;
-    const auto loaded = state->load_releases(1, [&](std::size_t, Release& release, std::string_view) {
+    const auto loaded = state->read_releases().value()->read_all([&](Release& release, std::string_view) {
       all.push_back(std::make_shared<const Release>(std::move(release)));
       return Result<>();
     });

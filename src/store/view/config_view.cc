@@ -4,7 +4,9 @@
 #include <array>
 #include <limits>
 #include <map>
+#include <optional>
 #include <set>
+#include <stdexcept>
 #include <unordered_map>
 #include <utility>
 
@@ -12,6 +14,7 @@
 #include "base/lru_cache.h"
 #include "base/system/resources.h"
 #include "store/view/interest_search.h"
+#include "store/view/release_parts.h"
 
 namespace cc::view {
 
@@ -51,6 +54,11 @@ constexpr std::size_t kKeptOfUnpacked = 4;
 // With a limit, at most so many releases are checked in one call: about a millisecond.
 constexpr std::size_t kMaxLookedAt = 4096;
 constexpr std::size_t kMaxUnpacked = 4u << 20;  // bytes, for the same reason
+
+// A view that lacks a part must not say that its configs do not exist. The node stops anyway.
+void throw_if_failed(const Result<>& taken) {
+  if (!taken) throw std::runtime_error(taken.error().message);
+}
 
 // Counts changes by environment and by application. Names with the same hash share a counter.
 class ChangeCounters {
@@ -94,7 +102,7 @@ struct View::Impl {
   void unlink(Registration& registration);
   void count(const PackedRelease& release, bool add);
   bool put(const PackedPtr& release);
-  const PackedRelease* find(std::string_view key) const;
+  const PackedRelease* find(std::string_view key);
   ReleasePtr find_unpacked(std::string_view key);
   static void add_due(const WatchedKey& at, Revision revision, std::vector<Waiter*>& due);
   static void add_due(const WatchedKey& at, const PackedRelease& release, std::vector<Waiter*>& due);
@@ -106,8 +114,22 @@ struct View::Impl {
   // For View::changes(), unsorted. Lowers `changes.revision` if it stops early, and counts `changes.looked_at`.
   // `only_oldest`: it may stop within a revision, when it has found a release.
   Found search(std::span<const Interest> interests, std::size_t limit, bool only_oldest, const Filter& filter,
-               const InstanceIdentity& who, Changes& changes) const;
+               const InstanceIdentity& who, Changes& changes);
 
+  // After load_on_demand(), until all parts are taken. No key of a part is changed before the part is taken.
+  struct Loading {
+    std::shared_ptr<ReleaseParts> parts;
+    Revision revision = 0;
+    std::vector<bool> is_taken;
+    std::size_t taken_until = 0;  // all parts before this one are taken
+  };
+  Result<> take_part(std::size_t part);
+  Result<> take_part_of(std::string_view key) { return loading ? take_part(loading->parts->part_of(key)) : Result<>(); }
+  std::vector<std::size_t> missing_parts(std::span<const Interest> interests) const;
+  // The first release whose key is not less than `text`, or with `is_after` greater.
+  ByKey::const_iterator seek(std::string_view text, bool is_after);
+
+  std::optional<Loading> loading;
   ByKey by_key;            // every release and tombstone
   ByRevision by_revision;  // those without gray releases
   // Releases with gray releases, by PackedRelease::changed(): an instance gets them with this revision, or an earlier
@@ -164,7 +186,49 @@ void View::Impl::count(const PackedRelease& release, bool add) {
   content_bytes += add ? release.content_size() : -release.content_size();
 }
 
+Result<> View::Impl::take_part(std::size_t part) {
+  if (loading->is_taken[part]) return {};
+  const Result<ReleaseParts::Releases>& releases = loading->parts->get(part);
+  if (!releases) return fail(releases.error());
+  auto next = by_key.lower_bound(std::string_view(loading->parts->first_key(part)));
+  for (const PackedPtr& release : *releases) {
+    next = std::next(by_key.insert(next, release));
+    ByRevision& order = order_of(*release);
+    order.emplace_hint(order.end(), release->changed(), release.get());
+    if (!release->deleted()) content_bytes += release->content_size();
+  }
+  loading->is_taken[part] = true;
+  return {};
+}
+
+// Those that can have changes for the interests. A part can be listed twice.
+std::vector<std::size_t> View::Impl::missing_parts(std::span<const Interest> interests) const {
+  std::vector<std::size_t> missing;
+  if (!loading) return missing;
+  const ReleaseParts& parts = *loading->parts;
+  for (const Interest& interest : interests) {
+    if (interest.after >= loading->revision) continue;
+    std::size_t part = parts.part_of(interest.text);
+    do {
+      if (!loading->is_taken[part]) missing.push_back(part);
+    } while (interest.prefix && ++part < parts.size() && parts.first_key(part).starts_with(interest.text));
+  }
+  return missing;
+}
+
+ByKey::const_iterator View::Impl::seek(std::string_view text, bool is_after) {
+  const auto search = [&] { return is_after ? by_key.upper_bound(text) : by_key.lower_bound(text); };
+  if (!loading) return search();
+  const ReleaseParts& parts = *loading->parts;
+  for (std::size_t part = parts.part_of(text);; ++part) {
+    throw_if_failed(take_part(part));
+    const auto at = search();
+    if (part + 1 == parts.size() || (at != by_key.end() && (*at)->key() < parts.first_key(part + 1))) return at;
+  }
+}
+
 bool View::Impl::put(const PackedPtr& release) {
+  if (!take_part_of(release->key())) return false;  // each read of the key fails
   if (const auto there = by_key.find(release->key()); there != by_key.end()) {
     if ((*there)->changed() >= release->changed()) return false;
     count(**there, false);
@@ -185,7 +249,8 @@ bool View::Impl::put(const PackedPtr& release) {
   return true;
 }
 
-const PackedRelease* View::Impl::find(std::string_view key) const {
+const PackedRelease* View::Impl::find(std::string_view key) {
+  if (loading) throw_if_failed(take_part_of(key));
   const auto at = by_key.find(key);
   return at == by_key.end() ? nullptr : at->get();
 }
@@ -256,6 +321,7 @@ void View::check_thread() const {
 void View::load(std::span<const PackedPtr> releases, Revision revision) {
   check_thread();
   ++loads_;
+  impl_->loading.reset();
   impl_->by_key.clear();
   impl_->by_revision.clear();
   impl_->gray_by_change.clear();
@@ -274,8 +340,7 @@ void View::load(std::span<const PackedPtr> releases, Revision revision) {
     }
     impl_->count(*release, true);
   }
-  // The releases of a revision are mostly neighbours, and in order of address. A merge sort gains from such runs.
-  std::ranges::stable_sort(by_revision);
+  std::ranges::sort(by_revision);
   impl_->by_revision.insert(by_revision.begin(), by_revision.end());
   revision_ = revision;
 
@@ -297,6 +362,27 @@ void View::load(std::span<const PackedPtr> releases, Revision revision) {
   take_waiters_for_revision(wakes);
   for (const auto& wake : wakes)
     wake();
+}
+
+void View::load_on_demand(std::shared_ptr<ReleaseParts> parts, Revision revision) {
+  CHECK(waiters() == 0, waiters());
+  load({}, revision);
+  impl_->configs = parts->configs();
+  std::vector<bool> is_taken(parts->size());
+  impl_->loading = {.parts = std::move(parts), .revision = revision, .is_taken = std::move(is_taken)};
+}
+
+bool View::is_loading() const {
+  return impl_->loading.has_value();
+}
+
+bool View::take_loaded_part() {
+  check_thread();
+  auto& loading = impl_->loading;
+  if (!loading || !loading->parts->is_loaded(loading->taken_until) || !impl_->take_part(loading->taken_until))
+    return false;
+  if (++loading->taken_until == loading->parts->size()) loading.reset();
+  return true;
 }
 
 void View::update(std::span<const PackedPtr> releases, Revision revision) {
@@ -330,6 +416,7 @@ void View::update(std::span<const PackedPtr> releases, Revision revision) {
 
 void View::remove_tombstone(std::string_view key_text, Revision revision) {
   check_thread();
+  if (!impl_->take_part_of(key_text)) return;
   const auto there = impl_->by_key.find(key_text);
   if (there == impl_->by_key.end() || !(*there)->deleted() || (*there)->revision() != revision) return;
   impl_->order_of(**there).erase({(*there)->changed(), there->get()});
@@ -392,7 +479,9 @@ std::uint64_t View::changes_below(std::string_view prefix) const {
 // the search that ends first. So the cost is the number of recent changes for a watcher that is nearly up to date, the
 // size of the result for one that is far behind, and the number of configs for one with few configs.
 Found View::Impl::search(std::span<const Interest> interests, std::size_t limit, bool only_oldest, const Filter& filter,
-                         const InstanceIdentity& who, Changes& changes) const {
+                         const InstanceIdentity& who, Changes& changes) {
+  for (const std::size_t part : missing_parts(interests))
+    throw_if_failed(take_part(part));
   Found found;
   InterestScan standing(by_key, interests, who);
   if (std::ranges::none_of(interests, &Interest::prefix)) {
@@ -455,7 +544,8 @@ View::Changes View::changes(std::span<const Interest> interests, std::size_t lim
 
 bool View::finds_changes_quickly(std::span<const Interest> interests) const {
   check_thread();
-  constexpr std::size_t kFew = 128;
+  constexpr std::size_t kFew = 128, kFewParts = 4;
+  if (impl_->missing_parts(interests).size() > kFewParts) return false;
   if (std::ranges::none_of(interests, &Interest::prefix)) return interests.size() < kFew;
   const Revision oldest = std::ranges::min_element(interests, {}, &Interest::after)->after;
   if (oldest >= revision_) return true;
@@ -512,7 +602,7 @@ void View::forget(Waiter& waiter) {
 
 std::string_view View::first_key_from(std::string_view text) const {
   check_thread();
-  const auto at = impl_->by_key.lower_bound(text);
+  const auto at = impl_->seek(text, false);
   return at == impl_->by_key.end() ? std::string_view() : (*at)->key();
 }
 
@@ -521,9 +611,10 @@ std::vector<PackedPtr> View::list(std::string_view prefix, std::string_view afte
   check_thread();
   const ByKey& all = impl_->by_key;
   std::vector<PackedPtr> out;
-  auto at = after.empty() || after < prefix ? all.lower_bound(prefix) : all.upper_bound(after);
-  for (; at != all.end() && (*at)->key().starts_with(prefix) && out.size() < limit; ++at) {
+  auto at = after.empty() || after < prefix ? impl_->seek(prefix, false) : impl_->seek(after, true);
+  while (at != all.end() && (*at)->key().starts_with(prefix) && out.size() < limit) {
     if (tombstones == Tombstones::include || !(*at)->deleted()) out.push_back(*at);
+    at = impl_->loading ? impl_->seek((*at)->key(), true) : std::next(at);
   }
   return out;
 }

@@ -26,6 +26,7 @@ struct Interest {
   Revision after = 0;
 };
 
+class ReleaseParts;
 class View;
 
 // Whether a list has deleted configs.
@@ -80,6 +81,12 @@ class View {
 
   // Replaces all data: all releases, each key once, and their revision. Then wakes. Fastest in order of key.
   void load(std::span<const PackedPtr> releases, Revision revision);
+  // The same without waiting for the releases. Each call below first takes the parts that it needs, and blocks if one
+  // is not loaded yet; it throws std::runtime_error if one cannot be loaded. requires: there are no waiters
+  void load_on_demand(std::shared_ptr<ReleaseParts> parts, Revision revision);
+  bool is_loading() const;
+  // Takes one more part, if that does not block. Call it until is_loading() is false.
+  bool take_loaded_part();
   // The releases and tombstones of a commit, in order; releases that are not newer than the current one are ignored.
   // Then wakes.
   void update(std::span<const PackedPtr> releases, Revision revision);
@@ -97,9 +104,9 @@ class View {
   ReleasePtr find_replaced(std::string_view key_text, const InstanceIdentity& who) const;
   // The packed release, valid until the next load() or update(): for callers that need neither content nor checksums.
   const PackedRelease* look_up(std::string_view key_text) const;
-  std::size_t configs() const;  // number of published configs
-  std::size_t waiters() const;  // number of waiters
-  std::uint64_t content_bytes() const;
+  std::size_t configs() const;          // number of published configs
+  std::size_t waiters() const;          // number of waiters
+  std::uint64_t content_bytes() const;  // of the parts that it has taken
   // A number that increases whenever a config with this prefix appears, changes, is deleted, or its gray releases
   // change. It also increases for other configs of the application, and rarely for others. Takes constant time.
   std::uint64_t changes_below(std::string_view prefix) const;

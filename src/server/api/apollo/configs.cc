@@ -75,7 +75,7 @@ Selections::Ptr select_namespace(const service::Context& context, Selections& se
 void note_readers(service::Context& context, const http::Request& request, const service::Call& call,
                   const Found& found) {
   for (const ReleasePtr* const release : {&found.own, &found.shared}) {
-    if (!*release || !service::is_read_due(context, call.session.get(), service::hash_of_instance(call.instance),
+    if (!*release || !service::is_read_due(context, service::reader_of(call), service::hash_of_instance(call.instance),
                                            (*release)->key_text, (*release)->revision, context.clock.wall()))
       continue;
     service::Requester requester = requester_of(request, *call.caller, kProtocol.name, call.instance);

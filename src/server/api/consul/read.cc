@@ -130,7 +130,7 @@ std::string listing_json(const http::Request& request, const std::vector<view::P
 void record_folder_read(service::Context& context, const service::Call& call, const http::Request& request,
                         const service::Listing& listing) {
   const std::string_view prefix = key_of(request);
-  if (!service::is_read_due(context, call.session.get(), call.instance.place, prefix,
+  if (!service::is_read_due(context, service::reader_of(call), call.instance.place, prefix,
                             context.view.changes_below(prefix), context.clock.wall()))
     return;
   service::Requester requester = requester_of(request, *call.caller, kProtocol.name, call.instance);

@@ -146,6 +146,7 @@ class Client final : public grpc::Service {
   Task<Result<service::Call>> call_of(Credential credential, std::string_view request);
   service::Requester requester_of(const service::Call& call, const Address& address) const;
 
+  const std::uint64_t reader_id_ = service::new_reader_id();
   Clients& all_;
   grpc::Peer& peer_;
   const std::string through_;
@@ -341,7 +342,7 @@ Task<Result<std::string>> Client::query(const service::Call& call, const json::o
   // Also after a refusal: if the push were repeated, so would be the refused request.
   if (subscriber_ && is_certain_) subscriber_->fetched(address);
   if (!release) co_return fail(release.error());
-  if (*release && service::is_read_due(all_.context_, this, 0, (*release)->key_text, (*release)->revision,
+  if (*release && service::is_read_due(all_.context_, reader_id_, 0, (*release)->key_text, (*release)->revision,
                                        all_.context_.clock.wall()))
     service::note_read(all_.context_, requester_of(call, address), **release, true);
   if (*release && subscriber_ && subscriber_->lacks_wait(address))

@@ -84,6 +84,7 @@ Result<bool> forget_some(const Retention& retention, Elapsed& elapsed, std::stri
   if (nothing && archived == old.archived && !moved) return false;
 
   log::Command command = command_of(old, archived, now);
+  command.mutable_forget_history()->set_outcomes_age_ms(static_cast<std::uint64_t>(retention.keep.age.count()));
   if (moved) command.mutable_forget_history()->set_elapsed_ms(static_cast<std::uint64_t>(moved->count()));
   LogFuture<std::string> answer;
   retention.log.propose(command.SerializeAsString(), kRetentionTimeout, answer.callback());
@@ -96,7 +97,7 @@ Result<bool> forget_some(const Retention& retention, Elapsed& elapsed, std::stri
 
 void forget_history(const Retention& retention, const std::stop_token& stop) {
   const milliseconds max = kElapsedEvery;
-  const milliseconds shortest_age = std::min(retention.keep.audit, retention.keep.releases);
+  const milliseconds shortest_age = std::min(retention.keep.audit, retention.keep.age);
   Elapsed elapsed(retention.clock, std::clamp(shortest_age / 50, std::min(retention.every, max), max));
   std::string from;
   while (!stop.stop_requested()) {

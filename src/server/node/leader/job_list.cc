@@ -62,7 +62,7 @@ void add_leader_jobs(LeaderJobs& jobs, const JobContext& context) {
                     .clock = context.clock,
                     .keep = {.versions = context.settings.history.releases,
                              .audit = context.settings.history.audit,
-                             .releases = context.settings.history.age,
+                             .age = context.settings.history.age,
                              .tokens = std::max<std::chrono::milliseconds>(context.settings.security.jwt_expiration,
                                                                            std::chrono::hours(24))}},
                    stop);

@@ -190,8 +190,9 @@ std::vector<Setting> make_table() {
               "yet. The setting of the leader applies to all nodes",
               AT(history.releases), std::uint64_t{1}, std::uint64_t{1'000'000'000}),
       bounded("history.age", "730d",
-              "how long a node keeps a release after it was replaced, a config after it was deleted, and a change "
-              "request after it was closed; with an archive, also all that are not archived yet. The setting of the "
+              "how long a node keeps a release after it was replaced, a config after it was deleted, a change "
+              "request after it was closed, and an access key after it was revoked; with an archive, also all that are "
+              "not archived yet. The setting of the "
               "leader applies to all nodes",
               AT(history.age), milliseconds(1s), milliseconds(24h * 36500)),
       bounded("history.audit", "3650d",

@@ -14,6 +14,7 @@
 #include "base/result.h"
 #include "server/identity/user_directory.h"
 #include "server/service/access/rate_limits.h"
+#include "server/service/cluster/instances.h"
 
 namespace cc::service {
 
@@ -28,6 +29,8 @@ class Session {
   // The caller. It is looked up again when the directory has changed or the credential has expired. Counts as
   // a use of its access keys.
   const Result<identity::CallerPtr>& caller(const identity::UserDirectoryPtr& directory, Wall now);
+
+  const std::uint64_t id = new_reader_id();
 
   // Whose quotas its requests use.
   identity::Owner owner() const;

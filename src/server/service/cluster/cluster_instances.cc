@@ -29,7 +29,7 @@ class InstanceSurvey {
   struct Query {
     std::vector<std::string> starts;  // of the positions; sorted
     std::string after{};
-    Instances::Scopes scopes{{"", ""}};
+    Scopes scopes{{"", ""}};
     std::size_t wanted = 0;  // records of a node in one round; 0: as many as fit
     bool is_brief = false;   // only contents and states are needed
   };
@@ -368,7 +368,7 @@ std::string answer_about_instances(const SurveySources& sources, const peer::Ins
                                    const std::vector<std::string>& served) {
   if (sources.instances == nullptr) return {};
   const std::size_t max = std::min<std::size_t>(question.max_bytes(), consensus::PeerQuestion::kMaxBytes);
-  Instances::Scopes scopes;
+  Scopes scopes;
   for (const peer::InstancesQuestion::Scope& scope : question.scopes())
     scopes.emplace(scope.environment(), scope.application());
 

@@ -51,9 +51,12 @@ inline std::uint64_t hash_of_instance(const InstanceIdentity& who) {
 // Whether a read of the caller returns the content.
 bool gets_content(const identity::Caller& caller, const view::PackedRelease& release);
 
-// Whether note_read() is due: it need not be called more than once a second for the same arguments. `reader`: any
-// object of the credential, such as its session. `instance`: a hash of the instance.
-inline bool is_read_due(Context& context, const void* reader, std::uint64_t instance, std::string_view key,
+inline std::uint64_t reader_of(const Call& call) {
+  return call.session ? call.session->id : 0;
+}
+// Whether note_read() is due: it need not be called more than once a second for the same arguments. `reader`: the
+// ID of its session or connection. `instance`: a hash of the instance.
+inline bool is_read_due(Context& context, std::uint64_t reader, std::uint64_t instance, std::string_view key,
                         Revision revision, Wall now) {
   return context.instances != nullptr &&
          context.recent_reads.is_due({.reader = reader,

@@ -23,14 +23,6 @@ std::string_view place_of(std::string_view key) {
   return key.substr(0, key.find('/', key.find('/') + 1));
 }
 
-bool is_in_scopes(const Instances::Scopes& scopes, std::string_view key) {
-  if (scopes.contains({"", ""})) return true;
-  const KeyParts parts = parts_of(key);
-  const std::string environment(parts.environment), application(parts.application);
-  return scopes.contains({environment, application}) || scopes.contains({environment, ""}) ||
-         scopes.contains({"", application});
-}
-
 std::string position_for(std::string_view key, const InstanceSender& sender) {
   if (sender.shared_application.empty() || parts_of(key).application != sender.shared_application)
     return position_of(key, sender.member, sender.owner);
@@ -482,7 +474,7 @@ std::string Instances::visit(std::string_view start, std::string_view after, con
       if (step == kStepsUnderLock) break;
       const InstanceRecord& each = at->record;
       if (each.key() == kAnyFolder && !wants_folders) return "";
-      if (!is_in_scopes(scopes, each.key())) {
+      if (const KeyParts place = parts_of(each.key()); !is_in_scopes(scopes, place.environment, place.application)) {
         if (wants_folders) return "";
         at = table_->entries.upper_bound(std::string(place_of(each.key())) + "/\xff");  // skips the application
         continue;

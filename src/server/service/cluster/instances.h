@@ -19,6 +19,7 @@
 #include "base/clock.h"
 #include "model/gray.h"
 #include "model/instance.h"
+#include "model/scopes.h"
 #include "model/types.h"
 #include "server/identity/caller.h"
 #include "server/service/cluster/instance_record.h"
@@ -67,7 +68,6 @@ class Instances {
     Entry* entry = nullptr;  // null: it holds nothing, and is for no function
     bool is_wait = false;
   };
-  using Scopes = std::set<std::pair<std::string, std::string>>;  // environment and application; "": any
 
   static constexpr std::chrono::minutes kForgottenAfter{15};  // time without a request and without an open wait
   static constexpr std::chrono::minutes kFillingFor{1};       // the longest poll of a usual client
@@ -130,19 +130,25 @@ class Instances {
 // The content that `who` gets of a published release.
 HeldContent content_for(const view::PackedRelease& release, const InstanceIdentity& who);
 
+// A number for a session or a connection. Unlike the address of its object, it is never used again. Thread-safe.
+inline std::uint64_t new_reader_id() {
+  static std::atomic<std::uint64_t> last{0};
+  return ++last;
+}
+
 // The reads that one I/O thread has noted within the last second, so that frequent reads are cheap. Not thread-safe.
 class RecentReads {
  public:
   struct Read {
-    const void* reader = nullptr;  // only compared, not dereferenced
-    std::size_t subject = 0;       // hash of the key and of the instance: several instances can share a reader
+    std::uint64_t reader = 0;  // see new_reader_id()
+    std::size_t subject = 0;   // hash of the key and of the instance: several instances can share a reader
     Revision revision = 0;
     std::uint32_t breaks = 0;  // Instances::breaks(): the first read after a break may be a restart
     bool operator==(const Read&) const = default;
   };
   // Whether to note the read again.
   bool is_due(const Read& read, Wall now) {
-    auto& [last, time] = reads_[(std::hash<const void*>()(read.reader) * 31 + read.subject) % reads_.size()];
+    auto& [last, time] = reads_[(read.reader * 31 + read.subject) % reads_.size()];
     if (last == read && now - time < std::chrono::seconds(1)) return false;
     last = read;
     time = now;

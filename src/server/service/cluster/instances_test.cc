@@ -368,11 +368,11 @@ TEST_F(InstanceAtThreeNodes, TakesRoomFromTheOwnerThatHasMostEvenIfItWaits) {
 TEST(RecentReads, AreDueAgainAfterASecondOrABreakOrForAnotherRelease) {
   constexpr Wall kNow{24h};
   RecentReads reads;
-  EXPECT_TRUE(reads.is_due({.reader = &reads, .revision = 2}, kNow));
-  EXPECT_FALSE(reads.is_due({.reader = &reads, .revision = 2}, kNow));
-  EXPECT_TRUE(reads.is_due({.reader = &reads, .revision = 3}, kNow));
-  EXPECT_TRUE(reads.is_due({.reader = &reads, .revision = 3}, kNow + 1s));
-  EXPECT_TRUE(reads.is_due({.reader = &reads, .revision = 3, .breaks = 1}, kNow + 1s));
+  EXPECT_TRUE(reads.is_due({.reader = 1, .revision = 2}, kNow));
+  EXPECT_FALSE(reads.is_due({.reader = 1, .revision = 2}, kNow));
+  EXPECT_TRUE(reads.is_due({.reader = 1, .revision = 3}, kNow));
+  EXPECT_TRUE(reads.is_due({.reader = 1, .revision = 3}, kNow + 1s));
+  EXPECT_TRUE(reads.is_due({.reader = 1, .revision = 3, .breaks = 1}, kNow + 1s));
 }
 
 }  // namespace

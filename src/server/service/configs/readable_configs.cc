@@ -54,9 +54,9 @@ std::vector<std::string> readable_prefixes(const view::View& view, const identit
   }
 }
 
-std::set<std::pair<std::string, std::string>> readable_scopes(const identity::Caller& caller, Permission permission) {
+Scopes readable_scopes(const identity::Caller& caller, Permission permission) {
   if (caller.may(permission)) return {{"", ""}};
-  std::set<std::pair<std::string, std::string>> scopes;
+  Scopes scopes;
   const auto consider = [&](const std::string& environment, const std::string& application) {
     if (caller.may(permission, environment, application)) scopes.emplace(environment, application);
   };

@@ -8,15 +8,14 @@
 #include <utility>
 #include <vector>
 
+#include "model/scopes.h"
 #include "server/identity/caller.h"
 #include "store/view/config_view.h"
 
 namespace cc::service {
 
-// The environments and applications in which the caller may read, or has that other permission; "": any. Can be
-// evaluated without knowing users and teams.
-std::set<std::pair<std::string, std::string>> readable_scopes(const identity::Caller& caller,
-                                                              Permission permission = Permission::read);
+// Where the caller may read, or has that other permission.
+Scopes readable_scopes(const identity::Caller& caller, Permission permission = Permission::read);
 
 // Whether the caller may read every key that begins with `prefix`. "dev/shop" also matches the application "shops".
 bool may_read_all_below(const identity::Caller& caller, std::string_view prefix);

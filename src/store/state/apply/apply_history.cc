@@ -76,6 +76,10 @@ Result<> apply(ApplyContext& context, const log::ForgetHistory& what) {
     for (const std::uint64_t id : what.tombstones()) {
       if (id <= releases_until) forget_config(context, id);
     }
+    if (what.has_outcomes_age_ms()) {
+      context.cursor.idempotency_keys.forget_older_than(context.db, context.options,
+                                                        std::chrono::milliseconds(what.outcomes_age_ms()));
+    }
   }
   context.cursor.audit_shares.delete_until(context.db, audits_until);
   forget_gray_changes(context.db);

@@ -19,7 +19,7 @@ class HistoryAge : public StateTest {
       done(tick);
     }
     now_ += time;
-    const auto old = queries.forgettable({.versions = 100, .audit = 100 * kAge, .releases = kAge}, Wall{}, 100).value();
+    const auto old = queries.forgettable({.versions = 100, .audit = 100 * kAge, .age = kAge}, Wall{}, 100).value();
     log::Command forget = commands.make();
     forget.mutable_forget_history()->mutable_releases()->Assign(old.releases.begin(), old.releases.end());
     forget.mutable_forget_history()->mutable_tombstones()->Assign(old.tombstones.begin(), old.tombstones.end());

@@ -106,6 +106,18 @@ void IdempotencyKeys::remember(Database& database, const Options& options, const
   forget_before(database, keep);
 }
 
+void IdempotencyKeys::forget_older_than(Database& database, const Options& options, std::chrono::milliseconds age) {
+  // The newest row always stays: it has the clock.
+  const Clock until = last_clock_ - std::max(age, options.remember_requests_at_least);
+  std::uint64_t keep = first_;
+  {
+    Rows rows = database.query("SELECT sequence, clock FROM answered ORDER BY sequence LIMIT ?", 10 * kForgetAtMost);
+    while (rows.next() && Clock(rows.number(1)) < until)
+      keep = rows.number(0) + 1;
+  }
+  forget_before(database, keep);
+}
+
 void IdempotencyKeys::read_newest(Database& database) {
   Rows rows = database.query("SELECT sequence, time, clock FROM answered ORDER BY sequence DESC LIMIT 1");
   if (!rows.next()) return;

@@ -44,6 +44,8 @@ class IdempotencyKeys {
                                            const log::Command& command) const;
   // `outcome`: an encoded log::Outcome. requires: find() has found nothing
   void remember(Database& database, const Options& options, const log::Command& command, std::string_view outcome);
+  // Forgets outcomes that are older than `age`, and than Options::remember_requests_at_least; a limited number at once.
+  void forget_older_than(Database& database, const Options& options, std::chrono::milliseconds age);
 
  private:
   using Clock = std::chrono::milliseconds;  // time since the first request

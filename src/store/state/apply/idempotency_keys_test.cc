@@ -131,6 +131,27 @@ TEST_F(ShortIdempotencyTest, ExpireWithClockGapsCountedAsOneSecond) {
   EXPECT_TRUE(again(3'600'000 + 501)) << "now it is the newer one that is known";
 }
 
+TEST_F(IdempotencyTest, EndWithTheHistoryButLastAMinute) {
+  auto command = commands.publish(kKey, "a: 1\n");
+  done(command);
+  const auto pass_seconds = [&](int seconds) {
+    for (int second = 0; second < seconds; ++second) {
+      command.set_time_ms(command.time_ms() + 1000);
+      auto other = commands.publish(kOther, "a: 1\n");
+      other.set_time_ms(command.time_ms());
+      done(other);
+    }
+    log::Command forget = commands.make();
+    forget.set_time_ms(command.time_ms());
+    forget.mutable_forget_history()->set_outcomes_age_ms(1000);
+    done(forget);
+  };
+  pass_seconds(60);
+  EXPECT_TRUE(run(command).repeated_request());
+  pass_seconds(1);
+  EXPECT_FALSE(run(command).repeated_request());
+}
+
 class LimitedIdempotencyTest : public IdempotencyTest {
  protected:
   static constexpr std::int64_t kShort = 600;  // ms; younger outcomes are always kept

@@ -203,6 +203,14 @@ void replace_current_index(Database& index) {
   index.execute("PRAGMA incremental_vacuum");
 }
 
+// A state with less than the index has another history, of which the index has nothing.
+std::uint64_t entries_between(const ListPositions& indexed, const ListPositions& newest) {
+  std::uint64_t count = 0;
+  for (std::size_t list = 0; list < kIndexedLists; ++list)
+    count += newest[list] - (indexed[list] <= newest[list] ? indexed[list] : 0);
+  return count;
+}
+
 }  // namespace
 
 struct IndexWriter::Impl {
@@ -219,6 +227,7 @@ struct IndexWriter::Impl {
   std::atomic<bool> is_damaged = false;  // also queries can find that
   const DamageWatch damage_watch{file, [this](const std::string&) { is_damaged = true; }};
   std::unique_ptr<Database> index;  // null after an error
+  ListPositions indexed{};          // after the last step
 };
 
 void IndexWriter::Impl::open() {
@@ -257,9 +266,7 @@ IndexWriter::Progress IndexWriter::Impl::step() {
   index->execute("BEGIN");
   IndexPosition newest;
   const StoredIndex current = advance(kCurrentIndex, newest);
-  Progress progress{.revision = newest.until[2]};
-  for (std::size_t list = 0; list < kIndexedLists; ++list)
-    progress.lag += newest.until[list] - current.position.until[list];
+  Progress progress{.lag = entries_between(current.position.until, newest.until), .revision = newest.until[2]};
   progress.is_rebuilding = current.needs_rebuild;
   bool was_replaced = false;
   if (!progress.is_rebuilding) {
@@ -269,6 +276,7 @@ IndexWriter::Progress IndexWriter::Impl::step() {
     was_replaced = true;
   }
   index->execute("COMMIT");
+  indexed = current.position.until;
   if (was_replaced) index->execute("PRAGMA wal_checkpoint(TRUNCATE)");  // it can have terms of a secret config
   return progress;
 }
@@ -283,6 +291,12 @@ Result<IndexWriter::Progress> IndexWriter::step() {
   impl_->index.reset();
   if (progress.error().code == Code::corruption || progress.error().code == Code::internal) impl_->is_damaged = true;
   return progress;
+}
+
+Result<std::uint64_t> IndexWriter::lag() const {
+  return guarded(impl_->states.file(), [&]() -> Result<std::uint64_t> {
+    return entries_between(impl_->indexed, IndexPosition::newest_of(*impl_->states.take({})).until);
+  });
 }
 
 }  // namespace cc::state

@@ -26,6 +26,8 @@ class IndexWriter {
   // Works for some tens of milliseconds at most. Creates the index if it is missing, damaged, or of another history.
   // Call it again after an error.
   Result<Progress> step();
+  // Progress::lag for a time without steps: it counts from the last one that has succeeded. Reads only the state.
+  Result<std::uint64_t> lag() const;
 
  private:
   struct Impl;

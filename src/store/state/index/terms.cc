@@ -121,11 +121,6 @@ std::vector<std::string_view> folders_of_target(std::string_view target) {
 
 }  // namespace
 
-bool is_in_scopes(const Scopes& scopes, const std::string& environment, const std::string& application) {
-  return scopes.contains({"", ""}) || scopes.contains({environment, ""}) || scopes.contains({"", application}) ||
-         scopes.contains({environment, application});
-}
-
 std::string terms_of_config(std::string_view key, std::optional<std::string_view> content) {
   const KeyParts place = parts_of(key);
   const std::string of_place = terms_of_place(TermKind::scope_of_config, place.environment, place.application);

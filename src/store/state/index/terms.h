@@ -13,6 +13,7 @@
 #include <utility>
 
 #include "model/audit_filter.h"
+#include "model/scopes.h"
 #include "model/types.h"
 
 namespace cc::state {
@@ -35,9 +36,6 @@ constexpr std::uint64_t row_of_entry(IndexedList list, std::uint64_t number) {
 }
 // The index knows the oldest and the newest time of so many consecutive numbers.
 inline constexpr std::uint64_t kEntriesOfSpan = 256;
-
-using Scopes = std::set<std::pair<std::string, std::string>>;  // environment and application; "": any
-bool is_in_scopes(const Scopes& scopes, const std::string& environment, const std::string& application);
 
 // Terms are separated by blanks. Queries are expressions of FTS5; "" finds all.
 

@@ -24,6 +24,7 @@
 #include "model/migration.h"
 #include "model/page.h"
 #include "model/roles.h"
+#include "model/scopes.h"
 #include "model/subscription.h"
 #include "model/types.h"
 #include "store/state/feed/archive_progress.h"
@@ -62,9 +63,9 @@ struct ConfigFilter {
   // secret configs are searched if `secret_scopes` have more than kMaxSearchedSecrets.
   std::function<std::optional<std::string>(std::string_view key, Version version, std::string_view content)> open{};
   bool without_secrets = false;  // secret configs are left out
-  // Environments and applications ("": any) outside of which no config is visible.
-  std::set<std::pair<std::string, std::string>> scopes{{"", ""}};
-  std::set<std::pair<std::string, std::string>> secret_scopes{{"", ""}};  // likewise for `open`
+  // No config is visible outside of these.
+  Scopes scopes{{"", ""}};
+  Scopes secret_scopes{{"", ""}};  // likewise for `open`
   static constexpr std::size_t kMaxSearchedSecrets = 100;
 };
 
@@ -131,8 +132,7 @@ class Queries {
   // The same queries with a deadline; after it they return `timeout`.
   Queries until(Deadline deadline) const;
 
-  // A search in contents reads a limited amount, so its page can end early: Page::remaining. On the last page, that is
-  // a lower bound of the secret contents that were left out.
+  // A search in contents reads a limited amount, so its page can end early: Page::remaining.
   Result<Page<FoundConfig>> configs(const ConfigFilter& filter, const PageRequest& page, const Visible& visible) const;
   // Newest first, with numbers (store/state/feed/projection_feed.h) greater than `newer_than`. not_found when the
   // config never existed.
@@ -236,9 +236,9 @@ class Queries {
   struct Keep {
     std::uint64_t versions = 0;          // number of latest versions of each config
     std::chrono::milliseconds audit{0};  // maximum age of audit records
-    // How long a release is kept after it was replaced, a config after it was deleted, and a change request after it
-    // was closed.
-    std::chrono::milliseconds releases = std::chrono::milliseconds::max();
+    // How long a release is kept after it was replaced, a config after it was deleted, a change request after it was
+    // closed, and an access key after it was revoked.
+    std::chrono::milliseconds age = std::chrono::milliseconds::max();
     // Revoked tokens are kept for this time, even if they have expired by this node's clock.
     std::chrono::milliseconds tokens = std::chrono::hours(24);
     std::uint64_t ended_keys = 1000;  // number of latest access keys that were revoked or have expired

@@ -41,7 +41,7 @@ void keep_configs_of_change_requests(Database& db, std::vector<std::uint64_t>& t
   });
 }
 
-// `old`: revisions up to this one are older than Keep::releases.
+// `old`: revisions up to this one are older than Keep::age.
 void add_forgettable_releases(Database& db, const Queries::Keep& keep, Revision old, std::size_t limit,
                               const std::string& from, Queries::Forgettable& found) {
   constexpr std::uint64_t kConfigsAtOnce = 5000;
@@ -113,7 +113,7 @@ Result<Queries::Forgettable> Queries::forgettable(const Keep& keep, Wall now, st
   return query_committed([&](Database& db) -> Result<Forgettable> {
     const ClusterClock ages = read_cluster_clock(db);
     Forgettable found{.archived = read_archive_progress(db), .elapsed = ages.now()};
-    const Revision old = ages.revision_older_than(keep.releases);
+    const Revision old = ages.revision_older_than(keep.age);
     add_forgettable_releases(db, keep, old, limit, from, found);
     keep_configs_of_change_requests(db, found.tombstones);
     if (old != 0 && from.empty() && db.number("SELECT version FROM position") >= kVersionOfRetention) {
@@ -121,7 +121,7 @@ Result<Queries::Forgettable> Queries::forgettable(const Keep& keep, Wall now, st
       Rows rows =
           db.query("SELECT number FROM change_request WHERE revision <= ? AND updated < ? AND " CC_MAY_FORGET_REQUEST
                    " ORDER BY number LIMIT ?",
-                   old, milliseconds(now - keep.releases), limit);
+                   old, milliseconds(now - keep.age), limit);
       while (rows.next())
         found.change_requests.push_back(rows.number(0));
     }
@@ -146,12 +146,13 @@ Result<Queries::Forgettable> Queries::forgettable(const Keep& keep, Wall now, st
     }
     Rows rows = db.query(
         "SELECT id, revision, revoked, expires - created FROM access_key WHERE revoked = 1 OR expires <= ? "
-        "ORDER BY revision DESC, id LIMIT ? OFFSET ?",
-        milliseconds(now), limit, keep.ended_keys);
-    while (rows.next()) {
-      const bool lived =
-          rows.flag(2) || ages.age_of(rows.number(1)).count() >= static_cast<std::int64_t>(rows.number(3));
-      if (lived) found.keys.push_back(rows.text(0));
+        "ORDER BY revision DESC, id",
+        milliseconds(now));
+    for (std::uint64_t newer = 0; found.keys.size() < limit && rows.next(); ++newer) {
+      const bool is_revoked = rows.flag(2);
+      const bool lived = is_revoked || ages.age_of(rows.number(1)).count() >= static_cast<std::int64_t>(rows.number(3));
+      if (lived && (newer >= keep.ended_keys || (is_revoked && rows.number(1) <= old)))
+        found.keys.push_back(rows.text(0));
     }
     return found;
   });

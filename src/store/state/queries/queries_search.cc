@@ -75,6 +75,14 @@ class ContentSearch {
   std::size_t may_read_ = 1u << 20, cost_ = 0;
 };
 
+// Key and id of the releases from `first` to `last` that are published. `only_secret`: and secret.
+Rows published_between(Database& db, std::uint64_t first, std::uint64_t last, bool only_secret) {
+  return db.query(
+      "SELECT c.key, r.id FROM release r CROSS JOIN config c ON c.number = r.config "
+      "WHERE r.id BETWEEN ? AND ? AND r.secret >= ? AND c.release = r.id AND c.deleted = 0",
+      first, last, only_secret);
+}
+
 // The releases of the secret configs whose contents may be searched: all, or one more than the limit.
 std::vector<std::uint64_t> find_searchable_secrets(Database& db, const IndexReader& index, const ConfigFilter& filter) {
   Scopes scopes;
@@ -84,12 +92,9 @@ std::vector<std::uint64_t> find_searchable_secrets(Database& db, const IndexRead
   }
   std::vector<std::uint64_t> found;
   const auto add = [&](std::uint64_t first, std::uint64_t last) {
-    Rows rows = db.query(
-        "SELECT c.key, r.id FROM release r CROSS JOIN config c ON c.number = r.config "
-        "WHERE r.id BETWEEN ? AND ? AND r.secret AND c.release = r.id AND c.deleted = 0",
-        first, last);
+    Rows rows = published_between(db, first, last, true);
     while (found.size() <= ConfigFilter::kMaxSearchedSecrets && rows.next()) {
-      const ConfigKey key = ConfigKey::of(parts_of(rows.view(0)));
+      const KeyParts key = parts_of(rows.view(0));
       if (is_in_scopes(scopes, key.environment, key.application) && KeyRange(filter).contains(rows.view(0)))
         found.push_back(rows.number(1));
     }
@@ -134,10 +139,7 @@ void walk_candidates(Database& db, const IndexReader& index, const ConfigFilter&
   }
   std::map<std::string, std::uint64_t> candidates;
   const auto add_published = [&](std::uint64_t first, std::uint64_t last) {
-    Rows rows = db.query(
-        "SELECT c.key, r.id FROM release r CROSS JOIN config c ON c.number = r.config "
-        "WHERE r.id BETWEEN ? AND ? AND c.release = r.id AND c.deleted = 0",
-        first, last);
+    Rows rows = published_between(db, first, last, false);
     while (rows.next()) {
       if (rows.view(0) > after && range.contains(rows.view(0))) candidates.emplace(rows.text(0), rows.number(1));
     }
@@ -190,8 +192,8 @@ Result<Page<FoundConfig>> Queries::configs(const ConfigFilter& filter, const Pag
     const bool searches_text = !filter.text.empty() && filter.in != In::names && filter.in != In::passwords;
     std::vector<std::uint64_t> secrets;
     if (searches_text && filter.application.empty()) secrets = find_searchable_secrets(db, index, filter);
-    const std::size_t left_out = secrets.size() > ConfigFilter::kMaxSearchedSecrets ? secrets.size() : 0;
-    if (left_out != 0) secrets.clear();
+    const bool skips_secrets = secrets.size() > ConfigFilter::kMaxSearchedSecrets;
+    if (skips_secrets) secrets.clear();
     walk_candidates(db, index, filter, after, std::move(secrets), [&](std::string_view key, std::uint64_t release) {
       if (!is_visible(visible, key)) return true;
       if (search.must_end_page()) {
@@ -202,12 +204,12 @@ Result<Page<FoundConfig>> Queries::configs(const ConfigFilter& filter, const Pag
       is_late = filter.in != In::names && until_.passed();
       if (is_late) return false;
       last = key;
-      auto config = search_config(db, filter, search, key, release, searches_text && left_out == 0);
+      auto config = search_config(db, filter, search, key, release, searches_text && !skips_secrets);
       return !config || add_to_page(found, page.limit, kByKey, *std::move(config),
                                     [](const FoundConfig& each) { return each.key_text; });
     });
     if (is_late) return fail(errors::QueryTooSlow{});
-    if (found.next.empty()) found.remaining = left_out;
+    found.skips_secrets = skips_secrets && found.next.empty() && !filter.without_secrets;
     return found;
   });
 }

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "model/page.h"
+#include "model/scopes.h"
 #include "model/types.h"
 
 namespace cc::state {
@@ -19,10 +20,10 @@ class Database;
 class IndexReader;
 
 struct ChangeFilter {
-  std::set<std::pair<std::string, std::string>> scopes{{"", ""}};  // environment and application; "": any
-  std::optional<Wall> since{}, until{};                            // since <= time < until
-  std::string author{};                                            // "": any
-  bool emergency = false;                                          // only emergencies
+  Scopes scopes{{"", ""}};
+  std::optional<Wall> since{}, until{};  // since <= time < until
+  std::string author{};                  // "": any
+  bool emergency = false;                // only emergencies
 };
 
 struct ChangedConfig {

@@ -71,7 +71,9 @@ TEST_F(Damaged, DoesNotServeAlteredContentInAnIntactPage) {
   state.reset();
   execute("UPDATE release SET content = CAST(replace(CAST(content AS TEXT), ': 7', ': 8') AS BLOB)");
   reopen();
-  const auto loaded = state->load_releases(1, [](std::size_t, const Release&, std::string_view) { return Result<>(); });
+  const auto reader = state->read_releases();
+  const Result<> loaded =
+      reader ? (*reader)->read_all([](const Release&, std::string_view) { return Result<>(); }) : fail(reader.error());
   ASSERT_FALSE(loaded);
   EXPECT_EQ(loaded.error().code, Code::corruption);
   EXPECT_THAT(loaded.error().message, HasSubstr(kKey));

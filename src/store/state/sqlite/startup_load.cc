@@ -1,18 +1,14 @@
 #include "store/state/sqlite/startup_load.h"
 
-#include <algorithm>
-#include <future>
 #include <unordered_map>
 #include <utility>
 
 #include "base/text/text.h"
 #include "store/state/apply/environment_rows.h"
-#include "store/state/apply/release_rows.h"
-#include "store/state/gray/gray_rows.h"
 #include "store/state/queries/read_grants.h"
 #include "store/state/queries/read_teams.h"
+#include "store/state/record_table.h"
 #include "store/state/sqlite/columns.h"
-#include "store/state/sqlite/reader_pool.h"
 
 namespace cc::state {
 namespace {
@@ -65,47 +61,6 @@ Result<> add_grant(const Rows& rows, User& user) {
   return {};
 }
 
-// A range of configs in order of key.
-struct Part {
-  std::string first;
-  std::uint64_t count = 0;
-};
-
-std::vector<Part> divide(Database& database, std::size_t parts) {
-  constexpr std::uint64_t kWorthAThread = 5000;
-  const std::uint64_t configs = database.number("SELECT count(*) FROM config");
-  const std::uint64_t count = std::clamp<std::uint64_t>(configs / kWorthAThread, 1, std::max<std::size_t>(parts, 1));
-  std::vector<Part> all(count);
-  for (std::uint64_t i = 0; i < count; ++i) {
-    const std::uint64_t begin = configs * i / count;
-    all[i].count = configs * (i + 1) / count - begin;
-    if (i == 0) continue;  // no key is before ""
-    Rows rows = database.query("SELECT key FROM config ORDER BY key LIMIT 1 OFFSET ?", begin);
-    if (rows.next()) all[i].first = rows.text(0);
-  }
-  return all;
-}
-
-Result<> load_part(const Path& file, const Part& part, std::size_t number, const State::EachRelease& each) {
-  return guarded(file, [&]() -> Result<> {
-    const auto database = open_reader(file);
-    const bool any_gray = database->query("SELECT 1 FROM gray_history LIMIT 1").next();
-    Release release;
-    CompressedContents contents(*database);
-    Rows rows = select_releases<
-        ", c.key, c.created, c.flags FROM config c JOIN release ON release.id = c.release WHERE c.key >= ? ORDER BY "
-        "c.key LIMIT ?">(*database, part.first, part.count);
-    while (rows.next()) {
-      read_release(contents, rows, rows.view(kReleaseColumns), release);
-      release.created = rows.number(kReleaseColumns + 1);
-      release.flags = rows.number(kReleaseColumns + 2);
-      release.gray = any_gray ? load_gray_releases(*database, release) : nullptr;
-      TRYV(each(number, release, contents.frame_of(rows.number(kReleaseIdColumn))));
-    }
-    return {};
-  });
-}
-
 }  // namespace
 
 Result<std::vector<User>> load_users(Database& database) {
@@ -147,22 +102,6 @@ std::vector<RevokedToken> load_revoked_tokens(Database& database) {
   for (Rows rows = database.query("SELECT id, expires FROM revoked_token ORDER BY id"); rows.next();)
     tokens.push_back({rows.text(0), rows.time(1)});
   return tokens;
-}
-
-Result<> load_all_releases(const Path& file, std::size_t parts, const State::EachRelease& each) {
-  std::vector<Part> all;
-  TRYV(guarded(file, [&]() -> Result<> {
-    all = divide(*open_reader(file), parts);
-    return {};
-  }));
-  std::vector<std::future<Result<>>> others;
-  for (std::size_t i = 1; i < all.size(); ++i)
-    others.push_back(std::async(std::launch::async, [&, i] { return load_part(file, all[i], i, each); }));
-  Result<> loaded = load_part(file, all.front(), 0, each);
-  for (auto& other : others) {
-    if (Result<> how = other.get(); loaded) loaded = std::move(how);
-  }
-  return loaded;
 }
 
 std::vector<std::string> load_token_keys(Database& database) {

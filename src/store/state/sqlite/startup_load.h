@@ -1,4 +1,4 @@
-// Loads the data that a node keeps in memory, at its start.
+// Loads the users, access keys and teams, which a node keeps in memory.
 #pragma once
 
 #include <span>
@@ -8,8 +8,6 @@
 
 namespace cc::state {
 
-// See State::load_releases().
-Result<> load_all_releases(const Path& file, std::size_t parts, const State::EachRelease& each);
 std::vector<std::string> load_token_keys(Database& database);  // sorted
 Result<std::vector<User>> load_users(Database& database);      // by name
 // Those of these users and keys that exist.

@@ -244,7 +244,8 @@ Task<Result<Page<contract::Config>>> list_configs(service::Context& context, con
   filter.text = std::move(search.text);
   CO_TRY(filter.in, search_in(search.in));
   CO_TRY(auto found, co_await service::list_configs(context, call, std::move(filter), std::move(search.page)));
-  Page<contract::Config> page{.items = {}, .next = std::move(found.next), .remaining = found.remaining};
+  Page<contract::Config> page{
+      .items = {}, .next = std::move(found.next), .remaining = found.remaining, .skips_secrets = found.skips_secrets};
   page.items.reserve(found.items.size());
   for (state::FoundConfig& config : found.items)
     page.items.push_back(config_record(std::move(config)));

@@ -1,0 +1,20 @@
+// Where a caller has a permission, in a form that needs no knowledge of users and teams.
+#pragma once
+
+#include <set>
+#include <string>
+#include <string_view>
+#include <utility>
+
+namespace cc {
+
+using Scopes = std::set<std::pair<std::string, std::string>>;  // environment and application; "": any
+
+inline bool is_in_scopes(const Scopes& scopes, std::string_view environment, std::string_view application) {
+  const auto has = [&](std::string_view one, std::string_view other) {
+    return scopes.contains({std::string(one), std::string(other)});
+  };
+  return has("", "") || has(environment, "") || has("", application) || has(environment, application);
+}
+
+}  // namespace cc

@@ -1,0 +1,52 @@
+// Reads the published configs and tombstones of one committed state, in parts, while later commands are applied.
+#pragma once
+
+#include <condition_variable>
+#include <cstddef>
+#include <functional>
+#include <memory>
+#include <mutex>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/result.h"
+#include "base/system/file.h"
+#include "model/types.h"
+
+namespace cc::state {
+
+class Database;
+
+// Thread-safe. It holds read transactions, so the write-ahead log grows as long as it exists.
+class ReleaseReader {
+ public:
+  static constexpr std::size_t kConfigsOfPart = 256;  // about two milliseconds
+
+  // `connections`: so many parts can be read at once. requires: nothing is committed during this call
+  static Result<std::unique_ptr<ReleaseReader>> open(const Path& file, std::size_t connections);
+  ~ReleaseReader();
+
+  // A part has the keys from its own entry up to the next one. The first entry is "".
+  const std::vector<std::string>& first_keys() const { return first_keys_; }
+  std::size_t configs() const { return configs_; }  // without tombstones
+
+  // `release` is the same object each time, and its members may be moved. `frame`: the content as zstd_compress() makes
+  // it, if the state has it so; else empty.
+  using EachRelease = std::function<Result<>(Release& release, std::string_view frame)>;
+  // Calls `each` in order of key, until it returns an error.
+  Result<> read(std::size_t part, const EachRelease& each);
+  Result<> read_all(const EachRelease& each);
+
+ private:
+  explicit ReleaseReader(Path file);
+
+  const Path file_;
+  std::vector<std::string> first_keys_{""};
+  std::size_t configs_ = 0;
+  std::mutex mutex_;
+  std::condition_variable given_back_;
+  std::vector<std::unique_ptr<Database>> idle_;  // guarded by mutex_
+};
+
+}  // namespace cc::state
