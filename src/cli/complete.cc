@@ -22,7 +22,7 @@ const std::map<std::string_view, Completion::Ask> kAsked = {
     {"DIR|ZIP|URL", Completion::Ask::files}};
 const std::map<std::string_view, std::vector<std::string_view>> kChoices = {
     {"FORM", {"table", "json", "yaml"}},
-    {"FORMAT", {"properties", "yaml", "json", "toml", "xml", "text"}},
+    {"FORMAT", {"properties", "yaml", "json", "toml", "env", "xml", "text"}},
     {"ROLE", {"admin", "developer", "publisher", "operator", "viewer"}},
     {"SHELL", {"bash", "zsh"}},
     {"PLACE|A..B", {"published..draft", "1..2"}}};

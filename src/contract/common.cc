@@ -25,7 +25,7 @@ const Type& type_of(Of<Format>) {
   return extensible_word<parse_format, Format::text>([](json::object& named) {
     return words_schema(named, "Format",
                         "The format of the content. All formats except text are validated before publishing.",
-                        words_until(Format::text));
+                        words_until(Format::env));
   });
 }
 

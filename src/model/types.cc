@@ -16,12 +16,13 @@ namespace {
 
 constexpr std::size_t kLongestSegment = 255;  // limit of file systems for a file name
 
-constexpr std::array<std::pair<Format, std::string_view>, 6> kFormats{{{Format::properties, "properties"},
+constexpr std::array<std::pair<Format, std::string_view>, 7> kFormats{{{Format::properties, "properties"},
                                                                        {Format::yaml, "yaml"},
                                                                        {Format::json, "json"},
                                                                        {Format::toml, "toml"},
                                                                        {Format::xml, "xml"},
-                                                                       {Format::text, "text"}}};
+                                                                       {Format::text, "text"},
+                                                                       {Format::env, "env"}}};
 
 bool is_blank_character(char32_t c) {
   return c == 0x20 || c == 0xA0 || c == 0x1680 || (c >= 0x2000 && c <= 0x200A) || c == 0x202F || c == 0x205F ||
@@ -92,6 +93,7 @@ std::string_view media_type(Format format) noexcept {
     case Format::xml:
       return "application/xml";
     case Format::text:
+    case Format::env:
       break;
   }
   return "text/plain; charset=utf-8";

@@ -21,11 +21,11 @@ namespace cc {
 using Revision = std::uint64_t;  // the cluster-wide number of a commit; 0 is before the first
 using Version = std::uint64_t;   // number of a release within its config: 1, 2, 3 …
 
-enum class Format { properties, yaml, json, toml, xml, text };
+enum class Format { properties, yaml, json, toml, xml, text, env };
 
 std::string_view to_string(Format format) noexcept;
 Result<Format> parse_format(std::string_view text);
-// The format for the file extension (.properties .yaml .yml .json .toml .xml); text for any other.
+// The format for the file extension (.properties .yaml .yml .json .toml .xml .env); text for any other.
 Format format_of_name(std::string_view config_name) noexcept;
 // "application/yaml", "application/json", "text/plain; charset=utf-8", ...
 std::string_view media_type(Format format) noexcept;

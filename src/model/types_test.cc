@@ -128,12 +128,12 @@ TEST(ConfigKeys, ReportTheInvalidPart) {
 
 TEST(Formats, HaveNamesThatParse) {
   for (const Format format :
-       {Format::properties, Format::yaml, Format::json, Format::toml, Format::xml, Format::text}) {
+       {Format::properties, Format::yaml, Format::json, Format::toml, Format::env, Format::xml, Format::text}) {
     EXPECT_EQ(parse_format(to_string(format)), format);
   }
   const Result<Format> none = parse_format("YAML");
   ASSERT_FALSE(none);
-  EXPECT_EQ(none.error().message, "no format \"YAML\"; there are: properties, yaml, json, toml, xml, text");
+  EXPECT_EQ(none.error().message, "no format \"YAML\"; there are: properties, yaml, json, toml, env, xml, text");
 }
 
 TEST(Formats, FollowFromTheLastExtension) {

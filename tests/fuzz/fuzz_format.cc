@@ -1,5 +1,5 @@
 // The format checkers. The first byte selects the format ('0' properties, '1' yaml, '2' json, '3' toml, '4' xml, '5'
-// text), the rest is the content. Accepted content must be readable as flat keys.
+// text, '6' env), the rest is the content. Accepted content must be readable as flat keys.
 #include <cstdint>
 #include <string>
 #include <string_view>
@@ -82,7 +82,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const cc::fuzz::CostLimit cost_limit;
   constexpr std::string_view kByteOrderMark = "\xEF\xBB\xBF";
   if (size == 0) return 0;
-  const auto format = static_cast<cc::Format>(data[0] % 6);
+  const auto format = static_cast<cc::Format>(static_cast<std::uint8_t>(data[0] - '0') % 7);
   const std::string content(reinterpret_cast<const char*>(data) + 1, size - 1);
   const cc::Result<> checked = cc::check_format(format, content);
   if (checked) {

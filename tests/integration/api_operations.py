@@ -206,6 +206,9 @@ DOES = {
         "/v1/mappings/nacos-group/GROUP{n}", prepare=put_mapping, absent="/v1/mappings/nacos-group/absent"
     ),
     ("GET", "/v1/merged/{env}/{app}/{cluster}"): Operation("/v1/merged/dev/app{n}/default", prepare=publish),
+    ("POST", "/v1/merged/{env}/{app}/{cluster}"): Operation(
+        "/v1/merged/dev/app{n}/default", {}, prepare=publish, absent="/v1/merged/dev/absent/default"
+    ),
     ("GET", "/v1/explain/{env}/{app}/{cluster}"): Operation(
         "/v1/explain/dev/app{n}/default", query={"key": "a", "configs": "a"}, prepare=publish
     ),
@@ -452,6 +455,7 @@ ENDS_THE_LOGIN = {("POST", "/v1/logout"), ("DELETE", "/v1/session")}
 # These change nothing in the log.
 ONLY_ANSWERS = (
     "/v1/watch",
+    "/v1/merged/{env}/{app}/{cluster}",
     "/v1/instances/reports",
     "/v1/check",
     "/v1/gray/preview",

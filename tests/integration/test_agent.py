@@ -181,6 +181,54 @@ def test_program_replaces_the_process_of_run(reader, admin, key):
     assert int(done.stdout) <= 4, "the connection to the server is closed"
 
 
+def test_variables_of_an_env_file_stay_as_they_are(reader, admin, app):
+    folder = f"dev/{app}/default/"
+    admin.publish(folder + ".env", 'APP_NAME="My shop"\nexport TF_VAR_region=eu # where\nDIR=${BASE:-/var}\n')
+    admin.publish(folder + "application.yaml", "server.port: 80\ntitle: ${APP_NAME}\n")
+    admin.publish(folder + "old.env", "OLD=1\n", format="text")
+    ran = reader("run", "--from", folder, "--", "env")
+    assert variables_in(ran.stdout).items() >= {
+        ("APP_NAME", "My shop"),
+        ("TF_VAR_region", "eu"),
+        ("DIR", "${BASE:-/var}"),
+        ("SERVER_PORT", "80"),
+        ("TITLE", "My shop"),
+    }
+    assert "old.env is left out" in ran.stderr
+
+
+@pytest.mark.parametrize(
+    "style, names",
+    [
+        ("spring", {"LOGGING_MINLEVEL", "HOSTS_0", "HTTP_PROXY"}),
+        ("dotnet", {"Logging__MinLevel", "hosts__0", "http_proxy"}),
+        ("unchanged", {"Logging.MinLevel", "http_proxy"}),
+    ],
+)
+def test_names_of_variables_have_a_style(reader, admin, key, style, names):
+    admin.publish(key, "Logging: {MinLevel: mark}\nhosts: [mark]\nhttp_proxy: mark\n")
+    seen = variables_in(reader("run", "--override", "--from", key, "--variable-style", style, "--", "env").stdout)
+    assert {name for name, value in seen.items() if value == "mark"} == names
+
+
+def test_placeholders_and_names_can_be_left_alone(reader, admin, key):
+    admin.publish(key, 'host: ${env:HOST}\ndir: ${DIR:-/var/log}\n"a\\nb": 1\n')
+    assert (
+        variables_in(reader("run", "--from", key, "--keep-placeholders", "--", "env").stdout)["DIR"]
+        == "${DIR:-/var/log}"
+    )
+    settings = reader.home / "agent.yaml"
+    same = {"configs": [key], "keep_placeholders": True}
+    files = [
+        {"path": str(reader.home / "out.json"), "format": "json", **same},
+        {"path": str(reader.home / "out.env"), "format": "env", "variable_style": "unchanged", **same},
+    ]
+    settings.write_text(json.dumps({"files": files}))
+    assert "a name can have only" in reader("agent", "--config", settings, "--once").stderr
+    assert json.loads((reader.home / "out.json").read_text())["host"] == "${env:HOST}"
+    assert (reader.home / "out.env").read_text() == "dir='${DIR:-/var/log}'\nhost='${env:HOST}'\n"
+
+
 def test_run_keeps_existing_variables_unless_requested(reader, admin, key):
     admin.publish(key, b"home: /shop\npath: /bin\nld.preload: /tmp/x.so\n")
     kept = reader("run", "--from", key, "--", "env")

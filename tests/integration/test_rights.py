@@ -52,6 +52,7 @@ MAY = {
     ("PUT", "/v1/mappings/{kind}/{name}"): ADMINS,
     ("DELETE", "/v1/mappings/{kind}/{name}"): ADMINS,
     ("GET", "/v1/merged/{env}/{app}/{cluster}"): READERS,
+    ("POST", "/v1/merged/{env}/{app}/{cluster}"): READERS,
     ("GET", "/v1/explain/{env}/{app}/{cluster}"): READERS,
     ("GET", "/v1/blame/{env}/{app}/{cluster}/{name}"): READERS,
     ("GET", "/v1/schemas"): READERS_SOMEWHERE,

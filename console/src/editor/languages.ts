@@ -9,6 +9,7 @@ const loaders: Record<Format, () => Promise<Extension>> = {
   xml: async () => (await import("@codemirror/lang-xml")).xml(),
   properties: async () => StreamLanguage.define((await import("@codemirror/legacy-modes/mode/properties")).properties),
   toml: async () => StreamLanguage.define((await import("@codemirror/legacy-modes/mode/toml")).toml),
+  env: async () => StreamLanguage.define((await import("@codemirror/legacy-modes/mode/properties")).properties),
   text: () => Promise.resolve([]),
 };
 

@@ -85,7 +85,7 @@ Result<PreparedAgent> prepare_agent(Session& session, const FileAgentOptions& op
   if (!options.ready_file.empty()) settings.ready_file = options.ready_file;
   AgentOptions shared = options.agent;
   TRYV(use_agent_options(shared, settings.start_timeout));
-  if (shared.copies.empty()) shared.copies = settings.copies;
+  if (shared.copies.empty() && std::getenv("CONFIG_CENTER_COPIES") == nullptr) shared.copies = settings.copies;
   // Options and environment variables override the file, as in other commands.
   const auto use = [](std::string& option, const char* variable, const std::string& of_file) {
     if (option.empty() && std::getenv(variable) == nullptr) option = of_file;

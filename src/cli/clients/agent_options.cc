@@ -47,9 +47,9 @@ void add_agent_options(CLI::App& command, AgentOptions& options) {
                   "How long to try all servers at the start before using the last copy (default: 10s)")
       ->type_name("DURATION");
   command
-      .add_option(
-          "--copies", options.copies,
-          "Folder for the last copy of the configs, readable only by its owner (default: ~/.cache/config-center)")
+      .add_option("--copies", options.copies,
+                  "Folder for the last copy of the configs, readable only by its owner (default: CONFIG_CENTER_COPIES, "
+                  "or ~/.cache/config-center)")
       ->type_name("FOLDER");
   command.add_flag("--no-copy", options.no_copy,
                    "Do not save a copy of the configs: the program then cannot start without a server");
@@ -81,9 +81,10 @@ Result<agent::ServerOptions> server_options(Session& session, const AgentOptions
 
 agent::LastCopy last_copy(const AgentOptions& options, const agent::ServerOptions& servers,
                           const std::vector<std::string>& names) {
-  if (options.no_copy) return {};
-  return {options.copies.empty() ? usual_copies() : Path(options.copies), servers.urls, servers.token().value_or(""),
-          names};
+  const char* const variable = std::getenv("CONFIG_CENTER_COPIES");
+  const std::string folder = options.copies.empty() && variable != nullptr ? variable : options.copies;
+  if (options.no_copy || (options.copies.empty() && folder == "none")) return {};
+  return {folder.empty() ? usual_copies() : Path(folder), servers.urls, servers.token().value_or(""), names};
 }
 
 Result<> use_agent_options(const AgentOptions& options, std::chrono::milliseconds& timeout) {

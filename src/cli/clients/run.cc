@@ -66,6 +66,17 @@ void add_run(CLI::App& root, Session& session) {
       ->type_name("COMMAND");
   command->add_option("--variable-prefix", options->program.prefix, "Prefix for the names of the variables")
       ->type_name("TEXT");
+  command
+      ->add_option_function<std::string>(
+          "--variable-style",
+          [options](const std::string& text) {
+            options->program.keys.variable_style = agent::parse_variable_style(text).value();
+          },
+          "The name for db.maxSize. spring (default): DB_MAXSIZE; dotnet: db__maxSize; unchanged: db.maxSize")
+      ->check(one_of({"spring", "dotnet", "unchanged"}))
+      ->type_name("STYLE");
+  command->add_flag("--keep-placeholders", options->program.keys.keep_placeholders,
+                    "Leave placeholders in values to the program; default: replace them as Spring Boot does");
   command->add_flag("--override", options->program.replace_set,
                     "Replace variables that are already set; default: keep them");
   command

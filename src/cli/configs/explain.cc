@@ -96,6 +96,8 @@ std::string explanation_text(const contract::Explanation& found) {
     out += translated("{} has no value\n\n", visible(found.key));
     out += translated("Searched:  {}\n",
                       found.configs.empty() ? translated("no configs") : visible(list_text(found.configs)));
+    if (!found.left_out.empty())
+      out += translated("Left out:  {}; name them with --configs\n", visible(list_text(found.left_out)));
   }
   if (found.changed) out += translated("Changed:   {}\n", last_change_text(*found.changed));
   if (found.previous) out += translated("Before:    {}\n", visible(*found.previous));

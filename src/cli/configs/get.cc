@@ -86,6 +86,8 @@ Result<> get_merged(Session& session, const GetOptions& options) {
   for (const auto& [key, value] : merged.keys)
     keys.push_back({key, value});
   TRYV(check_sources(session, options.key, merged.sources));
+  if (!merged.left_out.empty())
+    session.add_notice(translated("left out: {}; name them with --configs", visible(list_text(merged.left_out))));
   if (!options.name.empty()) return print_value(session, options, keys);
   const std::string text = merged.document ? *merged.document : properties_text(keys);
   if (!options.output_file.empty() && options.output_file != "-")

@@ -55,7 +55,7 @@ std::string advice_for_missing(Format format, std::string_view content, const As
     for (const FlatKey& each : document.keys)
       names.push_back(each.key);
   const std::string to_add =
-      format == Format::properties ? translated(" (--add adds it)") : translated("; config-center edit adds it");
+      has_only_texts(format) ? translated(" (--add adds it)") : translated("; config-center edit adds it");
   return (assignment.value ? to_add : "") + did_you_mean(near_miss(assignment.key, names));
 }
 

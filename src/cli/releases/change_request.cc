@@ -500,7 +500,7 @@ void add_contents(CLI::App& command, ChangeOptions& options) {
       ->allow_extra_args(false)
       ->type_name("CONFIG");
   command.add_option("--format", options.format, "With --file: format of the content")
-      ->check(one_of({"properties", "yaml", "json", "toml", "xml", "text"}))
+      ->check(one_of({"properties", "yaml", "json", "toml", "env", "xml", "text"}))
       ->type_name("FORMAT");
   command.add_flag("--secret", options.secret, "With --file: make the config secret");
   add_empty(command, options.empty);

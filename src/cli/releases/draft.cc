@@ -225,7 +225,7 @@ void add_draft(CLI::App& root, Session& session) {
       ->required()
       ->type_name("FILE");
   command->add_option("--format", options->format, "Format; default: that of the config, or from its name")
-      ->check(one_of({"properties", "yaml", "json", "toml", "xml", "text"}))
+      ->check(one_of({"properties", "yaml", "json", "toml", "env", "xml", "text"}))
       ->type_name("FORMAT");
   add_if_match(*command, options->if_match, "Only if the draft still has this revision");
   command

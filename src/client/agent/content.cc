@@ -31,7 +31,7 @@ Result<std::string> content_of(const ContentSettings& settings, const Configs& c
   TRY(const MergedConfigs merged, merge_configs(configs, names, rules.profiles));
   for (const std::string& warning : merged.warnings)
     rules.warn(warning);
-  TRY(const FlatKeys keys, rules.resolve(merged.keys));
+  TRY(const FlatKeys keys, settings.keys.keep_placeholders ? merged.keys : resolved_keys(merged, rules.resolve));
   if (settings.make == Make::from_template) {
     TRY(const std::string text, read_file(settings.template_file));
     std::map<std::string, std::string_view> contents;
@@ -44,7 +44,8 @@ Result<std::string> content_of(const ContentSettings& settings, const Configs& c
   if (settings.make == Make::json) return merged_document(merged.documents, Format::json, merged.keys, keys);
   if (settings.make == Make::yaml) return merged_document(merged.documents, Format::yaml, merged.keys, keys);
   if (settings.make == Make::properties) return properties_text(keys);
-  const Variables variables = variables_for_file(keys);
+  const Variables variables =
+      variables_for_file(keys, {.style = settings.keys.variable_style, .unchanged = merged.variables});
   for (const std::string& warning : variables.warnings)
     rules.warn(warning);
   return variables_file(variables);

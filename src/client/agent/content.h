@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "client/agent/configs.h"
+#include "client/agent/merged_configs.h"
 #include "client/agent/settings.h"
 #include "documents/keys/flat_keys.h"
 
@@ -13,8 +14,8 @@ namespace cc::agent {
 
 struct ContentRules {
   std::vector<std::string> profiles;
-  std::function<Result<FlatKeys>(const FlatKeys&)> resolve;  // replaces placeholders
-  std::function<void(const std::string&)> warn;              // about configs and keys that are left out
+  ResolveKeys resolve;                           // replaces placeholders
+  std::function<void(const std::string&)> warn;  // about configs and keys that are left out
 };
 
 // Returns not_found if a config of `names` does not exist, or if they select none.

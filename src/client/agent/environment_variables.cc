@@ -5,6 +5,9 @@
 
 #include <fmt/format.h>
 
+#include "base/text/text.h"
+#include "client/agent/errors.h"
+#include "documents/formats/env.h"
 #include "documents/keys/nested_keys.h"
 
 namespace cc::agent {
@@ -30,9 +33,34 @@ std::string quoted_value(std::string_view value) {
   return out + '"';
 }
 
+std::string dotnet_name(std::string_view key) {
+  std::string name;
+  for (const char c : key) {
+    if (c == '.' || c == ':' || c == '[') {
+      name += name.empty() ? "" : "__";
+    } else if (c != ']') {
+      name += c;
+    }
+  }
+  return name;
+}
+
 }  // namespace
 
-std::string variable_name(std::string_view key) {
+Result<VariableStyle> parse_variable_style(std::string_view text) {
+  if (text == "spring") return VariableStyle::spring;
+  if (text == "dotnet") return VariableStyle::dotnet;
+  if (text == "unchanged") return VariableStyle::unchanged;
+  return fail(errors::AgentVariableStyleUnknown{.text = text});
+}
+
+std::string VariableNames::of(std::string_view key) const {
+  return prefix + variable_name(key, unchanged.contains(key) ? VariableStyle::unchanged : style);
+}
+
+std::string variable_name(std::string_view key, VariableStyle style) {
+  if (style == VariableStyle::unchanged) return std::string(key);
+  if (style == VariableStyle::dotnet) return dotnet_name(key);
   std::string name;
   for (const char c : key) {
     if (c >= 'a' && c <= 'z') {
@@ -58,8 +86,8 @@ Result<FlatKeys> resolve_with_variables(const FlatKeys& keys, const PlaceholderV
   };
   return resolve_placeholders(keys, [&](std::string_view name) -> const FlatKey* {
     if (const auto key = by_name.find(name); key != by_name.end()) {
-      if (rules.win_with_prefix)
-        if (const FlatKey* set = variable(*rules.win_with_prefix + variable_name(name))) return set;
+      if (rules.win_with_names)
+        if (const FlatKey* set = variable(rules.win_with_names->of(name))) return set;
       // PORT: ${PORT:80} can only mean the variable.
       const std::string& value = key->second->value;
       if (!value.contains(fmt::format("${{{}:", name)) && !value.contains(fmt::format("${{{}}}", name)))
@@ -77,12 +105,17 @@ Result<FlatKeys> resolve_with_variables(const FlatKeys& keys, const PlaceholderV
   });
 }
 
-Variables variables_of(const FlatKeys& keys, std::string_view prefix) {
+Variables variables_of(const FlatKeys& keys, const VariableNames& names) {
   Variables variables;
   std::map<std::string, std::string_view> key_of;
   for (const auto& [key, value, type] : keys) {
-    const std::string name = std::string(prefix) + variable_name(key);
+    const std::string name = names.of(key);
     if (name.empty()) continue;
+    if (!is_env_name(std::string_view(name).substr(names.prefix.size())) && name != names.prefix) {
+      variables.warnings.push_back(
+          fmt::format("{} is not set: a name can have only letters, digits, \"_\", \".\" and \"-\"", printable(name)));
+      continue;
+    }
     if (name.starts_with("LD_")) {
       variables.warnings.push_back(fmt::format("{} is not set: names that begin with LD_ are not allowed", name));
       continue;
@@ -102,12 +135,13 @@ Variables variables_of(const FlatKeys& keys, std::string_view prefix) {
   return variables;
 }
 
-Variables variables_for_file(const FlatKeys& keys) {
-  Variables variables = variables_of(keys, "");
+Variables variables_for_file(const FlatKeys& keys, const VariableNames& names) {
+  Variables variables = variables_of(keys, names);
   std::erase_if(variables.values, [&](const auto& each) {
-    if (each.first.front() < '0' || each.first.front() > '9') return false;
-    variables.warnings.push_back(
-        fmt::format("{} is not set: shells and systemd refuse names that begin with a digit", each.first));
+    const bool has_sign = each.first.find_first_of(".-") != std::string::npos;
+    if (!has_sign && (each.first.front() < '0' || each.first.front() > '9')) return false;
+    variables.warnings.push_back(fmt::format("{} is not set: shells and systemd refuse names that {}", each.first,
+                                             has_sign ? "contain a dot or a dash" : "begin with a digit"));
     return true;
   });
   return variables;

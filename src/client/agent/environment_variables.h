@@ -7,20 +7,34 @@
 #include <string_view>
 #include <vector>
 
+#include "documents/keys/env_keys.h"
 #include "documents/keys/flat_keys.h"
 
 namespace cc::agent {
 
-// Uses the rules of Spring Boot: dots become '_', dashes are removed, and letters become upper case. So
-// "my.list[0].name" becomes MY_LIST_0_NAME. All other characters become '_'.
-std::string variable_name(std::string_view key);
+// How "my.list[0].max-size" becomes the name of a variable.
+enum class VariableStyle {
+  spring,    // MY_LIST_0_MAXSIZE; all other characters become '_'
+  dotnet,    // my__list__0__max-size; also ':' separates
+  unchanged  // my.list[0].max-size
+};
+Result<VariableStyle> parse_variable_style(std::string_view text);
+std::string variable_name(std::string_view key, VariableStyle style = VariableStyle::spring);
+
+struct VariableNames {
+  std::string prefix{};
+  VariableStyle style = VariableStyle::spring;
+  KeyNames unchanged{};  // keys that are names already, whatever the style is
+
+  std::string of(std::string_view key) const;
+};
 
 // Which variables of this process a placeholder can name. Those that begin with CONFIG_CENTER_, such as the access key,
 // are never used.
 struct PlaceholderVariables {
   bool spring_names = false;  // ${db.max-size} also finds DB_MAXSIZE and DB_MAX_SIZE
-  // If set, the variable with this prefix and the name of a key wins over that key. Otherwise keys win.
-  std::optional<std::string> win_with_prefix{};
+  // If set, the variable with the name of a key wins over that key. Otherwise keys win.
+  std::optional<VariableNames> win_with_names{};
 };
 // Like resolve_placeholders(). A variable wins over the default value of a placeholder.
 Result<FlatKeys> resolve_with_variables(const FlatKeys& keys, const PlaceholderVariables& rules);
@@ -30,12 +44,12 @@ struct Variables {
   std::vector<std::string> warnings;  // sentences about keys with the same variable name, and about invalid values
 };
 
-// If two keys have the same variable name, the later one wins. `prefix` is added to each name. Names that begin with
+// If two keys have the same variable name, the later one wins. Names that begin with
 // LD_ are skipped, because they can load other code into a program.
-Variables variables_of(const FlatKeys& keys, std::string_view prefix);
+Variables variables_of(const FlatKeys& keys, const VariableNames& names = {});
 
-// Also skips names that begin with a digit: a shell takes such a line for a command.
-Variables variables_for_file(const FlatKeys& keys);
+// Also skips names that a shell takes for a command, such as those that begin with a digit or contain a dot.
+Variables variables_for_file(const FlatKeys& keys, const VariableNames& names = {});
 // NAME="value" lines for systemd's EnvironmentFile= and for the shell command `.`. A value such as {"max": 10} is in
 // single quotes, so that Node.js and dotenv read it, too.
 std::string variables_file(const Variables& variables);

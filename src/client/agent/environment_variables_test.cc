@@ -27,19 +27,19 @@ TEST(VariableName, KeepsUnderscoresAndReplacesOtherCharacters) {
 }
 
 TEST(Variables, UsesTheLaterOfTwoKeysWithOneName) {
-  const Variables variables = variables_of({{"max-threads", "1"}, {"maxThreads", "2"}}, "");
+  const Variables variables = variables_of({{"max-threads", "1"}, {"maxThreads", "2"}});
   EXPECT_THAT(variables.values, ElementsAre(Pair("MAXTHREADS", "2")));
   EXPECT_THAT(variables.warnings, ElementsAre(HasSubstr("\"maxThreads\" and not from \"max-threads\"")));
 }
 
 TEST(Variables, AddsThePrefix) {
-  const Variables variables = variables_of({{"server.port", "80"}}, "SHOP_");
+  const Variables variables = variables_of({{"server.port", "80"}}, {.prefix = "SHOP_"});
   EXPECT_THAT(variables.values, ElementsAre(Pair("SHOP_SERVER_PORT", "80")));
   EXPECT_THAT(variables.warnings, IsEmpty());
 }
 
 TEST(Variables, OmitsDangerousNamesAndInvalidValues) {
-  const Variables variables = variables_of({{"ld.preload", "/tmp/x.so"}, {"a", std::string("b\0c", 3)}}, "");
+  const Variables variables = variables_of({{"ld.preload", "/tmp/x.so"}, {"a", std::string("b\0c", 3)}});
   EXPECT_THAT(variables.values, IsEmpty());
   EXPECT_EQ(variables.warnings.size(), 2u);
 }
@@ -56,7 +56,7 @@ TEST(Placeholders, UseVariablesOfThisProcess) {
   EXPECT_EQ(first({{"a", "${cctest.db-host:x}"}}, {.spring_names = true}), "set");
   const FlatKeys with_key{{"a", "${db.host}"}, {"db.host", "key"}};
   EXPECT_EQ(first(with_key, {.spring_names = true}), "key");
-  EXPECT_EQ(first(with_key, {.win_with_prefix = "CCTEST_"}), "set");
+  EXPECT_EQ(first(with_key, {.win_with_names = VariableNames{.prefix = "CCTEST_"}}), "set");
   ::unsetenv("CCTEST_DB_HOST");
   ::unsetenv("CONFIG_CENTER_CCTEST");
 }
@@ -66,22 +66,22 @@ TEST(VariablesFile, OmitsNamesThatBeginWithADigit) {
   const Variables variables = variables_for_file(keys);
   EXPECT_EQ(variables_file(variables), "POOL2=\"5\"\n");
   EXPECT_THAT(variables.warnings, ElementsAre(HasSubstr("2FA_ENABLED is not set")));
-  EXPECT_TRUE(variables_of(keys, "").values.contains("2FA_ENABLED")) << "a program can read it";
+  EXPECT_TRUE(variables_of(keys).values.contains("2FA_ENABLED")) << "a program can read it";
 }
 
 TEST(VariablesFile, QuotesForShellsAndSystemd) {
-  const Variables variables = variables_of({{"a", R"(say "$HOME" \ `x`)"}, {"b", "two\nlines"}}, "");
+  const Variables variables = variables_of({{"a", R"(say "$HOME" \ `x`)"}, {"b", "two\nlines"}});
   EXPECT_EQ(variables_file(variables), "A=\"say \\\"\\$HOME\\\" \\\\ \\`x\\`\"\nB=\"two\nlines\"\n");
 }
 
 // findings/env-file-json.sh
 TEST(VariablesFile, UsesSingleQuotesThatNodejsAndDotenvReadToo) {
-  const Variables variables = variables_of({{"limits", R"({"max": 10})"}, {"password", "pa$$`"}}, "");
+  const Variables variables = variables_of({{"limits", R"({"max": 10})"}, {"password", "pa$$`"}});
   EXPECT_EQ(variables_file(variables), "LIMITS='{\"max\": 10}'\nPASSWORD='pa$$`'\n");
 }
 
 TEST(VariablesFile, UsesDoubleQuotesForAValueWithASingleQuote) {
-  const Variables variables = variables_of({{"a", R"(it's "$5")"}, {"b", "it's"}}, "");
+  const Variables variables = variables_of({{"a", R"(it's "$5")"}, {"b", "it's"}});
   EXPECT_EQ(variables_file(variables), "A=\"it's \\\"\\$5\\\"\"\nB=\"it's\"\n");
 }
 

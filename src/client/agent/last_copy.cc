@@ -1,8 +1,12 @@
 #include "client/agent/last_copy.h"
 
+#include <fcntl.h>
+#include <sys/stat.h>
 #include <system_error>
+#include <unistd.h>
 
 #include <algorithm>
+#include <array>
 #include <optional>
 #include <set>
 #include <utility>
@@ -12,6 +16,7 @@
 #include <fmt/ranges.h>
 
 #include "base/crypto/crypto.h"
+#include "base/system/descriptor.h"
 #include "client/agent/errors.h"
 #include "client/agent/logger.h"
 
@@ -38,8 +43,21 @@ std::string reader_with(std::string_view credential) {
   return sha256_hex(boost::json::serialize(claims->at("iss")) + boost::json::serialize(claims->at("sub")));
 }
 
+// Another user who can write to the folder must not choose the configs of this one.
+Result<std::string> read_own_file(const Path& file) {
+  const Descriptor opened(::open(file.c_str(), O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC));
+  struct stat status{};
+  if (::fstat(opened.get(), &status) != 0 || !S_ISREG(status.st_mode) || status.st_uid != ::geteuid())
+    return fail(errors::AgentCopyNotOwn{.file = file.string()});
+  std::string text;
+  std::array<char, 65536> piece{};
+  for (ssize_t got = 0; (got = ::read(opened.get(), piece.data(), piece.size())) > 0;)
+    text.append(piece.data(), static_cast<std::size_t>(got));
+  return text;  // after an error, it is no valid JSON
+}
+
 Result<StoredCopy> read_copy(const Path& file) {
-  TRY(const std::string text, read_file(file));
+  TRY(const std::string text, read_own_file(file));
   try {
     const boost::json::value root = boost::json::parse(text);
     StoredCopy copy;

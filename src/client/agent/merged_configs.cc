@@ -118,6 +118,10 @@ class ConfigSelector {
     std::vector<std::pair<std::string, std::optional<std::string_view>>> left;  // keys, and stems without profiles
     std::set<std::string_view> stems;
     for (const Config* config : select(configs_, std::span(&folder, 1))) {
+      if (config->format == Format::text && format_of_name(config->key) == Format::env) {
+        warnings.push_back(
+            fmt::format("{} is left out, because its format is text; publish it with --format env", config->key));
+      }
       if (!has_flat_keys(config->format)) continue;
       auto stem = source_stem(std::string_view(config->key).substr(folder.size()));
       if (stem && stem->starts_with(std::string(kMainStem) + "-")) {
@@ -171,13 +175,20 @@ Result<MergedConfigs> merge_configs(const Configs& configs, std::span<const std:
   }
   MergedConfigs merged{.keys = {}, .documents = {}, .warnings = std::move(selector.warnings)};
   std::vector<const FlatDocument*> documents;
+  std::vector<DocumentOfFormat> with_formats;
   for (const SelectedDocument& one : selected) {
     const Config& config = configs.by_key.at(one.config);
     merged.documents.push_back({.format = config.format, .content = config.content, .number = one.number});
     documents.push_back(one.document);
+    with_formats.push_back({config.format, one.document});
   }
   merged.keys = merge_documents(documents);
+  merged.variables = keys_from_env(with_formats);
   return merged;
+}
+
+Result<FlatKeys> resolved_keys(const MergedConfigs& merged, const ResolveKeys& resolve) {
+  return resolve(with_escaped_placeholders(merged.keys, merged.variables));
 }
 
 }  // namespace cc::agent

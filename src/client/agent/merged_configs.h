@@ -1,12 +1,14 @@
 // The keys and values of several configs, selected and merged by the rules of the server.
 #pragma once
 
+#include <functional>
 #include <span>
 #include <string>
 #include <vector>
 
 #include "base/result.h"
 #include "client/agent/configs.h"
+#include "documents/keys/env_keys.h"
 #include "documents/keys/flat_keys.h"
 #include "documents/keys/merged_document.h"
 
@@ -17,7 +19,12 @@ struct MergedConfigs {
   FlatKeys keys;                        // placeholders are not replaced
   std::vector<DocumentText> documents;  // the first wins
   std::vector<std::string> warnings;    // sentences about configs that are left out
+  KeyNames variables{};                 // the keys whose values come from the format env
 };
+
+using ResolveKeys = std::function<Result<FlatKeys>(const FlatKeys&)>;
+// The keys after `resolve` has replaced their placeholders. Values of the format env have none.
+Result<FlatKeys> resolved_keys(const MergedConfigs& merged, const ResolveKeys& resolve);
 
 // A later name wins. Prefixes that follow each other are like the applications of one request to the server: their
 // `application` configs are selected by select_sources(). The other configs of a prefix have a lower precedence than

@@ -275,9 +275,12 @@ Result<Environment> variables_for(const ProgramSettings& settings, const Configs
     log.warn(warning);
   // A placeholder has the value that the program gets for that key.
   PlaceholderVariables rules{.spring_names = true};
-  if (!settings.replace_set) rules.win_with_prefix = settings.prefix;
-  TRY(const FlatKeys keys, resolve_with_variables(merged.keys, rules));
-  Variables variables = variables_of(keys, settings.prefix);
+  const VariableNames names{
+      .prefix = settings.prefix, .style = settings.keys.variable_style, .unchanged = merged.variables};
+  if (!settings.replace_set) rules.win_with_names = names;
+  const auto resolve = [&](const FlatKeys& written) { return resolve_with_variables(written, rules); };
+  TRY(const FlatKeys keys, settings.keys.keep_placeholders ? merged.keys : resolved_keys(merged, resolve));
+  Variables variables = variables_of(keys, names);
   for (const std::string& warning : variables.warnings)
     log.warn(warning);
   if (!settings.replace_set) {

@@ -10,6 +10,7 @@
 #include "base/result.h"
 #include "client/agent/configs.h"
 #include "client/agent/last_copy.h"
+#include "client/agent/settings.h"
 
 namespace cc::agent {
 
@@ -19,7 +20,8 @@ struct ProgramSettings {
   std::vector<std::string> command;
   std::vector<std::string> configs;  // config keys or prefixes; a later one wins
   std::vector<std::string> profiles;
-  std::string prefix;                               // prefix of the variable names
+  std::string prefix;  // prefix of the variable names
+  KeySettings keys{};
   bool replace_set = false;                         // also replace variables that are already set
   std::chrono::milliseconds start_timeout{10'000};  // if no server answers
   OnChange on_change = OnChange::nothing;

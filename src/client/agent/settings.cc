@@ -31,11 +31,17 @@ Result<Make> parse_make(std::string_view text) {
   return fail(errors::AgentSettingNotFormat{.text = text});
 }
 
+void read_key_settings(YamlFields& fields, KeySettings& keys) {
+  fields.parse<VariableStyle>("variable_style", keys.variable_style, parse_variable_style);
+  fields.read("keep_placeholders", keys.keep_placeholders);
+}
+
 void read_content_settings(YamlFields& fields, ContentSettings& content) {
   fields.read("config", content.configs);
   fields.read("configs", content.configs);
   fields.parse<Make>("format", content.make, parse_make);
   fields.read("template", content.template_file);
+  read_key_settings(fields, content.keys);
   if (fields.has("template")) content.make = Make::from_template;
 }
 
@@ -99,6 +105,7 @@ Result<> add_object_settings(YamlFields& fields, std::vector<ObjectSettings>& ob
   fields.read("secret", secret);
   fields.read("variables", object.variables);
   fields.read("variable_prefix", object.variable_prefix);
+  read_key_settings(fields, object.keys);
   read_object_files(fields, object.files);
   fields.read("restart", workloads);
   if (config_map.empty() == secret.empty()) return fail(errors::AgentObjectName{});

@@ -10,16 +10,25 @@
 #include "base/system/file.h"
 #include "client/agent/action.h"
 #include "client/agent/atomic_file.h"
+#include "client/agent/environment_variables.h"
 #include "client/agent/kubernetes/resource.h"
 
 namespace cc::agent {
 
 enum class Make { copy, from_template, variables, properties, json, yaml };
 
+// What the keys of merged configs become.
+struct KeySettings {
+  VariableStyle variable_style = VariableStyle::spring;
+  bool keep_placeholders = false;
+  bool operator==(const KeySettings&) const = default;
+};
+
 struct ContentSettings {
   std::vector<std::string> configs;  // config keys or prefixes; a later one wins
   Make make = Make::copy;            // copy: the unchanged content of a single config
   Path template_file;
+  KeySettings keys{};
 };
 
 struct FileSettings : ContentSettings {
@@ -38,6 +47,7 @@ struct ObjectSettings {
   Resource resource;
   std::vector<std::string> variables;  // config keys or prefixes, which are merged: one key for each variable
   std::string variable_prefix;
+  KeySettings keys{};  // of `variables`
   std::vector<ObjectFile> files;
   std::vector<Resource> restart;  // workloads
 

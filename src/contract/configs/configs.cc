@@ -206,10 +206,11 @@ Record describe(Of<ConfigsToMerge> of) {
       cluster_in_path<&T::cluster>(),
       in_query<&T::profiles>("profiles", "Separated by commas; the last one has priority. Default: default",
                              R"("dev")"),
-      in_query<&T::configs>("configs",
-                            "Names of configs without profile and extension, separated by commas; the last one has "
-                            "priority. Default: application",
-                            R"("application")"),
+      in_query<&T::configs>(
+          "configs",
+          "Names of configs, separated by commas: all whole, or all without profile and extension. The last one has "
+          "priority. Default: application; without such a config, all configs with keys",
+          R"("application")"),
       in_query<&T::resolve>(
           "resolve", "Replaces placeholders such as ${server.port:8080}; placeholders with an unknown key are kept",
           "true")
@@ -231,7 +232,10 @@ Record describe(Of<Merged> of) {
       member<&T::sources>(
           "sources",
           "The configs and their documents, in order of priority: the first one with a key provides its value"),
-      member<&T::keys>("keys"), member<&T::document>("document", "Only with the parameter as"));
+      member<&T::keys>("keys"), member<&T::document>("document", "Only with the parameter as"),
+      member<&T::left_out>(
+          "left_out", "Without the parameter configs: the names of the other configs of the application; at most 100")
+          .if_set());
 }
 
 Record describe(Of<ValueToSeal> of) {

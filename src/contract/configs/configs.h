@@ -220,6 +220,7 @@ struct Merged {
   std::vector<std::string> sources{};
   Entries<std::string> keys{};
   std::optional<std::string> document{};
+  std::vector<std::string> left_out{};
 };
 Record describe(Of<Merged>);
 

@@ -45,7 +45,7 @@ Record describe(Of<KeyToExplain> of) {
       cluster_in_path<&T::cluster>(),
       in_query<&T::key>("key", "The full name of the key. Default: all keys", R"("pool.size")"),
       in_query<&T::profiles>("profiles", "As for /v1/merged. Default: default", R"("dev")"),
-      in_query<&T::configs>("configs", "As for /v1/merged. Default: application", R"("application")"),
+      in_query<&T::configs>("configs", "As for /v1/merged", R"("application")"),
       in_query<&T::apollo_namespace>("namespace", "For a client of Apollo: its namespace. Excludes profiles, configs"),
       in_query<&T::data_center>("data_center", "With namespace: the data center (idc) of the client"),
       in_query<&T::instance>("instance",
@@ -117,6 +117,7 @@ Record describe(Of<Explanation> of) {
                            "it is secret"),
       member<&T::overridden>("overridden", "The values of the key that the instance does not get"),
       member<&T::configs>("configs", "The configs that were merged, in order of priority"),
+      member<&T::left_out>("left_out", "As for /v1/merged").if_set(),
       member<&T::unread>("unread", "What could not be read. Unless it is empty, the instance may get another value"),
       member<&T::similar>(
           "similar",

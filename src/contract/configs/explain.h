@@ -92,7 +92,7 @@ struct Explanation {
   std::optional<LastChange> changed{}, origin{};
   std::optional<std::string> previous{};
   std::vector<KeySource> overridden{};
-  std::vector<std::string> configs{};
+  std::vector<std::string> configs{}, left_out{};
   std::vector<UnreadSource> unread{};
   std::vector<std::string> similar{};
   std::optional<ExplainedInstance> instance{};

@@ -28,6 +28,8 @@ SyntaxResult check_syntax(Format format, std::string_view content, FlatSize& fla
       return check_json(content, flat);
     case Format::toml:
       return check_toml(content, flat);
+    case Format::env:
+      return check_env(content, flat);
     case Format::xml:
       return check_xml(content);
     case Format::text:

@@ -27,6 +27,7 @@ SyntaxResult check_properties(std::string_view content, FlatSize& flat);
 SyntaxResult check_yaml(std::string_view content, FlatSize& flat, YamlVisitor* nodes = nullptr);
 SyntaxResult check_json(std::string_view content, FlatSize& flat, bool with_comments = false);  // and trailing commas
 SyntaxResult check_toml(std::string_view content, FlatSize& flat);
+SyntaxResult check_env(std::string_view content, FlatSize& flat);
 SyntaxResult check_xml(std::string_view content);
 
 // Counted from 1, columns in code points. A line ends with \n, \r\n or \r.

@@ -10,7 +10,8 @@
 namespace cc {
 namespace {
 
-constexpr std::array kAll{Format::properties, Format::yaml, Format::json, Format::toml, Format::xml, Format::text};
+constexpr std::array kAll{Format::properties, Format::yaml, Format::json, Format::toml,
+                          Format::env,        Format::xml,  Format::text};
 
 // A minimal valid document of each format.
 std::string sample(Format format) {
@@ -25,6 +26,8 @@ std::string sample(Format format) {
       return "name = \"值\"\r\nport = 1\r\n";
     case Format::xml:
       return "<config name=\"值\">\r\n<port>1</port></config>\r\n";
+    case Format::env:
+      return "name=值\r\nport=1\r\n";
     case Format::text:
       break;
   }

@@ -460,7 +460,7 @@ std::optional<std::vector<ChangedKey>> changed_keys(Format old_format, std::stri
                                                     std::string_view after, const Deadline& until,
                                                     std::string_view mask, const Pairing::Naming& naming) {
   // Only Spring Boot reads properties in the place of another format.
-  const bool as_written = (old_format == Format::properties) == (new_format == Format::properties);
+  const bool as_written = has_only_texts(old_format) == has_only_texts(new_format);
   const auto old = keys_to_compare(old_format, before, as_written),
              now = keys_to_compare(new_format, after, as_written);
   if (until.passed()) return std::nullopt;
@@ -477,7 +477,7 @@ std::optional<std::vector<ChangedKey>> changed_keys(Format old_format, std::stri
 
 bool is_same_value(Format old_format, const FlatKey& before, Format new_format, const FlatKey& after) {
   return before.value == after.value &&
-         (before.type == after.type || old_format == Format::properties || new_format == Format::properties);
+         (before.type == after.type || has_only_texts(old_format) || has_only_texts(new_format));
 }
 
 std::string shown_value(Format format, const FlatKey& value) {
@@ -485,7 +485,7 @@ std::string shown_value(Format format, const FlatKey& value) {
   if (value.type == ValueType::empty_list) return "[]";
   if (value.type == ValueType::empty_map) return "{}";
   const std::string& text = value.value;
-  if (value.type != ValueType::text || format == Format::properties) return text;
+  if (value.type != ValueType::text || has_only_texts(format)) return text;
   const bool needs_quotes = !is_text_without_quotes(text) || text.starts_with('"') || is_word_in(text, "[] {}");
   return needs_quotes ? '"' + text + '"' : text;
 }

@@ -10,6 +10,7 @@
 #include <fmt/ranges.h>
 
 #include "base/text/text.h"
+#include "documents/formats/env.h"
 #include "documents/formats/format.h"
 #include "documents/keys/errors.h"
 #include "documents/keys/flat_keys.h"
@@ -243,6 +244,8 @@ Result<std::string> copy_keys(Format format, std::string_view into, std::string_
   std::string changed;
   if (format == Format::properties) {
     changed = with_edits(into, copy_property_lines(into, from, keys));
+  } else if (format == Format::env) {
+    changed = with_edits(into, copy_env_lines(into, from, keys));
   } else {
     TRY(changed, copy_in_tree(editor_of(format), format, into, from, keys, until));
   }
@@ -292,6 +295,11 @@ Result<std::string> set_key(Format format, std::string_view content, std::size_t
     TRY(const KeysOfDocuments documents, keys_of_documents(format, text));
     const CopiedKey copied{.document = document, .key = key, .from = key};
     return copy_keys(format, content, properties_with(documents, document, key, value), {&copied, 1});
+  }
+  if (format == Format::env) {
+    if (!is_env_name(key)) return cannot_be_changed(key);
+    const CopiedKey copied{.document = document, .key = key, .from = key};
+    return copy_keys(format, content, key + "=" + env_notation(value), {&copied, 1});
   }
   const OutlinedText outlined{std::string(text), editor_of(format).outline(text)};
   const std::size_t at = outlined.find(document, key);

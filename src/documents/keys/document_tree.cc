@@ -14,17 +14,17 @@ std::size_t size_of_mark(std::string_view content) {
 
 DocumentTree read_tree(Format format, std::string_view content, const PlainReader& read_plain) {
   content.remove_prefix(size_of_mark(content));
-  DocumentTree tree{.documents = {}, .only_texts = format == Format::properties};
+  DocumentTree tree{.documents = {}, .only_texts = has_only_texts(format)};
   const auto add = [&](TreePtr root) {
     if (root) tree.documents.push_back(std::move(root));
   };
   if (format == Format::yaml) tree.documents = yaml_trees(content, read_plain);
   if (format == Format::json) add(json_tree(content, true));
   if (format == Format::toml) add(toml_tree(content));
-  if (format == Format::properties) {
+  if (tree.only_texts) {
     std::vector<std::size_t> offsets;
     std::span<const std::size_t> rest;
-    const std::vector<FlatKeys> documents = flat_properties(content, &offsets);
+    const std::vector<FlatKeys> documents = flat_texts(format, content, &offsets);
     rest = offsets;
     for (const FlatKeys& keys : documents) {
       add(nested_tree(keys, rest.first(keys.size())));

@@ -14,7 +14,7 @@ namespace cc {
 
 struct DocumentTree {
   std::vector<TreePtr> documents;  // without empty documents of YAML
-  bool only_texts = false;         // properties: all values are strings, and `a.b=1` is {a: {b: "1"}}
+  bool only_texts = false;         // properties, env: all values are strings, and `a.b=1` is {a: {b: "1"}}
 };
 // Returns no documents for text and xml. `read_plain` is for YAML. requires: `content` passes check_format()
 DocumentTree read_tree(Format format, std::string_view content, const PlainReader& read_plain = plain_node);

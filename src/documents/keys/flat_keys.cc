@@ -282,9 +282,9 @@ Result<FlatDocuments> flatten_documents(Format format, std::string_view content,
   FlatDocuments documents;
   std::vector<std::size_t> places;
   std::vector<std::size_t>* const wanted_places = with_places ? &places : nullptr;
-  if (format == Format::properties) {
+  if (has_only_texts(format)) {
     std::size_t size = 0, first = 0;
-    for (FlatKeys& keys : flat_properties(content, wanted_places)) {
+    for (FlatKeys& keys : flat_texts(format, content, wanted_places)) {
       for (const FlatKey& one : keys)
         size += one.key.size() + one.value.size();
       if (size > kLargestFlatKeys) return fail(too_many_flat_keys());

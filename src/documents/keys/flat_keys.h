@@ -4,6 +4,7 @@
 //   yaml        YAML 1.1: `no` is false, 0123 is 83; dates stay text; aliases and merge keys are expanded
 //   properties  java.util.Properties, in UTF-8; a line `#---` begins another document; `l[]=a,b` is a list
 //   json, toml  numbers are written as those of YAML
+//   env         formats/env.h; the names are the keys
 //   null, []    an empty value; {} has no key, but in a list an empty value
 //   xml, text   have no keys
 #pragma once
@@ -57,6 +58,10 @@ constexpr std::size_t kLargestFlatKeys = 32u << 20;
 
 constexpr bool has_flat_keys(Format format) noexcept {
   return format != Format::xml && format != Format::text;
+}
+// Whether the format is a list of names and values, and all values are texts.
+constexpr bool has_only_texts(Format format) noexcept {
+  return format == Format::properties || format == Format::env;
 }
 // Returns exhausted if the keys are larger than kLargestFlatKeys. requires: `content` passes check_format()
 Result<FlatDocuments> flatten(Format format, std::string_view content);

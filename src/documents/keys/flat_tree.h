@@ -54,6 +54,9 @@ TreePtr toml_tree(std::string_view content);
 // of lists exceed kLargestFlatKeys, the rest of each list is one item.
 std::vector<FlatKeys> flat_properties(std::string_view content, std::vector<std::size_t>* offsets = nullptr);
 
+// The same for each format with has_only_texts().
+std::vector<FlatKeys> flat_texts(Format format, std::string_view content, std::vector<std::size_t>* offsets);
+
 // Converts flat keys to nested ones, as nested_keys.h does; the last of equal keys is used. `offsets`: the position
 // of each key.
 TreePtr nested_tree(const FlatKeys& keys, std::span<const std::size_t> offsets);

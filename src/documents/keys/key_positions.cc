@@ -173,10 +173,10 @@ void each_toml_key(const toml::node& node, KeyPath& path) {
   }
 }
 
-void each_property(std::string_view content, const VisitKey& visit) {
+void each_property(Format format, std::string_view content, const VisitKey& visit) {
   std::vector<std::size_t> offsets;
   LineCounter lines(content);
-  const std::vector<FlatKeys> documents = flat_properties(content, &offsets);
+  const std::vector<FlatKeys> documents = flat_texts(format, content, &offsets);
   auto offset = offsets.begin();
   for (const FlatKeys& keys : documents) {
     for (const FlatKey& one : keys)
@@ -190,7 +190,7 @@ void each_key(Format format, std::string_view content, const VisitKey& visit) {
   if (content.starts_with(kByteOrderMark)) content.remove_prefix(kByteOrderMark.size());
   if (format == Format::yaml && !each_block_yaml_key(content, visit)) each_parsed_yaml_key(content, visit);
   if (format == Format::json) each_json_key(content, visit);
-  if (format == Format::properties) each_property(content, visit);
+  if (has_only_texts(format)) each_property(format, content, visit);
   if (format != Format::toml) return;
   const toml::parse_result parsed = toml::parse(content);
   KeyPath path(visit);

@@ -43,6 +43,7 @@ class DataMerger {
     // The documents of a config usually follow each other.
     if (document.content.data() != content_.data()) {
       content_ = document.content;
+      has_placeholders_ = document.format != Format::env;
       unquoted_.clear();
       tree_ = read_tree(document.format, content_, [this](std::string_view text, std::uint64_t place) {
         return unquoted_.emplace(plain_node(text, place), text).first->first;
@@ -80,7 +81,7 @@ class DataMerger {
       }
     }
     if (node.kind != TreeKind::text) return;
-    const auto replaced = replacements_.find(node.value.text);
+    const auto replaced = has_placeholders_ ? replacements_.find(node.value.text) : replacements_.end();
     const bool is_replaced = replaced != replacements_.end();
     const bool has_no_type = tree_.only_texts || (is_replaced && node.value.unquoted);
     if (is_replaced) replaced_bytes_ += replaced->second.size();
@@ -126,6 +127,7 @@ class DataMerger {
   std::map<std::string_view, DataNode*> by_key_;
   std::size_t document_ = 0;
   std::string_view content_;
+  bool has_placeholders_ = true;
   DocumentTree tree_;
   std::map<TreePtr, std::string> unquoted_;
 };

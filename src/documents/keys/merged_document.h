@@ -22,8 +22,9 @@ struct DocumentText {
 // key. `as`: json or yaml. `keys` and `resolved`: the merged keys before and after resolve_placeholders(), or both
 // empty.
 //
-// A value of properties, and an unquoted value of YAML with a placeholder, has no type. It is written as a number or a
-// boolean if it looks like one, unless it replaces a string. Other unquoted values of YAML keep their spelling in YAML.
+// A value of properties or env, and an unquoted value of YAML with a placeholder, has no type. It is written as a
+// number or a boolean if it looks like one, unless it replaces a string. Other unquoted values of YAML keep their
+// spelling in YAML.
 //
 // Of several documents, one that is not a map becomes the member `document`, as in flat keys. Returns exhausted if the
 // replaced placeholders are too large. requires: flatten() accepts each content

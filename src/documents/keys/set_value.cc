@@ -10,10 +10,12 @@
 #include <yaml-cpp/yaml.h>
 
 #include "base/text/text.h"
+#include "documents/formats/env.h"
 #include "documents/formats/format.h"
 #include "documents/formats/text_scan.h"
 #include "documents/formats/toml.h"
 #include "documents/formats/yaml_cpp_workarounds.h"
+#include "documents/keys/copy_keys.h"
 #include "documents/keys/errors.h"
 #include "documents/keys/flat_keys.h"
 #include "documents/keys/flat_tree.h"
@@ -104,6 +106,9 @@ void each_text(Format format, std::string_view content, const Visit& visit) {
     each_property_value(content, [&](std::string_view, std::string_view text, TextSpan at) {
       visit(text, [&] { return std::optional(at); });
     });
+  } else if (format == Format::env) {
+    for (const EnvVariable& each : env_variables(content))
+      visit(each.value, [&] { return std::optional(TextSpan{each.value_begin, each.value_end - each.value_begin}); });
   } else if (format == Format::toml) {
     if (const toml::parse_result parsed = toml::parse(content)) each_text(TomlOffsets(content), parsed.table(), visit);
   } else {
@@ -121,6 +126,7 @@ std::string written_text(Format format, std::string_view text) {
     const std::string line = properties_text({{.key = "k", .value = std::string(text)}});
     return line.substr(2, line.size() - 3);
   }
+  if (format == Format::env) return env_notation(text);
   std::string quotes = boost::json::serialize(boost::json::string(text));
   // Parsers disagree about which characters end a line, or reject them.
   constexpr std::pair<std::string_view, std::string_view> kEscapes[] = {
@@ -206,7 +212,8 @@ std::string with_property(std::string_view content, std::string_view key, std::s
 }  // namespace
 
 std::vector<std::string> value_notations(Format format, std::string_view old, std::string_view value) {
-  if (format == Format::properties) return {written_text(format, value)};
+  if (format == Format::env && old.starts_with('"')) return {quoted_env_value(value)};
+  if (has_only_texts(format)) return {written_text(format, value)};
   const std::string quotes = boost::json::serialize(boost::json::string(value));
   if (format == Format::yaml && old.starts_with('\'')) {
     std::string single = "'";
@@ -231,6 +238,8 @@ Result<std::string> set_value(Format format, std::string_view content, std::stri
     for (FlatKey& one : document)
       if (one.key == key) places.push_back(&one);
   }
+  if (format == Format::env && (places.empty() ? may_add : places.front()->value != value))
+    return set_key(format, content, 0, std::string(key), value);
   if (places.empty()) {
     if (may_add && format == Format::properties) return with_property(content, key, value);
     return fail(errors::KeyNotInDocument{.key = key});

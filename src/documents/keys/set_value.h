@@ -14,7 +14,7 @@ namespace cc {
 
 // `key` has the name that flatten() gives it, such as "server.hosts[0]". The result has the same flat keys as
 // `content`, except that this key has the value `value`: a string stays quoted, and a value that would be read
-// differently gets quotes. With `may_add`, a missing key is added at the end of properties.
+// differently gets quotes. With `may_add`, a missing key is added at the end of properties and env.
 //
 // requires: `content` passes check_format(). Returns not_found when the key does not exist; invalid_argument for a
 // value that cannot be replaced alone, such as a list, a string of several lines, or a value repeated by an anchor or a
@@ -27,8 +27,8 @@ Result<std::string> set_value(Format format, std::string_view content, std::stri
 std::vector<std::string> value_notations(Format format, std::string_view old, std::string_view value);
 
 // Changes the strings that are values of a document, and nothing else in it. `changed` is called for each string with
-// its unescaped text, and returns the new text, or nullopt to keep it. A changed string gets double quotes if the
-// format has them, so whether it can be written does not depend on the new text.
+// its unescaped text, and returns the new text, or nullopt to keep it. A changed string gets quotes if the
+// format needs them, so whether it can be written does not depend on the new text.
 //
 // requires: `content` passes check_format(), and the format has flat keys. Returns invalid_argument for a string that
 // has several lines in the document.

@@ -40,7 +40,29 @@ constexpr std::string_view kImportKey = "spring.config.import";
 struct SourceLocation {
   const ConfigFolders* folders = nullptr;
   std::string stem, ending{};
+  bool is_whole_name = false;  // only `ending`, whatever it is
 };
+
+// {"db/pool", ".yml"}. The dot at the beginning of ".env" is a part of the stem.
+std::pair<std::string_view, std::string_view> stem_and_ending(std::string_view name) {
+  const std::size_t dot = name.rfind('.');
+  if (dot == std::string_view::npos || dot <= name.rfind('/') + 1) return {name, {}};  // npos + 1 is 0
+  return {name.substr(0, dot), name.substr(dot)};
+}
+
+constexpr std::string_view kMainStem = "application";
+
+bool is_main_stem(std::string_view stem) {
+  return stem.substr(0, stem.find('-')) == kMainStem;
+}
+
+// The offset of the first '-' for which `is_wanted` is true, or npos.
+std::size_t find_dash(std::string_view text, const std::function<bool(std::size_t)>& is_wanted) {
+  std::size_t dash = text.find('-');
+  while (dash != std::string_view::npos && !is_wanted(dash))
+    dash = text.find('-', dash + 1);
+  return dash;
+}
 
 // A document with what it imports, or the place of a config after its documents. The root is neither.
 struct SourceNode {
@@ -306,11 +328,14 @@ class SourceSelector {
   Result<> load_location(std::vector<SourceNode>& into, const SourceLocation& location, std::string_view profile,
                          bool or_shared) {
     std::set<std::string_view> found;  // endings
+    const std::string_view own_ending = location.ending;
+    const auto endings =
+        location.is_whole_name ? std::span(&own_ending, 1) : std::span<const std::string_view>(kSourceEndings);
     std::vector<const ConfigFolders*> applications{location.folders};
     if (or_shared && location.folders != &query_.shared) applications.push_back(&query_.shared);
     for (const ConfigFolders* folders : applications) {
       for (const std::string& folder : *folders) {
-        for (const std::string_view ending : kSourceEndings) {
+        for (const std::string_view ending : endings) {
           if (!location.ending.empty() && ending != location.ending) continue;
           // The shared application may import its hidden config itself.
           if (folders != location.folders && found.contains(ending)) continue;
@@ -344,6 +369,20 @@ class SourceSelector {
       locations.push_back({.folders = &query_.shared, .stem = config});
       for (const ConfigFolders& folders : query_.applications)
         locations.push_back({.folders = &folders, .stem = config});
+    }
+    if (!query_.names.empty()) {
+      std::vector<SourceLocation> named;
+      for (const std::string& name : query_.names) {
+        const auto [stem, ending] = stem_and_ending(name);
+        SourceLocation location{&query_.shared, std::string(stem), std::string(ending), true};
+        named.push_back(location);
+        for (const ConfigFolders& folders : query_.applications) {
+          location.folders = &folders;
+          named.push_back(location);
+        }
+      }
+      locations.insert(locations.begin(), named.begin(), named.end());
+      std::ranges::stable_partition(locations, [&](const auto& each) { return each.folders == &query_.shared; });
     }
     return load(into, locations, false);
   }
@@ -414,6 +453,36 @@ std::optional<std::string_view> source_stem(std::string_view name) {
   for (const std::string_view ending : kSourceEndings)
     if (name.ends_with(ending)) return name.substr(0, name.size() - ending.size());
   return std::nullopt;
+}
+
+bool is_main_config(std::string_view name) {
+  const std::optional<std::string_view> stem = source_stem(name);
+  return stem && is_main_stem(*stem);
+}
+
+std::vector<std::string> names_to_merge(std::span<const std::string> configs, std::span<const std::string> profiles) {
+  const std::set<std::string_view> active(profiles.begin(), profiles.end());
+  std::set<std::string> names, main_names;
+  std::set<std::string_view> stems;
+  for (const std::string& name : configs) {
+    if (is_main_config(name)) continue;
+    auto [stem, ending] = stem_and_ending(name);
+    if (is_main_stem(stem)) {
+      main_names.insert(fmt::format("{}{}", kMainStem, ending));
+      continue;
+    }
+    stem = stem.substr(0, find_dash(stem, [&](std::size_t dash) { return active.contains(stem.substr(dash + 1)); }));
+    stems.insert(stem);
+    names.insert(fmt::format("{}{}", stem, ending));
+  }
+  std::vector<std::string> merged;
+  for (const std::string& name : names) {
+    const std::string_view stem = stem_and_ending(name).first;
+    const auto follows_stem = [&](std::size_t dash) { return stems.contains(stem.substr(0, dash)); };
+    if (active.empty() || find_dash(stem, follows_stem) == std::string_view::npos) merged.push_back(name);
+  }
+  merged.insert(merged.end(), main_names.begin(), main_names.end());
+  return merged;
 }
 
 std::string source_name(const SelectedDocument& selected) {

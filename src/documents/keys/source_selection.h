@@ -28,7 +28,16 @@ struct SourceQuery {
   ConfigFolders shared{};                           // of the shared application, which has the lowest precedence
   std::vector<std::string> profiles{"default"};     // the last one wins
   std::vector<std::string> configs{"application"};  // without profile and extension; the last one wins
+  // Whole names in any format, with a lower precedence than `configs`; the last one wins. "db.env" also stands for
+  // "db-PROFILE.env". With them, all configs of the shared application are below those of the others.
+  std::vector<std::string> names{};
 };
+
+// Whether the default of SourceQuery::configs covers this name: application.yaml, or application-dev.yaml.
+bool is_main_config(std::string_view name);
+// SourceQuery::names for an application with these configs: all but the main ones, in the order of the alphabet. With
+// `profiles`, db-dev.yaml is taken for a profile's variant if there is a config db, or one of an active profile.
+std::vector<std::string> names_to_merge(std::span<const std::string> configs, std::span<const std::string> profiles);
 
 // The documents of the config with this key; null if there is no such config, or if its format has no keys. They must
 // outlive the selection.

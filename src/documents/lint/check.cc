@@ -108,6 +108,7 @@ Result<> lint_format(Format format, Problems& problems) {
       lint_xml(problems);
       break;
     case Format::yaml:
+    case Format::env:
     case Format::text:
       break;
   }

@@ -214,16 +214,8 @@ void record_client(service::Context& context, const http::Request& request, cons
 void record_client(service::Context& context, const http::Request& request, const service::Call& call,
                    const service::SelectedSources& selected, std::string_view protocol,
                    const service::SentNames& names) {
-  const service::FlatConfig* noted = nullptr;  // the documents of a config usually follow each other
-  for (const service::PropertySource& source : selected.sources) {
-    if (std::exchange(noted, source.config.get()) != source.config.get())
-      record_client(context, request, call, *source.config->release, protocol, ReadKind::by_header, names);
-  }
-  // A gray release without keys for this instance is no source, but the instance has got it.
-  for (const auto& [key, release] : selected.by_caller) {
-    if (release && !release->deleted)
-      record_client(context, request, call, *release, protocol, ReadKind::by_header, names);
-  }
+  for (const ReleasePtr& release : selected.releases)
+    record_client(context, request, call, *release, protocol, ReadKind::by_header, names);
 }
 
 ReleasePtr try_fast_read(service::Context& context, const http::Request& request, std::string_view key,

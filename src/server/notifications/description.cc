@@ -66,7 +66,7 @@ ChangedKeys compare_keys(const Release& before, Format format, std::string_view 
     return keys;
   auto changed = changed_keys(before.format, before.content.unguarded(), format, content);
   if (!changed) return keys;
-  const bool of_properties = before.format == Format::properties || format == Format::properties;
+  const bool of_properties = has_only_texts(before.format) || has_only_texts(format);
   for (ChangedKey& each : *changed | std::views::take(kMaxKeys))
     keys.first.push_back(harmless_part_of(std::move(each), of_properties));
   keys.more = changed->size() - keys.first.size();

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <utility>
+#include <vector>
 
 #include <fmt/format.h>
 
@@ -19,6 +20,7 @@
 #include "server/service/on_worker.h"
 #include "server/service/secrets/open_secrets.h"
 #include "store/proto/command.pb.h"
+#include "store/state/command_version.h"
 #include "store/state/errors.h"
 #include "store/state/refusal.h"
 
@@ -104,6 +106,22 @@ log::Outcome outcome_of_dry_run(const Context& context, const log::Command& comm
   return outcome;
 }
 
+// Many commands have contents, at any depth. Each has its format in a field of this name.
+bool has_format(const google::protobuf::Message& message, Format format) {
+  const auto& values = *message.GetReflection();
+  std::vector<const google::protobuf::FieldDescriptor*> fields;
+  values.ListFields(message, &fields);
+  return std::ranges::any_of(fields, [&](const auto* field) {
+    if (field->message_type() == nullptr)
+      return field->name() == "format" && values.GetString(message, field) == to_string(format);
+    if (!field->is_repeated()) return has_format(values.GetMessage(message, field), format);
+    for (int i = 0; i < values.FieldSize(message, field); ++i) {
+      if (has_format(values.GetRepeatedMessage(message, field, i), format)) return true;
+    }
+    return false;
+  });
+}
+
 }  // namespace
 
 Task<Result<log::Outcome>> propose(Context& context, const Call& call, log::Command command) {
@@ -114,6 +132,8 @@ Task<Result<log::Outcome>> propose(Context& context, const Call& call, log::Comm
   if (now >= call.deadline) {
     co_return fail(errors::ExpiredBeforeProposal{});
   }
+  if (context.version < state::kVersionOfEnv && has_format(command, Format::env))
+    CO_TRYV(needs_version(context, state::kVersionOfEnv, "the format env"));
   const std::string owner = call.owner().text();
   if (!call.emergency.empty()) CO_TRYV(put_emergency(context, call, command));
   const std::string budget = budget_of_command(call, command);

@@ -21,6 +21,7 @@ namespace cc::state {
 
 // Release 1.1.0: deleted configs are forgotten, and the limits of schemas are for each application.
 inline constexpr std::uint32_t kVersionOfRetention = 2;
+inline constexpr std::uint32_t kVersionOfEnv = 2;  // the same release: the format env
 inline constexpr std::uint32_t kNewestVersion = 2;
 
 // Stands for the next release in tests of upgrades: Options::known_version. It changes no command. No release will have

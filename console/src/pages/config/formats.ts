@@ -6,6 +6,7 @@ const endings: Record<string, Format> = {
   yml: "yaml",
   json: "json",
   toml: "toml",
+  env: "env",
   xml: "xml",
 };
 
@@ -18,6 +19,7 @@ export const formatNames: Record<Exclude<Format, "text">, string> = {
   yaml: "YAML",
   json: "JSON",
   toml: "TOML",
+  env: "Env",
   xml: "XML",
 };
 
@@ -27,6 +29,7 @@ export const examples: Record<Format, string> = {
   properties: "server.port=8080\nspring.datasource.url=jdbc:mysql://db:3306/shop",
   json: '{\n  "server": { "port": 8080 }\n}',
   toml: "[server]\nport = 8080",
+  env: 'PORT=8080\nAPP_NAME="My shop"',
   xml: "<server>\n  <port>8080</port>\n</server>",
   text: "…",
 };

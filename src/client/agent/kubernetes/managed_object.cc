@@ -92,8 +92,15 @@ std::string checksum_of_data(const ObjectData& data, std::string_view salt) {
 std::string hash_of_settings(const ObjectSettings& object, const AgentSettings& agent) {
   std::string text = fmt::format("{}\n{}\n{}", fmt::join(object.variables, " "), object.variable_prefix,
                                  fmt::join(agent.profiles, " "));
+  // Defaults add nothing, so that an upgrade of the agent restarts no workload.
+  const auto add_key_settings = [&](const KeySettings& keys) {
+    if (keys != KeySettings{})
+      text += fmt::format(" {} {}", std::to_underlying(keys.variable_style), keys.keep_placeholders);
+  };
+  add_key_settings(object.keys);
   for (const ObjectFile& file : object.files) {
     text += fmt::format("\n{} {} {}", file.key, std::to_underlying(file.make), fmt::join(file.configs, " "));
+    add_key_settings(file.keys);
     if (file.make == Make::from_template) text += read_file(file.template_file).value_or("");
   }
   for (const auto& [header, value] : http::instance_headers())

@@ -25,8 +25,9 @@ Result<> add_variables(ObjectData& data, const ObjectSettings& object, const Con
                        const ContentRules& rules) {
   TRYV(check_configs_exist(object.variables, configs));
   TRY(const MergedConfigs merged, merge_configs(configs, object.variables, rules.profiles));
-  TRY(const FlatKeys keys, rules.resolve(merged.keys));
-  const Variables variables = variables_of(keys, object.variable_prefix);
+  TRY(const FlatKeys keys, object.keys.keep_placeholders ? merged.keys : resolved_keys(merged, rules.resolve));
+  const Variables variables = variables_of(
+      keys, {.prefix = object.variable_prefix, .style = object.keys.variable_style, .unchanged = merged.variables});
   for (const auto* warnings : {&merged.warnings, &variables.warnings})
     for (const std::string& warning : *warnings)
       rules.warn(warning);

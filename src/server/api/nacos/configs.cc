@@ -200,7 +200,8 @@ Result<> refuse_unsupported(const std::function<std::string(std::string_view nam
 
 std::string_view type_of(const Release& release) {
   const std::string_view declared = release.declared_type;
-  return declared.empty() || declared == kApolloNamespace ? to_string(release.format) : declared;
+  if (!declared.empty() && declared != kApolloNamespace) return declared;
+  return to_string(release.format == Format::env ? Format::text : release.format);
 }
 
 }  // namespace cc::api::nacos

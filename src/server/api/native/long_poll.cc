@@ -21,9 +21,6 @@ namespace {
 constexpr std::chrono::seconds kQuiet{15};     // then a comment is sent as a heartbeat
 constexpr std::size_t kChangesPerPiece = 256;  // limits the memory used for a slow client
 
-// Each wait has its own timer, so that the clients of a stale node do not all leave it at the same moment.
-constexpr std::chrono::seconds kFreshnessCheck{5};
-
 // The changes of one revision are one step: only the last of them has the ID, so that a client that loses the stream in
 // between receives all of them again.
 std::string events_of(const std::vector<ReleasePtr>& releases) {

@@ -15,6 +15,10 @@
 
 namespace cc::api::native {
 
+// How often a wait checks whether its node is stale. Each wait has its own timer, so that the clients of a stale node
+// do not all leave it at the same moment.
+inline constexpr std::chrono::seconds kFreshnessCheck{5};
+
 bool wants_events(const http::Request& request);  // Accept: text/event-stream
 // "30s", at most service::kLongestWait.
 Result<std::chrono::milliseconds> parse_wait(std::string_view text);

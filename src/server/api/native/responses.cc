@@ -5,6 +5,7 @@
 #include <charconv>
 #include <span>
 #include <utility>
+#include <vector>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -37,11 +38,11 @@ class Digits {
 // The headers that are equal for all configs of a format, as bytes, because reads are frequent.
 std::string_view lines_of(Format format) {
   static const auto kLines = [] {
-    std::array<std::string, 6> lines;
-    for (std::size_t i = 0; i < lines.size(); ++i) {
-      const auto each = static_cast<Format>(i);
-      lines.at(i) =
-          fmt::format("Content-Type: {}\r\n{}X-Config-Format: {}\r\n", media_type(each), kUserContent, to_string(each));
+    std::vector<std::string> lines;
+    // The first number that is no format has the name of another one.
+    for (Format each{}; parse_format(to_string(each)) == each; each = static_cast<Format>(lines.size())) {
+      lines.push_back(fmt::format("Content-Type: {}\r\n{}X-Config-Format: {}\r\n", media_type(each), kUserContent,
+                                  to_string(each)));
     }
     return lines;
   }();

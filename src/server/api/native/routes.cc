@@ -25,6 +25,7 @@ void add_all_routes(http::Router& router, service::Context& context) {
   add_promote_routes(routes);
   add_mapping_routes(routes);
   add_merged_routes(routes);
+  add_snapshot_routes(routes);
   add_explain_routes(routes);
   add_gray_routes(routes);
   add_rollout_routes(routes);

@@ -12,6 +12,7 @@ void add_compare_routes(Routes& routes);
 void add_promote_routes(Routes& routes);
 void add_mapping_routes(Routes& routes);
 void add_merged_routes(Routes& routes);
+void add_snapshot_routes(Routes& routes);
 void add_explain_routes(Routes& routes);
 void add_gray_routes(Routes& routes);
 void add_rollout_routes(Routes& routes);

@@ -95,9 +95,15 @@ Error error_of_problems(const ContentPolicy& policy, const std::vector<lint::Pro
   return error;
 }
 
+// Release 1.0.0 has stored files of env as text, without any check. They stay so until their format is changed.
+Format binding_format_of_name(std::string_view name) {
+  const Format named = format_of_name(name);
+  return named == Format::env ? Format::text : named;
+}
+
 // The format in which applications read the config, whatever format its author declares; text: unknown.
 Format format_for_applications(const ContentPolicy& policy) {
-  const Format named = format_of_name(policy.key.name);
+  const Format named = binding_format_of_name(policy.key.name);
   return named != Format::text ? named : policy.published_format.value_or(Format::text);
 }
 
@@ -172,7 +178,7 @@ std::vector<lint::Problem> problems_in_format(const ContentPolicy& policy, Forma
 // If the name tells no format, the schemas would not apply to the next version of a config that becomes a text.
 std::vector<lint::Problem> loss_of_schemas(const ContentPolicy& policy, Format format) {
   const Format read_as = format_for_applications(policy);
-  if (format_of_name(policy.key.name) != Format::text || schema::has_schema(format) ||
+  if (binding_format_of_name(policy.key.name) != Format::text || schema::has_schema(format) ||
       !has_schemas_for(policy, read_as))
     return {};
   const Phrase why = errors::FormatFixedBySchema{.format = to_string(format), .required = to_string(read_as)};

@@ -314,13 +314,14 @@ Task<Result<ClientSources>> select_merged_sources(Context& context, const Call& 
   SourcesRequest request{
       .environment = wanted.environment, .applications = {wanted.application}, .cluster = wanted.cluster};
   if (wanted.profiles) request.profiles = source_names_in(*wanted.profiles);
-  if (wanted.configs) request.configs = source_names_in(*wanted.configs);
+  std::vector<std::string> left_out = choose_configs(context, call, wanted.configs, request);
   CO_TRYV(authorize_sources(context, call, request));
   CO_TRY(PropertySources sources, co_await inspect_sources(context, call, request));
   const std::string& shared = context.directory->policy().shared_application;
   ClientSources found{
       .sources = sources,
-      .lacks_shared = !shared.empty() && !call.caller->may(Permission::read, wanted.environment, shared)};
+      .lacks_shared = !shared.empty() && !call.caller->may(Permission::read, wanted.environment, shared),
+      .left_out = without_sources(std::move(left_out), sources)};
   found.merge = [all = std::move(sources)] { return merged_keys(all); };
   co_return found;
 }
@@ -351,6 +352,7 @@ Task<Result<contract::Explanation>> explain_key(Context& context, Call call, con
            return wanted.key.empty() ? list_all_keys(call, given, wanted.application, until, explanation)
                                      : locate_key(call, given, replaced, until, explanation);
          }));
+  explanation.left_out = std::move(given.left_out);
   if (given.lacks_shared) {
     explanation.unread.push_back({.name = wanted.environment + "/" + context.directory->policy().shared_application,
                                   .reason = contract::kUnreadShared});

@@ -20,6 +20,7 @@ struct ClientSources {
   PropertySources sources{};
   std::function<FlatKeys()> merge{};  // its keys and values; called on a worker
   bool lacks_shared = false;  // it may also get configs of the shared application, which the caller may not read
+  std::vector<std::string> left_out{};  // see choose_configs()
 };
 // The sources for Call::instance.
 using SelectClientSources = Task<Result<ClientSources>> (*)(Context&, const Call&, const contract::KeyToExplain&);

@@ -13,12 +13,15 @@
 #include <fmt/format.h>
 
 #include "base/text/text.h"
+#include "documents/keys/env_keys.h"
+#include "documents/keys/nested_keys.h"
 #include "server/service/authorization.h"
 #include "server/service/configs/config_lookup.h"
 #include "server/service/configs/errors.h"
 #include "server/service/errors.h"
 #include "server/service/on_worker.h"
 #include "server/service/response_work.h"
+#include "server/service/secrets/open_secrets.h"
 #include "server/service/secrets/secret_visibility.h"
 
 namespace cc::service {
@@ -29,14 +32,11 @@ constexpr std::size_t kMaxCombinations = 250;  // of these names; each is looked
 constexpr std::size_t kMaxQuickCombinations = 32;  // more than applications use; less than a millisecond
 constexpr std::size_t kMaxQuickSteps = 100'000;    // of one selection on this thread: about 0.5 ms
 
-std::size_t combinations_of(const SourcesRequest& request) {
-  return request.applications.size() * request.profiles.size() * request.configs.size();
-}
+constexpr std::size_t kNamesLikeStem = 5;  // a whole name is looked up in one format
 
-// "" if there is none, or if the caller may not read it.
-std::string_view readable_shared_application(const Context& context, const Call& call, std::string_view environment) {
-  const std::string& shared = context.directory->policy().shared_application;
-  return !shared.empty() && call.caller->may(Permission::read, environment, shared) ? std::string_view(shared) : "";
+std::size_t combinations_of(const SourcesRequest& request) {
+  return request.applications.size() * request.profiles.size() *
+         (request.configs.size() + request.names.size() / kNamesLikeStem);
 }
 
 // With the shared application, if the caller may read it.
@@ -49,7 +49,7 @@ SourceQuery source_query_of(const Context& context, const Call& call, const Sour
       folders.push_back(fmt::format("{}/{}/{}/", request.environment, application, cluster));
     return folders;
   };
-  SourceQuery query{.profiles = request.profiles, .configs = request.configs};
+  SourceQuery query{.profiles = request.profiles, .configs = request.configs, .names = request.names};
   const std::string& shared = context.directory->policy().shared_application;
   if (!readable_shared_application(context, call, request.environment).empty()) query.shared = folders_of(shared);
   for (const std::string& application : request.applications) {
@@ -83,8 +83,11 @@ SelectedSources sources_of_selection(SourceSelection selection, const LoadedConf
   }
   std::erase_if(selection.configs, [&](const ConfigPlace& place) { return !exists(place.key); });
   found.configs = std::move(selection.configs);
-  for (const ConfigPlace& place : found.configs)
+  for (const ConfigPlace& place : found.configs) {
     found.key.add(place.key).add_version(place.end);
+    if (const auto config = loaded.find(place.key); config != loaded.end())
+      found.releases.push_back(config->second->release);
+  }
   for (const auto& [key, config] : loaded)
     found.bytes += config->bytes;
   found.has_placeholders = found.bytes < kLargeResponse && std::ranges::any_of(found.sources, has_placeholders);
@@ -228,7 +231,7 @@ class SourceSearch {
 AnswerKey name_of_selection(const SourcesRequest& request, std::string_view shared) {
   AnswerKey name(request.environment);
   name.add(request.cluster).add(shared);
-  for (const auto* names : {&request.applications, &request.profiles, &request.configs}) {
+  for (const auto* names : {&request.applications, &request.profiles, &request.configs, &request.names}) {
     name.add(std::to_string(names->size()));
     for (const std::string& each : *names)
       name.add(each);
@@ -265,6 +268,68 @@ std::size_t bytes_kept_by(const SelectedSources& selected) {
 
 }  // namespace
 
+std::string_view readable_shared_application(const Context& context, const Call& call, std::string_view environment) {
+  const std::string& shared = context.directory->policy().shared_application;
+  return !shared.empty() && call.caller->may(Permission::read, environment, shared) ? std::string_view(shared) : "";
+}
+
+std::uint64_t changes_of_sources(const Context& context, const Call& call, const SourcesRequest& request) {
+  return changes_of_sources(context.view, request, readable_shared_application(context, call, request.environment));
+}
+
+OwnConfigs own_configs(const Context& context, const Call& call, const SourcesRequest& request) {
+  constexpr std::size_t kMaxInFolder = 2000;           // in a folder, with deleted configs: about 0.1 ms
+  constexpr std::size_t kMaxOwnNames = 4 * kMaxNames;  // with the variants of profiles and clusters
+  OwnConfigs own;
+  const std::string& application = request.applications.back();
+  if (request.profiles.size() > kMaxNames || !call.caller->may(Permission::read, request.environment, application))
+    return own;
+  for (const std::string& cluster : clusters_to_search(std::array<std::string_view, 1>{request.cluster})) {
+    const std::string folder = fmt::format("{}/{}/{}/", request.environment, application, cluster);
+    const auto listed = context.view.list(folder, "", kMaxInFolder, view::Tombstones::include);
+    own.is_complete = own.is_complete && listed.size() < kMaxInFolder;
+    for (const view::PackedPtr& config : listed) {
+      own.changed = std::max(own.changed, view::revision_for(*config, call.instance));
+      const bool has_keys = config->gray() != nullptr ? find_source_release(context, call, config->key()) != nullptr
+                                                      : !config->deleted() && has_flat_keys(config->format());
+      own.is_complete = own.is_complete && own.names.size() < kMaxOwnNames;
+      if (has_keys && own.names.size() < kMaxOwnNames) own.names.emplace_back(config->key().substr(folder.size()));
+    }
+  }
+  return own;
+}
+
+std::vector<std::string> names_of_all(const OwnConfigs& own, const SourcesRequest& request) {
+  return names_to_merge(own.names, request.profiles == kNoProfile ? std::vector<std::string>() : request.profiles);
+}
+
+std::vector<std::string> choose_configs(const Context& context, const Call& call,
+                                        const std::optional<std::string>& list, SourcesRequest& request) {
+  const OwnConfigs own = own_configs(context, call, request);
+  if (list) {
+    request.configs = source_names_in(*list);
+    const auto exists = [&](const std::string& name) { return std::ranges::count(own.names, name) != 0; };
+    if (request.configs.size() <= kMaxNames && std::ranges::all_of(request.configs, exists))
+      request.names = std::exchange(request.configs, {});
+    return {};
+  }
+  // Callers without a login do not learn the names of secret configs.
+  if (call.caller->kind == identity::Caller::Kind::anonymous) return {};
+  std::vector<std::string> others = names_of_all(own, request);
+  if (own.is_complete && others.size() <= kMaxNames && std::ranges::none_of(own.names, is_main_config)) {
+    request.names = std::move(others);
+    return {};
+  }
+  others.resize(std::min(others.size(), kMaxNames));
+  return others;
+}
+
+std::vector<std::string> without_sources(std::vector<std::string> names, const PropertySources& sources) {
+  for (const PropertySource& source : sources)
+    std::erase(names, source.config->release->key.name);
+  return names;
+}
+
 std::vector<std::string> source_names_in(std::string_view list) {
   std::set<std::string_view> known;
   std::vector<std::string> names;
@@ -284,7 +349,8 @@ bool is_slow_to_select(Context& context, const Call& call, const SourcesRequest&
 }
 
 Result<> authorize_sources(Context& context, const Call& call, const SourcesRequest& request) {
-  if (request.applications.empty() || request.profiles.empty() || request.configs.empty() ||
+  if (request.applications.empty() || request.profiles.empty() || (request.configs.empty() && request.names.empty()) ||
+      request.names.size() > kMaxNames ||
       request.applications.size() + request.profiles.size() + request.configs.size() > kMaxNames) {
     return fail(errors::MergeNamesOutOfRange{.limit = kMaxNames});
   }
@@ -364,6 +430,29 @@ FlatKeys merged_keys(std::span<const PropertySource> sources) {
   for (const PropertySource& source : sources)
     documents.push_back(source.document);
   return merge_documents(documents);
+}
+
+Result<FlatKeys> resolved_keys(const PropertySources& sources, const FlatKeys& keys) {
+  std::vector<DocumentOfFormat> documents;
+  for (const PropertySource& source : sources)
+    documents.push_back({source.config->release->format, source.document});
+  return resolve_placeholders(with_escaped_placeholders(keys, keys_from_env(documents)));
+}
+
+std::vector<DocumentText> document_texts(const Call& call, const PropertySources& sources) {
+  std::vector<DocumentText> texts;
+  for (const PropertySource& source : sources) {
+    texts.push_back({.format = source.config->release->format,
+                     .content = open_content(call, *source.config->release),
+                     .number = static_cast<std::size_t>(source.document - source.config->documents.data())});
+  }
+  return texts;
+}
+
+bool has_secrets(const PropertySources& sources) {
+  return std::ranges::any_of(sources, [](const PropertySource& source) {
+    return source.config->release->secret || source.config->release->shows_values;
+  });
 }
 
 Revision revision_of(const PropertySources& sources) {

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -13,6 +14,7 @@
 #include "base/async/task.h"
 #include "base/result.h"
 #include "documents/keys/flat_keys.h"
+#include "documents/keys/merged_document.h"
 #include "documents/keys/source_selection.h"
 #include "server/service/context.h"
 
@@ -28,10 +30,27 @@ struct SourcesRequest {
   std::string cluster;                              // "": `default`
   std::vector<std::string> profiles = kNoProfile;   // the last one wins
   std::vector<std::string> configs{"application"};  // without profile and extension; the last one wins
+  std::vector<std::string> names{};                 // see SourceQuery
 };
 
 // The names in "dev, eu". A repeated name counts once, at its first place.
 std::vector<std::string> source_names_in(std::string_view list);
+
+// The configs that the caller's instance gets from the last application of a request, in its cluster and in `default`.
+struct OwnConfigs {
+  std::vector<std::string> names;  // of those with keys
+  Revision changed = 0;            // the newest change of any config there, also a deletion
+  bool is_complete = true;         // false: there are too many to list
+};
+// Empty for a request that authorize_sources() refuses for its profiles or for that application.
+OwnConfigs own_configs(const Context& context, const Call& call, const SourcesRequest& request);
+// SourcesRequest::names for all of them.
+std::vector<std::string> names_of_all(const OwnConfigs& own, const SourcesRequest& request);
+
+// Sets the configs of a request from a person's list: stems as for Spring, or whole names. Without a list it keeps
+// `application`, unless the application has only other configs. Returns the names that it leaves out by itself.
+std::vector<std::string> choose_configs(const Context& context, const Call& call,
+                                        const std::optional<std::string>& list, SourcesRequest& request);
 
 // One document of a config.
 struct PropertySource {
@@ -46,6 +65,11 @@ using PropertySources = std::vector<PropertySource>;  // the first wins
 // the configs import, so it is true for each new search of an owner whose ThreadTime is used up.
 bool is_slow_to_select(Context& context, const Call& call, const SourcesRequest& request);
 
+// "" if there is none, or if the caller may not read it.
+std::string_view readable_shared_application(const Context& context, const Call& call, std::string_view environment);
+// A number that increases with each change of a config that the request could select, and sometimes with others.
+std::uint64_t changes_of_sources(const Context& context, const Call& call, const SourcesRequest& request);
+
 // Requires the permission to read all of the applications; a refusal is audited. Also refuses invalid names, and more
 // names than allowed in one request.
 Result<> authorize_sources(Context& context, const Call& call, const SourcesRequest& request);
@@ -55,7 +79,9 @@ struct SelectedSources {
   // All configs that the request can refer to, in order of precedence: also those without a source, because they were
   // deleted, have no keys, are for other profiles, or are replaced by a config of the cluster.
   std::vector<ConfigPlace> configs;
-  AnswerKey key;                  // of both
+  // Each config that is used, once, in order of precedence. One without a source has no keys, or none for the profiles.
+  std::vector<ReleasePtr> releases;
+  AnswerKey key;                  // of `sources` and `configs`
   std::uint64_t bytes = 0;        // of the parsed configs
   bool has_placeholders = false;  // not searched for if `bytes` is kLargeResponse or more
   // The configs that the selection has looked at and that differ between callers, with the release that it has used.
@@ -77,6 +103,14 @@ Task<Result<PropertySources>> inspect_sources(Context& context, const Call& call
 std::uint64_t bytes_to_merge(const SelectedSources& selected, bool resolves);
 // See merge_documents().
 FlatKeys merged_keys(std::span<const PropertySource> sources);
+// `keys`, the result of merged_keys(), after resolve_placeholders().
+Result<FlatKeys> resolved_keys(const PropertySources& sources, const FlatKeys& keys);
+// For merged_document(). Valid as long as the sources are.
+std::vector<DocumentText> document_texts(const Call& call, const PropertySources& sources);
+// Whether one of them is a secret config, or has decrypted values.
+bool has_secrets(const PropertySources& sources);
+// Those of `names` that are not among the sources: a config can import others.
+std::vector<std::string> without_sources(std::vector<std::string> names, const PropertySources& sources);
 // The newest revision among them; 0 when there is none.
 Revision revision_of(const PropertySources& sources);
 

@@ -8,6 +8,7 @@ import { linkTo } from "../../../api/keys";
 import { useMay } from "../../../api/rights";
 import { Failure } from "../../../components/Failure";
 import { defineTexts, useTexts } from "../../../i18n";
+import { formatOf } from "../../config/formats";
 import { clustersOf } from "./matrix";
 import type { Matrix } from "./useMatrix";
 
@@ -40,18 +41,16 @@ const texts = defineTexts("new-config", {
   },
 });
 
-const formats = { yaml: "YAML", properties: "Properties", json: "JSON", toml: "TOML", xml: "XML", text: "" } as const;
+const formats = {
+  yaml: "YAML",
+  properties: "Properties",
+  json: "JSON",
+  toml: "TOML",
+  env: "Env",
+  xml: "XML",
+  text: "",
+} as const;
 type Format = keyof typeof formats;
-
-const endings: Record<string, Format> = {
-  yml: "yaml",
-  yaml: "yaml",
-  properties: "properties",
-  json: "json",
-  toml: "toml",
-  xml: "xml",
-};
-const formatOf = (name: string): Format => endings[name.split(".").at(-1)?.toLowerCase() ?? ""] ?? "text";
 
 // Creates an empty draft and opens the editor. Clients see nothing before the draft is published.
 export default function NewConfig({

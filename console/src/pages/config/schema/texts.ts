@@ -5,7 +5,7 @@ export const texts = defineTexts("schema", {
     none: "No schema",
     advice:
       "A JSON Schema defines which keys and values a config can have. Configs that violate it cannot be published.",
-    unsupported: "Schemas are available for YAML, JSON, TOML and properties.",
+    unsupported: "Schemas are available for YAML, JSON, TOML, properties and env.",
     add: "Add a schema",
     propose: "Propose from published configs",
     pattern: "Applies to",
@@ -31,7 +31,7 @@ export const texts = defineTexts("schema", {
   zh: {
     none: "没有 Schema",
     advice: "JSON Schema 规定配置可以有哪些键和值，不符合的内容不能发布。",
-    unsupported: "Schema 适用于 YAML、JSON、TOML 和 Properties。",
+    unsupported: "Schema 适用于 YAML、JSON、TOML、Properties 和 Env。",
     add: "添加 Schema",
     propose: "根据已发布的配置生成",
     pattern: "适用范围",

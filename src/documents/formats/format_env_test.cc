@@ -1,0 +1,70 @@
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "documents/formats/env.h"
+#include "documents/formats/format.h"
+#include "documents/keys/copy_keys.h"
+#include "documents/keys/flat_keys.h"
+#include "documents/keys/set_value.h"
+
+namespace cc {
+namespace {
+
+FlatKeys variables_in_env(std::string_view content) {
+  EXPECT_TRUE(check_format(Format::env, content)) << content;
+  const FlatDocuments documents = flatten(Format::env, content).value();
+  return documents.empty() ? FlatKeys() : documents.front().keys;
+}
+
+TEST(EnvFormat, ReadsWhatComposeAndDotenvHaveInCommon) {
+  EXPECT_EQ(
+      variables_in_env("# note\n\nexport A=1\r\n  b_c = two words # why\nURL=http://h/#top\nEMPTY=\nNONE= # none\n"
+                       "export=1\nS='a\\n\n${B}'\nD=\"a\\n\\\"\\$\\d\" # why\nLAST=x"),
+      (FlatKeys{{"A", "1"},
+                {"b_c", "two words"},
+                {"URL", "http://h/#top"},
+                {"EMPTY", ""},
+                {"NONE", ""},
+                {"export", "1"},
+                {"S", "a\\n\n${B}"},
+                {"D", "a\n\"$\\d"},
+                {"LAST", "x"}}));
+  EXPECT_EQ(variables_in_env("A=1\nA=2\n"), (FlatKeys{{"A", "2"}}));
+  EXPECT_THAT(variables_in_env("# only a comment"), testing::IsEmpty());
+}
+
+TEST(EnvFormat, RefusesWhatReadersWouldGuess) {
+  for (const auto& [content, place] : {std::pair("A=1\nNAME\n", "line 2, column 5"),
+                                       {"a b=1", "line 1, column 3"},
+                                       {"=1", "line 1, column 1"},
+                                       {"A: 1", "line 1, column 2"},
+                                       {"A=\"open\nB=1\n", "line 1, column 3"},
+                                       {"A=\"ends\\", "line 1, column 3"},
+                                       {"A='a'b", "line 1, column 6"},
+                                       {"A='a'#b", "line 1, column 6"}}) {
+    const Result<> checked = check_format(Format::env, content);
+    ASSERT_FALSE(checked) << content;
+    EXPECT_THAT(checked.error().message, testing::HasSubstr(place)) << content;
+  }
+}
+
+TEST(EnvFormat, WritesEachValueSoThatItIsReadBack) {
+  for (const std::string value :
+       {"", "plain", " blank ", "#", "a #b", "it's", "\"", "$HOME", "a\\", "a\r\nb", "`", "订单"}) {
+    EXPECT_EQ(variables_in_env("A=" + env_notation(value)), (FlatKeys{{"A", value}}));
+    EXPECT_EQ(variables_in_env(set_value(Format::env, "A= # why\nB=2", "A", value).value()),
+              (FlatKeys{{"A", value}, {"B", "2"}}));
+  }
+}
+
+TEST(EnvFormat, ChangesOnlyTheLineOfAKey) {
+  const std::string content = "# note\nexport A=1 # why\nB='two\nlines'\nC=3";
+  EXPECT_EQ(set_value(Format::env, content, "A", "a b"), "# note\nexport A='a b' # why\nB='two\nlines'\nC=3");
+  EXPECT_EQ(set_value(Format::env, content, "D", "4", true), content + "\nD=4\n");
+  EXPECT_EQ(remove_key(Format::env, content, "B"), "# note\nexport A=1 # why\nC=3");
+  EXPECT_FALSE(set_value(Format::env, content, "D", "4"));
+  EXPECT_FALSE(set_value(Format::env, content, "D=1\nE", "4", true));
+}
+
+}  // namespace
+}  // namespace cc

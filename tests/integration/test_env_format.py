@@ -1,0 +1,54 @@
+"""The format env has keys wherever the other formats have them."""
+
+from accounts import make_key
+from client import Client, config, draft
+
+
+def test_values_can_be_read_changed_explained_and_found(admin, cli, app):
+    key = f"dev/{app}/default/.env"
+    admin.publish(key, "# for the shop\nexport DB_HOST=db # main\nPOOL=8\n")
+    assert admin.read(key).headers["X-Config-Format"] == "env"
+    assert cli("get", key, "DB_HOST").stdout == "db\n"
+    cli("set", key, "DB_HOST=other host", "--yes")
+    assert admin.read(key).text == "# for the shop\nexport DB_HOST='other host' # main\nPOOL=8\n"
+    assert f"{key}:3" in cli("explain", f"dev/{app}", "POOL").stdout
+    [found] = admin.items("/v1/configs", application=app, q="pool", **{"in": "keys"})
+    assert found["matches"][0]["line"] == 3
+
+
+def test_invalid_line_is_refused_unless_the_config_is_text(admin, app):
+    key = f"dev/{app}/default/shop.env"
+    assert "line 2" in admin.put(config(key), "A=1\nsource other\n", expect=400).error[1]
+    admin.publish(key, "A=1\nsource other\n", format="text")
+    admin.publish(key, "source another\n")
+
+
+def test_schema_applies(admin, app):
+    key = f"dev/{app}/default/.env"
+    admin.put("/v1/schemas/" + key, {"properties": {"POOL": {"type": "integer", "minimum": 1}}}, expect=(200, 201))
+    admin.publish(key, "POOL=8\n")
+    admin.put(config(key), "POOL=0\n", expect=400)
+    admin.put(config(key), "POOL=9\n", query={"format": "text"}, expect=400)
+
+
+def test_writers_of_nacos_keep_writing_text(node, admin, app):
+    form = {"tenant": "dev", "group": app, "dataId": "a.env", "accessToken": admin.token, "type": "text"}
+    for content in ("A=1\n", "A=2\n", "source other\n"):
+        Client(node, checked=False).post("/nacos/v1/cs/configs", query=form | {"content": content}, expect=200)
+        assert admin.read(f"dev/{app}/default/a.env").headers["X-Config-Format"] == "text"
+
+
+def test_promotion_keeps_the_address_of_the_target(admin, cli, app):
+    admin.publish(f"dev/{app}/default/.env", "DB_HOST=10.0.0.1\nPOOL=9\nNEW=1\n")
+    admin.publish(f"prod/{app}/default/.env", "DB_HOST=10.9.9.9\nPOOL=8\n")
+    cli("promote", f"dev/{app}", "prod")
+    assert admin.get(draft(f"prod/{app}/default/.env"), expect=200).text == "DB_HOST=10.9.9.9\nPOOL=9\nNEW=1\n"
+
+
+def test_encrypted_value_reaches_only_the_application(node, admin, make_user, app):
+    key, password = f"dev/{app}/default/.env", "pa$$ 'word\" #1\nX=1"
+    sealed = admin.post(f"/v1/seal/dev/{app}", password, expect=200).json()["sealed"]
+    admin.publish(key, f"PASSWORD={sealed}\n")
+    program = Client(node, make_key(admin, app)["key"])
+    assert program.post(f"/v1/merged/dev/{app}/default", {}, expect=200).json()["values"] == {"PASSWORD": password}
+    assert make_user("viewer").read(key).text == f"PASSWORD={sealed}\n"

@@ -1,0 +1,231 @@
+"""The server's side of the protocol of client libraries. tests/conformance has the side of the libraries."""
+
+import concurrent.futures
+
+import pytest
+
+from accounts import make_key
+from client import Client, config, log_in
+from node import wait_until
+
+
+class Program:
+    def __init__(self, node, admin, app, name="shop-1"):
+        self.access_key, self.app, self.name = make_key(admin, app), app, name
+        self.client = Client(node, self.access_key["key"])
+
+    def ask(self, expect=200, cluster="default", **body):
+        path = f"/v1/merged/dev/{self.app}/{cluster}"
+        answer = self.client.post(path, body, headers={"X-Config-Instance": self.name}, expect=expect)
+        return answer.json() if answer.body else None
+
+
+@pytest.fixture
+def program(node, admin, app):
+    return Program(node, admin, app)
+
+
+@pytest.fixture
+def publish(admin, app):
+    return lambda name, content, **more: admin.publish(f"dev/{app}/default/{name}", content, **more)
+
+
+def states(admin, app):
+    return {each["key"].rsplit("/")[-1]: each["state"] for each in admin.items("/v1/instances", prefix=f"dev/{app}/")}
+
+
+def test_all_configs_with_keys_are_merged_whatever_their_names_are(program, publish):
+    publish("ORDER.YAML", "size: 1\nlarge: 123456789012345678901234567890\nhosts: [a]\nhome: ${size}\n")
+    publish("db/pool", '{"pool": {"max": 2.50}}', format="json")
+    publish(".env", "DEBUG=true\n")
+    publish("order-db.toml", "size = 2\n")
+    publish("nginx.conf", "worker_processes 1;")
+    expected = {"size": 2, "large": 123456789012345678901234567890, "hosts": ["a"], "pool": {"max": 2.5}, "DEBUG": True}
+    assert program.ask()["values"] == expected | {"home": "${size}"}
+    publish("application.properties", "size=3\n")
+    assert program.ask(resolve=True)["values"] == expected | {"size": 3, "home": 3}
+    assert program.ask(configs=["order-db.toml", "ORDER.YAML"])["values"]["size"] == 1
+
+
+def test_profiles_and_clusters_select_variants(admin, app, program, publish):
+    publish("order.yaml", "a: base\nb: base\n")
+    publish("order-eu.json", '{"a": "eu"}')
+    publish("order-us.yaml", "c: us\n")
+    assert program.ask(profiles=["eu"])["values"] == {"a": "eu", "b": "base"}
+    admin.publish(f"dev/{app}/north/order.yaml", "a: north\n")
+    assert program.ask(cluster="north", configs=["order.yaml"])["values"] == {"a": "north"}
+
+
+def test_shared_application_is_below_each_own_config(make_node):
+    node = make_node()
+    admin = log_in(node)
+    admin.publish("dev/application/default/application.yaml", "a: shared\nb: shared\n")
+    admin.publish("dev/application/default/other.yaml", "c: shared\n")
+    program = Program(node, admin, "shop")
+    assert program.ask(expect=404)["error"]["reason"] == "snapshot_without_configs"
+    admin.publish("dev/shop/default/order.yaml", "a: own\n")
+    first = program.ask()
+    assert first["values"] == {"a": "own", "b": "shared"}
+    admin.publish("dev/application/default/application.yaml", "b: new\n")
+    assert program.ask(after=first["cursor"], wait="1m")["values"]["b"] == "new"
+
+
+def test_mistyped_name_is_refused(program, publish):
+    publish("order.yaml", "a: 1\n")
+    assert program.ask(expect=404, configs=["order"])["error"]["reason"] == "snapshot_lacks_config"
+    program.app = "another"
+    program.ask(expect=403)
+
+
+def test_wait_ends_only_with_a_change_of_the_snapshot(node, admin, app, program, publish):
+    publish("a.yaml", "a: 1\n")
+    publish("b.yaml", "b: 1\n")
+    first = program.ask()
+    assert program.ask(expect=204, after=first["cursor"], wait="10ms") is None
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        waiting = pool.submit(program.ask, after=first["cursor"], applied=first["cursor"], wait="1m")
+        wait_until(lambda: states(admin, app) == {"a.yaml": "applied", "b.yaml": "applied"}, "the program waits")
+        publish("nginx.conf", "not for the program")
+        admin.delete(config(f"dev/{app}/default/b.yaml"), expect=200)
+        second = waiting.result()
+    assert second["values"] == {"a": 1}
+    assert second["revision"] > first["revision"], "a node without the deletion must know that it is behind"
+    assert "nginx.conf" not in states(admin, app)
+
+
+def test_snapshot_never_has_half_of_a_commit(admin, app, program):
+    filler = "".join(f"key{number}: {number}\n" for number in range(3000))  # parsed by a worker
+
+    def commit(number):
+        configs = [{"key": f"dev/{app}/default/{name}.yaml", "content": f"{filler}{name}: {number}"} for name in "ab"]
+        admin.post("/v1/configs", {"configs": configs}, expect=200)
+
+    commit(0)
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        publishing = pool.submit(lambda: [commit(number) for number in range(1, 40)])
+        while not publishing.done():
+            values = program.ask()["values"]
+            assert values["a"] == values["b"]
+        publishing.result()
+
+
+def test_refusal_is_about_the_configs_that_have_changed(admin, app, program, publish):
+    publish("a.yaml", "a: 1\n")
+    publish("b.yaml", "b: 1\n")
+    good = program.ask()["cursor"]
+    publish("b.yaml", "b: 0\n")
+    bad = program.ask(after=good, applied=good, wait="1m")["cursor"]
+    assert states(admin, app)["b.yaml"] != "applied", "the report was about the content before"
+    program.ask(expect=204, after=bad, applied=good, refusal="b must be positive", wait="10ms")
+    assert states(admin, app) == {"a.yaml": "applied", "b.yaml": "refused"}
+    [instance] = admin.items("/v1/instances", key=f"dev/{app}/default/b.yaml")
+    assert (instance["version"], instance["refusal"]["reason"]) == (1, "b must be positive")
+
+
+def test_older_release_that_a_deletion_uncovers_is_not_applied_yet(admin, app, program, publish):
+    publish("a.yaml", "a: default\n")
+    admin.publish(f"dev/{app}/north/a.yaml", "a: north\n")
+    good = program.ask(cluster="north")["cursor"]
+    admin.delete(config(f"dev/{app}/north/a.yaml"), expect=200)
+    bad = program.ask(cluster="north", after=good, applied=good, wait="1m")["cursor"]
+    [instance] = admin.items("/v1/instances", key=f"dev/{app}/default/a.yaml")
+    assert instance["state"] != "applied"
+    program.ask(cluster="north", after=bad, applied=good, refusal="a is wrong")
+    assert [each["state"] for each in admin.items("/v1/instances", key=f"dev/{app}/default/a.yaml")] == ["refused"]
+
+
+def test_refused_deletion_shows_at_the_configs_that_are_left(admin, app, program, publish):
+    publish("a.yaml", "a: 1\n")
+    publish("b.yaml", "b: 1\n")
+    good = program.ask()["cursor"]
+    admin.delete(config(f"dev/{app}/default/b.yaml"), expect=200)
+    bad = program.ask(after=good, applied=good, wait="1m")["cursor"]
+    program.ask(after=bad, applied=good, refusal="b is missing")
+    assert states(admin, app)["a.yaml"] == "refused"
+
+
+def test_program_that_is_stuck_does_not_blame_a_later_shared_config(make_node):
+    node = make_node()
+    admin = log_in(node)
+    admin.publish("dev/application/default/application.yaml", "shared: 1\n")
+    admin.publish("dev/shop/default/a.yaml", "a: 1\n")
+    program = Program(node, admin, "shop")
+    good = program.ask()["cursor"]
+    admin.publish("dev/shop/default/a.yaml", "a: 0\n")
+    admin.publish("dev/application/default/application.yaml", "shared: 2\n")
+    bad = program.ask(after=good, applied=good, wait="1m")["cursor"]
+    program.ask(after=bad, applied=good, refusal="a must be positive")
+    assert states(admin, "shop") == {"a.yaml": "refused"}
+    assert states(admin, "application")["application.yaml"] not in ("refused", "applied")
+
+
+def test_program_is_an_instance_of_a_config_without_keys_yet(admin, app, program, publish):
+    publish("flags.yaml", "# none yet\n")
+    first = program.ask()
+    program.ask(after=first["cursor"], applied=first["cursor"])
+    assert first["values"] == {} and states(admin, app) == {"flags.yaml": "applied"}
+
+
+def test_env_files_follow_the_rules_of_names_and_have_no_placeholders(program, publish):
+    publish("application.env", "DB=main\nPASSWORD='a${b:c}d'\n")
+    publish("application-prod.env", "DB=prod\n")
+    publish("z.yaml", "DB: other\nurl: x/${PASSWORD}\n")
+    assert program.ask(resolve=True)["values"] == {"DB": "main", "PASSWORD": "a${b:c}d", "url": "x/a${b:c}d"}
+    assert program.ask(profiles=["prod"])["values"]["DB"] == "prod"
+
+
+@pytest.mark.parametrize("unknown", ["damaged", "{high}.0.{timeline}", "{revision}.{digest}.other"])
+def test_cursor_of_another_history_gets_the_snapshot_and_reports_nothing(admin, app, program, publish, unknown):
+    publish("a.yaml", "a: 1\n")
+    revision, digest, timeline = program.ask()["cursor"].split(".")
+    cursor = unknown.format(high=10**9, revision=revision, digest=digest, timeline=timeline)
+    assert program.ask(after=cursor, applied=cursor, wait="1m")["values"] == {"a": 1}
+    assert states(admin, app)["a.yaml"] != "applied"
+
+
+def test_gray_release_wakes_only_its_instance(node, admin, app, program, publish):
+    publish("a.yaml", "a: 1\n")
+    other, first = Program(node, admin, app, "shop-2"), program.ask()["cursor"]
+    admin.put(
+        f"/v1/gray/dev/{app}/default/a.yaml",
+        {"content": "a: 2\n", "members": ["shop-1"]},
+        query={"gray": "one"},
+        expect=201,
+    )
+    gray = program.ask(after=first, wait="1m")
+    assert gray["values"] == {"a": 2}
+    other.ask(expect=204, after=first, wait="10ms")
+    admin.delete(f"/v1/gray/dev/{app}/default/a.yaml", query={"gray": "one"}, expect=200)
+    assert program.ask(after=gray["cursor"], wait="1m")["values"] == {"a": 1}
+
+
+def test_secret_is_for_programs_and_not_for_caches(make_user, app, program, publish):
+    publish("db.yaml", "password: swordfish\n", secret="true")
+    path = f"/v1/merged/dev/{app}/default"
+    answer = program.client.post(path, {}, headers={"Accept-Encoding": "gzip"}, expect=200)
+    assert answer.json()["secret"] and "no-store" in answer.headers["Cache-Control"]
+    assert "Content-Encoding" not in answer.headers
+    viewer = make_user("viewer")
+    viewer.post(path, {}, expect=403)
+    viewer.post(path, {"after": answer.json()["cursor"], "wait": "10ms"}, expect=403)
+
+
+def test_revocation_ends_the_wait(admin, app, program, publish):
+    publish("a.yaml", "a: 1\n")
+    cursor = program.ask()["cursor"]
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        waiting = pool.submit(program.ask, expect=401, after=cursor, applied=cursor, wait="5m")
+        wait_until(lambda: states(admin, app) == {"a.yaml": "applied"}, "the program waits")
+        admin.delete(f"/v1/keys/{program.access_key['id']}", expect=(200, 204))
+        waiting.result()
+
+
+def test_people_get_the_configs_of_an_application_without_one_called_application(cli, app, publish):
+    publish("order.yaml", "Timeout: 3000\n")
+    assert cli("get", f"dev/{app}", "--merged").stdout == "Timeout=3000\n"
+    assert "Timeout = 3000" in cli("explain", f"dev/{app}", "Timeout").stdout
+    publish("application.yaml", "port: 80\n")
+    merged = cli("get", f"dev/{app}", "--merged")
+    assert merged.stdout == "port=80\n" and "left out: order.yaml" in merged.stderr
+    assert "Left out:  order.yaml" in cli("explain", f"dev/{app}", "Timeout", expect=1).stdout
+    assert "Timeout = 3000" in cli("explain", f"dev/{app}", "Timeout", "--configs", "order.yaml").stdout
