@@ -1,0 +1,132 @@
+/// <reference lib="esnext.disposable" preserve="true" />
+import { decode, type Decoded, type Frozen, type Schema } from "./decode.js";
+import { ConfigError, messageOf } from "./error.js";
+import { type Log, type Logger, logTo } from "./log.js";
+
+/** The type of the value if there is no schema. */
+export type Values = Record<string, unknown>;
+
+/** The configs of an application at one revision. It never changes. */
+export interface Snapshot<T> {
+  readonly value: Frozen<T>;
+  readonly revision: number;
+}
+
+/** The options that a client and a fake have in common. */
+export interface ConfigOptions<T> {
+  /** Decodes each snapshot, and gives the value its type and defaults. Without it, the value is the plain JSON. */
+  schema?: Schema<T>;
+  /**
+   * Runs after the schema, and before the program gets the value. To refuse the value, throw or reject.
+   * The message of the error goes to the server and the log, so leave values out of it.
+   */
+  check?: (value: Frozen<T>) => void | Promise<void>;
+  /** By default, messages go to standard error. */
+  logger?: Logger;
+}
+
+export interface ListenerOptions {
+  /** Also calls the listener with the current value, before `onChange` returns. */
+  immediate?: boolean;
+  /** Removes the listener. */
+  signal?: AbortSignal;
+}
+
+/** The config of a program. `open` and `Fake.open` make one. */
+export interface Config<T = Values> extends AsyncDisposable {
+  /** The last accepted value, deeply frozen. Reads only memory, and also works after `close`. */
+  readonly value: Frozen<T>;
+  /** The last accepted value with its revision. */
+  readonly snapshot: Snapshot<T>;
+  /**
+   * Calls the listener with each value that is accepted from now on, in order. Returns a function that removes it.
+   * An asynchronous listener is not awaited. An exception or a rejection is logged, and ends nothing.
+   */
+  onChange(listener: (value: Frozen<T>) => unknown, options?: ListenerOptions): () => void;
+  /** Ends the updates, without waiting for a server or a check. No listener is called afterwards. Can be repeated. */
+  close(): Promise<void>;
+}
+
+/** What a client and a fake share: decoding, the check, the current snapshot and the listeners. */
+export abstract class BaseConfig<T> implements Config<T> {
+  protected readonly log: Log;
+  readonly #schema: ConfigOptions<T>["schema"];
+  readonly #check: ConfigOptions<T>["check"];
+  readonly #listeners = new Set<(value: Frozen<T>) => void>();
+  #snapshot!: Snapshot<T>; // set before the program gets this object
+  #closed = false;
+
+  protected constructor({ schema, check, logger }: ConfigOptions<T>) {
+    if (schema !== undefined && typeof schema?.["~standard"]?.validate !== "function") {
+      throw new ConfigError("settings", "The schema is not a Standard Schema. Use a validator such as zod or valibot.");
+    }
+    this.#schema = schema;
+    this.#check = check;
+    this.log = logTo(logger);
+  }
+
+  get value(): Frozen<T> {
+    return this.#snapshot.value;
+  }
+
+  get snapshot(): Snapshot<T> {
+    return this.#snapshot;
+  }
+
+  onChange(listener: (value: Frozen<T>) => unknown, { immediate, signal }: ListenerOptions = {}): () => void {
+    const call = async (value: Frozen<T>) => {
+      try {
+        await listener(value);
+      } catch (error) {
+        this.log("error", `A listener has failed: ${(error instanceof Error && error.stack) || messageOf(error)}`);
+      }
+    };
+    const remove = () => {
+      this.#listeners.delete(call);
+      signal?.removeEventListener("abort", remove);
+    };
+    if (!this.#closed && !signal?.aborted) {
+      this.#listeners.add(call);
+      signal?.addEventListener("abort", remove);
+      if (immediate) void call(this.value);
+    }
+    return remove;
+  }
+
+  async close(): Promise<void> {
+    this.#closed = true;
+    this.#listeners.clear();
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+
+  /** Gives the values in `body` to the program, or returns the reason for refusing them. Calls must not overlap. */
+  protected async offer({ body, revision }: { body: string; revision: number }): Promise<string | undefined> {
+    const decoded = await this.#decodeAndCheck(body);
+    if (decoded.refusal !== undefined) return cut(decoded.refusal, 300);
+    if (this.#closed) return undefined;
+    this.#snapshot = Object.freeze({ value: decoded.value, revision });
+    // A listener can add and remove others.
+    for (const call of [...this.#listeners]) if (this.#listeners.has(call)) call(decoded.value);
+    return undefined;
+  }
+
+  async #decodeAndCheck(body: string): Promise<Decoded<Frozen<T>>> {
+    const decoded = await decode(body, this.#schema);
+    if (decoded.refusal !== undefined) return decoded;
+    try {
+      // The type forbids a predicate, but in JavaScript one would silently accept everything.
+      const result: unknown = await this.#check?.(decoded.value);
+      return result === false ? { refusal: "the check has returned false" } : decoded;
+    } catch (error) {
+      return { refusal: messageOf(error) };
+    }
+  }
+}
+
+function cut(text: string, bytes: number): string {
+  const buffer = Buffer.alloc(bytes);
+  return buffer.toString("utf8", 0, buffer.write(text)); // writes only whole characters
+}

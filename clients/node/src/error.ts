@@ -1,0 +1,28 @@
+/** The reason why `open` has failed, or why a fake has refused values. */
+export class ConfigError extends Error {
+  override readonly name = "ConfigError";
+
+  constructor(
+    /**
+     * - `settings`: an option or a variable is invalid.
+     * - `rejected`: the server has rejected the request, for example its access key.
+     * - `refused`: the schema or the check has refused the values.
+     * - `unavailable`: no server has answered in time, and there is no usable copy on disk.
+     */
+    readonly code: "settings" | "rejected" | "refused" | "unavailable",
+    message: string,
+  ) {
+    super(message);
+  }
+}
+
+export function refused(reason: string): ConfigError {
+  return new ConfigError("refused", `The program has refused its config: ${reason}. Correct the config.`);
+}
+
+export function messageOf(error: unknown): string {
+  // A host with several addresses fails with an AggregateError, which has no message.
+  if (error instanceof AggregateError && !error.message) return error.errors.map(messageOf).join(", ");
+  const message = typeof error === "string" ? error : (error as Partial<Error> | null | undefined)?.message;
+  return typeof message === "string" && message ? message : "an exception without a message";
+}

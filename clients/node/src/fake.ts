@@ -1,0 +1,27 @@
+import { BaseConfig, type ConfigOptions, type Values } from "./config.js";
+import { refused } from "./error.js";
+
+/** A `Config` for unit tests. It decodes, checks and calls listeners as a client does, without a server or a disk. */
+export class Fake<T = Values> extends BaseConfig<T> {
+  #revision = 0;
+  #previous: Promise<unknown> = Promise.resolve();
+
+  /** Starts with `values` at revision 1. Rejects with a `ConfigError` if they are refused. */
+  static async open<T = Values>(values: object, options: ConfigOptions<T> = {}): Promise<Fake<T>> {
+    const fake = new Fake(options);
+    await fake.set(values);
+    return fake;
+  }
+
+  /**
+   * Replaces all values, which must be JSON data, and resolves after the listeners were called.
+   * If the values are refused, it rejects with a `ConfigError`, and the old ones stay.
+   */
+  async set(values: object): Promise<void> {
+    const snapshot = { body: JSON.stringify({ values }), revision: ++this.#revision };
+    const offered = this.#previous.then(() => this.offer(snapshot));
+    this.#previous = offered;
+    const refusal = await offered;
+    if (refusal !== undefined) throw refused(refusal);
+  }
+}

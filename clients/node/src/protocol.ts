@@ -1,0 +1,56 @@
+// The messages of docs/reference/client-protocol.md.
+
+export interface Report {
+  after?: string;
+  applied?: string;
+  refusal?: string;
+}
+
+/** A snapshot that is not decoded yet. `body` is the JSON text of the response. */
+export interface RawSnapshot {
+  cursor: string;
+  revision: number;
+  body: string;
+}
+
+export type Outcome = { stale?: boolean; retryAfterMs?: number } & (
+  | { kind: "snapshot"; snapshot: RawSnapshot }
+  | { kind: "unchanged" }
+  | { kind: "rejection" | "failure"; message: string }
+);
+
+export function parseSnapshot(body: string): RawSnapshot | undefined {
+  const { cursor, revision, values } = parse(body);
+  if (typeof cursor !== "string" || !cursor) return undefined;
+  if (typeof values !== "object" || values === null || Array.isArray(values)) return undefined;
+  return { cursor, revision: typeof revision === "number" ? revision : 0, body };
+}
+
+export function parseResponse(status: number, headers: Record<string, unknown>, body: string): Outcome {
+  const stale = headers["x-config-stale"] === "true";
+  const retryAfter = String(headers["retry-after"]);
+  const common = { stale, retryAfterMs: /^\d+$/.test(retryAfter) ? Number(retryAfter) * 1000 : undefined };
+
+  if (status === 204) return { ...common, kind: "unchanged" };
+  const snapshot = status === 200 && parseSnapshot(body);
+  if (snapshot) return { ...common, kind: "snapshot", snapshot };
+  const message = parse(body).error?.message;
+  if (typeof message !== "string") {
+    return { ...common, kind: "failure", message: `the response is not from config-center (HTTP ${status})` };
+  }
+  const kind = [400, 401, 403, 404].includes(status) && !stale ? "rejection" : "failure";
+  return { ...common, kind, message: `${message} (HTTP ${status})` };
+}
+
+function parse(body: string): {
+  cursor?: unknown;
+  revision?: unknown;
+  values?: unknown;
+  error?: { message?: unknown };
+} {
+  try {
+    return JSON.parse(body) ?? {};
+  } catch {
+    return {};
+  }
+}

@@ -1,0 +1,139 @@
+import { X509Certificate } from "node:crypto";
+import { readFile } from "node:fs/promises";
+import * as http from "node:http";
+import * as https from "node:https";
+import { createSecureContext, type SecureContext } from "node:tls";
+import { messageOf } from "./error.js";
+import { type Outcome, parseResponse, type Report } from "./protocol.js";
+import { invalid, type Settings } from "./settings.js";
+
+const USER_AGENT = "config-center-node/1.1.0";
+const CONNECT_TIMEOUT_MS = 2000;
+const RESPONSE_TIMEOUT_MS = 5000; // in addition to the wait
+const MAX_BODY_BYTES = 256 * 2 ** 20;
+
+/** Sends one request at a time over one connection. Unlike `fetch`, node:http takes certificates and `unref`. */
+export class Transport {
+  readonly #settings: Settings;
+  #agent: http.Agent | undefined;
+
+  constructor(settings: Settings) {
+    this.#settings = settings;
+  }
+
+  /** Rejects with a `ConfigError` if the token or a certificate is unusable. */
+  async checkCredentials(): Promise<void> {
+    await this.#token();
+    await this.#secureContext();
+  }
+
+  /** Rejects only if `signal` is aborted. Call `disconnect` before asking another server. */
+  async ask(server: string, report: Report, waitSeconds: number, signal: AbortSignal): Promise<Outcome> {
+    const { path, selection, instance, labels } = this.#settings;
+    try {
+      const url = new URL(server + path);
+      const token = await this.#token();
+      // Each new agent reads the certificates again, so a renewed one is used at the latest after a failure.
+      this.#agent ??=
+        url.protocol === "https:"
+          ? new https.Agent({ keepAlive: true, secureContext: await this.#secureContext() })
+          : new http.Agent({ keepAlive: true });
+      const headers = {
+        "Content-Type": "application/json",
+        "User-Agent": USER_AGENT,
+        "X-Config-Instance": asBytes(instance),
+        ...(labels && { "X-Config-Labels": asBytes(labels) }),
+        ...(token && { Authorization: `Bearer ${token}` }),
+      };
+      const body = JSON.stringify({ ...selection, ...report, wait: waitSeconds ? `${waitSeconds}s` : undefined });
+      signal.throwIfAborted();
+      const timeoutMs = waitSeconds * 1000 + RESPONSE_TIMEOUT_MS;
+      return await post(url, { agent: this.#agent, headers, signal }, body, timeoutMs);
+    } catch (error) {
+      signal.throwIfAborted();
+      return { kind: "failure", message: messageOf(error).trim() };
+    }
+  }
+
+  disconnect(): void {
+    this.#agent?.destroy();
+    this.#agent = undefined;
+  }
+
+  async #token(): Promise<string | undefined> {
+    const token = (this.#settings.token ?? (await read("token file", this.#settings.tokenFile)))?.trim();
+    if (token !== undefined && !/^[!-~]+$/.test(token)) {
+      invalid("The token is empty, or contains spaces or special characters. Check the access key or the token file.");
+    }
+    return token;
+  }
+
+  async #secureContext(): Promise<SecureContext | undefined> {
+    const ca = await read("CA file", this.#settings.caFile);
+    const cert = await read("certificate file", this.#settings.certFile);
+    const key = await read("key file", this.#settings.certKeyFile);
+    if (ca === undefined && cert === undefined && key === undefined) return undefined;
+    if (!cert !== !key) invalid("The client certificate or its key is missing. Set both files.");
+    try {
+      if (ca !== undefined) new X509Certificate(ca); // createSecureContext ignores a file without certificates
+      return createSecureContext({ ca, cert, key });
+    } catch (error) {
+      invalid(`The TLS files are invalid: ${messageOf(error)}. Use PEM files, and the key of the certificate.`);
+    }
+  }
+}
+
+function post(url: URL, options: http.RequestOptions, body: string, timeoutMs: number): Promise<Outcome> {
+  const secure = url.protocol === "https:";
+  const request = (secure ? https : http).request(url, { ...options, method: "POST" });
+  let connectTimer: NodeJS.Timeout, responseTimer: NodeJS.Timeout;
+
+  return new Promise<Outcome>((resolve, reject) => {
+    const fail = (message: string) => {
+      reject(new Error(message));
+      request.destroy();
+    };
+    connectTimer = setTimeout(fail, CONNECT_TIMEOUT_MS, `no connection within ${CONNECT_TIMEOUT_MS} ms`).unref();
+    responseTimer = setTimeout(fail, timeoutMs, `no response within ${timeoutMs} ms`).unref();
+    request.on("error", reject);
+    request.on("upgrade", () => fail("the response is not from config-center (HTTP 101)")); // no other event follows
+    request.on("socket", (socket) => {
+      const connected = () => {
+        clearTimeout(connectTimer);
+        socket.unref();
+      };
+      if (request.reusedSocket) connected();
+      else socket.once(secure ? "secureConnect" : "connect", connected);
+    });
+    request.on("response", (response) => {
+      const chunks: Buffer[] = [];
+      let bytes = 0;
+      response.on("error", () => fail("the response is incomplete"));
+      response.on("data", (chunk: Buffer) => {
+        bytes += chunk.length;
+        if (bytes > MAX_BODY_BYTES) fail("the response is too large");
+        else chunks.push(chunk);
+      });
+      response.on("end", () => {
+        resolve(parseResponse(response.statusCode!, response.headers, Buffer.concat(chunks).toString()));
+      });
+    });
+    request.end(Buffer.from(body)); // with a string, Node.js would encode the headers as UTF-8 a second time
+  }).finally(() => {
+    clearTimeout(connectTimer);
+    clearTimeout(responseTimer);
+  });
+}
+
+async function read(what: string, file: string | undefined): Promise<string | undefined> {
+  try {
+    return file && (await readFile(file, "utf8"));
+  } catch (error) {
+    invalid(`Cannot read the ${what}: ${messageOf(error)}. Check its path and permissions.`);
+  }
+}
+
+// Node.js sends each character of a header as one byte, and the server expects UTF-8.
+function asBytes(text: string): string {
+  return Buffer.from(text).toString("latin1");
+}

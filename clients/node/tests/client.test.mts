@@ -1,0 +1,133 @@
+// What is particular to Node.js. tests/conformance tests the protocol.
+import assert from "node:assert/strict";
+import { spawn } from "node:child_process";
+import { on, once } from "node:events";
+import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
+import { createRequire } from "node:module";
+import type { AddressInfo } from "node:net";
+import { test, type TestContext } from "node:test";
+import { inspect } from "node:util";
+import { open, type Options } from "config-center";
+import { z } from "zod";
+
+const require = createRequire(import.meta.url);
+const logger = { info() {}, warn() {}, error() {} };
+
+/** A server whose requests wait until the test answers them. */
+async function serve(t: TestContext) {
+  const server = createServer().listen(0, "127.0.0.1");
+  const requests = on(server, "request");
+  await once(server, "listening");
+  t.after(() => server.close().closeAllConnections());
+  let revision = 0;
+  const next = async () => (await requests.next()).value as [IncomingMessage, ServerResponse];
+  const answer = async (values = "{}") => {
+    const [request, response] = await next();
+    response.end(`{"cursor":"c${++revision}","revision":${revision},"values":${values}}`);
+    return request;
+  };
+  const url = `http://localhost:${(server.address() as AddressInfo).port}`;
+  return { next, answer, options: { servers: [url], copies: "none", startTimeoutMs: Infinity, logger } };
+}
+
+function run(t: TestContext, options: Options, then = "") {
+  const code = `require(process.argv[1]).open("prod/shop", JSON.parse(process.argv[2])).then((config) => {${then}})`;
+  const json = JSON.stringify({ ...options, logger: undefined, startTimeoutMs: 600_000 });
+  const child = spawn(process.execPath, ["-e", code, require.resolve("config-center"), json]);
+  t.after(() => child.kill());
+  return { child, exit: once(child, "exit") };
+}
+
+test("a string gets the spelling of a number", async (t) => {
+  const { answer, options } = await serve(t);
+  const schema = z.object({ a: z.array(z.string()) });
+  void answer(String.raw`{"a":[1.10,12345678901234567890,-1E+3,false,"\"1\\",2]}`);
+  await using config = await open("prod/shop", { ...options, schema });
+  assert.deepEqual(config.value.a, ["1.10", "12345678901234567890", "-1E+3", "false", '"1\\', "2"]);
+});
+
+test("headers have the version of the package and UTF-8, and a logged client shows no token", async (t) => {
+  const { answer, options } = await serve(t);
+  const request = answer();
+  await using config = await open("prod/shop", { ...options, instance: "商店-1", token: "hunter2" });
+  const { headers } = await request;
+  assert.equal(headers["user-agent"], `config-center-node/${require("config-center/package.json").version}`);
+  assert.equal(Buffer.from(String(headers["x-config-instance"]), "latin1").toString(), "商店-1");
+  assert.doesNotMatch(inspect(config, { depth: null, showHidden: true }), /hunter2/);
+});
+
+test("invalid settings reject, and quote no secret", async () => {
+  const cases: Options[] = [
+    { token: "hunter2\r\nX-Other: 1" },
+    { servers: ["http://user:hunter2@host"] },
+    { servers: "http://host" as never },
+    { labels: ["a\nb"] },
+    { tokenFile: "/does/not/exist" },
+    { caFile: require.resolve("config-center") },
+    { startTimeoutMs: NaN },
+    { schema: {} as never },
+  ];
+  for (const options of cases) {
+    await assert.rejects(open("prod/shop", options), { code: "settings", message: /^(?!.*hunter2)/s });
+  }
+});
+
+test("a signal cancels open during a request, a pause and a check", async (t) => {
+  for (const during of ["request", "pause", "check"]) {
+    const { next, answer, options } = await serve(t);
+    const controller = new AbortController();
+    const abort = () => void setImmediate(() => controller.abort(new Error(during)));
+    const check = () => new Promise<void>(abort);
+    if (during === "request") void next().then(abort);
+    if (during === "pause") void next().then(([, response]) => response.writeHead(503, { "Retry-After": 60 }).end());
+    if (during === "check") void answer();
+    const { signal } = controller;
+    const opened = open("prod/shop", { ...options, signal, check, logger: { ...logger, warn: abort } });
+    await assert.rejects(opened, { message: during });
+  }
+});
+
+test("the signal has no effect on an open client, which reuses its connection", async (t) => {
+  const { answer, options } = await serve(t);
+  const controller = new AbortController();
+  const first = answer();
+  await using config = await open("prod/shop", { ...options, signal: controller.signal });
+  controller.abort();
+  const changed = new Promise((resolve) => config.onChange(resolve));
+  assert.equal((await answer('{"n":2}')).socket, (await first).socket);
+  assert.deepEqual(await changed, { n: 2 });
+});
+
+test("close does not wait for a check, and its value is dropped", async (t) => {
+  const { answer, options } = await serve(t);
+  let check = (): Promise<void> | void => {};
+  void answer();
+  const config = await open("prod/shop", { ...options, check: () => check() });
+  const checking = new Promise<() => void>((began) => (check = () => new Promise((finish) => began(finish))));
+  await answer();
+  const finish = await checking;
+  await config.close();
+  finish();
+  await new Promise(setImmediate);
+  assert.equal(config.snapshot.revision, 1);
+});
+
+test("a pending open keeps the process alive, and a waiting client does not", async (t) => {
+  const { next, answer, options } = await serve(t);
+  const { child, exit } = run(t, options, "process.stdin.resume()");
+  (await next())[1].writeHead(503).end();
+  await answer();
+  await next();
+  child.stdin.end();
+  assert.deepEqual(await exit, [0, null]);
+});
+
+test("a persistent client keeps the process alive until close", async (t) => {
+  const { next, answer, options } = await serve(t);
+  const then = "config.onChange(() => config.close().then(() => (process.exitCode = 7)))";
+  const { exit } = run(t, { ...options, persistent: true }, then);
+  await answer();
+  (await next())[1].writeHead(503).end();
+  await answer();
+  assert.deepEqual(await exit, [7, null]);
+});

@@ -1,0 +1,119 @@
+import assert from "node:assert/strict";
+import { createRequire } from "node:module";
+import { test } from "node:test";
+import { type Config, ConfigError, Fake } from "config-center";
+import * as v from "valibot";
+import { z } from "zod";
+
+const zod = z.object({
+  greeting: z.string().default(""),
+  pool: z.object({ size: z.int().min(1).default(1) }).prefault({}),
+  hosts: z.array(z.string()).default([]),
+});
+const valibot = v.object({
+  greeting: v.optional(v.string(), ""),
+  pool: v.optional(v.object({ size: v.optional(v.pipe(v.number(), v.minValue(1)), 1) }), {}),
+  hosts: v.optional(v.array(v.string()), []),
+});
+type Shop = z.output<typeof zod>;
+
+async function reasonOf(refused: Promise<unknown>): Promise<string | undefined> {
+  const error = await refused.catch((error: unknown) => error);
+  assert(error instanceof ConfigError && error.code === "refused");
+  return /^The program has refused its config: (.*)\. Correct the config\.$/.exec(error.message)?.[1];
+}
+
+for (const [name, schema] of Object.entries({ zod, valibot })) {
+  test(`${name}: missing keys get defaults, and unknown keys are ignored`, async () => {
+    const config: Config<Shop> = await Fake.open<Shop>({ other: 1 }, { schema });
+    assert.deepEqual(config.snapshot, { value: { greeting: "", pool: { size: 1 }, hosts: [] }, revision: 1 });
+  });
+
+  test(`${name}: a string takes a number or a boolean`, async () => {
+    const { value } = await Fake.open<Shop>({ greeting: 1234, pool: { size: 2 }, hosts: ["a", true] }, { schema });
+    assert.deepEqual(value, { greeting: "1234", pool: { size: 2 }, hosts: ["a", "true"] });
+  });
+
+  test(`${name}: a reason names the key and not the value`, async () => {
+    const refused = Fake.open<Shop>({ greeting: 1, pool: { size: "hunter2" } }, { schema });
+    assert.equal(await reasonOf(refused), "pool.size is invalid (expected number)");
+  });
+}
+
+test("a reason has no value from a custom message, an exception or a parsed string", async () => {
+  const reason = (key: z.ZodType) => reasonOf(Fake.open({ key: "hunter2" }, { schema: z.object({ key }) }));
+  assert.equal(await reason(z.url({ error: (issue) => `${issue.input}?` })), "key is invalid (invalid_format)");
+  assert.equal(await reason(z.string().transform(BigInt)), "the schema has thrown SyntaxError");
+  const parsed = z.string().transform((text): unknown => ({ [text]: "" }));
+  assert.equal(await reason(parsed.pipe(z.record(z.string(), z.number()))), "key is invalid (expected number)");
+  assert.equal(await reasonOf(Fake.open({}, { schema: v.object({ port: v.number() }) })), "port is missing");
+});
+
+test("a number does not become a string to pass another rule", async () => {
+  const schema = z.object({ port: z.unknown().refine((port) => port !== 0) });
+  assert.equal(await reasonOf(Fake.open({ port: 0 }, { schema })), "port is invalid (custom)");
+});
+
+test("a check refuses by throwing or rejecting, and its reason is cut between characters", async () => {
+  const reason = (check: () => void) => reasonOf(Fake.open({}, { check }));
+  assert.equal(await reason(() => assert.fail("too small")), "too small");
+  assert.equal(await reason(() => Promise.reject(new Error(`a${"😀".repeat(99)}`))), `a${"😀".repeat(74)}`);
+  assert.equal(await reason(() => Promise.reject(Object.create(null))), "an exception without a message");
+  assert.equal(await reason(() => false), "the check has returned false");
+});
+
+test("values are typed and deeply frozen, except instances of classes", async () => {
+  const schema = zod.extend({ key: z.string().transform((text) => Buffer.from(text)) }).readonly();
+  const { value } = await Fake.open({ key: "k" }, { schema, check: ({ pool }) => assert(pool.size > 0) });
+  // @ts-expect-error
+  assert.throws(() => (value.pool.size = 2), TypeError);
+  // @ts-expect-error
+  assert.throws(() => value.hosts.push("a"), TypeError);
+  assert.equal((value.key satisfies Buffer).toString(), "k");
+  assert(Object.isFrozen((await Fake.open({ a: { b: 1 } })).value.a));
+});
+
+test("changes keep their order with an asynchronous schema, and a refusal keeps the old value", async () => {
+  const slowForOne = v.checkAsync(async (n: number) => (n === 1 ? new Promise(setImmediate).then(() => true) : n < 3));
+  const fake = await Fake.open({ n: 0 }, { schema: v.objectAsync({ n: v.pipeAsync(v.number(), slowForOne) }) });
+  const seen: number[] = [];
+  fake.onChange(({ n }) => seen.push(n), { immediate: true });
+  await Promise.all([fake.set({ n: 1 }), fake.set({ n: 2 }), reasonOf(fake.set({ n: 3 }))]);
+  assert.deepEqual(seen, [0, 1, 2]);
+  assert.deepEqual(fake.snapshot, { value: { n: 2 }, revision: 3 });
+});
+
+test("a listener that throws, rejects or hangs affects no other", async (t) => {
+  const logger = { info() {}, warn() {}, error: t.mock.fn(() => assert.fail("the logger is broken, too")) };
+  const fake = await Fake.open({}, { logger });
+  const last = t.mock.fn();
+  fake.onChange(() => assert.fail());
+  fake.onChange(async () => assert.fail());
+  fake.onChange(() => new Promise(() => {}));
+  fake.onChange(last);
+  await fake.set({});
+  assert.equal(last.mock.callCount(), 1);
+  assert.equal(logger.error.mock.callCount(), 2);
+});
+
+test("a listener is removed by its function, its signal and await using", async () => {
+  const fake = await Fake.open({});
+  const seen: string[] = [];
+  const controller = new AbortController();
+  {
+    await using config = fake;
+    const remove = config.onChange(() => seen.push("function"));
+    config.onChange(() => seen.push("signal"), { signal: controller.signal });
+    config.onChange(() => seen.push("using"));
+    remove();
+    controller.abort();
+    await fake.set({ n: 1 });
+  }
+  await fake.set({ n: 2 });
+  assert.deepEqual(seen, ["using"]);
+  assert.deepEqual(fake.value, { n: 1 });
+});
+
+test("import and require give the same classes", () => {
+  assert.equal(createRequire(import.meta.url)("config-center").ConfigError, ConfigError);
+});
