@@ -1,0 +1,219 @@
+// Package configcenter gives a program its configs from config-center as a struct, and follows their changes.
+//
+//	client, err := configcenter.Open[Config](ctx, "prod/shop", nil)
+//	if err != nil {
+//		return err
+//	}
+//	defer client.Close()
+//	fmt.Println(client.Get().Greeting)
+//
+// Each snapshot is decoded into a fresh value and checked. If that fails, the program keeps its old value, and the
+// server learns the reason.
+//
+// # Decoding
+//
+// The key of a field is the name in its tag json, yaml or mapstructure, otherwise the name of the field. Case is
+// ignored. Embedded structs are flattened. Unknown keys are ignored, and a key that is missing or null keeps its
+// default. A list replaces its default, and a map is merged into it.
+//
+// A string also takes a number or a boolean, and so does an [encoding.TextUnmarshaler]. A [time.Duration] takes text
+// such as "5s". A number in a field of type any is a [encoding/json.Number].
+package configcenter
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"runtime/debug"
+	"slices"
+	"sync"
+	"sync/atomic"
+)
+
+// Version is the version of this library.
+const Version = "1.1.0"
+
+// The reasons why [Open] fails. Test for them with [errors.Is].
+var (
+	// ErrSettings means that the name of the application, an option or a variable is invalid.
+	ErrSettings = errors.New("config-center: bad settings")
+	// ErrRejected means that a server has rejected the request, for example because of the access key.
+	ErrRejected = errors.New("config-center: request rejected")
+	// ErrRefused means that the config cannot be decoded, or fails a check. The error also wraps that of the check.
+	ErrRefused = errors.New("config-center: config refused")
+	// ErrUnavailable means that no server has answered in time, and that there is no usable copy on disk.
+	ErrUnavailable = errors.New("config-center: no server available")
+)
+
+// A Snapshot is the configs of an application at one revision. All readers share what it points to: do not modify it.
+type Snapshot[T any] struct {
+	Value    *T
+	Revision int64
+	Sources  []string // the names of the merged configs, the one with the highest priority first
+}
+
+// A Client holds the current config of one application. Its methods are safe for concurrent use.
+type Client[T any] struct {
+	current atomic.Pointer[Snapshot[T]]
+
+	defaults func() T
+	check    func(*T) error
+	log      *slog.Logger
+	stop     func() // ends the background loop, and waits for it
+	closed   atomic.Bool
+
+	mu        sync.Mutex // guards the fields below, and orders the stores of current with changes of listeners
+	listeners []*listener[T]
+	notified  chan struct{} // closed when the listeners have returned for all snapshots so far
+}
+
+type listener[T any] struct {
+	mu      sync.Mutex // held during a call, because the first call is on another goroutine than the later ones
+	fn      func(*T)
+	removed atomic.Bool
+}
+
+// Open returns a client as soon as it has accepted a first snapshot, from a server or from the copy on disk.
+// The client follows changes until [Client.Close]. opts may be nil.
+//
+// application is "prod/shop", "prod/shop/north" with a cluster, or "shop" if CONFIG_CENTER_ENVIRONMENT is set.
+//
+// ctx limits only the start. Its deadline acts like [Options.StartTimeout]. If it is canceled, Open returns
+// [context.Canceled]. Each other error wraps one of [ErrSettings], [ErrRejected], [ErrRefused] and [ErrUnavailable].
+func Open[T any](ctx context.Context, application string, opts *Options[T]) (*Client[T], error) {
+	if opts == nil {
+		opts = &Options[T]{}
+	}
+	s, err := newSettings(application, *opts)
+	if err != nil {
+		return nil, fmt.Errorf("%w: %w", ErrSettings, err)
+	}
+	c := newClient(opts)
+	c.log = c.log.With("application", application)
+	f := newFollower(s, c.accept, c.log)
+	if err := f.start(ctx); err != nil {
+		f.servers.disconnect()
+		return nil, err
+	}
+
+	ctx, cancel := context.WithCancel(context.WithoutCancel(ctx))
+	done := make(chan struct{})
+	c.stop = func() { cancel(); <-done }
+	go func() {
+		defer close(done)
+		defer f.servers.disconnect()
+		f.follow(ctx)
+	}()
+	return c, nil
+}
+
+func newClient[T any](opts *Options[T]) *Client[T] {
+	c := &Client[T]{defaults: opts.Defaults, check: opts.Check, log: opts.Logger, stop: func() {}}
+	if c.log == nil {
+		c.log = slog.Default()
+	}
+	c.notified = make(chan struct{})
+	close(c.notified)
+	return c
+}
+
+// Get returns the current value, with one atomic load. The value never changes, so keep the pointer to read several
+// fields of one revision. All readers share the value: do not modify it.
+func (c *Client[T]) Get() *T { return c.current.Load().Value }
+
+// Snapshot returns the current value with its revision, with one atomic load.
+func (c *Client[T]) Snapshot() Snapshot[T] { return *c.current.Load() }
+
+// OnChange calls fn with the current value before it returns, and then with each new value, so fn misses nothing.
+//
+// The later calls are made in the background, in order, and one at a time. A slow listener delays the other listeners,
+// but neither reads nor new values. A panic is logged. A listener may call any method of the client.
+//
+// remove ends the calls. It does not wait for a call that has begun.
+func (c *Client[T]) OnChange(fn func(*T)) (remove func()) {
+	l := &listener[T]{fn: fn}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+
+	c.mu.Lock()
+	c.listeners = append(c.listeners, l)
+	value := c.Get()
+	c.mu.Unlock()
+
+	c.call(l, value)
+	return func() {
+		l.removed.Store(true)
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		c.listeners = slices.DeleteFunc(c.listeners, func(other *listener[T]) bool { return other == l })
+	}
+}
+
+// Close stops following changes, and closes the connection. It waits for a check that is running, but neither for the
+// network nor for a listener. [Client.Get] keeps returning the last value. Close may be called again, and returns nil.
+func (c *Client[T]) Close() error {
+	c.closed.Store(true)
+	c.stop()
+	return nil
+}
+
+// accept makes the document the current snapshot, or returns why the program refuses it.
+func (c *Client[T]) accept(doc *document) error {
+	value, err := c.decodeAndCheck(doc.Values)
+	if err != nil {
+		return err
+	}
+
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.current.Store(&Snapshot[T]{Value: value, Revision: doc.Revision, Sources: doc.Sources})
+	listeners, previous, done := slices.Clone(c.listeners), c.notified, make(chan struct{})
+	c.notified = done
+	go func() {
+		defer close(done)
+		<-previous
+		for _, l := range listeners {
+			c.notify(l, value)
+		}
+	}()
+	return nil
+}
+
+func (c *Client[T]) decodeAndCheck(values []byte) (value *T, err error) {
+	defer func() {
+		if p := recover(); p != nil {
+			c.log.Error("config-center: the check panicked", "panic", p, "stack", string(debug.Stack()))
+			err = fmt.Errorf("the check panicked: %v", p)
+		}
+	}()
+	value = new(T)
+	if c.defaults != nil {
+		*value = c.defaults()
+	}
+	err = decode(values, value)
+	if v, ok := any(value).(interface{ Validate() error }); ok && err == nil {
+		err = v.Validate()
+	}
+	if c.check != nil && err == nil {
+		err = c.check(value)
+	}
+	return value, err
+}
+
+func (c *Client[T]) notify(l *listener[T], value *T) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if !l.removed.Load() && !c.closed.Load() {
+		c.call(l, value)
+	}
+}
+
+func (c *Client[T]) call(l *listener[T], value *T) {
+	defer func() {
+		if p := recover(); p != nil {
+			c.log.Error("config-center: a listener panicked", "panic", p, "stack", string(debug.Stack()))
+		}
+	}()
+	l.fn(value)
+}

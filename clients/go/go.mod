@@ -1,0 +1,5 @@
+module config-center.example/go
+
+go 1.21
+
+require github.com/go-viper/mapstructure/v2 v2.6.0

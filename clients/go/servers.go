@@ -1,0 +1,243 @@
+package configcenter
+
+import (
+	"bytes"
+	"context"
+	"crypto/tls"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"math/rand"
+	"net"
+	"net/http"
+	"slices"
+	"strconv"
+	"time"
+)
+
+const (
+	connectTimeout = 2 * time.Second
+	requestTimeout = 5 * time.Second // in addition to the wait
+	maxBodyBytes   = 64 << 20
+
+	// A proxy that answers each wait at once must not cause a busy loop.
+	minEmptyWait = 100 * time.Millisecond
+)
+
+// selection and report are the members of a request.
+type selection struct {
+	Configs  []string `json:"configs,omitempty"`
+	Profiles []string `json:"profiles,omitempty"`
+	Resolve  bool     `json:"resolve,omitempty"`
+}
+
+type report struct {
+	After   string `json:"after,omitempty"`
+	Applied string `json:"applied,omitempty"`
+	Refusal string `json:"refusal,omitempty"`
+}
+
+// A document is a snapshot as a server sends it.
+type document struct {
+	Cursor   string          `json:"cursor"`
+	Revision int64           `json:"revision"`
+	Sources  []string        `json:"sources"`
+	Values   json.RawMessage `json:"values"`
+
+	body []byte
+}
+
+// parseDocument returns nil if body is not a snapshot.
+func parseDocument(body []byte) *document {
+	doc := &document{body: body}
+	if json.Unmarshal(body, doc) != nil || doc.Cursor == "" || !bytes.HasPrefix(doc.Values, []byte("{")) {
+		return nil
+	}
+	return doc
+}
+
+// health is what a response says about its server. Greater is worse.
+type health int
+
+const (
+	healthy health = iota
+	stale
+	failed
+	rejected
+)
+
+type response struct {
+	server     *server
+	health     health
+	doc        *document // nil if there is no change, or an error
+	err        error     // set unless healthy
+	retryAfter time.Duration
+}
+
+type server struct {
+	url       string
+	notBefore time.Time
+	backoff   time.Duration // of the last failure in a row, or 0
+}
+
+// servers sends requests, and chooses the server for each. Only one goroutine at a time may use it.
+type servers struct {
+	settings  *settings
+	transport *http.Transport
+	all       []*server
+	current   *server
+}
+
+func newServers(s *settings) *servers {
+	var all []*server
+	for _, i := range rand.Perm(len(s.servers)) {
+		all = append(all, &server{url: s.servers[i]})
+	}
+	// The client has its own transport, and only HTTP/1.1. A request that times out then closes its connection, and
+	// disconnect closes the only other one. With HTTP/2 or a shared pool, the next request could use the same
+	// connection, and a load balancer could not give it to another node.
+	transport := &http.Transport{
+		Proxy:               http.ProxyFromEnvironment,
+		DialContext:         (&net.Dialer{Timeout: connectTimeout}).DialContext,
+		TLSClientConfig:     s.tls,
+		TLSHandshakeTimeout: connectTimeout,
+		TLSNextProto:        map[string]func(string, *tls.Conn) http.RoundTripper{},
+	}
+	return &servers{settings: s, transport: transport, all: all, current: all[0]}
+}
+
+func (s *servers) disconnect() { s.transport.CloseIdleConnections() }
+
+// ask waits until the current server may be asked, asks it, and chooses the next one. It fails only if ctx ends.
+func (s *servers) ask(ctx context.Context, r report, wait time.Duration) (response, error) {
+	server := s.current
+	timer := time.NewTimer(time.Until(server.notBefore))
+	defer timer.Stop()
+	select {
+	case <-timer.C:
+	case <-ctx.Done():
+		return response{}, ctx.Err()
+	}
+
+	began := time.Now()
+	res := s.post(ctx, server, r, wait)
+	if res.health == failed && ctx.Err() != nil {
+		return res, ctx.Err()
+	}
+
+	var pause time.Duration
+	switch {
+	case res.health == failed:
+		server.backoff = min(max(2*server.backoff, 100*time.Millisecond), time.Second)
+		pause = jitter(server.backoff, 0.5, 1)
+	case res.health == rejected:
+		pause = jitter(5*time.Second, 0.5, 1)
+	case res.doc == nil:
+		pause = minEmptyWait - time.Since(began)
+	}
+	if res.health != failed {
+		server.backoff = 0
+	}
+	server.notBefore = time.Now().Add(max(pause, jitter(res.retryAfter, 1, 1.2)))
+
+	if res.health != healthy {
+		s.disconnect()
+		s.current = slices.MinFunc(s.all, byTime)
+	}
+	return res, nil
+}
+
+func byTime(a, b *server) int { return a.notBefore.Compare(b.notBefore) }
+
+func jitter(d time.Duration, low, high float64) time.Duration {
+	return time.Duration(float64(d) * (low + rand.Float64()*(high-low)))
+}
+
+// post sends one request, and classifies the response.
+func (s *servers) post(ctx context.Context, server *server, r report, wait time.Duration) response {
+	res := response{server: server, health: failed}
+	ctx, cancel := context.WithTimeout(ctx, wait+requestTimeout)
+	defer cancel()
+	head, body, err := s.roundTrip(ctx, server, r, wait)
+	if head != nil {
+		// For too many digits, ParseUint returns the greatest number. For a date, it returns 0.
+		seconds, _ := strconv.ParseUint(head.Header.Get("Retry-After"), 10, 64)
+		res.retryAfter = time.Duration(min(seconds, 60)) * time.Second
+	}
+	if err != nil {
+		if res.err = err; ctx.Err() != nil {
+			res.err = errors.New("no response in time")
+		}
+		return res
+	}
+
+	status, isStale := head.StatusCode, head.Header.Get("X-Config-Stale") == "true"
+	if status == http.StatusOK {
+		res.doc = parseDocument(body)
+	}
+	if res.doc != nil || (status == http.StatusNoContent && wait > 0) {
+		if res.doc != nil && wait > 0 && res.doc.Cursor == r.After {
+			res.doc = nil
+		}
+		if res.health = healthy; isStale {
+			res.health, res.err = stale, errors.New("the node has lost contact with the others, and may lack changes")
+		}
+		return res
+	}
+
+	var problem struct{ Error struct{ Message string } }
+	if json.Unmarshal(body, &problem) != nil || problem.Error.Message == "" {
+		res.err = fmt.Errorf("status %d without a snapshot or an error of config-center", status)
+		return res
+	}
+	res.err = fmt.Errorf("status %d: %s", status, problem.Error.Message)
+	if slices.Contains([]int{400, 401, 403, 404}, status) && !isStale {
+		res.health = rejected
+	}
+	return res
+}
+
+// roundTrip returns the head of a response also if it cannot read the body. It follows no redirect.
+func (s *servers) roundTrip(
+	ctx context.Context, server *server, r report, wait time.Duration,
+) (head *http.Response, body []byte, err error) {
+	members := struct {
+		selection
+		report
+		Wait string `json:"wait,omitempty"`
+	}{selection: s.settings.selection, report: r}
+	if wait > 0 {
+		members.Wait = wait.String()
+	}
+	encoded, _ := json.Marshal(members) // strings and booleans cannot fail
+	req, err := http.NewRequestWithContext(ctx, http.MethodPost, server.url+s.settings.path, bytes.NewReader(encoded))
+	if err != nil {
+		return nil, nil, err
+	}
+	token, err := s.settings.readToken()
+	if err != nil {
+		return nil, nil, err
+	}
+	req.Header.Set("Content-Type", "application/json")
+	req.Header.Set("User-Agent", "config-center-go/"+Version)
+	if token != "" {
+		req.Header.Set("Authorization", "Bearer "+token)
+	}
+	if s.settings.instance != "" {
+		req.Header.Set("X-Config-Instance", s.settings.instance)
+	}
+	if s.settings.labels != "" {
+		req.Header.Set("X-Config-Labels", s.settings.labels)
+	}
+
+	if head, err = s.transport.RoundTrip(req); err != nil {
+		return nil, nil, err
+	}
+	defer head.Body.Close()
+	body, err = io.ReadAll(io.LimitReader(head.Body, maxBodyBytes+1))
+	if len(body) > maxBodyBytes {
+		err = fmt.Errorf("the response is larger than %d MiB", maxBodyBytes>>20)
+	}
+	return head, body, err
+}

@@ -1,0 +1,202 @@
+package configcenter
+
+import (
+	"crypto/tls"
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"log/slog"
+	"net"
+	"net/url"
+	"os"
+	"slices"
+	"strings"
+	"time"
+	"unicode"
+)
+
+// Options are the settings of a client. An empty field takes its value from the variable in its comment.
+type Options[T any] struct {
+	// Defaults returns the value that each snapshot is decoded over. It must return new maps, slices and pointers
+	// each time, because decoding writes to them. By default it is the zero value.
+	Defaults func() T
+	// Check refuses a value by returning an error. It runs after the method Validate() error, if T or *T has one,
+	// and before any reader sees the value. A panic is a refusal. The error is sent to the server and logged:
+	// name the key in it, but not the value.
+	Check func(*T) error
+
+	Configs  []string // the configs to merge, the last with priority; by default all configs with keys
+	Profiles []string // with "eu", order-eu.yaml has priority over order.yaml
+	Resolve  bool     // replace placeholders such as ${server.port}
+
+	Servers     []string // CONFIG_CENTER_SERVER; by default http://127.0.0.1:8848
+	Token       string   // CONFIG_CENTER_TOKEN: the access key
+	TokenFile   string   // CONFIG_CENTER_TOKEN_FILE: a file with an access key or token, read for each request
+	CAFile      string   // CONFIG_CENTER_CA_FILE: the certificate authorities; by default those of the system
+	CertFile    string   // CONFIG_CENTER_CERT_FILE: a client certificate, read for each connection
+	CertKeyFile string   // CONFIG_CENTER_CERT_KEY_FILE: the key of that certificate
+	Instance    string   // CONFIG_CENTER_INSTANCE: the name for gray releases; by default the host name
+	Labels      []string // CONFIG_CENTER_LABELS: labels for gray releases, such as "blue" and "zone=a"
+	Copies      string   // CONFIG_CENTER_COPIES: the folder of copies, or "none"; by default ~/.cache/config-center
+
+	StartTimeout time.Duration // how long Open waits for a server before it uses the copy; by default 10 s
+	Logger       *slog.Logger  // by default slog.Default()
+}
+
+// settings are the options after variables and defaults have been applied.
+type settings struct {
+	servers          []string // sorted URLs without a final slash
+	path             string
+	selection        selection
+	token, tokenFile string
+	tls              *tls.Config
+	instance, labels string
+	copies           string
+	startTimeout     time.Duration
+}
+
+func newSettings[T any](application string, o Options[T]) (*settings, error) {
+	s := &settings{
+		selection:    selection{slices.Clone(o.Configs), slices.Clone(o.Profiles), o.Resolve},
+		token:        o.Token,
+		tokenFile:    o.TokenFile,
+		instance:     orVariable(o.Instance, "INSTANCE"),
+		labels:       orVariable(strings.Join(o.Labels, ","), "LABELS"),
+		copies:       orVariable(o.Copies, "COPIES"),
+		startTimeout: o.StartTimeout,
+	}
+	if s.token == "" && s.tokenFile == "" { // either option has priority over both variables
+		s.token, s.tokenFile = orVariable("", "TOKEN"), orVariable("", "TOKEN_FILE")
+	}
+	if s.instance == "" {
+		s.instance, _ = os.Hostname() // without a name, the server uses the address
+	}
+	if strings.ContainsFunc(s.instance+s.labels, unicode.IsControl) {
+		return nil, errors.New("the name or the labels of the instance contain a control character; remove it")
+	}
+	if s.startTimeout < 0 {
+		return nil, errors.New("the start timeout is negative; use a positive one, or 0 for the default")
+	} else if s.startTimeout == 0 {
+		s.startTimeout = 10 * time.Second
+	}
+
+	var err error
+	if s.path, err = parseApplication(application); err != nil {
+		return nil, err
+	}
+	if s.servers, err = parseServers(orVariable(strings.Join(o.Servers, ","), "SERVER")); err != nil {
+		return nil, err
+	}
+	if _, err = s.readToken(); err != nil {
+		return nil, err
+	}
+	s.tls, err = loadTLS(orVariable(o.CAFile, "CA_FILE"),
+		orVariable(o.CertFile, "CERT_FILE"), orVariable(o.CertKeyFile, "CERT_KEY_FILE"))
+	return s, err
+}
+
+func orVariable(option, name string) string {
+	if option != "" {
+		return option
+	}
+	return os.Getenv("CONFIG_CENTER_" + name)
+}
+
+// parseApplication returns the path of the request.
+func parseApplication(application string) (string, error) {
+	names := strings.Split(application, "/")
+	if len(names) > 3 || slices.Contains(names, "") {
+		return "", fmt.Errorf("%q is not an application; write prod/shop or prod/shop/north", application)
+	}
+	if len(names) == 1 {
+		names = []string{orVariable("", "ENVIRONMENT"), application}
+		if names[0] == "" {
+			return "", fmt.Errorf("%q has no environment; write prod/%[1]s, or set CONFIG_CENTER_ENVIRONMENT",
+				application)
+		}
+	}
+	path := "/v1/merged"
+	for _, name := range append(names, "default")[:3] {
+		path += "/" + url.PathEscape(name)
+	}
+	return path, nil
+}
+
+func parseServers(list string) ([]string, error) {
+	if list == "" {
+		list = "http://127.0.0.1:8848"
+	}
+	var servers []string
+	for i, server := range strings.Split(list, ",") {
+		if server = strings.TrimSpace(server); server == "" {
+			continue
+		}
+		hasScheme := strings.Contains(server, "://")
+		if !hasScheme {
+			server = "http://" + server
+		}
+		u, err := url.Parse(server)
+		if err != nil || (u.Scheme != "http" && u.Scheme != "https") || u.Hostname() == "" || u.User != nil ||
+			strings.ContainsAny(server, "?#") {
+			// The URL is not quoted, because it can contain a password.
+			return nil, fmt.Errorf("the URL of server %d is invalid; write http[s]://host[:port][/path]", i+1)
+		}
+		if !hasScheme && u.Port() == "" { // as on the command line
+			u.Host = net.JoinHostPort(u.Hostname(), "8848")
+		}
+		servers = append(servers, strings.TrimRight(u.String(), "/"))
+	}
+	if len(servers) == 0 {
+		return nil, errors.New("the list of servers has no URL; write http[s]://host[:port][/path]")
+	}
+	slices.Sort(servers)
+	return slices.Compact(servers), nil
+}
+
+// readToken returns the current token, or "" if there is none.
+func (s *settings) readToken() (string, error) {
+	token := strings.TrimSpace(s.token)
+	if token == "" && s.tokenFile != "" {
+		content, err := os.ReadFile(s.tokenFile)
+		if err != nil {
+			return "", fmt.Errorf("cannot read the token file: %w", err)
+		}
+		if token = strings.TrimSpace(string(content)); token == "" {
+			return "", fmt.Errorf("the token file %s is empty; write an access key into it", s.tokenFile)
+		}
+	}
+	if strings.ContainsFunc(token, unicode.IsControl) {
+		return "", errors.New("the token contains a line break or another control character; copy it again")
+	}
+	return token, nil
+}
+
+func loadTLS(caFile, certFile, keyFile string) (*tls.Config, error) {
+	config := &tls.Config{}
+	if caFile != "" {
+		pem, err := os.ReadFile(caFile)
+		if err != nil {
+			return nil, fmt.Errorf("cannot read the CA file: %w", err)
+		}
+		config.RootCAs = x509.NewCertPool()
+		if !config.RootCAs.AppendCertsFromPEM(pem) {
+			return nil, fmt.Errorf("the CA file %s has no certificate; use the format PEM", caFile)
+		}
+	}
+	if certFile == "" && keyFile == "" {
+		return config, nil
+	}
+	if certFile == "" || keyFile == "" {
+		return nil, errors.New("a client certificate needs two files; set both the cert file and the cert key file")
+	}
+	// Certificates are renewed while a program runs, so each handshake reads the files.
+	config.GetClientCertificate = func(*tls.CertificateRequestInfo) (*tls.Certificate, error) {
+		certificate, err := tls.LoadX509KeyPair(certFile, keyFile)
+		if err != nil {
+			return nil, fmt.Errorf("cannot load the client certificate: %w", err)
+		}
+		return &certificate, nil
+	}
+	_, err := config.GetClientCertificate(nil)
+	return config, err
+}

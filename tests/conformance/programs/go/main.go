@@ -1,0 +1,89 @@
+// The program that tests/conformance/README.md describes.
+package main
+
+import (
+	"bufio"
+	"context"
+	"encoding/json"
+	"errors"
+	"flag"
+	"fmt"
+	"log"
+	"os"
+	"sync"
+	"time"
+
+	configcenter "config-center.example/go"
+)
+
+type Config struct {
+	Greeting string `json:"greeting"`
+	Pool     struct {
+		Size int `json:"size"`
+	} `json:"pool"`
+	Hosts []string `json:"hosts"`
+}
+
+func defaults() Config {
+	config := Config{Hosts: []string{}}
+	config.Pool.Size = 1
+	return config
+}
+
+func (c *Config) Validate() error {
+	if c.Greeting == "throw in check" {
+		panic("the check has a bug")
+	}
+	if c.Pool.Size < 1 {
+		return errors.New("pool.size must be positive")
+	}
+	return nil
+}
+
+func encode(config *Config) string {
+	line, _ := json.Marshal(config)
+	return string(line)
+}
+
+func appendTo(list *[]string) func(string) error {
+	return func(name string) error {
+		*list = append(*list, name)
+		return nil
+	}
+}
+
+func main() {
+	opts := configcenter.Options[Config]{Defaults: defaults}
+	seconds := flag.Float64("start-timeout", 0, "in seconds")
+	flag.Func("profile", "a profile", appendTo(&opts.Profiles))
+	flag.Func("config", "a config", appendTo(&opts.Configs))
+	flag.BoolVar(&opts.Resolve, "resolve", false, "replace placeholders")
+	flag.CommandLine.Parse(os.Args[2:])
+	opts.StartTimeout = time.Duration(*seconds * float64(time.Second))
+
+	client, err := configcenter.Open(context.Background(), os.Args[1], &opts)
+	if err != nil {
+		log.Fatal(err)
+	}
+	defer client.Close()
+	client.OnChange(func(config *Config) {
+		fmt.Println(encode(config))
+		if config.Greeting == "throw in listener" {
+			panic("the listener has a bug")
+		}
+	})
+
+	for input := bufio.NewScanner(os.Stdin); input.Scan(); {
+		var lines [4]string
+		var readers sync.WaitGroup
+		for i := range lines {
+			readers.Add(1)
+			go func(line *string) {
+				defer readers.Done()
+				*line = encode(client.Get())
+			}(&lines[i])
+		}
+		readers.Wait()
+		fmt.Println(lines[0])
+	}
+}
