@@ -1,0 +1,190 @@
+"""What a program uses after the start. The real client and the fake share it."""
+
+import asyncio
+import contextlib
+import inspect
+import json
+import logging
+import threading
+from collections.abc import AsyncGenerator, Callable, Mapping
+from dataclasses import dataclass, field
+from typing import Any, Generic, TypeVar
+
+from ._decode import Number, decoder, reason_of
+from ._document import Document
+from ._errors import CALLBACK_ERRORS, RefusedError
+from ._settings import LOGGER
+
+T = TypeVar("T")
+_Self = TypeVar("_Self", bound="Client[Any]")
+
+
+@dataclass(frozen=True)
+class Snapshot(Generic[T]):
+    """The configs of an application at one revision. Its repr leaves the value out."""
+
+    value: T = field(repr=False)
+    revision: int
+    sources: tuple[str, ...]
+    """The names of the merged configs, the one with the highest priority first."""
+    secret: bool
+    """Whether the value contains secrets."""
+
+
+@dataclass(eq=False)
+class _Listener(Generic[T]):
+    function: Callable[[T], object]
+    seen: Snapshot[T] | None
+    lock: threading.RLock = field(default_factory=threading.RLock)
+
+
+class Client(Generic[T]):
+    """The current config of an application. `open`, `open_async` and `Fake` create one. Any thread can use it."""
+
+    _snapshot: Snapshot[T]
+
+    def __init__(self, type: type[T], check: Callable[[T], object] | None, logger: logging.Logger) -> None:
+        if inspect.iscoroutinefunction(check):
+            raise TypeError("The check is a coroutine function, and would never run. Use a plain function.")
+        self._decode = decoder(type)
+        self._check = check
+        self._logger = logger
+        self._closed = False
+        # Single operations of a list are atomic, so reading and subscribing need no lock. Iterate over a copy.
+        self._listeners: list[_Listener[T]] = []
+        self._wakeups: list[Callable[[], None]] = []
+
+    @property
+    def value(self) -> T:
+        """The last accepted value, also after `close`. Never waits. All threads share it, so do not modify it.
+
+        A change replaces the value. Keep it in a variable to read several keys of the same revision.
+        """
+        return self._snapshot.value
+
+    @property
+    def snapshot(self) -> Snapshot[T]:
+        """The last accepted value with its revision. Never waits."""
+        return self._snapshot
+
+    def on_change(self, listener: Callable[[T], object], *, initial: bool = False) -> Callable[[], None]:
+        """Calls the listener with each new value. Returns a function that removes the listener.
+
+        With `initial`, the listener is first called with the current value, before this method returns. It then
+        misses no change since `open`. Later calls come from the client's thread, in order and one at a time. A slow
+        listener delays the next change, but no read. An exception is logged.
+        """
+        if inspect.iscoroutinefunction(listener):
+            raise TypeError("The listener is a coroutine function, and would never run. Use `async for` with watch().")
+        entry = _Listener(listener, None if initial else self._snapshot)
+
+        def remove() -> None:
+            with contextlib.suppress(ValueError):
+                self._listeners.remove(entry)
+
+        self._listeners.append(entry)
+        self._call(entry)
+        return remove
+
+    async def watch(self) -> AsyncGenerator[T, None]:
+        """Yields the current value and then each new one, until `close`. A slow consumer skips to the newest."""
+        loop, changed = asyncio.get_running_loop(), asyncio.Event()
+
+        def wake() -> None:
+            with contextlib.suppress(RuntimeError):  # the loop is closed
+                loop.call_soon_threadsafe(changed.set)
+
+        self._wakeups.append(wake)
+        try:
+            seen = None
+            while not self._closed:
+                if seen is not self._snapshot:
+                    seen = self._snapshot
+                    yield seen.value
+                else:
+                    await changed.wait()
+                    changed.clear()
+        finally:
+            with contextlib.suppress(ValueError):  # removed by a fork
+                self._wakeups.remove(wake)
+
+    def close(self) -> None:
+        """Stops following changes. Can be called again, and from a listener.
+
+        Interrupts a request or a pause. Waits at most one second for a listener that runs.
+        """
+        self._closed = True
+        for wake in self._wakeups.copy():
+            wake()
+
+    async def aclose(self) -> None:
+        """Like `close`, but does not block the event loop."""
+        await asyncio.to_thread(self.close)
+
+    def __enter__(self: _Self) -> _Self:
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.close()
+
+    async def __aenter__(self: _Self) -> _Self:
+        return self
+
+    async def __aexit__(self, *_: object) -> None:
+        await self.aclose()
+
+    def _accept(self, document: Document) -> None:
+        """Makes the document the current value, or raises RefusedError."""
+        try:
+            value = self._decode(document.values)
+            if self._check and self._check(value) is False:
+                raise ValueError("the check returned False")
+        except CALLBACK_ERRORS as error:
+            raise RefusedError(reason_of(error)) from None  # the cause can quote values
+        if not self._closed:
+            self._snapshot = Snapshot(value, document.revision, document.sources, document.secret)
+
+    def _notify(self) -> None:
+        for wake in self._wakeups.copy():
+            wake()
+        for listener in self._listeners.copy():
+            self._call(listener)
+
+    def _call(self, listener: _Listener[T]) -> None:
+        with listener.lock:
+            snapshot = self._snapshot
+            if listener.seen is snapshot or self._closed or listener not in self._listeners:
+                return
+            listener.seen = snapshot
+            try:
+                listener.function(snapshot.value)
+            except CALLBACK_ERRORS:
+                self._logger.exception("A listener failed at revision %d", snapshot.revision)
+
+
+class Fake(Client[T]):
+    """A client for unit tests, without a server, a thread or files. It decodes and checks as the real one does.
+
+    `values` is what a server would send: anything that JSON can represent. Raises RefusedError.
+    """
+
+    def __init__(
+        self,
+        type: type[T],
+        values: Mapping[str, Any] | None = None,
+        *,
+        check: Callable[[T], object] | None = None,
+        logger: logging.Logger | None = None,
+    ) -> None:
+        super().__init__(type, check, logger or LOGGER)
+        self._revision = 0
+        self._lock = threading.RLock()
+        self.set(values or {})
+
+    def set(self, values: Mapping[str, Any]) -> None:
+        """Replaces all values, and calls the listeners before it returns. RefusedError keeps the old value."""
+        received = json.loads(json.dumps(dict(values)), parse_float=Number)
+        with self._lock:
+            self._revision += 1
+            self._accept(Document(b"", "", self._revision, (), False, received))
+            self._notify()

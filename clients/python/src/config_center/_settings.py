@@ -1,0 +1,161 @@
+"""Options and variables, combined and validated."""
+
+import logging
+import os
+import re
+import socket
+import ssl
+from collections.abc import Mapping, Sequence
+from pathlib import Path
+from typing import Any, TypedDict
+from urllib.parse import SplitResult, quote, urlsplit
+
+from ._errors import SettingsError
+
+VERSION = "1.1.0"
+LOGGER = logging.getLogger("config_center")
+
+
+class Options(TypedDict, total=False):
+    """The keyword arguments of `open`. Each has priority over its variable. None or empty counts as not set."""
+
+    servers: str | Sequence[str] | None
+    """URLs. Default: CONFIG_CENTER_SERVER, or http://127.0.0.1:8848."""
+    token: str | None
+    """The access key. Default: CONFIG_CENTER_TOKEN."""
+    token_file: str | os.PathLike[str] | None
+    """A file with an access key or a token, read for each request. Default: CONFIG_CENTER_TOKEN_FILE."""
+    ca_file: str | os.PathLike[str] | None
+    """The certificate authorities to trust. Default: CONFIG_CENTER_CA_FILE, or those of the system."""
+    cert_file: str | os.PathLike[str] | None
+    """A client certificate, read for each connection. Default: CONFIG_CENTER_CERT_FILE."""
+    cert_key_file: str | os.PathLike[str] | None
+    """Its key. Default: CONFIG_CENTER_CERT_KEY_FILE."""
+    instance: str | None
+    """The name of this instance. Default: CONFIG_CENTER_INSTANCE, or the host name."""
+    labels: str | Sequence[str] | None
+    """Such as ["blue", "zone=a"]. Default: CONFIG_CENTER_LABELS."""
+    copies: str | os.PathLike[str] | None
+    """The folder of the copies on disk, or "none". Default: CONFIG_CENTER_COPIES, or ~/.cache/config-center."""
+    profiles: str | Sequence[str] | None
+    """With ["eu"], order-eu.yaml has priority over order.yaml."""
+    configs: str | Sequence[str] | None
+    """The names of the configs to merge; the last one has priority. Default: all configs with keys."""
+    resolve: bool
+    """Whether the server replaces placeholders such as ${server.port}. Default: False."""
+    start_timeout: float
+    """How many seconds `open` waits for a snapshot. Default: 10."""
+    logger: logging.Logger | None
+    """Default: the logger "config_center"."""
+
+
+class Settings:
+    """Raises SettingsError. The constructor reads no files, so it can run in an event loop."""
+
+    def __init__(self, application: str, options: Options) -> None:
+        if unknown := options.keys() - Options.__annotations__.keys():
+            raise TypeError(f"Unknown option {min(unknown)!r}. See config_center.Options.")
+        given: Mapping[str, Any] = options
+
+        def setting(name: str) -> Any:
+            return given.get(name) or _variable(name.upper())
+
+        def file(name: str) -> Path | None:
+            return Path(setting(name)).absolute() if setting(name) else None  # a daemon changes its directory
+
+        self.application = application
+        self.path = _path(application)
+        servers = _list(options.get("servers") or _variable("SERVER")) or ["http://127.0.0.1:8848"]
+        self.servers = sorted({_url(server) for server in servers})
+        self.token: str | None = options.get("token") or (None if options.get("token_file") else _variable("TOKEN"))
+        self.token_file = file("token_file")
+        self.ca_file, self.cert_file, self.cert_key_file = file("ca_file"), file("cert_file"), file("cert_key_file")
+        if self.cert_key_file and not self.cert_file:
+            raise SettingsError("The key of a client certificate is set, but no certificate. Set cert_file, too.")
+        self.instance: str = setting("instance") or socket.gethostname()
+        self.labels = ",".join(_list(setting("labels")))
+        if not (self.instance + self.labels).isprintable():
+            raise SettingsError("The name or the labels of the instance contain control characters. Remove them.")
+        self.copies = None if setting("copies") == "none" else file("copies") or _default_copies()
+        self.selection = {
+            "configs": _list(options.get("configs")),
+            "profiles": _list(options.get("profiles")),
+            "resolve": bool(options.get("resolve")),
+        }
+        self.start_timeout = options.get("start_timeout", 10)
+        if not self.start_timeout > 0:
+            raise SettingsError("start_timeout is not positive. Set it to a number of seconds.")
+        self.logger = options.get("logger") or LOGGER
+
+    def headers(self) -> dict[str, str]:
+        """Reads the token file. No value contains a line break."""
+        token = self.token or ""
+        if not token and self.token_file:
+            try:
+                token = self.token_file.read_text("ascii", errors="replace")
+            except OSError as error:
+                raise SettingsError(f"Cannot read the token file: {error}. Check its path and mode.") from None
+        token = token.strip()
+        if not re.fullmatch(r"[!-~]*", token):
+            raise SettingsError("The token contains spaces, control or non-ASCII characters. Copy it again.")
+        headers = {
+            "Authorization": token and f"Bearer {token}",
+            "Content-Type": "application/json",
+            "User-Agent": f"config-center-python/{VERSION}",
+            "X-Config-Instance": self.instance,
+            "X-Config-Labels": self.labels,
+        }
+        return {name: value for name, value in headers.items() if value}
+
+    def tls_context(self) -> ssl.SSLContext:
+        """Reads the certificates again, because they can be renewed while the program runs."""
+        file = self.ca_file
+        try:
+            context = ssl.create_default_context(cafile=self.ca_file)
+            if file := self.cert_file:
+                context.load_cert_chain(file, self.cert_key_file, password="")  # never ask on the terminal
+        except OSError as error:
+            raise SettingsError(f"Cannot load {file}: {error}. Use PEM files, and a key without a password.") from None
+        return context
+
+
+def _variable(name: str) -> str | None:
+    return os.environ.get(f"CONFIG_CENTER_{name}") or None
+
+
+def _list(items: str | Sequence[str] | None) -> list[str]:
+    items = items.split(",") if isinstance(items, str) else items or []
+    return [item.strip() for item in items if item.strip()]
+
+
+def _path(application: str) -> str:
+    names = application.split("/")
+    if len(names) > 3 or {"", ".", ".."} & set(names):
+        raise SettingsError(f'The application "{application}" is invalid. Write it as prod/shop or prod/shop/north.')
+    if len(names) == 1:
+        if not (environment := _variable("ENVIRONMENT")):
+            raise SettingsError(
+                f'The application "{application}" has no environment. '
+                f"Write it as prod/{application}, or set CONFIG_CENTER_ENVIRONMENT."
+            )
+        names.insert(0, environment)
+    return "/v1/merged/" + "/".join(quote(name, safe="") for name in [*names, "default"][:3])
+
+
+def _url(server: str) -> SplitResult:
+    if "@" in server:  # the message must not show the password
+        raise SettingsError("The URL of a server contains a user or a password. Use a token instead.")
+    try:
+        url = urlsplit(server if "://" in server else f"http://{server}")
+        if url.port is None and "://" not in server:  # as the command line does
+            url = url._replace(netloc=f"{url.netloc}:8848")
+        if url.scheme in ("http", "https") and url.hostname and re.fullmatch(r"[!-~]+", server) and not url.query:
+            return url._replace(path=url.path.rstrip("/"), fragment="")
+    except ValueError:
+        pass
+    raise SettingsError(f"The server {server!r} is not a valid URL. Write it as http://HOST:PORT or https://HOST:PORT.")
+
+
+def _default_copies() -> Path | None:
+    cache = Path(os.environ.get("XDG_CACHE_HOME") or os.path.expanduser("~/.cache"))
+    return cache / "config-center" if cache.is_absolute() else None

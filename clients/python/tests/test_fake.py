@@ -1,0 +1,60 @@
+import pickle
+import sys
+from dataclasses import dataclass
+
+import pytest
+
+from config_center import Fake, RefusedError
+
+
+@dataclass
+class Shop:
+    size: int = 1
+
+
+def test_listeners_get_accepted_values_until_they_are_removed():
+    fake = Fake(Shop, check=lambda shop: shop.size > 0)
+    everything, changes = [], []
+    fake.on_change(everything.append, initial=True)
+    remove = fake.on_change(changes.append)
+    fake.set({"size": 2})
+    with pytest.raises(RefusedError):
+        fake.set({"size": 0})
+    assert (fake.value, fake.snapshot.revision) == (Shop(2), 2)
+    remove()
+    remove()
+    fake.set({"size": 3})
+    fake.close()
+    fake.set({"size": 4})
+    assert (everything, changes, fake.value) == ([Shop(1), Shop(2), Shop(3)], [Shop(2)], Shop(3))
+
+
+def test_a_listener_that_fails_is_logged(caplog):
+    fake, changes = Fake(Shop), []
+    fake.on_change(sys.exit)
+    fake.on_change(changes.append)
+    fake.set({"size": 2})
+    assert changes == [Shop(2)] and "A listener failed at revision 2" in caplog.text
+
+
+def test_a_reason_is_cut_between_characters():
+    def check(shop):
+        raise ValueError("a" + "中" * 100)
+
+    with pytest.raises(RefusedError) as refused:
+        Fake(Shop, check=check)
+    assert pickle.loads(pickle.dumps(refused.value)).reason == "a" + "中" * 99
+
+
+def test_coroutine_functions_are_not_ignored_silently():
+    async def callback(shop):
+        pass
+
+    with pytest.raises(TypeError):
+        Fake(Shop, check=callback)
+    with pytest.raises(TypeError):
+        Fake(Shop).on_change(callback)
+
+
+def test_a_snapshot_does_not_print_its_value():
+    assert "1234" not in repr(Fake(Shop, {"size": 1234}).snapshot)

@@ -1,0 +1,65 @@
+"""The program of tests/conformance/README.md."""
+
+import argparse
+import json
+import logging
+import sys
+import threading
+from concurrent.futures import ThreadPoolExecutor
+from dataclasses import asdict, dataclass, field
+
+import config_center
+
+
+@dataclass(frozen=True)
+class Pool:
+    size: int = 1
+
+
+@dataclass(frozen=True)
+class Shop:
+    greeting: str = ""
+    pool: Pool = Pool()
+    hosts: list[str] = field(default_factory=list)
+
+
+output_lock = threading.Lock()
+
+
+def check(shop: Shop) -> None:
+    if shop.greeting == "throw in check":
+        raise RuntimeError("the check failed")
+    if shop.pool.size < 1:
+        raise ValueError("pool.size must be positive")
+
+
+def show(shop: Shop) -> None:
+    with output_lock:
+        print(json.dumps(asdict(shop), separators=(",", ":")), flush=True)
+
+
+def listener(shop: Shop) -> None:
+    show(shop)
+    if shop.greeting == "throw in listener":
+        raise RuntimeError("the listener failed")
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser()
+    parser.add_argument("application")
+    parser.add_argument("--start-timeout", type=float, default=argparse.SUPPRESS)
+    parser.add_argument("--profile", action="append", dest="profiles")
+    parser.add_argument("--config", action="append", dest="configs")
+    parser.add_argument("--resolve", action="store_true")
+    logging.basicConfig(level=logging.INFO)
+    try:
+        config = config_center.open(type=Shop, check=check, **vars(parser.parse_args()))
+    except config_center.Error as error:
+        sys.exit(str(error))
+    with config, ThreadPoolExecutor(4) as threads:
+        config.on_change(listener, initial=True)
+        for _ in sys.stdin:
+            show(list(threads.map(lambda _: config.value, range(4)))[-1])
+
+
+main()
