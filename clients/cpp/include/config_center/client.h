@@ -1,0 +1,218 @@
+// The client of config-center: the configs of an application as a value of your type, which follows changes.
+#pragma once
+
+#include <atomic>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <mutex>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include <nlohmann/json.hpp>
+
+#include "config_center/detail/connection.h"
+#include "config_center/detail/decoder.h"
+#include "config_center/options.h"
+
+namespace config_center {
+
+// The configs of an application at one revision.
+template <class T>
+struct Snapshot {
+  T value;
+  std::uint64_t revision;
+  bool secret;                       // The value can contain secrets.
+  std::vector<std::string> sources;  // The names of the configs, the one with the highest priority first.
+};
+
+// Owns a listener, and removes it when it is destroyed. It can outlive its client.
+class [[nodiscard]] Subscription {
+ public:
+  Subscription() = default;
+  Subscription(Subscription&& other) noexcept : remove_(std::exchange(other.remove_, nullptr)) {}
+  Subscription& operator=(Subscription other) noexcept {
+    remove_.swap(other.remove_);
+    return *this;
+  }
+  ~Subscription() { remove(); }
+
+  // The listener is not called again. Waits for listeners that run on another thread.
+  void remove() {
+    if (remove_) std::exchange(remove_, nullptr)();
+  }
+
+ private:
+  template <class>
+  friend class Client;
+  explicit Subscription(std::function<void()> remover) : remove_(std::move(remover)) {}
+
+  std::function<void()> remove_;
+};
+
+template <class T>
+class Client;
+
+// Connects to "prod/shop" or "prod/shop/north"; or to "shop", if CONFIG_CENTER_ENVIRONMENT is set. Returns after the
+// first accepted snapshot, or throws Error. T needs a from_json, which can be called many times for one snapshot.
+template <class T>
+[[nodiscard]] Client<T> open(const std::string& application, const Options<T>& options = {});
+
+// Has the current value, and replaces it on its own thread. All methods can be called from any thread, also from a
+// listener. The destructor closes the client. A client that was moved from can only be destroyed or assigned to.
+// The child of a fork() lacks the thread, and must neither use nor destroy the client.
+template <class T>
+class Client {
+ public:
+  Client(Client&&) noexcept = default;
+  Client& operator=(Client other) noexcept {
+    close();
+    state_.swap(other.state_);
+    connection_.swap(other.connection_);
+    return *this;
+  }
+  ~Client() { close(); }
+
+  // The current value, never null. It is immutable, and valid as long as you keep the pointer. This never waits for
+  // the network, the check or a listener.
+  std::shared_ptr<const T> get() const {
+    const auto current = snapshot();
+    return {current, &current->value};
+  }
+
+  // Like get(), with the revision.
+  std::shared_ptr<const Snapshot<T>> snapshot() const {
+    const std::lock_guard lock(state_->mutex);
+    return state_->current;
+  }
+
+  // Calls the listener with the current value at once, on this thread, and then with each new value, on the client's
+  // thread. So it misses nothing. Listeners run one at a time, in the order in which they were added; a slow one
+  // delays the next change. Their exceptions are logged.
+  Subscription on_change(std::function<void(const T&)> listener) const {
+    const std::lock_guard lock(state_->listeners_mutex);
+    const auto id = state_->next_id++;
+    const auto added = std::make_shared<Listener>(std::move(listener));
+    state_->listeners.emplace(id, added);
+    Subscription subscription([weak = std::weak_ptr(state_), id] {
+      if (const auto state = weak.lock()) state->remove(id);
+    });
+    state_->call(*added, *get());
+    return subscription;
+  }
+
+  // Stops following changes; get() keeps its last value. Interrupts a request or a pause, but waits for a check or a
+  // listener that runs on the client's thread. Repeating the call has no effect.
+  void close() {
+    if (!state_) return;
+    state_->closed = true;
+    std::unique_lock lock(state_->mutex);
+    const auto connection = std::move(connection_);
+    lock.unlock();  // The destructor of the connection waits for listeners, which can call get().
+  }
+
+ private:
+  template <class>
+  friend class Fake;
+  friend Client open<T>(const std::string&, const Options<T>&);
+  using Listener = std::function<void(const T&)>;
+
+  // Shared with the client's thread, because a listener can destroy the client.
+  struct State {
+    explicit State(const Options<T>& options) : check(options.check), logger(options.logger) {}
+
+    // See detail::Apply.
+    std::string apply(const detail::Document& document) {
+      std::shared_ptr<const Snapshot<T>> next;
+      try {
+        next = std::make_shared<Snapshot<T>>(Snapshot<T>{detail::Decoder<T>(document.body).decode(), document.revision,
+                                                         document.secret, document.sources});
+        if (const auto reason = check ? check(next->value) : ""; !reason.empty()) return detail::shorten(reason);
+      } catch (...) {
+        return detail::shorten(detail::exception_message());
+      }
+      const std::lock_guard lock(listeners_mutex);
+      auto old = next;  // The old value is destroyed after the readers' mutex is released.
+      {
+        const std::lock_guard readers_lock(mutex);
+        if (!closed) current.swap(old);
+      }
+      // A copy, because a listener can add and remove listeners.
+      for (const auto& [id, listener] : Listeners(listeners)) {
+        if (!closed && listeners.count(id)) call(*listener, next->value);
+      }
+      return "";
+    }
+
+    void call(const Listener& listener, const T& value) const {
+      try {
+        listener(value);
+      } catch (...) {
+        detail::log(logger, Level::warning, "A listener failed: " + detail::exception_message());
+      }
+    }
+
+    void remove(std::uint64_t id) {
+      const std::lock_guard lock(listeners_mutex);
+      const auto removed = listeners.extract(id);  // Its destructor can remove further listeners.
+    }
+
+    const std::function<std::string(const T&)> check;
+    const Logger logger;
+
+    std::atomic<bool> closed = false;
+
+    std::mutex mutex;  // Guards current and connection_. It is held only to copy a pointer.
+    std::shared_ptr<const Snapshot<T>> current;
+
+    using Listeners = std::map<std::uint64_t, std::shared_ptr<Listener>>;
+    std::recursive_mutex listeners_mutex;  // Guards the next two members, and is held while listeners run.
+    Listeners listeners;
+    std::uint64_t next_id = 0;
+  };
+
+  explicit Client(const Options<T>& options) : state_(std::make_shared<State>(options)) {}
+
+  std::shared_ptr<State> state_;
+  std::unique_ptr<detail::Connection> connection_;
+};
+
+template <class T>
+Client<T> open(const std::string& application, const Options<T>& options) {
+  Client<T> client(options);
+  client.connection_ = std::make_unique<detail::Connection>(
+      application, options, [state = client.state_](const auto& document) { return state->apply(document); });
+  return client;
+}
+
+// A client without a server, for unit tests. Pass it to code that takes a Client<T>&. It decodes, checks and calls
+// listeners like a real client, but on the calling thread. Of the options it uses only check and logger.
+template <class T>
+class Fake : public Client<T> {
+ public:
+  // The values are a JSON object or a T. Throws Error if they are refused.
+  explicit Fake(const nlohmann::json& values = nlohmann::json::object(), const Options<T>& options = {})
+      : Client<T>(options) {
+    set(values);
+  }
+  explicit Fake(nlohmann::json::initializer_list_t values, const Options<T>& options = {})
+      : Fake(nlohmann::json::object(values), options) {}
+
+  // Replaces all values, and returns after the listeners. The revision starts at 1, and counts the calls. If the
+  // values are refused, the old ones stay, and this throws Error with the reason as its message.
+  void set(const nlohmann::json& values) {
+    const auto state = this->state_;
+    const std::lock_guard lock(state->listeners_mutex);
+    detail::Document document;
+    document.body = "{\"values\":" + (values.is_null() ? "{}" : values.dump()) + "}";  // set({}) passes null.
+    document.revision = ++revision_;
+    if (const auto reason = state->apply(document); !reason.empty()) throw Error(Error::Kind::refused, reason);
+  }
+
+ private:
+  std::uint64_t revision_ = 0;
+};
+
+}  // namespace config_center

@@ -1,0 +1,324 @@
+// The rules of docs/reference/client-protocol.md.
+#include "config_center/detail/connection.h"
+
+#include <signal.h>
+
+#include <algorithm>
+#include <cstdio>
+#include <optional>
+#include <random>
+
+#include <nlohmann/json.hpp>
+
+#include "files.h"
+#include "http.h"
+#include "settings.h"
+
+namespace config_center::detail {
+namespace {
+
+using namespace std::chrono_literals;
+using Json = nlohmann::json;
+
+constexpr auto kWait = 10s;
+constexpr auto kRequestTimeout = 5s;  // in addition to the wait
+constexpr std::chrono::milliseconds kFirstBackoff = 100ms;
+constexpr std::size_t kMaxReasonSize = 300;
+
+// Replaces invalid UTF-8, for which dump() would throw.
+std::string to_text(const Json& json) {
+  return json.dump(-1, ' ', false, Json::error_handler_t::replace);
+}
+
+std::optional<Document> parse_snapshot(const std::string& body) {
+  try {
+    const Json json = Json::parse(body);
+    const auto cursor = json.at("cursor").get<std::string>();
+    if (cursor.empty() || !json.at("values").is_object()) return std::nullopt;
+    return Document{body, cursor, json.value("revision", std::uint64_t{0}), json.value("secret", false),
+                    json.value("sources", std::vector<std::string>())};
+  } catch (const Json::exception&) {
+    return std::nullopt;  // The message is not used, because it quotes the body.
+  }
+}
+
+std::optional<std::string> parse_error(const std::string& body) {
+  try {
+    return Json::parse(body).at("error").at("message").get<std::string>();
+  } catch (const Json::exception&) {
+    return std::nullopt;
+  }
+}
+
+// FNV-1a. Unlike std::hash, it is the same in each build.
+std::string hash(const std::string& text) {
+  std::uint64_t value = 0xcbf29ce484222325;
+  for (const char c : text) {
+    value = (value ^ static_cast<unsigned char>(c)) * 0x100000001b3;
+  }
+  return std::to_string(value);
+}
+
+// Threads that start during its lifetime do not get the program's signals, which the program may want to sigwait for.
+class BlockedSignals {
+ public:
+  BlockedSignals() {
+    sigset_t blocked;
+    sigfillset(&blocked);
+    for (const int crash : {SIGABRT, SIGBUS, SIGFPE, SIGILL, SIGSEGV}) {
+      sigdelset(&blocked, crash);
+    }
+    pthread_sigmask(SIG_BLOCK, &blocked, &previous_);
+  }
+  ~BlockedSignals() { pthread_sigmask(SIG_SETMASK, &previous_, nullptr); }
+
+ private:
+  sigset_t previous_;
+};
+
+}  // namespace
+
+class Loop {
+ public:
+  Loop(const std::string& application, const Settings& settings, Apply apply)
+      : application_(application),
+        path_(request_path(application)),
+        settings_(complete(settings)),
+        apply_(std::move(apply)) {
+    for (const auto& url : settings_.servers) {
+      servers_.push_back({url});
+    }
+    std::shuffle(servers_.begin(), servers_.end(), random_);
+    if (settings_.copies.empty()) return;
+    const Json identity = Json::array({settings_.servers, path_, settings_.configs, settings_.profiles,
+                                       settings_.resolve, settings_.instance, settings_.labels});
+    copy_path_ = settings_.copies + "/" + hash(to_text(identity)) + ".json";
+  }
+
+  // Returns when the program has its first value, or throws Error.
+  void start() {
+    const auto copy = parse_snapshot(read_private_file(copy_path_).value_or(""));
+    if (copy) after_ = copy->cursor;
+    const auto snapshot = first_snapshot();
+    if (snapshot && receive(*snapshot)) return;
+
+    const std::string problem = snapshot ? refusal_message(*snapshot)
+                                         : "No server gave the configs of " + application_ + " within " +
+                                               std::to_string(settings_.start_timeout.count()) + " ms: " + last_error_;
+    if (copy && apply_(*copy).empty()) {
+      applied_ = copy->cursor;
+      failing_ = !snapshot;
+      warn(problem + ". Starting with the copy of revision " + std::to_string(copy->revision) + ".");
+    } else if (snapshot) {
+      ask(0s, Clock::now() + kRequestTimeout);  // reports the refusal
+      throw Error(Error::Kind::refused, problem + ". Correct the config, or roll it back.");
+    } else {
+      throw Error(Error::Kind::unavailable, problem + ". Check CONFIG_CENTER_SERVER, and that the servers run.");
+    }
+  }
+
+  // Returns after stop().
+  void follow() {
+    while (http_.sleep_until(servers_[current_].not_before)) {
+      const Result result = ask(kWait, Clock::now() + kWait + kRequestTimeout);
+      if (http_.stopped()) break;
+      log_state(result);
+      if (result.snapshot && result.snapshot->cursor != after_ && !receive(*result.snapshot)) {
+        warn(refusal_message(*result.snapshot) + ". The program keeps its values.");
+      }
+    }
+  }
+
+  void stop() { http_.stop(); }
+
+ private:
+  struct Server {
+    std::string url;
+    Clock::time_point not_before = Clock::time_point::min();
+    std::chrono::milliseconds backoff = kFirstBackoff;
+  };
+
+  struct Result {
+    std::optional<Document> snapshot;
+    std::string error;                 // Empty for a snapshot, and for "no change".
+    std::optional<Error::Kind> fatal;  // Set if another server would not help.
+    bool stale = false;
+    std::chrono::seconds retry_after{0};
+  };
+
+  std::optional<Document> first_snapshot() {
+    const auto deadline = Clock::now() + settings_.start_timeout;
+    std::optional<Document> stale;
+    // Servers that were not asked yet have the earliest time, so the first requests go to each server once.
+    for (std::size_t requests = 0; !stale || requests < servers_.size(); ++requests) {
+      http_.sleep_until(std::min(servers_[current_].not_before, deadline));
+      if (Clock::now() >= deadline) break;
+      Result result = ask(0s, std::min(Clock::now() + kRequestTimeout, deadline));
+      if (result.fatal) throw Error(*result.fatal, "Cannot open " + application_ + ": " + result.error);
+      if (result.snapshot && !result.stale) return result.snapshot;
+      if (result.snapshot) stale = std::move(result.snapshot);
+      // The timeout of a request that had almost no time says less than the error before it.
+      if (!result.error.empty() && (requests == 0 || Clock::now() < deadline)) last_error_ = result.error;
+    }
+    return stale;
+  }
+
+  // Sends one request to the current server, and selects the server for the next one.
+  Result ask(std::chrono::seconds wait, Clock::time_point deadline) {
+    Server& server = servers_[current_];
+    const auto began = Clock::now();
+    Result result;
+    try {
+      result = classify(server.url, http_.post(server.url + path_, request_body(wait), deadline), wait);
+    } catch (const Error& error) {
+      result.error = error.what();
+      result.fatal = error.kind();
+    }
+
+    Clock::duration pause{0};
+    if (result.fatal == Error::Kind::rejected) {
+      pause = jitter(5s, 0.5, 1);
+    } else if (!result.error.empty()) {
+      pause = jitter(server.backoff, 0.5, 1);
+    } else if (!result.snapshot || (wait > 0s && result.snapshot->cursor == after_)) {
+      pause = std::max(pause, began + 100ms - Clock::now());  // A server that never waits must not cause a busy loop.
+    }
+    server.not_before = Clock::now() + std::max(pause, jitter(std::min(result.retry_after, 60s), 1, 1.2));
+    server.backoff = result.error.empty() ? kFirstBackoff : std::min(server.backoff * 2, 1000ms);
+
+    if (result.stale || !result.error.empty()) {
+      http_.disconnect();
+      const auto earlier = [](const Server& a, const Server& b) { return a.not_before < b.not_before; };
+      current_ =
+          static_cast<std::size_t>(std::min_element(servers_.begin(), servers_.end(), earlier) - servers_.begin());
+    }
+    return result;
+  }
+
+  std::string request_body(std::chrono::seconds wait) const {
+    Json body = Json::object();
+    if (!settings_.configs.empty()) body["configs"] = settings_.configs;
+    if (!settings_.profiles.empty()) body["profiles"] = settings_.profiles;
+    if (settings_.resolve) body["resolve"] = true;
+    if (!after_.empty()) body["after"] = after_;
+    if (!applied_.empty()) body["applied"] = applied_;
+    if (!refusal_.empty()) body["refusal"] = refusal_;
+    if (wait > 0s) body["wait"] = std::to_string(wait.count()) + "s";
+    return to_text(body);
+  }
+
+  static Result classify(const std::string& url, const Response& response, std::chrono::seconds wait) {
+    Result result;
+    result.stale = response.stale;
+    result.retry_after = response.retry_after;
+    const long status = response.status;
+    if (status == 200) result.snapshot = parse_snapshot(response.body);
+    if (result.snapshot || (status == 204 && wait > 0s)) return result;
+
+    const auto message = parse_error(response.body);
+    if (message && !response.stale && (status == 400 || status == 401 || status == 403 || status == 404)) {
+      result.fatal = Error::Kind::rejected;
+    }
+    result.error = status == 0 ? url + ": " + response.error
+                               : url + " answered " + std::to_string(status) + ": " + message.value_or("no snapshot");
+    return result;
+  }
+
+  // Returns whether the program has accepted the snapshot.
+  bool receive(const Document& snapshot) {
+    after_ = snapshot.cursor;
+    refusal_ = apply_(snapshot);
+    if (!refusal_.empty()) return false;
+    applied_ = after_;
+    try {
+      if (!copy_path_.empty()) write_private_file(copy_path_, snapshot.body);
+    } catch (const std::system_error& error) {
+      warn(std::string("Cannot write the copy ") + error.what() + ". Set CONFIG_CENTER_COPIES to a writable folder.");
+    }
+    return true;
+  }
+
+  // Logs the first failure, the first rejection and the recovery.
+  void log_state(const Result& result) {
+    const bool failing = !result.error.empty(), rejected = result.fatal == Error::Kind::rejected;
+    if ((failing && !failing_) || (rejected && !rejected_)) {
+      warn("Cannot follow " + application_ + ", so the program keeps its values: " + result.error);
+    } else if (!failing && failing_) {
+      log(settings_.logger, Level::info, "Following " + application_ + " again.");
+    }
+    failing_ = failing;
+    rejected_ = failing && (rejected_ || rejected);
+  }
+
+  std::string refusal_message(const Document& snapshot) const {
+    return "Refused revision " + std::to_string(snapshot.revision) + " of " + application_ + ": " + refusal_;
+  }
+
+  void warn(const std::string& message) const { log(settings_.logger, Level::warning, message); }
+
+  Clock::duration jitter(Clock::duration time, double low, double high) {
+    return std::chrono::duration_cast<Clock::duration>(time * std::uniform_real_distribution(low, high)(random_));
+  }
+
+  const std::string application_;
+  const std::string path_;
+  const Settings settings_;
+  const Apply apply_;
+  std::string copy_path_;  // Empty if there are no copies.
+  Http http_{settings_};
+  std::minstd_rand random_{std::random_device()()};
+  std::vector<Server> servers_;
+  std::size_t current_ = 0;
+  std::string after_, applied_, refusal_;
+  std::string last_error_ = "no response";
+  bool failing_ = false, rejected_ = false;
+};
+
+Connection::Connection(const std::string& application, const Settings& settings, Apply apply)
+    : loop_(std::make_shared<Loop>(application, settings, std::move(apply))) {
+  loop_->start();
+  const BlockedSignals blocked;
+  thread_ = std::thread([loop = loop_] { loop->follow(); });
+}
+
+Connection::~Connection() {
+  loop_->stop();
+  if (thread_.get_id() == std::this_thread::get_id()) {
+    thread_.detach();
+  } else {
+    thread_.join();
+  }
+}
+
+void log(const Logger& logger, Level level, const std::string& message) noexcept {
+  try {
+    if (logger) return logger(level, message);
+    std::fprintf(stderr, "config-center: %s%s\n", level == Level::warning ? "warning: " : "", message.c_str());
+  } catch (...) {
+    // There is no other place to report it.
+  }
+}
+
+std::string exception_message() {
+  try {
+    throw;
+  } catch (const std::exception& error) {
+    const std::string what = error.what();
+    // The messages of nlohmann/json can quote values.
+    if (what.rfind("[json.exception.", 0) == 0) return what.substr(1, what.find(']') - 1);
+    return what.empty() ? "exception without a message" : what;
+  } catch (...) {
+    return "exception of an unknown type";
+  }
+}
+
+std::string shorten(const std::string& reason) {
+  const auto text = Json::parse(to_text(reason)).get<std::string>();
+  std::size_t size = std::min(text.size(), kMaxReasonSize);
+  while ((text[size] & 0xc0) == 0x80) {  // a continuation byte
+    --size;
+  }
+  return text.substr(0, size);
+}
+
+}  // namespace config_center::detail

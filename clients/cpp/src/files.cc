@@ -1,0 +1,55 @@
+#include "files.h"
+
+#include <fcntl.h>
+#include <sys/stat.h>
+#include <system_error>
+#include <unistd.h>
+
+#include <cerrno>
+#include <cstdio>
+#include <cstdlib>
+
+namespace config_center::detail {
+
+std::optional<std::string> read_file(const std::string& path) {
+  const int file = ::open(path.c_str(), O_RDONLY | O_CLOEXEC);
+  if (file < 0) return std::nullopt;
+  std::string content;
+  char buffer[16384];
+  ssize_t size = 0;
+  while ((size = ::read(file, buffer, sizeof buffer)) > 0) {
+    content.append(buffer, static_cast<std::size_t>(size));
+  }
+  ::close(file);
+  if (size < 0) return std::nullopt;
+  return content;
+}
+
+std::optional<std::string> read_private_file(const std::string& path) {
+  struct stat status = {};
+  if (::lstat(path.c_str(), &status) != 0 || !S_ISREG(status.st_mode) || status.st_uid != ::geteuid()) return {};
+  return read_file(path);
+}
+
+void write_private_file(const std::string& path, const std::string& content) {
+  for (auto slash = path.find('/', 1); slash != std::string::npos; slash = path.find('/', slash + 1)) {
+    ::mkdir(path.substr(0, slash).c_str(), 0700);  // If a folder is missing afterwards, mkostemp fails.
+  }
+  std::string temporary = path + ".XXXXXX";
+  const int file = ::mkostemp(temporary.data(), O_CLOEXEC);
+  if (file < 0) throw std::system_error(errno, std::generic_category(), path);
+  std::size_t written = 0;
+  while (written < content.size()) {
+    const ssize_t size = ::write(file, content.data() + written, content.size() - written);
+    if (size < 0) break;
+    written += static_cast<std::size_t>(size);
+  }
+  const bool done = written == content.size() && ::fsync(file) == 0 && ::rename(temporary.c_str(), path.c_str()) == 0;
+  const int error = errno;
+  ::close(file);
+  if (done) return;
+  ::unlink(temporary.c_str());
+  throw std::system_error(error, std::generic_category(), path);
+}
+
+}  // namespace config_center::detail

@@ -1,0 +1,172 @@
+#include "http.h"
+
+#include <algorithm>
+#include <cstdlib>
+#include <new>
+#include <sstream>
+
+#include "settings.h"
+
+namespace config_center::detail {
+namespace {
+
+constexpr std::size_t kMaxBodySize = 256 << 20;
+
+template <class T, class Result>
+std::unique_ptr<T, Result (*)(T*)> own(T* pointer, Result (*release)(T*)) {
+  if (!pointer) throw std::bad_alloc();
+  return {pointer, release};
+}
+
+// Returns "" if the URL is invalid or lacks the part.
+std::string url_part(const std::string& url, CURLUPart part) {
+  const auto parsed = own(curl_url(), curl_url_cleanup);
+  char* text = nullptr;
+  if (curl_url_set(parsed.get(), CURLUPART_URL, url.c_str(), 0) || curl_url_get(parsed.get(), part, &text, 0))
+    return "";
+  return static_cast<const char*>(own<void>(text, curl_free).get());
+}
+
+bool is_loopback(const std::string& host) {
+  return host == "localhost" || host == "[::1]" ||
+         (host.rfind("127.", 0) == 0 && host.find_first_not_of("0123456789.") == std::string::npos);
+}
+
+std::size_t on_body(char* data, std::size_t, std::size_t size, void* context) {
+  auto& body = static_cast<Response*>(context)->body;
+  if (body.size() + size > kMaxBodySize) return 0;
+  body.append(data, size);
+  return size;
+}
+
+std::size_t on_header(char* data, std::size_t, std::size_t size, void* context) {
+  auto& response = *static_cast<Response*>(context);
+  std::string line(data, size), name, value;
+  std::transform(line.begin(), line.end(), line.begin(), [](char c) { return c >= 'A' && c <= 'Z' ? c + 32 : c; });
+  std::istringstream stream(line);
+  std::getline(stream, name, ':') >> value;
+  if (name == "x-config-stale") response.stale = value == "true";
+  if (name == "retry-after" && value.find_first_not_of("0123456789") == std::string::npos) {
+    response.retry_after = std::chrono::seconds(std::strtoll(value.c_str(), nullptr, 10));
+  }
+  return size;
+}
+
+}  // namespace
+
+std::string base_url(const std::string& server) {
+  const bool has_scheme = server.find("://") != std::string::npos;
+  const std::string url = has_scheme ? server : "http://" + server, scheme = url_part(url, CURLUPART_SCHEME);
+  if ((scheme != "http" && scheme != "https") || url.find_first_of("@?# ") != std::string::npos) return "";
+  std::string port = url_part(url, CURLUPART_PORT), path = url_part(url, CURLUPART_PATH);
+  if (port.empty() && !has_scheme) port = "8848";  // like the command line
+  path.erase(path.find_last_not_of('/') + 1);
+  return scheme + "://" + url_part(url, CURLUPART_HOST) + (port.empty() ? "" : ":" + port) + path;
+}
+
+std::string percent_encode(const std::string& name) {
+  char* text = curl_easy_escape(nullptr, name.data(), static_cast<int>(name.size()));
+  return static_cast<const char*>(own<void>(text, curl_free).get());
+}
+
+Http::Http(const Settings& settings) : settings_(settings) {
+  // There is no curl_global_cleanup, because other parts of the program can use libcurl until its end.
+  [[maybe_unused]] static const CURLcode initialized = curl_global_init(CURL_GLOBAL_DEFAULT);
+  disconnect();
+}
+
+Response Http::post(const std::string& url, const std::string& body, Clock::time_point deadline) {
+  const auto headers = own(curl_slist_append(nullptr, "Content-Type: application/json"), curl_slist_free_all);
+  const auto add_header = [&](const std::string& prefix, const std::string& value) {
+    if (!value.empty() && !curl_slist_append(headers.get(), (prefix + value).c_str())) throw std::bad_alloc();
+  };
+  std::string labels;
+  for (const auto& label : settings_.labels) {
+    labels += (labels.empty() ? "" : ",") + label;
+  }
+  add_header("Authorization: Bearer ", current_token(settings_));
+  add_header("X-Config-Instance: ", settings_.instance);
+  add_header("X-Config-Labels: ", labels);
+
+  Response response;
+  char details[CURL_ERROR_SIZE] = "";
+  const auto request = own(curl_easy_init(), curl_easy_cleanup);
+  const auto set = [&](CURLoption option, auto value) { curl_easy_setopt(request.get(), option, value); };
+  const auto timeout = std::chrono::ceil<std::chrono::milliseconds>(deadline - Clock::now());
+  set(CURLOPT_URL, url.c_str());
+  set(CURLOPT_HTTPHEADER, headers.get());
+  set(CURLOPT_USERAGENT, "config-center-cpp/" CONFIG_CENTER_VERSION);
+  set(CURLOPT_ACCEPT_ENCODING, "");
+  set(CURLOPT_POSTFIELDS, body.c_str());
+  set(CURLOPT_CONNECTTIMEOUT_MS, 2000L);
+  set(CURLOPT_TIMEOUT_MS, std::max(static_cast<long>(timeout.count()), 1L));  // 0 would mean no timeout.
+  set(CURLOPT_NOSIGNAL, 1L);
+  set(CURLOPT_ERRORBUFFER, details);
+  set(CURLOPT_WRITEFUNCTION, on_body);
+  set(CURLOPT_WRITEDATA, &response);
+  set(CURLOPT_HEADERFUNCTION, on_header);
+  set(CURLOPT_HEADERDATA, &response);
+#if LIBCURL_VERSION_NUM >= 0x075700
+  set(CURLOPT_QUICK_EXIT, 1L);  // Otherwise a timeout and stop() wait for the end of a DNS lookup.
+#endif
+  if (is_loopback(url_part(url, CURLUPART_HOST))) set(CURLOPT_PROXY, "");
+  if (!settings_.ca_file.empty()) {
+    set(CURLOPT_CAINFO, settings_.ca_file.c_str());
+    set(CURLOPT_CAPATH, static_cast<const char*>(nullptr));  // Otherwise the system's CAs are trusted, too.
+  }
+  if (!settings_.cert_file.empty()) set(CURLOPT_SSLCERT, settings_.cert_file.c_str());
+  if (!settings_.cert_key_file.empty()) set(CURLOPT_SSLKEY, settings_.cert_key_file.c_str());
+  set(CURLOPT_KEYPASSWD, "");  // Otherwise OpenSSL asks on the terminal for the password of an encrypted key.
+
+  const CURLcode result = perform(request.get());
+  if (result == CURLE_OK) {
+    curl_easy_getinfo(request.get(), CURLINFO_RESPONSE_CODE, &response.status);
+    return response;
+  }
+  response.error = *details ? details : curl_easy_strerror(result);
+  if (result == CURLE_SSL_CACERT_BADFILE || result == CURLE_SSL_CERTPROBLEM) {
+    throw Error(Error::Kind::bad_settings, "Cannot use TLS: " + response.error + ". Give the files in PEM format.");
+  }
+  return response;
+}
+
+// curl_easy_perform would notice stop() only once a second.
+CURLcode Http::perform(CURL* request) {
+  CURLMcode state = curl_multi_add_handle(multi_.get(), request);
+  int running = 1, queued = 0;
+  while (state == CURLM_OK && running && !stopped()) {
+    state = curl_multi_perform(multi_.get(), &running);
+    if (state == CURLM_OK && running) state = curl_multi_poll(multi_.get(), nullptr, 0, 10'000, nullptr);
+  }
+  const CURLMsg* message = curl_multi_info_read(multi_.get(), &queued);
+  const CURLcode result = message ? message->data.result : CURLE_FAILED_INIT;
+  curl_multi_remove_handle(multi_.get(), request);
+  return result;
+}
+
+// The multi handle owns the connection and the DNS cache.
+void Http::disconnect() {
+  auto fresh = own(curl_multi_init(), curl_multi_cleanup);
+  const std::lock_guard lock(mutex_);
+  multi_.swap(fresh);
+}
+
+bool Http::sleep_until(Clock::time_point time) {
+  std::unique_lock lock(mutex_);
+  if (time > Clock::now()) stop_signal_.wait_until(lock, time, [this] { return stopped_; });
+  return !stopped_;
+}
+
+void Http::stop() {
+  const std::lock_guard lock(mutex_);
+  stopped_ = true;
+  stop_signal_.notify_all();
+  curl_multi_wakeup(multi_.get());
+}
+
+bool Http::stopped() {
+  const std::lock_guard lock(mutex_);
+  return stopped_;
+}
+
+}  // namespace config_center::detail

@@ -1,0 +1,283 @@
+// What is particular to C++. tests/conformance tests the protocol.
+#include <netinet/in.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include <future>
+#include <map>
+#include <optional>
+#include <set>
+#include <thread>
+
+#include <config_center/client.h>
+#include <gtest/gtest.h>
+
+namespace shop {
+
+struct Pool {
+  int size = 1;
+  std::string password;
+};
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(Pool, size, password)
+
+struct Shop {
+  std::string greeting = "hello";
+  Pool pool;
+  std::vector<Pool> replicas;
+  std::map<std::string, std::string> texts;
+  std::set<std::uint16_t> ports;
+  std::uint64_t limit = 0;
+  float ratio = 0;
+};
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(Shop, greeting, pool, replicas, texts, ports, limit, ratio)
+
+// Has required keys, parses a value, and lacks to_json.
+struct Custom {
+  int size = 0;
+  std::string rules;
+};
+void from_json(const nlohmann::json& json, Custom& custom) {
+  json.at("size").get_to(custom.size);
+  custom.rules = nlohmann::json::parse(json.at("rules").get<std::string>()).dump();
+}
+
+}  // namespace shop
+
+namespace config_center {
+namespace {
+
+using shop::Shop;
+using Texts = std::vector<std::string>;
+
+// Takes text, because a nlohmann::json for the fake has already lost the spelling of numbers.
+template <class T = Shop>
+T decode(const std::string& values) {
+  return detail::Decoder<T>("{\"revision\":1,\"values\":" + values + "}").decode();
+}
+
+template <class Function>
+std::string failure(Function function) {
+  try {
+    function();
+  } catch (const std::exception& error) {
+    return error.what();
+  }
+  return "no failure";
+}
+
+template <class T = Shop>
+std::string refusal(const std::string& values) {
+  return failure([&] { decode<T>(values); });
+}
+
+TEST(Decoding, MissingKeysAndNullGetDefaults) {
+  const Shop shop = decode(R"({"greeting":null,"pool":null,"replicas":[{"size":null}],"unknown":[1,null]})");
+  EXPECT_EQ(shop.greeting, "hello");
+  EXPECT_EQ(shop.pool.size, 1);
+  EXPECT_EQ(shop.replicas.at(0).size, 1);
+}
+
+TEST(Decoding, TextTakesNumbersAndBooleansWithTheirSpelling) {
+  const Shop shop = decode(R"({"a":7,"greeting":1.10,"pool":{"size":8,"password":1234},
+    "replicas":[{"size":2,"password":true},{"size":3,"password":-0}],
+    "texts":{"a/~\"1\\":1e3,"b":123456789012345678901234567890,"c":"5 \" 6","0":false}})");
+  EXPECT_EQ(shop.greeting, "1.10");
+  EXPECT_EQ(shop.pool.size, 8);
+  EXPECT_EQ(shop.pool.password, "1234");
+  EXPECT_EQ(shop.replicas.at(0).password, "true");
+  EXPECT_EQ(shop.replicas.at(1).password, "-0");
+  const decltype(shop.texts) texts{
+      {"a/~\"1\\", "1e3"}, {"b", "123456789012345678901234567890"}, {"c", "5 \" 6"}, {"0", "false"}};
+  EXPECT_EQ(shop.texts, texts);
+}
+
+TEST(Decoding, ReasonNamesTheKeyButNoValue) {
+  EXPECT_EQ(refusal(R"({"greeting":"a","pool":{"size":"secret"}})"), "pool.size: type must be number, but is string");
+  EXPECT_EQ(refusal(R"({"pool":"secret"})"), "pool: type must be object, but is string");
+  EXPECT_EQ(refusal(R"({"replicas":[{},{"password":[]}]})"), "replicas.1.password: type must be string, but is array");
+  EXPECT_EQ(refusal(R"({"ports":[1,null]})"), "ports.1: type must be number, but is null");
+  EXPECT_EQ(refusal<shop::Custom>(R"({"size":"secret","rules":"1"})"), "size: type must be number, but is string");
+  EXPECT_EQ(refusal<shop::Custom>(R"({"size":1})"), "key 'rules' not found");
+  EXPECT_EQ(refusal<shop::Custom>(R"({"size":1,"rules":"\"secret"})"),
+            "from_json failed with json.exception.parse_error.101");
+}
+
+TEST(Decoding, NumbersMustFit) {
+  const std::string range = ": must be an integer in the range of its type";
+  EXPECT_EQ(refusal(R"({"pool":{"size":1.5}})"), "pool.size" + range);
+  EXPECT_EQ(refusal(R"({"pool":{"size":4294967297}})"), "pool.size" + range);
+  EXPECT_EQ(refusal(R"({"replicas":[{"size":1.5}]})"), "replicas.0.size" + range);
+  EXPECT_EQ(refusal(R"({"limit":-1})"), "limit" + range);
+  EXPECT_EQ(refusal(R"({"ports":[80,70000]})"), "ports.1" + range);
+  EXPECT_EQ(refusal(R"({"ports":[70000,8080]})"), "ports.0" + range);
+  EXPECT_EQ(refusal(R"({"ports":[70000,80]})"), "ports.0" + range);
+  EXPECT_EQ(refusal(R"({"ratio":1e300})"), "ratio: number is too large for its type");
+  EXPECT_EQ(refusal(R"({"pool":{"size":true}})"), "pool.size: type must be number, but is boolean");
+  EXPECT_EQ(refusal(R"({"pool":{"size":8.0},"ratio":0.1,"ports":[512,256,256],"limit":18446744073709551615})"),
+            "no failure");
+}
+
+TEST(Fake, TakesJsonOrAValue) {
+  Fake<Shop> fake({{"greeting", "hi"}});
+  const Client<Shop>& client = fake;
+  const auto first = client.get();
+  Shop next;
+  next.pool.size = 8;
+  fake.set(next);
+  EXPECT_EQ(first->greeting, "hi");
+  EXPECT_EQ(client.get()->greeting, "hello");
+  EXPECT_EQ(client.snapshot()->value.pool.size, 8);
+  EXPECT_EQ(client.snapshot()->revision, 2U);
+  fake.set({});
+  EXPECT_EQ(client.get()->pool.size, 1);
+  fake.close();
+  fake.set(next);
+  EXPECT_EQ(client.get()->pool.size, 1);
+  EXPECT_EQ(Fake<Shop>().get()->greeting, "hello");
+  EXPECT_EQ(Fake<Shop>(next).get()->pool.size, 8);
+}
+
+TEST(Fake, RefusalKeepsTheOldValue) {
+  Options<Shop> options;
+  options.check = [](const Shop& shop) -> std::string {
+    if (shop.greeting == "throw") throw 1;
+    if (shop.greeting == "[secret") return nlohmann::json::parse(shop.greeting);
+    if (shop.greeting == "long") return "\xff" + std::string(296, 'a') + "中";
+    return shop.pool.size < 1 ? "pool.size must be positive" : "";
+  };
+  Fake<Shop> fake({{"greeting", "old"}}, options);
+  EXPECT_EQ(failure([&] { fake.set({{"pool", {{"size", 0}}}}); }), "pool.size must be positive");
+  EXPECT_EQ(failure([&] { fake.set({{"greeting", "throw"}}); }), "exception of an unknown type");
+  EXPECT_EQ(failure([&] { fake.set({{"greeting", "[secret"}}); }), "json.exception.parse_error.101");
+  EXPECT_EQ(failure([&] { fake.set({{"greeting", "long"}}); }), "\uFFFD" + std::string(296, 'a'));
+  EXPECT_EQ(fake.get()->greeting, "old");
+}
+
+TEST(Listeners, GetEachValueUntilTheyAreRemoved) {
+  Texts seen, logged;
+  Options<Shop> options;
+  options.logger = [&](Level, const std::string& message) { logged.push_back(message); };
+  Subscription outlives_client;
+  Fake<Shop> fake(Shop(), options);
+  outlives_client = fake.on_change([&](const Shop& shop) {
+    if (shop.greeting != "a") return;
+    outlives_client.remove();
+    throw std::runtime_error("broken");
+  });
+  {
+    const auto subscription = fake.on_change([&](const Shop& shop) { seen.push_back(shop.greeting); });
+    fake.set({{"greeting", "a"}});
+    fake.set({{"greeting", "a"}});
+  }
+  fake.set({{"greeting", "b"}});
+  outlives_client = fake.on_change([](const Shop&) {});
+  EXPECT_EQ(seen, (Texts{"hello", "a", "a"}));
+  EXPECT_EQ(logged, Texts{"A listener failed: broken"});
+}
+
+TEST(Listeners, DoNotBlockReads) {
+  Fake<Shop> fake;
+  std::promise<void> entered, release;
+  const auto subscription = fake.on_change([&](const Shop& shop) {
+    if (shop.greeting != "slow") return;
+    entered.set_value();
+    release.get_future().wait();
+  });
+  std::thread writer([&] { fake.set({{"greeting", "slow"}}); });
+  entered.get_future().wait();
+  EXPECT_EQ(fake.get()->greeting, "slow");
+  release.set_value();
+  writer.join();
+}
+
+// A server that the test drives by hand, one request for each connection.
+class Threads : public testing::Test {
+ protected:
+  void SetUp() override {
+    sockaddr_in address = {};
+    address.sin_family = AF_INET;
+    address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
+    socklen_t size = sizeof address;
+    ASSERT_EQ(bind(listener_, reinterpret_cast<sockaddr*>(&address), size), 0);
+    ASSERT_EQ(listen(listener_, 4), 0);
+    ASSERT_EQ(getsockname(listener_, reinterpret_cast<sockaddr*>(&address), &size), 0);
+    Options<Shop> options;
+    options.servers = {"127.0.0.1:" + std::to_string(ntohs(address.sin_port))};
+    options.copies = "none";
+    options.start_timeout = std::chrono::milliseconds::max();
+    auto opened = std::async(std::launch::async, [&] { return config_center::open<Shop>("prod/shop", options); });
+    receive();
+    respond("first");
+    client_ = opened.get();
+    receive();
+  }
+
+  void TearDown() override {
+    ::close(connection_);
+    ::close(listener_);
+  }
+
+  void receive() {
+    connection_ = accept(listener_, nullptr, nullptr);
+    for (char c = 0; read(connection_, &c, 1) == 1 && c != '}';) {
+    }
+  }
+
+  void respond(const std::string& greeting) {
+    const nlohmann::json body{{"cursor", greeting}, {"values", {{"greeting", greeting}}}};
+    const std::string response = "HTTP/1.1 200 OK\r\nConnection: close\r\n\r\n" + body.dump();
+    EXPECT_GT(write(connection_, response.data(), response.size()), 0);
+    ::close(std::exchange(connection_, -1));
+  }
+
+  int listener_ = socket(AF_INET, SOCK_STREAM, 0), connection_ = -1;
+  std::optional<Client<Shop>> client_;
+};
+
+TEST_F(Threads, TwoThreadsCloseTheClient) {
+  std::thread other([&] { client_->close(); });
+  client_->close();
+  other.join();
+  char c = 0;
+  EXPECT_LE(read(connection_, &c, 1), 0);
+  EXPECT_EQ(client_->get()->greeting, "first");
+}
+
+TEST_F(Threads, ListenerDestroysTheClient) {
+  const auto ended = std::make_shared<std::promise<void>>();
+  const auto subscription = client_->on_change([&](const Shop& shop) {
+    if (shop.greeting == "first") return;
+    client_.reset();
+    // The thread sanitizer cannot see the synchronization of set_value_at_thread_exit.
+    thread_local const std::shared_ptr<void> at_exit(nullptr, [ended](void*) { ended->set_value(); });
+  });
+  respond("second");
+  ended->get_future().wait();
+}
+
+TEST(Settings, InvalidOnesFailAtOnce) {
+  const auto is_invalid = [](const std::string& application, const std::function<void(Settings&)>& change) {
+    Options<Shop> options;
+    change(options);
+    try {
+      static_cast<void>(config_center::open<Shop>(application, options));
+    } catch (const Error& error) {
+      return error.kind() == Error::Kind::bad_settings && std::string(error.what()).find("secret") == std::string::npos;
+    }
+    return false;
+  };
+  for (const char* application : {"", "prod/", "prod/..", "a/b/c/d"}) {
+    EXPECT_TRUE(is_invalid(application, [](Settings&) {})) << application;
+  }
+  for (const char* server : {"", "file:///etc/passwd", "http://user:secret@host", "http://host?a", "http://host:x"}) {
+    EXPECT_TRUE(is_invalid("prod/shop", [&](Settings& s) { s.servers = {server}; })) << server;
+  }
+  EXPECT_TRUE(is_invalid("prod/shop", [](Settings& s) { s.token = "secret\r\nX-Other: 1"; }));
+  EXPECT_TRUE(is_invalid("prod/shop", [](Settings& s) { s.labels = {"a\nb"}; }));
+  EXPECT_TRUE(is_invalid("prod/shop", [](Settings& s) { s.token_file = "/"; }));
+  EXPECT_TRUE(is_invalid("prod/shop", [](Settings& s) { s.ca_file = "/missing"; }));
+  EXPECT_TRUE(is_invalid("prod/shop", [](Settings& s) { s.start_timeout = {}; }));
+}
+
+}  // namespace
+}  // namespace config_center
