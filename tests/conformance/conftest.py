@@ -1,0 +1,148 @@
+"""Fixtures of the conformance suite: script/test --libraries. See README.md."""
+
+import concurrent.futures
+import contextlib
+import pathlib
+import sys
+
+sys.path += [str(pathlib.Path(__file__).parent.parent / folder) for folder in ("integration", "cluster")]
+
+import pytest
+
+import reports
+from application import Application
+from bed import Loopback
+from client import log_in
+from differences import AGENT_DIFFERS
+from front import Front
+from group import Group
+from node import Node, free_port
+from subjects import ROOT, SUBJECTS, Program, Programs, build
+from token_issuer import Issuer
+
+
+def pytest_addoption(parser):
+    parser.addoption("--subjects", default=",".join(SUBJECTS), help="test only these, separated by commas")
+    parser.addoption("--builds", default=ROOT / "build/conformance", help="the folder that keeps the built programs")
+
+
+def pytest_configure(config):
+    config.pluginmanager.register(reports, "logs of servers")
+    if unknown := set(selected(config)) - set(SUBJECTS):
+        raise pytest.UsageError(f"--subjects: {', '.join(unknown)} is not one of {', '.join(SUBJECTS)}")
+
+
+def selected(config):
+    return config.getoption("--subjects").split(",")
+
+
+def subjects_of(item):
+    """A test with the parameter `language` is only about that library."""
+    if language := getattr(item, "callspec", None) and item.callspec.params.get("language"):
+        return [language] if language in selected(item.config) else []
+    return [each for each in selected(item.config) if each != "agent" or item.originalname not in AGENT_DIFFERS]
+
+
+def pytest_collection_modifyitems(config, items):
+    config.hook.pytest_deselected(items=[item for item in items if not subjects_of(item)])
+    items[:] = filter(subjects_of, items)
+
+
+def pytest_terminal_summary(terminalreporter, config):
+    if "agent" in selected(config):
+        terminalreporter.write_line(f"{len(AGENT_DIFFERS)} tests leave out the agent: tests/conformance/differences.py")
+
+
+@pytest.hookimpl(hookwrapper=True)
+def pytest_runtest_makereport(item):
+    report = (yield).get_result()
+    if report.failed:
+        for program in (each for programs in getattr(item, "started", ()) for each in programs):
+            report.sections.append((f"end of the log of {program.name}", program.log()[-2000:]))
+
+
+@pytest.fixture(scope="session")
+def built(pytestconfig):
+    """{subject: its program}"""
+    subjects, builds = selected(pytestconfig), pathlib.Path(pytestconfig.getoption("--builds")).resolve()
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        return dict(zip(subjects, pool.map(lambda subject: build(subject, builds), subjects)))
+
+
+@pytest.fixture
+def start(request, built, tmp_path):
+    """start(application, "--resolve", servers=[…], labels="blue") → Programs, one of each subject.
+
+    Keywords are variables without CONFIG_CENTER_, in which {name} is the subject; None unsets one. A subject has the
+    same home folder, and so the same copies, in all starts of a test. At the end, all programs must close cleanly."""
+    started = request.node.started = []
+    tokens = set()
+
+    def start(application, *arguments, servers=None, named=None, **settings):
+        urls = ",".join(getattr(each, "url", each) for each in servers or [application.admin.node])
+        settings = {"server": urls, "token": application.access_key["key"], **settings}
+        tokens.add(application.access_key["key"])
+        variables = {f"CONFIG_CENTER_{name.upper()}": value for name, value in settings.items()}
+        started.append(Programs())
+        for name in subjects_of(request.node):
+            command = [built[name], named or application.path, *arguments]
+            started[-1].append(Program(name, command, tmp_path / name, variables))
+        return started[-1]
+
+    yield start
+    try:
+        for programs in started:
+            if programs.is_running and not hasattr(request.node, "has_failed"):
+                programs.close()
+            assert not [each.name for each in programs for token in tokens if token in each.log()], "a token is logged"
+    finally:
+        for programs in started:
+            programs.kill()
+
+
+@pytest.fixture(scope="session")
+def issuer():
+    with Issuer() as issuer:
+        yield issuer
+
+
+@pytest.fixture(scope="session")
+def node(tmp_path_factory, issuer):
+    """The node of all tests that do not harm it."""
+    with contextlib.closing(Node(tmp_path_factory.mktemp("node"), workloads_issuers=issuer.setting)) as node:
+        yield node.start()
+
+
+@pytest.fixture(scope="session")
+def admin(node):
+    return log_in(node)
+
+
+@pytest.fixture
+def shop(admin):
+    """An application without configs at the shared node."""
+    return Application(admin)
+
+
+@pytest.fixture
+def closing():
+    """closing(thing) → the thing, which is closed at the end of the test."""
+    with contextlib.ExitStack() as stack:
+        yield lambda thing: stack.enter_context(contextlib.closing(thing))
+
+
+@pytest.fixture
+def front(node, closing):
+    return closing(Front(node))
+
+
+@pytest.fixture
+def make_node(tmp_path, closing):
+    """make_node(**settings) → a running node for this test alone, which keeps its port."""
+    return lambda **settings: closing(Node(tmp_path / "server", server_port=free_port(), **settings)).start()
+
+
+@pytest.fixture
+def group(tmp_path, closing):
+    """Three nodes. Each has a proxy that can cut it off from the others."""
+    return closing(Group(tmp_path / "group", place=Loopback(), delayed=True)).start()

@@ -1,0 +1,168 @@
+"""How a program gets changes, refuses them, and reports both."""
+
+import json
+
+import pytest
+
+from application import Application
+from client import Client
+from front import response
+from load_balancer import LoadBalancer
+from node import wait_until
+from subjects import VERSION, values
+
+POSITIVE = "pool.size must be positive"
+
+
+def test_change_is_applied_and_reported(start, shop):
+    shop.publish("hello")
+    programs = start(shop).get("hello")
+    shop.wait_state(programs, "applied")
+    shop.publish("bye", size=2)
+    programs.get("bye", size=2)
+    shop.wait_state(programs, "applied")
+
+
+def test_configs_of_one_commit_arrive_together_also_for_concurrent_readers(start, shop):
+    def commit(number):
+        shop.commit({"a.yaml": f"greeting: n{number}\n", "b.yaml": f"pool: {{size: {number}}}\n"})
+
+    commit(1)
+    programs = start(shop).get("n1", size=1)
+    for number in range(2, 31):
+        commit(number)
+        for each in programs:
+            each.ask()
+    for each in programs:
+        while (size := each.next()["pool"]["size"]) < 30:
+            assert each.current == values(f"n{size}", size), each.name
+
+
+def test_requests_carry_the_cursor_and_the_report(start, shop, front):
+    def last_request(program, is_expected):
+        return wait_until(lambda: is_expected(body := front.requests(program.name)[-1].json()) and body, "it asks", 12)
+
+    shop.publish("hello")
+    programs = start(shop, servers=[front], labels="blue,zone=a").get("hello")
+    cursors = {}
+    for each in programs:
+        first = front.requests(each.name)[0]
+        assert first.line == f"POST /v1/merged/{shop.path}/default HTTP/1.1"
+        assert first.headers["User-Agent"] == f"config-center-{each.name}/{VERSION}"
+        assert first.headers["X-Config-Labels"] == "blue,zone=a"
+        assert not {"after", "wait", "applied", "refusal"} & set(first.json()), each.name
+        body = last_request(each, lambda body: "wait" in body)
+        assert (body["wait"], body["applied"], body.get("refusal")) == ("10s", body["after"], None), each.name
+        cursors[each.name] = body["after"]
+
+    shop.publish("bad", size=0)
+    for each in programs:
+        body = last_request(each, lambda body: "refusal" in body)
+        assert body["applied"] == cursors[each.name] != body["after"], each.name
+
+    shop.publish("bye")
+    for each in programs.get("bye"):
+        body = last_request(each, lambda body: body["applied"] != cursors[each.name])
+        assert (body["applied"], body.get("refusal")) == (body["after"], None), each.name
+
+
+def test_wait_without_a_change_is_repeated_on_the_same_connection(start, shop, front):
+    shop.publish("hello")
+    programs = start(shop, servers=[front]).get("hello")
+    front.answer(response(204), response(204), response(204), b"").wait_for(programs, 4)
+    for each in programs:
+        assert len({(request.connection, request.body) for request in front.requests(each.name)}) == 1, each.name
+    programs.keep_their_values()
+
+
+@pytest.mark.parametrize(
+    "content, reason",
+    [
+        pytest.param({"greeting": "bad", "size": 0}, POSITIVE, id="check"),
+        pytest.param({"greeting": "bad", "size": "many"}, "size", id="wrong type"),
+        pytest.param({"greeting": "bad", "size": 1.5}, "size", id="fraction"),
+        pytest.param({"greeting": "throw in check"}, "", id="exception in the check"),
+    ],
+)
+def test_refused_change_keeps_the_old_values_and_is_reported(start, shop, content, reason):
+    shop.publish("hello")
+    programs = start(shop).get("hello")
+    shop.publish(**content)
+    shop.wait_state(programs, "refused", reason)
+    programs.keep_their_values()
+    shop.publish("corrected")
+    programs.get("corrected")
+    shop.wait_state(programs, "applied")
+
+
+def test_exception_in_a_listener_ends_nothing(start, shop):
+    shop.publish("hello")
+    programs = start(shop).get("hello")
+    shop.publish("throw in listener")
+    programs.get("throw in listener")
+    shop.wait_state(programs, "applied")
+    shop.publish("bye")
+    for each in programs.get("bye"):
+        assert each.log(), f"{each.name} has not logged the exception"
+
+
+def test_report_reaches_a_node_that_has_restarted(start, make_node):
+    node = make_node()
+    shop = Application.at(node)
+    shop.publish("hello")
+    programs = start(shop).get("hello")
+    shop.publish("bad", size=0)
+    shop.wait_state(programs, "refused", POSITIVE)
+    node.kill()
+    node.start()
+    shop.wait_state(programs, "refused", POSITIVE)
+    programs.keep_their_values()
+
+
+def test_secret_arrives_in_clear_text_and_is_in_no_reason_or_log(start, shop):
+    shop.publish("t0ps3cret", secret="true")
+    programs = start(shop).get("t0ps3cret")
+    shop.publish("t0ps3cret", size="s3cret-too")
+    listed = shop.wait_state(programs, "refused")
+    for each in programs:
+        assert "s3cret" not in each.log() + json.dumps(listed[each.name]), each.name
+
+
+@pytest.mark.parametrize("selected_by", ["name", "label"])
+def test_gray_release_reaches_only_the_selected_instances(start, shop, selected_by):
+    shop.publish("hello")
+    others = start(shop).get("hello")
+    canaries = start(shop, instance="{name}-canary", labels="zone=a,blue").get("hello")
+    rule = {"labels": ["blue"]} if selected_by == "label" else {"members": [f"{each.name}-canary" for each in canaries]}
+    gray = f"/v1/gray/{shop.config}"
+    shop.admin.put(gray, {"content": "greeting: gray\n", **rule}, query={"gray": "canary"}, expect=201)
+    canaries.get("gray")
+    shop.admin.delete(gray, query={"gray": "canary"}, expect=(200, 204))
+    canaries.get("hello")
+    shop.publish("bye")
+    others.get("bye")
+
+
+def test_rollout_of_a_refused_content_is_stopped_and_ends_no_instance(start, group, closing, tmp_path):
+    def roll_out(*content, every, **more):
+        admin.put("/v1/environments/prod", {"steps": {"instances": 1, "percents": [100], "every": every}}, expect=200)
+        path = f"/v1/rollouts/{shop.publish(*content, **more)['rollout']['name']}"
+        return wait_until(lambda: (now := admin.get(path).json())["status"] != "rolling out" and now, "it ends")
+
+    balancer = closing(LoadBalancer(tmp_path / "haproxy", [node.port for node in group])).start()
+    admin = Client(balancer, group.token, checked=False)
+    shop = Application(admin)
+    shop.publish("hello")
+    programs = start(shop, servers=[f"http://{balancer.address}"]).get("hello")
+    shop.wait_state(programs, "applied")
+
+    rollout = roll_out("bad", size=0, every="1h")
+    assert rollout["status"] == "abandoned", rollout
+    listed = shop.wait_state(programs, "applied")
+    [reason] = [each["refusal"]["reason"] for each in listed.values() if each.get("refusal")]
+    assert POSITIVE in reason
+    programs.keep_their_values()
+
+    rollout = roll_out("good", every="2s")
+    assert rollout["status"] == "published", rollout
+    programs.get("good")

@@ -1,0 +1,157 @@
+"""The start of a program, and the copy on disk."""
+
+import stat
+
+from front import SILENCE, error
+from node import free_port
+
+SOON = ("--start-timeout", "1")
+NEVER = ("--start-timeout", "3600")  # a program that ends has not waited for it
+
+
+def mode_of(path):
+    return stat.S_IMODE(path.stat().st_mode)
+
+
+def test_start_waits_for_a_server(start, shop, front):
+    shop.publish("hello")
+    front.answer(error(503))
+    programs = start(shop, *NEVER, servers=[front])
+    front.wait_for(programs, 2)
+    front.forward()
+    programs.get("hello")
+
+
+def test_start_without_a_server_and_a_copy_fails_with_the_last_error(start, shop):
+    address = f"127.0.0.1:{free_port()}"
+    start(shop, *SOON, servers=[f"http://{address}"]).fail(address)
+
+
+def test_start_timeout_also_ends_a_request_without_a_response(start, shop, front):
+    start(shop, *SOON, servers=[front.answer(SILENCE)]).fail()
+
+
+def test_application_without_configs_fails_at_once(start, shop):
+    start(shop, *NEVER).fail(shop.name)
+
+
+def test_wrong_access_key_fails_at_once_with_the_message_of_the_server(start, shop, admin):
+    shop.publish("hello")
+    _, message = admin.get("/v1/whoami", headers={"Authorization": "Bearer wrong"}, expect=401).error
+    start(shop, *NEVER, token="wrong").fail(message[:20])
+
+
+def test_refused_start_without_a_copy_is_reported_and_fails(start, shop):
+    shop.publish("bad", size=0)
+    programs = start(shop, *NEVER)
+    programs.fail("pool.size must be positive")
+    shop.wait_state(programs, "refused", "pool.size must be positive")
+
+
+def test_refused_start_uses_the_copy(start, shop):
+    shop.publish("hello")
+    start(shop).get("hello").close()
+    shop.publish("bad", size=0)
+    programs = start(shop, *NEVER).get("hello")
+    shop.wait_state(programs, "refused", "pool.size must be positive")
+    shop.publish("corrected")
+    programs.get("corrected")
+
+
+def test_start_without_a_server_uses_the_copy_and_follows_later(start, shop, front):
+    shop.publish("first")
+    programs = start(shop, servers=[front]).get("first")
+    shop.publish("hello")
+    programs.get("hello")
+    shop.wait_state(programs, "applied")
+    programs.close()
+    programs = start(shop, *SOON, servers=[front.answer(error(503))]).get("hello")
+    for each in programs:
+        assert "copy" in each.log(), f"{each.name} does not warn"
+    shop.publish("bye")
+    front.forward()
+    programs.get("bye")
+
+
+def test_copy_is_saved_before_the_start_returns(start, shop, front):
+    shop.publish("hello")
+    start(shop, servers=[front]).get("hello").kill()
+    start(shop, *SOON, servers=[front.answer(error(503))]).get("hello")
+
+
+def test_copy_has_no_refused_content(start, shop, front):
+    shop.publish("hello")
+    programs = start(shop, servers=[front]).get("hello")
+    shop.publish("bad", size=0)
+    shop.wait_state(programs, "refused")
+    programs.close()
+    start(shop, *SOON, servers=[front.answer(error(503))]).get("hello")
+
+
+def test_published_content_has_priority_over_the_copy(start, shop):
+    shop.publish("hello")
+    start(shop).get("hello").close()
+    start(shop, *NEVER).get("hello").close()
+    shop.publish("bye")
+    start(shop).get("bye")
+
+
+def test_revoked_access_key_does_not_start_with_the_copy(start, shop):
+    shop.publish("hello")
+    start(shop).get("hello").close()
+    shop.revoke_access_key()
+    start(shop, *NEVER).fail()
+
+
+def test_only_its_owner_can_read_the_copy(start, shop):
+    shop.publish("t0ps3cret", secret="true")
+    for each in start(shop).get("t0ps3cret"):
+        [copy] = each.copies()
+        assert (mode_of(copy), mode_of(copy.parent)) == (0o600, 0o700), each.name
+
+
+def test_damaged_copy_counts_as_none(start, shop, front):
+    shop.publish("hello")
+    programs = start(shop, servers=[front]).get("hello")
+    programs.close()
+    for copy in (copy for each in programs for copy in each.copies()):
+        copy.write_bytes(copy.read_bytes()[:-20])
+    start(shop, *SOON, servers=[front.answer(error(503))]).fail()
+    start(shop, servers=[front.forward()]).get("hello")
+
+
+def test_copy_is_not_used_by_another_instance_or_with_other_labels(start, shop, front):
+    shop.publish("hello")
+    start(shop, servers=[front]).get("hello").close()
+    front.answer(error(503))
+    for programs in [start(shop, *SOON, servers=[front], **other) for other in ({"instance": "b"}, {"labels": "blue"})]:
+        programs.fail()
+
+
+def test_copy_is_not_used_for_another_installation(start, shop):
+    shop.publish("hello")
+    start(shop).get("hello").close()
+    start(shop, *SOON, servers=[f"http://127.0.0.1:{free_port()}"], token="another").fail()
+
+
+def test_copy_is_found_with_the_servers_in_another_order(start, shop, front):
+    shop.publish("hello")
+    away = f"http://127.0.0.1:{free_port()}"
+    start(shop, servers=[front, away]).get("hello").close()
+    start(shop, *SOON, servers=[away, front.answer(error(503))]).get("hello")
+
+
+def test_copies_can_be_moved_or_turned_off(start, shop, tmp_path):
+    shop.publish("hello")
+    for each in start(shop, copies="none").get("hello"):
+        assert not each.copies() and not each.copies("none"), each.name
+    for each in start(shop, copies=tmp_path / "{name}/var/copies").get("hello"):
+        assert not each.copies() and each.copies("var/copies"), each.name
+
+
+def test_copy_that_cannot_be_written_is_a_warning(start, shop):
+    shop.publish("hello")
+    programs = start(shop, copies="/dev/null/copies").get("hello")
+    shop.publish("bye")
+    for each in programs.get("bye"):
+        assert "copy" in each.log(), f"{each.name} does not warn"
