@@ -17,7 +17,7 @@ function(cc_add_documentation program)
     DEPENDS ${site}/requirements.txt COMMENT "Installing what builds the documentation" VERBATIM)
 
   file(GLOB pages CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/*.md ${PROJECT_SOURCE_DIR}/docs/*.md ${PROJECT_SOURCE_DIR}/docs/*/*.md
-    ${PROJECT_SOURCE_DIR}/docs/zh/*/*.md ${PROJECT_SOURCE_DIR}/docs/images/*)
+    ${PROJECT_SOURCE_DIR}/docs/zh/*/*.md ${PROJECT_SOURCE_DIR}/docs/images/* ${PROJECT_SOURCE_DIR}/clients/*/README*.md)
   add_custom_command(OUTPUT ${out}/documentation.cc ${out}/documentation.bin
     COMMAND ${CMAKE_COMMAND} -E env PYTHONPATH=${out}/packages /usr/bin/python3 ${site}/build.py ${out}/work ${out}/dist
     COMMAND node ${PROJECT_SOURCE_DIR}/cmake/pack_files.mjs documentation ${out}/dist ${out}

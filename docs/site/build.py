@@ -66,7 +66,8 @@ class Site:
 
     @staticmethod
     def name(page):
-        return "index" if page == "README.md" else pathlib.PurePath(page).stem.lower()
+        path = pathlib.PurePath(page)
+        return (path.parent.name or "index") if path.name == "README.md" else path.stem.lower()
 
     def pages(self, language):
         """Of each section: its title, and for each page the name on the site and its file, or folder, in the repository."""

@@ -1,4 +1,5 @@
-"""docs/users/connect.md: its examples read a config, and have the new value after a publish."""
+"""docs/users/connect.md: its examples read a config, and have the new value after a publish. So do the programs in
+apollo.md and consul.md. tests/conformance/test_pages.py runs those with our own libraries."""
 
 import os
 import pathlib
@@ -15,7 +16,6 @@ from ports import Ports
 from public_clients import go, java, python, run
 
 ROOT = pathlib.Path(__file__).parents[2]
-PAGE = (ROOT / "docs/users/connect.md").read_text()
 
 
 @pytest.fixture(scope="module")
@@ -50,9 +50,10 @@ def environment(tmp_path, node, admin):
     }
 
 
-def pasted(node, language, section):
+def pasted(node, language, section, page="connect"):
     """The block of that language in a section, for this node."""
-    block = re.search(rf"^## {re.escape(section)}\n(?:.*?)^```{language}\n(.*?)^```", PAGE, re.S | re.M)
+    text = (ROOT / f"docs/users/{page}.md").read_text()
+    block = re.search(rf"^##+ {re.escape(section)}\n(?:.*?)^```{language}\n(.*?)^```", text, re.S | re.M)
     return block[1].replace("127.0.0.1:8848", f"127.0.0.1:{node.port}").replace("port: 8848", f"port: {node.port}")
 
 
@@ -121,24 +122,24 @@ def test_java(tmp_path, node, admin, environment):
     follows(admin, command, tmp_path, environment)
 
 
-def test_go(tmp_path, node, admin, environment):
+def test_agollo(tmp_path, node, admin, environment):
     for name in ("go.mod", "go.sum"):
         shutil.copy(ROOT / "tests/apollo_clients" / name, tmp_path)
-    (tmp_path / "main.go").write_text(pasted(node, "go", "Go"))
+    (tmp_path / "main.go").write_text(pasted(node, "go", "Go", "apollo"))
     go(tmp_path, tmp_path / "client")
     follows(admin, [tmp_path / "client"], tmp_path, environment)
 
 
-def test_python(tmp_path, node, admin, environment):
+def test_apollo_client_python(tmp_path, node, admin, environment):
     interpreter = python(tmp_path, "apollo-client-python==0.2.5")
-    (tmp_path / "main.py").write_text(pasted(node, "python", "Python"))
+    (tmp_path / "main.py").write_text(pasted(node, "python", "Python", "apollo"))
     follows(admin, [interpreter, "main.py"], tmp_path, environment)
 
 
-def test_node_js(tmp_path, node, admin, environment):
+def test_consul_for_node_js(tmp_path, node, admin, environment):
     installed("npm")
     run("npm", "install", "--prefix", tmp_path, "--silent", "--no-audit", "--no-fund", "consul@2.0.1")
-    (tmp_path / "main.js").write_text(pasted(node, "js", "Node.js"))
+    (tmp_path / "main.js").write_text(pasted(node, "js", "Node.js", "consul"))
     follows(admin, ["node", "main.js"], tmp_path, environment)
 
 

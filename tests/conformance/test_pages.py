@@ -1,0 +1,167 @@
+"""The pages about the libraries: a new user pastes their commands and programs into an empty folder."""
+
+import contextlib
+import json
+import os
+import re
+import signal
+import subprocess
+
+import pytest
+
+from client import log_in
+from node import BINARY, wait_until
+from subjects import LIBRARIES, ROOT, copy_of
+
+# The heading of its sections, the file of its program there, and the same program in examples/.
+LANGUAGES = {
+    "cpp": ("C++", "main.cc", "cpp/main.cc"),
+    "go": ("Go", "main.go", "go/main.go"),
+    "python": ("Python", "main.py", "python/shop.py"),
+    "node": ("Node.js", "main.mjs", "node/main.mjs"),
+}
+CONNECT, GUIDE = "docs/users/connect.md", "docs/users/libraries.md"
+CONFIG = "prod/shop/default/order.yaml"
+# How the examples are started in their folders.
+EXAMPLES = {
+    "cpp": "cmake -B build && cmake --build build && build/shop",
+    "go": "go run .",
+    "python": "python3 -m venv .venv && .venv/bin/pip install ../../clients/python && .venv/bin/python shop.py",
+    "node": "npm ci --prefix ../../clients/node && npm install && npm start",
+}
+
+
+def blocks(page, heading):
+    """(language, text) of each block of code in a section."""
+    section = (ROOT / page).read_text().partition(f"\n## {heading}\n")[2].partition("\n## ")[0]
+    return re.findall(r"^```(\w+)\n(.*?)^```", section, re.S | re.M)
+
+
+class User:
+    """Has a node, a clone, a login, and a shell in which the section Prepare of the guide has run."""
+
+    def __init__(self, node, folder):
+        self.node, self.admin, self.folder = node, log_in(node), folder / "project"
+        self.folder.mkdir()
+        self.clone = copy_of(folder / "clone", "clients", *(f"examples/{each}" for each in LIBRARIES))
+        # The tools keep their caches and settings in the real home folder.
+        self.variables = {
+            **os.environ,
+            "PATH": f"{os.path.dirname(BINARY)}:{os.environ['PATH']}",
+            "XDG_CONFIG_HOME": str(folder / "settings"),
+            "CLONE": str(self.clone),
+            "CONFIG_CENTER_COPIES": str(folder / "copies"),
+            "CONFIG_CENTER_SERVER": node.url,
+        }
+        [(_, prepare)] = blocks(GUIDE, "Prepare")
+        self.variables["ACCESS_KEY"] = self.administers(prepare + 'echo "$ACCESS_KEY"').split()[-1]
+
+    def _shell(self, script):
+        return ["bash", "-euc", script.replace("http://127.0.0.1:8848", self.node.url)]
+
+    def runs(self, script, status=0, **variables):
+        done = subprocess.run(
+            self._shell(script),
+            cwd=self.folder,
+            env=self.variables | variables,
+            stdin=subprocess.DEVNULL,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+            text=True,
+        )
+        assert done.returncode == status, f"{script}\n{done.stdout[-4000:]}"
+        return done.stdout
+
+    def administers(self, script, status=0):
+        return self.runs(script, status, CONFIG_CENTER_TOKEN=self.admin.token)
+
+    def exports_the_access_key(self):
+        self.variables["CONFIG_CENTER_TOKEN"] = self.variables["ACCESS_KEY"]
+
+    @contextlib.contextmanager
+    def starts(self, script):
+        """Yields a function that waits until the script has printed a text, and returns all output."""
+
+        def prints(text):
+            def has_printed():
+                assert process.poll() is None, output.read_text()[-4000:]
+                return re.search(text, output.read_text())
+
+            return wait_until(has_printed, f"{script} prints {text}", 60).string
+
+        output = self.folder.with_name("output")
+        with open(output, "w") as file:
+            process = subprocess.Popen(
+                self._shell(script), cwd=self.folder, env=self.variables, stdout=file, stderr=file, process_group=0
+            )
+        try:
+            yield prints
+        finally:
+            with contextlib.suppress(ProcessLookupError):
+                os.killpg(process.pid, signal.SIGKILL)
+            process.wait()
+
+    def sees_changes(self, script):
+        with self.starts(script) as prints:
+            prints(r"greeting\W+hello")
+            self.admin.publish(CONFIG, "greeting: bye\n")
+            prints(r"greeting\W+bye")
+
+    def pastes(self, page, language):
+        """Follows the section of a language. Returns its last command, which starts the program."""
+        heading, main, _ = LANGUAGES[language]
+        *steps, (_, start) = blocks(page, heading)
+        for kind, text in steps:
+            if kind == "sh":
+                self.runs(text)
+            else:
+                (self.folder / ("CMakeLists.txt" if kind == "cmake" else main)).write_text(text)
+        return start
+
+
+@pytest.fixture
+def user(make_node, tmp_path):
+    return User(make_node(), tmp_path)
+
+
+@pytest.mark.parametrize("language", LIBRARIES)
+def test_program_of_the_guide_follows_changes(user, language):
+    user.sees_changes(user.pastes(GUIDE, language))
+
+
+@pytest.mark.parametrize("language", LIBRARIES)
+def test_program_of_connect_follows_changes(user, language):
+    user.exports_the_access_key()
+    user.sees_changes(user.pastes(CONNECT, language))
+
+
+@pytest.mark.parametrize("language", LIBRARIES)
+def test_example_follows_changes_and_is_the_program_of_the_guide(user, language):
+    heading, _, example = LANGUAGES[language]
+    assert (ROOT / "examples" / example).read_text() in [text for _, text in blocks(GUIDE, heading)]
+    user.exports_the_access_key()
+    user.sees_changes(f'cd "$CLONE/examples/{language}" && {EXAMPLES[language]}')
+
+
+@pytest.mark.parametrize("language", ["python"])
+def test_program_of_the_readme_reads_and_a_check_stops_a_rollout(user, language):
+    start = user.pastes(GUIDE, language)
+    [(_, program)] = blocks("README.md", "Connect a program")
+    (user.folder / "main.py").write_text(program)
+    assert user.runs(start, CONFIG_CENTER_INSTANCE=(name := "shop-1")) == "hello\n"
+
+    (_, program), (_, rollout) = blocks(GUIDE, "Check a change before it is used")
+    (user.folder / "main.py").write_text(program)
+    with user.starts(f"export CONFIG_CENTER_INSTANCE={name}; {start}") as prints:
+        prints("greeting: hello")
+        wait_until(lambda: user.admin.items("/v1/instances", key=CONFIG)[0]["state"] == "applied", "it reports")
+        assert "greeting is longer than 10 characters" in user.administers(rollout, status=3)
+        assert "welcome" not in prints("greeting is longer")
+
+
+def test_request_of_the_protocol_gets_the_snapshot_that_the_page_shows(user):
+    (_, request), (_, shown) = blocks("docs/reference/client-protocol.md", "The request")
+    user.admin.publish(CONFIG, json.dumps((shown := json.loads(shown))["values"]))
+    user.exports_the_access_key()
+    snapshot = json.loads(user.runs(request))
+    assert snapshot | {"cursor": shown["cursor"], "revision": shown["revision"]} == shown
