@@ -192,15 +192,22 @@ test("the lines to connect a program name a config and a key that exist; refusal
     await page.getByRole("tab", { name, exact: true }).click();
     return page.getByRole("tabpanel", { name, exact: true });
   };
-  for (const name of ["Node.js", ".NET", "Shell", "Files", "curl"])
+  for (const name of [".NET", "Shell", "Files", "curl"])
     await (await codeOf(name)).getByText("dev/guided/default/shop-prod.yaml").waitFor();
   await (await codeOf("Nacos")).getByText("nacos:shop-prod.yaml?group=guided").waitFor();
-  await (await codeOf("Python")).getByText('"pool.max-size", "none", namespace="shop-prod"').waitFor();
+  await (await codeOf("Java")).getByText('getConfig("shop-prod")').waitFor();
+  await (await codeOf("Spring Boot")).getByText("spring.config.import and the value shop-prod.yaml").waitFor();
+  for (const name of ["Go", "Python", "Node.js", "C++"]) {
+    await (await codeOf(name)).getByText('"dev/guided"').waitFor();
+    await (await codeOf(name)).getByText(`CONFIG_CENTER_SERVER=${console.url}`).waitFor();
+    await (await codeOf(name)).getByText("see Client libraries.").waitFor();
+  }
   await (await codeOf(".NET")).getByText('config["pool:max-size"]').waitFor();
   await (await codeOf("Shell")).getByText("$POOL_MAXSIZE").waitFor();
 
   await page.getByRole("combobox", { name: "Config" }).selectOption("nginx.conf");
-  await (await codeOf("Shell")).getByText("nginx.conf has none").waitFor();
+  for (const name of ["Spring Boot", "Go", "Shell"])
+    await (await codeOf(name)).getByText("nginx.conf has none").waitFor();
   await (await codeOf("Files")).getByText("dev/guided/default/nginx.conf=nginx.conf").waitFor();
 
   const { key } = await node.ask<{ key: string }>("POST", "keys", { application: "guided", environment: "prod" });

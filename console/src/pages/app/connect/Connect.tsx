@@ -14,7 +14,7 @@ import { entriesOf } from "../../config/table/entries";
 import { configsQuery } from "../configs/queries";
 import { NewKeysShown } from "../keys/NewKeysShown";
 import { FirstRequest } from "./FirstRequest";
-import { fill, isPlain, readsKeys, sections, stemOf, written } from "./guide";
+import { fill, isPlain, obstacleOf, sections, stemOf, written } from "./guide";
 import { Lines } from "./Lines";
 import { Refusals } from "./Refusals";
 import { texts } from "./texts";
@@ -142,15 +142,23 @@ export default function Connect({ app }: { app: string }) {
               </Tabs.Tab>
             ))}
           </Tabs.List>
-          {guide.map((section, at) => (
-            <Tabs.Panel key={section.title} value={String(at)}>
-              {readsKeys(section) && !stemOf(place.config) ? (
-                <Text size="sm">{t("no_keys", { name: place.config })}</Text>
-              ) : (
-                <Lines parts={section.parts.map(({ text, code }) => (code ? { code: fill(code, place) } : { text }))} />
-              )}
-            </Tabs.Panel>
-          ))}
+          {guide.map((section, at) => {
+            const obstacle = config && obstacleOf(section, config);
+            return (
+              <Tabs.Panel key={section.title} value={String(at)}>
+                {obstacle && (
+                  <Alert color="yellow" mb="sm" role="note">
+                    {t(obstacle, { name: place.config })}
+                  </Alert>
+                )}
+                {obstacle !== "no_keys" && (
+                  <Lines
+                    parts={section.parts.map(({ text, code }) => (code ? { code: fill(code, place) } : { text }))}
+                  />
+                )}
+              </Tabs.Panel>
+            );
+          })}
         </Tabs>
       </section>
       <FirstRequest app={app} environment={environment} />

@@ -17,12 +17,17 @@ export interface Section {
 
 const isPart = ({ text, code }: Part) => Boolean(text ?? code);
 
+// The links of the page lead to other pages of the documentation.
+const withoutLinks = (text: string) => text.replace(/\[([^\]]+)\]\([^)]+\)/g, "$1");
+
 // Of "```yaml\n…\n```" the "…"; what stands between is prose.
 const partsOf = (body: string): Part[] =>
   body
     .split(/^```/m)
     .map((part, at): Part =>
-      at % 2 === 1 ? { code: part.slice(part.indexOf("\n") + 1).trimEnd() } : { text: part.trim() || undefined },
+      at % 2 === 1
+        ? { code: part.slice(part.indexOf("\n") + 1).trimEnd() }
+        : { text: withoutLinks(part.trim()) || undefined },
     )
     .filter(isPart);
 
@@ -54,16 +59,25 @@ export const isPlain = (name: string) => /^[\p{L}\p{N}_][\p{L}\p{N}_./-]*$/u.tes
 // The name without its extension, as Apollo and Spring use it; undefined for a format without keys.
 export const stemOf = (config: string) => /^(.+)\.(properties|ya?ml|json|toml)$/.exec(config)?.[1];
 
-export const readsKeys = ({ parts }: Section) => parts.some(({ code }) => code?.toLowerCase().includes(written.key));
+const mentions = ({ parts }: Section, text: string) => parts.some(({ code }) => code?.toLowerCase().includes(text));
+
+const formatsWithKeys = ["properties", "yaml", "json", "toml", "env"];
+
+// Why the code of a section does not get this config, as the name of a text.
+export function obstacleOf(section: Section, { name, format }: { name: string; format: string }) {
+  // Our libraries name only the application, and get all its configs with keys.
+  if (mentions(section, '"prod/shop"')) return formatsWithKeys.includes(format) ? undefined : "no_keys";
+  if (mentions(section, written.key)) return stemOf(name) ? undefined : "no_keys";
+  if (!mentions(section, "configserver:")) return undefined;
+  if (!stemOf(name)) return "no_keys";
+  return /^application[.-]/.test(name) ? undefined : "needs_import";
+}
 
 export function fill(code: string, { server, environment, application, config, key }: Place): string {
-  const isSecure = server.protocol === "https:";
-  const port = server.port || (isSecure ? "443" : "80");
+  const port = server.port || (server.protocol === "https:" ? "443" : "80");
   const replacements: Record<string, string> = {
     "http://127.0.0.1:8848": server.origin,
     "127.0.0.1:8848": `${server.hostname}:${port}`,
-    "127.0.0.1": server.hostname,
-    "port: 8848": `port: ${port}${isSecure ? ", secure: true" : ""}`,
     prod: environment,
     shop: application,
     [`=${written.config}`]: `=${config.split("/").at(-1)}`, // a local file

@@ -8,6 +8,8 @@ export const texts = defineTexts("connect", {
       "{{app}} has no published config in {{environment}} yet. The code below finds nothing until you publish {{name}}.",
     no_keys:
       "This client reads keys and values, and {{name}} has none. Select a properties, YAML, JSON or TOML config, or use Files or curl.",
+    needs_import:
+      "This client reads only application.yaml or application.properties, and what they import. Publish one of them with the key spring.config.import and the value {{name}}, or use the tab Nacos.",
     refused: "Requests were refused",
     denied: "{{address}} has used {{actor}}, which may not read {{app}} in {{environment}}.",
     unknown_key: "{{address}} has sent no access key, or a wrong one. This may be another application.",
@@ -31,6 +33,8 @@ export const texts = defineTexts("connect", {
     no_config: "{{app}} 在 {{environment}} 环境中还没有已发布的配置。发布 {{name}} 之后，下面的代码才能读到内容。",
     no_keys:
       "此客户端读取键和值，而 {{name}} 不是键值格式。请选择 properties、YAML、JSON 或 TOML 配置，或改用“文件”或 curl。",
+    needs_import:
+      "此客户端只读取 application.yaml 或 application.properties，以及它们导入的配置。请发布其中之一，并把 spring.config.import 设为 {{name}}，或改用“Nacos”标签页。",
     refused: "有请求被拒绝",
     denied: "{{address}} 使用了 {{actor}}，它无权读取 {{environment}} 环境中的 {{app}}。",
     unknown_key: "{{address}} 未提供访问密钥，或访问密钥有误。该请求也可能来自其他应用。",
