@@ -1,0 +1,47 @@
+"""The libraries as packages: their own tests, their versions, and what a release publishes."""
+
+import re
+import tarfile
+
+import pytest
+
+from public_clients import run
+from subjects import LIBRARIES, ROOT, VERSION, copy_of
+
+# Each place that has the version of a library. The tests of requests also compare the User-Agent with VERSION.
+VERSIONS = {
+    "clients/cpp/CMakeLists.txt": r"project\(config_center VERSION (\S+)",
+    "clients/go/client.go": r'const Version = "(.+)"',
+    "clients/python/pyproject.toml": r'\nversion = "(.+)"',
+    "clients/node/package.json": r'"version": "(.+)"',
+    "clients/node/package-lock.json": r'"name": "config-center",\s+"version": "(.+)"',
+    "docs/users/connect.md": r"/go@v(\S+)",
+    "docs/users/libraries.md": r"/go@v(\S+)",
+}
+
+
+@pytest.mark.parametrize("language", LIBRARIES)
+def test_own_tests_pass(language):
+    run(ROOT / "clients" / language / "test")
+
+
+def test_libraries_have_the_version_of_the_server():
+    found = {file: set(re.findall(pattern, (ROOT / file).read_text())) for file, pattern in VERSIONS.items()}
+    assert found == dict.fromkeys(VERSIONS, {VERSION})
+
+
+def test_packages_are_built_with_their_license(tmp_path):
+    clone = copy_of(tmp_path / "clone", "clients", "script/package-libraries", "VERSION")
+    run("git", "init", "--quiet", clone)
+    run("git", "add", ".", cwd=clone)
+    run(clone / "script/package-libraries")
+    out = clone / "build/libraries"
+    assert {str(file.relative_to(out)) for file in out.glob("*/*")} == {
+        f"cpp/config-center-cpp-{VERSION}.tar.gz",
+        f"node/config-center-{VERSION}.tgz",
+        f"python/config_center-{VERSION}.tar.gz",
+        f"python/config_center-{VERSION}-py3-none-any.whl",
+    }
+    for language, needed in {"cpp": "CMakeLists.txt", "node": "dist/index.d.ts", "python": "pyproject.toml"}.items():
+        with tarfile.open(next((out / language).glob("*gz"))) as archive:
+            assert {needed, "LICENSE"} <= {name.partition("/")[2] for name in archive.getnames()}, language
