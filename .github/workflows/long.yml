@@ -16,8 +16,8 @@ jobs:
       fail-fast: false
       matrix:
         suite:
-          [sanitized-integration, faults, services, console, operations, chart, fuzz, frameworks, originals, stack, vault,
-           ldap, large-move, bit-flips, drill, containers, image-from-source, kubernetes, pod-tokens, deploy, deploy-13, fresh, under-load,
+          [sanitized-integration, faults, services, console, operations, chart, fuzz, libraries, frameworks, originals, stack,
+           vault, ldap, large-move, bit-flips, drill, containers, image-from-source, kubernetes, pod-tokens, deploy, deploy-13, fresh, under-load,
            tsan, soak, simulation, tidy, bench]
     uses: ./.github/workflows/debian.yml
     with:
