@@ -41,7 +41,13 @@ class _Listener(Generic[T]):
 class Client(Generic[T]):
     """The current config of an application. `open`, `open_async` and `Fake` create one. Any thread can use it."""
 
-    _snapshot: Snapshot[T]
+    value: T
+    """The last accepted value, also after `close`. All threads share it, so do not modify or assign it.
+
+    A change replaces the value. Keep it in a variable to read several keys of the same revision.
+    """
+    snapshot: Snapshot[T]
+    """The last accepted value with its revision."""
 
     def __init__(self, type: type[T], check: Callable[[T], object] | None, logger: logging.Logger) -> None:
         if inspect.iscoroutinefunction(check):
@@ -50,22 +56,9 @@ class Client(Generic[T]):
         self._check = check
         self._logger = logger
         self._closed = False
-        # Single operations of a list are atomic, so reading and subscribing need no lock. Iterate over a copy.
+        # Single operations of a list are atomic, so subscribing needs no lock. Iterate over a copy.
         self._listeners: list[_Listener[T]] = []
         self._wakeups: list[Callable[[], None]] = []
-
-    @property
-    def value(self) -> T:
-        """The last accepted value, also after `close`. Never waits. All threads share it, so do not modify it.
-
-        A change replaces the value. Keep it in a variable to read several keys of the same revision.
-        """
-        return self._snapshot.value
-
-    @property
-    def snapshot(self) -> Snapshot[T]:
-        """The last accepted value with its revision. Never waits."""
-        return self._snapshot
 
     def on_change(self, listener: Callable[[T], object], *, initial: bool = False) -> Callable[[], None]:
         """Calls the listener with each new value. Returns a function that removes the listener.
@@ -76,7 +69,7 @@ class Client(Generic[T]):
         """
         if inspect.iscoroutinefunction(listener):
             raise TypeError("The listener is a coroutine function, and would never run. Use `async for` with watch().")
-        entry = _Listener(listener, None if initial else self._snapshot)
+        entry = _Listener(listener, None if initial else self.snapshot)
 
         def remove() -> None:
             with contextlib.suppress(ValueError):
@@ -98,8 +91,8 @@ class Client(Generic[T]):
         try:
             seen = None
             while not self._closed:
-                if seen is not self._snapshot:
-                    seen = self._snapshot
+                if seen is not self.snapshot:
+                    seen = self.snapshot
                     yield seen.value
                 else:
                     await changed.wait()
@@ -142,7 +135,7 @@ class Client(Generic[T]):
         except CALLBACK_ERRORS as error:
             raise RefusedError(reason_of(error)) from None  # the cause can quote values
         if not self._closed:
-            self._snapshot = Snapshot(value, document.revision, document.sources, document.secret)
+            self.value, self.snapshot = value, Snapshot(value, document.revision, document.sources, document.secret)
 
     def _notify(self) -> None:
         for wake in self._wakeups.copy():
@@ -152,7 +145,7 @@ class Client(Generic[T]):
 
     def _call(self, listener: _Listener[T]) -> None:
         with listener.lock:
-            snapshot = self._snapshot
+            snapshot = self.snapshot
             if listener.seen is snapshot or self._closed or listener not in self._listeners:
                 return
             listener.seen = snapshot

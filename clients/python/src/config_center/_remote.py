@@ -167,7 +167,7 @@ class _RemoteClient(Client[T]):
 
     def _log_refusal(self, document: Document, error: RefusedError) -> None:
         message = "%s: refused revision %d: %s. Keeping revision %d."
-        self._logger.error(message, self._name, document.revision, error.reason, self._snapshot.revision)
+        self._logger.error(message, self._name, document.revision, error.reason, self.snapshot.revision)
 
     def _log(self, reply: Reply) -> None:
         if reply.error or reply.stale:
