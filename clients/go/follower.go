@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"slices"
 	"strings"
 	"time"
 )
@@ -23,7 +24,12 @@ type follower struct {
 	log          *slog.Logger
 
 	report report
-	worst  health // the worst response that was logged since the last healthy one
+	logged []errorKind // since the last healthy response
+}
+
+type errorKind struct {
+	health health
+	status int
 }
 
 func newFollower(s *settings, accept func(*document) error, log *slog.Logger) *follower {
@@ -139,16 +145,18 @@ func (f *follower) take(doc *document) error {
 	return nil
 }
 
-// logHealth logs the first error, a worse one, and the recovery.
+// logHealth logs the first error of each kind, and the recovery. The very first error is often only a closed
+// connection, and a later one has the server's reason.
 func (f *follower) logHealth(res response) {
+	kind := errorKind{res.health, res.status}
 	switch {
-	case res.health > f.worst:
+	case res.health != healthy && !slices.Contains(f.logged, kind):
 		message := map[health]string{stale: "server is stale", failed: "request failed", rejected: "request rejected"}
 		f.log.Warn("config-center: "+message[res.health]+"; retrying", "server", res.server.url, "error", res.err)
-		f.worst = res.health
-	case res.health == healthy && f.worst != healthy:
+		f.logged = append(f.logged, kind)
+	case res.health == healthy && f.logged != nil:
 		f.log.Info("config-center: connected again", "server", res.server.url)
-		f.worst = healthy
+		f.logged = nil
 	}
 }
 

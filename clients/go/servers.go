@@ -57,7 +57,7 @@ func parseDocument(body []byte) *document {
 	return doc
 }
 
-// health is what a response says about its server. Greater is worse.
+// health is what a response says about its server.
 type health int
 
 const (
@@ -70,6 +70,7 @@ const (
 type response struct {
 	server     *server
 	health     health
+	status     int       // set for an error response
 	doc        *document // nil if there is no change, or an error
 	err        error     // set unless healthy
 	retryAfter time.Duration
@@ -186,6 +187,7 @@ func (s *servers) post(ctx context.Context, server *server, r report, wait time.
 		return res
 	}
 
+	res.status = status
 	var problem struct{ Error struct{ Message string } }
 	if json.Unmarshal(body, &problem) != nil || problem.Error.Message == "" {
 		res.err = fmt.Errorf("status %d without a snapshot or an error of config-center", status)
