@@ -59,7 +59,7 @@ class _RemoteClient(Client[T]):
         self._copy = Copy(settings)
         self._servers = Servers(settings)
         self._report: dict[str, str | None] = {}  # replaced as a whole, so a fork never sees half of it
-        self._logged: set[str] = set()  # the kinds of problems since the last good response
+        self._logged: dict[str, set[str | None]] = {}  # errors by kind, since the last good response
 
     def start(self) -> None:
         # Runs in the caller's thread: a program often opens its client during an import, and a check in another
@@ -172,8 +172,10 @@ class _RemoteClient(Client[T]):
     def _log(self, reply: Reply) -> None:
         if reply.error or reply.stale:
             kind = "request rejected" if reply.rejected else "request failed" if reply.error else "stale response"
-            if kind not in self._logged:
-                self._logged.add(kind)
+            # The first error is often only a closed connection, and the next one names the cause.
+            errors = self._logged.setdefault(kind, set())
+            if reply.error not in errors and len(errors) < 3:
+                errors.add(reply.error)
                 self._logger.warning("%s: %s: %s. Trying again.", self._name, kind, reply.error or "may lack changes")
         elif self._logged:
             self._logged.clear()
