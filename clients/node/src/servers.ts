@@ -7,6 +7,8 @@ import type { Transport } from "./transport.js";
 const MIN_WAIT_MS = 100;
 // A socket keeps the process alive while it connects. This pause lets the process end between two attempts.
 const MIN_PAUSE_MS = 10;
+// The first failure is often just a closed connection, and a later one has the cause.
+const MAX_LOGGED_FAILURES = 4;
 
 interface Server {
   readonly url: string;
@@ -22,7 +24,7 @@ export class Servers {
   readonly #transport: Transport;
   readonly #log: Log;
   readonly #servers: Server[] = [];
-  readonly #logged = new Set<string>(); // the kinds of problems since the last good response
+  readonly #logged = new Set<string>(); // the problems since the last good response
   #current: Server;
   #source: Server | undefined; // of the last snapshot
 
@@ -73,14 +75,15 @@ export class Servers {
   }
 
   #record(url: string, outcome: Outcome, running: boolean): void {
-    const warnOnce = (kind: string, message: string) => {
-      if (!this.#logged.has(kind)) this.#log("warn", message);
-      this.#logged.add(kind);
+    const warnOnce = (problem: string, message: string) => {
+      if (!this.#logged.has(problem)) this.#log("warn", message);
+      this.#logged.add(problem);
     };
     if ("message" in outcome) {
       this.lastError = `${url}: ${outcome.message}`;
-      // `open` throws a rejection, so a log would repeat it.
-      if (running || outcome.kind === "failure") warnOnce(outcome.kind, `Request failed, retrying. ${this.lastError}`);
+      const warning = `Request failed, retrying. ${this.lastError}`;
+      if (outcome.kind === "failure" && this.#logged.size < MAX_LOGGED_FAILURES) warnOnce(outcome.message, warning);
+      if (outcome.kind === "rejection" && running) warnOnce("rejection", warning); // otherwise `open` throws it
     } else if (outcome.stale) {
       warnOnce("stale", `${url} is stale, and may lack changes.`);
     } else if (this.#logged.size > 0) {
