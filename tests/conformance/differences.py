@@ -16,6 +16,6 @@ AGENT_DIFFERS = {
     "test_url_of_a_server_can_have_a_path": "it refuses such a URL, as all commands do",
     "test_error_page_of_a_proxy_is_no_rejection": "with --once, it takes any 404 for a wrong URL, and says so",
     "test_retry_after_of_one_server_does_not_delay_the_others": "it has one pause for all servers",
-    "test_pause_after_a_rejection_is_long": "it has the same pauses after all errors",
+    "test_rejection_is_logged_and_repeated_after_a_long_pause": "it treats all errors of a running watch alike",
     "test_program_leaves_a_node_that_hangs": "each of its waits takes a minute, so it notices only after that",
 }

@@ -148,11 +148,11 @@ def test_program_of_the_readme_reads_and_a_check_stops_a_rollout(user, language)
     start = user.pastes(GUIDE, language)
     [(_, program)] = blocks("README.md", "Connect a program")
     (user.folder / "main.py").write_text(program)
-    assert user.runs(start, CONFIG_CENTER_INSTANCE=(name := "shop-1")) == "hello\n"
+    assert user.runs(start) == "hello\n"
 
     (_, program), (_, rollout) = blocks(GUIDE, "Check a change before it is used")
     (user.folder / "main.py").write_text(program)
-    with user.starts(f"export CONFIG_CENTER_INSTANCE={name}; {start}") as prints:
+    with user.starts(start) as prints:
         prints("greeting: hello")
         wait_until(lambda: user.admin.items("/v1/instances", key=CONFIG)[0]["state"] == "applied", "it reports")
         assert "greeting is longer than 10 characters" in user.administers(rollout, status=3)

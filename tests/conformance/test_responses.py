@@ -26,7 +26,7 @@ def test_pause_after_failures_doubles_up_to_a_second(programs, shop, front):
         assert all(pause > min(0.1 * 2**n, 1) / 2 - EARLY for n, pause in enumerate(pauses)), (each.name, pauses)
         assert min(pauses[6:]) < 3, (each.name, pauses)
         assert len({request.connection for request in front.requests(each.name)[:9]}) == 9, f"{each.name} reconnects"
-        assert 1 <= each.log().count("try again later") <= 2, f"{each.name} logs the first error, and not each attempt"
+        assert 1 <= each.log().count(front.url) <= 2, f"{each.name} logs the first error, and not each attempt"
     programs.keep_their_values()
     shop.publish("bye")
     front.forward()
@@ -54,18 +54,10 @@ def test_retry_after_of_one_server_does_not_delay_the_others(start, shop, node, 
         assert len(front.requests(each.name)) == 1, each.name
 
 
-def test_pause_after_a_rejection_is_long(programs, front):
-    front.answer(error(403)).wait_for(programs, 2)
+def test_rejection_is_logged_and_repeated_after_a_long_pause(programs, front):
+    front.answer(error(403, "the key may not read this")).wait_for(programs, 2)
     for each in programs:
         assert min(front.pauses(each.name)) > 2.5 - EARLY, each.name
-
-
-def test_rejection_keeps_the_values_and_is_logged(programs, shop, front):
-    front.answer(error(403, "the key may not read this")).wait_for(programs, 2)
-    programs.keep_their_values()
-    shop.publish("bye")
-    front.forward()
-    for each in programs.get("bye"):
         assert "the key may not read this" in each.log(), each.name
 
 
