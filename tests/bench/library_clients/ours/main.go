@@ -1,0 +1,24 @@
+// Our Go library as a program of ../../libraries.py.
+package main
+
+import (
+	"context"
+	"log"
+	"os"
+
+	configcenter "config-center.example/go"
+
+	"library_clients/measure"
+)
+
+type config struct{ Greeting string }
+
+func main() {
+	options := &configcenter.Options[config]{Servers: os.Args[1:2], Token: os.Args[2]}
+	client, err := configcenter.Open(context.Background(), "prod/shop", options)
+	if err != nil {
+		log.Fatal(err)
+	}
+	client.OnChange(func(c *config) { measure.Got(c.Greeting) })
+	measure.Reads(func() string { return client.Get().Greeting })
+}
