@@ -35,8 +35,8 @@ OUTAGES = [40 + 4.25 * (3.5 - number) for number in range(8)]
 class Instance:
     def __init__(self, command, home, url, key):
         home.mkdir(parents=True)
-        self._lines = queue.SimpleQueue()
-        with open(home / "log", "w") as log:
+        self._lines, self._log = queue.SimpleQueue(), home / "log"
+        with open(self._log, "w") as log:
             self._process = subprocess.Popen(
                 [*DIES_WITH_THE_TEST, *command, url, key],
                 stdin=subprocess.PIPE,
@@ -46,13 +46,19 @@ class Instance:
                 cwd=home,
                 env=environment(home, CONFIG_CENTER_INSTANCE=home.name),
             )
-        threading.Thread(target=lambda: [*map(self._lines.put, self._process.stdout)], daemon=True).start()
+        threading.Thread(target=self._read, daemon=True).start()
+
+    def _read(self):
+        for line in self._process.stdout:
+            self._lines.put(line.split())
+        self._lines.put(None)
 
     def number_after(self, word):
         """Waits for a line that begins with this word."""
-        while (line := self._lines.get(timeout=120).split())[0] != word:
-            pass
-        return float(line[1])
+        while line := self._lines.get(timeout=120):
+            if line[0] == word:
+                return float(line[1])
+        raise AssertionError(f"{self._log.parent.name} has ended:\n{self._log.read_text()[-2000:]}")
 
     def seconds_to_read(self):
         print(file=self._process.stdin, flush=True)

@@ -21,7 +21,7 @@ if library == "ours":
         greeting: str = ""
 
     client = config_center.open("prod/shop", Shop, servers=server, token=key)
-    client.on_change(lambda shop: got(shop.greeting), initial=True)
+    client.on_change(lambda shop: got(shop.greeting))
     read = "client.value.greeting"
 else:
     from apollo.apollo_client import ApolloClient
