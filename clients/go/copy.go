@@ -30,16 +30,13 @@ func newDiskCopy(s *settings, log *slog.Logger) diskCopy {
 		}
 		folder = filepath.Join(cache, "config-center")
 	}
-	if absolute, err := filepath.Abs(folder); err == nil { // the program may change its directory later
-		folder = absolute
-	}
 	identity, _ := json.Marshal([]any{s.servers, s.path, s.selection, s.instance, s.labels}) // cannot fail
-	return diskCopy{filepath.Join(folder, fmt.Sprintf("%x.json", sha256.Sum256(identity)))}
+	return diskCopy{filepath.Join(absolute(folder), fmt.Sprintf("%x.json", sha256.Sum256(identity)))}
 }
 
 // load returns nil if there is no copy that can be read.
 func (c diskCopy) load() *document {
-	body, err := os.ReadFile(c.path)
+	body, err := readOwnFile(c.path)
 	if err != nil {
 		return nil
 	}

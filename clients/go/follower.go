@@ -13,6 +13,7 @@ import (
 const (
 	longPoll        = 10 * time.Second
 	maxRefusalBytes = 300
+	maxLogged       = 4 // errors of each kind, in one outage
 )
 
 // A follower runs the loop of docs/reference/client-protocol.md. Only one goroutine at a time may use it.
@@ -24,12 +25,7 @@ type follower struct {
 	log          *slog.Logger
 
 	report report
-	logged []errorKind // since the last healthy response
-}
-
-type errorKind struct {
-	health health
-	status int
+	logged map[health][]string // errors since the last healthy response
 }
 
 func newFollower(s *settings, accept func(*document) error, log *slog.Logger) *follower {
@@ -39,6 +35,7 @@ func newFollower(s *settings, accept func(*document) error, log *slog.Logger) *f
 		startTimeout: s.startTimeout,
 		accept:       accept,
 		log:          log,
+		logged:       map[health][]string{},
 	}
 }
 
@@ -54,7 +51,8 @@ func (f *follower) start(ctx context.Context) error {
 		return ctx.Err()
 	}
 	if res.health == rejected {
-		return fmt.Errorf("%w: %s: %w", ErrRejected, res.server.url, res.err)
+		return fmt.Errorf("%w: %s: %w. Check CONFIG_CENTER_TOKEN and the name of the application",
+			ErrRejected, res.server.url, res.err)
 	}
 
 	if res.doc == nil {
@@ -145,18 +143,21 @@ func (f *follower) take(doc *document) error {
 	return nil
 }
 
-// logHealth logs the first error of each kind, and the recovery. The very first error is often only a closed
-// connection, and a later one has the server's reason.
+// logHealth logs each different error once, and the recovery. The first error is often only a closed connection, and a
+// later one has the cause.
 func (f *follower) logHealth(res response) {
-	kind := errorKind{res.health, res.status}
-	switch {
-	case res.health != healthy && !slices.Contains(f.logged, kind):
+	if res.health == healthy {
+		if len(f.logged) > 0 {
+			f.log.Info("config-center: connected again", "server", res.server.url)
+			clear(f.logged)
+		}
+		return
+	}
+	logged, text := f.logged[res.health], res.server.url+" "+res.err.Error()
+	if len(logged) < maxLogged && !slices.Contains(logged, text) {
 		message := map[health]string{stale: "server is stale", failed: "request failed", rejected: "request rejected"}
 		f.log.Warn("config-center: "+message[res.health]+"; retrying", "server", res.server.url, "error", res.err)
-		f.logged = append(f.logged, kind)
-	case res.health == healthy && f.logged != nil:
-		f.log.Info("config-center: connected again", "server", res.server.url)
-		f.logged = nil
+		f.logged[res.health] = append(logged, text)
 	}
 }
 

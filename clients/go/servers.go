@@ -19,7 +19,7 @@ import (
 const (
 	connectTimeout = 2 * time.Second
 	requestTimeout = 5 * time.Second // in addition to the wait
-	maxBodyBytes   = 64 << 20
+	maxBodyBytes   = 256 << 20
 
 	// A proxy that answers each wait at once must not cause a busy loop.
 	minEmptyWait = 100 * time.Millisecond
@@ -70,7 +70,6 @@ const (
 type response struct {
 	server     *server
 	health     health
-	status     int       // set for an error response
 	doc        *document // nil if there is no change, or an error
 	err        error     // set unless healthy
 	retryAfter time.Duration
@@ -187,7 +186,6 @@ func (s *servers) post(ctx context.Context, server *server, r report, wait time.
 		return res
 	}
 
-	res.status = status
 	var problem struct{ Error struct{ Message string } }
 	if json.Unmarshal(body, &problem) != nil || problem.Error.Message == "" {
 		res.err = fmt.Errorf("status %d without a snapshot or an error of config-center", status)

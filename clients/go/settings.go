@@ -9,6 +9,7 @@ import (
 	"net"
 	"net/url"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -68,6 +69,7 @@ func newSettings[T any](application string, o Options[T]) (*settings, error) {
 	if s.token == "" && s.tokenFile == "" { // either option has priority over both variables
 		s.token, s.tokenFile = orVariable("", "TOKEN"), orVariable("", "TOKEN_FILE")
 	}
+	s.tokenFile = absolute(s.tokenFile)
 	if s.instance == "" {
 		s.instance, _ = os.Hostname() // without a name, the server uses the address
 	}
@@ -91,7 +93,7 @@ func newSettings[T any](application string, o Options[T]) (*settings, error) {
 		return nil, err
 	}
 	s.tls, err = loadTLS(orVariable(o.CAFile, "CA_FILE"),
-		orVariable(o.CertFile, "CERT_FILE"), orVariable(o.CertKeyFile, "CERT_KEY_FILE"))
+		absolute(orVariable(o.CertFile, "CERT_FILE")), absolute(orVariable(o.CertKeyFile, "CERT_KEY_FILE")))
 	return s, err
 }
 
@@ -102,10 +104,19 @@ func orVariable(option, name string) string {
 	return os.Getenv("CONFIG_CENTER_" + name)
 }
 
+// absolute is for files that are read again, because the program may change its directory. "" stays "".
+func absolute(path string) string {
+	if full, err := filepath.Abs(path); err == nil && path != "" {
+		return full
+	}
+	return path
+}
+
 // parseApplication returns the path of the request.
 func parseApplication(application string) (string, error) {
 	names := strings.Split(application, "/")
-	if len(names) > 3 || slices.Contains(names, "") {
+	if len(names) > 3 || slices.Contains(names, "") || slices.Contains(names, ".") ||
+		slices.Contains(names, "..") {
 		return "", fmt.Errorf("%q is not an application; write prod/shop or prod/shop/north", application)
 	}
 	if len(names) == 1 {

@@ -10,5 +10,5 @@ class Shop:
 
 
 with config_center.open("prod/shop", Shop) as config:
-    config.on_change(lambda shop: print("greeting:", shop.greeting, flush=True), initial=True)
+    config.on_change(lambda shop: print("greeting:", shop.greeting, flush=True))
     threading.Event().wait()  # your program runs here, and reads config.value

@@ -85,6 +85,23 @@ def test_token_has_priority_over_the_token_file(start, shop, tmp_path):
     start(shop, token_file=tmp_path / "token").get("hello")
 
 
+def test_empty_token_file_fails_the_start_and_is_logged_later(start, shop, front, tmp_path):
+    (file := tmp_path / "token").write_text("\n")
+    shop.publish("hello")
+    start(shop, servers=[front], token=None, token_file=file).fail("empty")
+
+    file.write_text(shop.access_key["key"])
+    programs = start(shop, servers=[front], token=None, token_file=file).get("hello")
+    shop.wait_state(programs, "applied")
+    file.write_text("")
+    front.forward()
+    for each in programs:
+        wait_until(lambda: "empty" in each.log(), f"{each.name} logs the empty file")
+    file.write_text(shop.access_key["key"])
+    shop.publish("bye")
+    programs.get("bye")
+
+
 def test_token_cannot_add_a_header(start, shop, front):
     shop.publish("hello")
     programs = start(shop, *SOON, servers=[front], token=shop.access_key["key"] + "\r\nX-Config-Labels: blue")

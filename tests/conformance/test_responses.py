@@ -33,6 +33,20 @@ def test_pause_after_failures_doubles_up_to_a_second(programs, shop, front):
     programs.get("bye")
 
 
+def test_different_errors_of_an_outage_are_logged_but_only_a_few(programs, front):
+    front.answer(*(error(503, f"cause {name}") for name in "aabcdef")).wait_for(programs, 8)
+    for each in programs:
+        assert [each.log().count(f"cause {name}") for name in "abf"] == [1, 1, 0], each.name
+
+
+def test_waits_that_end_at_once_cause_no_busy_loop_and_no_change(programs, front):
+    cursor = front.requests(programs[0].name)[-1].json()["after"]
+    front.answer(*[response(204), response(200, WRONG | {"cursor": cursor})] * 6).wait_for(programs, 12)
+    for each in programs:
+        assert sum(front.pauses(each.name)) > 0.5, each.name  # 1.1 s, unless the first request was recorded late
+    programs.keep_their_values()
+
+
 def test_retry_after_is_obeyed(programs, shop, front):
     front.answer(error(429, Retry_After=2), error(503, Retry_After=2)).wait_for(programs, 3)
     for each in programs:

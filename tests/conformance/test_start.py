@@ -1,9 +1,13 @@
 """The start of a program, and the copy on disk."""
 
+import os
 import stat
 
-from front import SILENCE, error
+import pytest
+
+from front import SILENCE, error, response
 from node import free_port
+from subjects import values
 
 SOON = ("--start-timeout", "1")
 NEVER = ("--start-timeout", "3600")  # a program that ends has not waited for it
@@ -29,6 +33,17 @@ def test_start_without_a_server_and_a_copy_fails_with_the_last_error(start, shop
 
 def test_start_timeout_also_ends_a_request_without_a_response(start, shop, front):
     start(shop, *SOON, servers=[front.answer(SILENCE)]).fail()
+
+
+def test_stale_snapshot_is_used_when_the_start_timeout_ends(start, shop, front):
+    stale = response(200, {"cursor": "stale", "values": values("stale")}, X_Config_Stale="true")
+    servers = [front.answer(stale, SILENCE), f"{front.url}/other"]
+    for each in start(shop, "--start-timeout", "4", servers=servers).get("stale"):
+        assert front.requests(each.name)[1].json() == {"after": "stale"}, f"{each.name} would take an older one"
+
+
+def test_no_content_is_a_failure_at_the_start(start, shop, front):
+    start(shop, "--start-timeout", "3", servers=[front.answer(response(204))]).fail("204")
 
 
 def test_application_without_configs_fails_at_once(start, shop):
@@ -118,6 +133,24 @@ def test_damaged_copy_counts_as_none(start, shop, front):
         copy.write_bytes(copy.read_bytes()[:-20])
     start(shop, *SOON, servers=[front.answer(error(503))]).fail()
     start(shop, servers=[front.forward()]).get("hello")
+
+
+@pytest.mark.parametrize("kind", ["link", "pipe", "file of another user"])
+def test_copy_that_another_user_can_have_made_counts_as_none(start, shop, front, kind):
+    if kind == "file of another user" and os.geteuid() != 0:
+        pytest.skip("only root can change the owner of a file")
+    shop.publish("hello")
+    programs = start(shop, servers=[front]).get("hello")
+    programs.close()
+    for copy in [copy for each in programs for copy in each.copies()]:
+        if kind == "link":
+            copy.symlink_to(copy.rename(copy.with_name("target")))
+        elif kind == "pipe":
+            copy.unlink()
+            os.mkfifo(copy)
+        else:
+            os.chown(copy, 65534, -1)
+    start(shop, *SOON, servers=[front.answer(error(503))]).fail()
 
 
 def test_copy_is_not_used_by_another_instance_or_with_other_labels(start, shop, front):

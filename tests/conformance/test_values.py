@@ -17,6 +17,13 @@ def test_missing_key_has_its_default_and_unknown_key_is_ignored(start, shop):
     programs.get("hello", size=1, hosts=[])
 
 
+def test_null_counts_as_a_missing_key(start, shop):
+    shop.commit({"order.yaml": "greeting: hello\npool:\nhosts:\n"})
+    programs = start(shop).get("hello")
+    shop.commit({"order.yaml": "greeting:\npool: {size: null}\nhosts: [a]\n"})
+    programs.get(hosts=["a"])
+
+
 def test_config_can_have_any_name_and_any_format_with_keys(start, shop):
     shop.commit({"order.yaml": "greeting: yaml\n", "nginx.conf": "has no keys"})
     programs = start(shop).get("yaml")

@@ -5,8 +5,10 @@
 
 #include <algorithm>
 #include <cstdio>
+#include <map>
 #include <optional>
 #include <random>
+#include <set>
 
 #include <nlohmann/json.hpp>
 
@@ -24,6 +26,7 @@ constexpr auto kWait = 10s;
 constexpr auto kRequestTimeout = 5s;  // in addition to the wait
 constexpr std::chrono::milliseconds kFirstBackoff = 100ms;
 constexpr std::size_t kMaxReasonSize = 300;
+constexpr std::size_t kMaxLogged = 4;  // errors of each kind, in one outage
 
 // Replaces invalid UTF-8, for which dump() would throw.
 std::string to_text(const Json& json) {
@@ -107,7 +110,6 @@ class Loop {
                                                std::to_string(settings_.start_timeout.count()) + " ms: " + last_error_;
     if (copy && apply_(*copy).empty()) {
       applied_ = copy->cursor;
-      failing_ = !snapshot;
       warn(problem + ". Starting with the copy of revision " + std::to_string(copy->revision) + ".");
     } else if (snapshot) {
       ask(0s, Clock::now() + kRequestTimeout);  // reports the refusal
@@ -139,6 +141,7 @@ class Loop {
   };
 
   struct Result {
+    std::string server;
     std::optional<Document> snapshot;
     std::string error;                 // Empty for a snapshot, and for "no change".
     std::optional<Error::Kind> fatal;  // Set if another server would not help.
@@ -154,11 +157,21 @@ class Loop {
       http_.sleep_until(std::min(servers_[current_].not_before, deadline));
       if (Clock::now() >= deadline) break;
       Result result = ask(0s, std::min(Clock::now() + kRequestTimeout, deadline));
-      if (result.fatal) throw Error(*result.fatal, "Cannot open " + application_ + ": " + result.error);
-      if (result.snapshot && !result.stale) return result.snapshot;
-      if (result.snapshot) stale = std::move(result.snapshot);
+      if (result.fatal) {
+        const char* advice = ". Check CONFIG_CENTER_TOKEN and the name of the application.";
+        throw Error(*result.fatal, "Cannot open " + application_ + ": " + result.error +
+                                       (result.fatal == Error::Kind::rejected ? advice : ""));
+      }
       // The timeout of a request that had almost no time says less than the error before it.
-      if (!result.error.empty() && (requests == 0 || Clock::now() < deadline)) last_error_ = result.error;
+      if (!result.error.empty() && requests > 0 && Clock::now() >= deadline) break;
+      log_state(result);
+      if (result.snapshot && !result.stale) return result.snapshot;
+      if (result.snapshot) {
+        stale = std::move(result.snapshot);
+        after_ = stale->cursor;  // A second stale node must not replace it with an older one.
+      } else {
+        last_error_ = result.error;
+      }
     }
     return stale;
   }
@@ -174,6 +187,7 @@ class Loop {
       result.error = error.what();
       result.fatal = error.kind();
     }
+    result.server = server.url;
 
     Clock::duration pause{0};
     if (result.fatal == Error::Kind::rejected) {
@@ -238,16 +252,21 @@ class Loop {
     return true;
   }
 
-  // Logs the first failure, the first rejection and the recovery.
+  // Logs each different error once, and the recovery. The first error is often only a closed connection, and a later
+  // one has the cause.
   void log_state(const Result& result) {
-    const bool failing = !result.error.empty(), rejected = result.fatal == Error::Kind::rejected;
-    if ((failing && !failing_) || (rejected && !rejected_)) {
-      warn("Cannot follow " + application_ + ", so the program keeps its values: " + result.error);
-    } else if (!failing && failing_) {
-      log(settings_.logger, Level::info, "Following " + application_ + " again.");
+    if (result.error.empty() && !result.stale) {
+      if (!logged_.empty()) log(settings_.logger, Level::info, "Following " + application_ + " again.");
+      logged_.clear();
+      return;
     }
-    failing_ = failing;
-    rejected_ = failing && (rejected_ || rejected);
+    const std::string kind = result.error.empty()                    ? "Stale response"
+                             : result.fatal == Error::Kind::rejected ? "Request rejected"
+                                                                     : "Request failed";
+    const std::string error = result.error.empty() ? result.server + " may lack changes" : result.error;
+    if (auto& logged = logged_[kind]; logged.size() < kMaxLogged && logged.insert(error).second) {
+      warn(kind + " for " + application_ + ", retrying: " + error);
+    }
   }
 
   std::string refusal_message(const Document& snapshot) const {
@@ -271,7 +290,7 @@ class Loop {
   std::size_t current_ = 0;
   std::string after_, applied_, refusal_;
   std::string last_error_ = "no response";
-  bool failing_ = false, rejected_ = false;
+  std::map<std::string, std::set<std::string>> logged_;  // Errors by kind, since the last good response.
 };
 
 Connection::Connection(const std::string& application, const Settings& settings, Apply apply)
@@ -281,8 +300,12 @@ Connection::Connection(const std::string& application, const Settings& settings,
   thread_ = std::thread([loop = loop_] { loop->follow(); });
 }
 
-Connection::~Connection() {
+void Connection::stop() {
   loop_->stop();
+}
+
+Connection::~Connection() {
+  stop();
   if (thread_.get_id() == std::this_thread::get_id()) {
     thread_.detach();
   } else {

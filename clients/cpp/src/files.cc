@@ -10,10 +10,9 @@
 #include <cstdlib>
 
 namespace config_center::detail {
+namespace {
 
-std::optional<std::string> read_file(const std::string& path) {
-  const int file = ::open(path.c_str(), O_RDONLY | O_CLOEXEC);
-  if (file < 0) return std::nullopt;
+std::optional<std::string> read_and_close(int file) {
   std::string content;
   char buffer[16384];
   ssize_t size = 0;
@@ -25,10 +24,23 @@ std::optional<std::string> read_file(const std::string& path) {
   return content;
 }
 
+}  // namespace
+
+std::optional<std::string> read_file(const std::string& path) {
+  const int file = ::open(path.c_str(), O_RDONLY | O_CLOEXEC);
+  if (file < 0) return std::nullopt;
+  return read_and_close(file);
+}
+
 std::optional<std::string> read_private_file(const std::string& path) {
+  const int file = ::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK);
+  if (file < 0) return std::nullopt;
   struct stat status = {};
-  if (::lstat(path.c_str(), &status) != 0 || !S_ISREG(status.st_mode) || status.st_uid != ::geteuid()) return {};
-  return read_file(path);
+  if (::fstat(file, &status) == 0 && S_ISREG(status.st_mode) && status.st_uid == ::geteuid()) {
+    return read_and_close(file);
+  }
+  ::close(file);
+  return std::nullopt;
 }
 
 void write_private_file(const std::string& path, const std::string& content) {

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <climits>
 #include <cstdlib>
 
 #include "files.h"
@@ -70,6 +71,12 @@ std::string copies_folder(const std::string& option) {
   return "";
 }
 
+// The program may change its directory later.
+void make_absolute(std::string& path) {
+  char folder[PATH_MAX];
+  if (!path.empty() && path[0] != '/' && ::getcwd(folder, sizeof folder)) path = folder + ("/" + path);
+}
+
 }  // namespace
 
 Settings complete(Settings settings) {
@@ -83,6 +90,10 @@ Settings complete(Settings settings) {
   use_variable(settings.labels, "CONFIG_CENTER_LABELS");
   use_variable(settings.copies, "CONFIG_CENTER_COPIES");
   settings.copies = copies_folder(settings.copies);
+  for (auto* path :
+       {&settings.token_file, &settings.ca_file, &settings.cert_file, &settings.cert_key_file, &settings.copies}) {
+    make_absolute(*path);
+  }
   if (char host[256] = {}; settings.instance.empty() && ::gethostname(host, sizeof host - 1) == 0) {
     settings.instance = host;
   }

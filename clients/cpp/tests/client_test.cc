@@ -205,6 +205,10 @@ class Threads : public testing::Test {
     options.servers = {"127.0.0.1:" + std::to_string(ntohs(address.sin_port))};
     options.copies = "none";
     options.start_timeout = std::chrono::milliseconds::max();
+    options.check = [this](const Shop& shop) {
+      if (shop.greeting == "second") checked_second_.set_value();
+      return "";
+    };
     auto opened = std::async(std::launch::async, [&] { return config_center::open<Shop>("prod/shop", options); });
     receive();
     respond("first");
@@ -231,6 +235,7 @@ class Threads : public testing::Test {
   }
 
   int listener_ = socket(AF_INET, SOCK_STREAM, 0), connection_ = -1;
+  std::promise<void> checked_second_;
   std::optional<Client<Shop>> client_;
 };
 
@@ -240,6 +245,15 @@ TEST_F(Threads, TwoThreadsCloseTheClient) {
   other.join();
   char c = 0;
   EXPECT_LE(read(connection_, &c, 1), 0);
+  EXPECT_EQ(client_->get()->greeting, "first");
+}
+
+TEST_F(Threads, FirstCallOfAListenerClosesTheClientDuringAChange) {
+  const auto subscription = client_->on_change([&](const Shop&) {
+    respond("second");
+    checked_second_.get_future().wait();
+    client_->close();
+  });
   EXPECT_EQ(client_->get()->greeting, "first");
 }
 

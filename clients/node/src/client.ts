@@ -85,11 +85,13 @@ class Client<T> extends BaseConfig<T> {
       while (!stale || !this.#servers.allAsked) {
         const outcome = await this.#servers.ask(this.#report, 0, deadline.signal);
         if (outcome.kind === "rejection") {
-          throw new ConfigError("rejected", `Cannot open ${this.#application}. ${this.#servers.lastError}`);
+          const advice = "Check CONFIG_CENTER_TOKEN and the name of the application.";
+          throw new ConfigError("rejected", `Cannot open ${this.#application}: ${this.#servers.lastError}. ${advice}`);
         }
         if (outcome.kind !== "snapshot") continue;
         if (!outcome.stale) return outcome.snapshot;
         stale = outcome.snapshot;
+        this.#report.after = stale.cursor; // so that a second stale node cannot replace it with an older one
       }
     } catch (error) {
       if (!deadline.signal.aborted || this.#closing.signal.aborted) throw error;

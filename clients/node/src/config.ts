@@ -26,8 +26,6 @@ export interface ConfigOptions<T> {
 }
 
 export interface ListenerOptions {
-  /** Also calls the listener with the current value, before `onChange` returns. */
-  immediate?: boolean;
   /** Removes the listener. */
   signal?: AbortSignal;
 }
@@ -39,11 +37,12 @@ export interface Config<T = Values> extends AsyncDisposable {
   /** The last accepted value with its revision. */
   readonly snapshot: Snapshot<T>;
   /**
-   * Calls the listener with each value that is accepted from now on, in order. Returns a function that removes it.
+   * Calls the listener with the current value before it returns, and then with each new value, in order.
    * An asynchronous listener is not awaited. An exception or a rejection is logged, and ends nothing.
+   * Returns a function that removes the listener.
    */
   onChange(listener: (value: Frozen<T>) => unknown, options?: ListenerOptions): () => void;
-  /** Ends the updates, without waiting for a server or a check. No listener is called afterwards. Can be repeated. */
+  /** Ends the updates, without waiting for a server or a check. Can be repeated. */
   close(): Promise<void>;
 }
 
@@ -73,7 +72,7 @@ export abstract class BaseConfig<T> implements Config<T> {
     return this.#snapshot;
   }
 
-  onChange(listener: (value: Frozen<T>) => unknown, { immediate, signal }: ListenerOptions = {}): () => void {
+  onChange(listener: (value: Frozen<T>) => unknown, { signal }: ListenerOptions = {}): () => void {
     const call = async (value: Frozen<T>) => {
       try {
         await listener(value);
@@ -85,10 +84,10 @@ export abstract class BaseConfig<T> implements Config<T> {
       this.#listeners.delete(call);
       signal?.removeEventListener("abort", remove);
     };
-    if (!this.#closed && !signal?.aborted) {
+    if (!signal?.aborted) {
       this.#listeners.add(call);
       signal?.addEventListener("abort", remove);
-      if (immediate) void call(this.value);
+      void call(this.value);
     }
     return remove;
   }

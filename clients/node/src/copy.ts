@@ -1,11 +1,22 @@
 import { randomUUID } from "node:crypto";
-import { mkdir, open, readFile, rename, rm } from "node:fs/promises";
+import { constants, mkdir, open, rename, rm } from "node:fs/promises";
 import { dirname } from "node:path";
 import { parseSnapshot, type RawSnapshot } from "./protocol.js";
 
-/** A copy that cannot be read counts as none. */
-export function readCopy(file: string): Promise<RawSnapshot | undefined> {
-  return readFile(file, "utf8").then(parseSnapshot, () => undefined);
+/** A copy that cannot be read counts as none. So does a link or a file of another user: the folder can be shared. */
+export async function readCopy(file: string): Promise<RawSnapshot | undefined> {
+  try {
+    const handle = await open(file, constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK);
+    try {
+      const status = await handle.stat();
+      const isOwn = !process.geteuid || status.uid === process.geteuid(); // Windows has no user ids
+      return status.isFile() && isOwn ? parseSnapshot(await handle.readFile("utf8")) : undefined;
+    } finally {
+      await handle.close();
+    }
+  } catch {
+    return undefined;
+  }
 }
 
 /** Replaces the copy atomically. Several processes can do so at the same time. */

@@ -31,6 +31,13 @@ export async function decode<T>(body: string, schema: Schema<T> | undefined): Pr
       const result = await schema["~standard"].validate(values);
       if (!result.issues) return { value: freeze(result.value) };
 
+      // `pool:` without keys below it arrives as null.
+      const nulls = result.issues
+        .map((issue) => pathOf(issue, values))
+        .filter((path) => at(values, path) === null && !Array.isArray(parentOf(values, path)));
+      for (const path of nulls) delete parentOf(values, path)[path.at(-1)!];
+      if (nulls.length > 0) continue;
+
       // `password=1234` arrives as a number. Only its issues tell where a schema wants a string.
       const untyped = result.issues
         .filter((issue) => /\bstring\b/.test(detail(issue, "expected") ?? ""))
@@ -38,7 +45,7 @@ export async function decode<T>(body: string, schema: Schema<T> | undefined): Pr
         .filter((path) => ["number", "boolean"].includes(typeof at(values, path)));
       if (untyped.length === 0) return { refusal: result.issues.map((issue) => describe(issue, values)).join("; ") };
       spellings ??= JSON.parse(quoteScalars(body)).values;
-      for (const path of untyped) (at(values, path.slice(0, -1)) as Tree)[path.at(-1)!] = at(spellings, path);
+      for (const path of untyped) parentOf(values, path)[path.at(-1)!] = at(spellings, path);
     }
   } catch (error) {
     // The message can quote a value, as those of JSON.parse and BigInt do.
@@ -80,6 +87,10 @@ function pathOf(issue: Issue, values: Tree): PropertyKey[] {
 
 function at(root: unknown, path: PropertyKey[]): unknown {
   return path.reduce<unknown>((node, key) => (isTree(node) && Object.hasOwn(node, key) ? node[key] : undefined), root);
+}
+
+function parentOf(root: Tree, path: PropertyKey[]): Tree {
+  return at(root, path.slice(0, -1)) as Tree;
 }
 
 function isTree(value: unknown): value is Tree {

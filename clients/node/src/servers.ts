@@ -7,8 +7,8 @@ import type { Transport } from "./transport.js";
 const MIN_WAIT_MS = 100;
 // A socket keeps the process alive while it connects. This pause lets the process end between two attempts.
 const MIN_PAUSE_MS = 10;
-// The first failure is often just a closed connection, and a later one has the cause.
-const MAX_LOGGED_FAILURES = 4;
+// Of each kind, in one outage. The first error is often just a closed connection, and a later one has the cause.
+const MAX_LOGGED = 4;
 
 interface Server {
   readonly url: string;
@@ -24,7 +24,7 @@ export class Servers {
   readonly #transport: Transport;
   readonly #log: Log;
   readonly #servers: Server[] = [];
-  readonly #logged = new Set<string>(); // the problems since the last good response
+  readonly #logged = new Map<string, Set<string>>(); // warnings by kind, since the last good response
   #current: Server;
   #source: Server | undefined; // of the last snapshot
 
@@ -61,7 +61,7 @@ export class Servers {
     server.failures = outcome.kind === "failure" ? server.failures + 1 : 0;
     server.notBefore = performance.now() + pauseAfter(outcome, server.failures);
     if (outcome.kind === "unchanged") server.notBefore = Math.max(server.notBefore, began + MIN_WAIT_MS);
-    if ("message" in outcome || outcome.stale || outcome.retryAfterMs) {
+    if ("message" in outcome || outcome.stale) {
       this.#transport.disconnect();
       this.#current = this.#servers.reduce((a, b) => (b.notBefore < a.notBefore ? b : a));
     }
@@ -75,15 +75,16 @@ export class Servers {
   }
 
   #record(url: string, outcome: Outcome, running: boolean): void {
-    const warnOnce = (problem: string, message: string) => {
-      if (!this.#logged.has(problem)) this.#log("warn", message);
-      this.#logged.add(problem);
+    const warnOnce = (kind: string, message: string) => {
+      const logged = this.#logged.get(kind) ?? new Set<string>();
+      if (logged.has(message) || logged.size >= MAX_LOGGED) return;
+      this.#logged.set(kind, logged.add(message));
+      this.#log("warn", message);
     };
     if ("message" in outcome) {
       this.lastError = `${url}: ${outcome.message}`;
-      const warning = `Request failed, retrying. ${this.lastError}`;
-      if (outcome.kind === "failure" && this.#logged.size < MAX_LOGGED_FAILURES) warnOnce(outcome.message, warning);
-      if (outcome.kind === "rejection" && running) warnOnce("rejection", warning); // otherwise `open` throws it
+      // `open` throws a rejection.
+      if (outcome.kind === "failure" || running) warnOnce(outcome.kind, `Request failed, retrying. ${this.lastError}`);
     } else if (outcome.stale) {
       warnOnce("stale", `${url} is stale, and may lack changes.`);
     } else if (this.#logged.size > 0) {

@@ -111,7 +111,7 @@ function urlOf(server: string): string {
   const text = server.includes("://") ? server : `http://${server.replace(/^[^/]*/, withPort)}`;
   const url = URL.canParse(text) ? new URL(text) : undefined;
   if (!url || !/^https?:$/.test(url.protocol) || url.username || url.password || url.search || url.hash) {
-    const shown = server.replace(/[^/]*@/, "…@").replace(/\?.*/, "?…");
+    const shown = server.replace(/.*@/s, "…@").replace(/\?.*/, "?…");
     invalid(`The server "${shown}" is invalid. Use a URL such as https://config.example.com:8848.`);
   }
   return url.origin + url.pathname.replace(/\/+$/, "");

@@ -60,6 +60,7 @@ test("invalid settings reject, and quote no secret", async () => {
   const cases: Options[] = [
     { token: "hunter2\r\nX-Other: 1" },
     { servers: ["http://user:hunter2@host"] },
+    { servers: ["http://user:hunter2/x@host:port"] },
     { servers: "http://host" as never },
     { labels: ["a\nb"] },
     { tokenFile: "/does/not/exist" },
@@ -93,7 +94,7 @@ test("the signal has no effect on an open client, which reuses its connection", 
   const first = answer();
   await using config = await open("prod/shop", { ...options, signal: controller.signal });
   controller.abort();
-  const changed = new Promise((resolve) => config.onChange(resolve));
+  const changed = new Promise((resolve) => config.onChange((value) => value.n && resolve(value)));
   assert.equal((await answer('{"n":2}')).socket, (await first).socket);
   assert.deepEqual(await changed, { n: 2 });
 });
@@ -124,10 +125,10 @@ test("a pending open keeps the process alive, and a waiting client does not", as
 
 test("a persistent client keeps the process alive until close", async (t) => {
   const { next, answer, options } = await serve(t);
-  const then = "config.onChange(() => config.close().then(() => (process.exitCode = 7)))";
+  const then = "config.onChange(({ n }) => n && config.close().then(() => (process.exitCode = 7)))";
   const { exit } = run(t, { ...options, persistent: true }, then);
   await answer();
   (await next())[1].writeHead(503).end();
-  await answer();
+  await answer('{"n":2}');
   assert.deepEqual(await exit, [7, null]);
 });

@@ -29,6 +29,13 @@ for (const [name, schema] of Object.entries({ zod, valibot })) {
     assert.deepEqual(config.snapshot, { value: { greeting: "", pool: { size: 1 }, hosts: [] }, revision: 1 });
   });
 
+  test(`${name}: null counts as a missing key, but not as a missing item`, async () => {
+    const { value } = await Fake.open<Shop>({ greeting: null, pool: { size: null }, hosts: null }, { schema });
+    assert.deepEqual(value, { greeting: "", pool: { size: 1 }, hosts: [] });
+    const refused = Fake.open<Shop>({ hosts: [null] }, { schema });
+    assert.equal(await reasonOf(refused), "hosts.0 is invalid (expected string)");
+  });
+
   test(`${name}: a string takes a number or a boolean`, async () => {
     const { value } = await Fake.open<Shop>({ greeting: 1234, pool: { size: 2 }, hosts: ["a", true] }, { schema });
     assert.deepEqual(value, { greeting: "1234", pool: { size: 2 }, hosts: ["a", "true"] });
@@ -77,7 +84,7 @@ test("changes keep their order with an asynchronous schema, and a refusal keeps 
   const slowForOne = v.checkAsync(async (n: number) => (n === 1 ? new Promise(setImmediate).then(() => true) : n < 3));
   const fake = await Fake.open({ n: 0 }, { schema: v.objectAsync({ n: v.pipeAsync(v.number(), slowForOne) }) });
   const seen: number[] = [];
-  fake.onChange(({ n }) => seen.push(n), { immediate: true });
+  fake.onChange(({ n }) => seen.push(n));
   await Promise.all([fake.set({ n: 1 }), fake.set({ n: 2 }), reasonOf(fake.set({ n: 3 }))]);
   assert.deepEqual(seen, [0, 1, 2]);
   assert.deepEqual(fake.snapshot, { value: { n: 2 }, revision: 3 });
@@ -92,8 +99,8 @@ test("a listener that throws, rejects or hangs affects no other", async (t) => {
   fake.onChange(() => new Promise(() => {}));
   fake.onChange(last);
   await fake.set({});
-  assert.equal(last.mock.callCount(), 1);
-  assert.equal(logger.error.mock.callCount(), 2);
+  assert.equal(last.mock.callCount(), 2);
+  assert.equal(logger.error.mock.callCount(), 4);
 });
 
 test("a listener is removed by its function, its signal and await using", async () => {
@@ -110,8 +117,9 @@ test("a listener is removed by its function, its signal and await using", async 
     await fake.set({ n: 1 });
   }
   await fake.set({ n: 2 });
-  assert.deepEqual(seen, ["using"]);
-  assert.deepEqual(fake.value, { n: 1 });
+  assert.deepEqual(seen, ["function", "signal", "using", "using"]);
+  fake.onChange((value) => seen.push(`closed at ${value.n}`));
+  assert.equal(seen.at(-1), "closed at 1");
 });
 
 test("import and require give the same classes", () => {

@@ -29,6 +29,7 @@ def test_the_version_is_that_of_the_package():
         {"instance": "a\nX-Injected: 1"},
         {"labels": ["a\rb"]},
         {"servers": "http://user:secret@host"},
+        {"servers": "http://host?token=secret"},
         {"servers": ["ftp://host"]},
         {"servers": "http://host:port"},
         {"token_file": "/missing"},
@@ -73,10 +74,10 @@ def test_a_slow_listener_blocks_neither_reads_nor_subscriptions(server):
     server.publish(n=1)
     entered, release, seen = threading.Event(), threading.Event(), []
     with config_center.open("prod/shop", dict) as config:
-        config.on_change(lambda _: (entered.set(), release.wait()))
+        config.on_change(lambda value: value["n"] == 2 and (entered.set(), release.wait()))
         server.publish(n=2)
         assert entered.wait(TIMEOUT)
-        config.on_change(seen.append, initial=True)
+        config.on_change(seen.append)
         assert config.value == {"n": 2}
         release.set()
         server.wait_for(applied="2")
@@ -113,7 +114,7 @@ def test_cancelling_ends_the_start(server):
 @forks
 def test_a_child_follows_on_its_own_connection(server):
     def child():
-        assert changes.get(timeout=TIMEOUT) == {"n": 2}
+        assert [changes.get(timeout=TIMEOUT) for _ in range(2)] == [{"n": 1}, {"n": 2}]
         config.close()
 
     server.publish(n=1)
@@ -133,13 +134,13 @@ def test_a_child_follows_on_its_own_connection(server):
 
 @forks
 def test_a_fork_during_a_listener_leaves_no_lock_held_and_loses_no_change(server):
-    def slow(_):
-        if os.getpid() == parent:
+    def slow(value):
+        if os.getpid() == parent and value["n"] == 2:
             entered.set()
             release.wait()
 
     def child():
-        assert [changes.get(timeout=TIMEOUT) for _ in range(2)] == [{"n": 2}, {"n": 3}]
+        assert [changes.get(timeout=TIMEOUT) for _ in range(3)] == [{"n": 1}, {"n": 2}, {"n": 3}]
 
     server.publish(n=1)
     parent, entered, release, changes = os.getpid(), threading.Event(), threading.Event(), queue.SimpleQueue()

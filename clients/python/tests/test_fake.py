@@ -15,7 +15,7 @@ class Shop:
 def test_listeners_get_accepted_values_until_they_are_removed():
     fake = Fake(Shop, check=lambda shop: shop.size > 0)
     everything, changes = [], []
-    fake.on_change(everything.append, initial=True)
+    fake.on_change(everything.append)
     remove = fake.on_change(changes.append)
     fake.set({"size": 2})
     with pytest.raises(RefusedError):
@@ -26,7 +26,9 @@ def test_listeners_get_accepted_values_until_they_are_removed():
     fake.set({"size": 3})
     fake.close()
     fake.set({"size": 4})
-    assert (everything, changes, fake.value) == ([Shop(1), Shop(2), Shop(3)], [Shop(2)], Shop(3))
+    assert (everything, changes, fake.value) == ([Shop(1), Shop(2), Shop(3)], [Shop(1), Shop(2)], Shop(3))
+    fake.on_change(changes.append)  # also after close
+    assert changes[-1] == Shop(3)
 
 
 def test_a_listener_that_fails_is_logged(caplog):
@@ -34,7 +36,7 @@ def test_a_listener_that_fails_is_logged(caplog):
     fake.on_change(sys.exit)
     fake.on_change(changes.append)
     fake.set({"size": 2})
-    assert changes == [Shop(2)] and "A listener failed at revision 2" in caplog.text
+    assert changes == [Shop(1), Shop(2)] and "A listener failed at revision 2" in caplog.text
 
 
 def test_a_reason_is_cut_between_characters():

@@ -8,6 +8,7 @@
 #include <memory>
 #include <mutex>
 #include <string>
+#include <thread>
 #include <utility>
 #include <vector>
 
@@ -61,7 +62,8 @@ template <class T>
 [[nodiscard]] Client<T> open(const std::string& application, const Options<T>& options = {});
 
 // Has the current value, and replaces it on its own thread. All methods can be called from any thread, also from a
-// listener. The destructor closes the client. A client that was moved from can only be destroyed or assigned to.
+// listener. The destructor closes the client, and must not run during on_change(). A client that was moved from can
+// only be destroyed or assigned to.
 // The child of a fork() lacks the thread, and must neither use nor destroy the client.
 template <class T>
 class Client {
@@ -99,7 +101,9 @@ class Client {
     Subscription subscription([weak = std::weak_ptr(state_), id] {
       if (const auto state = weak.lock()) state->remove(id);
     });
+    const auto outer = state_->subscriber.exchange(std::this_thread::get_id());
     state_->call(*added, *get());
+    state_->subscriber = outer;
     return subscription;
   }
 
@@ -109,6 +113,11 @@ class Client {
     if (!state_) return;
     state_->closed = true;
     std::unique_lock lock(state_->mutex);
+    if (state_->subscriber == std::this_thread::get_id()) {
+      // The client's thread can be waiting for this listener, so only the destructor waits for that thread.
+      if (connection_) connection_->stop();
+      return;
+    }
     const auto connection = std::move(connection_);
     lock.unlock();  // The destructor of the connection waits for listeners, which can call get().
   }
@@ -163,6 +172,7 @@ class Client {
     const Logger logger;
 
     std::atomic<bool> closed = false;
+    std::atomic<std::thread::id> subscriber{std::thread::id()};  // The thread that runs a listener in on_change().
 
     std::mutex mutex;  // Guards current and connection_. It is held only to copy a pointer.
     std::shared_ptr<const Snapshot<T>> current;

@@ -34,7 +34,7 @@ class Snapshot(Generic[T]):
 @dataclass(eq=False)
 class _Listener(Generic[T]):
     function: Callable[[T], object]
-    seen: Snapshot[T] | None
+    seen: Snapshot[T] | None = None
     lock: threading.RLock = field(default_factory=threading.RLock)
 
 
@@ -60,16 +60,15 @@ class Client(Generic[T]):
         self._listeners: list[_Listener[T]] = []
         self._wakeups: list[Callable[[], None]] = []
 
-    def on_change(self, listener: Callable[[T], object], *, initial: bool = False) -> Callable[[], None]:
-        """Calls the listener with each new value. Returns a function that removes the listener.
+    def on_change(self, listener: Callable[[T], object]) -> Callable[[], None]:
+        """Calls the listener with the current value before it returns, and then with each new value.
 
-        With `initial`, the listener is first called with the current value, before this method returns. It then
-        misses no change since `open`. Later calls come from the client's thread, in order and one at a time. A slow
-        listener delays the next change, but no read. An exception is logged.
+        Later calls come from the client's thread, in order and one at a time. A slow listener delays the next change,
+        but no read. An exception is logged. Returns a function that removes the listener.
         """
         if inspect.iscoroutinefunction(listener):
             raise TypeError("The listener is a coroutine function, and would never run. Use `async for` with watch().")
-        entry = _Listener(listener, None if initial else self.snapshot)
+        entry = _Listener(listener)
 
         def remove() -> None:
             with contextlib.suppress(ValueError):
@@ -146,7 +145,7 @@ class Client(Generic[T]):
     def _call(self, listener: _Listener[T]) -> None:
         with listener.lock:
             snapshot = self.snapshot
-            if listener.seen is snapshot or self._closed or listener not in self._listeners:
+            if listener.seen is snapshot or (self._closed and listener.seen) or listener not in self._listeners:
                 return
             listener.seen = snapshot
             try:

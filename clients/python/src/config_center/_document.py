@@ -4,6 +4,7 @@ import contextlib
 import hashlib
 import json
 import os
+import stat
 import tempfile
 from dataclasses import dataclass
 from typing import Any
@@ -41,10 +42,17 @@ class Copy:
         self._logger = settings.logger
 
     def load(self) -> Document | None:
-        try:
-            return parse(self.file.read_bytes()) if self.file else None
-        except OSError:
+        """None also for a link or a file of another user: the folder can be shared."""
+        if not self.file:
             return None
+        with contextlib.suppress(OSError):
+            if os.name != "posix":
+                return parse(self.file.read_bytes())
+            with open(self.file, "rb", opener=_open_directly) as file:
+                status = os.fstat(file.fileno())
+                if stat.S_ISREG(status.st_mode) and status.st_uid == os.geteuid():
+                    return parse(file.read())
+        return None
 
     def save(self, document: Document) -> None:
         if not self.file:
@@ -63,3 +71,7 @@ class Copy:
                 raise
         except OSError as error:
             self._logger.warning("Cannot write the copy on disk: %s. Set CONFIG_CENTER_COPIES to a folder.", error)
+
+
+def _open_directly(path: str, flags: int) -> int:
+    return os.open(path, flags | os.O_NOFOLLOW | os.O_NONBLOCK)  # a pipe would block

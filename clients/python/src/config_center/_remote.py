@@ -111,12 +111,16 @@ class _RemoteClient(Client[T]):
         document = error = None
         while reply := self._servers.ask({"after": after}, wait=False, deadline=deadline):
             if reply.rejected:
-                raise RejectedError(f"Cannot read {self._name}: {reply.error}. Check the application and the token.")
+                raise RejectedError(
+                    f"Cannot read {self._name}: {reply.error}. "
+                    "Check CONFIG_CENTER_TOKEN and the name of the application."
+                )
+            if error and reply.error and time.monotonic() >= deadline:
+                break  # a request that the deadline cut short explains nothing
             self._log(reply)
+            error = reply.error
             if reply.document:
                 document, after = reply.document, reply.document.cursor
-            elif not error or time.monotonic() < deadline:  # a request that the deadline cut short explains nothing
-                error = reply.error
             if (reply.document and not reply.stale) or (document and self._servers.all_asked()):
                 break
         if not document:
@@ -174,7 +178,7 @@ class _RemoteClient(Client[T]):
             kind = "request rejected" if reply.rejected else "request failed" if reply.error else "stale response"
             # The first error is often only a closed connection, and the next one names the cause.
             errors = self._logged.setdefault(kind, set())
-            if reply.error not in errors and len(errors) < 3:
+            if reply.error not in errors and len(errors) < 4:
                 errors.add(reply.error)
                 self._logger.warning("%s: %s: %s. Trying again.", self._name, kind, reply.error or "may lack changes")
         elif self._logged:

@@ -95,6 +95,8 @@ class Settings:
                 token = self.token_file.read_text("ascii", errors="replace")
             except OSError as error:
                 raise SettingsError(f"Cannot read the token file: {error}. Check its path and mode.") from None
+            if not token.strip():
+                raise SettingsError(f"The token file {self.token_file} is empty. Write an access key into it.")
         token = token.strip()
         if not re.fullmatch(r"[!-~]*", token):
             raise SettingsError("The token contains spaces, control or non-ASCII characters. Copy it again.")
@@ -143,13 +145,13 @@ def _path(application: str) -> str:
 
 
 def _url(server: str) -> SplitResult:
-    if "@" in server:  # the message must not show the password
-        raise SettingsError("The URL of a server contains a user or a password. Use a token instead.")
+    if "@" in server or "?" in server:  # the message must not show a password
+        raise SettingsError("The URL of a server contains a user, a password or a query. Use a token instead.")
     try:
         url = urlsplit(server if "://" in server else f"http://{server}")
         if url.port is None and "://" not in server:  # as the command line does
             url = url._replace(netloc=f"{url.netloc}:8848")
-        if url.scheme in ("http", "https") and url.hostname and re.fullmatch(r"[!-~]+", server) and not url.query:
+        if url.scheme in ("http", "https") and url.hostname and re.fullmatch(r"[!-~]+", server):
             return url._replace(path=url.path.rstrip("/"), fragment="")
     except ValueError:
         pass

@@ -42,7 +42,7 @@ try {
     print(value);
     if (value.greeting === "throw in listener") throw new Error("the listener has a bug");
   };
-  config.onChange(listener, { immediate: true });
+  config.onChange(listener);
 
   for await (const _ of createInterface({ input: process.stdin })) {
     const values = await Promise.all([1, 2, 3, 4].map(() => setImmediate().then(() => config.value)));

@@ -57,7 +57,7 @@ def main() -> None:
     except config_center.Error as error:
         sys.exit(str(error))
     with config, ThreadPoolExecutor(4) as threads:
-        config.on_change(listener, initial=True)
+        config.on_change(listener)
         for _ in sys.stdin:
             show(list(threads.map(lambda _: config.value, range(4)))[-1])
 

@@ -34,6 +34,9 @@ class Connection {
   // Stops the thread. Waits for its end, unless it is the calling thread.
   ~Connection();
 
+  // Stops the thread, and does not wait for it.
+  void stop();
+
  private:
   std::shared_ptr<Loop> loop_;
   std::thread thread_;
