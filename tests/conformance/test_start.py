@@ -135,10 +135,8 @@ def test_damaged_copy_counts_as_none(start, shop, front):
     start(shop, servers=[front.forward()]).get("hello")
 
 
-@pytest.mark.parametrize("kind", ["link", "pipe", "file of another user"])
+@pytest.mark.parametrize("kind", ["link", "pipe", pytest.param("file of another user", marks=pytest.mark.root)])
 def test_copy_that_another_user_can_have_made_counts_as_none(start, shop, front, kind):
-    if kind == "file of another user" and os.geteuid() != 0:
-        pytest.skip("only root can change the owner of a file")
     shop.publish("hello")
     programs = start(shop, servers=[front]).get("hello")
     programs.close()

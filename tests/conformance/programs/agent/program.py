@@ -54,10 +54,8 @@ def main():
 
     folder = tempfile.mkdtemp(dir=".")
     file, ready, settings = (os.path.abspath(f"{folder}/{name}") for name in ("values.json", "ready", "agent.json"))
-    copies = os.environ.get("CONFIG_CENTER_COPIES")
     agent = ["setpriv", "--pdeathsig", "KILL", "--", os.environ["AGENT"], "agent", "--config", settings]
     agent += ["--start-timeout", f"{int(options.start_timeout * 1000)}ms"]
-    agent += ["--no-copy"] if copies == "none" else ["--copies", copies] if copies else []
 
     def write_settings(**more):
         configs = configs_of(options.application, options.config)
