@@ -21,7 +21,6 @@ AGENT_DIFFERS = {
     "test_error_page_of_a_proxy_is_no_rejection": "with --once, it takes any 404 for a wrong URL, and says so",
     "test_retry_after_of_one_server_does_not_delay_the_others": "it has one pause for all servers",
     "test_rejection_is_logged_and_repeated_after_a_long_pause": "it treats all errors of a running watch alike",
-    "test_copy_that_another_user_can_have_made_counts_as_none": "it does not check the owner or the type of its copy",
     "test_different_errors_of_an_outage_are_logged_but_only_a_few": "it has its own rule for repeated errors",
     "test_empty_token_file_fails_the_start_and_is_logged_later": "its start fails, but does not say the file is empty",
     "test_program_leaves_a_node_that_hangs": "each of its waits takes a minute, so it notices only after that",

@@ -136,6 +136,12 @@ Result<> use_certificate(ssl::context& context, const ClientOptions& options) {
       .certificate = options.cert_file, .key = options.key_file, .cause = error.message()});
 }
 
+// Values come from variables and files. A line break would begin another header.
+Result<> check_header_value(std::string_view name, std::string_view value) {
+  if (value.find_first_of("\r\n") == std::string_view::npos) return {};
+  return fail(errors::HeaderValueHasLineBreak{.name = name});
+}
+
 }  // namespace
 
 struct Client::Impl {
@@ -346,6 +352,11 @@ Result<ClientResponse> Client::Impl::once(const ClientRequest& request, const On
     if (options.choose_bearer) choose_bearer();
     // The server closed the connection while the token was chosen.
     if (!connected()) TRYV(connect(Mono::clock::now() + options.timeout));
+  }
+  TRYV(check_header_value("Authorization", options.bearer));
+  for (const auto* const headers : {&std::as_const(options.headers), &request.headers}) {
+    for (const auto& [name, value] : *headers)
+      TRYV(check_header_value(name, value));
   }
   auto response =
       tls ? exchange(*tls, request, on_bytes, nothing_received) : exchange(*plain, request, on_bytes, nothing_received);

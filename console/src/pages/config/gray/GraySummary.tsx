@@ -15,7 +15,7 @@ const Values = ({ values }: { values: string[] }) =>
     </Badge>
   ));
 
-function Rule({ percent, labels, addresses, members = [] }: Gray) {
+function Rule({ gray: { percent, labels, addresses, members = [] } }: { gray: Gray }) {
   const t = useTexts(texts);
   const some = [...labels, ...addresses];
   return (
@@ -46,7 +46,7 @@ export function GraySummary({ gray, title = gray.name }: { gray: Gray; title?: s
           </ConfigLink>
         </Text>
       </Group>
-      <Rule {...gray} />
+      <Rule gray={gray} />
       {gray.together_with && <Text size="sm">{t("together", { keys: gray.together_with.join(", ") })}</Text>}
       <Text size="xs" c="dimmed" mt={4}>
         {startedBy(gray)} · <Time at={gray.started} />
