@@ -1,7 +1,7 @@
 """The format env has keys wherever the other formats have them."""
 
 from accounts import make_key
-from client import Client, config, draft
+from client import Client, config, draft, log_in
 
 
 def test_values_can_be_read_changed_explained_and_found(admin, cli, app):
@@ -16,11 +16,13 @@ def test_values_can_be_read_changed_explained_and_found(admin, cli, app):
     assert found["matches"][0]["line"] == 3
 
 
-def test_invalid_line_is_refused_unless_the_config_is_text(admin, app):
-    key = f"dev/{app}/default/shop.env"
-    assert "line 2" in admin.put(config(key), "A=1\nsource other\n", expect=400).error[1]
-    admin.publish(key, "A=1\nsource other\n", format="text")
-    admin.publish(key, "source another\n")
+def test_invalid_line_is_refused_unless_the_config_is_new_or_text(admin, app):
+    script, variables = f"dev/{app}/default/script.env", f"dev/{app}/default/shop.env"
+    admin.publish(variables, "A=1\n")
+    assert "line 2" in admin.put(config(variables), "A=1\nsource other\n", expect=400).error[1]
+    for content in ("source other\n", "A=1\n"):
+        admin.publish(script, content)
+        assert admin.read(script).headers["X-Config-Format"] == "text"
 
 
 def test_schema_applies(admin, app):
@@ -31,7 +33,9 @@ def test_schema_applies(admin, app):
     admin.put(config(key), "POOL=9\n", query={"format": "text"}, expect=400)
 
 
-def test_writers_of_nacos_keep_writing_text(node, admin, app):
+def test_writers_of_nacos_keep_writing_text(make_node, app):
+    node = make_node(protocols_nacos="true")
+    admin = log_in(node)
     form = {"tenant": "dev", "group": app, "dataId": "a.env", "accessToken": admin.token, "type": "text"}
     for content in ("A=1\n", "A=2\n", "source other\n"):
         Client(node, checked=False).post("/nacos/v1/cs/configs", query=form | {"content": content}, expect=200)

@@ -178,6 +178,8 @@ class Sweep:
                 admin.send(method, f"/v1/{kind}/dev/%01/default/a", expect=400)
             admin.put(path, b"a: 3\n", headers={"If-Match": '"1"'}, expect=412)
         admin.delete(f"/v1/drafts/{key}", headers={"If-Match": '"1"'}, expect=412)
+        merged = "/v1/merged/dev/particular/default"
+        admin.post(merged, {"after": admin.post(merged, {}, expect=200).json()["cursor"], "wait": "1ms"}, expect=204)
         start_gray_release(admin, "particular")
         admin.post("/v1/gray/preview", {"keys": [fill(CONFIG, "particular")], "percent": 1}, expect=412)
         for method, body in (("PUT", {"percent": 20}), ("POST", b""), ("DELETE", b"")):

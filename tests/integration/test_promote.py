@@ -449,7 +449,7 @@ def test_kept_values_are_paired_as_the_promotion_pairs_them(admin, app):
     manifest = "kind: A\nmetadata.name: web-{0}\ne: {0} > {1}\nl:\n- name: a-{0}\n---\nmetadata.name: web-{0}\n"
     for name, source, target in (
         ("a.yaml", manifest.format("staging", 2), manifest.format("prod", 1)),
-        ("a.env", "A=1\nB=1\nDB_PASSWORD=s # rotated\n", "DB_PASSWORD=p\nA=1\nB=1\n"),
+        ("a.sh", "A=1\nB=1\nDB_PASSWORD=s # rotated\n", "DB_PASSWORD=p\nA=1\nB=1\n"),
     ):
         admin.publish(f"staging/{app}/default/{name}", source.encode())
         admin.publish(f"prod/{app}/default/{name}", target.encode())
@@ -464,8 +464,8 @@ def test_kept_values_are_paired_as_the_promotion_pairs_them(admin, app):
         ("metadata.name", "web-prod", "web-staging"),
         ("metadata.name (document 2)", "web-prod", "web-staging"),
     ]
-    assert rows("a.env", "keys") == [("DB_PASSWORD", "line 1", "line 3")]
-    assert rows("a.env", "kept_values") == [("DB_PASSWORD", "DB_PASSWORD=***", "DB_PASSWORD=*** # rotated")]
+    assert rows("a.sh", "keys") == [("DB_PASSWORD", "line 1", "line 3")]
+    assert rows("a.sh", "kept_values") == [("DB_PASSWORD", "DB_PASSWORD=***", "DB_PASSWORD=*** # rotated")]
 
 
 def test_history_shows_each_change_in_a_long_value(admin, cli, app):

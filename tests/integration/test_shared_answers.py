@@ -99,6 +99,7 @@ def made(node):
 
 def test_all_clients_share_an_answer_until_a_source_changes(node, admin, app, publish, new_key, ask):
     keys = [new_key(), new_key(), admin.token]
+    publish("b=0", name="unrelated.properties")  # /v1/merged names it as left out
     for value in ("first-value", "second-value"):
         publish(f"a={value}")
         before = made(node)

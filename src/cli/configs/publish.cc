@@ -17,6 +17,7 @@
 #include "cli/translated.h"
 #include "contract/configs/configs.h"
 #include "contract/configs/drafts.h"
+#include "documents/formats/env.h"
 
 namespace cc::cli {
 namespace {
@@ -44,7 +45,7 @@ Result<> show_only(Session& session, const PublishOptions& options, const contra
     content = std::move(draft.body);
   }
   TRY(const auto before, published(session, key));
-  const Format format = given_format.value_or(before ? before->format : format_of_name(key.name));
+  const Format format = given_format.value_or(before ? before->format : format_of_new_config(key.name, content));
   TRY(const bool was_secret, before ? before->secret : is_secret(session, key));
   const bool secret = config.secret.value_or(was_secret || secret_draft);
   const bool hidden = secret || secret_draft || (before && may_reveal(*before, content));

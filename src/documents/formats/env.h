@@ -12,6 +12,8 @@
 #include <string_view>
 #include <vector>
 
+#include "model/types.h"
+
 namespace cc {
 
 // Positions are offsets in the content.
@@ -24,6 +26,10 @@ struct EnvVariable {
 
 // In their order; a name can be repeated. requires: `content` passes check_format(), and has no byte order mark
 std::vector<EnvVariable> env_variables(std::string_view content);
+
+// The default format of a new config: format_of_name(), but text for a file of env that has another syntax, such as a
+// script. Release 1.0.0 has accepted these.
+Format format_of_new_config(std::string_view name, std::string_view content);
 
 // Whether a file can have a variable with this name: letters and digits of ASCII, `_`, `.` and `-`.
 bool is_env_name(std::string_view name);

@@ -4,6 +4,7 @@
 
 #include "documents/formats/env.h"
 #include "documents/formats/errors.h"
+#include "documents/formats/format.h"
 #include "documents/formats/format_check.h"
 
 namespace cc {
@@ -91,6 +92,11 @@ std::vector<EnvVariable> env_variables(std::string_view content) {
   std::vector<EnvVariable> all;
   static_cast<void>(EnvReader(content).read([&](EnvVariable variable) { all.push_back(std::move(variable)); }));
   return all;
+}
+
+Format format_of_new_config(std::string_view name, std::string_view content) {
+  const Format named = format_of_name(name);
+  return named == Format::env && !check_format(named, content) ? Format::text : named;
 }
 
 bool is_env_name(std::string_view name) {

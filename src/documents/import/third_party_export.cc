@@ -11,6 +11,7 @@
 #include <yaml-cpp/yaml.h>
 
 #include "base/text/text.h"
+#include "documents/formats/env.h"
 #include "documents/formats/format.h"
 #include "documents/import/apollo_items.h"
 #include "documents/import/errors.h"
@@ -234,7 +235,7 @@ Result<std::string> convert_third_party_export(std::vector<ZipEntry>& tree, Expo
   TRY(const bool is_apollo, adopt_apollo(tree, target));
   if (!is_apollo) return "";
   for (const ZipEntry& each : tree) {
-    const Format format = format_of_name(each.name);
+    const Format format = format_of_new_config(each.name, each.content);
     listing.configs[each.name] = {
         .format = format == Format::json && is_json_with_comments(each.content) ? Format::text : format,
         .declared_type = std::string(kApolloNamespace)};

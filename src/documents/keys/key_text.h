@@ -78,7 +78,7 @@ const KeyEditor& editor_of(Format format);
 // Properties consist of lines, so all keys are copied at once.
 std::vector<TextEdit> copy_property_lines(std::string_view into, std::string_view from,
                                           std::span<const CopiedKey> keys);
-// Likewise. New keys come last.
+// Likewise.
 std::vector<TextEdit> copy_env_lines(std::string_view into, std::string_view from, std::span<const CopiedKey> keys);
 
 // The position for a new key.

@@ -33,8 +33,15 @@ std::vector<FlatKeys> flat_texts(Format format, std::string_view content, std::v
 
 std::vector<TextEdit> copy_env_lines(std::string_view into, std::string_view from, std::span<const CopiedKey> keys) {
   auto old = env_variables_by_name(into), given = env_variables_by_name(from);
+  // For each name of `from`: after the last line of `into` whose name precedes it there, or else at the end.
+  std::map<std::string_view, std::size_t> places;
+  std::size_t place = into.size();
+  for (const EnvVariable& each : env_variables(from)) {
+    places[each.name] = place;
+    if (const auto& there = old[each.name]; !there.empty()) place = end_of_line(into, there.back().value_end);
+  }
   std::vector<TextEdit> edits;
-  std::string added;
+  bool lacks_line_end = !into.empty() && !into.ends_with('\n');
   for (const CopiedKey& one : keys) {
     const std::vector<EnvVariable>& there = old[one.key];
     if (!one.from || given[*one.from].empty()) {
@@ -45,12 +52,13 @@ std::vector<TextEdit> copy_env_lines(std::string_view into, std::string_view fro
     const EnvVariable& with = given[*one.from].back();
     std::string value(from.substr(with.value_begin, with.value_end - with.value_begin));
     if (there.empty()) {
-      added += one.key + "=" + value + "\n";
+      const std::size_t at = places.at(with.name);
+      const bool ends_line = at == into.size() && std::exchange(lacks_line_end, false);
+      edits.push_back({at, 0, (ends_line ? "\n" : "") + one.key + "=" + value + "\n"});
     } else {
       edits.push_back({there.back().value_begin, there.back().value_end - there.back().value_begin, std::move(value)});
     }
   }
-  if (!added.empty()) edits.push_back({into.size(), 0, (into.empty() || into.ends_with('\n') ? "" : "\n") + added});
   return edits;
 }
 

@@ -18,6 +18,7 @@
 #include "cli/terminal.h"
 #include "cli/translated.h"
 #include "contract/configs/releases.h"
+#include "documents/formats/env.h"
 #include "model/errors.h"
 
 namespace cc::cli {
@@ -105,7 +106,8 @@ Result<> save_drafts(Session& session, const ImportOptions& options, const Tree&
   for (const DraftToSave& draft : drafts) {
     const std::string name = draft.key.to_string();
     const ManifestEntry* const listed = tree.listing.find(draft.file->name);
-    const Format format = listed != nullptr ? listed->format : format_of_name(draft.file->name);
+    const Format format =
+        listed != nullptr ? listed->format : format_of_new_config(draft.file->name, draft.file->content);
     if (!session.dry_run) {
       auto outcome = session.call(contract::kSaveDraft,
                                   {.key = draft.key,

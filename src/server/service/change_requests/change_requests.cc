@@ -135,7 +135,7 @@ Task<Result<log::ChangeItem>> item_of(Context& context, const Call& call, Wanted
   CO_TRYV(check_new_key(context, key));
   if (!wanted.may_be_empty && !wanted.draft) CO_TRYV(check_not_emptied(context, key, content));
   if (secret) CO_TRYV(check_not_masked(content, key.name));
-  const Format format = wanted.format ? *wanted.format : format_of(context, key);
+  const Format format = wanted.format ? *wanted.format : format_of(context, key, content);
   const auto checked = co_await check_and_seal(context, call, content_policy(context, key, secret), name, format,
                                                content, in_clear(wanted.rolled_back_from != 0));
   end_check(call);

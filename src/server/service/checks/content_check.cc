@@ -4,6 +4,7 @@
 
 #include "base/crypto/crypto.h"
 #include "base/text/text.h"
+#include "documents/formats/env.h"
 #include "documents/formats/flat_size.h"
 #include "documents/formats/format.h"
 #include "model/name_check.h"
@@ -12,6 +13,7 @@
 #include "server/service/on_worker.h"
 #include "server/service/response_work.h"
 #include "server/service/secrets/open_secrets.h"
+#include "store/state/command_version.h"
 
 namespace cc::service {
 namespace {
@@ -43,10 +45,15 @@ Result<> check_text(const Limits& limits, std::string_view text, std::string_vie
   return {};
 }
 
-Format format_of(const Context& context, const ConfigKey& key) {
+Format format_by_name(const Context& context, const ConfigKey& key, std::string_view content) {
+  const Format named = format_of_new_config(key.name, content);
+  return named == Format::env && context.version < state::kVersionOfEnv ? Format::text : named;
+}
+
+Format format_of(const Context& context, const ConfigKey& key, std::string_view content) {
   const view::PackedRelease* const published = context.view.look_up(key.to_string());
   if (published != nullptr && !published->deleted()) return published->format();
-  const Format named = format_of_name(key.name);
+  const Format named = format_by_name(context, key, content);
   if (published == nullptr || named != Format::text) return named;
   return content_policy(context, key, false).published_format.value_or(named);
 }

@@ -50,7 +50,7 @@ Task<Result<bool>> has_place(Context& context, const Call& call, const ConfigKey
 Task<Result<contract::Checked>> check_config(Context& context, const Call& call, contract::ContentToCheck wanted) {
   const ConfigKey& key = wanted.key;
   CO_TRYV(authorize(context, call, Permission::edit_draft, AuditAction::config_check, key));
-  contract::Checked checked{.format = wanted.format.value_or(format_of(context, key)), .problems = {}};
+  contract::Checked checked{.format = wanted.format.value_or(format_of(context, key, wanted.content)), .problems = {}};
   if (auto size = check_size(context.limits, wanted.content, key.name); !size) {
     checked.problems.push_back(problem_of(size.error()));
     co_return checked;

@@ -79,7 +79,7 @@ Task<Result<Change>> publish(Context& context, const Call& call, NewRelease rele
   CO_TRYV(take_as_published(context, call, key, release.expected));
   if (!release.may_be_empty) CO_TRYV(check_not_emptied(context, key, release.content));
   if (release.secret.value_or(is_secret(context, key))) CO_TRYV(check_not_masked(release.content, key.name));
-  const Format format = release.format ? *release.format : format_of(context, key);
+  const Format format = release.format ? *release.format : format_of(context, key, release.content);
   Result<log::Outcome> outcome;
   ProposalRetry retry;
   Warnings warnings;

@@ -17,11 +17,11 @@
 namespace cc::service {
 namespace {
 
-Result<Format> format_of(const state::Queries& queries, const ConfigKey& key, const ReleasePtr& published) {
+Result<Format> format_of(const state::Queries& queries, const ConfigKey& key, Format without_draft) {
   auto draft = queries.draft(key);
   if (draft) return draft->format;
   if (draft.error().code != Code::not_found) return fail(std::move(draft).error());
-  return published && !published->deleted ? published->format : format_of_name(key.name);
+  return without_draft;
 }
 
 }  // namespace
@@ -54,8 +54,9 @@ Task<Result<SavedDraft>> save_draft(Context& context, const Call& call, NewDraft
   const ReleasePtr published = context.view.find(key.to_string());
   const Version newest = published && !published->deleted ? published->version : 0;
   if (!format_given) {
+    const Format without_draft = newest != 0 ? published->format : format_by_name(context, key, draft.content);
     CO_TRY(draft.format, co_await query_state(context, call, Work::query, [&](const state::Queries& queries) {
-             return format_of(queries, key, published);
+             return format_of(queries, key, without_draft);
            }));
   }
   auto sums = co_await check_content_async(context, call, content_policy(context, key, is_secret(context, key)),

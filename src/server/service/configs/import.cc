@@ -560,7 +560,7 @@ Task<Result<Imported>> import_configs(Context& context, const Call& request, Imp
     file.secret = listed != nullptr && listed->secret;
     file.format = listed != nullptr ? listed->format
                   : file.exists()   ? file.published->format
-                                    : format_of_name(file.key.name);
+                                    : format_by_name(context, file.key, file.content);
     file.policy = content_policy(context, file.key, file.is_secret());
     if (listed != nullptr) {
       file.declared_type = listed->declared_type;

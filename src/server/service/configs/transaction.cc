@@ -40,7 +40,7 @@ Task<Result<log::Command>> command_of(Context& context, const Call& call, const 
     CO_TRYV(check_size(context.limits, write.content, write.key.name));
     if (!write.may_be_empty) CO_TRYV(check_not_emptied(context, write.key, write.content));
     if (is_secret(context, write.key)) CO_TRYV(check_not_masked(write.content, write.key.name));
-    const Format format = write.format.value_or(format_of(context, write.key));
+    const Format format = write.format.value_or(format_of(context, write.key, write.content));
     const ContentPolicy policy = content_policy(context, write.key, is_secret(context, write.key));
     std::string content = write.content;
     CO_TRY(CheckedContent sums,

@@ -107,7 +107,7 @@ Task<Result<>> put_gray_content(Context& context, const Call& call, const GrayCh
   std::string content = *change.content;
   if (!change.may_be_empty) CO_TRYV(check_not_emptied(context, key, content));
   if (secret) CO_TRYV(check_not_masked(content, key.name));
-  const Format format = change.format.value_or(format_of(context, key));
+  const Format format = change.format.value_or(format_of(context, key, content));
   CO_TRYV(co_await seal_values_again(context, call, change, format, content));
   CO_TRY(CheckedContent sums, co_await check_and_seal(context, call, content_policy(context, key, secret), key.name,
                                                       format, content, in_clear(change.force)));
