@@ -26,7 +26,7 @@ CONSOLE = {"X-Requested-With": "config-center-console"}
 KEY = "dev/shop/default/a.txt"
 # These send a body and change nothing, so an observer answers them.
 READS = ("/v1/watch", "/v1/check", "/v1/gray/preview", "/v1/schemas/propose", "/v1/unseal/")
-READS += ("/v1/instances/reports",)
+READS += ("/v1/instances/reports", "/v1/merged/")
 
 
 @pytest.fixture
