@@ -478,7 +478,7 @@ def test_history_shows_each_change_in_a_long_value(admin, cli, app):
 def test_rows_show_no_password(admin, app):
     additions = {
         "a.yaml": ("env:\n- name: A\n", "- {name: DB_PASSWORD, value: hunter2}\n- {name: B, token: hunter2}\n"),
-        ".env": ("A=1\n", "DB_PASSWORD=hunter2\n# OLD_PASSWORD=hunter2\nCACHE=redis://user:hunter2@cache\n"),
+        ".env": ("A=1\n", "DB_PASSWORD=hunter2\n# OLD_PASSWORD=hunter2\nCACHE=redis://user:hunter2@cache\nPOOL=2\n"),
         "a.conf": ("A=1\n", "DB_PASSWORD=hunter2\n# OLD_PASSWORD=hunter2\nredis://user:hunter2@cache\n"),
         "a.xml": ("<a>\n", '<db user="u" password="hunter2"/>\n<!-- <password>hunter2</password> -->\n'),
     }

@@ -63,8 +63,8 @@ class EnvReader {
     for (; !is_at(quote); ++at_) {
       if (at_ == content_.size()) return SyntaxError{variable.value_begin, errors::EnvQuoteNotClosed{}};
       const bool may_escape = quote == '"' && is_at('\\') && at_ + 1 < content_.size();
-      if (const std::size_t known = may_escape ? kEnvEscapes.find(content_[at_ + 1]) : kEnvEscapes.npos;
-          known != kEnvEscapes.npos) {
+      if (const std::size_t known = may_escape ? kEnvEscapes.find(content_[at_ + 1]) : std::string_view::npos;
+          known != std::string_view::npos) {
         variable.value += kEnvEscaped[known];
         ++at_;
       } else {
@@ -107,8 +107,8 @@ std::string quoted_env_value(std::string_view value) {
   std::string out = "\"";
   for (const char c : value) {
     const std::size_t escaped = kEnvEscaped.find(c);
-    if (escaped != kEnvEscaped.npos) out += '\\';
-    out += escaped != kEnvEscaped.npos ? kEnvEscapes[escaped] : c;
+    if (escaped != std::string_view::npos) out += '\\';
+    out += escaped != std::string_view::npos ? kEnvEscapes[escaped] : c;
   }
   return out + '"';
 }
