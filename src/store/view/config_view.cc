@@ -80,7 +80,7 @@ class ChangeCounters {
  private:
   // Of the key up to the end of one of its parts.
   static std::size_t hash(std::string_view key, std::string_view part) {
-    return TextHash{}(part.empty() ? key : std::string_view(key.data(), part.data() + part.size()));
+    return TextHash{}(part.empty() ? key : std::string_view(key.begin(), part.end()));
   }
 
   std::uint64_t all_ = 0;
@@ -208,10 +208,11 @@ std::vector<std::size_t> View::Impl::missing_parts(std::span<const Interest> int
   const ReleaseParts& parts = *loading->parts;
   for (const Interest& interest : interests) {
     if (interest.after >= loading->revision) continue;
-    std::size_t part = parts.part_of(interest.text);
-    do {
+    const std::size_t first = parts.part_of(interest.text);
+    for (std::size_t part = first; part < parts.size(); ++part) {
+      if (part != first && !(interest.prefix && parts.first_key(part).starts_with(interest.text))) break;
       if (!loading->is_taken[part]) missing.push_back(part);
-    } while (interest.prefix && ++part < parts.size() && parts.first_key(part).starts_with(interest.text));
+    }
   }
   return missing;
 }
