@@ -6,9 +6,10 @@ set(names_base asio_impl async/deadline clock compression
   crypto/certificate crypto/crypto error log system/file system/host_port system/local_addresses
   text/table text/text)
 set(names_model noun quote sealed types)
-set(names_documents formats/format formats/format_check formats/format_yaml formats/yaml_cpp_workarounds
+set(names_documents formats/format formats/format_check formats/format_env formats/format_yaml formats/yaml_cpp_workarounds
   keys/flat_json keys/flat_keys keys/flat_properties keys/flat_scalar keys/flat_toml keys/flat_yaml keys/nested_keys
-  keys/properties_text keys/document_tree keys/merged_document keys/source_selection settings/yaml_fields)
+  keys/properties_text keys/document_tree keys/env_keys keys/key_text_env keys/merged_document keys/source_selection
+  settings/yaml_fields)
 set(names_contract cluster/instances common configs/configs configs/published configs/watch operation record type)
 set(names_client call changes difference failover token_source)
 set(names_agent action agent atomic_file config_watcher configs content content_trial environment_variables
