@@ -125,7 +125,7 @@ test("a long search shows what it has found and what remains, and ends when the 
 
 test("a search says that it has left out the secret contents", async () => {
   const page = await console.open("/search");
-  await page.route(/\/v1\/configs\?/, (route) => route.fulfill({ json: { items: [], remaining: 101 } }));
+  await page.route(/\/v1\/configs\?/, (route) => route.fulfill({ json: { items: [], skips_secrets: true } }));
   await page.getByRole("textbox", { name: "Search configs" }).fill("hunter");
   await page.getByText("To search the contents of secret configs too, select an application.").waitFor();
 });
