@@ -251,6 +251,7 @@ def running(request, node, admin, application, key, tmp_path):
         command = Command(tmp_path / "home", proxy, CONFIG_CENTER_TOKEN=application.token)
         with command.start(request.param, *arguments) as process:
             try:
+                wait_until(file.exists, "the program has started")  # or it can read the next content twice
                 change("a=1")
                 yield proxy, change
             finally:
