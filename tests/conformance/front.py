@@ -32,7 +32,7 @@ class Request:
     line: str
     headers: email.message.Message
     body: bytes
-    connection: int  # the port of the client
+    connection: asyncio.Task  # not the port of the client, which the kernel can reuse after a second
 
     def json(self):
         return json.loads(self.body)
@@ -98,8 +98,7 @@ class Front:
                 headers = email.message_from_bytes(fields)
                 body = await reader.readexactly(int(headers["Content-Length"] or 0))
                 earlier = len(self.requests(headers["X-Config-Instance"]))
-                port = writer.get_extra_info("peername")[1]
-                self._requests.append(Request(time.monotonic(), line.decode(), headers, body, port))
+                self._requests.append(Request(time.monotonic(), line.decode(), headers, body, asyncio.current_task()))
                 if self._answers:
                     writer.write(answer := self._answers[min(earlier, len(self._answers) - 1)])
                     if b"Connection: close" in answer:
