@@ -106,6 +106,15 @@ def test_a_voter_checks_the_changes_of_each_protocol(group):
     assert anyone.get("/probes/one", headers=probe).json()["found"]
 
 
+def test_cookie_is_secure_at_the_https_url_of_an_observer(group):
+    group[2].restart(server_url="https://site.example.com")
+    group.wait_caught_up()
+    login = {"username": "admin", "password": ADMIN_PASSWORD}
+    for host, is_secure in (("site.example.com", True), ("node2:8848", False)):
+        answer = Client(group[2]).post("/v1/session", login, headers=CONSOLE | {"Host": host}, expect=200)
+        assert ("; Secure" in answer.headers["Set-Cookie"]) == is_secure
+
+
 def test_without_a_voter_an_observer_decides_nothing_and_still_serves(group):
     admin = group.client(2)
     admin.publish(KEY, b"1")

@@ -1,5 +1,6 @@
 #include "net/http/proxy/outer_url.h"
 
+#include <optional>
 #include <utility>
 
 #include <fmt/format.h>
@@ -22,6 +23,15 @@ std::string_view host_of_client(const Request& request) {
   return named.empty() ? request.header("Host") : named;
 }
 
+// From the settings, or from the server that forwarded the request.
+std::optional<OuterUrl> known_outer_url(const Request& request) {
+  if (request.configured_url != nullptr) return *request.configured_url;
+  if (request.forwarded != nullptr && !request.forwarded->url.empty()) {
+    if (auto of_first_server = parse_outer_url(request.forwarded->url)) return *std::move(of_first_server);
+  }
+  return std::nullopt;
+}
+
 }  // namespace
 
 Result<OuterUrl> parse_outer_url(std::string_view text) {
@@ -31,10 +41,7 @@ Result<OuterUrl> parse_outer_url(std::string_view text) {
 }
 
 OuterUrl outer_url(const Request& request) {
-  if (request.configured_url != nullptr) return *request.configured_url;
-  if (request.forwarded != nullptr && !request.forwarded->url.empty()) {
-    if (auto of_first_server = parse_outer_url(request.forwarded->url)) return *std::move(of_first_server);
-  }
+  if (auto known = known_outer_url(request)) return *std::move(known);
   const std::string_view host = host_of_client(request);
   std::string_view path = request.from_trusted_proxy ? first_value_of(request, "X-Forwarded-Prefix") : "";
   if (path.ends_with('/')) path.remove_suffix(1);
@@ -45,9 +52,8 @@ OuterUrl outer_url(const Request& request) {
 }
 
 bool came_over_tls(const Request& request) {
-  if (request.configured_url != nullptr &&
-      equal_ignoring_case(request.configured_url->origin, fmt::format("https://{}", host_of_client(request))))
-    return true;
+  const auto known = known_outer_url(request);
+  if (known && equal_ignoring_case(known->origin, fmt::format("https://{}", host_of_client(request)))) return true;
   // A proxy may use TLS to this server, and plain HTTP to the client.
   const std::string_view forwarded = first_value_of(request, "X-Forwarded-Proto");
   return forwarded.empty() ? request.encrypted() : equal_ignoring_case(forwarded, "https");
