@@ -11,6 +11,7 @@
 #include <fmt/format.h>
 
 #include "base/crypto/crypto.h"
+#include "base/text/replace_all.h"
 #include "base/text/text.h"
 #include "documents/formats/format.h"
 #include "documents/keys/flat_keys.h"
@@ -73,16 +74,6 @@ std::optional<std::string> replace_values(std::string_view text, const With& wit
     from = at + one.size();
   }
   if (from == 0) return std::nullopt;
-  return out.append(text.substr(from));
-}
-
-std::string replace_all(std::string_view text, std::string_view old, std::string_view with) {
-  std::string out;
-  std::size_t from = 0;
-  for (std::size_t at = text.find(old); at != std::string_view::npos; at = text.find(old, from)) {
-    out.append(text.substr(from, at - from)).append(with);
-    from = at + old.size();
-  }
   return out.append(text.substr(from));
 }
 

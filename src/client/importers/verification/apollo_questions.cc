@@ -11,6 +11,7 @@
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
+#include "base/text/lower_case.h"
 #include "base/text/text.h"
 #include "client/importers/verification/apollo_catalog.h"
 #include "client/importers/verification/questions.h"
@@ -25,15 +26,10 @@ constexpr std::string_view kRawRoute = "/configfiles/raw";
 constexpr const char* kAnyAddress = "192.0.2.1";  // reserved for examples
 constexpr const char* kNoSuchNamespace = "config-center-verification";
 
-std::string in_lower_case(std::string name) {
-  std::ranges::transform(name, name.begin(), lower);
-  return name;
-}
-
 // Whether the namespace is one text, in the key `content`.
 bool is_text_namespace(const std::string& name) {
   return std::ranges::any_of(std::initializer_list<std::string_view>{".xml", ".json", ".yml", ".yaml", ".txt"},
-                             [&](std::string_view ending) { return in_lower_case(name).ends_with(ending); });
+                             [&](std::string_view ending) { return lower(name).ends_with(ending); });
 }
 
 std::string namespace_of(const ConfigKey& key) {
@@ -53,9 +49,9 @@ class ApolloLookup {
     for (const ApolloApplication& application : catalog.applications) {
       applications_[folded(application.name)] = &application;
       for (const std::string& name : application.public_namespaces)
-        owners_[in_lower_case(name)] = &application;
+        owners_[lower(name)] = &application;
       for (const ApolloNamespace& each : application.namespaces)
-        namespaces_[{folded(each.application), folded(each.cluster), in_lower_case(each.name)}] = &each;
+        namespaces_[{folded(each.application), folded(each.cluster), lower(each.name)}] = &each;
     }
   }
 
@@ -68,7 +64,7 @@ class ApolloLookup {
   // Null unless the reader gets a public namespace of another application under this name.
   const ApolloApplication* owner(const std::string& reader, const std::string& name) const {
     const ApolloApplication* const own = application(reader);
-    const auto found = owners_.find(in_lower_case(name));
+    const auto found = owners_.find(lower(name));
     if (found == owners_.end() || found->second == own) return nullptr;
     const auto is_it = [&](const std::string& each) { return equal_ignoring_case(each, name); };
     return own != nullptr && std::ranges::any_of(own->private_namespaces, is_it) ? nullptr : found->second;
@@ -84,7 +80,7 @@ class ApolloLookup {
   }
 
  private:
-  std::string folded(const std::string& name) const { return ignores_capitals_ ? in_lower_case(name) : name; }
+  std::string folded(const std::string& name) const { return ignores_capitals_ ? lower(name) : name; }
 
   void add_release(const std::string& application, const ApolloClient& client, const std::string& name,
                    std::vector<Found>& all) const {
@@ -95,7 +91,7 @@ class ApolloLookup {
     };
     const std::string first = client.cluster == kDefaultCluster ? "" : client.cluster;
     for (const std::string& cluster : {first, client.data_center, std::string(kDefaultCluster)}) {
-      const auto found = namespaces_.find({folded(application), folded(cluster), in_lower_case(name)});
+      const auto found = namespaces_.find({folded(application), folded(cluster), lower(name)});
       if (found == namespaces_.end()) continue;
       const ApolloNamespace& space = *found->second;
       const ApolloRelease& release = std::ranges::any_of(space.rules, selects_client) ? space.gray : space.main;

@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "base/system/process.h"
+#include "base/text/replace_all.h"
 #include "base/text/text.h"
 #include "operations/deploy/files/monitoring.h"
 #include "operations/deploy/hosts/errors.h"
@@ -15,12 +16,6 @@ namespace cc::deploy {
 namespace {
 
 constexpr std::string_view kPlace = "/etc/prometheus/";
-
-std::string replace_all(std::string text, std::string_view what, std::string_view by) {
-  for (std::size_t at = text.find(what); at != std::string::npos; at = text.find(what, at + by.size()))
-    text.replace(at, what.size(), by);
-  return text;
-}
 
 Error without(std::string_view program) {
   return errors::MonitoringProgramMissing{.program = program, .package = package_of(program)};

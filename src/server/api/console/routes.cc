@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "base/crypto/crypto.h"
+#include "base/text/replace_all.h"
 #include "base/text/text.h"
 #include "net/http/message/compression.h"
 #include "net/http/proxy/outer_url.h"
@@ -36,15 +37,6 @@ Caching caching_of(const File& file) {
   return file.path.starts_with(kAssets) ? Caching::forever : Caching::revalidate;
 }
 
-std::string with_all_replaced(std::string_view text, std::string_view old, std::string_view replacement) {
-  std::string out;
-  for (auto at = text.find(old); at != std::string_view::npos; at = text.find(old)) {
-    out.append(text.substr(0, at)).append(replacement);
-    text.remove_prefix(at + old.size());
-  }
-  return out.append(text);
-}
-
 // Each response has a new nonce. Its links are relative, so it works below any path of a proxy: "./ becomes the way up
 // to /console/.
 http::Response page_response(const http::Request& request, const std::string& index) {
@@ -53,7 +45,7 @@ http::Response page_response(const http::Request& request, const std::string& in
   std::string to_console = "\"./";
   for (auto depth = std::ranges::count(request.path(), '/'); depth > 2; --depth)
     to_console += "../";
-  std::string page = with_all_replaced(with_all_replaced(index, kNonce, nonce), "\"./", to_console);
+  std::string page = replace_all(replace_all(index, kNonce, nonce), "\"./", to_console);
   http::Response response(200);
   response.header("Content-Type", content_type(kIndex))
       .header("Cache-Control", "no-store")

@@ -6,18 +6,13 @@
 #include <utility>
 
 #include "base/crypto/crypto.h"
+#include "base/text/lower_case.h"
 #include "server/identity/password.h"
 #include "server/node/settings/errors.h"
 #include "server/node/settings/settings.h"
 
 namespace cc::node {
 namespace {
-
-std::string in_lower_case(std::string_view text) {
-  std::string lower(text);
-  std::ranges::transform(lower, lower.begin(), [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
-  return lower;
-}
 
 // Whether it has few different characters or repeats its beginning.
 bool is_a_pattern(std::string_view secret) {
@@ -39,7 +34,7 @@ bool is_well_known(std::string_view secret) {
         [&](std::string_view word) { return lower.contains(word); });
   };
   const auto decoded = from_base64(secret);
-  return is_one(in_lower_case(secret)) || (decoded && is_one(in_lower_case(*decoded)));
+  return is_one(lower(secret)) || (decoded && is_one(lower(*decoded)));
 }
 
 std::optional<Phrase> weakness_of(std::string_view secret) {
