@@ -6,6 +6,9 @@ import http.client
 import json
 import pathlib
 import re
+import socket
+import socketserver
+import threading
 import types
 import urllib.parse
 
@@ -252,6 +255,36 @@ def test_doctor_passes_a_node_without_a_login_and_leaves_no_audit_record(make_no
         assert results.pop("console") in ("ok", "unknown"), "a build may have none"
         assert set(results.values()) == {"ok"} and {"nacos_grpc", "long_poll", "body_size"} <= set(results), report
         assert admin.items("/v1/audit", action="authenticate") == []
+
+
+class HoldsEventsBack(socketserver.BaseRequestHandler):
+    """A TCP proxy that passes the first event on, alone, only when the last has arrived."""
+
+    def handle(self):
+        with socket.create_connection(self.server.node) as node, contextlib.suppress(OSError):
+            threading.Thread(target=self.pass_requests, args=(node,), daemon=True).start()
+            while data := node.recv(1 << 16):
+                if b"data: first" in data:
+                    node.recv(1 << 16)
+                self.request.sendall(data)
+
+    def pass_requests(self, node):
+        with contextlib.suppress(OSError):
+            while data := self.request.recv(1 << 16):
+                node.sendall(data)
+            node.shutdown(socket.SHUT_RDWR)
+
+
+def test_doctor_judges_a_stream_by_time_and_counts_what_it_could_not_tell(make_node, tmp_path):
+    node = make_node(server_max_wait="1s")
+    with socketserver.ThreadingTCPServer(("127.0.0.1", 0), HoldsEventsBack) as proxy:
+        proxy.node, proxy.daemon_threads = (node.host, node.port), True
+        threading.Thread(target=proxy.serve_forever, daemon=True).start()
+        report = Command(tmp_path / "home")("doctor", f"http://127.0.0.1:{proxy.server_address[1]}", expect=1).stdout
+        proxy.shutdown()
+    assert re.findall(r"^FAILED +(.*)", report, re.M) == ["the proxy buffers streamed events"]
+    unknown = len(re.findall(r"^unknown ", report, re.M))
+    assert re.search(rf"1 check failed\. {unknown} checks? (was|were) inconclusive", report)
 
 
 def test_doctor_says_which_setting_a_path_needs(node, tmp_path):

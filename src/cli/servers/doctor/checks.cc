@@ -43,6 +43,7 @@ struct Arrival {
   std::string grpc_settings;                      // empty: it does not serve Nacos
   std::uint64_t max_body = 0;
   milliseconds max_wait{};
+  milliseconds stream{};  // from the first event of the probe to its last
 
   bool has(std::string_view header) const { return std::ranges::count(headers, lower(header)) != 0; }
 };
@@ -68,7 +69,8 @@ Result<Arrival> arrival_in(const Result<http::ClientResponse>& response) {
                    .checked_by_peer = flag("checked_by_peer"),
                    .grpc_settings = from_base64url(text("grpc_settings")).value_or(""),
                    .max_body = report.at("max_body").to_number<std::uint64_t>(),
-                   .max_wait = milliseconds(report.at("max_wait_ms").to_number<std::uint32_t>())};
+                   .max_wait = milliseconds(report.at("max_wait_ms").to_number<std::uint32_t>()),
+                   .stream = milliseconds(report.at("stream_ms").to_number<std::uint32_t>())};
   } catch (const std::exception&) {
     return fail(errors::ResponseNotFromConfigCenter{.status = 200, .status_text = "OK"});
   }
@@ -135,15 +137,14 @@ class Checks {
     if (response && response->status == 404) return fail(Code::not_found, why_not_found(*response));
     if (response && is_login_of_gateway(*response)) {
       return fail(Code::unauthenticated,
-                  translated("a gateway answers {} in place of a node. Programs follow no redirect and pass no login: "
-                             "use the final URL, and let the nodes authenticate requests themselves",
+                  translated("a gateway returned {} instead of forwarding the request. Clients cannot follow redirects "
+                             "or log in to a gateway: use the final URL, and let the nodes handle authentication",
                              status_text(*response)));
     }
     if (response && http::error_of(*response).is<errors::ProxyWithoutServer>()) {
-      return fail(Code::unavailable,
-                  translated("the proxy answers {}: it reaches no node. Check their addresses in the "
-                             "proxy, and server.host of the nodes",
-                             response->status));
+      return fail(Code::unavailable, translated("the proxy returned {}: it cannot reach any node. Check the node "
+                                                "addresses in the proxy, and server.host on the nodes",
+                                                response->status));
     }
     TRY(node_, arrival_in(response));
     proxy_ = proxy_of(*response, node_);
@@ -158,14 +159,16 @@ class Checks {
       const auto other = ask_once(options_);
       if (!other) {
         return Finding{.verdict = Verdict::failed,
-                       .message = translated("some requests reach no node: {}", translated_error(other.error()))};
+                       .message = translated("some requests do not reach a node: {}", translated_error(other.error()))};
       }
       const std::string_view differs = different_setting(node_, *other);
       if (differs.empty()) continue;
-      return Finding{.verdict = Verdict::failed,
-                     .message = translated("the nodes differ in {}, so the other results depend on chance", differs)};
+      return Finding{
+          .verdict = Verdict::failed,
+          .message = translated(
+              "the nodes have different values for {}, so the other results depend on which node responds", differs)};
     }
-    return passed(translated("{} requests have reached nodes with the same settings", kRequests));
+    return passed(translated("{} requests reached nodes with the same settings", kRequests));
   }
 
   // Requests that need no login, and leave no audit record. A node answers also for a protocol that is turned off.
@@ -181,11 +184,11 @@ class Checks {
       if (!is_of_node || response->header("X-Request-Id").empty())
         blocked.push_back(fmt::format("{} ({})", target.substr(0, target.find('/', 1)), status_text(*response)));
     }
-    if (blocked.empty()) return passed(translated("the paths of all protocols lead to the nodes"));
+    if (blocked.empty()) return passed(translated("every protocol's paths reach the nodes"));
     return {.verdict = blocked.front().starts_with("/v1") ? Verdict::failed : Verdict::warning,
-            .message = translated("these paths do not lead to the nodes, so their clients get no configs: {}",
+            .message = translated("these paths do not reach the nodes, so their clients cannot get configs: {}",
                                   list_text(blocked)),
-            .advice = translated("let the proxy pass all paths below {}/", options_.url)};
+            .advice = translated("have the proxy forward all paths under {}/", options_.url)};
   }
 
   Finding caching() {
@@ -195,27 +198,28 @@ class Checks {
       if (const auto arrival = arrival_in(*response); !arrival) return not_checked(arrival.error());
     }
     if (first->body != second->body) return passed(translated("responses are not cached"));
-    return {.verdict = Verdict::failed,
-            .message = translated("the proxy caches responses although they forbid it. It can give old configs, and "
-                                  "give them to callers without a login"),
-            .advice = translated("turn its cache off for this URL")};
+    return {
+        .verdict = Verdict::failed,
+        .message = translated(
+            "the proxy ignores Cache-Control. It can serve outdated configs, even to callers that are not logged in"),
+        .advice = translated("turn its cache off for this URL")};
   }
 
   Finding client_address() {
     if (proxy_ == Proxy::none) return passed(translated("the nodes see the address of each client"));
     if (!node_.knows_client && (node_.has("X-Forwarded-For") || node_.has("Forwarded"))) {
       return {.verdict = Verdict::failed,
-              .message = translated("the nodes do not trust the proxy, so all clients have its address for "
-                                    "gray releases, limits and the audit log"),
+              .message = translated("the nodes do not trust the proxy, so gray releases, limits and the audit log see "
+                                    "its address for every client"),
               .node_setting = "server.trusted_proxies: ADDRESS",
-              .advice = translated("ADDRESS is that of the proxy; the nodes log it")};
+              .advice = translated("ADDRESS is the proxy's address; it is in the node logs")};
     }
     if (!node_.knows_client) {
       const bool is_known = proxy_ != Proxy::other;
       return {.verdict = is_known ? Verdict::failed : Verdict::warning,
               .message =
-                  is_known ? translated("the proxy does not name its clients, so they all have its address for "
-                                        "gray releases, limits and the audit log")
+                  is_known ? translated("the proxy does not pass on client addresses, so gray releases, limits and the "
+                                        "audit log see only its own")
                            : translated("the nodes do not see the address of this machine. Behind a proxy, all clients "
                                         "then have one address for gray releases, limits and the audit log"),
               .proxy_setting = setting(Need::client_address),
@@ -226,16 +230,16 @@ class Checks {
     if (!lying) return not_checked(lying.error());
     if (lying->client_address == kInventedAddress) {
       return {.verdict = Verdict::warning,
-              .message = translated("this machine can choose its address with X-Forwarded-For; that is right only if "
+              .message = translated("this machine can spoof its address with X-Forwarded-For; that is expected only if "
                                     "it is a proxy in server.trusted_proxies"),
               .proxy_setting = setting(Need::client_address)};
     }
     if (node_.is_own_address) return passed(translated("the nodes see the address of each client"));
     return {
         .verdict = Verdict::unknown,
-        .message = translated("the nodes see this machine as {}. That is right behind NAT, but not if it is the "
-                              "address of a proxy",
-                              node_.client_address.empty() ? translated("the proxy itself") : node_.client_address),
+        .message = translated(
+            "the nodes see this machine as {}. That is expected behind NAT, but wrong if it is a proxy's address",
+            node_.client_address.empty() ? translated("the proxy itself") : node_.client_address),
         .advice = translated("with several proxies, each must pass the address on, and be in server.trusted_proxies")};
   }
 
@@ -244,16 +248,16 @@ class Checks {
     const auto arrival = arrival_in(response);
     if (!arrival && arrival.error().is<errors::ForwardedHeadersDisagree>()) {
       return {.verdict = Verdict::warning,
-              .message = translated("a client that sends the header Forwarded gets status 400"),
+              .message = translated("a client that sends a Forwarded header gets status 400"),
               .proxy_setting = setting(Need::no_forwarded_header)};
     }
     if (!arrival) return not_checked(arrival.error());
     if (arrival->client_address == kInventedAddress) {
       return {.verdict = Verdict::failed,
-              .message = translated("a client can choose its address with the header Forwarded"),
+              .message = translated("a client can spoof its address with a Forwarded header"),
               .proxy_setting = setting(Need::no_forwarded_header)};
     }
-    return passed(translated("the header Forwarded of a client has no effect"));
+    return passed(translated("a client's Forwarded header has no effect"));
   }
 
   Finding methods_and_headers() {
@@ -292,7 +296,7 @@ class Checks {
                                   "changes another config"),
             .proxy_setting = setting(Need::unchanged_path),
             .node_setting = url_.path.empty() || node_.url_is_set ? "" : url_setting(),
-            .advice = proxy_ == Proxy::nginx ? translated("write no slash after the name of the upstream")
+            .advice = proxy_ == Proxy::nginx ? translated("remove the slash after the upstream name")
                       : url_.path.empty()    ? ""
                                           : translated("do not let the proxy remove {}; the nodes do that", url_.path)};
   }
@@ -324,8 +328,8 @@ class Checks {
     }
     const bool helps_in_proxy = !is_same_host && url_.path.empty() && !node_.url_is_set;
     return {.verdict = Verdict::failed,
-            .message = translated("Apollo's clients are sent to {}. The Java client runs with the "
-                                  "defaults of its code if nothing answers there",
+            .message = translated("Apollo's clients are sent to {}. If nothing responds there, the Java client falls "
+                                  "back to hard-coded defaults",
                                   node_.outer_url),
             .proxy_setting = helps_in_proxy ? setting(node_.tls != url_.tls ? Need::scheme : Need::host) : "",
             .node_setting = url_setting()};
@@ -347,7 +351,7 @@ class Checks {
     }
     return {.verdict = Verdict::failed,
             .message = translated("the console or its script does not come from a node"),
-            .advice = translated("let the proxy pass all paths below {}/", options_.url)};
+            .advice = translated("have the proxy forward all paths under {}/", options_.url)};
   }
 
   // A node refuses the body, because there is no login. A proxy with a lower limit refuses it before.
@@ -359,7 +363,7 @@ class Checks {
     const bool has_arrived = response->status == 200 || http::error_of(*response).code == Code::unauthenticated;
     if (has_arrived && (proxy_ == Proxy::caddy || proxy_ == Proxy::envoy || proxy_ == Proxy::other)) {
       return {.verdict = Verdict::unknown,
-              .message = translated("a request of {} is not refused at once, but the proxy may count its bytes later",
+              .message = translated("a request of {} is not rejected up front, but the proxy may enforce a limit later",
                                     format_size(size))};
     }
     if (has_arrived) return passed(translated("a request of {} is passed on", format_size(size)));
@@ -371,8 +375,9 @@ class Checks {
             .proxy_setting = setting(Need::body_size)};
   }
 
-  // The node sends its second event some seconds after the first.
+  // The first event must arrive before the node sends the last.
   Finding event_stream() {
+    const Mono last_is_sent = mono_now() + node_.stream;
     std::string first_piece;
     const auto response = client_.stream(
         {.target = std::string(kProbe) + "events?stream", .headers = {{"Accept", "text/event-stream"}}, .body = {}},
@@ -382,10 +387,10 @@ class Checks {
         });
     if (!response) return not_checked(response.error());
     if (response->status != 200) return not_checked(http::error_of(*response));
-    if (first_piece.contains("first") && !first_piece.contains("last"))
-      return passed(translated("events of a stream arrive at once"));
+    if (first_piece.contains("first") && !first_piece.contains("last") && mono_now() < last_is_sent)
+      return passed(translated("streamed events arrive immediately"));
     return {.verdict = Verdict::failed,
-            .message = translated("the proxy holds the events of a stream back"),
+            .message = translated("the proxy buffers streamed events"),
             .proxy_setting = setting(Need::unbuffered_stream),
             .advice = translated("do not buffer responses")};
   }
@@ -400,7 +405,7 @@ class Checks {
       if (auto encrypted = greet(grpc)) reply = std::move(encrypted);
     }
     if (reply && *reply == node_.grpc_settings)
-      return passed(translated("port {} leads to the gRPC of a node, for clients of Nacos", grpc.port));
+      return passed(translated("port {} reaches a config-center gRPC server, for Nacos clients", grpc.port));
     const std::string advice = proxy_ == Proxy::caddy
                                    ? translated("Caddy cannot forward TCP: use another proxy for this port")
                                    : translated(
@@ -410,17 +415,16 @@ class Checks {
     constexpr char kSettingsFrame = 4;
     if (reply && reply->size() > kTypeOfFrame && (*reply)[kTypeOfFrame] == kSettingsFrame) {
       return Finding{.verdict = Verdict::failed,
-                     .message = translated("a proxy for HTTP/2, or another server, answers at port {}. Clients of "
-                                           "Nacos 2 and 3 get no configs through it",
+                     .message = translated("an HTTP/2 proxy or another server responds on port {}. Nacos 2 and 3 "
+                                           "clients cannot get configs through it",
                                            grpc.port),
                      .proxy_setting = setting(Need::grpc_as_tcp),
                      .advice = advice};
     }
-    return Finding{
-        .verdict = Verdict::warning,
-        .message = translated("no node answers at port {}, which only clients of Nacos 2 and 3 need", grpc.port),
-        .proxy_setting = setting(Need::grpc_as_tcp),
-        .advice = proxy_ == Proxy::none ? "" : advice};
+    return Finding{.verdict = Verdict::warning,
+                   .message = translated("no node responds on port {}; only Nacos 2 and 3 clients need it", grpc.port),
+                   .proxy_setting = setting(Need::grpc_as_tcp),
+                   .advice = proxy_ == Proxy::none ? "" : advice};
   }
 
   // Only checks during this run count: an earlier one may have been that of a person or a script.
@@ -446,11 +450,12 @@ class Checks {
                                            "if it follows these checks, as in Kubernetes"),
                      .proxy_setting = setting(Need::health_check)};
     }
-    return Finding{.verdict = proxy_ == Proxy::other ? Verdict::warning : Verdict::failed,
-                   .message = translated("nothing asks the nodes for /readyz. When one fails or hangs, "
-                                         "Apollo's clients can miss changes for minutes"),
-                   .proxy_setting = setting(Need::health_check),
-                   .advice = translated("check /readyz, and try a failed request at another node")};
+    return Finding{
+        .verdict = proxy_ == Proxy::other ? Verdict::warning : Verdict::failed,
+        .message = translated(
+            "nothing checks /readyz. When a node fails or hangs, Apollo clients can miss changes for minutes"),
+        .proxy_setting = setting(Need::health_check),
+        .advice = translated("check /readyz, and retry failed requests on another node")};
   }
 
   // POST, because nginx repeats other requests at each node after a timeout, and then takes them all out.
@@ -471,7 +476,7 @@ class Checks {
                                   seconds_text(took), seconds_text(node_.max_wait)),
             .proxy_setting = setting(Need::long_timeout),
             .node_setting = "server.max_wait: " + format_duration(std::max(shorter, std::chrono::seconds(1))),
-            .advice = translated("the timeout of the proxy must be longer than server.max_wait: change one of them")};
+            .advice = translated("the proxy's timeout must be longer than server.max_wait: change one of them")};
   }
 
  private:
@@ -495,7 +500,8 @@ class Checks {
 
   std::string why_not_found(const http::ClientResponse& response) const {
     if (!http::error_of(response).is<errors::NoResourceAtPath>())
-      return translated("the proxy at {} has no route to a node; let it pass all paths below that URL", options_.url);
+      return translated("the proxy at {} has no route to a node; have it forward all paths under that URL",
+                        options_.url);
     if (url_.path.empty()) return translated("the node at {} is too old for doctor; it needs 1.1.0", options_.url);
     return translated("a node answers, but does not know the path {}, or is older than 1.1.0; set {}", url_.path,
                       url_setting());

@@ -58,7 +58,7 @@ boost::json::object json_of_finding(const Finding& finding) {
 Result<int> run_doctor(Session& session, const std::string& given_url) {
   if (!given_url.empty()) session.server_option = given_url;
   TRY(const std::vector<std::string> urls, session.servers());
-  if (urls.size() != 1) return wrong_usage(translated("doctor checks one URL; run it for each"));
+  if (urls.size() != 1) return wrong_usage(translated("doctor checks one URL at a time"));
   const std::string& url = urls.front();
   TRY(const TlsFiles tls, session.tls_files());
   constexpr std::size_t kLargestResponse = 16u << 20;
@@ -72,7 +72,7 @@ Result<int> run_doctor(Session& session, const std::string& given_url) {
   };
   Proxy proxy = Proxy::none;
   boost::json::array findings;
-  std::size_t failed = 0;
+  std::size_t failed = 0, unknown = 0;
   TRYV(doctor::check_url(
       options,
       [&](Proxy found) {
@@ -82,6 +82,7 @@ Result<int> run_doctor(Session& session, const std::string& given_url) {
       [&](const Finding& finding) {
         findings.push_back(json_of_finding(finding));
         failed += finding.verdict == Verdict::failed ? 1 : 0;
+        unknown += finding.verdict == Verdict::unknown ? 1 : 0;
         show(lines_of_finding(finding, proxy));
       }));
 
@@ -89,14 +90,15 @@ Result<int> run_doctor(Session& session, const std::string& given_url) {
                                 : proxy == Proxy::other ? "other"
                                                         : doctor::name_of(proxy);
   TRYV(session.print({{"url", url}, {"proxy", name}, {"passed", failed == 0}, {"checks", findings}}, [&] {
-    std::string end =
-        "\n" + (failed == 0 ? translated("No check has failed.")
-                            : translated_plural(failed, "{} check has failed.", "{} checks have failed.", failed));
+    std::string end = "\n" + (failed == 0 ? translated("No checks failed.")
+                                          : translated_plural(failed, "{} check failed.", "{} checks failed.", failed));
+    if (unknown != 0)
+      end += " " + translated_plural(unknown, "{} check was inconclusive.", "{} checks were inconclusive.", unknown);
     if (proxy == Proxy::none) return end + "\n";
-    return fmt::format(
-        "{}\n{}\n{}\n", end,
-        translated("Not checked: retries after the failure of a node, and client addresses on the gRPC port."),
-        translated("Complete settings for each proxy: {}/docs/proxies.html", url));
+    return fmt::format("{}\n{}\n{}\n", end,
+                       translated("Not checked: retries after a node fails; whether the gRPC port reaches the same "
+                                  "cluster and passes client addresses."),
+                       translated("Complete settings for each proxy: {}/docs/proxies.html", url));
   }));
   return failed == 0 ? 0 : 1;
 }
@@ -104,12 +106,11 @@ Result<int> run_doctor(Session& session, const std::string& given_url) {
 }  // namespace
 
 void add_doctor(CLI::App& root, Session& session) {
-  CLI::App* command = add_command(
-      root, "doctor",
-      "Try a URL as each kind of client would, and name each wrong setting of the proxy before the nodes. It needs no "
-      "login, changes nothing, and takes about a minute");
+  CLI::App* command = add_command(root, "doctor",
+                                  "Test a URL the way each kind of client uses it, and report wrong proxy settings. "
+                                  "Needs no login, changes nothing, and takes about a minute");
   auto url = std::make_shared<std::string>();
-  command->add_option("URL", *url, "The URL that clients use; default: the server of other commands")->type_name("URL");
+  command->add_option("URL", *url, "The URL that clients use; default: the current server")->type_name("URL");
   command->footer(examples(
       {"config-center doctor https://config.example.com", "config-center doctor https://example.com/config -o json"}));
   on_run(*command, session, std::function<Result<int>()>([&session, url] { return run_doctor(session, *url); }));

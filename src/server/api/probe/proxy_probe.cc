@@ -75,6 +75,7 @@ class ProxyProbe {
         {"checked", checks.by_any},
         {"max_body", options_.max_body},
         {"max_wait_ms", options_.max_wait.count()},
+        {"stream_ms", std::min<std::chrono::milliseconds>(kStreamTime, options_.max_wait).count()},
         {"grpc_settings", options_.serves_nacos ? to_base64url(grpc::server_settings(grpc::Limits().streams)) : ""}};
   }
 
