@@ -19,7 +19,7 @@ bool takes_gzip(const http::Request& request) {
 }  // namespace
 
 std::string_view content_type(std::string_view path) {
-  constexpr std::array<std::pair<std::string_view, std::string_view>, 12> kTypes{{
+  constexpr std::array<std::pair<std::string_view, std::string_view>, 13> kTypes{{
       {".js", "text/javascript; charset=utf-8"},
       {".css", "text/css; charset=utf-8"},
       {".html", "text/html; charset=utf-8"},
@@ -28,6 +28,7 @@ std::string_view content_type(std::string_view path) {
       {".webmanifest", "application/manifest+json"},
       {".svg", "image/svg+xml"},
       {".png", "image/png"},
+      {".gif", "image/gif"},
       {".ico", "image/x-icon"},
       {".woff2", "font/woff2"},
       {".txt", "text/plain; charset=utf-8"},
