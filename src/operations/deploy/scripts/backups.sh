@@ -52,6 +52,25 @@ back_up_before_run() {
   mv "$file.new" "$file"
 }
 
+# $version: that of the release to deploy. The link $current ends with VERSION-CHECKSUM.
+check_downgrade() {
+  : "${current?}" "${version?}"
+  local running
+  running=$(readlink "$current") || return 0
+  running=${running##*/}
+  if dpkg --compare-versions "$version" lt "${running%-*}"; then check_marker; fi
+}
+
+# The backup of this run stands in for the data. A stopped node has made none.
+try_downgrade() {
+  : "${target_binary?}" "${file?}" "${version?}"
+  local output
+  if [[ -e "$file" ]] && ! output=$(as_node "$target_binary" backup verify "$file" 2>&1); then
+    die older_version_cannot_read_data version="$version" output="$output"
+  fi
+  set_marker
+}
+
 create_backup() {
   : "${binary?}" "${file?}"
   make_backup_folder

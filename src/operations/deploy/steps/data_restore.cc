@@ -103,6 +103,25 @@ Stage backup_stage(const Topology& topology, const Run& run, const std::vector<s
   return stage;
 }
 
+Stage downgrade_stage(const Topology& topology, const Release& target, const Run& run) {
+  Stage stage{.name = "downgrade"};
+  const ShellVariables variables = backup_variables(topology, backup_file(topology, run.number)) +
+                                   ShellVariables{{"current", std::string(kCurrentRelease)},
+                                                  {"version", target.version},
+                                                  {"target_binary", target.folder() + "/bin/config-center"},
+                                                  {"marker", run.kept() + "/downgrade-checked"},
+                                                  {"phrase", std::string(errors::WillBeChecked::kReason)}};
+  for (const std::string& host : topology.app.hosts) {
+    stage.steps.push_back({.host = host,
+                           .name = errors::StepDataCompatibility{.version = target.version},
+                           .check = host_script("backups", "check_downgrade", variables),
+                           .action = host_script("backups", "try_downgrade", variables),
+                           .undo = "",
+                           .timeout = kStateTimeout});
+  }
+  return stage;
+}
+
 Result<KeptBackup> find_backup(const Hosts& hosts, std::uint64_t run) {
   std::optional<KeptBackup> best;
   Error none = errors::DeploymentBackupNotFound{.number = run};

@@ -18,6 +18,9 @@ namespace cc::deploy {
 // Deletes older backups, except the two newest and those of the runs in `needed`.
 Stage backup_stage(const Topology& topology, const Run& run, const std::vector<std::uint64_t>& needed);
 
+// Fails if `target` is older than the release of a node, and cannot read the backup that this run has made there.
+Stage downgrade_stage(const Topology& topology, const Release& target, const Run& run);
+
 // A backup on a node's host.
 struct KeptBackup {
   std::string host;

@@ -228,6 +228,8 @@ Stages stages_of(const DesiredState& desired) {
   stages.push_back(
       external_stage(topology, desired.secrets.local_files, desired.release.folder() + "/bin/config-center"));
   stages.push_back(configure_stage(desired));
+  // After the files are written, because an older release may not know the settings of a newer one.
+  if (desired.backup && !desired.data) stages.push_back(downgrade_stage(topology, desired.release, desired.run));
   // A replica must be stopped before its slot can be deleted. Nodes are stopped last, after they were removed from the
   // cluster.
   stages.push_back(removed_services_stage(desired, false));
