@@ -178,7 +178,7 @@ std::string unknown_option_message(const CLI::App& command, const std::string& w
   return translated("unknown option \"{}\"", word) + did_you_mean(lacks_dash ? meant : near_miss(meant, known));
 }
 
-// Translates errors of CLI11, which has only English messages.
+// Rewords the errors of CLI11, which are cryptic and only in English.
 std::string message_of(const CLI::App& command, const CLI::ParseError& error) {
   const std::string text = error.what(), kind = error.get_name();
   const auto around = [&](std::string_view middle, auto make) {
@@ -186,25 +186,28 @@ std::string message_of(const CLI::App& command, const CLI::ParseError& error) {
     return at == std::string::npos ? text : make(text.substr(0, at), text.substr(at + middle.size()));
   };
   if (text == "A subcommand is required")
-    return translated("A subcommand is required") + commands_to_choose_from(command);
+    return translated("a subcommand is required") + commands_to_choose_from(command);
   if (kind == "RequiredError")
     return around(" is required", [](const auto& name, const auto&) { return translated("{} is required", name); });
   if (kind == "RequiresError")
     return around(" requires ", [](const auto& a, const auto& b) { return translated("{} requires {}", a, b); });
   if (kind == "ExcludesError")
-    return around(" excludes ", [](const auto& a, const auto& b) { return translated("{} excludes {}", a, b); });
+    return around(" excludes ",
+                  [](const auto& a, const auto& b) { return translated("{} cannot be used with {}", a, b); });
   if (constexpr std::string_view kNoFile = ": File does not exist: "; text.contains(kNoFile))
-    return around(kNoFile,
-                  [](const auto& a, const auto& b) { return translated("{}: File does not exist: {}", a, b); });
-  if (constexpr std::string_view kNoFolder = ": Directory does not exist: "; text.contains(kNoFolder))
-    return around(kNoFolder,
-                  [](const auto& a, const auto& b) { return translated("{}: Directory does not exist: {}", a, b); });
+    return around(kNoFile, [](const auto& a, const auto& b) { return translated("{}: file not found: {}", a, b); });
+  if (constexpr std::string_view kFolder = ": File is actually a directory: "; text.contains(kFolder))
+    return around(kFolder,
+                  [](const auto& a, const auto& b) { return translated("{}: {} is a folder, not a file", a, b); });
+  if (constexpr std::string_view kRepeated = ": At Most 1 required"; text.contains(kRepeated))
+    return around(kRepeated,
+                  [](const auto& name, const auto&) { return translated("{} can be used only once", name); });
   if (constexpr std::string_view kNotConverted = "Could not convert: "; text.starts_with(kNotConverted))
     return around(" = ", [&](const auto& a, const auto& b) {
-      return translated("Could not convert: {} = {}", a.substr(kNotConverted.size()), b);
+      return translated("{}: invalid value \"{}\"", a.substr(kNotConverted.size()), b);
     });
-  if (const auto words = split(text, ' '); words.size() == 5 && words[2] == "required" && words[4] == "missing")
-    return translated("{}: {} required {} missing", words[0].substr(0, words[0].size() - 1), words[1], words[3]);
+  if (kind == "ArgumentMismatch" && (text.ends_with(" missing") || text.contains(": At least 1 required")))
+    return around(": ", [](const auto& name, const auto&) { return translated("{} requires a value", name); });
   return text;
 }
 
@@ -246,7 +249,7 @@ std::string usage_message(const UnknownWords& unknown, const CLI::ParseError& er
   const auto& [command, words] = unknown;
   if (unknown.begin_with_command()) return unknown_command_message(*command, words);
   if (full_name(*command) == "config-center deploy" && error.get_name() == "RequiredError")
-    return translated("A subcommand is required") + did_you_mean("deploy apply");
+    return translated("a subcommand is required") + did_you_mean("deploy apply");
   if (words.empty()) return message_of(*command, error);
   if (words.front().starts_with('-')) return unknown_option_message(*command, words.front());
   return translated("unexpected argument \"{}\"", words.front());

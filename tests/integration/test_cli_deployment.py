@@ -226,4 +226,5 @@ def test_builds_a_package_in_a_clone_of_the_source(unreachable, tmp_path):
     assert (
         "a cannot be reached" in unreachable("deploy", "apply", "--build", "--no-check", expect=1, cwd=tmp_path).stderr
     )
-    assert "excludes" in unreachable("deploy", "apply", "--build", "--package", script, expect=2, cwd=tmp_path).stderr
+    refused = unreachable("deploy", "apply", "--build", "--package", script, expect=2, cwd=tmp_path)
+    assert "cannot be used with" in refused.stderr

@@ -152,6 +152,21 @@ def test_wrong_usage_says_what_was_probably_meant(run, words, hint):
     assert hint in run(*words.split(), expect=2).stderr
 
 
+@pytest.mark.parametrize(
+    "words, message",
+    [
+        ("list --limit 1 --limit 2", "--limit can be used only once"),
+        ("list --limit", "--limit requires a value"),
+        ("list --content=maybe", '--content: invalid value "maybe"'),
+        ("env set dev --production --no-production", "--production cannot be used with --no-production"),
+        ("deploy check --package /missing.deb", "--package: file not found: /missing.deb"),
+        ("deploy check --package /", "--package: / is a folder, not a file"),
+    ],
+)
+def test_a_misused_option_is_explained_in_plain_words(run, words, message):
+    assert message in run(*words.split(), expect=2).stderr
+
+
 def test_every_mistyped_command_gets_a_suggestion(run, every):
     for *group, name in sorted({path[:length] for path in every for length in (1, len(path))}):
         if len(name) > 2 and swapped(name) != name:
