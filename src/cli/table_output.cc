@@ -32,17 +32,10 @@ std::string time_text(const std::string& utc) {
   const std::time_t seconds = std::chrono::system_clock::to_time_t(*time);
   std::tm local{};
   if (::localtime_r(&seconds, &local) == nullptr) return utc;
-  std::string text = fmt::format("{:04}-{:02}-{:02} {:02}:{:02}:{:02}", local.tm_year + 1900, local.tm_mon + 1,
-                                 local.tm_mday, local.tm_hour, local.tm_min, local.tm_sec);
-  // When the clocks go back, a time occurs twice. With its offset, it still selects what was shown.
-  constexpr std::time_t kLargestShift = 3600;
-  const std::time_t earlier = seconds - kLargestShift, later = seconds + kLargestShift;
-  std::tm before{}, after{};
-  if (::localtime_r(&earlier, &before) == nullptr || ::localtime_r(&later, &after) == nullptr ||
-      before.tm_gmtoff <= after.tm_gmtoff)
-    return text;
   const long minutes = std::abs(local.tm_gmtoff) / 60;
-  return fmt::format("{}{}{:02}:{:02}", text, local.tm_gmtoff < 0 ? '-' : '+', minutes / 60, minutes % 60);
+  return fmt::format("{:04}-{:02}-{:02} {:02}:{:02}:{:02}{}{:02}:{:02}", local.tm_year + 1900, local.tm_mon + 1,
+                     local.tm_mday, local.tm_hour, local.tm_min, local.tm_sec, local.tm_gmtoff < 0 ? '-' : '+',
+                     minutes / 60, minutes % 60);
 }
 
 std::string time_text(Wall time) {

@@ -16,8 +16,8 @@ std::size_t terminal_width();  // of standard output
 
 std::string table_text(const Table& table);
 
-// Formats a time of the API, "2026-01-02T03:04:05.678Z". On a terminal it is local time: "2026-01-02 04:04:05" in
-// Berlin. Within an hour of the end of summer time it has its offset.
+// Formats a time of the API, "2026-01-02T03:04:05.678Z". On a terminal it is local time with its offset:
+// "2026-01-02 04:04:05+01:00" in Berlin. Options accept both forms.
 std::string time_text(const std::string& utc);
 
 std::string time_text(Wall time);

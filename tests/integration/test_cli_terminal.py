@@ -406,12 +406,21 @@ def test_sends_a_client_certificate(make_node, certificates, tmp_path):
 
 # --- confirmations and tables ---
 
+SHANGHAI_TIME = r"\d{4}-\d\d-\d\d \d\d:\d\d:\d\d\+08:00"
+
+
+def test_times_outside_tables_have_the_same_form(cli):
+    cli.variables["TZ"] = "Asia/Shanghai"
+    for words in (("user", "whoami"), ("backup", "schedule")):
+        _, shown = on_terminal(cli, *words, prompt="never", answer="")
+        assert re.search(SHANGHAI_TIME, shown), shown
+
 
 def test_tables_fit_the_terminal_and_have_local_times(cli, admin, key):
     admin.publish(key, b"a: 1\n")
     cli.variables["TZ"] = "Asia/Shanghai"
     status, shown = on_terminal(cli, "history", key, prompt="never", answer="")
-    assert status == 0 and re.search(r"\d{4}-\d\d-\d\d \d\d:\d\d:\d\d ", shown) and "Z" not in shown.split("\n", 1)[1]
+    assert status == 0 and re.search(SHANGHAI_TIME, shown) and "Z" not in shown.split("\n", 1)[1]
     assert all(len(line.rstrip()) <= 80 for line in shown.splitlines())
     assert re.search(r"T\d\d:\d\d:\d\d\.\d{3}Z", cli("history", key).stdout)
 

@@ -5,6 +5,7 @@
 #include "cli/administration/grants_output.h"
 #include "cli/commands.h"
 #include "cli/session.h"
+#include "cli/table_output.h"
 #include "cli/translated.h"
 #include "contract/identity/login.h"
 
@@ -17,7 +18,7 @@ Result<> whoami(Session& session) {
   return session.print(who.json, [&] {
     return translated("server   {}\nname     {} ({})\ngrants   {}\nexpires  {}\n", url, who.name,
                       translated_word("caller", who.kind), grants_text(who.grants, ApplicationNames(session)),
-                      who.expires == Wall{} ? translated("never") : format_time(who.expires)) +
+                      who.expires == Wall{} ? translated("never") : time_text(who.expires)) +
            (who.workload.empty() ? "" : translated("workload {}\n", who.workload));
   });
 }

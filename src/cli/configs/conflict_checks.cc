@@ -1,6 +1,7 @@
 #include "cli/configs/conflict_checks.h"
 
 #include "base/text/text.h"
+#include "cli/table_output.h"
 #include "cli/translated.h"
 #include "contract/configs/drafts.h"
 #include "contract/configs/releases.h"
@@ -20,7 +21,7 @@ Result<> check_draft_is_own(Session& session, const ConfigKey& key) {
     if (draft.author == caller.name) return {};
     return fail(Code::conflict,
                 translated("{} saved a draft of {} at {}: check it, then repeat this command with --force",
-                           draft.author, name, format_time(draft.time)));
+                           draft.author, name, time_text(draft.time)));
   }
   return {};
 }
@@ -29,7 +30,7 @@ Result<std::string> newest_change(Session& session, const ConfigKey& key) {
   TRY(const auto history, session.call(contract::kReadHistory, {.key = key, .page = {.limit = 1}}));
   if (history.items.empty()) return translated("the config was never published");
   const ReleaseInfo& newest = history.items.front();
-  const std::string time = format_time(newest.time);
+  const std::string time = time_text(newest.time);
   const std::string change = newest.deleted
                                  ? translated("{} deleted the config at {}", newest.author, time)
                                  : translated("{} published release {} at {}", newest.author, newest.version, time);

@@ -283,7 +283,7 @@ Result<> backup_schedule(Session& session, const BackupOptions& options) {
   for (int i = 0; i < options.count; ++i) {
     TRY(at, cron.next(at));
     runs.emplace_back(format_time(at));
-    text += fmt::format("  {}\n", format_time(at));
+    text += fmt::format("  {}\n", time_text(at));
   }
   return session.print({{"cron", settings.backup.cron}, {"enabled", settings.backup.enabled}, {"next", runs}}, [&] {
     return fmt::format("{}{}\n{}", settings.backup.cron,

@@ -8,6 +8,7 @@
 #include "base/text/table.h"
 #include "base/text/text.h"
 #include "cli/session.h"
+#include "cli/table_output.h"
 #include "cli/translated.h"
 #include "model/audit_action.h"
 
@@ -39,7 +40,7 @@ std::string text_of(const backup::Manifest& manifest) {
   Table table(columns({"WHAT", "IS"}));
   const auto row = [&](std::string what, std::string is) { table.add({std::move(what), std::move(is)}); };
   row(translated("made"),
-      translated("{} by config-center {}, on node {}", format_time(manifest.time), manifest.product, manifest.node_id));
+      translated("{} by config-center {}, on node {}", time_text(manifest.time), manifest.product, manifest.node_id));
   row(translated("cluster"), contents.position.cluster_id);
   row(translated("timeline"), contents.timeline.id);
   row(translated("revision"), std::to_string(contents.position.revision));
@@ -76,16 +77,16 @@ std::string text_of(const state::ChangesSince& since) {
   for (const auto& config : since.configs) {
     if (config.only_gray) continue;  // the changes of its gray releases are among the others
     table.add({config.key, config.deleted ? translated("deleted") : translated("now release {}", config.version),
-               config.author, format_time(config.time)});
+               config.author, time_text(config.time)});
   }
   for (const auto& other : since.others)
-    table.add({other.target, other.action, other.actor, format_time(other.time)});
+    table.add({other.target, other.action, other.actor, time_text(other.time)});
   out += table.to_text();
   if (since.forgotten.revision != 0) {
     out += translated(
         "warning: this list lacks configs that were deleted until {} (history.age). A restore brings them back if the "
         "backup has them, and publishes all configs again\n",
-        format_time(since.forgotten.time));
+        time_text(since.forgotten.time));
   }
   return out + changed_teams_warning(since);
 }

@@ -9,6 +9,7 @@
 #include "cli/servers/deploy/deployment_output.h"
 #include "cli/servers/deploy/installation.h"
 #include "cli/servers/deploy/topology_file.h"
+#include "cli/table_output.h"
 #include "cli/terminal.h"
 #include "cli/translated.h"
 
@@ -54,7 +55,7 @@ Result<> show_deployment(Session& session, const DeploymentOptions& options) {
   output["topology"] = installation.records.topology_of(record.number).string();
   return session.print(output, [&] {
     return translated("{} {} of {}, by {}, {}: {}\ntopology: {}\n\n{}", record.operation, record.number, record.release,
-                      record.who, format_time(record.began), translated_word("result", record.result),
+                      record.who, time_text(record.began), translated_word("result", record.result),
                       installation.records.topology_of(record.number).string(), table.to_text());
   });
 }
@@ -118,7 +119,7 @@ Result<> roll_back_deployment(Session& session, const DeploymentOptions& options
         deployment.data->name, deployment.data->host);
   }
   TRYV(session.confirm(translated("roll back to deployment {} ({}, {}): settings and program are restored, {}",
-                                  target.number, target.release, format_time(target.began), data)));
+                                  target.number, target.release, time_text(target.began), data)));
   return deploy_installation(session, then, deployment);
 }
 

@@ -12,6 +12,7 @@
 #include "cli/servers/deploy/installation.h"
 #include "cli/servers/deploy/topology_file.h"
 #include "cli/session.h"
+#include "cli/table_output.h"
 #include "cli/terminal.h"
 #include "cli/translated.h"
 
@@ -123,7 +124,7 @@ Result<> maintenance_status(Session& session, const MaintenanceOptions& options)
   for (const deploy::Record& each : records) {
     if (each.operation != kName) continue;
     runs.push_back(json_of(each));
-    table.add({fmt::to_string(each.number), format_time(each.began), each.who, fmt::to_string(each.outcomes.size()),
+    table.add({fmt::to_string(each.number), time_text(each.began), each.who, fmt::to_string(each.outcomes.size()),
                translated_word("result", each.result)});
   }
   return session.print({{"runs", runs}, {"due", list_of(outcomes)}}, [&] {

@@ -4,6 +4,7 @@
 #include <tuple>
 
 #include "base/text/text.h"
+#include "cli/table_output.h"
 #include "cli/translated.h"
 #include "operations/deploy/files/secret_rotation.h"
 #include "operations/deploy/topology/sites.h"
@@ -82,7 +83,7 @@ Result<> begin_rotation(const Installation& installation, const Rotation& rotati
       return fail(Code::conflict,
                   translated("security.jwt_secret was already changed, and logins from before are valid until {}. "
                              "Wait until then, or add --end-sessions; to finish an interrupted change, omit --rotate",
-                             format_time(until)));
+                             time_text(until)));
     }
   }
   for (const std::string& secret : rotation.secrets)
@@ -117,7 +118,7 @@ Result<bool> advance_rotation(Session& session, const Installation& deployed, co
     session.add_notice(translated(
         "the previous security.jwt_secret is still accepted, so that nobody is logged out. To remove it, run "
         "config-center deploy apply after {}, or now with --end-sessions",
-        format_time(until)));
+        time_text(until)));
   }
   return false;
 }
