@@ -262,6 +262,13 @@ def test_freeze_times_are_written_like_other_times(run):
     )
 
 
+def test_env_list_shows_approvals_steps_and_freeze_times(run):
+    weekly, once = "Fri 16:00-Mon 08:00 Europe/Berlin", "2099-01-02T00:00:00.000Z/2099-01-03T00:00:00.000Z"
+    run("env", "add", "strict", "--approvals", "2", "--steps", "default", "--freeze", weekly, "--freeze", once)
+    [row] = [line for line in run("env", "list").stdout.splitlines() if line.startswith("strict ")]
+    assert row.split()[1] == "2" and "50%" in row and weekly in row and once in row
+
+
 def test_history_and_audit_have_the_same_options_for_a_period(run):
     for start, end in (("--since", "--until"), ("--from", "--to")):
         assert run.json("audit", start, "1h") and run.json("history", start, "1h")["changes"]

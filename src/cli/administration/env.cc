@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "base/clock.h"
 #include "cli/administration/rule_options.h"
 #include "cli/commands.h"
 #include "cli/option_checks.h"
@@ -39,13 +40,28 @@ Result<EnvironmentChange> environment_change(const EnvOptions& options) {
   return with_rules(std::move(change), options.rules);
 }
 
+// Current and future freeze times, written as for --freeze.
+std::string freeze_times_text(const std::vector<Freeze>& freezes, Wall now) {
+  std::vector<std::string> times;
+  for (const Freeze& each : freezes) {
+    if (each.weekly) {
+      times.push_back(to_string(*each.weekly) + " " + each.weekly->zone);
+    } else if (each.until > now) {
+      times.push_back(time_text(each.from) + "/" + time_text(each.until));
+    }
+  }
+  return list_text(times);
+}
+
 Result<> list_environments(Session& session) {
   TRY(const auto items, session.list(contract::kListEnvironments));
   return session.print_list(
-      items, columns({"NAME", "ORDER", "COLOR", "PRODUCTION", "APPROVALS", "REQUIRED STEPS", "DESCRIPTION", "CREATED"}),
+      items,
+      columns({"NAME", "ORDER", "COLOR", "PRODUCTION", "APPROVALS", "REQUIRED STEPS", "FREEZE TIMES", "DESCRIPTION"}),
       [](const Environment& each) {
         return cells(each.name, cell_if_set(each.order), each.color, each.production, cell_if_set(each.approvals),
-                     each.steps ? to_string(*each.steps) : std::string(), each.description, each.created);
+                     each.steps ? to_string(*each.steps) : std::string(),
+                     freeze_times_text(each.freezes, SystemClock().wall()), each.description);
       },
       translated("no environments; to add one: config-center env add NAME"));
 }
