@@ -107,7 +107,8 @@ def test_removing_a_user_lists_what_depends_on_it(cli, command, make_user, key, 
 
     paused = ["access_key", writer["id"], f"*/{app}", "paused"]
     for planned in (("revoke", leaving.name, "admin"), ("disable", leaving.name)):
-        assert paused in [line.split() for line in cli("user", *planned, "--dry-run").stdout.splitlines()]
+        rows = [line.split(maxsplit=3) for line in cli("user", *planned, "--dry-run").stdout.splitlines()]
+        assert [*paused[:3], "would be paused"] in rows
     assert len(cli.json("user", "delete", leaving.name, "--dry-run")["dependents"]) == 4
     assert cli.json("key", "delete", writer["id"], "--dry-run")["dependents"][0]["kind"] == "sessions"
     pipeline("get", key)

@@ -91,6 +91,20 @@ def test_words_of_the_api_are_translated_in_tables(chinese):
     assert "拥有其范围内的全部权限" in chinese("user", "roles").stdout
 
 
+def test_a_dry_run_does_not_speak_in_the_past_tense(cli, chinese, admin, app, key, tmp_path):
+    admin.publish(key, b"a: 1\n")
+    folder = tmp_path / "configs"
+    folder.mkdir()
+    (folder / "application.yaml").write_text("a: 2\n")
+    for words, in_english, in_chinese in (
+        (("app", "delete", app, "--with-configs"), "would end", "将终止"),
+        (("apply", folder, "--to", f"dev/{app}/default", "--force"), "would change", "将修改"),
+    ):
+        assert in_english in cli(*words, "--dry-run").stdout
+        shown = chinese(*words, "--dry-run").stdout
+        assert in_chinese in shown and not re.search("已(终止|修改)", shown)
+
+
 def test_output_for_programs_is_the_same_in_every_language(cli, chinese):
     for arguments, status in (
         (["env", "list"], 0),

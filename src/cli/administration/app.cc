@@ -106,7 +106,7 @@ Result<> set_application(Session& session, const AppOptions& options) {
 }
 
 std::string deletion_text(const contract::DeletedApplication& preview) {
-  std::string text = dependents_table(preview.dependents);
+  std::string text = dependents_table(preview.dependents, Effects::planned);
   for (const contract::ConfigInUse& each : preview.in_use) {
     text += translated_plural(each.instances, "{} instance would lose {}\n", "{} instances would lose {}\n",
                               each.instances, each.key);

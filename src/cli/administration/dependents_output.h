@@ -10,10 +10,13 @@
 
 namespace cc::cli {
 
+// Whether a change was made, or is only shown by a dry run or before a confirmation.
+enum class Effects { done, planned };
+
 // Empty if there are none.
-std::string dependents_table(const std::vector<contract::Dependent>& all);
+std::string dependents_table(const std::vector<contract::Dependent>& all, Effects effects = Effects::done);
 // The same, and what to do about those of a user or an access key.
-std::string dependents_text(const std::vector<contract::Dependent>& all);
+std::string dependents_text(const std::vector<contract::Dependent>& all, Effects effects = Effects::done);
 
 // As Session::print_dry_run(), with the dependents that the change would have.
 Result<> print_dry_run_with_dependents(Session& session, std::string_view what,

@@ -178,11 +178,11 @@ Result<> roll_back_revision(Session& session, const RollbackOptions& options) {
       .revision = options.revision, .comment = options.message, .force = options.force};
   if (session.dry_run) {
     TRYV(session.check_change(client::request_of(contract::kRollBackRevision, wanted)));
-    Table table(columns({"CONFIG", "IS NOW", "WOULD BE"}));
+    Table table(columns({"CONFIG", "CURRENT", "AFTER ROLLBACK"}));
     for (const contract::HistoryEntry& each : changed.changes) {
       const Version before = each.version_before.value_or(0);
       table.add({each.key_text, each.deleted ? translated("deleted") : translated("release {}", each.version),
-                 before == 0 ? translated("deleted") : translated("as release {}", before)});
+                 before == 0 ? translated("would be deleted") : translated("as release {}", before)});
     }
     const std::string what = translated("revert the changes of revision {}", options.revision);
     return session.print({{"dry_run", true}, {"would", what}, {"changes", changed.json.at("changes")}},

@@ -88,9 +88,11 @@ void tell_what_was_read(const Tree& tree) {
     fmt::print(stderr, "{}\n", translated("left out, {}", each));
 }
 
-std::string change_text(const contract::ImportedConfig& config) {
-  if (config.version == 0 && !config.unchanged) return translated("rolling out");
-  return config.unchanged ? translated("unchanged") : config.version == 1 ? translated("new") : translated("changed");
+std::string change_text(const contract::ImportedConfig& config, bool dry_run) {
+  if (config.unchanged) return translated("unchanged");
+  if (config.version == 1) return translated("new");
+  if (dry_run) return translated("would change");
+  return config.version == 0 ? translated("rolling out") : translated("changed");
 }
 
 // The differences between the files and the published configs, in the format of `diff`.
@@ -184,13 +186,13 @@ Result<> print_outcome(Session& session, ImportOutcome outcome, const ImportOpti
       ++counts.at(each.unchanged ? 1 : 0);
       if (foreign) {
         const std::string* const source = source_of(each, options.where, sources);
-        table.add({source != nullptr ? *source : "", each.key, each.format, change_text(each)});
+        table.add({source != nullptr ? *source : "", each.key, each.format, change_text(each, session.dry_run)});
       } else {
-        table.add(cells(change_text(each), cell_if_set(each.version), each.key));
+        table.add(cells(change_text(each, session.dry_run), cell_if_set(each.version), each.key));
       }
     }
     for (const std::string& key : outcome.deleted)
-      table.add({translated("deleted"), "", key});
+      table.add({session.dry_run ? translated("would be deleted") : translated("deleted"), "", key});
     const auto [changed, unchanged] = counts;
     if (!session.dry_run && is_rolling_out(outcome.rollout))
       return table.to_text() + rolling_out_text(*outcome.rollout);
